@@ -30,6 +30,7 @@ static bool needs_refill(const struct committer *committer)
 }
 
 /* Go back to the first wave, and fill this table's temporary tables again from the staged files.
+ * That includes the copies beside the failed one: their old columns would fail the next level.
  * All other jobs keep their state. */
 static void refill(struct committer *committer)
 {
@@ -40,8 +41,7 @@ static void refill(struct committer *committer)
             continue;
         }
         committer->jobs[i].refilled = true;
-        if (plan->stage < failed->stage) {
-            CHECK(!plan->into_table);
+        if (!plan->into_table) {
             load_job_repeat(&committer->jobs[i]);
         }
     }

@@ -19,9 +19,12 @@ static void take_next_id(struct load_job *job)
 
 void load_job_repeat(struct load_job *job)
 {
-    CHECK(job->step == LOAD_JOB_DONE);
     job->repeats = true;
-    take_next_id(job);
+    if (job->step == LOAD_JOB_DONE) {
+        take_next_id(job);
+    } else if (job->step == LOAD_JOB_RUNS) {
+        job->step = LOAD_JOB_LOOKS_UP;
+    }
 }
 
 /* A job as it was found. Only DONE is an end, and then only an error result is a failure (BQJ-05). */

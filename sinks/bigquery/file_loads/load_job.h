@@ -44,7 +44,8 @@ struct load_job {
 /* Begin with the first id. */
 void load_job_begin(struct load_job *job);
 
-/* Run a DONE job again under an unused id. Only for a job that overwrites a temporary table. */
+/* Run the job again under an unused id, unless it is found still running. Only for a job that
+ * overwrites a temporary table. */
 void load_job_repeat(struct load_job *job);
 
 /* Take the answer to what its step asked. */
