@@ -330,7 +330,7 @@ static void message_arrives(struct link *link, struct link_stream *stream, struc
     const nanos now = world_now(link->world);
     const nanos soon = nanos_add(now, link->options.latency_least);
     const nanos silent = nanos_add(now, link->options.deadline_default);
-    struct model_replies replies = {.count = 0};
+    struct model_replies replies;
     switch (action) {
     case FATE_DELIVERED:
         link_call_handle(link, call, &replies);

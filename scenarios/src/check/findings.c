@@ -193,20 +193,24 @@ enum status findings_check_determinism(struct generator *generator, struct repor
     const uint64_t busy = busy_seed(generator);
     const char *folder = getenv("TMPDIR"); /* NOLINT(concurrency-mt-unsafe): one thread */
     char *path = text_format(texts, "%s/sinkproof-XXXXXX", folder != NULL ? folder : "/tmp");
+    struct scenario *scenario =
+        generator_derive(generator, busy, text_memory(texts, 1, generator_recipe_size(generator)));
     const struct steady_subject subject = {
-        .scenario = generator_scenario_of(generator, busy),
+        .scenario = scenario,
         .word = path, /* for the runs in other processes */
         .seeds = {1, STEADY_SEEDS},
     };
     const int file = mkstemp(path);
     if (file < 0 || close(file) != 0 || file_write(path, subject.scenario->json) != ERR_OK) {
         complain("cannot write \"%s\"; TMPDIR names another folder", path);
+        scenario_destroy(scenario);
         return STATUS_INTERNAL;
     }
     const char *why = NULL;
     uint64_t seed = 0;
     const bool is_steady = steady_check(generator->session, &subject, &why, &seed);
     (void)unlink(path);
+    scenario_destroy(scenario);
     if (is_steady) {
         return STATUS_OK;
     }

@@ -5,6 +5,7 @@
 #include "scenarios/src/check/general.h"
 #include "scenarios/src/check/option_rules.h"
 #include "scenarios/src/check/pins.h"
+#include "scenarios/src/load/scenario_file.h"
 #include "scenarios/src/wiring/wiring.h"
 #include "sinks/base/digest.h"
 
@@ -55,9 +56,10 @@ static bool is_in_scope(const struct ruleset *rules, struct scenario_fault *faul
     return true;
 }
 
-struct scenario *generator_build(struct generator *generator,
-                                 const struct pick *recipe,
-                                 struct scenario_fault *fault)
+static struct scenario *build(struct generator *generator,
+                              const struct pick *recipe,
+                              bool keeps_text,
+                              struct scenario_fault *fault)
 {
     const struct scenario_options options = {
         .name = generator->name,
@@ -68,8 +70,9 @@ struct scenario *generator_build(struct generator *generator,
     };
     struct scenario *scenario = NULL;
     json_t *json = generator_json(generator, recipe);
-    char *text = json_dumps(json, JSON_COMPACT);
-    const enum err error = scenario_create(bytes_of_text(text), &options, &scenario, fault);
+    char *text = keeps_text ? json_dumps(json, JSON_COMPACT) : NULL;
+    const enum err error = scenario_create_parsed(
+        json, bytes_of_text(keeps_text ? text : ""), &options, &scenario, fault);
     free(text);
     json_decref(json);
     if (error != ERR_OK) {
@@ -85,9 +88,17 @@ struct scenario *generator_build(struct generator *generator,
     return NULL;
 }
 
+struct scenario *generator_build(struct generator *generator,
+                                 const struct pick *recipe,
+                                 struct scenario_fault *fault)
+{
+    return build(generator, recipe, true, fault);
+}
+
 /* Each refusal takes more picks from the simplest recipe, and the last draw takes them all. So a sink
  * that accepts few combinations still gets varied scenarios. */
-struct scenario *generator_derive(struct generator *generator, uint64_t seed, struct pick *recipe)
+static struct scenario *
+derive(struct generator *generator, uint64_t seed, struct pick *recipe, bool keeps_text)
 {
     struct scenario_fault fault;
     struct scenario *scenario = NULL;
@@ -99,10 +110,15 @@ struct scenario *generator_derive(struct generator *generator, uint64_t seed, st
                 recipe[i] = generator->simplest_recipe[i];
             }
         }
-        scenario = generator_build(generator, recipe, &fault);
+        scenario = build(generator, recipe, keeps_text, &fault);
     }
     CHECK(scenario != NULL);
     return scenario;
+}
+
+struct scenario *generator_derive(struct generator *generator, uint64_t seed, struct pick *recipe)
+{
+    return derive(generator, seed, recipe, true);
 }
 
 static void destroy_if_any(struct scenario *scenario_or_null)
@@ -119,7 +135,7 @@ const struct scenario *generator_scenario_of(void *context, uint64_t seed)
     if (generator->current_or_null == NULL || generator->current_group != group) {
         struct pick *recipe = memory_take(generator_recipe_size(generator));
         destroy_if_any(generator->current_or_null);
-        generator->current_or_null = generator_derive(generator, seed, recipe);
+        generator->current_or_null = derive(generator, seed, recipe, false);
         generator->current_group = group;
         free(recipe);
     }

@@ -33,7 +33,7 @@ size_t generator_recipe_size(const struct generator *generator);
 /* The scenario of a seed, which the caller destroys, and its recipe. */
 struct scenario *generator_derive(struct generator *generator, uint64_t seed, struct pick *recipe);
 
-/* The same for a sweep: the generator keeps the scenario until the next call. */
+/* The same for a sweep: the generator keeps the scenario until the next call. Its `json` is empty. */
 const struct scenario *generator_scenario_of(void *context, uint64_t seed);
 
 /* The scenario of a recipe, which the caller destroys. NULL, with the reason in *fault, if it is

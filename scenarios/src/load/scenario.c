@@ -48,16 +48,12 @@ static enum err keep_source(struct reader *reader,
 }
 
 static enum err fill(struct reader *reader,
+                     json_t *root,
                      struct bytes json,
                      const struct scenario_options *options,
                      struct scenario *scenario)
 {
-    json_t *root = NULL;
-    enum err err = reader_parse(reader, json, &root);
-    if (err != ERR_OK) {
-        return err;
-    }
-    err = check_version(reader, root);
+    enum err err = check_version(reader, root);
     struct fields *fields = scenario_take(reader->memory, sizeof(*fields));
     if (err == ERR_OK && fields == NULL) {
         err = reader_out_of_memory(reader);
@@ -74,14 +70,14 @@ static enum err fill(struct reader *reader,
     if (err == ERR_OK) {
         err = scenario_build(reader, fields, options, scenario);
     }
-    json_decref(root);
     return err;
 }
 
-enum err scenario_create(struct bytes json,
-                         const struct scenario_options *options,
-                         struct scenario **scenario,
-                         struct scenario_fault *fault)
+enum err scenario_create_parsed(json_t *root,
+                                struct bytes json,
+                                const struct scenario_options *options,
+                                struct scenario **scenario,
+                                struct scenario_fault *fault)
 {
     struct scenario *made = calloc(1, sizeof(*made));
     struct scenario_store *store = calloc(1, sizeof(*store));
@@ -94,7 +90,7 @@ enum err scenario_create(struct bytes json,
     made->memory = store;
     (void)snprintf(made->name, sizeof(made->name), "%s", options->name);
     fault->message[0] = '\0';
-    const enum err err = fill(&reader, json, options, made);
+    const enum err err = fill(&reader, root, json, options, made);
     if (err != ERR_OK) {
         CHECK(fault->message[0] != '\0');
         scenario_destroy(made);
@@ -102,6 +98,21 @@ enum err scenario_create(struct bytes json,
     }
     *scenario = made;
     return ERR_OK;
+}
+
+enum err scenario_create(struct bytes json,
+                         const struct scenario_options *options,
+                         struct scenario **scenario,
+                         struct scenario_fault *fault)
+{
+    struct reader reader = {.name = options->name, .fault = fault};
+    json_t *root = NULL;
+    enum err err = reader_parse(&reader, json, &root);
+    if (err == ERR_OK) {
+        err = scenario_create_parsed(root, json, options, scenario, fault);
+        json_decref(root);
+    }
+    return err;
 }
 
 void scenario_destroy(struct scenario *scenario)

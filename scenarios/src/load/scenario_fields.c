@@ -125,12 +125,12 @@ static bool is_required(const struct field *field)
 /* Where a key is that was not understood: "engine.checkpoint.x", "models[1].x". */
 static void key_path(const char *object_path, const char *key, char path[READER_PATH_SIZE])
 {
-    (void)snprintf(path,
-                   READER_PATH_SIZE,
-                   "%.100s%s%.50s",
-                   object_path,
-                   object_path[0] == '\0' ? "" : ".",
-                   key);
+    size_t size = strnlen(object_path, 100);
+    memcpy(path, object_path, size);
+    if (size > 0) {
+        path[size++] = '.';
+    }
+    *stpncpy(path + size, key, 50) = '\0';
 }
 
 static enum err

@@ -21,6 +21,14 @@ MUST_USE enum err scenario_resolve(const char *path_or_name,
                                    struct scenario_resolved *resolved,
                                    struct scenario_fault *fault);
 
+/* scenario_create without the parser. `json` is the text of `root`, or empty if nobody will read the
+ * scenario's copy of it. */
+MUST_USE enum err scenario_create_parsed(json_t *root,
+                                         struct bytes json,
+                                         const struct scenario_options *options,
+                                         struct scenario **scenario,
+                                         struct scenario_fault *fault);
+
 /* Call visit for each runnable scenario of a file, with what its name adds to the file's: "" for
  * the file itself, "-small" for a variant. Errors as above. */
 typedef void scenario_visitor(void *context, const char *suffix);

@@ -486,6 +486,9 @@ enum key_match key_match(const char *key, const char *name, bool is_duration)
 {
     static const char *const other_units[] = {
         "", "_us", "_s", "_sec", "_seconds", "_min", "_minutes", "_h", "_hours", "_d", "_days"};
+    if (key[0] != name[0]) {
+        return KEY_OTHER;
+    }
     const size_t size = strlen(name);
     if (strncmp(key, name, size) != 0) {
         return KEY_OTHER;
