@@ -18,6 +18,11 @@
 
 #include <inttypes.h>
 
+struct durable {
+    uint32_t
+        *postponed; /* by record: the checkpoint whose verdict waits for the end; may be NULL */
+};
+
 /* Held in the checkpoint's collections, or further on. */
 static bool is_held(const struct ledger *ledger, record_id record, uint32_t checkpoint)
 {
@@ -62,10 +67,25 @@ static void judge_in_flight(struct judge *judge, uint32_t checkpoint, uint32_t p
     }
 }
 
+/* A replayed record may be in a batch that was committed before the restore and is not visible yet.
+ * Only the end of the run tells. */
+static bool
+postpone(struct durable *durable, struct judge *judge, record_id record, uint32_t checkpoint)
+{
+    if (!judge->ledger->batches || ledger_record(judge->ledger, record)->covered_by == checkpoint) {
+        return false;
+    }
+    if (durable->postponed == NULL) {
+        durable->postponed = arena_take_zeroed(
+            judge->arena, (judge->log->record_count + (size_t)1) * sizeof(uint32_t));
+    }
+    durable->postponed[record] = checkpoint;
+    return true;
+}
+
 static void
 on_entry(void *state, struct judge *judge, const struct journal_entry *entry, uint32_t position)
 {
-    (void)state;
     if (judge->facts->at_destination) {
         judge_in_flight(judge, entry->checkpoint, position);
     }
@@ -81,7 +101,8 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
         const uint32_t owed = judge->facts->equal_is_one && kin->owed > 1 ? 1 : kin->owed;
         const bool durable =
             by_state ? is_held(ledger, record, entry->checkpoint) : kin->stored >= owed;
-        if (!durable && !is_in_writer_state(judge, record, entry->checkpoint)) {
+        if (!durable && !is_in_writer_state(judge, record, entry->checkpoint) &&
+            !(by_state && postpone(state, judge, record, entry->checkpoint))) {
             judge_violation(judge,
                             position,
                             SUBJECT_RECORD,
@@ -92,6 +113,25 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
                             record,
                             by_state ? "neither in its state nor at the destination"
                                      : "not at the destination");
+            return;
+        }
+    }
+}
+
+static void at_end(void *state, struct judge *judge)
+{
+    const uint32_t *postponed = ((const struct durable *)state)->postponed;
+    for (record_id record = 1; postponed != NULL && record <= judge->log->record_count; record++) {
+        if (postponed[record] != 0 && ledger_kin(judge->ledger, record)->stored == 0) {
+            judge_violation(judge,
+                            POSITION_END,
+                            SUBJECT_RECORD,
+                            record,
+                            "data loss: checkpoint %" PRIu32
+                            " completed without replayed record %" PRIu32
+                            ", which never reached the destination",
+                            postponed[record],
+                            record);
             return;
         }
     }
@@ -118,5 +158,7 @@ const struct oracle_type oracle_checkpoint_durable = {
     .needs = EVIDENCE_CHECKPOINTS,
     .obstacle = obstacle,
     .kinds = KINDS(HOST_CHECKPOINT_COMPLETED),
+    .state_size = sizeof(struct durable),
     .on_entry = on_entry,
+    .at_end = at_end,
 };

@@ -147,6 +147,26 @@ static void an_envelope_of_several_records_holds_those_of_its_cut(void **state)
     assert_int_equal(kit_finding(&kit)->subject, 3);
 }
 
+static void a_replayed_record_of_a_committed_batch_may_appear_later(void **state)
+{
+    (void)state;
+    for (uint32_t appears = 0; appears < 2; appears++) {
+        struct kit kit;
+        prepare(&kit, true);
+        kit_start(&kit);
+        kit_accept(&kit, 1, 1);
+        kit_stage(&kit, 0, 21);
+        kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
+        kit_restart(&kit, 0);
+        kit_accept(&kit, 1, 1);
+        kit_checkpoint(&kit, 1, NULL);
+        if (appears) {
+            kit_deliver(&kit, 1, 0, 11);
+        }
+        assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), appears ? VERDICT_OK : VERDICT_VIOLATION);
+    }
+}
+
 /* Goal: equal payloads are counted: the service's content does not say which of them it holds. */
 static void equal_payloads_are_counted(void **state)
 {
@@ -191,5 +211,6 @@ TEST_MAIN(oracle_checkpoint_durable,
           TEST(an_envelope_missing_from_the_checkpoint_is_not_durable),
           TEST(an_older_checkpoint_does_not_make_a_later_one_durable),
           TEST(an_envelope_of_several_records_holds_those_of_its_cut),
+          TEST(a_replayed_record_of_a_committed_batch_may_appear_later),
           TEST(equal_payloads_are_counted),
           TEST(a_skipped_one_of_equal_payload_is_not_owed))
