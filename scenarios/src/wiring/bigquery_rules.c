@@ -127,6 +127,10 @@ const struct wiring_rule bigquery_rules[] = {
             "option.temp_dataset=-*2|projects/p/datasets/scratch "
             "model.dataset=@option.temp_dataset option.poll_max_backoff=-"},
     {.when = "$redeploy=yes", .set = "next.staging_format=avro|parquet"},
+    /* Parquet has no JSON, so such a column changes the staging format and the commit's plan. */
+    {.when = "option.staging_format=parquet workload.schema=''", .set = "$json=no|yes"},
+    {.when = "$json=yes",
+     .set = "option.allow_new_fields=true workload.grows_at=1..6 workload.grows_by=json"},
     /* A failed upload or job is retried by restarting. */
     {.when = "calls=storage $plan=absorb",
      .set = "absorbs=- budgets.attempts=1000 model.jobs_fail=false faults.kinds-=latency"},
@@ -154,7 +158,8 @@ const struct wiring_rule bigquery_rules[] = {
     {.when = "$expires=tables",
      .set = "option.temp_dataset=projects/p/datasets/scratch model.dataset=@option.temp_dataset "
             "model.dataset_table_lifetime=10m model.storage.object_lifetime=30d "
-            "engine.downtimes+=before_window"},
+            "engine.downtimes+=before_window option.max_files_per_load=1..2 "
+            "option.max_staging_file_bytes=1..400"},
     {.when = "$expires=files|tables", .set = "stop_reasons+=service,exhausted"},
 
     /* A job in which these protocols cannot keep their guarantee must be refused. */
