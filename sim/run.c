@@ -158,6 +158,9 @@ static void heal(struct run *run)
     world_note(&run->world,
                (struct journal_entry){.kind = HOST_HEAL, .lane = lane_make(LANE_RUN, 0)});
     fault_heal(&run->fault);
+    if (run->config->failed_allocation != 0) {
+        run->world.arena->allocator_fail_at = 0;
+    }
     for (uint32_t i = 0; i < run->world.service_count; i++) {
         if (run->services[i].type->heal != NULL) {
             run->services[i].type->heal(run->services[i].state);

@@ -444,6 +444,23 @@ static void nothing_is_injected_after_heal(void **state)
     }
 }
 
+static void no_allocation_fails_after_heal(void **state)
+{
+    (void)state;
+    uint32_t failures = 0;
+    for (uint32_t nth = 1; nth < 100; nth++) {
+        prepare_any(1);
+        toy.config.safety_bound = MS(300);
+        toy.config.failed_allocation = nth;
+        toy_run(&toy);
+        const struct journal_entry failed = {.kind = HOST_HALF_FAILED, .code = SINK_REASON_MEMORY};
+        const uint32_t heal = toy_find(&toy, 0, (struct journal_entry){.kind = HOST_HEAL});
+        assert_false(toy_is_found(toy_find(&toy, heal, failed), &toy));
+        failures += toy_count(&toy, failed);
+    }
+    assert_true(failures > 0);
+}
+
 /* Goal: a fault that hits does not end up as a failed CHECK. Method: an allocation fails as well. */
 static void faults_and_failing_allocations_mix(void **state)
 {
@@ -475,4 +492,5 @@ TEST_MAIN(run,
           TEST(effects_on_their_way_land_before_the_end),
           TEST(a_service_that_has_work_left_is_waited_for),
           TEST(nothing_is_injected_after_heal),
+          TEST(no_allocation_fails_after_heal),
           TEST(faults_and_failing_allocations_mix))

@@ -568,6 +568,9 @@ static void bqw_46_a_flush_of_a_new_table(void **state)
     pin->value = 0;
     assert_int_equal(flush(kit, S1, 0), PORT_OK);
     assert_int_equal(visible(kit), 1);
+    pin->value = denied;
+    testkit_heal(kit);
+    assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
     testkit_close(kit);
 }
 

@@ -165,10 +165,10 @@ static void draw_course(struct bigquery *state, struct job *job)
 {
     job->length = bigquery_option(state, OPTION_JOB_TIME);
     job->end = JOB_END_SUCCEEDS;
-    if (!state->jobs_healed) {
+    if (!state->healed) {
         job->length = length_of(state);
     }
-    if (!state->jobs_healed && bigquery_option(state, OPTION_JOBS_FAIL) != 0) {
+    if (!state->healed && bigquery_option(state, OPTION_JOBS_FAIL) != 0) {
         job->end = (uint8_t)bigquery_draw(state, SITE_JOB_END);
     }
     job->reports_early = bigquery_draw(state, SITE_JOB_ERRORS) == JOB_ERRORS_EARLY;
@@ -506,7 +506,7 @@ void bigquery_job_event(struct bigquery *state, enum bigquery_event what, uint32
  * others for what begins later. */
 void bigquery_jobs_heal(struct bigquery *state)
 {
-    state->jobs_healed = true;
+    state->healed = true;
     const nanos now = world_now(state->env.world);
     const nanos usual = bigquery_option(state, OPTION_JOB_TIME);
     for (struct job *job = state->unfinished; job != NULL; job = job->next) {

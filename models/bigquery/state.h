@@ -249,7 +249,7 @@ struct bigquery {
     struct job *unfinished;           /* newest first */
     uint32_t unfinished_count;
     uint32_t jobs_named; /* by the service */
-    bool jobs_healed;    /* none fails or takes long without a reason any more */
+    bool healed;         /* no more random refusals, and no more failed or slow jobs */
     struct quota loads;
     struct quota copies;
     struct quota creations; /* of streams */

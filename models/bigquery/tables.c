@@ -38,7 +38,7 @@ bool bigquery_table_answers(struct bigquery *state,
             replies, "Access to the table is denied (or it may not exist)", (struct bytes){0});
         return false;
     }
-    if (propagates && world_now(state->env.world) < table_or_null->denied_until &&
+    if (propagates && !state->healed && world_now(state->env.world) < table_or_null->denied_until &&
         bigquery_draw(state, SITE_PROPAGATION) == PROPAGATION_MASKED) {
         COVER(state->env.world, BIGQUERY_TABLE_DENIED);
         bigquery_refuse(
@@ -176,7 +176,7 @@ static void refuse_second(struct bigquery *state,
                           struct model_replies *replies)
 {
     const nanos age = nanos_sub(world_now(state->env.world), table->created_at);
-    const bool is_race = table->created_at > 0 && age < CREATION_RACE;
+    const bool is_race = !state->healed && table->created_at > 0 && age < CREATION_RACE;
     const uint32_t how =
         is_race ? bigquery_draw(state, SITE_CREATION_RACE) : (uint32_t)CREATION_RACE_EXISTS;
     if (how == CREATION_RACE_EXISTS) {
