@@ -154,6 +154,12 @@ static const struct wiring_rule broker_rules[] = {
      .condition = "offsets in the transaction need each split to reach one subtask, in order",
      .when = "sink.type=broker-consume-produce",
      .set = "engine.routing=forward engine.barriers=-"},
+    {.scope = "stable-offsets",
+     .condition = "with offsets in the transaction, the retry budget outlasts the recovery of "
+                  "pending transactions",
+     .when = "sink.type=broker-consume-produce",
+     .set =
+         "option.retry_max_attempts=- option.retry_initial_backoff=- option.retry_max_backoff=-"},
     {.scope = "one-submission",
      .condition = "with offsets in the transaction, a job is resubmitted only after its old "
                   "processes have stopped",
