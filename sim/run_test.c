@@ -450,7 +450,7 @@ static void no_allocation_fails_after_heal(void **state)
     uint32_t failures = 0;
     for (uint32_t nth = 1; nth < 100; nth++) {
         prepare_any(1);
-        toy.config.safety_bound = MS(300);
+        toy.config.safety_bound = MS(20);
         toy.config.failed_allocation = nth;
         toy_run(&toy);
         const struct journal_entry failed = {.kind = HOST_HALF_FAILED, .code = SINK_REASON_MEMORY};
