@@ -1,9 +1,9 @@
 /* Collects a request with libmicrohttpd and suspends its connection until the backend responds. */
 #include "scenarios/src/serve/net/http.h"
 
+#include "scenarios/src/serve/net/mhd.h"
 #include "sinks/base/list.h"
 
-#include <microhttpd.h>
 #include <stdlib.h>
 #include <strings.h>
 #include <sys/socket.h>
@@ -11,7 +11,8 @@
 
 struct http {
     struct edge *edge;
-    struct MHD_Daemon *daemon;
+    struct mhd mhd;
+    struct MHD_Daemon *daemon; /* NULL until the first connection */
     struct list suspended;
     uint32_t sending_count;
     bool has_work; /* that the descriptor does not show */
@@ -42,7 +43,7 @@ static void queue_end(struct peer *peer, uint32_t status, struct bytes text, str
     if (exchange->is_suspended) {
         exchange->is_suspended = false;
         list_remove(&http->suspended, &exchange->link);
-        MHD_resume_connection(exchange->connection);
+        http->mhd.resume_connection(exchange->connection);
         http->has_work = true;
     }
 }
@@ -61,7 +62,8 @@ static void refuse(struct exchange *exchange, uint32_t status, const char *why)
 
 static const char *header(const struct exchange *exchange, const char *name, const char *fallback)
 {
-    const char *value = MHD_lookup_connection_value(exchange->connection, MHD_HEADER_KIND, name);
+    const char *value =
+        exchange->http->mhd.lookup_connection_value(exchange->connection, MHD_HEADER_KIND, name);
     return value == NULL ? fallback : value;
 }
 
@@ -106,17 +108,18 @@ static void forward(struct exchange *exchange, const char *verb)
 
 static enum MHD_Result send_response(struct exchange *exchange)
 {
-    struct MHD_Response *response = MHD_create_response_from_buffer(
+    const struct mhd *mhd = &exchange->http->mhd;
+    struct MHD_Response *response = mhd->create_response_from_buffer(
         exchange->response.size, exchange->response.data, MHD_RESPMEM_PERSISTENT);
     if (response == NULL) {
         return MHD_NO;
     }
-    (void)MHD_add_response_header(response, "Content-Type", "application/json; charset=UTF-8");
+    (void)mhd->add_response_header(response, "Content-Type", "application/json; charset=UTF-8");
     const enum MHD_Result result =
         edge_flush(exchange->http->edge)
-            ? MHD_queue_response(exchange->connection, exchange->status, response)
+            ? mhd->queue_response(exchange->connection, exchange->status, response)
             : MHD_NO;
-    MHD_destroy_response(response);
+    mhd->destroy_response(response);
     return result;
 }
 
@@ -161,7 +164,7 @@ static enum MHD_Result on_request(void *context,
     }
     exchange->is_suspended = true;
     list_push_back(&http->suspended, &exchange->link);
-    MHD_suspend_connection(connection);
+    http->mhd.suspend_connection(connection);
     return MHD_YES;
 }
 
@@ -198,9 +201,18 @@ struct http *http_create(struct edge *edge)
     struct http *http = memory_take(sizeof(*http));
     http->edge = edge;
     list_init(&http->suspended);
-    const unsigned timeout_s = (unsigned)((edge->stall_timeout + NANOS_PER_S - 1) / NANOS_PER_S);
+    return http;
+}
+
+static bool start(struct http *http)
+{
+    if (!mhd_load(&http->mhd)) {
+        return false;
+    }
+    const unsigned timeout_s =
+        (unsigned)((http->edge->stall_timeout + NANOS_PER_S - 1) / NANOS_PER_S);
     /* clang-format off */
-    http->daemon = MHD_start_daemon(
+    http->daemon = http->mhd.start_daemon(
         MHD_USE_NO_LISTEN_SOCKET | MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL,
         on_request, http,
         MHD_OPTION_URI_LOG_CALLBACK, on_target, http,
@@ -209,11 +221,7 @@ struct http *http_create(struct edge *edge)
         MHD_OPTION_CONNECTION_TIMEOUT, timeout_s,
         MHD_OPTION_END);
     /* clang-format on */
-    if (http->daemon == NULL) {
-        free(http);
-        return NULL;
-    }
-    return http;
+    return http->daemon != NULL;
 }
 
 void http_destroy(struct http *http)
@@ -224,17 +232,26 @@ void http_destroy(struct http *http)
         queue_end(
             &exchange->peer, MHD_HTTP_SERVICE_UNAVAILABLE, (struct bytes){0}, (struct bytes){0});
     }
-    MHD_stop_daemon(http->daemon);
+    if (http->daemon != NULL) {
+        http->mhd.stop_daemon(http->daemon);
+    }
     free(http);
 }
 
 void http_adopt(struct http *http, int socket)
 {
+    if (http->daemon == NULL && !start(http)) {
+        edge_refused(http->edge,
+                     "a connection was closed: the HTTP server cannot start (is " MHD_LIBRARY
+                     " installed?)");
+        (void)close(socket);
+        return;
+    }
     struct sockaddr_storage address;
     socklen_t size = sizeof(address);
     if (getpeername(socket, (struct sockaddr *)&address, &size) != 0) {
         (void)close(socket);
-    } else if (MHD_add_connection(http->daemon, socket, (struct sockaddr *)&address, size) !=
+    } else if (http->mhd.add_connection(http->daemon, socket, (struct sockaddr *)&address, size) !=
                MHD_YES) {
         edge_refused(http->edge, "a connection was closed: too many are open");
     }
@@ -243,20 +260,26 @@ void http_adopt(struct http *http, int socket)
 
 int http_descriptor(const struct http *http)
 {
-    return MHD_get_daemon_info(http->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
+    return http->daemon == NULL
+               ? -1
+               : http->mhd.get_daemon_info(http->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
 }
 
 nanos http_delay(const struct http *http)
 {
+    if (http->daemon == NULL) {
+        return TIME_NEVER;
+    }
     MHD_UNSIGNED_LONG_LONG delay_ms = 0;
-    return http->has_work || MHD_get_timeout(http->daemon, &delay_ms) == MHD_YES ? MS(delay_ms)
-                                                                                 : TIME_NEVER;
+    return http->has_work || http->mhd.get_timeout(http->daemon, &delay_ms) == MHD_YES
+               ? MS(delay_ms)
+               : TIME_NEVER;
 }
 
 void http_run(struct http *http)
 {
     http->has_work = false;
-    (void)MHD_run(http->daemon);
+    (void)http->mhd.run(http->daemon);
 }
 
 bool http_is_sending(const struct http *http)

@@ -6,14 +6,13 @@
 
 struct http;
 
-/* NULL if the system refuses. */
 struct http *http_create(struct edge *edge);
 void http_destroy(struct http *http);
 
 /* Take over a connected socket, or close it if there are too many. */
 void http_adopt(struct http *http, int socket);
 
-/* Call http_run when the descriptor is readable, or after the delay, which may be TIME_NEVER. */
+/* Call http_run when the descriptor (-1: none) is readable, or after the delay (or TIME_NEVER). */
 int http_descriptor(const struct http *http);
 nanos http_delay(const struct http *http);
 void http_run(struct http *http);

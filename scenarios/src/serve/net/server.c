@@ -262,9 +262,6 @@ static const char *serve(struct server *server)
 static enum status run_listening(struct server *server)
 {
     server->http = http_create(&server->edge);
-    if (server->http == NULL) {
-        return fail("start", "the HTTP server", errno);
-    }
     const enum status status = start_client(server);
     const char *outcome = status == STATUS_OK ? serve(server) : "the command could not be started";
     for (size_t i = 0; i < server->connection_count; i++) {
