@@ -119,12 +119,14 @@ static const char *allowed_values(enum option_id id)
     case OPTION_EXPECT:
     case OPTION_GUARANTEE:
     case OPTION_DESTINATION:
+    case OPTION_COMPARE:
     case OPTION_FAULTS:
     case OPTION_HISTORY:
     case OPTION_MAX_MEMORY:
     case OPTION_FUZZ:
     case OPTION_STRICT:
     case OPTION_TRACE:
+    case OPTION_ALLOW_KEYLESS:
     case OPTION_NO_REDUCE:
     case OPTION_ONLY:
     case OPTION_BREAK:
@@ -246,6 +248,8 @@ static bool take(struct options *options, enum option_id id, const char *value)
         return take_text(value, &options->guarantee);
     case OPTION_DESTINATION:
         return take_text(value, &options->destination);
+    case OPTION_COMPARE:
+        return take_text(value, &options->compare);
     case OPTION_FAULTS:
         return take_text(value, &options->faults);
     case OPTION_HISTORY:
@@ -303,6 +307,7 @@ static bool take(struct options *options, enum option_id id, const char *value)
     case OPTION_NONE:
     case OPTION_STRICT:
     case OPTION_TRACE:
+    case OPTION_ALLOW_KEYLESS:
     case OPTION_NO_REDUCE:
     case OPTION_BREAK:
     case OPTION_QUICK:

@@ -62,6 +62,7 @@ struct options {
     const char *expect;
     const char *guarantee;
     const char *destination;
+    const char *compare;
     const char *faults;
     const char *history;
     const char *max_memory;

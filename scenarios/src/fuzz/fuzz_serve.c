@@ -11,11 +11,12 @@
 
 #include <stdlib.h>
 
-#define OPEN     0xfc
-#define CLOSE    0xfd
-#define NEXT     '\xfe'
-#define CALLS    8u
-#define EXPECTED BYTES_LITERAL("{\"id\":\"a\"}\n{\"id\":\"b\"}\n")
+#define OPEN  0xfc
+#define CLOSE 0xfd
+#define NEXT  '\xfe'
+#define CALLS 8u
+#define EXPECTED                                                                                   \
+    BYTES_LITERAL("{\"id\":\"a\",\"v\":[{\"t\":\"2026-01-01\"}]}\n{\"id\":\"b\",\"v\":1.5}\n")
 
 struct client {
     struct peer peer; /* first */
@@ -104,10 +105,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         return 0;
     }
     const uint64_t seed = data[0];
-    json_t *settings = json_pack("{s:{},s:s,s:s,s:s}",
+    json_t *settings = json_pack("{s:{},s:s,s:s,s:s,s:s}",
                                  "scenario",
                                  "key",
                                  "id",
+                                 "compare",
+                                 "id,v,v=id",
                                  "guarantee",
                                  "exactly-once",
                                  "max-memory",

@@ -82,10 +82,29 @@ pick(void *context, const struct choice_site *site, lane who, uint32_t ordinal, 
     return fault_plan_pick(&backend->plan, request, number, site, mask);
 }
 
+static void keep_value(struct backend *backend, struct bytes value, uint64_t digest)
+{
+    const struct bytes key = {(const uint8_t *)&digest, sizeof(digest)};
+    uint64_t index = BUFFER_COUNT(&backend->values, struct bytes);
+    if (!map_get(&backend->value_indexes, key, &index)) {
+        backend->is_over_limit |= map_set(&backend->value_indexes, key, index) != ERR_OK;
+        value.data = memcpy(arena_take(&backend->arena, value.size), value.data, value.size);
+        *BUFFER_ADD(&backend->values, struct bytes) = value;
+    }
+}
+
+struct bytes backend_value(const struct backend *backend, uint64_t digest)
+{
+    const struct bytes key = {(const uint8_t *)&digest, sizeof(digest)};
+    uint64_t index = 0;
+    const bool is_kept = map_get(&backend->value_indexes, key, &index);
+    CHECK(is_kept);
+    return *BUFFER_AT(&backend->values, struct bytes, (size_t)index);
+}
+
 static record_id
 identify(void *context, struct bytes value, uint64_t digest, struct world_guesses *guesses)
 {
-    (void)digest;
     (void)guesses;
     struct backend *backend = context;
     struct text_pool scratch = {0};
@@ -95,6 +114,9 @@ identify(void *context, struct bytes value, uint64_t digest, struct world_guesse
     backend->is_over_limit |= key.size > 0 && id == 0;
     if (id != 0) {
         records_at(&backend->records, id)->last_request = current_request(backend);
+        if (backend->settings->compared_count > 0) {
+            keep_value(backend, value, digest);
+        }
     }
     text_pool_fini(&scratch);
     return id;
@@ -164,6 +186,7 @@ static bool prepare(struct backend *backend, struct scenario_fault *fault)
                        (settings->memory_max + HEADROOM) >> 20);
         return false;
     }
+    backend->records.keeps_rows = settings->compared_count > 0;
     backend->plan.seed = settings->seed;
     backend->plan.draws = settings->draws_faults;
     return true;
@@ -180,6 +203,7 @@ struct backend *backend_create(json_t *json,
     backend->unfinished_or_null = "the history ends before the client finished";
     backend->allocator = (struct allocator){&backend->arena, allocate, release};
     map_init(&backend->notes, &backend->allocator);
+    map_init(&backend->value_indexes, &backend->allocator);
     records_init(&backend->records, &backend->allocator);
     fault_plan_init(&backend->plan, &backend->allocator);
     calls_init(backend);
@@ -210,6 +234,7 @@ void backend_destroy(struct backend *backend)
     fault_plan_fini(&backend->plan);
     records_fini(&backend->records);
     buffer_fini(&backend->destination_names);
+    buffer_fini(&backend->values);
     text_pool_fini(&backend->scratch);
     text_pool_fini(&backend->texts);
     backend_unmap_arena(&backend->arena);

@@ -76,6 +76,8 @@ struct backend {
     struct pool call_pool;
     struct map destinations; /* name to an index of destination_names */
     struct buffer destination_names;
+    struct map value_indexes;    /* digest to an index of values */
+    struct buffer values;        /* struct bytes in the arena */
     struct arena_array requests; /* struct served_request by the link's number */
     const struct served_request *sending_or_null;
     struct text_pool scratch; /* emptied after each input */
@@ -98,6 +100,9 @@ nanos backend_next_due(struct backend *backend);
 
 /* The request with a number from the journal; its method is NULL if there is none. */
 const struct served_request *backend_request(const struct backend *backend, uint32_t number);
+
+/* A record as it was stored, by its digest in the journal. Values are kept only for --compare. */
+struct bytes backend_value(const struct backend *backend, uint64_t digest);
 
 /* An arena whose pages cost nothing until they are used. False if there is no address space. */
 MUST_USE bool backend_map_arena(struct arena *arena, size_t soft_cap);

@@ -39,19 +39,29 @@ bool destinations_select(const struct backend *backend, const struct journal_ent
     return wanted.size == 0;
 }
 
-void destinations_add(struct destinations *set,
-                      const struct backend *backend,
-                      const struct journal_entry *entry)
+bool destinations_contain(const struct destinations *set,
+                          const struct backend *backend,
+                          const struct journal_entry *entry)
 {
     const struct served_destination found = destination_of(backend, entry);
     for (uint32_t i = 0; i < set->count; i++) {
         if (bytes_equal(set->items[i].path, found.path) &&
             bytes_equal(set->items[i].table, found.table)) {
-            return;
+            return true;
         }
     }
+    return false;
+}
+
+void destinations_add(struct destinations *set,
+                      const struct backend *backend,
+                      const struct journal_entry *entry)
+{
+    if (destinations_contain(set, backend, entry)) {
+        return;
+    }
     if (set->count < ARRAY_COUNT(set->items)) {
-        set->items[set->count++] = found;
+        set->items[set->count++] = destination_of(backend, entry);
     } else {
         set->has_more = true;
     }

@@ -160,11 +160,9 @@ static void complete_checkpoint(struct replay *replay, uint32_t covered_count)
 static void
 play_effect(struct replay *replay, struct journal_entry entry, struct judgement *judgement)
 {
-    const bool is_write = evidence_is_write(&entry);
     if (entry.record == 0) {
-        judgement->keyless_writes += is_write && entry.value != 0;
         entry.value = 0;
-    } else if (is_write) {
+    } else if (evidence_is_write(&entry)) {
         destinations_add(&judgement->judged, replay->backend, &entry);
         judgement->writes++;
         judgement->services |= UINT32_C(1) << entry.service;
@@ -196,6 +194,20 @@ static void play_journal(struct replay *replay, struct judgement *judgement)
         }
         if (next != NULL) {
             complete_checkpoint(replay, next->covered_count);
+        }
+    }
+}
+
+/* An entry without a value is about a table or a stream. */
+static void count_keyless(const struct backend *backend, struct judgement *judgement)
+{
+    for (uint32_t position = 0; position < backend->world.journal->count; position++) {
+        const struct journal_entry *entry = journal_at(backend->world.journal, position);
+        if (evidence_is_write(entry) && entry->record == 0 && entry->value != 0 &&
+            evidence_includes(backend, entry)) {
+            judgement->keyless_writes++;
+            judgement->stray_writes += backend->settings->destination_or_null != NULL ||
+                                       destinations_contain(&judgement->judged, backend, entry);
         }
     }
 }
@@ -240,6 +252,7 @@ bool evidence_judge(const struct backend *backend, bool is_complete, struct judg
     choose_oracles(replay, is_complete, judgement);
     start_job(replay, judgement);
     play_journal(replay, judgement);
+    count_keyless(backend, judgement);
     if (is_complete && backend->records.expected.size > 0) {
         judge_end(&replay->judge, RUN_END_COMPLETE);
     }

@@ -21,6 +21,7 @@ struct judgement {
     uint32_t result_count;
     uint32_t writes;         /* of records, at the judged destination */
     uint32_t keyless_writes; /* values without the key field, which are not judged */
+    uint32_t stray_writes;   /* those of them that are where the records belong */
     uint32_t missing_count;
     uint32_t duplicated_count;
     uint32_t services;            /* bit per service that stored a record */

@@ -22,6 +22,7 @@ void records_fini(struct records *records)
     buffer_fini(&records->items);
     buffer_fini(&records->expected);
     buffer_fini(&records->checkpoints);
+    text_pool_fini(&records->rows);
 }
 
 record_id records_intern(struct records *records, struct bytes key)
@@ -72,8 +73,11 @@ bool records_read_file(struct text_pool *pool, const char *path_or_null, struct 
     return true;
 }
 
-static enum err
-expect_one(struct records *records, struct reader *reader, struct bytes key, uint32_t number)
+static enum err expect_one(struct records *records,
+                           struct reader *reader,
+                           struct bytes key,
+                           struct bytes row,
+                           uint32_t number)
 {
     const record_id id = records_intern(records, key);
     if (id == 0) {
@@ -94,6 +98,7 @@ expect_one(struct records *records, struct reader *reader, struct bytes key, uin
         return err;
     }
     records_at(records, id)->is_expected = true;
+    records_at(records, id)->row = records->keeps_rows ? text_copy(&records->rows, row) : NULL;
     *BUFFER_ADD(&records->expected, record_id) = id;
     return ERR_OK;
 }
@@ -116,8 +121,11 @@ enum err records_expect(struct records *records,
     }
     for (uint32_t i = 0; err == ERR_OK && i < file.count; i++) {
         const struct sink_record *record = &file.records[i];
-        err =
-            expect_one(records, &reader, key_or_null != NULL ? record->key : record->value, i + 1);
+        err = expect_one(records,
+                         &reader,
+                         key_or_null != NULL ? record->key : record->value,
+                         record->value,
+                         i + 1);
     }
     for (uint32_t i = BUFFER_COUNT(&records->expected, record_id);
          err != ERR_OK && i > count_before;

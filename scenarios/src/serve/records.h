@@ -9,6 +9,7 @@
 #include "sinks/base/map.h"
 
 struct served_record {
+    const char *row;       /* the expected JSON, if rows are kept */
     uint32_t covered_rank; /* its place among the checkpointed records, from 1; 0: none */
     uint32_t last_request; /* from which a model accepted it; 0: none */
     bool is_expected;
@@ -26,6 +27,8 @@ struct records {
     struct buffer expected;    /* record_id, in the user's order */
     struct buffer checkpoints; /* struct served_checkpoint */
     uint32_t covered_count;
+    bool keeps_rows; /* set before records_expect */
+    struct text_pool rows;
 };
 
 void records_init(struct records *records, const struct allocator *allocator);
@@ -43,6 +46,11 @@ struct bytes records_key(const struct records *records, record_id id);
 static inline struct served_record *records_at(const struct records *records, record_id id)
 {
     return BUFFER_AT(&records->items, struct served_record, id - 1);
+}
+
+static inline struct bytes records_row(const struct records *records, record_id id)
+{
+    return bytes_of_text(records_at(records, id)->row);
 }
 
 /* Read the file of --expect, if there is one. False after a line on standard error. */

@@ -97,7 +97,7 @@ static void print_names(const char *title, struct lines names, struct text_pool 
 
 static void print_oracles(const struct served_verdict *verdict, struct text_pool *pool)
 {
-    print_names("judged by key:", verdict->judged, pool);
+    print_names("judged:", verdict->judged, pool);
     for (size_t i = 0; i < verdict->reasons.count; i++) {
         const char *reason = verdict->reasons.items[i];
         struct lines names = {0};

@@ -3,6 +3,7 @@
 #include "scenarios/src/serve/settings.h"
 
 #include "scenarios/src/load/scenario_build.h"
+#include "scenarios/src/serve/words.h"
 #include "scenarios/src/wiring/catalogue.h"
 
 #include <inttypes.h>
@@ -32,6 +33,8 @@ static void put_text(json_t *json, const char *key, const char *text_or_null)
 void served_settings_override(json_t *json, const struct options *options)
 {
     put_text(json, "key", options->key);
+    put_text(json, "compare", options->compare);
+    put_text(json, "allow-keyless", option_is_given(options, OPTION_ALLOW_KEYLESS) ? "yes" : NULL);
     put_text(json, "guarantee", options->guarantee);
     put_text(json, "destination", options->destination);
     put_text(json, "faults", options->faults);
@@ -78,6 +81,34 @@ static enum err read_guarantee(struct reader *reader, struct served_settings *se
                                         "at-least-once, effectively-once, exactly-once");
 }
 
+static enum err read_compared(struct reader *reader, struct served_settings *settings)
+{
+    const char *list = text_of(settings->json, "compare");
+    if (list == NULL) {
+        return ERR_OK;
+    }
+    if (settings->key_or_null == NULL) {
+        return reader_say(reader, ERR_INVALID, "--compare", "needs --key");
+    }
+    struct bytes rest = bytes_of_text(list);
+    struct compared_field *fields =
+        text_memory(&settings->texts, rest.size / 2 + 1, sizeof(*fields));
+    settings->compared = fields;
+    do {
+        (void)words_skip(&rest, " ");
+        const struct bytes item = words_split(&rest, ',');
+        struct bytes stored_name = item;
+        const struct bytes name = words_split(&stored_name, '=');
+        stored_name = name.size == item.size ? name : stored_name;
+        if (name.size == 0 || stored_name.size == 0) {
+            return reader_reject(reader, ERR_INVALID, "--compare", list, "FIELD[=STORED_NAME],...");
+        }
+        fields[settings->compared_count++] = (struct compared_field){
+            text_copy(&settings->texts, name), text_copy(&settings->texts, stored_name)};
+    } while (rest.size > 0);
+    return ERR_OK;
+}
+
 static enum err read_flags(struct reader *reader, struct served_settings *settings)
 {
     json_t *json = settings->json;
@@ -105,7 +136,9 @@ static enum err read_flags(struct reader *reader, struct served_settings *settin
     settings->faults = faults == NULL || strcmp(faults, "none") == 0 ? "" : faults;
     settings->key_or_null = text_of(json, "key");
     settings->destination_or_null = text_of(json, "destination");
-    return read_guarantee(reader, settings);
+    settings->allows_keyless = text_of(json, "allow-keyless") != NULL;
+    const enum err err = read_compared(reader, settings);
+    return err == ERR_OK ? read_guarantee(reader, settings) : err;
 }
 
 static enum err
@@ -210,4 +243,5 @@ enum err served_settings_init(struct served_settings *settings,
 void served_settings_fini(struct served_settings *settings)
 {
     scenario_give_all(&settings->memory);
+    text_pool_fini(&settings->texts);
 }

@@ -7,6 +7,11 @@
 #include "scenarios/src/load/scenario_reader.h"
 #include "scenarios/src/serve/services/service.h"
 
+struct compared_field {
+    const char *name; /* in the expected records */
+    const char *stored_name;
+};
+
 struct served_settings {
     json_t *json;
     uint64_t seed;
@@ -15,12 +20,16 @@ struct served_settings {
     const char *faults; /* the script; may be empty */
     const char *key_or_null;
     const char *destination_or_null;
+    const struct compared_field *compared;
+    size_t compared_count;
+    bool allows_keyless;
     enum sink_guarantee guarantee;
     enum profile profile;
     struct fault_menu menu;
     size_t memory_max;
     const struct sink_option_value *model_options[SERVED_COUNT];
     struct scenario_store memory; /* private */
+    struct text_pool texts;       /* private */
 };
 
 /* Put what the command line says into the object, over what is there. */

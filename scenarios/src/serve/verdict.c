@@ -1,11 +1,14 @@
 /* Decides what the findings of the oracles amount to. */
 #include "scenarios/src/serve/verdict.h"
 
+#include "scenarios/src/serve/comparison.h"
 #include "scenarios/src/serve/evidence.h"
 #include "scenarios/src/serve/timeline.h"
 #include "scenarios/src/serve/words.h"
 
 #include <inttypes.h>
+
+#define VALUE_ORACLE "value-intact" /* which a wrong field breaks */
 
 void lines_add(struct lines *lines, struct text_pool *pool, const char *text)
 {
@@ -84,11 +87,29 @@ static const char *why_incomplete(const struct backend *backend,
     if (judgement->writes == 0) {
         return "no record was stored";
     }
+    if (judgement->stray_writes > 0 && !backend->settings->allows_keyless) {
+        return text_format(pool,
+                           "%" PRIu32
+                           " of the writes to the destination had no key and may be corrupt "
+                           "records; if they are markers or deletes, add --allow-keyless",
+                           judgement->stray_writes);
+    }
+    const char *unknown = comparison_unknown_field(backend);
+    if (unknown != NULL) {
+        return text_format(
+            pool, "no expected record has the field \"%s\"; check --compare", unknown);
+    }
     if (backend->has_refused_control) {
         return "a request to the control endpoint was refused";
     }
     const char *unfired = fault_plan_unfired(&backend->plan);
     return unfired == NULL ? NULL : text_format(pool, "the scripted fault %s never fired", unfired);
+}
+
+static const char *record_name(const struct backend *backend, record_id id, struct text_pool *pool)
+{
+    return text_format(
+        pool, "record \"%s\"", words_printable(pool, records_key(&backend->records, id)));
 }
 
 /* Oracles number records, which users know by key, and name attempts, which a socket does not show. */
@@ -110,10 +131,7 @@ static void describe_violation(const struct backend *backend,
     if (result->record == 0) {
         return;
     }
-    verdict->subject =
-        text_format(pool,
-                    "record \"%s\"",
-                    words_printable(pool, records_key(&backend->records, result->record)));
+    verdict->subject = record_name(backend, result->record, pool);
     if (result->finding.subject_kind != SUBJECT_RECORD) {
         verdict->message =
             text_format(pool,
@@ -149,6 +167,43 @@ static void list_oracles(const struct backend *backend,
                 describe_violation(backend, result, pool, verdict);
             }
         }
+    }
+}
+
+/* A client that did not finish might still have updated its rows. */
+static void judge_fields(const struct backend *backend,
+                         bool is_complete,
+                         struct text_pool *pool,
+                         struct served_verdict *verdict)
+{
+    const char *obstacle = backend->settings->compared_count == 0
+                               ? "only keys were compared; see --compare"
+                           : backend->records.expected.size == 0 ? "needs the expected records"
+                           : !is_complete                        ? "needs a client that finished"
+                                                                 : NULL;
+    if (obstacle != NULL) {
+        lines_add(&verdict->not_judged, pool, "field values");
+        lines_add(&verdict->reasons, pool, obstacle);
+        return;
+    }
+    struct lines names = {0};
+    for (size_t i = 0; i < backend->settings->compared_count; i++) {
+        lines_add(&names, pool, backend->settings->compared[i].name);
+    }
+    lines_add(&verdict->notes,
+              pool,
+              text_format(pool, "compared fields: %s", lines_join(names, pool, ", ")));
+    const struct mismatch mismatch = comparison_find_mismatch(backend, pool);
+    if (mismatch.record == 0 || lines_contain(verdict->broken, VALUE_ORACLE)) {
+        return;
+    }
+    lines_add(&verdict->broken, pool, VALUE_ORACLE);
+    if (verdict->broken.count == 1) {
+        verdict->verdict = REPORT_FAILS;
+        verdict->subject = record_name(backend, mismatch.record, pool);
+        verdict->message =
+            text_format(pool, "corrupt data: %s: %s", verdict->subject, mismatch.text);
+        timeline_of_record(backend, mismatch.record, pool, verdict);
     }
 }
 
@@ -211,6 +266,7 @@ verdict_judge(const struct backend *backend, const char *unfinished_or_null, str
     verdict.message = why_unusable(backend, judgement, pool);
     if (verdict.message == NULL) {
         list_oracles(backend, judgement, pool, &verdict);
+        judge_fields(backend, unfinished_or_null == NULL, pool, &verdict);
         if (judgement->judged.count > 1) {
             lines_add(
                 &verdict.notes, pool, "all destinations under --destination were judged as one");

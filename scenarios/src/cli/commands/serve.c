@@ -191,6 +191,8 @@ static const char *repeat_command(struct serving *serving)
         {"--max-memory ", options->max_memory},
         {"--expect ", options->expect},
         {"--key ", options->key},
+        {"--compare ", options->compare},
+        {"", option_is_given(options, OPTION_ALLOW_KEYLESS) ? "--allow-keyless" : NULL},
         {"--guarantee ", options->guarantee},
         {"--destination ", options->destination},
         {"--seed ",

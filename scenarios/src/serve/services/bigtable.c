@@ -5,29 +5,41 @@
 #include "scenarios/src/serve/words.h"
 #include "sinks/port/bigtable.h"
 
-static bool is_column(const struct bigtable_set_cell *cell, const char *name)
+static bool is_column(struct bytes family, struct bytes qualifier, const char *name)
 {
-    struct bytes qualifier = bytes_of_text(name);
-    return bytes_equal(cell->column_qualifier, qualifier) ||
-           (bytes_equal(cell->family_name, words_split(&qualifier, ':')) &&
-            bytes_equal(cell->column_qualifier, qualifier));
+    struct bytes rest = bytes_of_text(name);
+    return bytes_equal(qualifier, rest) ||
+           (bytes_equal(family, words_split(&rest, ':')) && bytes_equal(qualifier, rest));
 }
 
-/* The field is "row_key", a column qualifier or "family:qualifier". */
+/* The field is "row_key", a column qualifier or "family:qualifier". Its last mutation counts. */
+static struct stored_field
+record_field(struct text_pool *scratch, struct bytes value, const char *field)
+{
+    const struct bigtable_entry *entry = service_parse(scratch, &bigtable_entry_message, value);
+    if (entry != NULL && strcmp(field, "row_key") == 0) {
+        return (struct stored_field){entry->row_key, true};
+    }
+    for (uint32_t i = entry == NULL ? 0 : entry->mutations.count; i > 0; i--) {
+        const struct bigtable_mutation *mutation = entry->mutations.items[i - 1];
+        const struct bigtable_set_cell *set = mutation->set_cell;
+        const struct bigtable_delete_from_column *deleted = mutation->delete_from_column;
+        if (set != NULL && is_column(set->family_name, set->column_qualifier, field)) {
+            return (struct stored_field){set->value, true};
+        }
+        if (deleted != NULL && is_column(deleted->family_name, deleted->column_qualifier, field)) {
+            return (struct stored_field){.data = BYTES_LITERAL("null")};
+        }
+    }
+    return (struct stored_field){0};
+}
+
 static struct bytes
 record_key(struct text_pool *scratch, struct bytes value, const char *field_or_null)
 {
-    const struct bigtable_entry *entry = service_parse(scratch, &bigtable_entry_message, value);
-    if (entry != NULL && (field_or_null == NULL || strcmp(field_or_null, "row_key") == 0)) {
-        return entry->row_key;
-    }
-    for (uint32_t i = 0; entry != NULL && i < entry->mutations.count; i++) {
-        const struct bigtable_mutation *mutation = entry->mutations.items[i];
-        if (mutation->set_cell != NULL && is_column(mutation->set_cell, field_or_null)) {
-            return mutation->set_cell->value;
-        }
-    }
-    return (struct bytes){0};
+    const struct stored_field key =
+        record_field(scratch, value, field_or_null == NULL ? "row_key" : field_or_null);
+    return key.is_raw ? key.data : (struct bytes){0};
 }
 
 static const struct served_api apis[] = {
@@ -46,4 +58,6 @@ const struct served_service served_bigtable = {
     .write_methods = "MutateRow MutateRows CheckAndMutateRow ReadModifyWriteRow",
     .destination_segments = 6,
     .record_key = record_key,
+    .record_field = record_field,
+    .updates = UPDATES_FIELDS,
 };

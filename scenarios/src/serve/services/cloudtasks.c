@@ -72,5 +72,6 @@ const struct served_service served_cloudtasks = {
     .write_methods = "CreateTask",
     .destination_segments = 6,
     .record_key = service_json_key,
+    .record_field = service_json_field,
     .ignored_fields_note = ignored_fields_note,
 };

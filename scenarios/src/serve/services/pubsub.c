@@ -5,6 +5,17 @@
 #include "scenarios/src/serve/words.h"
 #include "sinks/port/pubsub.h"
 
+static const struct bytes *attribute_of(const struct pubsub_message *message, const char *name)
+{
+    for (uint32_t i = 0; i < message->attributes.count; i++) {
+        const struct pubsub_message_attributes_entry *attribute = message->attributes.items[i];
+        if (words_equal(attribute->key, name)) {
+            return &attribute->value;
+        }
+    }
+    return NULL;
+}
+
 /* The field is an attribute or, if there is none of that name, a field of the JSON data. */
 static struct bytes
 record_key(struct text_pool *scratch, struct bytes value, const char *field_or_null)
@@ -13,13 +24,19 @@ record_key(struct text_pool *scratch, struct bytes value, const char *field_or_n
     if (message == NULL) {
         return (struct bytes){0};
     }
-    for (uint32_t i = 0; field_or_null != NULL && i < message->attributes.count; i++) {
-        const struct pubsub_message_attributes_entry *attribute = message->attributes.items[i];
-        if (words_equal(attribute->key, field_or_null)) {
-            return attribute->value;
-        }
-    }
-    return service_json_key(scratch, message->data, field_or_null);
+    const struct bytes *attribute =
+        field_or_null == NULL ? NULL : attribute_of(message, field_or_null);
+    return attribute != NULL ? *attribute : service_json_key(scratch, message->data, field_or_null);
+}
+
+static struct stored_field
+record_field(struct text_pool *scratch, struct bytes value, const char *field)
+{
+    const struct pubsub_message *message = service_parse(scratch, &pubsub_message_message, value);
+    CHECK(message != NULL);
+    const struct bytes *attribute = attribute_of(message, field);
+    return attribute != NULL ? (struct stored_field){*attribute, true}
+                             : service_json_field(scratch, message->data, field);
 }
 
 static const struct served_api apis[] = {
@@ -37,4 +54,5 @@ const struct served_service served_pubsub = {
     .write_methods = "Publish",
     .destination_segments = 4,
     .record_key = record_key,
+    .record_field = record_field,
 };

@@ -123,23 +123,30 @@ static struct bytes without_blanks(struct text_pool *scratch, struct bytes json)
     return byte_writer_view(&writer);
 }
 
-/* The key is cut out of the text, because a parsed number may have been rounded. */
+/* The field is cut out of the text, because a parsed number may have been rounded. */
+struct stored_field
+service_json_field(struct text_pool *scratch, struct bytes json, const char *field)
+{
+    json_t *parsed = parse_json(json);
+    struct stored_field found = {0};
+    if (json_is_object(parsed)) {
+        found.data = json_row_field(without_blanks(scratch, json), field);
+    }
+    json_decref(parsed);
+    return found;
+}
+
 struct bytes
 service_json_key(struct text_pool *scratch, struct bytes json, const char *field_or_null)
 {
     if (field_or_null == NULL) {
         return json;
     }
-    json_t *parsed = parse_json(json);
-    struct bytes key = {0};
-    if (json_is_object(parsed)) {
-        key = json_row_field(without_blanks(scratch, json), field_or_null);
-    }
-    json_decref(parsed);
+    struct bytes key = service_json_field(scratch, json, field_or_null).data;
     if (key.size == 0 || key.data[0] != '"') {
         return words_equal(key, "null") ? (struct bytes){0} : key;
     }
-    parsed = parse_json(key);
+    json_t *parsed = parse_json(key);
     key = json_string_bytes(parsed);
     key.data = (const uint8_t *)text_copy(scratch, key);
     json_decref(parsed);

@@ -4,6 +4,7 @@
 #define SCENARIOS_SRC_SERVE_SERVICES_SERVICE_H
 
 #include "scenarios/src/cli/text.h"
+#include "scenarios/src/serve/values.h"
 #include "sim/model.h"
 
 #include <jansson.h>
@@ -41,6 +42,13 @@ struct rest_call {
     uint64_t context; /* handed to rest_response */
 };
 
+/* What a later write can do to a stored record. */
+enum served_updates {
+    UPDATES_NONE = 0,
+    UPDATES_ROWS,   /* WORLD_REPLACED replaces the whole row */
+    UPDATES_FIELDS, /* a resource is a row, and a write changes the fields that it has */
+};
+
 struct served_service {
     const struct model_type *model;
     const struct served_api *apis; /* ends with a zeroed one */
@@ -53,6 +61,11 @@ struct served_service {
     struct bytes (*record_key)(struct text_pool *scratch,
                                struct bytes value,
                                const char *field_or_null);
+    /* A field of a stored record that has a key. */
+    struct stored_field (*record_field)(struct text_pool *scratch,
+                                        struct bytes value,
+                                        const char *field);
+    enum served_updates updates;
     /* The following may be NULL. */
     /* Where requests name only a database: the table of a resource in the journal. */
     struct bytes (*table_of)(struct bytes resource);
@@ -105,6 +118,10 @@ const void *
 service_parse(struct text_pool *scratch, const struct port_message *message, struct bytes encoded);
 struct bytes
 service_encode(struct text_pool *scratch, const struct port_message *message, const void *value);
+
+/* A record_field for a JSON object. */
+struct stored_field
+service_json_field(struct text_pool *scratch, struct bytes json, const char *field);
 
 /* A record_key for a JSON object: a string's content, or the text of any other value. */
 struct bytes
