@@ -52,7 +52,9 @@
     "\n<projects/p/datasets/d/tables/t/streams/_default>\x22<\n<\n<\n<R>" \
     "\x12<\n<id>\x18\1\x20\1\x28\x09>\x12<\n<n>\x18\2\x20\1\x28\3>" fields ">>\x12<\n<" row ">>>|"
 #define INSERT(n) APPEND("", "\n<a>\x10" n)
-#define CHANGE(n) APPEND("\x12<\n<_CHANGE_TYPE>\x18\3\x20\1\x28\x09>", "\n<a>\x10" n "\x1a<UPSERT>")
+#define CHANGE(n) CHANGE_OF("UPSERT", n)
+#define CHANGE_OF(type, n) \
+    APPEND("\x12<\n<_CHANGE_TYPE>\x18\3\x20\1\x28\x09>", "\n<a>\x10" n "\x1a<" type ">")
 /* clang-format on */
 
 /* Each length takes two bytes, which protobuf allows. */
@@ -200,6 +202,9 @@ static void a_keyless_write_among_the_records_is_no_pass(void **state)
         PUBLISH("\n<" RIGHT ">") PUBLISH("\n<?>"),
         BIGQUERY("") INSERT("\1") APPEND("", "\x10\1"),
         BIGTABLE PUT("r", EARLY, "1") MUTATE("s", SET(LATE, "n", "1")),
+        BIGTABLE PUT("r", EARLY, "1") MUTATE("r", DELETE_ROW),
+        BIGQUERY(PRIMARY_KEY) CHANGE("\1") CHANGE_OF("DELETE", "\1"),
+        SPANNER COMMIT(UPSERT, ROW("1")) COMMIT("\x2a", "\n<T>\x12<\n<\n<\x1a<a>>>>"),
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         gives((struct options){0}, cases[i], REPORT_INCONCLUSIVE, "1 of the writes");
@@ -215,6 +220,9 @@ static void keyless_writes_elsewhere_are_lawful(void **state)
     (void)state;
     const char *requests = QUEUE("q") QUEUE("r") TASK("q", RIGHT) TASK("r", "done");
     passes(requests);
+    passes(BIGTABLE PUT(
+        "r", EARLY, "1") "/google.bigtable.admin.v2.BigtableTableAdmin/DeleteTable \n<" INSTANCE
+                         "/tables/t>|");
     gives((struct options){.destination = LOCATION}, requests, REPORT_INCONCLUSIVE, "had no key");
     passes(SPANNER COMMIT(UPSERT, ROW("1")) COMMIT(UPSERT, "\n<Ledger>\x12<k>\x1a<\n<\x1a<7>>>"));
 }

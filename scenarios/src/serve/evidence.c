@@ -2,6 +2,7 @@
 #include "scenarios/src/serve/evidence.h"
 
 #include "sim/judge/oracle_ledger.h"
+#include "sinks/port/bigquery.h"
 
 #include <stdlib.h>
 
@@ -198,13 +199,24 @@ static void play_journal(struct replay *replay, struct judgement *judgement)
     }
 }
 
-/* An entry without a value is about a table or a stream. */
+/* A write that stores no record. Deleting a row is one, which Spanner reports as a write already.
+ * Other entries without a value are about a table or a stream. */
+static bool is_keyless(const struct backend *backend, const struct journal_entry *entry)
+{
+    if (entry->kind == WORLD_REMOVED) {
+        return entry->service == SERVED_INDEX_bigtable
+                   ? entry->request != 0
+                   : backend_request(backend, entry->request)->method ==
+                         &bigquery_append_rows_method;
+    }
+    return evidence_is_write(entry) && entry->record == 0 && entry->value != 0;
+}
+
 static void count_keyless(const struct backend *backend, struct judgement *judgement)
 {
     for (uint32_t position = 0; position < backend->world.journal->count; position++) {
         const struct journal_entry *entry = journal_at(backend->world.journal, position);
-        if (evidence_is_write(entry) && entry->record == 0 && entry->value != 0 &&
-            evidence_includes(backend, entry)) {
+        if (is_keyless(backend, entry) && evidence_includes(backend, entry)) {
             judgement->keyless_writes++;
             judgement->stray_writes += backend->settings->destination_or_null != NULL ||
                                        destinations_contain(&judgement->judged, backend, entry);

@@ -20,7 +20,7 @@ struct judgement {
     struct oracle_result results[ORACLE_MAX]; /* the guarantee's own oracle first */
     uint32_t result_count;
     uint32_t writes;         /* of records, at the judged destination */
-    uint32_t keyless_writes; /* values without the key field, which are not judged */
+    uint32_t keyless_writes; /* deletes and values without the key field, which are not judged */
     uint32_t stray_writes;   /* those of them that are where the records belong */
     uint32_t missing_count;
     uint32_t duplicated_count;

@@ -89,9 +89,8 @@ static const char *why_incomplete(const struct backend *backend,
     }
     if (judgement->stray_writes > 0 && !backend->settings->allows_keyless) {
         return text_format(pool,
-                           "%" PRIu32
-                           " of the writes to the destination had no key and may be corrupt "
-                           "records; if they are markers or deletes, add --allow-keyless",
+                           "%" PRIu32 " of the writes to the destination had no key or deleted a "
+                                      "row; if that is intended, add --allow-keyless",
                            judgement->stray_writes);
     }
     const char *unknown = comparison_unknown_field(backend);
@@ -237,7 +236,7 @@ static void describe_run(const struct backend *backend,
         lines_add(&verdict->notes, pool, text_copy(pool, note));
     }
     if (judgement->keyless_writes > 0) {
-        lines_add(&verdict->notes, pool, "some stored values have no key and were not judged");
+        lines_add(&verdict->notes, pool, "writes without a key and deletes were not judged");
     }
 }
 
