@@ -15,6 +15,8 @@ enum field {
     FIELD_INDEX_NAME,
     FIELD_ORDINAL_POSITION,
     FIELD_SPANNER_TYPE,
+    FIELD_COLUMN_ORDERING,
+    FIELD_CELLS_MUTATED,
     FIELD_COUNT,
 };
 
@@ -27,7 +29,9 @@ static const char *const field_names[FIELD_COUNT] = {"1",
                                                      "column_name",
                                                      "index_name",
                                                      "ordinal_position",
-                                                     "spanner_type"};
+                                                     "spanner_type",
+                                                     "column_ordering",
+                                                     "cells_mutated"};
 
 struct query {
     struct spanner *model;
@@ -80,7 +84,28 @@ static struct bytes spell_type(struct model_scratch *scratch, const struct colum
     return scratch_join(scratch, bytes_of_text(name), bytes_of_text(has_length ? "(MAX)" : ""));
 }
 
-/* As an outer join gives them: a table without key columns has one row of NULLs. */
+static void list_columns(struct query *query, const struct table *table)
+{
+    struct model_scratch *scratch = &query->model->scratch;
+    const struct column **columns =
+        SP_NEW(query->model, const struct column *, table->column_count);
+    for (const struct column *column = table->columns; column != NULL; column = column->next) {
+        columns[column->position] = column;
+    }
+    for (uint32_t i = 0; i < table->column_count; i++) {
+        const struct column *column = columns[i];
+        const struct bytes type = spell_type(scratch, column);
+        set(query, FIELD_COLUMN_NAME, column->name);
+        set(query,
+            FIELD_SPANNER_TYPE,
+            column->is_array ? scratch_format(scratch, "ARRAY<%.*s>", FORMAT_BYTES(type)) : type);
+        set(query,
+            FIELD_CELLS_MUTATED,
+            scratch_format(scratch, "%" PRIu32, column->index_count + 1));
+        emit(query);
+    }
+}
+
 static void list_key_columns(struct query *query, const struct table *table)
 {
     struct model_scratch *scratch = &query->model->scratch;
@@ -88,8 +113,15 @@ static void list_key_columns(struct query *query, const struct table *table)
         set(query, FIELD_COLUMN_NAME, table->key.columns[i]->name);
         set(query, FIELD_ORDINAL_POSITION, scratch_format(scratch, "%" PRIu32, i + 1));
         set(query, FIELD_SPANNER_TYPE, spell_type(scratch, table->key.columns[i]));
+        set(query, FIELD_COLUMN_ORDERING, bytes_of_text(table->key.descending[i] ? "DESC" : "ASC"));
         emit(query);
     }
+}
+
+/* As an outer join gives them: a table without key columns has one row of NULLs. */
+static void list_tables(struct query *query, const struct table *table)
+{
+    list_key_columns(query, table);
     if (table->key.count == 0) {
         query->row[FIELD_COLUMN_NAME] = &sp_null;
         query->row[FIELD_ORDINAL_POSITION] = &sp_null;
@@ -112,16 +144,26 @@ static const struct view views[] = {
     {"tables",
      {"index_name = 'primary_key'", "index_type = 'primary_key'"},
      COLUMN_FIELDS | 1u << FIELD_ORDINAL_POSITION | 1u << FIELD_SPANNER_TYPE,
+     list_tables},
+    {"index_columns",
+     {"index_name = 'primary_key'", "index_type = 'primary_key'"},
+     COLUMN_FIELDS | 1u << FIELD_COLUMN_ORDERING,
      list_key_columns},
+    {"columns",
+     {"count ( * ) as indices", "count ( 1 ) as indices"},
+     COLUMN_FIELDS | 1u << FIELD_SPANNER_TYPE | 1u << FIELD_CELLS_MUTATED,
+     list_columns},
 };
 
 static bool select_field(struct query *query, struct sql_tokens *tokens)
 {
+    (void)sql_accept(tokens, "( 1 + coalesce ( t . indices , 0 ) ) as"); /* Beam's cells_mutated */
     struct bytes name = sql_take(tokens);
     name = sql_accept(tokens, ".") ? sql_take(tokens) : name;
     for (uint32_t field = 0; field < FIELD_COUNT && query->count < FIELD_COUNT; field++) {
         if (spanner_names_equal(name, bytes_of_text(field_names[field]))) {
-            const bool is_number = field == FIELD_ONE || field == FIELD_ORDINAL_POSITION;
+            const bool is_number = field == FIELD_ONE || field == FIELD_ORDINAL_POSITION ||
+                                   field == FIELD_CELLS_MUTATED;
             query->selected[query->count++] = (struct column){
                 .name = field == FIELD_ONE ? (struct bytes){0} : name,
                 .position = field,
@@ -155,12 +197,19 @@ static const struct view *recognise(struct query *query, struct bytes sql)
             return NULL;
         }
     } while (sql_accept(&tokens, ","));
-    if (!sql_accept(&tokens, "from information_schema .")) {
+    if (sql_accept(&tokens, "from ( select")) { /* the view of a subquery counts */
+        while (!sql_accept(&tokens, "from information_schema .")) {
+            if (sql_take(&tokens).size == 0) {
+                return NULL;
+            }
+        }
+    } else if (!sql_accept(&tokens, "from information_schema .")) {
         return tokens.current.size == 0 ? &select_one : NULL;
     }
     for (size_t i = 0; i < ARRAY_COUNT(views); i++) {
-        if (sql_accept(&tokens, views[i].from)) {
-            return has_condition(tokens, &views[i]) ? &views[i] : NULL;
+        struct sql_tokens rest = tokens;
+        if (sql_accept(&rest, views[i].from) && has_condition(rest, &views[i])) {
+            return &views[i];
         }
     }
     return NULL;

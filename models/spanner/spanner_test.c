@@ -320,6 +320,19 @@ static void schema_changes_respect_stored_rows(void **state)
                           "WHERE INDEX_NAME != 'PRIMARY_KEY'")};
     assert_int_equal(testkit_call(f->kit, &spanner_execute_sql_method, &query), PORT_OK);
     assert_rows(f, ((const struct spanner_result_set *)f->kit->payload)->rows, "by_n,t");
+    query.sql = BYTES_LITERAL("SELECT table_name, column_name, column_ordering FROM "
+                              "information_schema.index_columns WHERE index_name = 'PRIMARY_KEY'");
+    assert_int_equal(testkit_call(f->kit, &spanner_execute_sql_method, &query), PORT_OK);
+    assert_rows(f,
+                ((const struct spanner_result_set *)f->kit->payload)->rows,
+                "c,k,ASC c,v,DESC g,k,ASC g,v,DESC s,k,ASC t,k,ASC u,k,ASC");
+    query.sql = BYTES_LITERAL(
+        "SELECT column_name, (1 + COALESCE(t.indices, 0)) AS cells_mutated FROM (SELECT * FROM "
+        "information_schema.columns) JOIN (SELECT COUNT(*) AS indices) t");
+    assert_int_equal(testkit_call(f->kit, &spanner_execute_sql_method, &query), PORT_OK);
+    assert_rows(f,
+                ((const struct spanner_result_set *)f->kit->payload)->rows,
+                "k,1 v,1 k,1 v,1 k,1 v,1 k,1 v,1 n,2 k,1 v,1");
     query.sql = BYTES_LITERAL("SELECT 1 FROM t");
     assert_int_equal(testkit_call(f->kit, &spanner_execute_sql_method, &query), PORT_UNIMPLEMENTED);
 }
