@@ -18,6 +18,8 @@
 
 #define PUBSUB(method) "/google.pubsub.v1.Publisher/" method " \n<projects/p/topics/top>"
 #define PUBLISH(message) PUBSUB("CreateTopic") "|" PUBSUB("Publish") "\x12<" message ">|"
+#define POST(message) PUBSUB("CreateTopic") \
+    "|POST\n/v1/projects/p/topics/top:publish\n\n{\"messages\": [" message "]}|"
 
 #define INSTANCE "projects/p/instances/i"
 #define BIGTABLE "/google.bigtable.admin.v2.BigtableTableAdmin/CreateTable \n<" INSTANCE ">" \
@@ -144,6 +146,15 @@ static void every_appended_copy_must_be_right(void **state)
     fails(BIGQUERY("") INSERT("\2") INSERT("\1"), "is \"2\"");
 }
 
+static void publishing_over_rest_keeps_data_and_attributes(void **state)
+{
+    (void)state;
+    passes(POST("{\"attributes\": {\"id\": \"a\", \"n\": \"1\"}}"));
+    fails(POST("{\"data\": \"eyJpZCI6ImEiLCJuIjoiPz8_fn5-In0\"}"), "is \"???~~~\"");
+    fails(POST("{\"data\": \"eyJpZCI6ImEiLCJuIjoiPz8/fn5+In0=\"}"), "is \"???~~~\"");
+    gives((struct options){0}, POST("{\"data\": \"a b\"}"), REPORT_INCONCLUSIVE, "no write");
+}
+
 static void the_last_update_of_a_row_counts(void **state)
 {
     (void)state;
@@ -242,6 +253,7 @@ static void a_malformed_field_list_is_refused(void **state)
 
 TEST_MAIN(comparison,
           TEST(every_appended_copy_must_be_right),
+          TEST(publishing_over_rest_keeps_data_and_attributes),
           TEST(the_last_update_of_a_row_counts),
           TEST(the_newest_cell_of_each_row_counts),
           TEST(only_the_named_fields_at_the_destination_count),

@@ -1,7 +1,7 @@
 /* Serves Pub/Sub's publisher API, and enough of the subscriber API to read back with Pull. */
 #include "models/pubsub/pubsub.h"
 
-#include "scenarios/src/serve/services/service.h"
+#include "scenarios/src/serve/services/pubsub_rest.h"
 #include "scenarios/src/serve/words.h"
 #include "sinks/port/pubsub.h"
 
@@ -55,4 +55,6 @@ const struct served_service served_pubsub = {
     .destination_segments = 4,
     .record_key = record_key,
     .record_field = record_field,
+    .rest_request = pubsub_rest_request,
+    .rest_response = pubsub_rest_response,
 };
