@@ -204,7 +204,8 @@ static struct round measure(struct bench *bench, const struct scenario *scenario
  * "cloudtasks_exactly_once_ending". */
 static const char *metric_name(struct bench *bench, const char *scenario, const char *ending)
 {
-    const size_t size = strlen(scenario) - strlen("-bench");
+    const char *suffix = strstr(scenario, "-bench");
+    const size_t size = suffix == NULL ? strlen(scenario) : (size_t)(suffix - scenario);
     char *name = text_format(&bench->session->texts, "%.*s_%s", (int)size, scenario, ending);
     for (char *at = name; *at != '\0'; at++) {
         if (*at == '/' || *at == '-') {
@@ -392,8 +393,14 @@ static enum status bench_scenarios(struct bench *bench)
 
 static enum status bench_all(struct bench *bench, const struct options *options)
 {
-    bench_simulator(bench);
-    const enum status status = bench_scenarios(bench);
+    enum status status = STATUS_OK;
+    if (options->argument_count == 0) {
+        bench_simulator(bench);
+        status = bench_scenarios(bench);
+    }
+    for (size_t i = 0; i < options->argument_count && status == STATUS_OK; i++) {
+        status = bench_scenario(bench, options->arguments[i]);
+    }
     if (status != STATUS_OK) {
         return status;
     }
