@@ -171,10 +171,12 @@ NOINLINE static void tell_chains(const struct sched_wheel *wheel,
 
 /* Let the tape choose from the tie set and make what the chosen one overtakes due at its time. The walk
  * may have found the second event of the set; if it has not, there may be none. */
-NOINLINE static uint32_t ties_choose(struct sched *sched, struct tie_walk walk, bool found)
+NOINLINE static uint32_t
+ties_choose(struct sched *sched, nanos limit, uint32_t walked_to, uint32_t looked, bool found)
 {
     struct sched_wheel *wheel = sched->wheel;
     const uint32_t first = wheel->nodes[NEAR].next;
+    struct tie_walk walk = {limit, wheel->payloads[first - NODE_FIRST].node, walked_to, looked};
     uint32_t ties[SCHED_TIE_MAX] = {first};
     uint32_t count = 1;
     while (count < SCHED_TIE_MAX && (found || ties_advance(wheel, &walk))) {
@@ -221,7 +223,7 @@ static uint32_t choose(struct sched *sched)
         (void)choice_pick(sched->choice, &sched_sites[0], lane_make(LANE_RUN, 0), 3);
         return first;
     }
-    return ties_choose(sched, walk, found == TIE_NEXT);
+    return ties_choose(sched, walk.limit, walk.place, walk.looked, found == TIE_NEXT);
 }
 
 /* --- interface ------------------------------------------------------------------------------ */

@@ -122,7 +122,7 @@ void world_publish(struct world *world, nanos now, uint32_t kind, uint64_t diges
 /* Append to the journal with time filled in, and fold all of it into the trace's digest. The
  * journal's listener is called before it returns. Inline, so that an entry is made in its place and
  * fields that are not set cost nothing. */
-static inline void world_note(struct world *world, struct journal_entry entry)
+static SPECIALISED void world_note(struct world *world, struct journal_entry entry)
 {
     CHECK(entry.kind != JOURNAL_NONE);
     CHECK(entry.kind < JOURNAL_KIND_COUNT);

@@ -607,7 +607,7 @@ static inline sched_handle job_schedule(
 {
     return sched_at(job->world->sched, due, node, WORLD_EVENT(DISPATCH_ENGINE, what), a, b);
 }
-static inline void job_note(struct job *job, struct journal_entry entry)
+static SPECIALISED void job_note(struct job *job, struct journal_entry entry)
 {
     world_note(job->world, entry);
 }

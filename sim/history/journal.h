@@ -246,7 +246,7 @@ static inline void journal_publish(struct journal *journal)
 }
 
 /* Field by field: where the entry is made in the same function, no copy of it is ever made. */
-static inline void journal_copy(struct journal_entry *to, const struct journal_entry *from)
+static SPECIALISED void journal_copy(struct journal_entry *to, const struct journal_entry *from)
 {
     to->time = from->time;
     to->kind = from->kind;
@@ -268,7 +268,7 @@ static inline void journal_copy(struct journal_entry *to, const struct journal_e
 /* All of an entry but its time, which the trace takes by itself. Narrow fields share words; each word
  * has an odd factor of its own, so that the products run side by side and those of fields that are
  * not set cost nothing; the trace does the mixing. */
-static inline uint64_t journal_digest(const struct journal_entry *entry)
+static SPECIALISED uint64_t journal_digest(const struct journal_entry *entry)
 {
     const uint64_t who = entry->kind | (uint64_t)entry->code << 8 | (uint64_t)entry->lane << 16 |
                          (uint64_t)entry->attempt << 32 | (uint64_t)entry->service << 48;
