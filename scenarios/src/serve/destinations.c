@@ -10,7 +10,7 @@ static struct served_destination destination_of(const struct backend *backend,
     const struct served_service *service = served_services[entry->service];
     const struct served_request *request = backend_request(backend, entry->request);
     const struct bytes resource = entry->resource == 0
-                                      ? (struct bytes){0}
+                                      ? bytes_of_text("")
                                       : world_resource_name(&backend->world, entry->resource);
     if (service->table_of != NULL && request->method != NULL) {
         return (struct served_destination){bytes_of_text(request->destination),

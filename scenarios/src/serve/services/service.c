@@ -144,7 +144,7 @@ service_json_key(struct text_pool *scratch, struct bytes json, const char *field
     }
     struct bytes key = service_json_field(scratch, json, field_or_null).data;
     if (key.size == 0 || key.data[0] != '"') {
-        return words_equal(key, "null") ? (struct bytes){0} : key;
+        return words_equal(key, "null") ? bytes_of_text("") : key;
     }
     json_t *parsed = parse_json(key);
     key = json_string_bytes(parsed);

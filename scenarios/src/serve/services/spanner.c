@@ -48,7 +48,7 @@ static struct bytes
 record_key(struct text_pool *scratch, struct bytes value, const char *field_or_null)
 {
     const struct spanner_value *cell = cell_of(scratch, value, field_or_null);
-    return cell == NULL ? (struct bytes){0} : cell->string_value;
+    return cell != NULL ? cell->string_value : (struct bytes){0};
 }
 
 static void print_scalar(const struct spanner_value *cell, struct byte_writer *json)
