@@ -15,7 +15,8 @@ timestamp = -1 if sys.argv[1:] == ["server-time"] else 1000
 
 def entry_of(order: Order) -> dict[str, object]:
     cell = {"family_name": "f", "timestamp_micros": timestamp}
-    columns = {b"id": order["id"], b"json": json.dumps(order)}
+    columns = {name.encode(): str(value) for name, value in order.items()}
+    columns[b"json"] = json.dumps(order)
     return {
         "row_key": order["id"].encode(),
         "mutations": [
