@@ -90,7 +90,7 @@ static const char *why_incomplete(const struct backend *backend,
     if (judgement->stray_writes > 0 && !backend->settings->allows_keyless) {
         return text_format(pool,
                            "%" PRIu32 " of the writes to the destination had no key or deleted a "
-                                      "row; if that is intended, add --allow-keyless",
+                           "row; if that is intended, add --allow-keyless",
                            judgement->stray_writes);
     }
     const char *unknown = comparison_unknown_field(backend);
