@@ -321,6 +321,8 @@ static void on_bounded_answered(const struct retry_budget *budget,
     } else if (is_transient && entry->b != PORT_STREAM_END && streak->request == entry->request) {
         streak->errors++;
         streak->failed_at = entry->time;
+    } else if (entry->code == PORT_NOT_FOUND) {
+        streak->errors = 0; /* after creating the destination, the sink makes a new call */
     }
 }
 

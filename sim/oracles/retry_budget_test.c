@@ -190,8 +190,8 @@ static void another_life_of_an_identity_is_another_account(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-/* The verdict on so many attempts, each of which ends with UNAVAILABLE, under a bound of three. */
-static enum verdict bounded(uint32_t attempts, nanos backoff, uint64_t end)
+/* The verdict on so many attempts under a bound of three. All but the second get UNAVAILABLE. */
+static enum verdict bounded(uint32_t attempts, nanos backoff, uint64_t end, enum port_code second)
 {
     struct kit kit;
     kit_init(&kit, &oracle_retry_budget);
@@ -204,12 +204,13 @@ static enum verdict bounded(uint32_t attempts, nanos backoff, uint64_t end)
                                               .lane = kit_writer,
                                               .request = request,
                                               .value = 7});
-        (void)kit_note(&kit,
-                       (struct journal_entry){.kind = WIRE_ANSWERED,
-                                              .code = PORT_UNAVAILABLE,
-                                              .lane = kit_writer,
-                                              .request = request,
-                                              .b = end});
+        (void)kit_note(
+            &kit,
+            (struct journal_entry){.kind = WIRE_ANSWERED,
+                                   .code = (uint8_t)(request == 2 ? second : PORT_UNAVAILABLE),
+                                   .lane = kit_writer,
+                                   .request = request,
+                                   .b = end});
         kit_wait(&kit, backoff);
     }
     return kit_verdict(&kit);
@@ -218,10 +219,12 @@ static enum verdict bounded(uint32_t attempts, nanos backoff, uint64_t end)
 static void a_bound_limits_attempts_and_backoff_but_not_reconnects(void **state)
 {
     (void)state;
-    assert_int_equal(bounded(3, MS(10), 0), VERDICT_OK);
-    assert_int_equal(bounded(4, MS(10), 0), VERDICT_VIOLATION);
-    assert_int_equal(bounded(2, MS(9), 0), VERDICT_VIOLATION);
-    assert_int_equal(bounded(9, MS(1), PORT_STREAM_END), VERDICT_OK);
+    assert_int_equal(bounded(3, MS(10), 0, PORT_UNAVAILABLE), VERDICT_OK);
+    assert_int_equal(bounded(4, MS(10), 0, PORT_UNAVAILABLE), VERDICT_VIOLATION);
+    assert_int_equal(bounded(2, MS(9), 0, PORT_UNAVAILABLE), VERDICT_VIOLATION);
+    assert_int_equal(bounded(9, MS(1), PORT_STREAM_END, PORT_UNAVAILABLE), VERDICT_OK);
+    assert_int_equal(bounded(5, MS(10), 0, PORT_NOT_FOUND), VERDICT_OK);
+    assert_int_equal(bounded(6, MS(10), 0, PORT_NOT_FOUND), VERDICT_VIOLATION);
 }
 
 TEST_MAIN(oracle_retry_budget,
