@@ -133,7 +133,7 @@ cflags = $(LANGUAGE) $(WARNINGS) $(WARNINGS_$(call family,$1)) \
     $(call options,$1) $(CFLAGS)
 ldflags = $(call options,$1) -Wl,--as-needed $(LDFLAGS)
 LIBRARIES := -ljansson -lsodium -lyaml -lz -lzstd -ldl
-LIBRARIES += $(if $(filter 0,$(SERVER)),,-lnghttp2 -lmicrohttpd)
+LIBRARIES += $(if $(filter 0,$(SERVER)),,-lnghttp2)
 TEST_LIBRARIES := -lcmocka -lavro $(LIBRARIES)
 
 # --- Helpers -----------------------------------------------------------------------------------
