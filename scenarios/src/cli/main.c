@@ -48,7 +48,7 @@
     SWEEP_OPTIONS, OPTION_QUICK, OPTION_SMALL, OPTION_BY_SINK, OPTION_SINK, OPTION_MUTANTS,        \
         OPTION_JUNIT, OPTION_SUMMARY, OPTION_MARKDOWN, OPTION_HTML
 #define JUDGING_OPTIONS                                                                            \
-    OPTION_EXPECT, OPTION_KEY, OPTION_COMPARE, OPTION_ALLOW_KEYLESS, OPTION_GUARANTEE,             \
+    OPTION_EXPECT, OPTION_KEY, OPTION_COMPARE, OPTION_ALLOW_UNJUDGED, OPTION_GUARANTEE,            \
         OPTION_DESTINATION, OPTION_MAX_MEMORY, OPTION_JSON, OPTION_JUNIT, OPTION_SARIF,            \
         OPTION_SUMMARY
 #define SERVE_OPTIONS                                                                              \

@@ -126,7 +126,7 @@ static const char *allowed_values(enum option_id id)
     case OPTION_FUZZ:
     case OPTION_STRICT:
     case OPTION_TRACE:
-    case OPTION_ALLOW_KEYLESS:
+    case OPTION_ALLOW_UNJUDGED:
     case OPTION_NO_REDUCE:
     case OPTION_ONLY:
     case OPTION_BREAK:
@@ -307,7 +307,7 @@ static bool take(struct options *options, enum option_id id, const char *value)
     case OPTION_NONE:
     case OPTION_STRICT:
     case OPTION_TRACE:
-    case OPTION_ALLOW_KEYLESS:
+    case OPTION_ALLOW_UNJUDGED:
     case OPTION_NO_REDUCE:
     case OPTION_BREAK:
     case OPTION_QUICK:

@@ -29,6 +29,7 @@
 #define SET(time, column, value) "\x1a<\n<\n<f>\x12<" column ">\x18" time "\x22<" value ">>>"
 #define PUT(row, time, n) MUTATE(row, SET(time, "id", "a") SET(time, "n", n))
 #define DELETE_ROW "\x1a<\x22<>>"
+#define DELETE_FAMILY "\x1a<\x1a<\n<f>>>"
 #define EARLY "\xe8\x07"
 #define LATE "\xd0\x0f"
 
@@ -81,14 +82,14 @@ static struct bytes with_lengths(struct text_pool *pool, struct bytes source)
     return (struct bytes){data, size};
 }
 
-/* The verdict on requests that each end in '|'. */
+/* The verdict on requests that each end in '|'. options.expect may hold other expected records. */
 static struct served_verdict
 judge(struct text_pool *pool, struct options options, const char *requests)
 {
     json_t *settings = json_pack("{s:{},s:s}", "scenario", "key", "id");
+    const char *expected = options.expect != NULL ? options.expect : "{\"id\": \"a\", \"n\": 1}";
     served_settings_override(settings, &options);
-    struct backend *backend =
-        backend_create(settings, "test", "expected", BYTES_LITERAL("{\"id\": \"a\", \"n\": 1}"));
+    struct backend *backend = backend_create(settings, "test", "expected", bytes_of_text(expected));
     assert_non_null(backend);
     struct bytes rest = bytes_of_text(requests);
     for (uint64_t call = 1; rest.size > 0; call++) {
@@ -214,16 +215,33 @@ static void a_keyless_write_among_the_records_is_no_pass(void **state)
         BIGQUERY("") INSERT("\1") APPEND("", "\x10\1"),
         BIGTABLE PUT("r", EARLY, "1") MUTATE("s", SET(LATE, "n", "1")),
         BIGTABLE PUT("r", EARLY, "1") MUTATE("r", DELETE_ROW),
+        BIGTABLE PUT("r", EARLY, "1") MUTATE("r", DELETE_FAMILY),
         BIGQUERY(PRIMARY_KEY) CHANGE("\1") CHANGE_OF("DELETE", "\1"),
         SPANNER COMMIT(UPSERT, ROW("1")) COMMIT("\x2a", "\n<T>\x12<\n<\n<\x1a<a>>>>"),
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
-        gives((struct options){0}, cases[i], REPORT_INCONCLUSIVE, "1 of the writes");
-        gives((struct options){.given[OPTION_ALLOW_KEYLESS] = true},
+        gives((struct options){0}, cases[i], REPORT_INCONCLUSIVE, "a write to the destination");
+        gives((struct options){.given[OPTION_ALLOW_UNJUDGED] = true},
               cases[i],
               REPORT_NO_VIOLATION,
               "");
     }
+}
+
+static void a_record_that_overwrites_another_is_no_pass(void **state)
+{
+    (void)state;
+    const struct options options = {.key = "n", .expect = "[{\"n\": 1}, {\"n\": 2}]"};
+    static const char *const cases[] = {
+        BIGTABLE PUT("r", EARLY, "1") PUT("r", EARLY, "2"),
+        BIGQUERY(PRIMARY_KEY) CHANGE("\1") CHANGE("\2"),
+        SPANNER COMMIT(UPSERT, ROW("1")) COMMIT(UPSERT, ROW("2")),
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        gives(options, cases[i], REPORT_INCONCLUSIVE, "overwrote another record");
+    }
+    gives(options, BIGTABLE PUT("r", EARLY, "1") PUT("r", LATE, "2"), REPORT_NO_VIOLATION, "");
+    gives(options, BIGQUERY("") INSERT("\1") INSERT("\2"), REPORT_NO_VIOLATION, "");
 }
 
 static void keyless_writes_elsewhere_are_lawful(void **state)
@@ -259,5 +277,6 @@ TEST_MAIN(comparison,
           TEST(only_the_named_fields_at_the_destination_count),
           TEST(the_report_says_that_values_were_not_judged),
           TEST(a_keyless_write_among_the_records_is_no_pass),
+          TEST(a_record_that_overwrites_another_is_no_pass),
           TEST(keyless_writes_elsewhere_are_lawful),
           TEST(a_malformed_field_list_is_refused))

@@ -1,8 +1,8 @@
 /* Builds the source log and the journal that the oracles read. */
 #include "scenarios/src/serve/evidence.h"
 
+#include "scenarios/src/serve/words.h"
 #include "sim/judge/oracle_ledger.h"
-#include "sinks/port/bigquery.h"
 
 #include <stdlib.h>
 
@@ -199,29 +199,53 @@ static void play_journal(struct replay *replay, struct judgement *judgement)
     }
 }
 
-/* A write that stores no record. Deleting a row is one, which Spanner reports as a write already.
- * Other entries without a value are about a table or a stream. */
-static bool is_keyless(const struct backend *backend, const struct journal_entry *entry)
+static bool is_by_write_method(const struct backend *backend, const struct journal_entry *entry)
 {
+    const struct port_method *method = backend_request(backend, entry->request)->method;
+    return method != NULL && words_contain(served_services[entry->service]->write_methods,
+                                           bytes_of_text(method->name));
+}
+
+/* Whether an entry stores a value without a key, deletes data, or destroys another record's data.
+ * last_or_null is the previous write to its resource. Entries without a value are about a table or stream. */
+static bool is_unjudged(const struct backend *backend,
+                        const struct journal_entry *entry,
+                        const struct journal_entry *last_or_null)
+{
+    const bool is_same_record = last_or_null != NULL && last_or_null->record == entry->record;
     if (entry->kind == WORLD_REMOVED) {
-        return entry->service == SERVED_INDEX_bigtable
-                   ? entry->request != 0
-                   : backend_request(backend, entry->request)->method ==
-                         &bigquery_append_rows_method;
+        return is_by_write_method(backend, entry);
+    }
+    if (entry->kind == WORLD_OVERWRITTEN) {
+        return entry->record != 0 && !(is_same_record && last_or_null->request == entry->request);
+    }
+    if (entry->kind == WORLD_REPLACED && served_services[entry->service]->updates == UPDATES_ROWS &&
+        !is_same_record) {
+        return true;
     }
     return evidence_is_write(entry) && entry->record == 0 && entry->value != 0;
 }
 
-static void count_keyless(const struct backend *backend, struct judgement *judgement)
+static void find_unjudged(const struct backend *backend, struct judgement *judgement)
 {
-    for (uint32_t position = 0; position < backend->world.journal->count; position++) {
-        const struct journal_entry *entry = journal_at(backend->world.journal, position);
-        if (is_keyless(backend, entry) && evidence_includes(backend, entry)) {
-            judgement->keyless_writes++;
-            judgement->stray_writes += backend->settings->destination_or_null != NULL ||
-                                       destinations_contain(&judgement->judged, backend, entry);
+    const struct journal *journal = backend->world.journal;
+    struct text_pool pool = {0};
+    const struct journal_entry **last = text_memory(
+        &pool, world_resource_count(&backend->world) + (size_t)1, sizeof(struct journal_entry *));
+    for (uint32_t position = 0; position < journal->count; position++) {
+        const struct journal_entry *entry = journal_at(journal, position);
+        if (is_unjudged(backend, entry, last[entry->resource]) &&
+            destinations_select(backend, entry)) {
+            judgement->has_unjudged = true;
+            judgement->has_unjudged_at_destination |=
+                backend->settings->destination_or_null != NULL ||
+                destinations_contain(&judgement->judged, backend, entry);
+        }
+        if (evidence_is_write(entry)) {
+            last[entry->resource] = entry;
         }
     }
+    text_pool_fini(&pool);
 }
 
 static void collect(const struct replay *replay, struct judgement *judgement)
@@ -264,7 +288,7 @@ bool evidence_judge(const struct backend *backend, bool is_complete, struct judg
     choose_oracles(replay, is_complete, judgement);
     start_job(replay, judgement);
     play_journal(replay, judgement);
-    count_keyless(backend, judgement);
+    find_unjudged(backend, judgement);
     if (is_complete && backend->records.expected.size > 0) {
         judge_end(&replay->judge, RUN_END_COMPLETE);
     }

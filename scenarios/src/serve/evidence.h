@@ -19,9 +19,9 @@ struct oracle_result {
 struct judgement {
     struct oracle_result results[ORACLE_MAX]; /* the guarantee's own oracle first */
     uint32_t result_count;
-    uint32_t writes;         /* of records, at the judged destination */
-    uint32_t keyless_writes; /* deletes and values without the key field, which are not judged */
-    uint32_t stray_writes;   /* those of them that are where the records belong */
+    uint32_t writes;   /* of records, at the judged destination */
+    bool has_unjudged; /* keyless writes, deletes, or overwrites of one record by another */
+    bool has_unjudged_at_destination;
     uint32_t missing_count;
     uint32_t duplicated_count;
     uint32_t services;            /* bit per service that stored a record */

@@ -34,7 +34,8 @@ void served_settings_override(json_t *json, const struct options *options)
 {
     put_text(json, "key", options->key);
     put_text(json, "compare", options->compare);
-    put_text(json, "allow-keyless", option_is_given(options, OPTION_ALLOW_KEYLESS) ? "yes" : NULL);
+    put_text(
+        json, "allow-unjudged", option_is_given(options, OPTION_ALLOW_UNJUDGED) ? "yes" : NULL);
     put_text(json, "guarantee", options->guarantee);
     put_text(json, "destination", options->destination);
     put_text(json, "faults", options->faults);
@@ -136,7 +137,7 @@ static enum err read_flags(struct reader *reader, struct served_settings *settin
     settings->faults = faults == NULL || strcmp(faults, "none") == 0 ? "" : faults;
     settings->key_or_null = text_of(json, "key");
     settings->destination_or_null = text_of(json, "destination");
-    settings->allows_keyless = text_of(json, "allow-keyless") != NULL;
+    settings->allows_unjudged = text_of(json, "allow-unjudged") != NULL;
     const enum err err = read_compared(reader, settings);
     return err == ERR_OK ? read_guarantee(reader, settings) : err;
 }

@@ -22,7 +22,7 @@ struct served_settings {
     const char *destination_or_null;
     const struct compared_field *compared;
     size_t compared_count;
-    bool allows_keyless;
+    bool allows_unjudged;
     enum sink_guarantee guarantee;
     enum profile profile;
     struct fault_menu menu;

@@ -52,7 +52,7 @@ static const char *why_unusable(const struct backend *backend,
         return backend->request_count == 0 ? "no request reached the server"
                                            : "the client sent no write request";
     }
-    if (judgement->writes == 0 && judgement->keyless_writes > 0 && settings->key_or_null != NULL) {
+    if (judgement->writes == 0 && judgement->has_unjudged && settings->key_or_null != NULL) {
         return text_format(
             pool, "no stored record has the field \"%s\"; check --key", settings->key_or_null);
     }
@@ -87,11 +87,9 @@ static const char *why_incomplete(const struct backend *backend,
     if (judgement->writes == 0) {
         return "no record was stored";
     }
-    if (judgement->stray_writes > 0 && !backend->settings->allows_keyless) {
-        return text_format(pool,
-                           "%" PRIu32 " of the writes to the destination had no key or deleted a "
-                           "row; if that is intended, add --allow-keyless",
-                           judgement->stray_writes);
+    if (judgement->has_unjudged_at_destination && !backend->settings->allows_unjudged) {
+        return "a write to the destination had no key, deleted data or overwrote another record; "
+               "if that is intended, add --allow-unjudged";
     }
     const char *unknown = comparison_unknown_field(backend);
     if (unknown != NULL) {
@@ -235,8 +233,8 @@ static void describe_run(const struct backend *backend,
     for (uint32_t cursor = 0; map_next(&backend->notes, &cursor, &note, &unused);) {
         lines_add(&verdict->notes, pool, text_copy(pool, note));
     }
-    if (judgement->keyless_writes > 0) {
-        lines_add(&verdict->notes, pool, "writes without a key and deletes were not judged");
+    if (judgement->has_unjudged) {
+        lines_add(&verdict->notes, pool, "keyless writes, deletes and overwrites were not judged");
     }
 }
 

@@ -192,7 +192,7 @@ static const char *repeat_command(struct serving *serving)
         {"--expect ", options->expect},
         {"--key ", options->key},
         {"--compare ", options->compare},
-        {"", option_is_given(options, OPTION_ALLOW_KEYLESS) ? "--allow-keyless" : NULL},
+        {"", option_is_given(options, OPTION_ALLOW_UNJUDGED) ? "--allow-unjudged" : NULL},
         {"--guarantee ", options->guarantee},
         {"--destination ", options->destination},
         {"--seed ",
