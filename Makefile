@@ -34,12 +34,13 @@ BINARY ?= build/sinkproof
 WERROR ?=
 V ?= 0
 # Unit test to run alone (unit-one), seeds per scenario (determinism; foreign), seconds per fuzz
-# target beyond its corpus (fuzz, fuzz-smoke), seconds after which a unit test counts as hung, and
+# target beyond its corpus (fuzz, fuzz-smoke; check-full), seconds after which a unit test counts as hung, and
 # the same under valgrind.
 T ?=
 N ?= 2000
 N_FOREIGN ?= 200
 TIME ?= 0
+FULL_TIME ?= 60
 M ?= build/mutants.json
 TEST_SECONDS ?= 300
 MEMCHECK_SECONDS ?= 3000
@@ -482,7 +483,8 @@ check: ## install what is missing and run all gates
 	+@MAKE="$(MAKE)" tools/gates setup:full release $(CHECK_STEPS)
 
 check-full: ## the same with 20,000 seeds per claim, fuzzing, cross builds, valgrind; resumes after the steps that passed
-	+@MAKE="$(MAKE)" tools/gates --resume TIME=60 setup:full release $(FULL_STEPS)
+	+@MAKE="$(MAKE)" tools/gates --resume TIME=$(FULL_TIME) N=$(N) N_FOREIGN=$(N_FOREIGN) \
+	    setup:full release $(FULL_STEPS)
 
 man: build/sinkproof ## write into docs/sinkproof.1 what the help says
 	tools/man $<
