@@ -41,7 +41,7 @@ deb: ## build/sinkproof_VERSION_ARCH.deb
 	tools/setup run
 	tools/setup packages dpkg-dev
 	rm -rf build/deb
-	+$(MAKE) --no-print-directory $(ALL_CORES) install DESTDIR=build/deb PREFIX=/usr
+	+$(MAKE) --no-print-directory $(ALL_CORES) install BINARY=build/fast/sinkproof DESTDIR=build/deb PREFIX=/usr
 	tools/package/deb build/deb $(VERSION)
 
 dist: | build/. ## build/sinkproof-VERSION.tar.gz: the sources of the last commit
