@@ -73,6 +73,45 @@ static void write_bytes_as_text(FILE *file, const char *bytes, size_t size)
     }
 }
 
+/* Bytes of the first character; 0 if it must be escaped. */
+static size_t printable_size(const char *text)
+{
+    uint32_t code = 0;
+    const size_t size = escape_read_utf8(text, &code);
+    return code >= ' ' && is_xml_character(code) ? size : 0;
+}
+
+/* The width of as much of a text as fits, which is also written if there is a file. */
+static size_t fit_line(FILE *file_or_null, const char *text, size_t columns)
+{
+    size_t used = 0;
+    while (*text != '\0') {
+        const size_t size = printable_size(text);
+        const size_t width = size == 0 ? ESCAPED_SIZE - 1 : 1;
+        if (used + width > columns) {
+            break;
+        }
+        if (file_or_null != NULL && size == 0) {
+            write_byte_as_text(file_or_null, *text);
+        } else if (file_or_null != NULL) {
+            (void)fwrite(text, 1, size, file_or_null);
+        }
+        used += width;
+        text += size == 0 ? 1 : size;
+    }
+    return used;
+}
+
+size_t escape_terminal(FILE *file, const char *text, size_t columns)
+{
+    if (fit_line(NULL, text, SIZE_MAX) <= columns) {
+        return fit_line(file, text, columns);
+    }
+    const size_t used = fit_line(file, text, columns - 2);
+    (void)fputs("..", file);
+    return used + 2;
+}
+
 static void write_xml(FILE *file, const char *text, bool is_attribute)
 {
     while (*text != '\0') {

@@ -17,6 +17,10 @@ size_t escape_read_utf8(const char *text, uint32_t *code);
 void escape_xml_content(FILE *file, const char *text);
 void escape_xml_attribute(FILE *file, const char *text);
 
+/* One line for a terminal, of at most `columns` characters; a longer one ends in "..". Returns how
+ * many it wrote. */
+size_t escape_terminal(FILE *file, const char *text, size_t columns);
+
 /* Words in a line of Markdown, in a cell of a table as well: one line, no markup. */
 void escape_markdown(FILE *file, const char *text);
 

@@ -1,5 +1,7 @@
 #include "reports/gate.h"
 
+#include "reports/escape.h"
+
 #include <inttypes.h>
 #include <string.h>
 
@@ -39,18 +41,20 @@ static const char *percent_text(uint64_t thousandths, char text[32])
 
 static void print_costs(FILE *file, const struct report_gate *gate)
 {
-    (void)fprintf(file,
-                  "\ncosts \"%s\": %s (digest 0x%016" PRIx64 ")\n",
-                  gate->costs_name,
-                  gate->costs_title,
-                  gate->costs_digest);
+    (void)fputs("\ncosts \"", file);
+    (void)escape_terminal(file, gate->costs_name, SIZE_MAX);
+    (void)fputs("\": ", file);
+    (void)escape_terminal(file, gate->costs_title, SIZE_MAX);
+    (void)fprintf(file, " (digest 0x%016" PRIx64 ")\n", gate->costs_digest);
     for (size_t i = 0; i < gate->cost_count; i++) {
         const struct report_cost *cost = &gate->costs[i];
         (void)fprintf(file, "  %-22s", cost->name);
         for (size_t k = 0; k < cost->value_count; k++) {
             (void)fprintf(file, " %" PRIu64, cost->values[k]);
         }
-        (void)fprintf(file, "\n      %s: %s\n", cost->kind, cost->source);
+        (void)fprintf(file, "\n      %s: ", cost->kind);
+        (void)escape_terminal(file, cost->source, SIZE_MAX);
+        (void)fputc('\n', file);
     }
 }
 

@@ -44,7 +44,14 @@ static size_t line_end(const char *text)
     while (end > WORDS_COLUMN / 2 && text[end] != ' ') {
         end--;
     }
-    return text[end] == ' ' ? end : WORDS_COLUMN;
+    if (text[end] == ' ') {
+        return end;
+    }
+    end = WORDS_COLUMN;
+    while (end > WORDS_COLUMN / 2 && ((unsigned char)text[end] & 0xc0) == 0x80) {
+        end--; /* inside a UTF-8 character */
+    }
+    return end;
 }
 
 static int words_lines(const char *text)

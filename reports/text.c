@@ -1,5 +1,6 @@
 #include "reports/text.h"
 
+#include "reports/escape.h"
 #include "reports/failure.h"
 #include "sinks/base/check.h"
 
@@ -371,16 +372,11 @@ void report_text_explored(FILE *file,
     print_findings(file, run, style);
 }
 
-/* Print at most columns of text, with dots where it was cut, padded. Bytes stand for columns: the
- * texts of claims are ASCII but for a sign or two. */
+/* Print at most columns of text, with dots where it was cut, padded. */
 static void print_cell(FILE *file, const char *text, int columns)
 {
-    const int size = (int)strlen(text);
-    if (size <= columns) {
-        (void)fprintf(file, "%-*s  ", columns, text);
-    } else {
-        (void)fprintf(file, "%.*s..  ", columns - 2, text);
-    }
+    const int used = (int)escape_terminal(file, text, (size_t)columns);
+    (void)fprintf(file, "%*s", columns - used + 2, "");
 }
 
 static void print_what_was_explored(FILE *file, const struct report_claim *claim)

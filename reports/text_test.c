@@ -1,6 +1,6 @@
 /* Reports for a terminal: their length, and that nothing in them breaks a line.
  * link: reports/text reports/explanation reports/records reports/failure sinks/base/sha256
- * link: sinks/base/bytes reports/baseline
+ * link: sinks/base/bytes reports/baseline reports/escape
  */
 #include "reports/text.h"
 
@@ -232,7 +232,7 @@ static void the_matrix_tells_why_a_claim_is_not_as_expected(void **state)
          .why = ""},
         {.id = "A-2",
          .sink = "s",
-         .condition = "c",
+         .condition = "\x1b[32m\néééééééééééééééééééééééééééééé",
          .property = "liveness",
          .expected = REPORT_FAILS,
          .verdict = REPORT_INCONCLUSIVE,
@@ -254,6 +254,7 @@ static void the_matrix_tells_why_a_claim_is_not_as_expected(void **state)
     assert_non_null(file);
     report_text_claims(file, claims, ARRAY_COUNT(claims));
     read_text(file, text);
+    assert_non_null(strstr(text, " \\x1b[32m\\x0aéééééééééééééééééééééééééé..  liveness"));
     assert_non_null(strstr(text, "A-2: not as expected: no witness"));
     assert_non_null(strstr(text, "witness of 1 entry, fault-free run clean, control holds"));
     assert_non_null(strstr(text,
