@@ -5,7 +5,7 @@
  * stuck when its bound has passed or nothing is left to happen. Judged after the heal: restarts that
  * the sink causes are at most as many as allowed, and no checkpoint times out that was triggered
  * after it (one from before may still suffer from the faults; a sink that hangs will hang again).
- * Judged before it: no checkpoint times out that had a fault-free bound without any fault; the restart
+ * Judged always: no checkpoint times out that had a fault-free bound without any fault; the restart
  * that follows would hide the hang.
  *
  * Claims: CT-AL-1, CT-EO-1, CT-EO-19, BQ-EO-1. Mutants that must trip it: an answer that restarts the
@@ -54,8 +54,7 @@ static void on_timeout(const struct liveness *liveness,
     const nanos from = liveness->triggered_at[entry->checkpoint % TRIGGERS];
     const nanos bound = judge->facts->fault_free_bound;
     const bool is_late = liveness->healed && entry->checkpoint > liveness->triggered;
-    const bool had_time =
-        !liveness->healed && bound > 0 && ledger_calm(judge->ledger, from, entry->time) >= bound;
+    const bool had_time = bound > 0 && ledger_calm(judge->ledger, from, entry->time) >= bound;
     if (is_late || had_time) {
         judge_violation(judge,
                         position,

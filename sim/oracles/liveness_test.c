@@ -150,6 +150,11 @@ static void a_checkpoint_must_not_time_out_without_a_fault(void **state)
     time_out(&kit, 1);
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
     assert_int_equal(kit_finding(&kit)->subject, 1);
+
+    prepare_timeout(&kit, false);
+    kit_host(&kit, HOST_HEAL, 0);
+    time_out(&kit, 1);
+    assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
 static void a_fault_may_let_a_checkpoint_time_out(void **state)
