@@ -19,6 +19,10 @@ const struct wiring_rule bigquery_rules[] = {
      .set = "faults.kinds+=resource model.owner_before=-*3|insert_table"},
     {.when = "option.create_disposition=create_never model.table_exists=false",
      .set = "stop_reasons+=service,config,exhausted"},
+    /* The owner then creates it, and a sink that creates no tables does not wait for a new one. */
+    {.when =
+         "option.create_disposition=create_never model.table_exists=false model.owner=adds_column",
+     .set = "stop_reasons+=expired"},
     {.when = "option.allow_new_fields=true", .set = "workload.grows_at=-|1..6*2"},
     {.when = "option.allow_new_fields=false calls!=storage", .set = "workload.grows_at=-*9|1..6"},
     {.when = "option.allow_new_fields=false workload.grows_at>0",
@@ -35,6 +39,12 @@ const struct wiring_rule bigquery_rules[] = {
             "option.retry_max_attempts=-|1..2*2 option.response_timeout=-*2|10s "
             "option.max_retry_duration=-*3|1s..10s option.max_in_flight_bytes=-*2|1..600 "
             "option.min_connections=1|2 option.max_connections=-|@option.min_connections|3"},
+    /* Transient errors of appends that also have rejected rows. */
+    {.when = "model.mishaps=true workload.poison.service>0 $plan!=absorb",
+     .set = "$refusals=no|yes"},
+    {.when = "$refusals=yes",
+     .set = "faults.kinds=order,service,refused faults.cap_total=12 option.retry_max_attempts=1..2 "
+            "option.max_append_bytes=100..600 engine.burst=2..12 profile=observed"},
     {.when = "$redeploy=yes", .set = "next.max_append_bytes=@option.max_append_bytes|1..600"},
     {.when = "has=max_row_bytes $bad=yes", .set = "workload.oversize=-*3|1/5"},
     {.when = "workload.oversize>0 workload.file=''", .set = "option.max_row_bytes=2000"},
@@ -161,6 +171,10 @@ const struct wiring_rule bigquery_rules[] = {
             "engine.downtimes+=before_window option.max_files_per_load=1..2 "
             "option.max_staging_file_bytes=1..400"},
     {.when = "$expires=files|tables", .set = "stop_reasons+=service,exhausted"},
+    /* The staged files outlive these restarts, so the job must recover from expired tables. */
+    {.when = "$expires=tables workload.records<41",
+     .set = "faults.kinds=order,crash engine.downtimes=short engine.restart.delay=1h "
+            "budgets.restarts_after_heal=2"},
 
     /* A job in which these protocols cannot keep their guarantee must be refused. */
     {.when = "guarantee=exactly-once has=allow_field_relaxation",

@@ -33,6 +33,9 @@ const struct wiring_rule bigtable_rules[] = {
     {.when = "option.write_mode=upsert " STABLE_TIMES, .set = "oracles+=effectively-once"},
     {.when = "model.record_aggregator=min|max|hll " STABLE_TIMES,
      .set = "oracles+=effectively-once"},
+    /* Equal records look like versions of one, and a collected one like a duplicate when it returns. */
+    {.when = "model.max_versions=1 has=batch_element_count " STABLE_TIMES,
+     .set = "workload.repeats=- workload.equal_payloads=- workload.empty=-"},
     {.when = "option.write_mode=upsert workload.changes!=upserts " STABLE_TIMES,
      .set = "oracles+=latest-per-key"},
     {.when = "option.write_mode=upsert|keep_latest workload.keys!=shared " STABLE_TIMES,
