@@ -194,6 +194,7 @@ static void set_bounds(const struct fields *fields,
     nanos liveness = nanos_mul(nanos_add(nanos_add(life, lengths->work), paces),
                                (uint64_t)config->facts.restarts_after_heal + 1);
     liveness = nanos_add(liveness, nanos_add(lengths->late_effect, MINUTES(1)));
+    liveness = nanos_add(liveness, nanos_mul(windows->record_work, config->job.log->record_count));
     config->safety_bound = given_or(fields, FIELD_BUDGETS_SAFETY, safety);
     config->facts.liveness_bound = given_or(fields, FIELD_BUDGETS_LIVENESS, liveness);
     config->facts.stall_bound = field_number(fields, FIELD_BUDGETS_STALL);

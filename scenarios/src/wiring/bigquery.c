@@ -208,6 +208,9 @@ static void windows_of_loads(const struct wiring_input *input, struct wiring_win
                                               input->further[0].type->option_count,
                                               input->further[0].options};
     const nanos lifetime = wiring_option(&storage, "object_lifetime", 0);
+    const nanos job = nanos_add(wiring_option(&model, "job_time", 0),
+                                wiring_option(&table, "poll_max_backoff", 0));
+    const uint64_t at_once = wiring_option(&table, "max_jobs_at_once", 1);
     const nanos retention = wiring_option(&model, "job_retention", 0);
     const nanos timeout = wiring_option(&table, "request_timeout", SECONDS(20));
     const uint32_t tables = input->by_split ? wiring_word_count(destinations(input)) : 1;
@@ -222,6 +225,7 @@ static void windows_of_loads(const struct wiring_input *input, struct wiring_win
         .forbidden = forbidden_by(&table, &model),
         .concurrency_max = DELETIONS_AT_ONCE + tables - 1, /* a writer uploads a file per table */
         .commit_lookups = lookups_of(&table, tables),
+        .record_work = nanos_mul(job, 2) / (at_once > 0 ? at_once : 1), /* a load and a copy */
         .resources = {.on_demand = true, .cleans_up = true},
     };
 }

@@ -80,6 +80,7 @@ struct wiring_windows {
     uint32_t opening_calls;   /* one after another, before an attempt's first commit */
     nanos answer_delay;       /* that the service adds to each request with data */
     nanos key_interval;       /* least time between two commit requests for one record key */
+    nanos record_work;        /* that the service may need for each record, besides its requests */
     uint32_t commit_lookups;  /* one after another, of each commit before what it does */
     uint32_t commit_requests; /* of a commit, whatever it holds; 0: one per record */
     bool own_identities; /* a request that commits is of many envelopes, and has its own identity */
