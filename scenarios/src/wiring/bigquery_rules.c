@@ -19,10 +19,10 @@ const struct wiring_rule bigquery_rules[] = {
      .set = "faults.kinds+=resource model.owner_before=-*3|insert_table"},
     {.when = "option.create_disposition=create_never model.table_exists=false",
      .set = "stop_reasons+=service,config,exhausted"},
-    /* The owner then creates it, and a sink that creates no tables does not wait for a new one. */
-    {.when =
-         "option.create_disposition=create_never model.table_exists=false model.owner=adds_column",
-     .set = "stop_reasons+=expired"},
+    {.scope = "table-ready",
+     .condition = "with create_never, nobody creates the table just before it is written",
+     .when = "option.create_disposition=create_never model.table_exists=false",
+     .set = "model.owner=rests"},
     {.when = "option.allow_new_fields=true", .set = "workload.grows_at=-|1..6*2"},
     {.when = "option.allow_new_fields=false calls!=storage", .set = "workload.grows_at=-*9|1..6"},
     {.when = "option.allow_new_fields=false workload.grows_at>0",
@@ -119,6 +119,10 @@ const struct wiring_rule bigquery_rules[] = {
      .set = "model.contract_label_value=pending_00112233445566778899aabbccddeeff"},
     {.when = "$contract=differs", .set = "model.max_staleness=20m model.primary_key=true|false"},
     {.when = "$contract=raced|claimed|differs", .set = "stop_reasons+=config"},
+    {.scope = "reconcile-rate",
+     .condition = "reconciling a table and adding its columns stay within the table update rate",
+     .when = "option.table_contract=reconcile workload.grows_at>0 $plan=absorb",
+     .set = "model.metadata_window=1ms"},
     {.scope = "ordered-changes",
      .condition = "with change_data_capture, the changes of a key come from one split and carry "
                   "sequence numbers",
@@ -171,10 +175,11 @@ const struct wiring_rule bigquery_rules[] = {
             "engine.downtimes+=before_window option.max_files_per_load=1..2 "
             "option.max_staging_file_bytes=1..400"},
     {.when = "$expires=files|tables", .set = "stop_reasons+=service,exhausted"},
-    /* The staged files outlive these restarts, so the job must recover from expired tables. */
+    /* The staged files outlive these restarts, so the job must recover from expired tables. They
+     * expire again in each restart, so every copy may fail once. */
     {.when = "$expires=tables workload.records<41",
      .set = "faults.kinds=order,crash engine.downtimes=short engine.restart.delay=1h "
-            "budgets.restarts_after_heal=2"},
+            "budgets.restarts_after_heal=64"},
 
     /* A job in which these protocols cannot keep their guarantee must be refused. */
     {.when = "guarantee=exactly-once has=allow_field_relaxation",
@@ -207,7 +212,8 @@ const struct wiring_rule bigquery_rules[] = {
     {.scope = "column-during-commit",
      .condition =
          "a column added during a commit through temporary tables may cost one more restart",
-     .when = "option.max_files_per_load<10000 model.owner=adds_column",
+     .when =
+         "option.max_files_per_load<10000 model.owner=adds_column budgets.restarts_after_heal<2",
      .set = "budgets.restarts_after_heal=2"},
     {.scope = "table-kept", .condition = "nobody deletes or recreates a table"},
     {0},
