@@ -21,7 +21,7 @@
 #define TRIGGERS 8 /* more than checkpoints can be under way at once; a power of two */
 
 struct liveness {
-    nanos triggered_at[TRIGGERS]; /* by checkpoint, modulo TRIGGERS */
+    nanos triggered_at[TRIGGERS]; /* by checkpoint, modulo TRIGGERS; the heal resets them */
     uint32_t triggered;           /* highest checkpoint at the heal */
     uint32_t restarts;            /* since the heal, caused by the sink */
     bool healed;
@@ -73,6 +73,10 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
     if (entry->kind == HOST_HEAL) {
         liveness->healed = true;
         liveness->triggered = judge->ledger->triggered;
+        /* Some faults, such as a missing queue, last until now. */
+        for (uint32_t i = 0; i < TRIGGERS; i++) {
+            liveness->triggered_at[i] = entry->time;
+        }
     } else if (entry->kind == HOST_CHECKPOINT_TRIGGERED) {
         liveness->triggered_at[entry->checkpoint % TRIGGERS] = entry->time;
     } else if (entry->kind == HOST_CHECKPOINT_ABORTED) {
