@@ -67,6 +67,19 @@ static bool run_group(struct spanner *model,
            SP_FAIL(model, PORT_DEADLINE_EXCEEDED, "Deadline exceeded.");
 }
 
+/* These cost the client an attempt although the call succeeds. */
+static void note_group_fault(struct spanner *model, uint32_t outcome)
+{
+    if (outcome == GROUP_ABORTED) {
+        model_note_partial_fault(&model->env, model->request, FAULT_REFUSED, PORT_ABORTED);
+    } else if (outcome == GROUP_TIMED_OUT) {
+        model_note_partial_fault(
+            &model->env, model->request, FAULT_AMBIGUOUS, PORT_DEADLINE_EXCEEDED);
+    } else if (outcome == GROUP_OMITTED) {
+        model_note_partial_fault(&model->env, model->request, FAULT_STREAM_CUT, PORT_UNAVAILABLE);
+    }
+}
+
 static bool commit_each(struct spanner *model,
                         const struct database *database,
                         struct port_list groups,
@@ -84,6 +97,7 @@ static bool commit_each(struct spanner *model,
         if (outcome == GROUP_CUT) {
             return SP_FAIL(model, PORT_UNAVAILABLE, "The connection was closed.");
         }
+        note_group_fault(model, outcome);
         if (outcome != GROUP_OMITTED) {
             const bool committed = run_group(model, database, mutations_at(groups, index), outcome);
             report(model, (struct port_i32s){&(int32_t){(int32_t)index}, 1}, committed);

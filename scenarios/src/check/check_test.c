@@ -90,6 +90,14 @@ static void flink_settings_cause_no_false_alarm(void **state)
                   0);
 }
 
+static void rare_lawful_runs_cause_no_false_alarm(void **state)
+{
+    workshop_must(*state,
+                  "for run in \"$ROOT\"/scenarios/corpus/check/*.json; do"
+                  " \"$SINKPROOF\" replay --strict \"$run\" || exit; done",
+                  0);
+}
+
 static void a_baseline_excuses_a_known_failure(void **state)
 {
     workshop_must(
@@ -123,5 +131,6 @@ TEST_MAIN(check,
           IN_WORKSHOP(a_pass_names_its_scope_and_needs_a_written_record),
           IN_WORKSHOP(records_whose_keys_leave_the_scope_are_reported),
           IN_WORKSHOP(flink_settings_cause_no_false_alarm),
+          IN_WORKSHOP(rare_lawful_runs_cause_no_false_alarm),
           IN_WORKSHOP(a_baseline_excuses_a_known_failure),
           IN_WORKSHOP(bad_arguments_are_named))
