@@ -55,7 +55,9 @@ static void on_timeout(const struct liveness *liveness,
     const nanos bound = judge->facts->fault_free_bound;
     const bool is_late = liveness->healed && entry->checkpoint > liveness->triggered;
     const bool had_time = bound > 0 && ledger_calm(judge->ledger, from, entry->time) >= bound;
-    if (is_late || had_time) {
+    /* A pause that the heal cut short may have swallowed the barrier, but it leaves no request open. */
+    const bool is_of_sink = !liveness->healed || judge->ledger->open > 0;
+    if (is_late || (had_time && is_of_sink)) {
         judge_violation(judge,
                         position,
                         SUBJECT_CHECKPOINT,

@@ -152,11 +152,13 @@ static void a_checkpoint_must_not_time_out_without_a_fault(void **state)
     assert_int_equal(kit_finding(&kit)->subject, 1);
 
     prepare_timeout(&kit, false);
+    (void)kit_send(&kit, kit_writer, 0);
     kit_host(&kit, HOST_HEAL, 0);
     time_out(&kit, 1);
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 
     prepare_timeout(&kit, false);
+    (void)kit_send(&kit, kit_writer, 0);
     kit_host(&kit, HOST_HEAL, 0);
     kit_wait(&kit, MINUTES(4));
     time_out(&kit, 1);
