@@ -1008,7 +1008,7 @@ static void a_close_cancels_what_is_on_its_way(void **state)
 static void state_of_another_sink_is_refused(void **state)
 {
     (void)state;
-    struct host host;
+    struct host host = {0};
     prepare();
     assert_int_equal(host_init(&host, &bigquery_at_least_once_writer_half, &user.env), ERR_OK);
     const struct sink_piece piece = {BYTES_LITERAL("piece")};
