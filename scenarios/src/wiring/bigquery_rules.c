@@ -11,7 +11,9 @@ const struct wiring_rule bigquery_rules[] = {
             "model.owner=-*3|adds_column option.create_disposition=-*7|create_never"},
     {.when = "sink.destination=by_split",
      .set = "model.table=" TABLE "{2}*4|" TABLE "{4}*2|" TABLE "{16} workload.splits=2..6*6|16"},
-    {.when = "sink.destination=by_split workload.records>150", .set = "$wide=no|yes"},
+    /* With hardly any retries, one of 150 new tables would fail every attempt and fill the tape. */
+    {.when = "sink.destination=by_split workload.records>150 option.recovery_max_attempts!=1|2|3",
+     .set = "$wide=no|yes"},
     {.when = "$wide=yes",
      .set = "model.table=" TABLE "{150} workload.splits=150 workload.split_skew=-"},
     /* The owner's change must not cost a restart, whichever request it races with. */
