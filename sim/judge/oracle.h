@@ -51,6 +51,7 @@ struct judge_retry_bound {
     uint64_t methods;      /* bit per method id of the target service */
     uint32_t attempts_max; /* 0: no bound */
     nanos backoff_min;
+    bool is_pipelined; /* a request that follows an open one is resent with it, at no cost */
 };
 
 #define JUDGE_RETRY_BOUNDS 2

@@ -49,7 +49,7 @@ struct streak {
     uint32_t *successes;       /* of its sender */
     uint32_t successes_before; /* when the streak began */
     uint32_t errors;
-    uint32_t request; /* the latest attempt, while it has no response */
+    uint32_t request; /* the latest attempt, if its failure would count */
     nanos failed_at;
 };
 
@@ -273,7 +273,8 @@ static void on_bounded_issued(struct retry_budget *budget,
         arena_array_at(&budget->bounded, judge->arena, entry->request, sizeof(struct streak *));
     *place = streak;
     streak->successes = oracle_table_at(&budget->successes, judge->arena, sender, sizeof(uint32_t));
-    streak->request = entry->request;
+    const bool follows = bound->is_pipelined && ledger_lane(judge->ledger, entry->lane)->open > 1;
+    streak->request = follows ? 0 : entry->request;
     if (streak->successes_before != *streak->successes) {
         streak->successes_before = *streak->successes;
         streak->errors = 0;

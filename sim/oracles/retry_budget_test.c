@@ -195,7 +195,7 @@ static enum verdict bounded(uint32_t attempts, nanos backoff, uint64_t end, enum
 {
     struct kit kit;
     kit_init(&kit, &oracle_retry_budget);
-    kit.facts.retry_bounds[0] = (struct judge_retry_bound){UINT64_C(1) << 1, 3, MS(10)};
+    kit.facts.retry_bounds[0] = (struct judge_retry_bound){UINT64_C(1) << 1, 3, MS(10), false};
     kit_start(&kit);
     for (uint32_t request = 1; request <= attempts; request++) {
         (void)kit_note(&kit,

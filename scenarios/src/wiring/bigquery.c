@@ -168,6 +168,7 @@ static void add_retries(const struct sink_option_table *table, struct wiring_win
     windows->retry_bounds[1] = (struct judge_retry_bound){
         .methods = UINT64_C(1) << bigquery_append_rows_method.id,
         .attempts_max = appends < UINT32_MAX ? (uint32_t)appends : UINT32_MAX,
+        .is_pipelined = true,
     };
 }
 

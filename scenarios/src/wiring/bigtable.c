@@ -55,7 +55,8 @@ static void set_retries(const struct sink_option_table *sink, struct wiring_wind
     windows->retry_bounds[0] =
         (struct judge_retry_bound){METHOD(mutate_rows),
                                    (uint32_t)wiring_option(sink, "retry_max_attempts", 0),
-                                   wiring_option(sink, "retry_initial_backoff", 0) / 4 * 3};
+                                   wiring_option(sink, "retry_initial_backoff", 0) / 4 * 3,
+                                   false};
 }
 
 static void set_single_attempt(const struct wiring_input *input, struct wiring_windows *windows)
