@@ -17,7 +17,7 @@ struct model_content model_content_of(const struct model_env *env, struct bytes 
             world->identify(world->identify_context, value, content.digest, &world->guesses);
     }
     /* An empty value is content only if a record is empty. */
-    return value.size == 0 && content.record == 0 ? (struct model_content){0} : content;
+    return value.size == 0 && content.record == 0 ? ((struct model_content){0}) : content;
 }
 
 void model_note(const struct model_env *env, const struct model_effect *effect)

@@ -89,7 +89,7 @@ static struct bytes look_up(const struct parser *parser, struct bytes reference)
     while (at != NULL && !bytes_equal(at->name, name)) {
         at = at->next;
     }
-    return at == NULL ? (struct bytes){0} : at->type;
+    return at == NULL ? ((struct bytes){0}) : at->type;
 }
 
 /* The other branch of a union with null, a type that is no union, or else nothing. */
@@ -97,7 +97,7 @@ static struct bytes without_null(struct bytes type, uint8_t *null_branch)
 {
     struct bytes branches[3] = {{0}};
     if (!span_next_item(&type, &branches[0])) {
-        return span_is(type, ']') ? (struct bytes){0} : type;
+        return span_is(type, ']') ? ((struct bytes){0}) : type;
     }
     if (span_next_item(&type, &branches[1]) && !span_next_item(&type, &branches[2])) {
         for (uint32_t i = 0; i < 2; i++) {

@@ -117,7 +117,7 @@ bool bigquery_exceeds(const struct bigquery *state,
 
 struct bytes bigquery_keep(struct bigquery *state, struct bytes bytes)
 {
-    return bytes.size == 0 ? (struct bytes){0} : scratch_keep(&state->scratch, bytes);
+    return bytes.size == 0 ? ((struct bytes){0}) : scratch_keep(&state->scratch, bytes);
 }
 
 void bigquery_refuse(struct bigquery *state,

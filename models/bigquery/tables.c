@@ -202,7 +202,7 @@ static struct port_texts key_of(const struct bigquery_table *table)
 
 static struct port_list columns_of(const struct bigquery_table *table)
 {
-    return table->schema == NULL ? (struct port_list){0} : table->schema->fields;
+    return table->schema == NULL ? ((struct port_list){0}) : table->schema->fields;
 }
 
 static bool is_valid(const struct bigquery_table *table, struct field_error *error)

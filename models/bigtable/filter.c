@@ -217,7 +217,7 @@ static struct bt_cells scan(struct run *run, const struct bt_filter *filter, str
         if (source->strip_value_transformer || filter->has_label) {
             cell = SCRATCH_NEW(run->scratch, struct bt_cell, 1);
             *cell = *input.items[i];
-            cell->value = source->strip_value_transformer ? (struct bytes){0} : cell->value;
+            cell->value = source->strip_value_transformer ? ((struct bytes){0}) : cell->value;
             cell->label = filter->has_label ? source->apply_label_transformer : cell->label;
         }
         if (passes(filter, &input, i)) {

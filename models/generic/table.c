@@ -117,7 +117,7 @@ static struct named *named(struct table *state, uint32_t name)
 static struct named look_up(const struct table *state, uint32_t name)
 {
     const struct named *found = arena_array_find(&state->names, name, sizeof(struct named));
-    return found == NULL ? (struct named){0} : *found;
+    return found == NULL ? ((struct named){0}) : *found;
 }
 
 static struct unit *unit_of(const struct table *state, uint32_t name)

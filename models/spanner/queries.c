@@ -165,7 +165,7 @@ static bool select_field(struct query *query, struct sql_tokens *tokens)
             const bool is_number = field == FIELD_ONE || field == FIELD_ORDINAL_POSITION ||
                                    field == FIELD_CELLS_MUTATED;
             query->selected[query->count++] = (struct column){
-                .name = field == FIELD_ONE ? (struct bytes){0} : name,
+                .name = field == FIELD_ONE ? ((struct bytes){0}) : name,
                 .position = field,
                 .type = is_number ? SPANNER_INT64 : SPANNER_STRING,
             };

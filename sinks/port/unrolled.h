@@ -185,6 +185,7 @@ static inline void unrolled_clone(const struct port_message *message,
                                   const uint8_t *value,
                                   uint8_t *copy)
 {
+    /* cppcheck-suppress ctunullpointer ; it confuses the functions that one macro line defines */
     memset(copy, 0, message->size);
     EACH_FIELD(message)
     {
@@ -301,6 +302,7 @@ static inline void unrolled_build(const struct port_message *message,
 {
     struct reading at = reading_of(source);
     uint32_t oneofs = 0;
+    /* cppcheck-suppress ctunullpointer ; as in unrolled_clone */
     memset(value, 0, message->size);
     EACH_FIELD(message)
     {

@@ -153,6 +153,7 @@ static uint32_t key_of(const struct workload_options *options, uint32_t index)
     }
     const struct ratio skew = options->key_skew;
     const bool hot = draw(options->seed, STREAM_KEY, index) % skew.denominator < skew.numerator;
+    CHECK(options->key_count > 0);
     return hot ? 0 : index % options->key_count;
 }
 
@@ -212,7 +213,10 @@ static void repeat(const struct source_record *before, struct source_record *rec
 
 static uint32_t split_start(const struct workload_options *options, uint32_t split)
 {
-    if (options->split_skew.numerator > 0 && split < options->split_count) {
+    if (split == options->split_count) {
+        return options->record_count;
+    }
+    if (options->split_skew.numerator > 0) {
         uint32_t start = 0;
         for (uint32_t i = 0; i < split; i++) {
             start += (uint32_t)share_of(options->record_count - start, options->split_skew);

@@ -137,7 +137,7 @@ status_of(struct backend *backend, const struct call *call, const struct port_st
     const struct served_service *service = served_services[call->route.service];
     const struct rpc_status *detail = port_status_detail(status);
     const uint16_t code = port_status_first(status);
-    struct rpc_status result = detail == NULL ? (struct rpc_status){0} : *detail;
+    struct rpc_status result = detail == NULL ? ((struct rpc_status){0}) : *detail;
     result.code = code == PORT_CODE_NONE ? PORT_UNKNOWN : code;
     if (result.message.size == 0) {
         result.message = bytes_of_text(text_format(&backend->scratch,
@@ -202,7 +202,7 @@ void calls_answer(void *context, const struct link_answer *received)
         send_message(backend, call, answer->payload, &status);
     }
     const struct bytes details =
-        status.details.count == 0 ? (struct bytes){0}
+        status.details.count == 0 ? ((struct bytes){0})
                                   : service_encode(&backend->scratch, &rpc_status_message, &status);
     end_call(backend, call, (uint32_t)status.code, status.message, details);
 }

@@ -106,7 +106,7 @@ static void encode_record(const struct wiring_input *input,
                       id, sizeof(id), "%" PRIu32 "-%" PRIu64, record->split, record->position)
                 : record->key),
         poison == POISON_NULL
-            ? (struct spanner_value){.has_null_value = true}
+            ? ((struct spanner_value){.has_null_value = true})
             : spanner_string(poison == POISON_NEGATIVE
                                  ? BYTES_LITERAL("-1")
                                  : format_into(size, sizeof(size), "%zu", record->value.size)),

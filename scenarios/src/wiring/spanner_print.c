@@ -15,7 +15,7 @@ static void print_rows(const char *operation,
     for (uint32_t i = 0; i < rows.count; i++) {
         const struct port_list cells = ((const struct spanner_list_value *)rows.items[i])->values;
         const struct bytes first =
-            cells.count == 0 ? (struct bytes){0}
+            cells.count == 0 ? ((struct bytes){0})
                              : ((const struct spanner_value *)cells.items[0])->string_value;
         format_append(writer, "%s%.*s", i == 0 ? "" : ";", FORMAT_BYTES(first));
     }
