@@ -54,6 +54,8 @@
 #define APPEND(fields, row) "/google.cloud.bigquery.storage.v1.BigQueryWrite/AppendRows " \
     "\n<projects/p/datasets/d/tables/t/streams/_default>\x22<\n<\n<\n<R>" \
     "\x12<\n<id>\x18\1\x20\1\x28\x09>\x12<\n<n>\x18\2\x20\1\x28\3>" fields ">>\x12<\n<" row ">>>|"
+#define STREAM(method, rest) "/google.cloud.bigquery.storage.v1.BigQueryWrite/" method \
+    "WriteStream \n<projects/p/datasets/d/tables/t" rest "|"
 #define INSERT(n) APPEND("", "\n<a>\x10" n)
 #define CHANGE(n) CHANGE_OF("UPSERT", n)
 #define CHANGE_OF(type, n) \
@@ -249,6 +251,8 @@ static void keyless_writes_elsewhere_are_lawful(void **state)
     (void)state;
     const char *requests = QUEUE("q") QUEUE("r") TASK("q", RIGHT) TASK("r", "done");
     passes(requests);
+    passes(BIGQUERY("") STREAM("Create", ">\x12<\x10\1>") STREAM("Finalize", "/streams/s1>")
+               INSERT("\1"));
     passes(BIGTABLE PUT(
         "r", EARLY, "1") "/google.bigtable.admin.v2.BigtableTableAdmin/DeleteTable \n<" INSTANCE
                          "/tables/t>|");

@@ -214,7 +214,8 @@ static bool is_unjudged(const struct backend *backend,
 {
     const bool is_same_record = last_or_null != NULL && last_or_null->record == entry->record;
     if (entry->kind == WORLD_REMOVED) {
-        return is_by_write_method(backend, entry);
+        return last_or_null != NULL && last_or_null->record != 0 &&
+               is_by_write_method(backend, entry);
     }
     if (entry->kind == WORLD_OVERWRITTEN) {
         return entry->record != 0 && !(is_same_record && last_or_null->request == entry->request);
