@@ -80,10 +80,12 @@ static void windows_of(const struct wiring_input *input, struct wiring_windows *
             {
                 {UINT64_C(1) << pubsub_publish_method.id,
                  publishing.attempts_max,
-                 publishing.initial / 4 * 3},
+                 publishing.initial / 4 * 3,
+                 false},
                 {UINT64_C(1) << pubsub_create_topic_method.id,
                  recovery.attempts_max,
-                 recovery.initial / 4 * 3},
+                 recovery.initial / 4 * 3,
+                 false},
             },
         .record_bytes_max = request_max > REQUEST_OVERHEAD ? request_max - REQUEST_OVERHEAD : 1,
         .forbidden = 1u << CONFIGURED_REMOVED |
