@@ -90,6 +90,14 @@ static void flink_settings_cause_no_false_alarm(void **state)
                   0);
 }
 
+static void no_column_is_added_when_the_user_forbids_it(void **state)
+{
+    workshop_must(*state,
+                  CHECK_SINK "bigquery-file-loads --seeds 1-400 --set allow_new_fields=false"
+                             " --set staging_format=parquet",
+                  0);
+}
+
 static void rare_lawful_runs_cause_no_false_alarm(void **state)
 {
     workshop_must(*state,
@@ -131,6 +139,7 @@ TEST_MAIN(check,
           IN_WORKSHOP(a_pass_names_its_scope_and_needs_a_written_record),
           IN_WORKSHOP(records_whose_keys_leave_the_scope_are_reported),
           IN_WORKSHOP(flink_settings_cause_no_false_alarm),
+          IN_WORKSHOP(no_column_is_added_when_the_user_forbids_it),
           IN_WORKSHOP(rare_lawful_runs_cause_no_false_alarm),
           IN_WORKSHOP(a_baseline_excuses_a_known_failure),
           IN_WORKSHOP(bad_arguments_are_named))

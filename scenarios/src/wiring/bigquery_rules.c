@@ -145,8 +145,9 @@ const struct wiring_rule bigquery_rules[] = {
     {.when = "$redeploy=yes", .set = "next.staging_format=avro|parquet"},
     /* Parquet has no JSON, so such a column changes the staging format and the commit's plan. */
     {.when = "option.staging_format=parquet workload.schema=''", .set = "$json=no|yes"},
-    {.when = "$json=yes",
-     .set = "option.allow_new_fields=true workload.grows_at=1..6 workload.grows_by=json"},
+    {.when = "$json=yes", .set = "option.allow_new_fields=true"},
+    {.when = "$json=yes option.allow_new_fields=true",
+     .set = "workload.grows_at=1..6 workload.grows_by=json"},
     /* A failed upload or job is retried by restarting. */
     {.when = "calls=storage $plan=absorb",
      .set = "absorbs=- budgets.attempts=1000 model.jobs_fail=false faults.kinds-=latency"},
