@@ -69,6 +69,7 @@ struct model_request {
     lane sender;
     const struct port_method *method;
     const void *payload;  /* of method->request; borrowed */
+    size_t payload_size;  /* its port_clone_size; 0 if the caller does not know it */
     uint64_t identity;    /* what the type's identity() says of it; 0 none, or not asked */
     nanos issued;         /* virtual time of leaving the sender */
     nanos deadline;       /* virtual time; TIME_NEVER: none */

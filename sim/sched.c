@@ -179,8 +179,10 @@ ties_choose(struct sched *sched, nanos limit, uint32_t walked_to, uint32_t looke
     struct tie_walk walk = {limit, wheel->payloads[first - NODE_FIRST].node, walked_to, looked};
     uint32_t ties[SCHED_TIE_MAX] = {first};
     uint32_t count = 1;
-    while (count < SCHED_TIE_MAX && (found || ties_advance(wheel, &walk))) {
-        found = false;
+    if (found) {
+        ties[count++] = walk.place;
+    }
+    while (count < SCHED_TIE_MAX && ties_advance(wheel, &walk)) {
         ties[count] = walk.place;
         count++;
     }

@@ -60,11 +60,11 @@ static size_t wire_size(const struct bigquery_append_rows_request *append)
 }
 
 /* No field takes twice as much on the wire as in memory, and that size is cheaper to come by. */
-static bool fits(const struct bigquery *state, const struct bigquery_append_rows_request *append)
+static bool fits(const struct bigquery *state, const struct model_request *request)
 {
     const uint64_t limit = bigquery_option(state, OPTION_REQUEST_MAX);
-    return port_clone_size(&bigquery_append_rows_request_message, append) < limit / 2 ||
-           wire_size(append) < limit;
+    return (request->payload_size > 0 && request->payload_size < limit / 2) ||
+           wire_size(request->payload) < limit;
 }
 
 /* What stands in the way before schema, offset and rows; PORT_OK nothing. */
@@ -402,7 +402,7 @@ void bigquery_append(struct bigquery *state,
         bigquery_disconnect(state, request->stream);
         return;
     }
-    if (!fits(state, request->payload)) {
+    if (!fits(state, request)) {
         bigquery_refuse(
             state, request, PORT_INVALID_ARGUMENT, BIGQUERY_STORAGE_ERROR_NONE, replies);
         bigquery_explain(replies, "AppendRows request is too large", (struct bytes){0});

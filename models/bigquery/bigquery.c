@@ -49,11 +49,6 @@ const struct choice_site bigquery_model_sites[] = {
 };
 /* clang-format on */
 
-uint64_t bigquery_option(const struct bigquery *state, enum bigquery_option option)
-{
-    return state->env.options[option].number;
-}
-
 uint32_t bigquery_draw(struct bigquery *state, enum bigquery_site site)
 {
     return fault_pick(

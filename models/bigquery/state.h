@@ -288,7 +288,11 @@ struct bigquery {
     struct bytes *stored; /* the rows of the append at hand, once they are checked */
 };
 
-uint64_t bigquery_option(const struct bigquery *state, enum bigquery_option option);
+static inline uint64_t bigquery_option(const struct bigquery *state, enum bigquery_option option)
+{
+    return state->env.options[option].number;
+}
+
 uint32_t bigquery_draw(struct bigquery *state, enum bigquery_site site);
 /* The same with one outcome on offer beside the calm one. */
 uint32_t bigquery_draw_one(struct bigquery *state, enum bigquery_site site, uint32_t outcome);

@@ -569,7 +569,8 @@ static void step_with_policy(struct half *half, const struct sink_event *event)
     if (!step_alone(half, event, effects)) {
         return;
     }
-    for (uint32_t i = 0; half->role == HALF_WRITER && i < effects->count; i++) {
+    const uint32_t count = half->role == HALF_WRITER ? effects->count : 0;
+    for (uint32_t i = 0; i < count; i++) {
         struct sink_event told;
         if (!policy_event(half, &effects->items[i], &told)) {
             continue;
@@ -605,7 +606,9 @@ void half_step(struct half *half, const struct sink_event *event)
         return;
     }
     if (half->task_or_null != NULL) {
-        tell_verdicts(half->task_or_null);
+        if (UNLIKELY(half->task_or_null->mail_count > 0)) {
+            tell_verdicts(half->task_or_null);
+        }
         task_progress(half->task_or_null);
     } else if (half->committer_or_null != NULL) {
         committer_schedule(half->committer_or_null);

@@ -89,7 +89,10 @@ void ledger_init(struct ledger *ledger,
     ledger->attempts = arena_take_zeroed(arena, ledger->lane_count * sizeof(ledger->attempts[0]));
     ledger->held_of = arena_take_zeroed(arena, ledger->lane_count * sizeof(ledger->held_of[0]));
     ledger->slot_count = LEDGER_SLOTS_MIN;
-    while (ledger->slot_count < log->record_count * 2 && ledger->slot_count < (1u << 20)) {
+    /* A small table is cheap to clear, and nearly free of collisions if it is sparse. */
+    const uint32_t slots_per_record = log->record_count <= 256 ? 8 : 2;
+    while (ledger->slot_count < log->record_count * slots_per_record &&
+           ledger->slot_count < (1u << 20)) {
         ledger->slot_count *= 2;
     }
     ledger->slots = arena_take_zeroed(arena, ledger->slot_count * sizeof(ledger->slots[0]));
@@ -126,13 +129,6 @@ uint32_t ledger_writes(const struct ledger *ledger, record_id record)
 bool ledger_is_early(const struct ledger *ledger, record_id record)
 {
     return is_early(ledger, ledger_kin(ledger, record));
-}
-
-struct ledger_lane *ledger_lane(struct ledger *ledger, lane who)
-{
-    const uint32_t index = lane_index_of(who);
-    CHECK(index < ledger->lane_count);
-    return &ledger->lanes[index][lane_kind_of(who)];
 }
 
 bool ledger_is_staged(const struct ledger *ledger, uint16_t attempt)

@@ -364,7 +364,12 @@ static inline const struct ledger_request *ledger_request(const struct ledger *l
     return found != NULL && found->attempt != 0 ? found : NULL;
 }
 
-struct ledger_lane *ledger_lane(struct ledger *ledger, lane who);
+static inline struct ledger_lane *ledger_lane(struct ledger *ledger, lane who)
+{
+    const uint32_t index = lane_index_of(who);
+    CHECK(index < ledger->lane_count);
+    return &ledger->lanes[index][lane_kind_of(who)];
+}
 
 /* True when this lane's requests are data requests: the sink's own, not the failure policy's. */
 static inline bool ledger_is_sink_lane(lane who)

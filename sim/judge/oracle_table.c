@@ -24,12 +24,13 @@ static uint32_t place_of(const struct oracle_table *table, uint64_t key)
     UNREACHABLE();
 }
 
-/* Twice the room; the old memory stays behind in the arena. */
+/* Twice the room, or more at the first growth; the old memory stays behind in the arena. */
 static void grow(struct oracle_table *table, struct arena *arena)
 {
     const struct oracle_table old = *table;
     CHECK(old.capacity <= UINT32_MAX / 2);
-    table->capacity = old.capacity == 0 ? CAPACITY_MIN : old.capacity * 2;
+    table->capacity =
+        old.capacity == 0 ? CAPACITY_MIN : old.capacity * (old.capacity == CAPACITY_MIN ? 8 : 2);
     table->keys = arena_take_zeroed(arena, table->capacity * sizeof(table->keys[0]));
     table->slots = arena_take_zeroed(arena, table->capacity * sizeof(table->slots[0]));
     for (uint32_t index = 0; index < old.capacity; index++) {

@@ -75,12 +75,10 @@ static void queue_answer(struct link *link,
         return;
     }
     struct link_stream_answer *answer = arena_take_recycled(link->world->arena, sizeof(*answer));
-    *answer = (struct link_stream_answer){
-        .due = due > stream->answer_due ? due : stream->answer_due,
-        .call = call_or_null == NULL ? POOL_NONE : call_or_null->self,
-        .sender_request = call_or_null == NULL ? 0 : call_or_null->sender_request,
-        .reply = *reply,
-    };
+    answer->due = due > stream->answer_due ? due : stream->answer_due;
+    answer->call = call_or_null == NULL ? POOL_NONE : call_or_null->self;
+    answer->sender_request = call_or_null == NULL ? 0 : call_or_null->sender_request;
+    answer->reply = *reply;
     reply->block = NULL;
     stream->answer_due = answer->due;
     list_push_back(&stream->answers, &answer->of_stream);
@@ -171,7 +169,7 @@ static void answer_arrives(struct link *link, struct link_stream *stream)
     }
     struct link_stream_answer *arrived =
         LIST_ITEM(list_pop_front(&stream->answers), struct link_stream_answer, of_stream);
-    struct link_reply reply = arrived->reply;
+    struct link_reply *reply = &arrived->reply;
     struct link_answer answer = {
         .sender = stream->sender->handle,
         .sender_request = arrived->sender_request,
@@ -179,20 +177,19 @@ static void answer_arrives(struct link *link, struct link_stream *stream)
             {
                 .request = arrived->sender_request,
                 .stream = stream->sender_stream,
-                .kind = reply.kind,
-                .outcome = reply.outcome,
+                .kind = reply->kind,
+                .outcome = reply->outcome,
                 .method = stream->method,
-                .status = reply.status,
-                .payload = reply.payload,
+                .status = reply->status,
+                .payload = reply->payload,
                 .received = now,
             },
     };
     const bool wanted = close_answered(link, arrived);
-    arena_give_recycled(link->world->arena, arrived, sizeof(*arrived));
     stream->answer_event = SCHED_NONE;
-    if (reply.kind == PORT_STREAM_END) {
+    if (reply->kind == PORT_STREAM_END) {
         CHECK(list_is_empty(&stream->answers));
-        if (close_waiting(link, stream, &reply) && !stream->is_drained) {
+        if (close_waiting(link, stream, reply) && !stream->is_drained) {
             answer.answer.outcome = PORT_OUTCOME_UNKNOWN;
         }
         stream_leave(stream);
@@ -203,7 +200,8 @@ static void answer_arrives(struct link *link, struct link_stream *stream)
     if (wanted) {
         link->receiver(link->receiver_context, &answer);
     }
-    link_reply_free(link, &reply);
+    link_reply_free(link, reply);
+    arena_give_recycled(link->world->arena, arrived, sizeof(*arrived));
 }
 
 /* --- effects ----------------------------------------------------------------------------------- */

@@ -303,7 +303,7 @@ static void slot_weigh(const struct choice *choice,
     uint32_t zero = (uint32_t)site->outcomes[0].weight * SCALE_AS_LISTED;
     uint32_t rest = 0;
 
-    for (uint32_t i = 1; i < site->outcome_count; i++) {
+    for (uint32_t i = 1; (uint64_t)mask >> i != 0; i++) {
         const struct choice_outcome *outcome = &site->outcomes[i];
         const uint32_t scale = choice->swarm_scale[outcome->kind];
 
@@ -594,13 +594,6 @@ uint32_t choice_pick(struct choice *choice, const struct choice_site *site, lane
         return draw_elsewhere(choice, site, mask, who);
     }
     return draw(choice, site, mask, slot);
-}
-
-void choice_span(struct choice *choice, enum span_kind kind, uint32_t id)
-{
-    CHECK(kind < SPAN_KIND_COUNT);
-    choice->span_kind = (uint8_t)kind;
-    choice->span = kind == SPAN_NONE ? 0 : id;
 }
 
 void choice_override(struct choice *choice,

@@ -12,6 +12,7 @@
 
 #include "sim/arena.h"
 #include "sim/tape/lane.h"
+#include "sinks/base/check.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/err.h"
 
@@ -194,7 +195,12 @@ uint32_t
 choice_pick(struct choice *choice, const struct choice_site *site, lane who, uint32_t mask);
 
 /* Set the span that following draws belong to (a request id, a crash number); SPAN_NONE ends it. */
-void choice_span(struct choice *choice, enum span_kind kind, uint32_t id);
+static inline void choice_span(struct choice *choice, enum span_kind kind, uint32_t id)
+{
+    CHECK(kind < SPAN_KIND_COUNT);
+    choice->span_kind = (uint8_t)kind;
+    choice->span = kind == SPAN_NONE ? 0 : id;
+}
 
 /* Pin the n-th draw of a site, which must not be past, to a value, for tests. It wins over every
  * mode and is recorded like any value. At most CHOICE_OVERRIDE_MAX. */

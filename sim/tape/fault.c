@@ -83,7 +83,7 @@ void fault_init(struct fault *fault,
 
 static bool starts_with(const char *text, const char *prefix)
 {
-    return strncmp(text, prefix, strlen(prefix)) == 0;
+    return text[0] == prefix[0] && strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
 /* The narrowest profile that licenses an outcome. */

@@ -1,5 +1,5 @@
 /* What is read from a message's table goes over it without recursion: a walk keeps one frame per nesting
- * level and yields fields in order, so that size, encoding, equality and digest each see the same
+ * level and yields fields in order, so that size, encoding and digest each see the same
  * sequence. Decoding and cloning have code of their own (sinks/port/code.h). */
 #include "sinks/port/port.h"
 
@@ -351,6 +351,10 @@ void *port_clone_into(const struct port_message *message,
 
 static bool field_equal(const struct port_field *field, const uint8_t *a, const uint8_t *b)
 {
+    if (field->flags == 0 && field->type != PORT_TEXTS) {
+        return field_is_scalar(field) ? field_scalar(field, a) == field_scalar(field, b)
+                                      : bytes_equal(field_bytes(field, a), field_bytes(field, b));
+    }
     const struct field_items items_a = field_items(field, a);
     const struct field_items items_b = field_items(field, b);
     bool equal = items_a.count == items_b.count;
@@ -363,30 +367,38 @@ static bool field_equal(const struct port_field *field, const uint8_t *a, const 
     return equal;
 }
 
-bool port_equal(const struct port_message *message, const void *a, const void *b)
+/* NOLINTBEGIN(misc-no-recursion): at most PORT_NESTING_MAX deep */
+static bool
+message_equal(const struct port_message *message, const void *a, const void *b, uint32_t depth)
 {
-    struct walk walk_a;
-    struct walk walk_b;
-    walk_init(&walk_a, message, a);
-    walk_init(&walk_b, message, b);
-    for (;;) {
-        const enum walk_kind kind = walk_next(&walk_a);
-        if (kind != walk_next(&walk_b)) {
-            return false;
-        }
-        if (kind == WALK_END) {
-            return true;
-        }
-        if (kind == WALK_LEAVE) {
-            continue;
-        }
-        if (walk_a.field != walk_b.field) {
-            return false;
-        }
-        if (kind == WALK_FIELD && !field_equal(walk_a.field, walk_a.at.value, walk_b.at.value)) {
-            return false;
+    if (a == NULL || b == NULL) {
+        return a == b;
+    }
+    CHECK(depth <= PORT_NESTING_MAX);
+    bool equal = true;
+    for (uint16_t i = 0; equal && i < message->field_count; i++) {
+        const struct port_field *field = &message->fields[i];
+        if (field->type == PORT_MESSAGE) {
+            equal = message_equal(
+                field->message, field_message(field, a), field_message(field, b), depth + 1);
+        } else if (field->type == PORT_LIST) {
+            const struct port_list list_a = field_list(field, a);
+            const struct port_list list_b = field_list(field, b);
+            equal = list_a.count == list_b.count;
+            for (uint32_t j = 0; equal && j < list_a.count; j++) {
+                equal = message_equal(field->message, list_a.items[j], list_b.items[j], depth + 1);
+            }
+        } else {
+            equal = field_equal(field, a, b);
         }
     }
+    return equal;
+}
+/* NOLINTEND(misc-no-recursion) */
+
+bool port_equal(const struct port_message *message, const void *a, const void *b)
+{
+    return message_equal(message, a, b, 0);
 }
 
 static inline uint64_t

@@ -47,7 +47,11 @@ static struct binding *make_binding(struct model_scratch *scratch, struct port_l
 
 uint32_t *binding_slot(const struct binding *binding, uint64_t number)
 {
-    uint32_t slot = (uint32_t)number % binding->slot_count;
+    /* Most field numbers are small and need no division. */
+    uint32_t slot = (uint32_t)number;
+    if (UNLIKELY(slot >= binding->slot_count)) {
+        slot %= binding->slot_count;
+    }
     while (binding->slots[slot] != 0 && binding->bound[binding->slots[slot] - 1].number != number) {
         slot = (slot + 1) % binding->slot_count;
     }

@@ -175,7 +175,7 @@ static bool put_packed(const struct cell *cell, const struct bound_column *bound
 /* --- messages ---------------------------------------------------------------------------------- */
 
 static void
-add_value(struct converter *converter, struct bound_column *bound, struct row_field field)
+add_value(struct converter *converter, struct bound_column *bound, const struct row_field *field)
 {
     if (converter->value_count == converter->value_capacity) {
         const struct found_value *old = converter->values;
@@ -186,7 +186,14 @@ add_value(struct converter *converter, struct bound_column *bound, struct row_fi
             memcpy(converter->values, old, converter->value_count * sizeof(*old));
         }
     }
-    converter->values[converter->value_count++] = (struct found_value){field, 0};
+    /* Field by field: copying the whole struct stalls on the stores that have just filled it. */
+    struct found_value *found = &converter->values[converter->value_count++];
+    found->field.number = field->number;
+    found->field.wire = field->wire;
+    found->field.integer = field->integer;
+    found->field.bytes.data = field->bytes.data;
+    found->field.bytes.size = field->bytes.size;
+    found->next = 0;
     if (bound->first == 0) {
         bound->first = converter->value_count;
     } else {
@@ -208,7 +215,7 @@ collect(struct converter *converter, struct binding *binding, struct bytes messa
     while (row_read_field(&reader, &field)) {
         const uint32_t place = *binding_slot(binding, field.number);
         if (place != 0) {
-            add_value(converter, &binding->bound[place - 1], field);
+            add_value(converter, &binding->bound[place - 1], &field);
         }
     }
     return !reader.failed || field_error_set(&converter->error, "malformed protobuf message");
