@@ -101,7 +101,14 @@ file_flags = $(if $(filter scenarios/%,$2),-D_POSIX_C_SOURCE=200809L) \
 foreign_options = -static -Lbuild/cross/$1/usr/lib/$2 -idirafter build/cross/$1/usr/include \
     -idirafter build/cross/$1/usr/include/$2 -idirafter /usr/include
 
-VARIANT_release := GCC 0 -O2 -g
+# Runs clear and copy many small structs. Vector loads of fields that were just stored stall, and so
+# does x86's `rep stos`. Only gcc for x86-64 knows the options that avoid the latter.
+COPYING := unrolled_loop:256:noalign,libcall:-1:noalign
+if_accepted = $(if $(shell $(GCC) $1 -fsyntax-only -x c /dev/null 2>&1 || echo no),,$1)
+TUNING := -fno-tree-vectorize -fno-plt \
+    $(call if_accepted,-mmemset-strategy=$(COPYING) -mmemcpy-strategy=$(COPYING))
+
+VARIANT_release := GCC 0 -O2 -g $(TUNING)
 VARIANT_debug := GCC 1 -O0 -g
 VARIANT_clang := CLANG 0 -O2 -g
 VARIANT_asan := CLANG 1 -O1 -g $(SANITIZE)

@@ -8,14 +8,13 @@ UNROLLED := $(basename $(shell grep -l as_unrolled.def sinks/port/*.c))
 HOT := $(filter sim/% sinks/% models/% scenarios/src/wiring/% %/record_index,\
     $(filter-out $(UNROLLED),$(PRODUCT)))
 PROFILE_FLAGS ?=
-# Runs clear and copy many small structs. Vector loads of fields that were just stored stall, and so
-# does x86's `rep stos`.
-COPYING := unrolled_loop:256:noalign,libcall:-1:noalign
-TUNING := -fno-tree-vectorize -fno-plt $(if $(filter x86_64-%,$(shell $(GCC) -dumpmachine 2>/dev/null)),\
-    -mmemset-strategy=$(COPYING) -mmemcpy-strategy=$(COPYING))
-USE_PROFILE := -fprofile-use -fprofile-correction -flto=auto --param=hot-bb-count-ws-permille=998 \
-    --param=max-inline-insns-auto=80 --param=inline-unit-growth=100
-VARIANT_fast := GCC 0 -O2 -w --param=early-inlining-insns=20 $(TUNING) $(PROFILE_FLAGS)
+# The loops of a run are short: unrolling them only adds code. Calls are worth inlining.
+USE_PROFILE := -fprofile-use -fprofile-correction -flto=auto --param=hot-bb-count-ws-permille=999 \
+    --param=max-inline-insns-auto=200 --param=inline-unit-growth=200 \
+    --param=large-function-growth=400 --param=large-function-insns=10000 \
+    --param=large-stack-frame-growth=2000 -fno-unroll-loops -fno-peel-loops -fno-unswitch-loops \
+    -fno-split-loops -fno-tree-loop-distribute-patterns
+VARIANT_fast := GCC 0 -O2 -g -w --param=early-inlining-insns=20 $(TUNING) $(PROFILE_FLAGS)
 
 build/fast/stage: $(call objects,fast,$(HOT)) $(call objects,release,$(filter-out $(HOT),$(PRODUCT)))
 	$(say) LINK $@
