@@ -129,7 +129,7 @@ TRIPLET_s390x := s390x-linux-gnu-
 
 VARIANTS := release debug clang asan coverage fuzz tape tape-asan pattern
 CROSS_VARIANTS := aarch64 i686 s390x
-DETERMINISM_VARIANTS := release debug clang asan pattern
+DETERMINISM_VARIANTS := release debug clang asan pattern fast
 # Beside release: 32 bits, and big-endian under qemu.
 FOREIGN_VARIANTS := i686 s390x
 
@@ -458,8 +458,8 @@ explore: build/sinkproof ## all runs with at most two deviations of every small 
 	        build/sinkproof show $$scenario | grep -q '"expect": "fails"'; } || status=1; \
 	    done; exit $$status
 
-bench: build/sinkproof ## speed against the reference loops
-	build/sinkproof bench
+bench: build/fast/sinkproof ## speed of the packaged binary against the reference loops
+	$< bench
 
 # Targets of one topic each: comparisons with real services, packages, scores.
 include $(wildcard tools/make/*.mk)
@@ -471,7 +471,9 @@ TEST_STEPS := format-check patches unit-quick symbols quick interop-quick
 CHECK_STEPS := format-check patches headers fences symbols ports scenario-schema unit matrix \
     html-check reports marks mutants regress \
     controls all-scenarios report-check check-sinks old-plugins interop-quick x1 determinism fuzz-smoke corpus lint tidy cppcheck coverage
-FULL_STEPS := $(CHECK_STEPS:matrix=matrix-full) explore memcheck setup:cross cross foreign
+FULL_STEPS := $(filter-out determinism fuzz-smoke,$(CHECK_STEPS)) matrix-full explore \
+    memcheck setup:cross cross foreign,N_FOREIGN=$(N_FOREIGN) determinism,N=$(N) \
+    fuzz-smoke,TIME=$(FULL_TIME)
 
 # The main claims of each service; `make matrix` tests all.
 RUN_CLAIMS := CT-AL CT-EO-1 CT-EO-2 CT-EO-6 BQ-AL BQ-CDC BQ-EO-1 BQ-EO-2 BQ-FL-1 BT- PS- SP- TX-BR TX-DB TX-FS TX-UP
@@ -489,9 +491,10 @@ test: ## install what is missing, build, and run the fast part of the gates
 check: ## install what is missing and run all gates
 	+@MAKE="$(MAKE)" tools/gates setup:full release $(CHECK_STEPS)
 
+check-full: export GATES_SETTINGS = $(foreach name,\
+    GCC CLANG CFLAGS LDFLAGS WERROR SERVER TESTED ONLY CHECK_FLAGS,$(name)=$($(name)))
 check-full: ## the same with 20,000 seeds per claim, fuzzing, cross builds, valgrind; resumes after the steps that passed
-	+@MAKE="$(MAKE)" tools/gates --resume TIME=$(FULL_TIME) N=$(N) N_FOREIGN=$(N_FOREIGN) \
-	    setup:full release $(FULL_STEPS)
+	+@MAKE="$(MAKE)" tools/gates --resume setup:full release $(FULL_STEPS)
 
 man: build/sinkproof ## write into docs/sinkproof.1 what the help says
 	tools/man $<
