@@ -75,7 +75,7 @@ static const char *intern(struct backend *backend, struct bytes name)
         *BUFFER_ADD(&backend->destination_names, const char *) =
             memcpy(arena_take(&backend->arena, size), text, size);
     }
-    return *BUFFER_AT(&backend->destination_names, const char *, index);
+    return *BUFFER_AT(&backend->destination_names, const char *, (size_t)index);
 }
 
 /* --- responses --------------------------------------------------------------------------------- */
