@@ -341,7 +341,7 @@ static enum err read_version_1(const char *path,
     }
     const size_t size = (size_t)(inputs - what) + 1;
     const struct bytes named = byte_reader_bytes(body, byte_reader_u32_le(body));
-    if (named.size < size || memcmp(named.data, what, size) != 0) {
+    if (named.data == NULL || named.size < size || memcmp(named.data, what, size) != 0) {
         return ERR_CONFLICT;
     }
     (void)snprintf(message,
