@@ -1,6 +1,6 @@
-/* What is read from a message's table goes over it without recursion: a walk keeps one frame per nesting
- * level and yields fields in order, so that size, encoding and digest each see the same
- * sequence. Decoding and cloning have code of their own (sinks/port/code.h). */
+/* Operations on a message, driven by its table. Size, encoding and digest share one walk, which keeps a
+ * frame per nesting level, so they see the fields in the same order. Comparison recurses, at most
+ * PORT_NESTING_MAX deep. Decoding and cloning have code of their own (sinks/port/code.h). */
 #include "sinks/port/port.h"
 
 #include "sinks/base/check.h"
