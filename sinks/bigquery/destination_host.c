@@ -53,7 +53,7 @@ void destination_host_fail(struct destination_host *host,
 
 void destination_host_count_error(const struct destination_host *host, const struct append *append)
 {
-    _Static_assert(BIGQUERY_METRIC_ERRORS_NO_STATUS + PORT_CODE_COUNT == BIGQUERY_METRIC_COUNT,
+    _Static_assert(BIGQUERY_METRIC_ERRORS_NO_STATUS + (int)PORT_CODE_COUNT == BIGQUERY_METRIC_COUNT,
                    "each code has a counter");
     const uint16_t code = port_status_first(&append->status);
     effects_metric(host->effects, BIGQUERY_METRIC_APPEND_ERRORS, 1);

@@ -1,5 +1,7 @@
 #include "scenarios/src/perf/figures.h"
 
+#include "sinks/base/check.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -138,8 +140,9 @@ static void print_decimal(uint64_t value, uint32_t decimals, char text[32])
     if (decimals == 0) {
         (void)snprintf(text, 32, "%" PRIu64, value);
     } else {
-        (void)snprintf(
+        const int length = snprintf(
             text, 32, "%" PRIu64 ".%0*" PRIu64, value / power, (int)decimals, value % power);
+        CHECK(length < 32);
     }
 }
 
