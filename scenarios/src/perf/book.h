@@ -42,7 +42,7 @@ void book_want(struct book *book, struct cell cell, uint32_t repetitions);
 const struct book_series *book_find(const struct book *book, const struct cell *cell);
 
 /* Make all runs that were asked for and are not made yet, in processes; the same whatever their
- * number. hang_after: wall time of a run. ERR_OK, ERR_SYSTEM, ERR_LIMIT. */
+ * number. hang_after: time limit of a run. ERR_OK, ERR_SYSTEM, ERR_LIMIT. */
 MUST_USE enum err book_run(struct book *book, uint32_t jobs, nanos hang_after);
 
 #endif

@@ -1,9 +1,9 @@
 #include "scenarios/src/sweep/reproducer.h"
 
 #include "scenarios/src/cli/policy.h"
-#include "scenarios/src/cli/progress.h"
 #include "scenarios/src/story/trace_text.h"
 #include "scenarios/src/sweep/summary.h"
+#include "scenarios/src/sweep/watchdog.h"
 #include "scenarios/src/sweep/workers.h"
 #include "scenarios/src/wiring/catalogue.h"
 #include "sim/search/deviation.h"
@@ -154,16 +154,15 @@ uint32_t reproducer_deviations(struct reproducer *reproducer,
 
 /* Wait for a process until its time is over; true when it ended by itself. end_of_pipe closes with
  * the process. */
-static bool wait_until(int end_of_pipe, nanos hang_after)
+static bool wait_until(pid_t pid, int end_of_pipe, nanos hang_after)
 {
-    const uint64_t from = wall_milliseconds();
-    const uint64_t limit = hang_after / NANOS_PER_MS;
+    struct watchdog watchdog = watchdog_start(pid);
     for (;;) {
         struct pollfd polled = {.fd = end_of_pipe, .events = POLLIN};
         if (poll(&polled, 1, 100) > 0) {
             return true;
         }
-        if (hang_after > 0 && wall_milliseconds() - from > limit) {
+        if (watchdog_expired(&watchdog, hang_after)) {
             return false;
         }
     }
@@ -229,7 +228,7 @@ static enum reproducer_end run_guarded(struct reproducer *reproducer,
         run_in_child(reproducer, requests, count);
     }
     (void)close(pipe_ends[1]);
-    const bool ended = pid > 0 && wait_until(pipe_ends[0], hang_after);
+    const bool ended = pid > 0 && wait_until(pid, pipe_ends[0], hang_after);
     (void)close(pipe_ends[0]);
     if (pid < 0) {
         return REPRODUCER_NO_PROCESS;

@@ -169,7 +169,7 @@ void summary_loss_message(char message[ORACLE_MESSAGE_SIZE],
     if (is_hang) {
         (void)snprintf(message,
                        ORACLE_MESSAGE_SIZE,
-                       "the run did not end within %" PRIu64 " s of wall time",
+                       "the run did not end within %" PRIu64 " s",
                        hang_after / NANOS_PER_S);
     } else if (signal == 0) {
         (void)snprintf(message, ORACLE_MESSAGE_SIZE, "the process of the run ended by itself");

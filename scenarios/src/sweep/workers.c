@@ -2,6 +2,8 @@
 #define _DEFAULT_SOURCE /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming) */
 #include "scenarios/src/sweep/workers.h"
 
+#include "scenarios/src/sweep/watchdog.h"
+
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
@@ -18,7 +20,6 @@
 #include <sys/socket.h>
 #include <sys/types.h>
 #include <sys/wait.h>
-#include <time.h>
 #include <unistd.h>
 
 #define POLL_MS          100
@@ -46,7 +47,7 @@ struct worker {
     uint64_t chunk_number;
     struct chunk chunk;
     uint64_t beat;
-    uint64_t beat_at_ms;
+    struct watchdog watchdog; /* since that beat */
     struct slot_header *slot;
 };
 
@@ -73,13 +74,6 @@ struct pool {
     bool stopped;
     enum err error;
 };
-
-static uint64_t wall_ms(void)
-{
-    struct timespec now = {0};
-    (void)clock_gettime(CLOCK_MONOTONIC, &now);
-    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
-}
 
 /* --- in the worker ----------------------------------------------------------------------------- */
 
@@ -205,7 +199,7 @@ static bool worker_send(struct worker *worker)
 {
     worker->busy = true;
     worker->beat = atomic_load(&worker->slot->beat);
-    worker->beat_at_ms = wall_ms();
+    worker->watchdog = watchdog_start(worker->pid);
     return send(worker->socket, &worker->chunk, sizeof worker->chunk, MSG_NOSIGNAL) ==
            (ssize_t)sizeof worker->chunk;
 }
@@ -330,13 +324,11 @@ static void worker_feed(struct pool *pool, struct worker *worker)
 
 static void worker_watch(struct pool *pool, struct worker *worker)
 {
-    const uint64_t now = wall_ms();
     const uint64_t beat = atomic_load(&worker->slot->beat);
     if (beat != worker->beat) {
         worker->beat = beat;
-        worker->beat_at_ms = now;
-    } else if (pool->options->hang_after > 0 &&
-               now - worker->beat_at_ms > pool->options->hang_after / NANOS_PER_MS) {
+        worker->watchdog = watchdog_start(worker->pid);
+    } else if (watchdog_expired(&worker->watchdog, pool->options->hang_after)) {
         (void)kill(worker->pid, SIGKILL);
         worker_lose(pool, worker, WORKERS_LOSS_HANG);
     }

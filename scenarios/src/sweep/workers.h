@@ -28,7 +28,7 @@ struct workers_options {
     uint32_t jobs;
     uint64_t memory_max; /* bytes of address space that a worker may have; 0: no limit */
     size_t slot_size;    /* of results per chunk; zeroed before each */
-    nanos hang_after;    /* wall time per item; 0: no limit */
+    nanos hang_after;    /* per item, as watchdog.h counts; 0: no limit */
     uint64_t count;      /* items 0 .. count - 1 */
     uint32_t chunk;      /* items handed out at once */
     void *context;       /* of all callbacks */

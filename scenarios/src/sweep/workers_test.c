@@ -1,5 +1,5 @@
 /* The pool: all items once, in order, whatever the workers do to themselves.
- * link: scenarios/src/sweep/workers sinks/base/units
+ * link: scenarios/src/sweep/workers scenarios/src/sweep/watchdog sinks/base/units
  */
 #include "scenarios/src/sweep/workers.h"
 

@@ -46,7 +46,7 @@ static enum status list_oracles(const struct options *options)
         print_item(oracle_types[i]->name, oracle_types[i]->sentence);
     }
     print_item("crash", "no run takes its process with it");
-    print_item("hang", "every run ends within a bound of wall time");
+    print_item("hang", "every run ends within --hang-after");
     return STATUS_OK;
 }
 
