@@ -59,11 +59,12 @@ HEADERS := $(filter %.h,$(SOURCES))
 MODULES := $(patsubst %.c,%,$(filter %.c,$(SOURCES)))
 TESTS := $(filter %_test,$(MODULES))
 FUZZERS := $(filter scenarios/src/fuzz/fuzz_%,$(MODULES))
-# SERVER=0 leaves out the network side of `serve` and its libraries.
+# SERVER=0 leaves out the folders named net/ and their libraries; each no_server.c takes their place.
 SERVER ?= 1
-LEFT_OUT := scenarios/src/serve/$(if $(filter 0,$(SERVER)),net/%,no_server)
+WITH_SERVER := $(foreach module,$(MODULES),$(if $(findstring /net/,$(module)),$(module)))
+LEFT_OUT := $(if $(filter 0,$(SERVER)),$(WITH_SERVER),%/no_server)
 PRODUCT := $(filter-out $(TESTS) $(LEFT_OUT) scenarios/src/fuzz/% %_testkit sinks/base/test,$(MODULES))
-MAIN := scenarios/src/cli/main
+MAIN := scenarios/src/commands/main
 
 # --- Flags -------------------------------------------------------------------------------------
 
@@ -270,7 +271,7 @@ unit-quick: release ## all unit tests with gcc -O0; those of the command line ru
 unit-one: $(call logs_of,$(T:%=%_test)) ## one unit test: make unit-one T=sinks/base/bytes
 	@$(if $(T),tools/tally build/unit-one.tally $^,echo "usage: make unit-one T=sim/clock"; exit 2)
 
-fences: build/debug/scenarios/src/checks/fences_test.log ## the include rule: who may include whom
+fences: build/debug/scenarios/src/tree_tests/fences_test.log ## the include rule: who may include whom
 	@tools/tally build/fences.tally $^
 
 # --- Gates over the text of the tree -----------------------------------------------------------

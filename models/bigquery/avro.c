@@ -1,7 +1,7 @@
 #include "models/bigquery/avro.h"
 
 #include "models/bigquery/values/cell.h"
-#include "models/bigquery/values/json_span.h"
+#include "models/values/json_span.h"
 
 #define ZLIB_CONST
 #include <zlib.h>

@@ -1,8 +1,8 @@
 /* Turns the schema of an Avro file into columns, as
  * https://docs.cloud.google.com/bigquery/docs/loading-data-cloud-storage-avro describes. */
 #include "models/bigquery/avro.h"
-#include "models/bigquery/values/decimal.h"
-#include "models/bigquery/values/json_span.h"
+#include "models/values/decimal.h"
+#include "models/values/json_span.h"
 
 #define SCALE_MAX 38
 

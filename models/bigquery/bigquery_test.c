@@ -755,7 +755,7 @@ static void tables_agree(void **state)
         {"BQW-28", "values/values_test.c"},
         {"BQJ-23", "statements_test.c"},
         {"BQJ-36 BQJ-38", "load_test.c"},
-        {"BQJ-37", "scenarios/src/tables/tables_test.c"},
+        {"BQJ-37", "scenarios/src/setup/tables/tables_test.c"},
         {"BQC-08", "changes_test.c"},
         {"BQW-06 BQW-38 BQW-39 BQW-40 BQW-41 BQW-42 BQW-43", "commits_test.c"},
         {"BQW-26 BQW-49 BQW-50", "connections_test.c"},

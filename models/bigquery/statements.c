@@ -1,8 +1,8 @@
 /* Statements about a table: ALTER TABLE, which sets its staleness, and a look at it in INFORMATION_SCHEMA
  * (BQC-06). Each is understood as our sink and as flink-connector-gcp write it, and no other is. */
 #include "models/bigquery/state.h"
-#include "models/bigquery/values/scan.h"
-#include "models/bigquery/values/times.h"
+#include "models/values/scan.h"
+#include "models/values/times.h"
 #include "sinks/base/digest.h"
 
 #define ALTER_START    "ALTER TABLE `"

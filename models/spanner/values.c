@@ -1,8 +1,8 @@
 /* Values as google/spanner/v1/type.proto encodes them: validation, canonical form and key order.
  * Dates, NUMERIC and JSON are the GoogleSQL types that BigQuery has too. */
-#include "models/bigquery/values/decimal.h"
-#include "models/bigquery/values/json_span.h"
 #include "models/spanner/state.h"
+#include "models/values/decimal.h"
+#include "models/values/json_span.h"
 #include "sinks/port/bigquery_time.h"
 
 #define SIGN_BIT          (UINT64_C(1) << 63)

@@ -1,7 +1,7 @@
 # Installation and packages.
 .PHONY: install libraries deb dist package-check
 
-VERSION = $(shell sed -n 's/.*SINKPROOF_VERSION "\(.*\)"/\1/p' scenarios/src/cli/command.h)
+VERSION = $(shell sed -n 's/.*SINKPROOF_VERSION "\(.*\)"/\1/p' scenarios/src/run/command.h)
 
 # libsinkproof.a is sinks/, for plugins. libsinkproof-fuzz.a is the tape fuzzer without libFuzzer.
 ARCHIVES := build/libsinkproof.a build/libsinkproof-fuzz.a

@@ -7,7 +7,7 @@ compare_model = /usr/bin/python3 -B tools/interop/two_phase/compare.py $1 --driv
     --jars $(KAFKA_JARS) --seeds $(SEQUENCES)
 
 $(MODEL_DRIVER): $(MODEL_DRIVER).o $$(call objects,debug,$$(linked_by_product) sinks/base/test \
-    models/model_testkit models/generic/two_phase/script_testkit)
+    models/model_testkit models/two_phase/script_testkit)
 	$(say) LINK $@
 	$(quiet)$(call compiler,debug) $(call ldflags,debug) $^ $(TEST_LIBRARIES) -o $@
 

@@ -2,7 +2,7 @@
 #include "models/bigquery/values/binding.h"
 
 #include "models/bigquery/values/cell.h"
-#include "models/bigquery/values/scan.h"
+#include "models/values/scan.h"
 
 #define TYPE(name) (UINT32_C(1) << BIGQUERY_TYPE_##name)
 #define SIGNED                                                                                     \

@@ -2,9 +2,9 @@
  * C library's conversions are exact, so results are the same on every processor. */
 #include "models/bigquery/values/cell.h"
 
-#include "models/bigquery/values/json_span.h"
-#include "models/bigquery/values/scan.h"
-#include "models/bigquery/values/times.h"
+#include "models/values/json_span.h"
+#include "models/values/scan.h"
+#include "models/values/times.h"
 #include "sinks/base/digest.h"
 
 #include <sodium.h>

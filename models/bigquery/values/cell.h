@@ -15,7 +15,7 @@
 #ifndef MODELS_BIGQUERY_VALUES_CELL_H
 #define MODELS_BIGQUERY_VALUES_CELL_H
 
-#include "models/bigquery/values/decimal.h"
+#include "models/values/decimal.h"
 #include "sinks/port/bigquery_columns.h"
 
 /* Where a value goes. */

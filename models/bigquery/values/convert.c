@@ -2,7 +2,7 @@
  * ones are skipped, the last scalar wins, messages merge, and lists of numbers may be packed. */
 #include "models/bigquery/values/binding.h"
 #include "models/bigquery/values/cell.h"
-#include "models/bigquery/values/times.h"
+#include "models/values/times.h"
 
 #define SECONDS_MAX INT64_C(315576000000) /* of google.protobuf.Duration */
 

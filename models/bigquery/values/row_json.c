@@ -2,8 +2,8 @@
 #include "models/bigquery/values/row_json.h"
 
 #include "models/bigquery/values/cell.h"
-#include "models/bigquery/values/json_span.h"
-#include "models/bigquery/values/scan.h"
+#include "models/values/json_span.h"
+#include "models/values/scan.h"
 
 #include <sodium.h>
 

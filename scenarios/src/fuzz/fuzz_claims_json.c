@@ -1,6 +1,6 @@
 /* Any bytes are claims or one line that says why not. */
 #include "scenarios/src/fuzz/target.h"
-#include "scenarios/src/load/claims.h"
+#include "scenarios/src/setup/load/claims.h"
 
 #include <string.h>
 

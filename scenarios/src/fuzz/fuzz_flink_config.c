@@ -1,6 +1,6 @@
 /* Any bytes are either Flink settings or refused in one line. */
-#include "scenarios/src/flink/settings.h"
 #include "scenarios/src/fuzz/target.h"
+#include "scenarios/src/setup/flink/settings.h"
 
 #include <string.h>
 

@@ -1,10 +1,10 @@
 /* Any file may be given to `judge`. No mutation finds a checksum, so an input that starts with '{' is
  * framed first: its first line as the settings, the rest as the expected records. fuzz_serve covers
  * the frames that follow. */
+#include "scenarios/src/base/words.h"
+#include "scenarios/src/commands/serve/history.h"
+#include "scenarios/src/commands/serve/verdict.h"
 #include "scenarios/src/fuzz/target.h"
-#include "scenarios/src/serve/history.h"
-#include "scenarios/src/serve/verdict.h"
-#include "scenarios/src/serve/words.h"
 
 #include <stdlib.h>
 

@@ -3,7 +3,7 @@
  * same; its texts, and those of its view, are well-formed UTF-8, as the port promises. The first byte
  * picks the message. */
 #include "scenarios/src/fuzz/target.h"
-#include "scenarios/src/wiring/catalogue.h"
+#include "scenarios/src/setup/services/catalogue.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* Any bytes are records or one line that says why not, and every row that is read is valid JSON. */
 #include "scenarios/src/fuzz/target.h"
-#include "scenarios/src/load/record_file.h"
-#include "scenarios/src/load/scenario_reader.h"
+#include "scenarios/src/setup/load/record_file.h"
+#include "scenarios/src/setup/load/scenario_reader.h"
 
 static void check_records(const struct record_file *file, bool keyed)
 {

@@ -1,6 +1,6 @@
 /* Any bytes are a scenario or one line that says why not. */
 #include "scenarios/src/fuzz/target.h"
-#include "scenarios/src/load/scenario.h"
+#include "scenarios/src/setup/load/scenario.h"
 
 #include <string.h>
 

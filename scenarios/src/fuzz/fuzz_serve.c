@@ -4,10 +4,10 @@
  * The first byte is the fault seed, 0 for none. Inputs follow, separated by NEXT: kind, call, data.
  * In the data, OPEN and CLOSE enclose a length-delimited protobuf field, so that a mutation inside
  * it leaves the lengths right. */
+#include "scenarios/src/base/words.h"
+#include "scenarios/src/commands/serve/history.h"
+#include "scenarios/src/commands/serve/verdict.h"
 #include "scenarios/src/fuzz/target.h"
-#include "scenarios/src/serve/history.h"
-#include "scenarios/src/serve/verdict.h"
-#include "scenarios/src/serve/words.h"
 
 #include <stdlib.h>
 

@@ -1,9 +1,9 @@
 /* The first line is a BigQuery schema and the rest are rows. Any bytes are refused in one line, or
  * give rows that each have a flaw or can be printed and written as Avro. */
-#include "models/bigquery/values/json_span.h"
 #include "models/bigquery/values/row_json.h"
+#include "models/values/json_span.h"
 #include "scenarios/src/fuzz/target.h"
-#include "scenarios/src/tables/user_table.h"
+#include "scenarios/src/setup/tables/user_table.h"
 #include "sinks/bigquery/file_loads/avro.h"
 
 static void check_row(const struct bigquery_table_schema *schema, struct bytes stored)

@@ -7,7 +7,7 @@
  * each outcome that was drawn. */
 #include "scenarios/src/fuzz/tape_bench.h"
 #include "scenarios/src/fuzz/target.h"
-#include "scenarios/src/wiring/catalogue.h"
+#include "scenarios/src/setup/services/catalogue.h"
 #include "sim/world.h"
 
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* Any bytes are a tape or an error with a line; a tape that was read comes back from its own text. */
 #include "scenarios/src/fuzz/target.h"
-#include "scenarios/src/wiring/catalogue.h"
+#include "scenarios/src/setup/services/catalogue.h"
 #include "sim/tape/tape.h"
 
 #include <stdlib.h>

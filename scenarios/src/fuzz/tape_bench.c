@@ -1,12 +1,12 @@
 #include "scenarios/src/fuzz/tape_bench.h"
 
 #include "reports/text.h"
-#include "scenarios/src/cli/files.h"
-#include "scenarios/src/search/shrinking.h"
-#include "scenarios/src/sweep/entry.h"
-#include "scenarios/src/sweep/failures.h"
-#include "scenarios/src/sweep/summary.h"
-#include "scenarios/src/wiring/catalogue.h"
+#include "scenarios/src/base/files.h"
+#include "scenarios/src/run/search/shrinking.h"
+#include "scenarios/src/run/sweep/entry.h"
+#include "scenarios/src/run/sweep/failures.h"
+#include "scenarios/src/run/sweep/summary.h"
+#include "scenarios/src/setup/services/catalogue.h"
 #include "sim/tape/tape.h"
 #include "sinks/base/digest.h"
 

@@ -4,8 +4,8 @@
 #ifndef SCENARIOS_SRC_FUZZ_TAPE_BENCH_H
 #define SCENARIOS_SRC_FUZZ_TAPE_BENCH_H
 
-#include "scenarios/src/load/scenario.h"
-#include "scenarios/src/plugin/plugin.h"
+#include "scenarios/src/setup/load/scenario.h"
+#include "scenarios/src/setup/plugin/plugin.h"
 
 #include <stddef.h>
 #include <stdint.h>

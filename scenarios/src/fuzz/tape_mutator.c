@@ -2,7 +2,7 @@
  * which has libFuzzer's. */
 #include "scenarios/src/fuzz/tape_bench.h"
 #include "scenarios/src/fuzz/tape_moves.h"
-#include "scenarios/src/wiring/catalogue.h"
+#include "scenarios/src/setup/services/catalogue.h"
 #include "sim/tape/tape.h"
 #include "sim/world.h"
 

@@ -1,6 +1,6 @@
 /* Runs the script on standard input against the model named by the argument, and prints one result
  * per line. "reset" starts again with an empty model. */
-#include "models/generic/two_phase/script_testkit.h"
+#include "models/two_phase/script_testkit.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -1,0 +1,92 @@
+/* The broker's partitions: appends, duplicate detection, markers and the last stable offset. The
+ * transaction coordinator (broker.c) decides what may be appended and when a marker is written. */
+#ifndef MODELS_TWO_PHASE_BROKER_LOG_H
+#define MODELS_TWO_PHASE_BROKER_LOG_H
+
+#include "models/two_phase/target.h"
+#include "sinks/port/broker.h"
+
+enum broker_reader {
+    BROKER_READ_COMMITTED = 0,
+    BROKER_READ_UNCOMMITTED,
+    BROKER_SUBSCRIBER, /* of the notification topic */
+    BROKER_DEDUPLICATING_SUBSCRIBER,
+};
+
+#define BROKER_BATCHES_KEPT 5u /* KT-07 */
+
+struct broker_entry;
+struct broker_span;
+
+struct broker_log {
+    uint32_t resource;
+    uint64_t end_offset;
+    struct broker_entry *unstable; /* records from the last stable offset on, in order */
+    struct broker_entry *last;
+};
+
+/* What one partition knows of one producer. */
+struct broker_slot {
+    struct broker_slot *next; /* of the same producer */
+    struct broker_log *log;
+    struct broker_span *open_or_null; /* its writes since the last marker */
+    bool enrolled;                    /* in the producer's transaction, and awaiting its marker */
+    bool known;                       /* a write or marker has set the epoch */
+    uint32_t epoch;
+    uint32_t next_sequence;
+    /* KT-18: the earliest batch that has tried to be the first of a transaction. */
+    bool has_earliest;
+    uint32_t earliest_epoch;
+    uint32_t earliest_sequence;
+    uint32_t batch_count;
+    struct {
+        uint32_t sequence;
+        uint32_t count;
+        uint64_t offset;
+    } batches[BROKER_BATCHES_KEPT];
+};
+
+/* A consumer group's position in one source partition. */
+struct broker_position {
+    uint64_t offset;
+    uint64_t written_at; /* where in the offsets log; the later write wins */
+    uint32_t pending;    /* writes of open transactions */
+};
+
+struct broker_logs {
+    struct target target;
+    struct arena_array logs;      /* by resource */
+    struct arena_array positions; /* by resource */
+    struct arena_array notified;  /* by record: bool */
+    uint32_t withheld;            /* committed records at or above a last stable offset */
+};
+
+struct broker_log *broker_log_of(struct broker_logs *logs, struct bytes topic, uint32_t partition);
+struct broker_position *
+broker_position_of(struct broker_logs *logs, struct bytes group, uint32_t partition);
+
+/* Find the offset at which the same batch was appended before. */
+bool broker_log_find_duplicate(const struct broker_slot *slot,
+                               const struct broker_produce_request *produce,
+                               uint64_t *offset);
+
+/* Append a batch, in a producer's transaction or outside any. */
+void broker_log_append(struct broker_logs *logs,
+                       struct broker_log *log,
+                       struct broker_slot *slot_or_null,
+                       const struct broker_produce_request *produce);
+
+/* Append one record of a producer outside the job. The journal shows how long it is withheld. */
+void broker_log_append_foreign(struct broker_logs *logs, struct broker_log *log);
+
+void broker_log_append_offsets(struct broker_logs *logs,
+                               struct broker_slot *slot,
+                               const struct broker_commit_offsets_request *commit);
+
+/* Write a marker: of the commit that this request asked for, or of an abort. */
+void broker_log_mark(struct broker_logs *logs,
+                     struct broker_slot *slot,
+                     uint32_t epoch,
+                     const struct model_request *commit_or_null);
+
+#endif

@@ -1,0 +1,455 @@
+/* The model of a file system with three kinds of reader (files_clauses.def).
+ *
+ * Guarantees: exclusive create, positional writes, atomic rename of one file, consistent listings.
+ * Freedom: lines that were never synced may be gone when their file is moved (FS-05). Faults: a
+ * copy may stop halfway (FS-08), by option a cleaner deletes a temporary file (FS-10), and those of
+ * any call (FS-09). Not modelled: directories, permissions, holes, multipart uploads, and
+ * the loss of a directory entry that was not synced.
+ *
+ * A line is WORLD_CREATED when it is in a file with a final name, and WORLD_HIDDEN when it is
+ * overwritten or that name goes away. */
+#include "sinks/port/files.h"
+
+#include "models/two_phase/target.h"
+#include "sinks/base/digest.h"
+#include "sinks/base/list.h"
+
+#include <string.h>
+
+enum files_mark {
+    MARK_FILES_BEFORE = MARK_FIRST(FILES) - 1,
+#define MARK(id, name, sentence) MARK_##id,
+#include "models/two_phase/files_marks.def"
+#undef MARK
+};
+
+/* The constants of the sites and of their outcomes, then the tables. The order matters. */
+/* clang-format off */
+#define SITE(constant, ...) constant,
+#define FATE_SITE SITE
+enum {
+#include "models/two_phase/files_sites.def"
+};
+#include "models/as_end.def"
+#define OUTCOME(constant, name, weight, kind, clause) constant
+#define FATE_SITE(...)
+#define SITE(constant, id, key, name, sentence, ...) enum { __VA_ARGS__ };
+#include "models/two_phase/files_sites.def"
+#include "models/as_end.def"
+#include "models/as_outcomes.def"
+#include "models/two_phase/files_sites.def"
+#include "models/as_fates.def"
+#include "models/two_phase/files_sites.def"
+static const struct choice_site sites[] = {
+#include "models/as_sites.def"
+#include "models/two_phase/files_sites.def"
+#include "models/as_end.def"
+};
+/* clang-format on */
+
+enum option {
+    OPTION_CLEANER
+};
+
+enum reader {
+    READER_FINAL_NAMES = 0,
+    READER_ALL_PATHS,
+    READER_MANIFEST
+};
+
+struct contents {
+    struct model_content *lines;
+    uint32_t count;
+    uint32_t capacity;
+    uint32_t synced;  /* lines from the start that are durable */
+    uint32_t *listed; /* of a manifest: the resources of its files */
+    uint32_t listed_count;
+};
+
+struct file {
+    struct list_link link; /* while it exists */
+    uint32_t resource;
+    uint8_t initial; /* the first character of its name */
+    bool exists;
+    uint32_t manifests; /* that list this path */
+    struct contents contents;
+};
+
+struct files {
+    struct target target;
+    struct arena_array paths; /* by resource: struct file * */
+    struct list temporary;    /* kept apart, so that a recovery scan does not walk all output */
+    struct list lasting;
+    union {
+        struct files_list_response list;
+        struct files_stat_response stat;
+    } response;
+};
+
+static uint8_t initial_of(struct bytes path)
+{
+    size_t start = path.size;
+    while (start > 0 && path.data[start - 1] != '/') {
+        start--;
+    }
+    return start < path.size ? path.data[start] : 0;
+}
+
+static struct file *file_at(struct files *files, uint32_t resource)
+{
+    struct world *world = files->target.env.world;
+    struct file **place = arena_array_at(&files->paths, world->arena, resource, sizeof(void *));
+    if (*place == NULL) {
+        *place = target_take(&files->target, sizeof(**place));
+        (*place)->resource = resource;
+        (*place)->initial = initial_of(world_resource_name(world, resource));
+    }
+    return *place;
+}
+
+static struct file *file_named(struct files *files, struct bytes path)
+{
+    return file_at(files, world_resource(files->target.env.world, path));
+}
+
+/* --- what readers see ------------------------------------------------------------------------- */
+
+static void show_to(const struct files *files,
+                    const struct file *file,
+                    uint32_t line,
+                    enum reader reader,
+                    bool visible)
+{
+    const uint8_t appears = reader == READER_FINAL_NAMES ? WORLD_CREATED : WORLD_VISIBLE;
+    const struct model_effect effect = {
+        .kind = visible ? appears : (uint8_t)WORLD_HIDDEN,
+        .code = (uint8_t)reader,
+        .resource = file->resource,
+        .generation = line + 1,
+        .content = file->contents.lines[line],
+        .request_or_null = files->target.request_or_null,
+    };
+    model_note(&files->target.env, &effect);
+}
+
+/* FS-06. */
+static void
+show_line(const struct files *files, const struct file *file, uint32_t line, bool visible)
+{
+    if (file->initial != FILES_TEMPORARY_MARK && file->initial != FILES_METADATA_MARK) {
+        show_to(files, file, line, READER_FINAL_NAMES, visible);
+    }
+    show_to(files, file, line, READER_ALL_PATHS, visible);
+    for (uint32_t i = 0; i < file->manifests; i++) {
+        show_to(files, file, line, READER_MANIFEST, visible);
+    }
+}
+
+/* FS-07: a file that two manifests list is read twice. */
+static void show_file(struct files *files, const struct file *file, bool visible)
+{
+    for (uint32_t line = 0; line < file->contents.count; line++) {
+        show_line(files, file, line, visible);
+    }
+    for (uint32_t i = 0; file->initial != FILES_TEMPORARY_MARK && i < file->contents.listed_count;
+         i++) {
+        struct file *listed = file_at(files, file->contents.listed[i]);
+        listed->manifests = visible ? listed->manifests + 1 : listed->manifests - 1;
+        for (uint32_t line = 0; line < listed->contents.count; line++) {
+            show_to(files, listed, line, READER_MANIFEST, visible);
+        }
+    }
+}
+
+static void link_file(struct files *files, struct file *file, struct contents contents)
+{
+    const bool is_temporary = file->initial == FILES_TEMPORARY_MARK;
+    file->exists = true;
+    file->contents = contents;
+    list_push_back(is_temporary ? &files->temporary : &files->lasting, &file->link);
+    if (is_temporary) {
+        target_note(&files->target, WORLD_CREATED, file->resource, TARGET_CAUSE_NONE);
+    }
+    show_file(files, file, true);
+}
+
+static void unlink_file(struct files *files, struct file *file, enum target_cause cause)
+{
+    const bool is_temporary = file->initial == FILES_TEMPORARY_MARK;
+    show_file(files, file, false);
+    file->exists = false;
+    file->contents = (struct contents){0};
+    list_remove(is_temporary ? &files->temporary : &files->lasting, &file->link);
+    if (is_temporary) {
+        target_note(&files->target, WORLD_REMOVED, file->resource, cause);
+    }
+}
+
+/* --- calls ------------------------------------------------------------------------------------ */
+
+/* Move the lines to new memory that has room for more. */
+static void reallocate(const struct files *files, struct contents *contents)
+{
+    contents->capacity = 2 * contents->count + 4;
+    struct model_content *lines = target_take(&files->target, contents->capacity * sizeof(*lines));
+    if (contents->count > 0) {
+        memcpy(lines, contents->lines, contents->count * sizeof(*lines));
+    }
+    contents->lines = lines;
+}
+
+/* FS-01, FS-07. */
+static enum port_code create_file(struct files *files, const void *payload)
+{
+    const struct files_create_request *request = payload;
+    struct file *file = file_named(files, request->path);
+    if (file->exists) {
+        return PORT_ALREADY_EXISTS;
+    }
+    const struct contents contents = {
+        .listed = target_take(&files->target, request->manifest.count * sizeof(uint32_t) + 1),
+        .listed_count = request->manifest.count,
+    };
+    for (uint32_t i = 0; i < contents.listed_count; i++) {
+        contents.listed[i] = file_named(files, request->manifest.items[i])->resource;
+    }
+    link_file(files, file, contents);
+    return PORT_OK;
+}
+
+static void write_line(struct files *files, struct file *file, uint32_t line, struct bytes value)
+{
+    struct contents *contents = &file->contents;
+    const struct model_content content = model_content_of(&files->target.env, value);
+    if (line < contents->count) {
+        COVER(files->target.env.world, FILES_REWRITTEN);
+        if (contents->lines[line].digest == content.digest) {
+            return;
+        }
+        show_line(files, file, line, false);
+        contents->synced = line < contents->synced ? line : contents->synced;
+    } else {
+        if (contents->count == contents->capacity) {
+            reallocate(files, contents);
+        }
+        contents->count++;
+    }
+    contents->lines[line] = content;
+    show_line(files, file, line, true);
+}
+
+static enum port_code write_file(struct files *files, const void *payload)
+{
+    const struct files_write_request *request = payload;
+    struct file *file = file_named(files, request->path);
+    if (!file->exists) {
+        return PORT_NOT_FOUND;
+    }
+    if (request->offset > file->contents.count) {
+        return PORT_OUT_OF_RANGE;
+    }
+    for (uint32_t i = 0; i < request->lines.count; i++) {
+        const struct files_line *line = request->lines.items[i];
+        write_line(files, file, narrow_u32(request->offset + i), line->value);
+    }
+    return PORT_OK;
+}
+
+static enum port_code sync_file(struct files *files, const void *payload)
+{
+    const struct files_path_request *request = payload;
+    struct file *file = file_named(files, request->path);
+    file->contents.synced = file->contents.count;
+    return file->exists ? PORT_OK : PORT_NOT_FOUND;
+}
+
+/* FS-05. The loss is drawn when it starts to matter, not when the power fails. */
+static void risk_power_loss(struct files *files, struct file *file)
+{
+    struct contents *contents = &file->contents;
+    if (contents->synced < contents->count &&
+        target_pick(&files->target, &sites[SITE_POWER], CHOICE_ALL) == POWER_LOST) {
+        for (; contents->count > contents->synced; contents->count--) {
+            show_line(files, file, contents->count - 1, false);
+        }
+    }
+}
+
+/* FS-10. */
+static void risk_cleaner(struct files *files, struct file *file)
+{
+    if (files->target.env.options[OPTION_CLEANER].number != 0 && file->exists &&
+        file->initial == FILES_TEMPORARY_MARK &&
+        target_pick(&files->target, &sites[SITE_CLEANER], CHOICE_ALL) == CLEANER_DELETED) {
+        unlink_file(files, file, TARGET_TIMED_OUT);
+    }
+}
+
+/* Rename (FS-02 to FS-04) and Copy (FS-08). */
+static enum port_code move_file(struct files *files, const void *payload)
+{
+    const struct files_move_request *request = payload;
+    struct file *from = file_named(files, request->from);
+    struct file *to = file_named(files, request->to);
+    risk_cleaner(files, from);
+    if (!from->exists) {
+        COVER(files->target.env.world, FILES_SOURCE_GONE);
+        return PORT_NOT_FOUND;
+    }
+    if (to->exists && !request->replace) {
+        return PORT_ALREADY_EXISTS;
+    }
+    if (from == to) {
+        return PORT_OK;
+    }
+    if (to->exists) {
+        unlink_file(files, to, TARGET_ABORTED);
+    }
+    risk_power_loss(files, from);
+    struct contents contents = from->contents;
+    enum port_code code = PORT_OK;
+    if (files->target.request_or_null->method == &files_rename_method) {
+        unlink_file(files, from, TARGET_COMMITTED);
+    } else {
+        if (contents.count > 1 &&
+            target_pick(&files->target, &sites[SITE_COPY], CHOICE_ALL) == COPY_HALF) {
+            contents.count /= 2;
+            code = PORT_UNAVAILABLE;
+        }
+        contents.synced = 0;
+        reallocate(files, &contents);
+    }
+    link_file(files, to, contents);
+    return code;
+}
+
+static enum port_code delete_file(struct files *files, const void *payload)
+{
+    const struct files_path_request *request = payload;
+    struct file *file = file_named(files, request->path);
+    if (!file->exists) {
+        return PORT_NOT_FOUND;
+    }
+    COVER(files->target.env.world, FILES_DELETED);
+    unlink_file(files, file, TARGET_ABORTED);
+    return PORT_OK;
+}
+
+static void list_from(struct files *files, const struct list *list, struct bytes prefix)
+{
+    for (struct list_link *link = list_first(list); link != NULL; link = list_next(list, link)) {
+        target_list(&files->target, LIST_ITEM(link, struct file, link)->resource, prefix);
+    }
+}
+
+static enum port_code list_files(struct files *files, const void *payload)
+{
+    const struct files_list_request *request = payload;
+    list_from(files, &files->temporary, request->prefix);
+    if (initial_of(request->prefix) != FILES_TEMPORARY_MARK) {
+        list_from(files, &files->lasting, request->prefix);
+    }
+    files->response.list.paths = (struct port_texts){files->target.names, files->target.name_count};
+    return PORT_OK;
+}
+
+static enum port_code stat_file(struct files *files, const void *payload)
+{
+    const struct files_path_request *request = payload;
+    const struct file *file = file_named(files, request->path);
+    files->response.stat.lines = file->contents.count;
+    return file->exists ? PORT_OK : PORT_NOT_FOUND;
+}
+
+/* --- the model -------------------------------------------------------------------------------- */
+
+static void model_init(void *state, const struct model_env *env)
+{
+    struct files *files = state;
+    files->target.env = *env;
+    list_init(&files->temporary);
+    list_init(&files->lasting);
+}
+
+static void
+model_handle(void *state, const struct model_request *request, struct model_replies *replies)
+{
+    /* In the order of the method ids. */
+    static enum port_code (*const handlers[])(struct files *, const void *) = {create_file,
+                                                                               write_file,
+                                                                               sync_file,
+                                                                               move_file,
+                                                                               move_file,
+                                                                               delete_file,
+                                                                               list_files,
+                                                                               stat_file};
+    struct files *files = state;
+    target_enter(&files->target, request);
+    const enum port_code code = handlers[request->method->id - 1](files, request->payload);
+    target_reply(&files->target, replies, code, &files->response);
+}
+
+static uint64_t model_identity(const struct port_method *method, const void *payload)
+{
+    const struct files_move_request *move = payload;
+    return method == &files_rename_method || method == &files_copy_method ? digest_bytes(move->from)
+                                                                          : 0;
+}
+
+static const struct sink_option options[] = {
+    [OPTION_CLEANER] = {.key = "cleaner",
+                        .type = SINK_OPTION_BOOL,
+                        .max = 1,
+                        .sentence = "Whether a clean-up job may delete temporary files."},
+};
+
+static const char *const readers[] = {"final_names", "all_paths", "manifest", NULL};
+
+static const struct fate_menu fates[] = {
+    {&files_create_method, &sites[SITE_CREATE], create_fates},
+    {&files_write_method, &sites[SITE_WRITE], write_fates},
+    {&files_sync_method, &sites[SITE_WRITE], write_fates},
+    {&files_rename_method, &sites[SITE_MOVE], move_fates},
+    {&files_copy_method, &sites[SITE_MOVE], move_fates},
+    {&files_delete_method, &sites[SITE_DELETE], delete_fates},
+    {&files_list_method, &sites[SITE_READ], read_fates},
+    {&files_stat_method, &sites[SITE_READ], read_fates},
+};
+
+static const struct clause clauses[] = {
+#define CLAUSE(id, class, sentence, source, not_modelled)                                          \
+    {id, class, sentence, source, not_modelled},
+#include "models/two_phase/files_clauses.def"
+#undef CLAUSE
+};
+
+static const struct mark marks[] = {
+#define MARK(id, name, sentence) {MARK_##id, name, sentence, NULL},
+#include "models/two_phase/files_marks.def"
+#undef MARK
+};
+
+const struct model_type files_model = {
+    .name = "files",
+    .sentence = "a file system with temporary files, atomic rename, copies and manifests",
+    .service = &files_service,
+    .sites = sites,
+    .site_count = ARRAY_COUNT(sites),
+    .fates = fates,
+    .fate_count = ARRAY_COUNT(fates),
+    .clauses = clauses,
+    .clause_count = ARRAY_COUNT(clauses),
+    .marks = marks,
+    .mark_count = ARRAY_COUNT(marks),
+    .readers = readers,
+    .causes = target_causes,
+    .state_size = sizeof(struct files),
+    .init = model_init,
+    .handle = model_handle,
+    .heal = target_no_heal,
+    .identity = model_identity,
+    .digest = target_digest,
+    .options = options,
+    .option_count = ARRAY_COUNT(options),
+    .event = target_no_event,
+};

@@ -1,0 +1,399 @@
+/* The broker, file system and database models, clause by clause. A line without "->" expects "OK".
+ *
+ * link: product models/model_testkit models/two_phase/script_testkit
+ */
+#include "models/two_phase/script_testkit.h"
+#include "sinks/base/test.h"
+#include "sinks/port/broker.h"
+
+#include <string.h>
+
+#define PLAY(model, ...) play(&(model), (const char *const[]){__VA_ARGS__, NULL})
+
+#define OPEN_TRANSACTION                                                                           \
+    "InitProducerId a 60000 -> OK 1 0", "AddPartitionsToTxn a 1 0 t 0,1",                          \
+        "Produce a 1 0 t 0 0 k:1,k:2 -> OK 0"
+#define TEMPORARY_FILE  "Create d/.a", "Write d/.a 0 1,2"
+#define PREPARED_BRANCH "Begin x", "Upsert x t a:1,b:2", "Prepare x"
+
+static void play(const struct model_type *type, const char *const *lines)
+{
+    struct script script;
+    script_open(&script, type);
+    for (; *lines != NULL; lines++) {
+        const char *arrow = strstr(*lines, " -> ");
+        struct bytes line = bytes_of_text(*lines);
+        line.size = arrow == NULL ? line.size : (size_t)(arrow - *lines);
+        const char *result = script_run(&script, line);
+        if (strcmp(result, arrow == NULL ? "OK" : arrow + 4) != 0) {
+            fail_msg("%s: got %s", *lines, result);
+        }
+    }
+    testkit_close(script.kit);
+}
+
+static void a_new_producer_aborts_and_fences_the_old_one(void **state)
+{
+    (void)state;
+    PLAY(broker_model,
+         OPEN_TRANSACTION,
+         "InitProducerId a 60000 -> CONCURRENT_TRANSACTIONS",
+         "InitProducerId a 60000 -> OK 1 2",
+         "Produce a 1 0 t 0 2 k:3 -> INVALID_PRODUCER_EPOCH",
+         "EndTxn a 1 0 1 -> PRODUCER_FENCED",
+         "EndTxn a 9 2 1 -> INVALID_PRODUCER_ID_MAPPING",
+         "read read_committed",
+         "read read_uncommitted -> OK 1 2");
+}
+
+static void bad_requests_are_refused(void **state)
+{
+    (void)state;
+    PLAY(broker_model,
+         "InitProducerId a 900001 -> INVALID_TRANSACTION_TIMEOUT",
+         "InitProducerId - 1 -> INVALID_REQUEST",
+         "InitProducerId a 900000 -> OK 1 0",
+         "AddPartitionsToTxn a 1 0 t 0,64 -> UNKNOWN_TOPIC_OR_PARTITION",
+         "Produce a 1 0 t 0 0 k:1 -> INVALID_TXN_STATE",
+         "EndTxn a 1 0 1 -> INVALID_TXN_STATE",
+         "ListTransactions 0",
+         "ListTransactions 1 -> OK a");
+}
+
+static void offsets_commit_with_their_transaction(void **state)
+{
+    (void)state;
+    PLAY(broker_model,
+         OPEN_TRANSACTION,
+         "TxnOffsetCommit a 1 0 g 0:5 -> INVALID_TXN_STATE",
+         "AddOffsetsToTxn a 1 0 g",
+         "TxnOffsetCommit a 1 0 g 0:5",
+         "OffsetFetch g 0 -> UNSTABLE_OFFSET_COMMIT",
+         "EndTxn a 1 0 1",
+         "AddOffsetsToTxn a 1 0 g",
+         "TxnOffsetCommit a 1 0 g 0:9",
+         "EndTxn a 1 0 0",
+         "OffsetFetch g 0 -> OK 0 5");
+}
+
+static void a_retried_batch_is_appended_once(void **state)
+{
+    (void)state;
+    PLAY(broker_model,
+         OPEN_TRANSACTION,
+         "Produce a 1 0 t 0 0 k:1,k:2 -> OK 0",
+         "Produce a 1 0 t 0 3 k:3 -> OUT_OF_ORDER_SEQUENCE_NUMBER",
+         "read read_uncommitted -> OK 1 2");
+}
+
+static void a_commit_is_decided_before_it_is_visible(void **state)
+{
+    (void)state;
+    PLAY(broker_model,
+         OPEN_TRANSACTION,
+         "pin broker.marker late",
+         "EndTxn a 1 0 1",
+         "read read_committed",
+         "EndTxn a 1 0 1 -> CONCURRENT_TRANSACTIONS",
+         "InitProducerId a 1 -> CONCURRENT_TRANSACTIONS",
+         "EndTxn a 1 0 0 -> INVALID_TXN_STATE",
+         "wait 201",
+         "EndTxn a 1 0 1",
+         "read read_committed -> OK 1 2");
+}
+
+static void a_flushed_transaction_times_out(void **state)
+{
+    (void)state;
+    PLAY(broker_model,
+         OPEN_TRANSACTION,
+         "pin broker.expiry next_scan",
+         "wait 69999",
+         "ListTransactions 0 -> OK a",
+         "wait 2",
+         "EndTxn a 1 0 1 -> PRODUCER_FENCED",
+         "read read_committed");
+}
+
+static void a_rejected_batch_must_not_be_overtaken(void **state)
+{
+    (void)state;
+    PLAY(broker_model,
+         "InitProducerId a 60000 -> OK 1 0",
+         "Produce a 1 0 t 0 0 k:1 -> INVALID_TXN_STATE",
+         "AddPartitionsToTxn a 1 0 t 0",
+         "Produce a 1 0 t 0 1 k:2 -> OUT_OF_ORDER_SEQUENCE_NUMBER",
+         "Produce a 1 0 t 0 0 k:1 -> OK 0",
+         "EndTxn a 1 0 1",
+         "Produce a 1 0 t 0 0 k:1 -> INVALID_TXN_STATE",
+         "AddPartitionsToTxn a 1 0 t 0",
+         "EndTxn a 1 0 0",
+         "AddPartitionsToTxn a 1 0 t 0",
+         "Produce a 1 0 t 0 1 k:2 -> OK 3");
+}
+
+static void an_idle_id_is_forgotten(void **state)
+{
+    (void)state;
+    PLAY(broker_model,
+         OPEN_TRANSACTION,
+         "EndTxn a 1 0 1",
+         "wait 604799999",
+         "EndTxn a 1 0 1",
+         "wait 1",
+         "EndTxn a 1 0 1 -> INVALID_PRODUCER_ID_MAPPING",
+         "InitProducerId a 1 -> OK 2 0");
+}
+
+static void an_open_transaction_withholds_what_follows(void **state)
+{
+    (void)state;
+    PLAY(broker_model,
+         OPEN_TRANSACTION,
+         "InitProducerId b 60000 -> OK 2 0",
+         "AddPartitionsToTxn b 2 0 t 0",
+         "Produce b 2 0 t 0 0 k:3 -> OK 2",
+         "Produce a 1 0 t 0 2 k:4 -> OK 3",
+         "Produce - 0 0 t 0 0 k:5 -> OK 4",
+         "EndTxn a 1 0 1",
+         "read read_committed -> OK 1 2",
+         "EndTxn b 2 0 0",
+         "read read_committed -> OK 1 2 4 5");
+}
+
+static void a_write_replaces_what_is_at_its_offset(void **state)
+{
+    (void)state;
+    PLAY(files_model,
+         TEMPORARY_FILE,
+         "Create d/.a -> ALREADY_EXISTS",
+         "Write d/.a 1 3,4",
+         "Write d/.a 4 5 -> OUT_OF_RANGE",
+         "Write d/.b 0 5 -> NOT_FOUND",
+         "Stat d/.a -> OK 3",
+         "read all_paths -> OK 1 3 4");
+}
+
+static void a_rename_publishes_one_file(void **state)
+{
+    (void)state;
+    PLAY(files_model,
+         TEMPORARY_FILE,
+         "Create d/a",
+         "Write d/a 0 3",
+         "List d/ -> OK d/.a d/a",
+         "Rename d/.a d/a 0 -> ALREADY_EXISTS",
+         "read final_names -> OK 3",
+         "Rename d/.a d/a 1",
+         "Rename d/.a d/a 1 -> NOT_FOUND",
+         "read final_names -> OK 1 2",
+         "read all_paths -> OK 1 2");
+}
+
+static void only_synced_lines_survive_a_power_loss(void **state)
+{
+    (void)state;
+    PLAY(files_model,
+         TEMPORARY_FILE,
+         "pin files.power lost",
+         "Sync d/.a",
+         "Write d/.a 2 3",
+         "Rename d/.a d/a",
+         "read final_names -> OK 1 2");
+}
+
+static void a_manifest_decides_what_its_readers_see(void **state)
+{
+    (void)state;
+    PLAY(files_model,
+         TEMPORARY_FILE,
+         "Rename d/.a d/a",
+         "read manifest",
+         "Create d/_m d/a",
+         "Create d/_n d/a",
+         "read manifest -> OK 1 1 2 2",
+         "Delete d/_n",
+         "read manifest -> OK 1 2",
+         "Delete d/a",
+         "read manifest");
+}
+
+static void a_cleaner_deletes_temporary_files(void **state)
+{
+    (void)state;
+    PLAY(files_model,
+         TEMPORARY_FILE,
+         "pin files.cleaner deleted",
+         "Rename d/.a d/.b",
+         "set cleaner 1",
+         "Rename d/.b d/a -> NOT_FOUND",
+         "read all_paths");
+}
+
+static void a_copy_is_not_atomic(void **state)
+{
+    (void)state;
+    PLAY(files_model,
+         TEMPORARY_FILE,
+         "pin files.copy half",
+         "Copy d/.a d/a -> UNAVAILABLE",
+         "read final_names -> OK 1",
+         "read all_paths -> OK 1 1 2");
+}
+
+static void a_prepared_branch_outlives_its_session(void **state)
+{
+    (void)state;
+    PLAY(database_model,
+         PREPARED_BRANCH,
+         "restart",
+         "Recover -> OK x",
+         "Recover y",
+         "read read_committed",
+         "Select t a -> OK 0",
+         "Commit x",
+         "read read_committed -> OK 1 2",
+         "Select t a -> OK 1",
+         "Commit x -> NOT_FOUND",
+         "Rollback x -> NOT_FOUND");
+}
+
+static void a_heuristic_outcome_is_reported_until_forgotten(void **state)
+{
+    (void)state;
+    PLAY(database_model,
+         PREPARED_BRANCH,
+         "set prepared 3",
+         "pin database.heuristic resolved",
+         "Forget x -> NOT_FOUND",
+         "Commit x -> XA_HEURRB",
+         "Rollback x -> XA_HEURRB",
+         "Recover -> OK x",
+         "Forget x",
+         "Commit x -> NOT_FOUND",
+         "read read_committed");
+}
+
+static void a_heuristic_commit_publishes_the_rows(void **state)
+{
+    (void)state;
+    PLAY(database_model,
+         PREPARED_BRANCH,
+         "set prepared 4",
+         "pin database.heuristic resolved",
+         "Commit x -> XA_HEURCOM",
+         "read read_committed -> OK 1 2");
+}
+
+static void a_disconnect_rolls_back(void **state)
+{
+    (void)state;
+    PLAY(database_model,
+         PREPARED_BRANCH,
+         "Begin y",
+         "Upsert y t c:3",
+         "restart",
+         "Upsert - t c:4",
+         "Prepare y -> NOT_FOUND",
+         "set prepared 1",
+         "Commit x -> NOT_FOUND",
+         "read read_committed -> OK 4");
+}
+
+static void an_orphan_keeps_its_locks(void **state)
+{
+    (void)state;
+    PLAY(database_model,
+         PREPARED_BRANCH,
+         "restart",
+         "Begin x -> ALREADY_EXISTS",
+         "Begin y",
+         "Upsert y t c:3,a:4 -> ABORTED",
+         "Prepare y -> ABORTED",
+         "Rollback x",
+         "Upsert - t a:5",
+         "read read_committed -> OK 5");
+}
+
+static void an_upsert_needs_a_unique_key(void **state)
+{
+    (void)state;
+    PLAY(database_model,
+         "Upsert - t a:1,-:2",
+         "Upsert - t a:3,-:2",
+         "read read_committed -> OK 2 2 3",
+         "set unique_key 0",
+         "Upsert - t a:3",
+         "read read_committed -> OK 2 2 3 3");
+}
+
+static void an_exhausted_epoch_gets_a_new_producer_id(void **state)
+{
+    (void)state;
+    struct script script;
+    script_open(&script, &broker_model);
+    const struct broker_init_request request = {BYTES_LITERAL("a"), 1};
+    for (uint32_t i = 0; i < 32766; i++) {
+        assert_int_equal(testkit_call(script.kit, &broker_init_method, &request), PORT_OK);
+    }
+    assert_string_equal(script_run(&script, BYTES_LITERAL("InitProducerId a 1")), "OK 1 32766");
+    assert_string_equal(script_run(&script, BYTES_LITERAL("InitProducerId a 1")), "OK 2 0");
+    testkit_close(script.kit);
+}
+
+#define BROKER_TESTS(X)                                                                            \
+    X("KT-01 KT-02 KT-05", a_new_producer_aborts_and_fences_the_old_one)                           \
+    X("KT-03", bad_requests_are_refused)                                                           \
+    X("KT-06", offsets_commit_with_their_transaction)                                              \
+    X("KT-07", a_retried_batch_is_appended_once)                                                   \
+    X("KT-08 KT-09 KT-14", a_commit_is_decided_before_it_is_visible)                               \
+    X("KT-10 KT-11 KT-12", a_flushed_transaction_times_out)                                        \
+    X("KT-18", a_rejected_batch_must_not_be_overtaken)                                             \
+    X("KT-15", an_idle_id_is_forgotten)                                                            \
+    X("KT-16", an_open_transaction_withholds_what_follows)                                         \
+    X("KT-04", an_exhausted_epoch_gets_a_new_producer_id)
+
+#define FILES_TESTS(X)                                                                             \
+    X("FS-01", a_write_replaces_what_is_at_its_offset)                                             \
+    X("FS-02 FS-03 FS-04 FS-06", a_rename_publishes_one_file)                                      \
+    X("FS-05", only_synced_lines_survive_a_power_loss)                                             \
+    X("FS-07", a_manifest_decides_what_its_readers_see)                                            \
+    X("FS-10", a_cleaner_deletes_temporary_files)                                                  \
+    X("FS-08", a_copy_is_not_atomic)
+
+#define DATABASE_TESTS(X)                                                                          \
+    X("XA-01 XA-02 XA-03", a_prepared_branch_outlives_its_session)                                 \
+    X("XA-04", a_heuristic_outcome_is_reported_until_forgotten)                                    \
+    X("XA-04", a_heuristic_commit_publishes_the_rows)                                              \
+    X("XA-05", a_disconnect_rolls_back)                                                            \
+    X("XA-06", an_orphan_keeps_its_locks)                                                          \
+    X("XA-08", an_upsert_needs_a_unique_key)
+
+static void check_model(const struct model_type *type,
+                        uint16_t first_key,
+                        const struct testkit_clause_test *tests,
+                        size_t count)
+{
+    testkit_check_tables(type, first_key, first_key | 0xff);
+    testkit_check_profiles(type);
+    testkit_check_clause_tests(type, tests, count);
+    assert_int_equal(type->fate_count, type->service->method_count);
+}
+
+/* Every clause has a test, and every method can fail with an unknown outcome. */
+static void tables_agree(void **state)
+{
+    (void)state;
+#define X(ids, test) {ids, #test},
+    static const struct testkit_clause_test broker[] = {{"KT-13", "tables_agree"}, BROKER_TESTS(X)};
+    static const struct testkit_clause_test files[] = {{"FS-09", "tables_agree"}, FILES_TESTS(X)};
+    static const struct testkit_clause_test database[] = {{"XA-07", "tables_agree"},
+                                                          DATABASE_TESTS(X)};
+#undef X
+    check_model(&broker_model, 0x1b00, broker, ARRAY_COUNT(broker));
+    check_model(&files_model, 0x1c00, files, ARRAY_COUNT(files));
+    check_model(&database_model, 0x1d00, database, ARRAY_COUNT(database));
+}
+
+#define X(ids, test) TEST(test),
+TEST_MAIN(targets, BROKER_TESTS(X) FILES_TESTS(X) DATABASE_TESTS(X) TEST(tables_agree))

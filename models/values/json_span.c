@@ -1,0 +1,188 @@
+/* One validating scanner finds the end of a value; everything else is built on it. */
+#include "models/values/json_span.h"
+
+#include "models/values/scan.h"
+
+#include <stdio.h>
+
+static bool take_hex(struct bytes *rest, uint32_t *code)
+{
+    *code = 0;
+    for (uint32_t i = 0; i < 4; i++) {
+        const uint32_t digit = scan_any(rest, "0123456789abcdefABCDEF");
+        if (digit == 0) {
+            return false;
+        }
+        *code = *code * 16 + (digit <= '9' ? digit - '0' : (digit | 32) - 'a' + 10);
+    }
+    return true;
+}
+
+/* What follows a backslash. */
+static bool take_escape(struct bytes *rest, uint32_t *code)
+{
+    static const char letters[] = "\"\\/bfnrt";
+    static const char meanings[] = "\"\\/\b\f\n\r\t";
+    const uint8_t letter = scan_any(rest, letters);
+    if (letter != 0) {
+        *code = (uint8_t)meanings[strchr(letters, letter) - letters];
+        return true;
+    }
+    if (!scan_text(rest, "u") || !take_hex(rest, code)) {
+        return false;
+    }
+    if (*code < 0xd800 || *code > 0xdfff) {
+        return true;
+    }
+    uint32_t low = 0;
+    const bool is_pair = *code < 0xdc00 && scan_text(rest, "\\u") && take_hex(rest, &low) &&
+                         low >= 0xdc00 && low <= 0xdfff;
+    *code = 0x10000 + ((*code & 0x3ff) << 10 | (low & 0x3ff));
+    return is_pair;
+}
+
+static bool skip_string(struct bytes *rest)
+{
+    bool ok = scan_text(rest, "\"");
+    while (ok && rest->size > 0) {
+        const uint8_t byte = scan_bytes(rest, 1).data[0];
+        uint32_t code = 0;
+        if (byte == '"') {
+            return true;
+        }
+        ok = byte == '\\' ? take_escape(rest, &code) : byte >= ' ';
+    }
+    return false;
+}
+
+static bool skip_number(struct bytes *rest)
+{
+    (void)scan_text(rest, "-");
+    if ((!scan_text(rest, "0") && scan_digits(rest).size == 0) ||
+        (scan_text(rest, ".") && scan_digits(rest).size == 0)) {
+        return false;
+    }
+    if (scan_any(rest, "eE") == 0) {
+        return true;
+    }
+    (void)scan_sign(rest);
+    return scan_digits(rest).size > 0;
+}
+
+static bool take_token(struct bytes *rest, const char *token)
+{
+    scan_spaces(rest);
+    return scan_text(rest, token);
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): depth stops at SPAN_DEPTH_MAX */
+static bool skip_value(struct bytes *rest, uint32_t depth)
+{
+    scan_spaces(rest);
+    if (span_is(*rest, '"')) {
+        return skip_string(rest);
+    }
+    const uint8_t open = scan_any(rest, "[{");
+    if (open == 0) {
+        return scan_text(rest, "null") || scan_text(rest, "true") || scan_text(rest, "false") ||
+               skip_number(rest);
+    }
+    const char *close = open == '[' ? "]" : "}";
+    if (depth == SPAN_DEPTH_MAX || take_token(rest, close)) {
+        return depth < SPAN_DEPTH_MAX;
+    }
+    do {
+        scan_spaces(rest);
+        if ((open == '{' && !(skip_string(rest) && take_token(rest, ":"))) ||
+            !skip_value(rest, depth + 1)) {
+            return false;
+        }
+    } while (take_token(rest, ","));
+    return take_token(rest, close);
+}
+
+static bool take_value(struct bytes *rest, struct bytes *value)
+{
+    scan_spaces(rest);
+    *value = *rest;
+    const bool ok = skip_value(rest, 0);
+    value->size -= rest->size;
+    scan_spaces(rest);
+    return ok;
+}
+
+struct bytes span_parse(struct bytes text)
+{
+    struct bytes value = {0};
+    const bool ok = bytes_is_utf8(text) && take_value(&text, &value) && text.size == 0;
+    return ok ? value : (struct bytes){0};
+}
+
+bool span_next_item(struct bytes *rest, struct bytes *item)
+{
+    return scan_any(rest, "[,") != 0 && take_value(rest, item);
+}
+
+bool span_next_member(struct bytes *rest, struct bytes *key, struct bytes *value)
+{
+    return scan_any(rest, "{,") != 0 && take_value(rest, key) && scan_text(rest, ":") &&
+           take_value(rest, value);
+}
+
+struct bytes span_member(struct bytes object, const char *key)
+{
+    struct bytes name = {0};
+    struct bytes value = {0};
+    while (span_next_member(&object, &name, &value)) {
+        if (bytes_equal(span_raw(name), bytes_of_text(key))) {
+            return value;
+        }
+    }
+    return (struct bytes){0};
+}
+
+struct bytes span_raw(struct bytes value)
+{
+    return span_is(value, '"') ? (struct bytes){value.data + 1, value.size - 2} : (struct bytes){0};
+}
+
+static void put_utf8(uint32_t code, struct byte_writer *writer)
+{
+    static const uint8_t leads[] = {0, 0xc0, 0xe0, 0xf0};
+    uint32_t more = (uint32_t)(code >= 0x80) + (code >= 0x800) + (code >= 0x10000);
+    byte_writer_u8(writer, (uint8_t)(leads[more] | code >> 6 * more));
+    for (; more > 0; more--) {
+        byte_writer_u8(writer, (uint8_t)(0x80 | (code >> 6 * (more - 1) & 0x3f)));
+    }
+}
+
+void span_unescape(struct bytes string, struct byte_writer *writer)
+{
+    for (struct bytes rest = span_raw(string); rest.size > 0;) {
+        uint32_t code = 0;
+        if (scan_text(&rest, "\\") && take_escape(&rest, &code)) {
+            put_utf8(code, writer);
+        } else {
+            byte_writer_bytes(writer, scan_bytes(&rest, 1));
+        }
+    }
+}
+
+void span_quote(struct bytes text, struct byte_writer *writer)
+{
+    byte_writer_u8(writer, '"');
+    for (size_t i = 0; i < text.size; i++) {
+        const uint8_t byte = text.data[i];
+        if (byte < ' ' || byte == 0x7f) {
+            char escape[8];
+            (void)snprintf(escape, sizeof(escape), "\\u%04x", byte);
+            byte_writer_text(writer, escape);
+            continue;
+        }
+        if (byte == '"' || byte == '\\') {
+            byte_writer_u8(writer, '\\');
+        }
+        byte_writer_u8(writer, byte);
+    }
+    byte_writer_u8(writer, '"');
+}

@@ -1,0 +1,217 @@
+/* The type of the expected value decides how the stored one is read. JSON stays text, because a
+ * parser would round large numbers. */
+#include "scenarios/src/base/values.h"
+
+#include "models/values/decimal.h"
+#include "models/values/json_span.h"
+#include "models/values/scan.h"
+#include "models/values/times.h"
+#include "scenarios/src/base/words.h"
+#include "sinks/base/base64.h"
+#include "sinks/port/bigquery.h"
+
+#include <errno.h>
+#include <stdlib.h>
+
+#define EXACT_SCALE  38u /* of a BIGNUMERIC */
+#define MICRO_DIGITS 6u
+
+/* A string's content, or the text of any other value. */
+static struct bytes text_of(struct text_pool *scratch, struct bytes json)
+{
+    if (!span_is(json, '"')) {
+        return json;
+    }
+    struct byte_writer writer;
+    byte_writer_init(&writer, text_memory(scratch, json.size, 1), json.size);
+    span_unescape(json, &writer);
+    return byte_writer_view(&writer);
+}
+
+static bool is_null(struct bytes json)
+{
+    return json.size == 0 || span_is(json, 'n');
+}
+
+static bool parse_double(struct text_pool *scratch, struct bytes text, uint64_t *bits)
+{
+    const char *start = text_copy(scratch, text);
+    char *end = NULL;
+    errno = 0;
+    const double number = strtod(start, &end);
+    memcpy(bits, &number, sizeof(*bits));
+    return errno == 0 && text.size > 0 && end == start + text.size;
+}
+
+static bool parse_exactly(struct bytes text, struct decimal *number)
+{
+    return decimal_parse(text, EXACT_SCALE, number) && !number->rounded;
+}
+
+static bool numbers_match(struct text_pool *scratch, struct bytes expected, struct bytes stored)
+{
+    struct decimal wanted;
+    struct decimal found;
+    if (parse_exactly(expected, &wanted)) {
+        uint8_t room[2][DECIMAL_SIZE];
+        return parse_exactly(stored, &found) &&
+               bytes_equal(decimal_to_bytes(wanted, room[0]), decimal_to_bytes(found, room[1]));
+    }
+    /* Only a floating-point column can hold it. */
+    uint64_t bits[2];
+    return parse_double(scratch, expected, &bits[0]) && parse_double(scratch, stored, &bits[1]) &&
+           bits[0] == bits[1];
+}
+
+/* Cut out the digits of a fraction that are finer than microseconds; Spanner has nanoseconds. */
+static struct bytes cut_fine_digits(struct text_pool *scratch, struct bytes *time)
+{
+    struct bytes zone = *time;
+    const size_t kept = words_split(&zone, '.').size + 1 + MICRO_DIGITS;
+    struct bytes digits = scan_digits(&zone);
+    if (digits.size <= MICRO_DIGITS) {
+        return (struct bytes){0};
+    }
+    uint8_t *copy = (uint8_t *)text_copy(scratch, *time);
+    memcpy(copy + kept, zone.data, zone.size);
+    *time = (struct bytes){copy, kept + zone.size};
+    (void)scan_bytes(&digits, MICRO_DIGITS);
+    while (digits.size > 0 && digits.data[digits.size - 1] == '0') {
+        digits.size--;
+    }
+    return digits;
+}
+
+/* BigQuery keeps a TIMESTAMP as microseconds. */
+static bool times_match(struct text_pool *scratch, struct bytes expected, struct bytes stored)
+{
+    int64_t wanted = 0;
+    int64_t found = 0;
+    if (!bytes_equal(cut_fine_digits(scratch, &expected), cut_fine_digits(scratch, &stored))) {
+        return false;
+    }
+    if (times_parse(BIGQUERY_FIELD_TIME, expected, &wanted)) {
+        return times_parse(BIGQUERY_FIELD_TIME, stored, &found) && wanted == found;
+    }
+    return times_parse(BIGQUERY_FIELD_TIMESTAMP, expected, &wanted) &&
+           (times_parse(BIGQUERY_FIELD_TIMESTAMP, stored, &found) ||
+            decimal_parse_i64(stored, 0, &found)) &&
+           wanted == found;
+}
+
+/* Numbers and booleans as HBase's Bytes class writes them. */
+static bool binary_matches(struct text_pool *scratch, struct bytes expected, struct bytes cell)
+{
+    if (span_is(expected, '"')) {
+        uint8_t *room = text_memory(scratch, base64_size(cell.size), 1);
+        return bytes_equal(text_of(scratch, expected), base64_encode(cell, room));
+    }
+    if (cell.size == 1) {
+        return cell.data[0] == 0 ? words_equal(expected, "false")
+                                 : (cell.data[0] == 1 || cell.data[0] == UINT8_MAX) &&
+                                       words_equal(expected, "true");
+    }
+    if (cell.size != sizeof(int32_t) && cell.size != sizeof(int64_t)) {
+        return false;
+    }
+    uint64_t found = cell.data[0] > INT8_MAX ? UINT64_MAX : 0;
+    for (size_t i = 0; i < cell.size; i++) {
+        found = found << 8 | cell.data[i];
+    }
+    int64_t integer = 0;
+    const bool is_integer = decimal_parse_i64(expected, 0, &integer);
+    const bool would_round =
+        is_integer && (integer > INT64_C(1) << 53 || integer < -(INT64_C(1) << 53));
+    uint64_t bits = 0;
+    return (is_integer && (uint64_t)integer == found) ||
+           (!would_round && parse_double(scratch, expected, &bits) && bits == found);
+}
+
+static struct bytes member_of(struct text_pool *scratch, struct bytes object, struct bytes key)
+{
+    const struct bytes name = text_of(scratch, key);
+    struct text_pool names = {0};
+    struct bytes value = {0};
+    bool is_found = false;
+    while (!is_found && span_next_member(&object, &key, &value)) {
+        is_found = bytes_equal(text_of(&names, key), name);
+    }
+    text_pool_fini(&names);
+    return is_found ? value : (struct bytes){0};
+}
+
+/* NOLINTBEGIN(misc-no-recursion): the expected value nests at most SPAN_DEPTH_MAX deep */
+
+static bool json_matches(struct text_pool *scratch, struct bytes expected, struct bytes stored);
+
+static bool objects_match(struct text_pool *scratch, struct bytes expected, struct bytes stored)
+{
+    struct bytes key = {0};
+    struct bytes value = {0};
+    bool is_equal = span_is(stored, '{');
+    for (struct bytes rest = expected; is_equal && span_next_member(&rest, &key, &value);) {
+        is_equal = json_matches(scratch, value, member_of(scratch, stored, key));
+    }
+    while (is_equal && span_next_member(&stored, &key, &value)) {
+        is_equal = is_null(value) || member_of(scratch, expected, key).size > 0;
+    }
+    return is_equal;
+}
+
+static bool arrays_match(struct text_pool *scratch, struct bytes expected, struct bytes stored)
+{
+    struct bytes wanted = {0};
+    struct bytes found = {0};
+    bool is_equal = span_is(stored, '[');
+    while (is_equal && span_next_item(&expected, &wanted)) {
+        is_equal = span_next_item(&stored, &found) && json_matches(scratch, wanted, found);
+    }
+    return is_equal && !span_next_item(&stored, &found);
+}
+
+static bool text_matches(struct text_pool *scratch, struct bytes expected, struct bytes stored)
+{
+    if (span_is(expected, '{')) {
+        return objects_match(scratch, expected, span_parse(stored));
+    }
+    if (span_is(expected, '[')) {
+        return arrays_match(scratch, expected, span_parse(stored));
+    }
+    const struct bytes wanted = text_of(scratch, expected);
+    return bytes_equal(wanted, stored) ||
+           (span_is(expected, '"') ? times_match(scratch, wanted, stored)
+                                   : numbers_match(scratch, wanted, stored));
+}
+
+static bool json_matches(struct text_pool *scratch, struct bytes expected, struct bytes stored)
+{
+    if (is_null(expected)) {
+        return is_null(stored);
+    }
+    if (stored.size == 0) { /* BigQuery and protobuf leave out an empty list */
+        return words_equal(expected, "[]");
+    }
+    return !is_null(stored) && text_matches(scratch, expected, text_of(scratch, stored));
+}
+
+/* NOLINTEND(misc-no-recursion) */
+
+static bool is_too_deep(struct bytes json)
+{
+    return json.size > 0 && span_parse(json).size == 0;
+}
+
+bool values_match(struct text_pool *scratch, struct bytes expected, struct stored_field stored)
+{
+    if (is_too_deep(expected) || (!stored.is_raw && is_too_deep(stored.data))) {
+        return bytes_equal(expected, stored.data);
+    }
+    if (!stored.is_raw) {
+        return json_matches(scratch, expected, stored.data);
+    }
+    if (is_null(expected)) {
+        return stored.data.size == 0;
+    }
+    return text_matches(scratch, expected, stored.data) ||
+           binary_matches(scratch, expected, stored.data);
+}

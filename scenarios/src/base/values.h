@@ -1,0 +1,22 @@
+/* Whether a stored field has an expected value, in any encoding that loses nothing. The rules are
+ * listed in docs/test-your-connector.md. */
+#ifndef SCENARIOS_SRC_BASE_VALUES_H
+#define SCENARIOS_SRC_BASE_VALUES_H
+
+#include "scenarios/src/base/text.h"
+
+/* Zeroed, the field is absent. */
+struct stored_field {
+    struct bytes data; /* JSON, unless is_raw */
+    bool is_raw;       /* a cell or an attribute, which may be empty */
+};
+
+static inline bool stored_field_is_absent(struct stored_field field)
+{
+    return !field.is_raw && field.data.size == 0;
+}
+
+/* `expected` is JSON, or empty for a field that the record lacks. */
+bool values_match(struct text_pool *scratch, struct bytes expected, struct stored_field stored);
+
+#endif

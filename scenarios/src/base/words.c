@@ -1,0 +1,60 @@
+/* Splitting and quoting of the text that clients send. */
+#include "scenarios/src/base/words.h"
+
+#include "reports/escape.h"
+
+#define PRINTABLE_MAX 300u
+
+struct bytes words_split(struct bytes *rest, char separator)
+{
+    const struct bytes all = *rest;
+    const uint8_t *at = all.size == 0 ? NULL : memchr(all.data, separator, all.size);
+    if (at == NULL) {
+        *rest = (struct bytes){0};
+        return all;
+    }
+    const size_t size = (size_t)(at - all.data);
+    *rest = (struct bytes){at + 1, all.size - size - 1};
+    return (struct bytes){all.data, size};
+}
+
+bool words_skip(struct bytes *text, const char *prefix)
+{
+    const size_t size = strlen(prefix);
+    if (text->size == 0 || text->size < size || memcmp(text->data, prefix, size) != 0) {
+        return false;
+    }
+    *text = (struct bytes){text->data + size, text->size - size};
+    return true;
+}
+
+bool words_contain(const char *list, struct bytes word)
+{
+    for (struct bytes rest = bytes_of_text(list); rest.size > 0;) {
+        if (bytes_equal(words_split(&rest, ' '), word)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *words_printable(struct text_pool *pool, struct bytes text)
+{
+    const size_t shown = text.size < PRINTABLE_MAX ? text.size : PRINTABLE_MAX;
+    const char *source = text_copy(pool, (struct bytes){text.data, shown});
+    char *result = text_memory(pool, shown + 1, sizeof("\\xNN"));
+    char *end = result;
+    for (size_t at = 0; at < shown;) {
+        uint32_t code = 0;
+        const size_t size = escape_read_utf8(source + at, &code);
+        if (size == 0 || code < ' ' || (code >= 0x7f && code < 0xa0)) {
+            end += sprintf(end, "\\x%02x", text.data[at++]);
+        } else {
+            memcpy(end, source + at, size);
+            end += size;
+            at += size;
+        }
+    }
+    memset(end, '.', shown < text.size ? 3 : 0);
+    return result;
+}

@@ -1,0 +1,25 @@
+/* Splitting and quoting of the text that clients send. */
+#ifndef SCENARIOS_SRC_BASE_WORDS_H
+#define SCENARIOS_SRC_BASE_WORDS_H
+
+#include "scenarios/src/base/text.h"
+
+/* Take what comes before the separator off *rest, and the separator too; all of it if there is none. */
+struct bytes words_split(struct bytes *rest, char separator);
+
+/* Take a prefix off *text if it is there. */
+bool words_skip(struct bytes *text, const char *prefix);
+
+/* Whether a list separated by spaces has the word. */
+bool words_contain(const char *list, struct bytes word);
+
+static inline bool words_equal(struct bytes text, const char *other)
+{
+    return bytes_equal(text, bytes_of_text(other));
+}
+
+/* Valid UTF-8 without control characters: other bytes are shown as \xNN, and a long text ends in
+ * "...". */
+const char *words_printable(struct text_pool *pool, struct bytes text);
+
+#endif

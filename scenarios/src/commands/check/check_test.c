@@ -1,0 +1,145 @@
+/* `sinkproof check` from the command line.
+ *
+ * link: product binary scenarios/src/base/workshop_testkit
+ */
+#include "scenarios/src/base/workshop_testkit.h"
+#include "sinks/base/test.h"
+
+#define CHECK_SINK "\"$SINKPROOF\" check "
+
+/* Each bug needs another part of the generator. */
+static void bugs_in_the_template_are_found_and_replay(void **state)
+{
+    static const struct {
+        const char *old;
+        const char *new;
+        const char *report;
+    } bugs[] = {
+        {"call_retry_or_fail(&writer->op, call, &answer->status);",
+         "if (!call_retry(&writer->op, call)) remove_put(writer, LIST_ITEM(call, struct put, "
+         "call));",
+         "data loss"},
+        {"call_fail(&writer->op, call, &answer->status);",
+         "remove_put(writer, LIST_ITEM(call, struct put, call));",
+         "data loss"},
+        {"call_retry_or_fail(", "call_fail(", "needless restart"},
+        {"writer->pending == 0", "writer->pending == 0 || writer->requests > 255", "checkpoint"},
+        {"writer->pending >= ", "writer->pending > ", "bounded-concurrency"},
+        {"    operator_fini(&writer->op);\n", "", "memory"},
+    };
+    struct workshop *workshop = *state;
+    workshop_must(
+        workshop, "\"$SINKPROOF\" new-sink my-sink && cp \"$ROOT/build/libsinkproof.a\" kit.a", 0);
+    const char *source = workshop_read(workshop, "my-sink/sink.c");
+    workshop_build(workshop, "correct", source);
+    workshop_must(workshop, CHECK_SINK "./correct.so --seeds 1-200", 0);
+    for (size_t i = 0; i < ARRAY_COUNT(bugs); i++) {
+        workshop_build(workshop, "bug", workshop_edit(workshop, source, bugs[i].old, bugs[i].new));
+        workshop_must(
+            workshop, CHECK_SINK "./bug.so >report; status=$?; cat report; exit $status", 1);
+        workshop_says(workshop, bugs[i].report);
+        workshop_must(
+            workshop, "sed -n 's/^ *replay: //p' report | head -n 1 >again && sh again", 1);
+        workshop_must(workshop, "sed s/bug.so/correct.so/ again | sh", 0);
+    }
+}
+
+static void shards_merge_to_the_result_of_one_process(void **state)
+{
+    workshop_must(
+        *state,
+        "part() { " CHECK_SINK "pubsub-at-least-once --seeds 1-200 \"$@\"; };"
+        " part --jobs 1 | grep digest >whole && part --shard 1/2 --json 1.json &&"
+        " part --shard 2/2 --json 2.json && \"$SINKPROOF\" merge 1.json 2.json | grep -Ff whole &&"
+        " part --shard 2/2 --json other.json --set engine.subtasks=1",
+        0);
+    workshop_must(*state, "\"$SINKPROOF\" merge 1.json other.json", 2);
+}
+
+static void a_pass_names_its_scope_and_needs_a_written_record(void **state)
+{
+    workshop_must(*state, CHECK_SINK "bigquery-exactly-once --seeds 1-100", 0);
+    workshop_says(*state, "no-zombies: a replaced attempt");
+    workshop_must(*state,
+                  CHECK_SINK "cloudtasks-exactly-once --seeds 1-100 --set workload.skipped=1/1"
+                             " --set workload.empty=0/1",
+                  1);
+    workshop_says(*state, "inconclusive");
+}
+
+static void records_whose_keys_leave_the_scope_are_reported(void **state)
+{
+    workshop_must(*state, "seq 30 | sed 's/.*/{\"id\": &, \"kind\": \"same\"}/' >rows.jsonl", 0);
+    workshop_must(*state,
+                  CHECK_SINK
+                  "cloudtasks-at-least-once-named --seeds 1-60 --records rows.jsonl --key id",
+                  0);
+    workshop_must(*state,
+                  CHECK_SINK
+                  "cloudtasks-at-least-once-named --seeds 1-60 --records rows.jsonl --key kind",
+                  1);
+    workshop_says(*state, "NOT ENSURED");
+}
+
+/* A longer interval fills staging caps that the default one never reaches. */
+static void flink_settings_cause_no_false_alarm(void **state)
+{
+    workshop_must(*state,
+                  "echo 'execution.checkpointing.interval: 10s' >config.yaml && " CHECK_SINK
+                  "cloudtasks-exactly-once --seeds 1-400 --flink-config config.yaml",
+                  0);
+}
+
+static void no_column_is_added_when_the_user_forbids_it(void **state)
+{
+    workshop_must(*state,
+                  CHECK_SINK "bigquery-file-loads --seeds 1-400 --set allow_new_fields=false"
+                             " --set staging_format=parquet",
+                  0);
+}
+
+static void rare_lawful_runs_cause_no_false_alarm(void **state)
+{
+    workshop_must(*state,
+                  "for run in \"$ROOT\"/scenarios/corpus/check/*.json; do"
+                  " \"$SINKPROOF\" replay --strict \"$run\" || exit; done",
+                  0);
+}
+
+static void a_baseline_excuses_a_known_failure(void **state)
+{
+    workshop_must(
+        *state, CHECK_SINK "wrong-random-key --seeds 1-100 --json old.json --junit old.xml", 1);
+    workshop_must(*state, "grep -q '<failure' old.xml", 0);
+    workshop_must(*state, CHECK_SINK "wrong-random-key --seeds 1-100 --baseline old.json", 0);
+    workshop_says(*state, "0 new");
+}
+
+static void bad_arguments_are_named(void **state)
+{
+    static const char *const cases[][2] = {
+        {"no-such-sink", "no such sink"},
+        {"cloudtasks-exactly-once --set colour=red", "colour"},
+        {"cloudtasks-exactly-once --set retry_max_attempts=0", "retry_max_attempts"},
+        {"cloudtasks-exactly-once --set retry_max_attempts", "retry_max_attempts"},
+        {"cloudtasks-exactly-once --set engine.barriers=at_least_once", "refuse"},
+        {"cloudtasks-exactly-once --records absent.jsonl", "absent.jsonl"},
+    };
+    struct workshop *workshop = *state;
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        workshop_must(workshop, text_format(&workshop->texts, CHECK_SINK "%s", cases[i][0]), 2);
+        workshop_says(workshop, cases[i][1]);
+    }
+}
+
+#define IN_WORKSHOP(test) cmocka_unit_test_setup_teardown(test, workshop_open, workshop_close)
+TEST_MAIN(check,
+          IN_WORKSHOP(bugs_in_the_template_are_found_and_replay),
+          IN_WORKSHOP(shards_merge_to_the_result_of_one_process),
+          IN_WORKSHOP(a_pass_names_its_scope_and_needs_a_written_record),
+          IN_WORKSHOP(records_whose_keys_leave_the_scope_are_reported),
+          IN_WORKSHOP(flink_settings_cause_no_false_alarm),
+          IN_WORKSHOP(no_column_is_added_when_the_user_forbids_it),
+          IN_WORKSHOP(rare_lawful_runs_cause_no_false_alarm),
+          IN_WORKSHOP(a_baseline_excuses_a_known_failure),
+          IN_WORKSHOP(bad_arguments_are_named))

@@ -1,0 +1,224 @@
+/* A violation is reported from the saved file, read back like any other scenario, so the command
+ * that the report prints is known to reproduce it. */
+#include "scenarios/src/commands/check/findings.h"
+
+#include "scenarios/src/base/files.h"
+#include "scenarios/src/commands/check/minimize.h"
+#include "scenarios/src/run/sweep/failures.h"
+#include "scenarios/src/run/sweep/steady.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define SHOWN_MAX    64 /* characters of a value; the saved file has them all */
+#define STEADY_SEEDS 64u
+
+static json_t *lines_of(const char *text)
+{
+    json_t *lines = json_array();
+    while (*text != '\0') {
+        const size_t size = strcspn(text, "\n");
+        json_array_append_new(lines, json_stringn(text, size));
+        text += text[size] == '\n' ? size + 1 : size;
+    }
+    return lines;
+}
+
+/* Takes over the JSON. */
+static const char *save(struct generator *generator, json_t *json, const char *what, uint64_t seed)
+{
+    struct text_pool *texts = &generator->session->texts;
+    const char *folder = generator->session->options->out;
+    char *stem =
+        text_format(texts, "%s-%s-seed%" PRIu64, generator->settings.sink->name, what, seed);
+    for (char *at = stem; *at != '\0'; at++) {
+        *at = isalnum((unsigned char)*at) || *at == '_' ? *at : '-';
+    }
+    const char *path = text_format(texts, "%s/%s.json", folder, stem);
+    char *dump = json_dumps(json, JSON_INDENT(2));
+    const bool is_saved =
+        dump != NULL && folder_make(folder) == ERR_OK &&
+        file_write(path, bytes_of_text(text_format(texts, "%s\n", dump))) == ERR_OK;
+    free(dump);
+    json_decref(json);
+    if (!is_saved) {
+        complain("cannot write \"%s\"; --out DIR names another folder", path);
+    }
+    return is_saved ? path : NULL;
+}
+
+const char *findings_save_seed(struct generator *generator, uint64_t seed)
+{
+    struct pick *recipe =
+        text_memory(&generator->session->texts, 1, generator_recipe_size(generator));
+    scenario_destroy(generator_derive(generator, seed, recipe));
+    return save(generator, generator_json(generator, recipe), "scenario", seed);
+}
+
+/* The settings in which a recipe differs from the simplest one. The tape shows the faults. */
+static const char *describe(struct generator *generator, const struct pick *recipe)
+{
+    struct text_pool *texts = &generator->session->texts;
+    const struct setting_value *values = ruleset_apply(&generator->rules, recipe, texts);
+    const struct setting_value *plain =
+        ruleset_apply(&generator->rules, generator->simplest_recipe, texts);
+    const char *words = "";
+    for (uint32_t i = 0; i < generator->settings.count; i++) {
+        const struct setting *setting = &generator->settings.items[i];
+        const char *text = setting_format(texts, setting, &values[i]);
+        const bool is_next = setting->place == SETTING_NEXT_OPTION;
+        const char *usual = setting_format(texts, setting, is_next ? &values[i - 1] : &plain[i]);
+        if (setting->place != SETTING_VARIABLE && setting->type != FIELD_TYPE_NAMES &&
+            strncmp(setting->path, "budgets.", strlen("budgets.")) != 0 &&
+            strncmp(setting->path, "faults.cap", strlen("faults.cap")) != 0 &&
+            (values[i].given || is_next) && strcmp(text, usual) != 0) {
+            words = text_format(texts,
+                                "%s, %s=%.*s%s",
+                                words,
+                                setting->path,
+                                SHOWN_MAX,
+                                text,
+                                strlen(text) > SHOWN_MAX ? "..." : "");
+        }
+    }
+    return words[0] == '\0' ? "one record, default settings" : words + strlen(", ");
+}
+
+static enum status report_saved(struct generator *generator,
+                                const struct minimal *minimal,
+                                const char *path,
+                                struct report_run *one)
+{
+    struct session *session = generator->session;
+    struct scenario *scenario = NULL;
+    enum status status = session_scenario(session, path, &scenario);
+    if (status != STATUS_OK) {
+        return status;
+    }
+    struct summary *summary = text_memory(&session->texts, 1, sizeof *summary);
+    summary->findings[summary->finding_count++] = minimal->finding;
+    (void)snprintf(scenario->name, sizeof scenario->name, "%s", generator->settings.sink->name);
+    const struct failures_options options = {
+        .scenario = scenario,
+        .word = path,
+        .tape = true,
+        .oracles = SUMMARY_ORACLES_ALL,
+        .last_seed = UINT64_MAX,
+        .is_shrunk = true,
+    };
+    status = failures_collect(session, &options, summary, one);
+    scenario_destroy(scenario);
+    return status;
+}
+
+static enum status collect_one(struct generator *generator,
+                               const struct summary_finding *finding,
+                               struct report_violation *violations,
+                               size_t *count)
+{
+    struct minimal minimal;
+    struct report_run one = {0};
+    enum status status = minimize(generator, finding, &minimal);
+    if (status != STATUS_OK) {
+        return status;
+    }
+    json_t *json = generator_json(generator, minimal.recipe);
+    const char *tape =
+        failures_tape_text(&generator->session->texts, generator->simplest, &minimal.tape);
+    json_object_set_new(json, "tape", lines_of(tape));
+    const char *path = save(generator, json, summary_oracle_name(finding->oracle), finding->seed);
+    status = path == NULL ? STATUS_USAGE : report_saved(generator, &minimal, path, &one);
+    if (one.violation_count > 0) {
+        struct report_violation *violation = &violations[(*count)++];
+        *violation = one.violations[0];
+        violation->run_or_null = NULL;
+        violation->deviations_found = minimal.deviations_found;
+        violation->settings_or_null = describe(generator, minimal.recipe);
+    }
+    return status;
+}
+
+/* The finding to report of those of one run. A corrupt record also counts as lost, but only
+ * value-intact can say what is wrong with it. */
+static const struct summary_finding *leading_finding(const struct summary *summary, uint32_t first)
+{
+    const struct summary_finding *findings = summary->findings;
+    for (uint32_t i = first; i < summary->finding_count && findings[i].seed == findings[first].seed;
+         i++) {
+        if (findings[i].subject_kind == SUBJECT_EFFECT &&
+            strcmp(summary_oracle_name(findings[i].oracle), "value-intact") == 0) {
+            return &findings[i];
+        }
+    }
+    return &findings[first];
+}
+
+enum status
+findings_collect(struct generator *generator, const struct summary *summary, struct report_run *run)
+{
+    struct report_violation *violations =
+        text_memory(&generator->session->texts, summary->finding_count + 1, sizeof *violations);
+    enum status status = STATUS_OK;
+    run->violations = violations;
+    for (uint32_t i = 0; i < summary->finding_count; i++) {
+        /* A run that several oracles reject is one failure. */
+        if (i == 0 || summary->findings[i].seed != summary->findings[i - 1].seed) {
+            const enum status one = collect_one(
+                generator, leading_finding(summary, i), violations, &run->violation_count);
+            status = status_worse(status, one);
+        }
+    }
+    return status;
+}
+
+/* The first seed whose scenario has crashes and enough records to fill a sink's tables. */
+static uint64_t busy_seed(struct generator *generator)
+{
+    uint64_t seed = 1;
+    for (; seed < STEADY_SEEDS; seed++) {
+        const struct run_config *config = &generator_scenario_of(generator, seed)->config;
+        if (config->job.log->record_count >= 12 && (config->faults.kinds >> FAULT_CRASH & 1) != 0) {
+            break;
+        }
+    }
+    return seed;
+}
+
+enum status findings_check_determinism(struct generator *generator, struct report_run *run)
+{
+    struct text_pool *texts = &generator->session->texts;
+    const uint64_t busy = busy_seed(generator);
+    const char *folder = getenv("TMPDIR"); /* NOLINT(concurrency-mt-unsafe): one thread */
+    char *path = text_format(texts, "%s/sinkproof-XXXXXX", folder != NULL ? folder : "/tmp");
+    struct scenario *scenario =
+        generator_derive(generator, busy, text_memory(texts, 1, generator_recipe_size(generator)));
+    const struct steady_subject subject = {
+        .scenario = scenario,
+        .word = path, /* for the runs in other processes */
+        .seeds = {1, STEADY_SEEDS},
+    };
+    const int file = mkstemp(path);
+    if (file < 0 || close(file) != 0 || file_write(path, subject.scenario->json) != ERR_OK) {
+        complain("cannot write \"%s\"; TMPDIR names another folder", path);
+        scenario_destroy(scenario);
+        return STATUS_INTERNAL;
+    }
+    const char *why = NULL;
+    uint64_t seed = 0;
+    const bool is_steady = steady_check(generator->session, &subject, &why, &seed);
+    (void)unlink(path);
+    scenario_destroy(scenario);
+    if (is_steady) {
+        return STATUS_OK;
+    }
+    const char *saved = findings_save_seed(generator, busy);
+    summary_doubt(
+        run,
+        texts,
+        text_format(
+            texts, "determinism: %s; scenario: %s", why, saved != NULL ? saved : "not saved"));
+    return STATUS_NONDETERMINISM;
+}

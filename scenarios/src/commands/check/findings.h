@@ -1,0 +1,22 @@
+/* Turns what a sweep of generated scenarios found into violations with files that `replay` takes. */
+#ifndef SCENARIOS_SRC_COMMANDS_CHECK_FINDINGS_H
+#define SCENARIOS_SRC_COMMANDS_CHECK_FINDINGS_H
+
+#include "scenarios/src/commands/check/generator.h"
+#include "scenarios/src/run/sweep/summary.h"
+
+/* Shrink each finding, save it under --out and fill run->violations. Any status other than STATUS_OK
+ * comes with a line on standard error. */
+MUST_USE enum status findings_collect(struct generator *generator,
+                                      const struct summary *summary,
+                                      struct report_run *run);
+
+/* Save the scenario of a seed under --out. Returns its path, or NULL with a line on standard error. */
+const char *findings_save_seed(struct generator *generator, uint64_t seed);
+
+/* Repeat some runs of a plugin, and void the verdict if they differ. STATUS_OK,
+ * STATUS_NONDETERMINISM, or STATUS_INTERNAL with a line on standard error. */
+MUST_USE enum status findings_check_determinism(struct generator *generator,
+                                                struct report_run *run);
+
+#endif

@@ -1,0 +1,126 @@
+/* What varies for every sink. Most features are off in most scenarios and are drawn independently,
+ * so that runs stay short and every pair of features still meets many times. */
+#include "scenarios/src/commands/check/general.h"
+
+#define REQUEST_FAULTS    "request_lost,answer_lost,applied_later,refused,ambiguous,stream_cut,outage"
+#define CHECKPOINT_FAULTS "checkpoint_aborted,notice_lost,notice_late"
+
+const struct wiring_rule general_rules_first[] = {
+    {.set =
+         "$plan=absorb*2|recover*3|exhaust*3 $bad=no*2|yes $tuned=no|yes*7 profile=-|observed*2"},
+
+    /* Workload. */
+    {.set = "workload.records=1..12*10|8..40*12|40..400 workload.seed=-|2..1000*15 "
+            "workload.payload_bytes_max=-*2|33..400 workload.skipped=-*12|1/5*2|1/2|9/10 "
+            "workload.repeats=-*9|1/3 workload.empty=-*15|1/4 workload.equal_payloads=-*31|true "
+            "workload.keys=-*2|shared*2|none"},
+    {.when = "workload.keys=shared",
+     .set = "workload.key_count=1..6 workload.key_skew=-*2|2/3 "
+            "workload.changes=-|updates|upserts|retractions"},
+    {.set = "policy=-|drop|dead_letter"},
+    {.when = "$bad=yes",
+     .set = "policy=drop*3|dead_letter*4|fail workload.poison.serializer=-*4|1/7*2|1/2|9/10"},
+
+    /* Topology and pace. */
+    {.set = "engine.sources=-*3|2*2|3 engine.subtasks=-*6|2*6|3*2|4..7 workload.splits=-|1..8 "
+            "workload.split_skew=-*3|3/4|1/8 engine.routing=-|round_robin|hash "
+            "engine.chained=-*2|false engine.burst=-*2|2..12*2 "
+            "engine.record_interval=-*2|1ms..50ms|50ms..1s engine.channel_capacity=-*4|1..4 "
+            "link.latency=-*2|5ms..100ms race_window=-*3|2ms"},
+    {.when = "workload.records>40",
+     .set = "engine.burst=1..20|20..400 engine.record_interval=1ms..100ms "
+            "engine.channel_capacity=-|400"},
+    {.when = "workload.records<41", .set = "engine.idle=-*3|1s..5s"},
+    /* Only the end of input obliges a writer to send what it keeps in its state. */
+    {.when = "committer!=none", .set = "engine.bounded=-*3|false"},
+    {.when = "engine.idle>0", .set = "engine.idle_every=-|1..8"},
+
+    /* Checkpoints. The timeout is beyond every retry budget, so that it only ends a real stall. */
+    {.set = "engine.checkpoint.interval=-*3|200ms..1s*2|2s..20s engine.checkpoint.timeout=1d "
+            "engine.checkpoint.duration=-*2|50ms..2s engine.checkpoint.concurrent=-*3|2..3 "
+            "engine.checkpoint.retained=-*2|3 engine.barriers=-*7|unaligned"},
+
+    /* Faults. A slow request may also time out, so slowness needs a cap for a run to end. */
+    {.set = "faults.kinds=order,latency,service,reading," REQUEST_FAULTS "," CHECKPOINT_FAULTS
+            " faults.cap_total=1..4|4..12 faults.caps.latency=16 faults.random_start=false|true "
+            "engine.downtimes=short,request engine.restart.after_declared_stop=false "
+            "excuses=final_stop budgets.choices=60000"},
+    {.when = "workload.records>40", .set = "faults.random_start=false|true*5"},
+    {.when = "$plan=absorb",
+     .set = "faults.cap_total=1..4 faults.outage_calls=-|2..4 absorbs=" REQUEST_FAULTS
+            ",UNAVAILABLE,DEADLINE_EXCEEDED"},
+    /* Without a deadline of its own, a lost request outlasts the checkpoint timeout. */
+    {.when = "$plan=absorb has=request_timeout workload.records<13",
+     .set = "link.deadline_default=-|1h"},
+    {.when = "link.deadline_default=1h", .set = "engine.checkpoint.timeout=50m"},
+    {.when = "$plan!=absorb",
+     .set = "faults.kinds+=crash,restore,zombie,pause,clock,resource,duplicated "
+            "faults.caps.crash=-|1..4 faults.caps.restore=3 faults.caps.zombie=1 "
+            "engine.rescale_to=-*2|1,3*2|1,2,4|2,5 engine.zombies=-*2|true "
+            "engine.clock_offset=-*3|1s..1m engine.clock_jump=-*5|1s..1m "
+            "engine.restart.delay=-*3|1ms..5s engine.detection=-*5|1ms..5s "
+            "engine.savepoint.at=-*9|middle|first|last $redeploy=no*4|yes $regions=no*9|yes"},
+    {.when = "engine.savepoint.at!=never", .set = "engine.savepoint.kind=-|stop*3"},
+    {.when = "$plan=exhaust",
+     .set = "faults.outage_calls=2..12*3|12..64 faults.terminal_errors=-|true"},
+    {.when = "$plan=exhaust", .set = "faults.failed_allocation=-*3|1..40|1..300"},
+    /* A crash would replay the records that a give-up path has just lost. */
+    {.when = "$plan=exhaust", .set = "faults.kinds-=crash,zombie,pause|pause"},
+
+    /* Which of a plugin's options are hard limits is not known. */
+    {.when = "origin=plugin $tuned=yes", .set = "stop_reasons+=capacity"},
+    {.when = "origin=plugin workload.records>16", .set = "stop_reasons+=capacity"},
+
+    {.scope = "restarts",
+     .condition = "the job is restarted as often as faults require",
+     .set = "engine.restart.attempts=500 engine.restart.strategy=fixed_delay*7|exponential"},
+    {.scope = "latest-state",
+     .condition =
+         "the job restores its latest checkpoint or savepoint, and the source can replay from it"},
+    {.scope = "split-state",
+     .condition = "each piece of writer state is restored to one subtask, as in Flink's Sink API",
+     .when = "committer!=none",
+     .set = "engine.pieces_to_all=false"},
+    {.scope = "savepoint-resumed",
+     .condition = "a job that fails during stop-with-savepoint is resumed from that savepoint",
+     .when = "committer!=none engine.savepoint.kind=stop",
+     .set = "engine.savepoint.always_resumed=true"},
+    {.scope = "exactly-once-barriers",
+     .condition = "checkpoints run in EXACTLY_ONCE mode",
+     .when = "guarantee=exactly-once",
+     .set = "engine.barriers=exactly_once*7|unaligned"},
+    {.when = "guarantee=at-least-once", .set = "engine.barriers=-*7|unaligned|at_least_once"},
+    {0},
+};
+
+const struct wiring_rule general_rules_last[] = {
+    {.when = "$bad=yes sink.extractor=true", .set = "workload.poison.extractor=-*2|1/5"},
+    {.when = "$bad=yes sink.destination=by_split", .set = "workload.poison.resolver=-*11|1/9"},
+    /* Under this policy the first poison record ends the run, so it should be rare and late. */
+    {.when = "$bad=yes policy=fail", .set = "workload.poison.serializer=-*7|1/9"},
+    /* A plugin need not use the failure policy, and stopping loses nothing. */
+    {.scope = "serializable",
+     .condition = "records can be serialized; one that cannot may stop the job under any policy",
+     .when = "origin=plugin workload.poison.serializer>0",
+     .set = "stop_reasons+=serializer"},
+    {.when = "engine.checkpoint.enabled=false", .set = "engine.bounded=- engine.savepoint.at=-"},
+    {.set = "budgets.arena_bytes=268435456"},
+    {.when = "$plan=absorb", .set = "oracles+=no-needless-restart"},
+
+    /* These two oracles know the limits of the first deployment only. */
+    {.when = "$redeploy=yes",
+     .set = "engine.next_sink.type=@sink.type oracles-=bounded-concurrency,retry-budget"},
+    {.when = "$regions=yes $redeploy=no committer!=global engine.runtime=streaming "
+             "engine.routing=forward engine.sources=@engine.subtasks engine.savepoint.at=never "
+             "engine.older_restores=false engine.pieces_to_all=false",
+     /* The other regions keep running, and days of their timers would use up the events. */
+     .set = "engine.restart.region=subtask engine.rescale_to=- engine.downtimes=short,request"},
+    /* A sink that hardly retries would use up all restarts within one window of a rate limit. */
+    {.when = "$plan=exhaust engine.restart.delay<100ms", .set = "engine.restart.delay=100ms"},
+    /* When faults end, each region may still wait for a lost request, and restart over it. */
+    {.when = "engine.restart.region=subtask budgets.restarts_after_heal<@engine.subtasks",
+     .set = "budgets.restarts_after_heal=@engine.subtasks"},
+    /* Each call of an outage may cost a restart, and they must not run out. */
+    {.when = "faults.outage_calls>24", .set = "faults.caps.outage=4"},
+    {0},
+};

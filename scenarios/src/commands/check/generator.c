@@ -1,0 +1,242 @@
+/* From a seed to a scenario. Every scenario goes through the ordinary reader, so a saved one runs
+ * exactly as it ran here. */
+#include "scenarios/src/commands/check/generator.h"
+
+#include "scenarios/src/commands/check/general.h"
+#include "scenarios/src/commands/check/option_rules.h"
+#include "scenarios/src/commands/check/pins.h"
+#include "scenarios/src/setup/load/scenario_file.h"
+#include "scenarios/src/setup/services/wiring.h"
+#include "sinks/base/digest.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define DRAWS_MAX       64u         /* for a scenario that the sink accepts */
+#define ARENA_HEADROOM  (64u << 20) /* the same for all scenarios, which share one arena */
+#define GENERATED_BYTES 400u        /* the largest ordinary record of the general rules */
+
+size_t generator_recipe_size(const struct generator *generator)
+{
+    return generator->rules.pick_count * sizeof(struct pick);
+}
+
+json_t *generator_json(struct generator *generator, const struct pick *recipe)
+{
+    struct text_pool scratch = {0};
+    const struct setting_value *values = ruleset_apply(&generator->rules, recipe, &scratch);
+    json_t *json = settings_to_json(&generator->settings, values);
+    text_pool_fini(&scratch);
+    return json;
+}
+
+static bool accepts(const struct job_config *job,
+                    const struct sink_option_value *options,
+                    struct scenario_fault *fault)
+{
+    struct byte_writer message;
+    *fault = (struct scenario_fault){{0}};
+    byte_writer_init(&message, (uint8_t *)fault->message, sizeof fault->message - 1);
+    byte_writer_text(&message, job->sink->name);
+    byte_writer_text(&message, " refuses its configuration: ");
+    return job->sink->validate == NULL ||
+           job->sink->validate(options, &job->facts, &message) == ERR_OK;
+}
+
+static bool is_in_scope(const struct ruleset *rules, struct scenario_fault *fault)
+{
+    for (const struct rule *rule = rules->first; rule != NULL; rule = rule->next) {
+        if (rule->overridden && !rule->waived) {
+            (void)snprintf(
+                fault->message, sizeof fault->message, "outside the scope %s", rule->scope_or_null);
+            return false;
+        }
+    }
+    return true;
+}
+
+static struct scenario *build(struct generator *generator,
+                              const struct pick *recipe,
+                              bool keeps_text,
+                              struct scenario_fault *fault)
+{
+    const struct scenario_options options = {
+        .name = generator->name,
+        .sink_or_null = generator->settings.sink,
+        .schema_or_null = generator->records.schema_or_null,
+        .folder_or_null = ".",
+        .records_or_null = generator->records.file.count > 0 ? &generator->records.file : NULL,
+    };
+    struct scenario *scenario = NULL;
+    json_t *json = generator_json(generator, recipe);
+    char *text = keeps_text ? json_dumps(json, JSON_COMPACT) : NULL;
+    const enum err error = scenario_create_parsed(
+        json, bytes_of_text(keeps_text ? text : ""), &options, &scenario, fault);
+    free(text);
+    json_decref(json);
+    if (error != ERR_OK) {
+        return NULL;
+    }
+    scenario->config.arena_headroom = ARENA_HEADROOM;
+    const struct job_config *job = &scenario->config.job;
+    if (is_in_scope(&generator->rules, fault) && accepts(job, job->options, fault) &&
+        (job->next_sink_or_null != job->sink || accepts(job, job->next_options, fault))) {
+        return scenario;
+    }
+    scenario_destroy(scenario);
+    return NULL;
+}
+
+struct scenario *generator_build(struct generator *generator,
+                                 const struct pick *recipe,
+                                 struct scenario_fault *fault)
+{
+    return build(generator, recipe, true, fault);
+}
+
+/* Each refusal takes more picks from the simplest recipe, and the last draw takes them all. So a sink
+ * that accepts few combinations still gets varied scenarios. */
+static struct scenario *
+derive(struct generator *generator, uint64_t seed, struct pick *recipe, bool keeps_text)
+{
+    struct scenario_fault fault;
+    struct scenario *scenario = NULL;
+    for (uint32_t draw = 0; draw <= DRAWS_MAX && scenario == NULL; draw++) {
+        const uint64_t key = digest_fold(digest_mix(seed / GENERATOR_SEEDS_PER_SCENARIO), draw);
+        ruleset_draw(&generator->rules, key, recipe);
+        for (uint32_t i = 0; draw > 0 && i < generator->rules.pick_count; i++) {
+            if (digest_mix(key + i) % DRAWS_MAX < draw) {
+                recipe[i] = generator->simplest_recipe[i];
+            }
+        }
+        scenario = build(generator, recipe, keeps_text, &fault);
+    }
+    CHECK(scenario != NULL);
+    return scenario;
+}
+
+struct scenario *generator_derive(struct generator *generator, uint64_t seed, struct pick *recipe)
+{
+    return derive(generator, seed, recipe, true);
+}
+
+static void destroy_if_any(struct scenario *scenario_or_null)
+{
+    if (scenario_or_null != NULL) {
+        scenario_destroy(scenario_or_null);
+    }
+}
+
+const struct scenario *generator_scenario_of(void *context, uint64_t seed)
+{
+    struct generator *generator = context;
+    const uint64_t group = seed / GENERATOR_SEEDS_PER_SCENARIO;
+    if (generator->current_or_null == NULL || generator->current_group != group) {
+        struct pick *recipe = memory_take(generator_recipe_size(generator));
+        destroy_if_any(generator->current_or_null);
+        generator->current_or_null = derive(generator, seed, recipe, false);
+        generator->current_group = group;
+        free(recipe);
+    }
+    return generator->current_or_null;
+}
+
+/* --- opening ----------------------------------------------------------------------------------- */
+
+static void add_rule(struct generator *generator, const char *set)
+{
+    ruleset_add(&generator->rules, &(struct wiring_rule){.set = set});
+}
+
+static void add_default_oracles(struct generator *generator)
+{
+    const char *set = "oracles=";
+    for (size_t i = 0; i < oracle_type_count; i++) {
+        if (scenario_is_judged_by(generator->settings.sink, oracle_types[i]->name)) {
+            set = text_format(&generator->session->texts, "%s%s,", set, oracle_types[i]->name);
+        }
+    }
+    add_rule(generator, set);
+}
+
+static void add_rules(struct generator *generator, const struct wiring *wiring)
+{
+    const char *without = generator->session->options->without_oracle;
+    const bool has_file = generator->records.file.count > 0;
+    generator->rules.settings = &generator->settings;
+    add_default_oracles(generator);
+    ruleset_add_table(&generator->rules, general_rules_first);
+    pins_add_pace(&generator->rules);
+    option_rules_add(&generator->rules,
+                     has_file ? 2 * generator->records.bytes_max : GENERATED_BYTES);
+    ruleset_add_table(&generator->rules, wiring->rules);
+    option_rules_add_budget(&generator->rules);
+    ruleset_add_table(&generator->rules, general_rules_last);
+    if (has_file) {
+        user_records_add_rules(&generator->records, &generator->rules);
+    }
+    if (without != NULL) {
+        add_rule(generator, text_format(&generator->session->texts, "oracles-=%s", without));
+    }
+}
+
+/* The recipe of all zeros, or else any that the sink accepts. */
+static enum status find_simplest(struct generator *generator)
+{
+    struct scenario_fault first;
+    struct scenario_fault later;
+    struct pick *recipe =
+        text_memory(&generator->session->texts, 1, generator_recipe_size(generator));
+    generator->simplest_recipe = recipe;
+    /* What even the simplest scenario breaks, the user has asked for. */
+    (void)ruleset_apply(&generator->rules, recipe, &generator->session->texts);
+    for (struct rule *rule = generator->rules.first; rule != NULL; rule = rule->next) {
+        rule->waived = rule->overridden;
+    }
+    generator->simplest = generator_build(generator, recipe, &first);
+    for (uint32_t seed = 0; seed < 16 * DRAWS_MAX && generator->simplest == NULL; seed++) {
+        ruleset_draw(&generator->rules, seed, recipe);
+        generator->simplest = generator_build(generator, recipe, &later);
+    }
+    if (generator->simplest == NULL) {
+        complain("%s (options are given with --set OPTION=VALUE)", first.message);
+        return STATUS_USAGE;
+    }
+    return STATUS_OK;
+}
+
+enum status
+generator_open(struct generator *generator, struct session *session, const struct sink_type *sink)
+{
+    *generator = (struct generator){
+        .session = session,
+        .name = text_format(&session->texts, "check/%s", sink->name),
+    };
+    const struct wiring *wiring = wiring_of(sink->service);
+    if (wiring == NULL) {
+        complain("check: %s writes to %s, which cannot be a sink's target",
+                 sink->name,
+                 sink->service->name);
+        return STATUS_USAGE;
+    }
+    settings_init(&generator->settings, &session->texts, sink);
+    if (!pins_apply(&generator->settings, session) ||
+        !user_records_init(&generator->records, &generator->settings)) {
+        return STATUS_USAGE;
+    }
+    add_rules(generator, wiring);
+    if (generator->rules.error != NULL) {
+        complain(
+            "check: the rules for %s have an invalid term: %s", sink->name, generator->rules.error);
+        return STATUS_INTERNAL;
+    }
+    return find_simplest(generator);
+}
+
+void generator_close(struct generator *generator)
+{
+    destroy_if_any(generator->simplest);
+    destroy_if_any(generator->current_or_null);
+    user_records_fini(&generator->records);
+}

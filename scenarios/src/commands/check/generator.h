@@ -1,0 +1,48 @@
+/* Derives scenarios for one sink from seeds: the general rules, the sink's option table and the rules
+ * of its service, with the user's records and fixed options. */
+#ifndef SCENARIOS_SRC_COMMANDS_CHECK_GENERATOR_H
+#define SCENARIOS_SRC_COMMANDS_CHECK_GENERATOR_H
+
+#include "scenarios/src/commands/check/user_records.h"
+#include "scenarios/src/run/session.h"
+
+/* Consecutive seeds share a scenario, because building one costs about as much as a run. */
+#define GENERATOR_SEEDS_PER_SCENARIO 4u
+
+struct generator {
+    struct session *session;
+    const char *name; /* of the scenarios, and of the result: "check/SINK" */
+    struct settings settings;
+    struct ruleset rules;
+    struct user_records records;
+    struct scenario *simplest; /* that the sink accepts */
+    /* private */
+    struct pick *simplest_recipe;
+    struct scenario *current_or_null;
+    uint64_t current_group;
+};
+
+/* STATUS_OK, or another status with a line on standard error. Call generator_close in any case. */
+MUST_USE enum status
+generator_open(struct generator *generator, struct session *session, const struct sink_type *sink);
+void generator_close(struct generator *generator);
+
+/* Bytes of a recipe. */
+size_t generator_recipe_size(const struct generator *generator);
+
+/* The scenario of a seed, which the caller destroys, and its recipe. */
+struct scenario *generator_derive(struct generator *generator, uint64_t seed, struct pick *recipe);
+
+/* The same for a sweep: the generator keeps the scenario until the next call. Its `json` is empty. */
+const struct scenario *generator_scenario_of(void *context, uint64_t seed);
+
+/* The scenario of a recipe, which the caller destroys. NULL, with the reason in *fault, if it is
+ * invalid, a pinned value takes it out of scope, or the sink refuses it. */
+struct scenario *generator_build(struct generator *generator,
+                                 const struct pick *recipe,
+                                 struct scenario_fault *fault);
+
+/* The scenario file of a recipe. The caller owns the result. */
+json_t *generator_json(struct generator *generator, const struct pick *recipe);
+
+#endif

@@ -1,0 +1,272 @@
+/* Passes over the recipe alternate with shrinking the tape. A simpler recipe is kept if the current
+ * tape still fails under it or, since a change can move the draws that a tape names, if one of a few
+ * seeds does. The search runs in a worker, whose best result so far survives a crash of the sink. */
+#include "scenarios/src/commands/check/minimize.h"
+
+#include "scenarios/src/base/workers.h"
+#include "scenarios/src/run/search/shrinking.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define PASSES_MAX    4u
+#define FRESH_SEEDS   24u
+#define TAPE_ATTEMPTS 400u
+#define ENTRIES_MAX   65536u
+/* The effort is counted in events, not time, so that the result is the same on every machine. */
+#define EVENTS_MAX      3000000u
+#define EVENTS_PER_FORK 5000u
+
+/* In memory shared with the worker. */
+struct best {
+    bool is_reproduced;
+    uint32_t deviations_found;
+    struct summary_finding finding;
+    struct tape tape;
+    struct tape_entry entries[ENTRIES_MAX];
+    struct pick recipe[];
+};
+
+struct search {
+    struct generator *generator;
+    struct best *best;
+    struct culprit culprit;
+    struct reproducer *reproducer;
+    struct scenario *scenario; /* of the best recipe */
+    uint64_t events;
+    uint64_t best_events; /* of one run of the best */
+};
+
+static bool ends_process(const struct search *search)
+{
+    return search->culprit.oracle == SUMMARY_ORACLE_CRASH ||
+           search->culprit.oracle == SUMMARY_ORACLE_HANG;
+}
+
+static void keep_finding(struct search *search)
+{
+    const struct result *result = reproducer_result(search->reproducer);
+    struct summary *summary = memory_take(sizeof *summary);
+    (void)summary_add(summary, search->best->finding.seed, result);
+    for (uint32_t i = 0; i < summary->finding_count; i++) {
+        if (summary->findings[i].oracle == search->culprit.oracle) {
+            search->best->finding = summary->findings[i];
+        }
+    }
+    free(summary);
+}
+
+/* Make a run, and keep its tape if it fails in the same way. */
+static bool fails(struct search *search, struct run_request request)
+{
+    const nanos hang_after = search->generator->session->options->hang_after;
+    const bool shows = reproducer_shows(search->reproducer, &request, &search->culprit, hang_after);
+    const uint64_t events =
+        ends_process(search) ? EVENTS_PER_FORK : reproducer_result(search->reproducer)->events;
+    const struct tape recorded = reproducer_recorded(search->reproducer);
+    struct best *best = search->best;
+    search->events += events;
+    if (!shows || recorded.count > ENTRIES_MAX) {
+        return false;
+    }
+    search->best_events = events;
+    best->tape = (struct tape){best->entries, recorded.count, ENTRIES_MAX, recorded.identity};
+    for (uint32_t i = 0; i < recorded.count; i++) {
+        best->entries[i] = recorded.entries[i];
+    }
+    if (!ends_process(search)) {
+        keep_finding(search);
+    }
+    return true;
+}
+
+static void shrink_tape(struct search *search)
+{
+    const uint64_t affordable = EVENTS_MAX / PASSES_MAX / (search->best_events + 1) + 1;
+    const struct shrinking_limits limits = {
+        .attempts = affordable < TAPE_ATTEMPTS ? (uint32_t)affordable : TAPE_ATTEMPTS,
+        .hang_after = search->generator->session->options->hang_after,
+    };
+    struct shrinking *shrinking = memory_take(sizeof *shrinking);
+    reproducer_use(search->reproducer, search->scenario);
+    shrinking_run(shrinking, search->reproducer, &search->best->tape, &search->culprit, &limits);
+    (void)fails(search, reproducer_tape_request(&shrinking->result.tape));
+    shrinking_free(shrinking);
+    free(shrinking);
+}
+
+static bool fails_under(struct search *search, const struct scenario *scenario, uint32_t seeds)
+{
+    reproducer_use(search->reproducer, scenario);
+    bool found = fails(search, reproducer_tape_request(&search->best->tape));
+    if (search->best->tape.count == 0) {
+        return found; /* it needs no fault, so a failure under fresh faults may be another bug */
+    }
+    for (uint32_t i = 0; i < seeds && !found && search->events < EVENTS_MAX; i++) {
+        found = fails(search, reproducer_seed_request(scenario, search->best->finding.seed + i));
+    }
+    return found;
+}
+
+static bool try_pick(struct search *search, uint32_t index, struct pick pick, uint32_t seeds)
+{
+    const size_t size = generator_recipe_size(search->generator);
+    struct pick *recipe = memcpy(memory_take(size), search->best->recipe, size);
+    struct scenario_fault fault;
+    recipe[index] = pick;
+    struct scenario *scenario = generator_build(search->generator, recipe, &fault);
+    free(recipe);
+    if (scenario == NULL) {
+        return false;
+    }
+    if (!bytes_equal(scenario->json, search->scenario->json) &&
+        !fails_under(search, scenario, seeds)) {
+        scenario_destroy(scenario);
+        return false;
+    }
+    scenario_destroy(search->scenario);
+    search->scenario = scenario;
+    search->best->recipe[index] = pick;
+    return true;
+}
+
+/* Try the earlier alternatives, then bisect within a range. True if the pick became simpler. */
+static bool simplify_pick(struct search *search, uint32_t index, uint32_t seeds)
+{
+    const struct pick *pick = &search->best->recipe[index];
+    const struct pick before = *pick;
+    for (uint32_t earlier = 0; earlier < pick->alternative; earlier++) {
+        const uint64_t steps = ruleset_step_count(&search->generator->rules, index, earlier);
+        (void)try_pick(search, index, (struct pick){earlier, steps}, seeds);
+    }
+    for (uint64_t low = 0; low < pick->steps && search->events < EVENTS_MAX;) {
+        const uint64_t steps = low == 0 ? 0 : low + (pick->steps - low) / 2;
+        if (!try_pick(search, index, (struct pick){pick->alternative, steps}, seeds)) {
+            low = steps + 1 + steps / 8; /* large numbers need not be exact */
+        }
+    }
+    return pick->alternative != before.alternative || pick->steps != before.steps;
+}
+
+static void simplify(struct search *search)
+{
+    bool goes_on = true;
+    shrink_tape(search);
+    for (uint32_t pass = 0; pass < PASSES_MAX && goes_on; pass++) {
+        goes_on = pass == 0;
+        for (uint32_t i = 0; i < search->generator->rules.pick_count && search->events < EVENTS_MAX;
+             i++) {
+            goes_on = simplify_pick(search, i, pass == 0 ? 0 : FRESH_SEEDS) || goes_on;
+        }
+        shrink_tape(search);
+    }
+}
+
+static void *start(void *context)
+{
+    const struct search *search = context;
+    return reproducer_create(search->generator->simplest);
+}
+
+static bool work(void *context, void *state, void *slot, uint64_t item)
+{
+    (void)slot;
+    (void)item;
+    struct search *search = context;
+    struct best *best = search->best;
+    search->reproducer = state;
+    search->scenario = generator_derive(search->generator, best->finding.seed, best->recipe);
+    reproducer_use(search->reproducer, search->scenario);
+    best->is_reproduced =
+        fails(search, reproducer_seed_request(search->scenario, best->finding.seed));
+    best->deviations_found = best->tape.count;
+    if (best->is_reproduced && search->culprit.oracle != SUMMARY_ORACLE_HANG) {
+        simplify(search);
+    }
+    scenario_destroy(search->scenario);
+    return true;
+}
+
+static bool lost(void *context, void *slot, uint64_t item, enum workers_loss loss, int detail)
+{
+    (void)context;
+    (void)slot;
+    (void)item;
+    (void)loss;
+    (void)detail;
+    return true;
+}
+
+static void take(void *context, const void *slot)
+{
+    (void)context;
+    (void)slot;
+}
+
+static void *copy(struct text_pool *texts, const void *source, size_t size)
+{
+    return memcpy(text_memory(texts, size + 1, 1), source, size);
+}
+
+static enum status run_search(struct search *search, struct minimal *minimal)
+{
+    struct session *session = search->generator->session;
+    const struct best *best = search->best;
+    const struct workers_options pool = {
+        .jobs = 1,
+        .slot_size = 1,
+        .hang_after = nanos_add(session->options->hang_after, MINUTES(2)),
+        .count = 1,
+        .chunk = 1,
+        .context = search,
+        .start = start,
+        .work = work,
+        .lost = lost,
+        .take = take,
+    };
+    uint64_t done = 0;
+    if (workers_run(&pool, &done) != ERR_OK) {
+        complain("no processes or memory to shrink with");
+        return STATUS_INTERNAL;
+    }
+    if (!best->is_reproduced) {
+        complain("seed %" PRIu64 " violated %s once but not when it was run again: %s",
+                 best->finding.seed,
+                 summary_oracle_name(best->finding.oracle),
+                 best->finding.message);
+        return STATUS_NONDETERMINISM;
+    }
+    *minimal = (struct minimal){
+        .recipe = copy(&session->texts, best->recipe, generator_recipe_size(search->generator)),
+        .tape = best->tape,
+        .finding = best->finding,
+        .deviations_found = best->deviations_found,
+    };
+    minimal->tape.entries =
+        copy(&session->texts, best->entries, best->tape.count * sizeof *best->entries);
+    minimal->tape.capacity = best->tape.count;
+    return STATUS_OK;
+}
+
+enum status minimize(struct generator *generator,
+                     const struct summary_finding *finding,
+                     struct minimal *minimal)
+{
+    const size_t size = sizeof(struct best) + generator_recipe_size(generator);
+    struct search search = {
+        .generator = generator,
+        .best = workers_memory(size),
+        .culprit = {.oracle = finding->oracle,
+                    .subject_kind = finding->subject_kind,
+                    .subject = CULPRIT_ANY_RECORD},
+    };
+    if (search.best == NULL) {
+        complain("no memory to shrink with");
+        return STATUS_INTERNAL;
+    }
+    search.best->finding = *finding;
+    const enum status status = run_search(&search, minimal);
+    workers_memory_free(search.best, size);
+    return status;
+}

@@ -1,0 +1,22 @@
+/* Shrinks the scenario and the tape of a failure together. */
+#ifndef SCENARIOS_SRC_COMMANDS_CHECK_MINIMIZE_H
+#define SCENARIOS_SRC_COMMANDS_CHECK_MINIMIZE_H
+
+#include "scenarios/src/commands/check/generator.h"
+#include "scenarios/src/run/sweep/summary.h"
+
+struct minimal {
+    struct pick *recipe;
+    struct tape tape;
+    struct summary_finding finding; /* as this scenario and tape show it */
+    uint32_t deviations_found;      /* on the tape before shrinking */
+};
+
+/* Fill *minimal, in the session's pool, with the simplest run found that the same oracle rejects.
+ * STATUS_OK; or, with a line on standard error, STATUS_NONDETERMINISM if the finding's seed does not
+ * fail again, and STATUS_INTERNAL. */
+MUST_USE enum status minimize(struct generator *generator,
+                              const struct summary_finding *finding,
+                              struct minimal *minimal);
+
+#endif

@@ -1,0 +1,97 @@
+/* From options of the command line to pinned settings. */
+#include "scenarios/src/commands/check/pins.h"
+
+#include "scenarios/src/base/files.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+static bool pin(struct settings *settings, const char *assignment)
+{
+    const char *problem = settings_pin(settings, assignment);
+    if (problem != NULL) {
+        complain("check: \"%s\": %s", assignment, problem);
+    }
+    return problem == NULL;
+}
+
+static bool pin_field(struct settings *settings, const char *path, const char *value_or_null)
+{
+    return value_or_null == NULL ||
+           pin(settings, text_format(settings->texts, "%s=%s", path, value_or_null));
+}
+
+/* Saved scenarios lie in another folder, so they need whole paths. */
+static bool pin_file(struct settings *settings, const char *path, const char *file_or_null)
+{
+    return file_or_null == NULL ||
+           pin_field(settings, path, path_whole(settings->texts, file_or_null));
+}
+
+/* The value at a dotted path as text, or NULL. */
+static const char *text_at(struct text_pool *texts, json_t *json, const char *path)
+{
+    while (*path != '\0') {
+        const size_t size = strcspn(path, ".");
+        json = json_object_getn(json, path, size);
+        path += path[size] == '.' ? size + 1 : size;
+    }
+    if (json_is_boolean(json)) {
+        return json_is_true(json) ? "true" : "false";
+    }
+    return json_is_integer(json) ? text_format(texts, "%lld", (long long)json_integer_value(json))
+                                 : json_string_value(json);
+}
+
+/* The limit on restarts is left out: generated runs have far more faults than a real job meets, and
+ * a job that has used up its restarts says nothing about its sink. */
+static bool pin_overlay(struct settings *settings, struct bytes overlay)
+{
+    json_t *root = json_loadb((const char *)overlay.data, overlay.size, 0, NULL);
+    json_t *restart = json_object_get(json_object_get(root, "engine"), "restart");
+    (void)json_object_del(restart, "attempts");
+    (void)json_object_del(restart, "strategy");
+    bool is_good = true;
+    for (uint32_t i = 0; i < settings->count && is_good; i++) {
+        const struct setting *setting = &settings->items[i];
+        const char *unit = setting->type == FIELD_TYPE_DURATION ? "_ms" : "";
+        const char *path = text_format(settings->texts, "%s%s", setting->path, unit);
+        is_good = pin_field(settings, path, text_at(settings->texts, root, path));
+    }
+    json_decref(root);
+    return is_good;
+}
+
+bool pins_apply(struct settings *settings, const struct session *session)
+{
+    const struct options *options = session->options;
+    const char *profile = options->given[OPTION_PROFILE] ? profile_name(options->profile) : NULL;
+    bool is_good =
+        (session->flink_overlay.size == 0 || pin_overlay(settings, session->flink_overlay)) &&
+        pin_field(settings, "profile", profile) &&
+        pin_file(settings, "workload.file", options->records) &&
+        pin_file(settings, "workload.schema", options->schema) &&
+        pin_field(settings, "workload.key", options->key);
+    for (size_t i = 0; i < options->set_count && is_good; i++) {
+        is_good = pin(settings, options->sets[i]);
+    }
+    return is_good;
+}
+
+void pins_add_pace(struct ruleset *rules)
+{
+    const struct setting *interval = settings_at(rules->settings, "engine.checkpoint.interval");
+    const uint64_t third_ms =
+        (interval->initial.number < HOURS(3) ? interval->initial.number : HOURS(3)) / MS(3) + 1;
+    const struct wiring_rule rule = {
+        .when = "workload.records<41",
+        .set = text_format(rules->settings->texts,
+                           "engine.record_interval=@engine.record_interval|%" PRIu64 "ms..%" PRIu64
+                           "ms*3",
+                           third_ms / 8 + 1,
+                           third_ms),
+    };
+    if (interval->pinned) {
+        ruleset_add(rules, &rule);
+    }
+}

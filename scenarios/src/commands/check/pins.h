@@ -1,0 +1,15 @@
+/* What the command line fixes for all generated scenarios. */
+#ifndef SCENARIOS_SRC_COMMANDS_CHECK_PINS_H
+#define SCENARIOS_SRC_COMMANDS_CHECK_PINS_H
+
+#include "scenarios/src/commands/check/ruleset.h"
+#include "scenarios/src/run/session.h"
+
+/* Pin the settings of --flink-config, of --profile, --records and the like, and last those of --set.
+ * False with a line on standard error. */
+MUST_USE bool pins_apply(struct settings *settings, const struct session *session);
+
+/* Add the rules that spread the records over several checkpoints of a pinned interval. */
+void pins_add_pace(struct ruleset *rules);
+
+#endif

@@ -1,0 +1,138 @@
+/* Fits generated scenarios to a file of records. */
+#include "scenarios/src/commands/check/user_records.h"
+
+#include "scenarios/src/run/session.h"
+#include "scenarios/src/setup/load/record_index.h"
+#include "scenarios/src/setup/tables/user_table.h"
+#include "sinks/base/digest.h"
+
+#include <inttypes.h>
+
+#define WINDOW_RECORDS_MAX 400u
+#define WINDOW_RECORDS_MIN 4u
+#define WINDOW_BYTES       (128u << 10) /* keeps runs of large records cheap */
+#define STRETCHES          16u          /* a range favours its low end; many short ones do not */
+
+static void pin(struct settings *settings, const char *assignment)
+{
+    const char *problem = settings_pin(settings, assignment);
+    CHECK(problem == NULL);
+}
+
+static enum err
+pin_keys(struct reader *reader, const struct record_file *file, struct settings *settings)
+{
+    struct record_index keys = {0};
+    const char *assignment = "workload.keys=unique";
+    const enum err error = record_index_init(reader, file->count, &keys);
+    for (uint32_t i = 0; error == ERR_OK && i < file->count; i++) {
+        if (file->records[i].key.size == 0) {
+            assignment = "workload.keys=none";
+            break;
+        }
+        if (!record_index_add(&keys, digest_bytes(file->records[i].key), i + 1)) {
+            assignment = "workload.keys=shared";
+        }
+    }
+    pin(settings, assignment);
+    return error;
+}
+
+static void measure(struct user_records *records)
+{
+    const struct record_file *file = &records->file;
+    uint64_t total = 1;
+    for (uint32_t i = 0; i < file->count; i++) {
+        const uint64_t size = file->records[i].key.size + file->records[i].value.size;
+        records->bytes_max = size > records->bytes_max ? size : records->bytes_max;
+        total += size;
+    }
+    uint64_t window = WINDOW_RECORDS_MIN + (uint64_t)WINDOW_BYTES * file->count / total;
+    window = window < WINDOW_RECORDS_MAX ? window : WINDOW_RECORDS_MAX;
+    records->window_max = window < file->count ? (uint32_t)window : file->count;
+}
+
+/* Scenarios see only windows, so the whole file is held against the schema here. */
+static enum err read_table(struct reader *reader,
+                           const char *path,
+                           const struct record_file_options *options,
+                           struct user_records *records)
+{
+    struct source_log log = {0};
+    struct user_table table = {0};
+    enum err error = schema_file_read(reader, path, &table.schema);
+    error =
+        error == ERR_OK ? user_table_read(reader, &table, options, &records->file, &log) : error;
+    if (error != ERR_OK) {
+        return error;
+    }
+    records->schema_or_null = table.schema;
+    user_table_warn(&log, stderr);
+    return log.flawed_count < log.record_count
+               ? ERR_OK
+               : reader_say(reader, ERR_INVALID, "", "no row fits the schema");
+}
+
+bool user_records_init(struct user_records *records, struct settings *settings)
+{
+    const struct setting *key = settings_at(settings, "workload.key");
+    const char *schema = settings_at(settings, "workload.schema")->initial.text;
+    const char *format = settings_at(settings, "workload.format")->initial.text;
+    const struct record_file_options options = {
+        .path = settings_at(settings, "workload.file")->initial.text,
+        .key_or_null = key->pinned ? key->initial.text : NULL,
+        .format = strcmp(format, "rows") == 0      ? RECORD_FORMAT_ROWS
+                  : strcmp(format, "records") == 0 ? RECORD_FORMAT_RECORDS
+                                                   : RECORD_FORMAT_AUTO,
+    };
+    if (options.path[0] == '\0') {
+        const char *flag = key->pinned ? "--key" : schema[0] != '\0' ? "--schema" : NULL;
+        if (flag != NULL) {
+            complain("check: %s needs --records", flag);
+        }
+        return flag == NULL;
+    }
+    struct scenario_fault fault = {{0}};
+    struct reader reader = {.name = options.path, .fault = &fault, .memory = &records->memory};
+    const enum err error = schema[0] != '\0' ? read_table(&reader, schema, &options, records)
+                                             : record_file_read(&reader, &options, &records->file);
+    if (error != ERR_OK ||
+        (records->file.has_keys && pin_keys(&reader, &records->file, settings) != ERR_OK)) {
+        complain("%s", fault.message);
+        return false;
+    }
+    if (records->file.split_count > 1) {
+        pin(settings,
+            text_format(settings->texts, "workload.splits=%" PRIu32, records->file.split_count));
+    }
+    measure(records);
+    return true;
+}
+
+void user_records_fini(struct user_records *records)
+{
+    scenario_give_all(&records->memory);
+}
+
+void user_records_add_rules(const struct user_records *records, struct ruleset *rules)
+{
+    struct text_pool *texts = rules->settings->texts;
+    const uint64_t last = records->file.count - 1;
+    const char *window = "workload.limit=@workload.records workload.records=- workload.empty=- "
+                         "workload.oversize=- workload.repeats=- workload.equal_payloads=- "
+                         "workload.payload_bytes_max=- workload.first=-*2";
+    for (uint64_t i = 0; i < STRETCHES; i++) {
+        window = text_format(texts,
+                             "%s|%" PRIu64 "..%" PRIu64,
+                             window,
+                             last * i / STRETCHES,
+                             last * (i + 1) / STRETCHES);
+    }
+    const struct wiring_rule table[] = {
+        {.when = text_format(texts, "workload.records>%" PRIu32, records->window_max),
+         .set = text_format(texts, "workload.records=%" PRIu32, records->window_max)},
+        {.set = window},
+        {0},
+    };
+    ruleset_add_table(rules, table);
+}

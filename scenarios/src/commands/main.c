@@ -1,0 +1,386 @@
+/* sinkproof: the command line. */
+#include "scenarios/src/base/files.h"
+#include "scenarios/src/base/interrupt.h"
+#include "scenarios/src/base/text.h"
+#include "scenarios/src/run/command.h"
+#include "scenarios/src/run/session.h"
+#include "scenarios/src/setup/services/catalogue.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define ANY_NUMBER SIZE_MAX
+
+#define SWEEP_OPTIONS                                                                              \
+    OPTION_JOBS, OPTION_HANG_AFTER, OPTION_SEEDS, OPTION_JSON, OPTION_OUT, OPTION_SHARD
+#define SELECTION_OPTIONS OPTION_PROFILE, OPTION_FLINK_CONFIG, OPTION_SINK, OPTION_WITHOUT_ORACLE
+#define RUN_OPTIONS                                                                                \
+    SWEEP_OPTIONS, SELECTION_OPTIONS, OPTION_FOR, OPTION_SEED_FROM, OPTION_STOP_AT, OPTION_POLICY, \
+        OPTION_DEPTH, OPTION_JUNIT, OPTION_SARIF, OPTION_SUMMARY, OPTION_BASELINE, OPTION_PLOTS
+#define CHECK_OPTIONS                                                                              \
+    SWEEP_OPTIONS, OPTION_RECORDS, OPTION_SCHEMA, OPTION_KEY, OPTION_SET, OPTION_FLINK_CONFIG,     \
+        OPTION_PROFILE, OPTION_WITHOUT_ORACLE, OPTION_FOR, OPTION_SEED_FROM, OPTION_STOP_AT,       \
+        OPTION_JUNIT, OPTION_SARIF, OPTION_SUMMARY, OPTION_BASELINE
+#define SOURCE_OF_RUN                                                                              \
+    OPTION_SEED, OPTION_TAPE, OPTION_FUZZ, OPTION_HANG_AFTER, OPTION_POLICY, OPTION_DEPTH
+#define REJUDGE_OPTIONS                                                                            \
+    OPTION_JSON, OPTION_STRICT, OPTION_UPDATE, OPTION_ATTEMPTS, OPTION_SINK,                       \
+        OPTION_WITHOUT_ORACLE, OPTION_HANG_AFTER
+#define REPLAY_OPTIONS                                                                             \
+    SELECTION_OPTIONS, SOURCE_OF_RUN, OPTION_STRICT, OPTION_TRACE, OPTION_ONLY, OPTION_ORACLE,     \
+        OPTION_UNTIL, OPTION_BREAK, OPTION_PLOTS
+#define DIGESTS_OPTIONS                                                                            \
+    SELECTION_OPTIONS, OPTION_SEEDS, OPTION_TAPE, OPTION_HANG_AFTER, OPTION_UNTIL, OPTION_POLICY,  \
+        OPTION_DEPTH, OPTION_ORACLE, OPTION_TRACE
+#define SHRINK_OPTIONS                                                                             \
+    SELECTION_OPTIONS, SOURCE_OF_RUN, OPTION_ORACLE, OPTION_ATTEMPTS, OPTION_BELOW, OPTION_FOR,    \
+        OPTION_RESUME, OPTION_OUT, OPTION_OUTPUT
+#define EXPLORE_OPTIONS                                                                            \
+    SELECTION_OPTIONS, OPTION_JOBS, OPTION_HANG_AFTER, OPTION_JSON, OPTION_OUT, OPTION_SHARD,      \
+        OPTION_STOP_AT, OPTION_DEVIATIONS, OPTION_MAX_RUNS, OPTION_RESUME, OPTION_CRASH_POINTS,    \
+        OPTION_RE_EXECUTE
+#define EXPLAIN_OPTIONS                                                                            \
+    SELECTION_OPTIONS, SOURCE_OF_RUN, OPTION_ORACLE, OPTION_ATTEMPTS, OPTION_BELOW, OPTION_FOR,    \
+        OPTION_JSON, OPTION_OUTPUT
+#define MATRIX_OPTIONS                                                                             \
+    SWEEP_OPTIONS, OPTION_QUICK, OPTION_SMALL, OPTION_BY_SINK, OPTION_SINK, OPTION_MUTANTS,        \
+        OPTION_JUNIT, OPTION_SUMMARY, OPTION_MARKDOWN, OPTION_HTML
+#define JUDGING_OPTIONS                                                                            \
+    OPTION_EXPECT, OPTION_KEY, OPTION_COMPARE, OPTION_ALLOW_UNJUDGED, OPTION_GUARANTEE,            \
+        OPTION_DESTINATION, OPTION_MAX_MEMORY, OPTION_JSON, OPTION_JUNIT, OPTION_SARIF,            \
+        OPTION_SUMMARY
+#define SERVE_OPTIONS                                                                              \
+    JUDGING_OPTIONS, OPTION_SEED, OPTION_SEEDS, OPTION_FAULTS, OPTION_PROFILE, OPTION_HOST,        \
+        OPTION_PORT, OPTION_HISTORY, OPTION_OUT, OPTION_ATTEMPTS, OPTION_NO_REDUCE,                \
+        OPTION_HANG_AFTER, OPTION_STALL_AFTER
+#define GATE_OPTIONS                                                                               \
+    OPTION_JOBS, OPTION_HANG_AFTER, OPTION_SEEDS, OPTION_JSON, OPTION_OUT, OPTION_QUICK,           \
+        OPTION_COSTS, OPTION_CELL, OPTION_PLOTS
+#define MUTANTS_OPTIONS                                                                            \
+    OPTION_JSON, OPTION_JOBS, OPTION_SHARD, OPTION_OUT, OPTION_SAMPLE, OPTION_WITHOUT_ORACLE,      \
+        OPTION_SOURCE, OPTION_HANG_AFTER, OPTION_PLOTS, OPTION_SEARCHES
+
+static const struct command commands[] = {
+    {"list",
+     "[scenarios|sinks|models|oracles|claims|clauses|mutants|sites|marks|fields]",
+     "list what is available, one item per line",
+     0,
+     1,
+     OPTIONS(OPTION_SOURCE),
+     command_list},
+    {"show",
+     "SCENARIO...",
+     "print scenarios as JSON, with all the settings they inherit",
+     1,
+     ANY_NUMBER,
+     OPTIONS(OPTION_NONE),
+     command_show},
+    {"schema",
+     "",
+     "print the JSON Schema of scenario files, for editors",
+     0,
+     0,
+     OPTIONS(OPTION_NONE),
+     command_schema},
+    {"check",
+     "SINK|PLUGIN.so",
+     "test the guarantee that a sink declares, on generated scenarios",
+     1,
+     1,
+     OPTIONS(CHECK_OPTIONS),
+     command_check},
+    {"run",
+     "SCENARIO...",
+     "sweep the seeds of scenarios and judge what the services did",
+     1,
+     ANY_NUMBER,
+     OPTIONS(RUN_OPTIONS),
+     command_run},
+    {"serve",
+     "[SCENARIO] [-- COMMAND...]",
+     "serve the models to a real client, inject faults and judge what it stored",
+     0,
+     ANY_NUMBER,
+     OPTIONS(SERVE_OPTIONS),
+     command_serve},
+    {"judge",
+     "HISTORY",
+     "replay a history of serve without the client and judge it",
+     1,
+     1,
+     OPTIONS(JUDGING_OPTIONS, OPTION_TRACE),
+     command_judge},
+    {"replay",
+     "SCENARIO|ENTRY.tape",
+     "repeat one run from a seed or a tape",
+     1,
+     1,
+     OPTIONS(REPLAY_OPTIONS),
+     command_replay},
+    {"shrink",
+     "SCENARIO",
+     "find the smallest tape that fails in the same way",
+     1,
+     1,
+     OPTIONS(SHRINK_OPTIONS),
+     command_shrink},
+    {"explain",
+     "SCENARIO",
+     "show which choices a failure needs, when it becomes unavoidable, and a run that passes",
+     1,
+     1,
+     OPTIONS(EXPLAIN_OPTIONS),
+     command_explain},
+    {"rejudge",
+     "[ENTRY.tape|DIR...]",
+     "replay saved tapes and report changed verdicts",
+     0,
+     ANY_NUMBER,
+     OPTIONS(REJUDGE_OPTIONS),
+     command_rejudge},
+    {"explore",
+     "SCENARIO|x1-s|x1-m|x1-l",
+     "try every run with up to D deviations, fewest first",
+     1,
+     1,
+     OPTIONS(EXPLORE_OPTIONS),
+     command_explore},
+    {"timing",
+     "SCENARIO",
+     "check which timeouts must exceed which, with margins and failing runs",
+     1,
+     1,
+     OPTIONS(OPTION_JSON,
+             OPTION_OUT,
+             OPTION_ATTEMPTS,
+             OPTION_FAIL_UNDER,
+             OPTION_FLINK_CONFIG,
+             OPTION_PROFILE,
+             OPTION_SINK),
+     command_timing},
+    {"matrix",
+     "[CLAIM|PREFIX|SINK|FILE...]",
+     "certify or refute every claim",
+     0,
+     ANY_NUMBER,
+     OPTIONS(MATRIX_OPTIONS),
+     command_matrix},
+    {"marks",
+     "[SCENARIO...]",
+     "report the coverage points that no scenario reaches",
+     0,
+     ANY_NUMBER,
+     OPTIONS(OPTION_SEEDS, OPTION_JOBS, OPTION_JSON, OPTION_HANG_AFTER, SELECTION_OPTIONS),
+     command_marks},
+    {"mutants",
+     "[NAME...]",
+     "build the mutants and show which oracle kills which",
+     0,
+     ANY_NUMBER,
+     OPTIONS(MUTANTS_OPTIONS),
+     command_mutants},
+    {"merge",
+     "FILE...",
+     "join the JSON results of all shards",
+     1,
+     ANY_NUMBER,
+     OPTIONS(OPTION_JSON, OPTION_MARKDOWN, OPTION_HTML, OPTION_SINK, OPTION_HANG_AFTER),
+     command_merge},
+    {"diff",
+     "SCENARIO",
+     "find where another build, or another sink, first behaves differently",
+     1,
+     1,
+     OPTIONS(OPTION_WITH,
+             OPTION_WITH_SINK,
+             OPTION_SINK,
+             OPTION_SEEDS,
+             OPTION_PROFILE,
+             OPTION_HANG_AFTER),
+     command_diff},
+    {"gate",
+     "[CANDIDATE...|published]",
+     "compare a sink mode's simulated performance with the mode it would replace",
+     0,
+     ANY_NUMBER,
+     OPTIONS(GATE_OPTIONS),
+     command_gate},
+    {"new-sink",
+     "DIR",
+     "write a small sink of your own to start from, with its Makefile and scenarios",
+     1,
+     1,
+     OPTIONS(OPTION_NAME),
+     command_new_sink},
+    {"bench",
+     "[SCENARIO...]",
+     "measure speed against reference loops",
+     0,
+     ANY_NUMBER,
+     OPTIONS(OPTION_JSON, OPTION_QUICK),
+     command_bench},
+    {"digests", "SCENARIO", NULL, 1, 1, OPTIONS(DIGESTS_OPTIONS), command_digests},
+};
+
+static const struct command *find_command(const char *name)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(commands); i++) {
+        if (strcmp(commands[i].name, name) == 0) {
+            return &commands[i];
+        }
+    }
+    return NULL;
+}
+
+static void print_overview(FILE *file)
+{
+    (void)fprintf(file, "usage: sinkproof COMMAND [ARGUMENT...] [OPTION...]\n\ncommands:\n");
+    for (size_t i = 0; i < ARRAY_COUNT(commands); i++) {
+        if (commands[i].sentence != NULL) {
+            (void)fprintf(file, "  %-16s %s\n", commands[i].name, commands[i].sentence);
+        }
+    }
+    (void)fprintf(file,
+                  "  %-16s %s\n  %-16s %s\n  %-16s %s\n\n"
+                  "exit status: 0 as expected; 1 a claim or expectation broken, or inconclusive;\n"
+                  "2 usage or bad input; 3 nondeterminism; 4 a limit or an internal error\n",
+                  "help",
+                  "this text, or that of a command: sinkproof help run",
+                  "--version",
+                  "version and digest of the clauses",
+                  "--print-include",
+                  "the folder to compile a sink of your own with: cc -I");
+}
+
+static void print_help(FILE *file, const struct command *command)
+{
+    (void)fprintf(file, "usage: sinkproof %s %s", command->name, command->arguments);
+    options_synopsis(file, command->allowed);
+    (void)fprintf(
+        file, "\n\n%s\n\n", command->sentence != NULL ? command->sentence : "for internal use");
+    options_describe(file, command->allowed);
+}
+
+static enum status print_version(void)
+{
+    (void)printf(
+        "sinkproof %s, clauses 0x%016" PRIx64 "\n", SINKPROOF_VERSION, catalogue_clause_digest());
+    return STATUS_OK;
+}
+
+static enum status print_include(void)
+{
+    struct text_pool texts = {0};
+    const char *folder = include_folder(&texts);
+    if (folder == NULL) {
+        complain(
+            "--print-include: neither ../include/sinkproof nor a source tree beside the binary");
+    } else {
+        (void)printf("%s\n", folder);
+    }
+    text_pool_fini(&texts);
+    return folder == NULL ? STATUS_USAGE : STATUS_OK;
+}
+
+static enum status unknown_command(const char *name)
+{
+    (void)fprintf(stderr, "sinkproof: \"%s\": no such command; allowed:", name);
+    for (size_t i = 0; i < ARRAY_COUNT(commands); i++) {
+        if (commands[i].sentence != NULL) {
+            (void)fprintf(stderr, " %s", commands[i].name);
+        }
+    }
+    (void)fprintf(stderr, " help --version --print-include\n");
+    return STATUS_USAGE;
+}
+
+static enum status help(const char *name_or_null)
+{
+    if (name_or_null == NULL) {
+        print_overview(stdout);
+        return STATUS_OK;
+    }
+    const struct command *command = find_command(name_or_null);
+    if (command == NULL) {
+        return unknown_command(name_or_null);
+    }
+    print_help(stdout, command);
+    return STATUS_OK;
+}
+
+static bool asks_for_help(size_t count, const char **words)
+{
+    for (size_t i = 0; i < count && strcmp(words[i], "--") != 0; i++) {
+        if (strcmp(words[i], "--help") == 0 || strcmp(words[i], "-h") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static enum status
+run_command(const struct command *command, const char *program, size_t count, const char **words)
+{
+    const struct options_rule rule = {
+        .command = command->name,
+        .allowed = command->allowed,
+        .argument_min = command->argument_min,
+        .argument_max = command->argument_max,
+        .arguments = command->arguments,
+    };
+    struct options options;
+    char message[OPTION_MESSAGE_SIZE];
+    if (asks_for_help(count, words)) {
+        print_help(stdout, command);
+        return STATUS_OK;
+    }
+    if (options_parse(&rule, words, count, &options, message) != ERR_OK) {
+        (void)fprintf(stderr, "sinkproof %s\n", message);
+        return STATUS_USAGE;
+    }
+    options.program = program;
+    return command->run(&options);
+}
+
+static enum status dispatch(size_t count, const char **words, const char *program)
+{
+    if (count == 0) {
+        print_overview(stderr);
+        return STATUS_USAGE;
+    }
+    if (strcmp(words[0], "--version") == 0) {
+        return print_version();
+    }
+    if (strcmp(words[0], "--print-include") == 0) {
+        return print_include();
+    }
+    if (strcmp(words[0], "help") == 0 || strcmp(words[0], "--help") == 0 ||
+        strcmp(words[0], "-h") == 0) {
+        return help(count > 1 ? words[1] : NULL);
+    }
+    const struct command *command = find_command(words[0]);
+    return command == NULL ? unknown_command(words[0])
+                           : run_command(command, program, count - 1, words + 1);
+}
+
+int main(int argc, char **argv)
+{
+    const char **words = NULL;
+    const char *program = argc > 0 ? argv[0] : "sinkproof";
+    const size_t count = argc > 1 ? (size_t)argc - 1 : 0;
+    words = memory_take((count + 1) * sizeof *words);
+    for (size_t i = 0; i < count; i++) {
+        words[i] = argv[i + 1];
+    }
+    enum status status = dispatch(count, words, program);
+    free(words);
+    /* Results that could not be written are no results. */
+    if ((fflush(stdout) != 0 || ferror(stdout) != 0) && status != STATUS_USAGE) {
+        (void)fprintf(stderr, "sinkproof: standard output: cannot be written\n");
+        status = STATUS_INTERNAL;
+    }
+    interrupt_finish();
+    return (int)status;
+}

@@ -1,0 +1,122 @@
+/* The deterministic part of the server: the link and the models, driven by a sequence of inputs
+ * instead of the simulated engine. It has no socket and no clock. The same settings and inputs give
+ * the same responses and journal, which is all that a history needs.
+ *
+ *   backend.c   the world and its time
+ *   calls.c     gRPC and REST calls, to the link and back
+ *   control.c   the control endpoint */
+#ifndef SCENARIOS_SRC_COMMANDS_SERVE_BACKEND_H
+#define SCENARIOS_SRC_COMMANDS_SERVE_BACKEND_H
+
+#include "scenarios/src/commands/serve/fault_plan.h"
+#include "scenarios/src/commands/serve/records.h"
+#include "scenarios/src/commands/serve/settings.h"
+#include "sim/link/link.h"
+#include "sinks/base/pool.h"
+
+/* The numbers are stored in histories. */
+enum input_kind {
+    INPUT_TICK = 0, /* time passes */
+    INPUT_OPEN,     /* a gRPC call; data: its path; number: its timeout in ns, or 0 */
+    INPUT_MESSAGE,  /* data: one request */
+    INPUT_HALF_CLOSE,
+    INPUT_CANCEL,  /* the client is gone; its peer is not called again */
+    INPUT_HTTP,    /* data: verb, target and If-Match, each ended by a newline, then the body */
+    INPUT_REFUSED, /* data: why the transport refused something, for the report */
+    INPUT_END,     /* data: why the client did not finish; empty if it did */
+    INPUT_KIND_COUNT,
+};
+
+/* Where the responses to a call go. Both callbacks only queue; `end` is the last one. */
+struct peer {
+    void (*message)(struct peer *peer, struct bytes message);
+    /* gRPC: code, message and the encoded google.rpc.Status, if it has details. HTTP: status and body. */
+    void (*end)(struct peer *peer, uint32_t code, struct bytes text, struct bytes details);
+};
+
+struct input {
+    uint8_t kind; /* enum input_kind */
+    nanos time;   /* since the start */
+    uint64_t call;
+    uint64_t number;
+    struct bytes data;
+    struct peer *peer_or_null; /* OPEN, HTTP; not recorded */
+};
+
+#define BACKEND_TIME_MAX DAYS(3650) /* of a run, and of all that the control endpoint skips */
+
+struct backend {
+    /* read */
+    struct served_settings *settings;
+    struct world world;
+    struct fault_plan plan;
+    struct records records;
+    struct map notes; /* text to count: unimplemented and refused requests */
+    uint32_t request_count;
+    uint64_t response_digest;
+    bool has_seen_write;
+    bool has_refused_control;
+    bool finish_requested;
+    bool is_over_limit;             /* it takes no more input */
+    const char *unfinished_or_null; /* why the client's work is not known to be complete */
+    /* private */
+    struct arena arena;
+    struct allocator allocator; /* over the arena */
+    struct choice choice;
+    struct sched sched;
+    struct journal journal;
+    struct trace trace;
+    struct fault fault;
+    struct service services[SERVED_COUNT];
+    struct model_env envs[SERVED_COUNT];
+    uint32_t client_node;
+    uint32_t active_service;
+    nanos skipped;
+    struct map calls; /* id to a handle of call_pool */
+    struct pool call_pool;
+    struct map destinations; /* name to an index of destination_names */
+    struct buffer destination_names;
+    struct map value_indexes;    /* digest to an index of values */
+    struct buffer values;        /* struct bytes in the arena */
+    struct arena_array requests; /* struct served_request by the link's number */
+    const struct served_request *sending_or_null;
+    struct text_pool scratch; /* emptied after each input */
+    struct text_pool texts;
+};
+
+/* `json` holds the settings and is borrowed. `expected` is the content of a file of expected records,
+ * if that has a name. Names are for messages. Returns NULL after a line on standard error. */
+struct backend *backend_create(json_t *json,
+                               const char *name,
+                               const char *expected_name_or_null,
+                               struct bytes expected);
+void backend_destroy(struct backend *backend);
+
+/* Any sequence of inputs is safe. */
+void backend_input(struct backend *backend, const struct input *input);
+
+/* When the next INPUT_TICK is needed; TIME_NEVER if none is. */
+nanos backend_next_due(struct backend *backend);
+
+/* The request with a number from the journal; its method is NULL if there is none. */
+const struct served_request *backend_request(const struct backend *backend, uint32_t number);
+
+/* A record as it was stored, by its digest in the journal. Values are kept only for --compare. */
+struct bytes backend_value(const struct backend *backend, uint64_t digest);
+
+/* An arena whose pages cost nothing until they are used. False if there is no address space. */
+MUST_USE bool backend_map_arena(struct arena *arena, size_t soft_cap);
+void backend_unmap_arena(struct arena *arena);
+
+/* Between the files of the backend. */
+void backend_note(struct backend *backend, const char *text);
+void backend_run_until(struct backend *backend, nanos until);
+void backend_heal(struct backend *backend);
+void calls_init(struct backend *backend);
+void calls_input(struct backend *backend, const struct input *input);
+link_receiver calls_answer;
+/* The body of the response, or NULL with *problem set, or not set if there is no such path. */
+json_t *
+control_handle(struct backend *backend, const struct http_request *request, const char **problem);
+
+#endif

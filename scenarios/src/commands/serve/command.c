@@ -1,0 +1,251 @@
+/* sinkproof serve: offers the models to real clients, once or once per seed, and judges them. */
+#include "scenarios/src/run/command.h"
+
+#include "scenarios/src/base/files.h"
+#include "scenarios/src/commands/serve/report.h"
+#include "scenarios/src/commands/serve/server.h"
+#include "scenarios/src/run/sweep/run_reports.h"
+#include "scenarios/src/setup/load/scenario_file.h"
+
+#include <inttypes.h>
+#include <sys/stat.h>
+#include <time.h>
+
+#define COMMAND_TIMEOUT_DEFAULT MINUTES(10)
+#define STALL_TIMEOUT_DEFAULT   SECONDS(60)
+#define REDUCTION_RUNS_DEFAULT  20u
+
+struct serving {
+    struct session session;
+    struct served_report report;
+    struct server_options server;
+    json_t *settings;
+    bool has_seeds;
+    bool is_interrupted;
+};
+
+static enum status usage(const char *problem)
+{
+    (void)fprintf(stderr, "sinkproof serve: %s\n", problem);
+    return STATUS_USAGE;
+}
+
+static bool is_same_file(const char *a_or_null, const char *b_or_null)
+{
+    struct stat a;
+    struct stat b;
+    return a_or_null != NULL && b_or_null != NULL && stat(a_or_null, &a) == 0 &&
+           stat(b_or_null, &b) == 0 && a.st_dev == b.st_dev && a.st_ino == b.st_ino;
+}
+
+static enum status check_options(const struct options *options)
+{
+    const bool has_range = option_is_given(options, OPTION_SEEDS);
+    if (options->argument_count - options->trailing_count > 1) {
+        return usage("more than one scenario; put -- before the command");
+    }
+    if (has_range && option_is_given(options, OPTION_SEED)) {
+        return usage("give --seed or --seeds, not both");
+    }
+    if (has_range && options->trailing_count == 0) {
+        return usage("--seeds needs a command after --, which is run once per seed");
+    }
+    if (options->history != NULL && options->out != NULL) {
+        return usage("give --history for one history or --out for all of them, not both");
+    }
+    if (is_same_file(options->history, options->expect)) {
+        return usage("--history would overwrite the file of --expect");
+    }
+    if (options->out != NULL && folder_make(options->out) != ERR_OK) {
+        return usage("--out: the folder cannot be created");
+    }
+    return run_reports_check(options);
+}
+
+static enum status prepare(struct serving *serving)
+{
+    const struct options *options = serving->session.options;
+    struct text_pool *texts = &serving->session.texts;
+    const size_t command_start = options->argument_count - options->trailing_count;
+    struct scenario_resolved scenario = {0};
+    struct scenario_fault fault;
+    if (command_start > 0 && scenario_resolve(options->arguments[0], &scenario, &fault) != ERR_OK) {
+        return usage(fault.message);
+    }
+    serving->settings =
+        json_pack("{s:o}", "scenario", command_start > 0 ? scenario.settings : json_object());
+    served_settings_override(serving->settings, options);
+    serving->report = (struct served_report){
+        .session = &serving->session, .name = command_start > 0 ? options->arguments[0] : "serve"};
+    serving->has_seeds =
+        option_is_given(options, OPTION_SEEDS) || option_is_given(options, OPTION_SEED);
+
+    const char **command = text_memory(texts, options->trailing_count + 1, sizeof(*command));
+    memcpy(command, options->arguments + command_start, options->trailing_count * sizeof(*command));
+    serving->server = (struct server_options){
+        .address = options->host == NULL ? "127.0.0.1" : options->host,
+        .port = (uint16_t)options->port,
+        .command_or_null = options->trailing_count > 0 ? command : NULL,
+        .command_timeout = option_is_given(options, OPTION_HANG_AFTER) ? options->hang_after
+                                                                       : COMMAND_TIMEOUT_DEFAULT,
+        .stall_timeout = options->stall_after == 0 ? STALL_TIMEOUT_DEFAULT : options->stall_after,
+    };
+    return records_read_file(texts, options->expect, &serving->server.expected) ? STATUS_OK
+                                                                                : STATUS_USAGE;
+}
+
+static enum status run_once(struct serving *serving, uint64_t seed, struct served_verdict *verdict)
+{
+    struct timespec now;
+    (void)clock_gettime(CLOCK_REALTIME, &now);
+    served_settings_stamp(serving->settings,
+                          serving->has_seeds ? &seed : NULL,
+                          SECONDS((uint64_t)now.tv_sec) + (uint64_t)now.tv_nsec);
+    struct backend *backend = backend_create(serving->settings,
+                                             serving->report.name,
+                                             serving->session.options->expect,
+                                             serving->server.expected);
+    if (backend == NULL) {
+        return STATUS_USAGE;
+    }
+    const enum status status = server_run(&serving->server, backend, &serving->is_interrupted);
+    *verdict = verdict_judge(backend, backend->unfinished_or_null, &serving->session.texts);
+    backend_destroy(backend);
+    return status;
+}
+
+/* --history ends up holding the first failing run, or else the last one. */
+static const char *history_path(struct serving *serving, uint64_t seed)
+{
+    const struct options *options = serving->session.options;
+    if (options->out != NULL) {
+        return text_format(
+            &serving->session.texts, "%s/seed-%" PRIu64 ".history", options->out, seed);
+    }
+    return serving->report.failed == 0 ? options->history : NULL;
+}
+
+static enum status sweep(struct serving *serving)
+{
+    const struct options *options = serving->session.options;
+    struct text_pool *texts = &serving->session.texts;
+    struct served_report *report = &serving->report;
+    const struct seed_range seeds = option_is_given(options, OPTION_SEEDS)
+                                        ? options->seeds
+                                        : (struct seed_range){options->seed, options->seed};
+    report->seeds = text_format(texts, "%" PRIu64 "-%" PRIu64, seeds.first, seeds.last);
+    for (uint64_t i = 0; i < seed_range_count(seeds) && !serving->is_interrupted; i++) {
+        struct served_verdict verdict;
+        serving->server.history_or_null = history_path(serving, seeds.first + i);
+        const enum status status = run_once(serving, seeds.first + i, &verdict);
+        if (status != STATUS_OK) {
+            return status;
+        }
+        if (report->failed == 0) {
+            report->history_or_null = serving->server.history_or_null;
+        }
+        served_report_add(report,
+                          serving->has_seeds ? text_format(texts, "seed %" PRIu64, verdict.seed)
+                                             : "run",
+                          &verdict);
+    }
+    if (serving->is_interrupted) {
+        report->doubt_or_null = "interrupted";
+    }
+    return STATUS_OK;
+}
+
+static const char *script_of(struct text_pool *texts, struct lines faults)
+{
+    return faults.count == 0 ? "none" : lines_join(faults, texts, ",");
+}
+
+static enum rerun_result rerun(void *context, struct lines faults)
+{
+    struct serving *serving = context;
+    const struct served_verdict *failure = &serving->report.example;
+    struct served_verdict verdict;
+    served_settings_override(
+        serving->settings, &(struct options){.faults = script_of(&serving->session.texts, faults)});
+    if (run_once(serving, failure->seed, &verdict) != STATUS_OK || serving->is_interrupted) {
+        return RERUN_ABORTED;
+    }
+    return verdict.broken.count > 0 &&
+                   strcmp(verdict.broken.items[0], failure->broken.items[0]) == 0
+               ? RERUN_FAILS
+               : RERUN_PASSES;
+}
+
+static const char *repeat_command(struct serving *serving)
+{
+    const struct options *options = serving->session.options;
+    const struct served_report *report = &serving->report;
+    struct text_pool *texts = &serving->session.texts;
+    const char *const parts[][2] = {
+        {"", options->program},
+        {"", "serve"},
+        {"", options->argument_count > options->trailing_count ? report->name : NULL},
+        {"--profile ",
+         option_is_given(options, OPTION_PROFILE) ? profile_name(options->profile) : NULL},
+        {"--host ", options->host},
+        {"--port ", options->port == 0 ? NULL : text_format(texts, "%" PRIu64, options->port)},
+        {"--max-memory ", options->max_memory},
+        {"--expect ", options->expect},
+        {"--key ", options->key},
+        {"--compare ", options->compare},
+        {"", option_is_given(options, OPTION_ALLOW_UNJUDGED) ? "--allow-unjudged" : NULL},
+        {"--guarantee ", options->guarantee},
+        {"--destination ", options->destination},
+        {"--seed ",
+         serving->has_seeds ? text_format(texts, "%" PRIu64, report->example.seed) : NULL},
+        {"--faults ", script_of(texts, report->reduction.faults)},
+        {"--no-reduce ", options->trailing_count > 0 ? "--" : NULL},
+    };
+    struct lines words = {0};
+    for (size_t i = 0; i < ARRAY_COUNT(parts); i++) {
+        if (parts[i][1] != NULL) {
+            lines_add(&words,
+                      texts,
+                      text_format(texts, "%s%s", parts[i][0], text_shell_word(texts, parts[i][1])));
+        }
+    }
+    for (size_t i = options->argument_count - options->trailing_count; i < options->argument_count;
+         i++) {
+        lines_add(&words, texts, text_shell_word(texts, options->arguments[i]));
+    }
+    return lines_join(words, texts, " ");
+}
+
+static void investigate(struct serving *serving)
+{
+    const struct options *options = serving->session.options;
+    struct served_report *report = &serving->report;
+    if (options->trailing_count > 0 && !serving->is_interrupted &&
+        !option_is_given(options, OPTION_NO_REDUCE)) {
+        const uint64_t runs_max =
+            options->attempts == 0 ? REDUCTION_RUNS_DEFAULT : options->attempts;
+        (void)printf("reducing the faults of the first failure in at most %" PRIu64 " runs\n",
+                     runs_max);
+        serving->server.history_or_null = NULL;
+        serving->server.hides_output = true;
+        report->reduction =
+            reduce(&report->example, runs_max, &serving->session.texts, serving, rerun);
+    }
+    report->command_or_null = repeat_command(serving);
+}
+
+enum status command_serve(const struct options *options)
+{
+    struct serving serving = {0};
+    enum status status = session_open(&serving.session, options);
+    status = status == STATUS_OK ? check_options(options) : status;
+    status = status == STATUS_OK ? prepare(&serving) : status;
+    status = status == STATUS_OK ? sweep(&serving) : status;
+    if (status == STATUS_OK && serving.report.failed > 0) {
+        investigate(&serving);
+    }
+    status = status == STATUS_OK ? served_report_finish(&serving.report) : status;
+    json_decref(serving.settings);
+    session_close(&serving.session);
+    return status;
+}

@@ -1,0 +1,188 @@
+/* The control endpoint, /sinkproof/ACTION: how a test scripts faults, moves time and reports what
+ * only it knows. An action returns NULL, or what is wrong, and then it has changed nothing. */
+#include "scenarios/src/base/words.h"
+#include "scenarios/src/commands/serve/backend.h"
+#include "scenarios/src/commands/serve/verdict.h"
+
+#include <inttypes.h>
+
+typedef const char *control_action(struct backend *backend, json_t *body);
+
+static const char *script_faults(struct backend *backend, json_t *body)
+{
+    json_t *list = json_object_get(body, "faults");
+    if (!json_is_string(list) || json_string_length(list) == 0) {
+        return "expected {\"faults\": \"METHOD[@DESTINATION][#N]=FAULT,...\"}";
+    }
+    return fault_plan_script(&backend->plan, &backend->scratch, json_string_bytes(list));
+}
+
+static const char *advance(struct backend *backend, json_t *body)
+{
+    const char *text = json_string_value(json_object_get(body, "by"));
+    nanos duration = 0;
+    if (text == NULL || duration_parse(text, &duration) != ERR_OK ||
+        duration > BACKEND_TIME_MAX - backend->skipped) {
+        return "expected {\"by\": \"2h\"} with ms, s, m or h, and at most ten years in one run";
+    }
+    backend->skipped += duration;
+    backend_run_until(backend, backend->sched.now + duration);
+    return NULL;
+}
+
+static const char *heal(struct backend *backend, json_t *body)
+{
+    (void)body;
+    backend_heal(backend);
+    return NULL;
+}
+
+static record_id expected_record(struct backend *backend, json_t *key)
+{
+    if (json_is_integer(key)) {
+        const char *digits =
+            text_format(&backend->scratch, "%" JSON_INTEGER_FORMAT, json_integer_value(key));
+        return records_find_expected(&backend->records, bytes_of_text(digits));
+    }
+    return json_is_string(key) ? records_find_expected(&backend->records, json_string_bytes(key))
+                               : 0;
+}
+
+static const char *
+apply_to_keys(struct backend *backend, json_t *body, void (*apply)(struct records *, record_id))
+{
+    json_t *keys = json_object_get(body, "keys");
+    if (!json_is_array(keys)) {
+        return "expected {\"keys\": [...]}";
+    }
+    for (size_t i = 0; i < json_array_size(keys); i++) {
+        if (expected_record(backend, json_array_get(keys, i)) == 0) {
+            return text_format(
+                &backend->scratch, "keys[%zu] is not the key of an expected record", i);
+        }
+    }
+    for (size_t i = 0; i < json_array_size(keys); i++) {
+        apply(&backend->records, expected_record(backend, json_array_get(keys, i)));
+    }
+    return NULL;
+}
+
+static const char *cover_prefix(struct backend *backend, json_t *count)
+{
+    struct records *records = &backend->records;
+    const uint32_t expected = BUFFER_COUNT(&records->expected, record_id);
+    if (!json_is_integer(count) || json_integer_value(count) < 0 ||
+        json_integer_value(count) > expected) {
+        return text_format(&backend->scratch,
+                           "\"records\" must be 0 to %" PRIu32 ", the number of expected records",
+                           expected);
+    }
+    for (uint32_t i = 0; i < json_integer_value(count); i++) {
+        records_cover(records, *BUFFER_AT(&records->expected, record_id, i));
+    }
+    return NULL;
+}
+
+static const char *checkpoint(struct backend *backend, json_t *body)
+{
+    json_t *count = json_object_get(body, "records");
+    const char *problem =
+        count != NULL ? cover_prefix(backend, count) : apply_to_keys(backend, body, records_cover);
+    if (problem == NULL) {
+        *BUFFER_ADD(&backend->records.checkpoints, struct served_checkpoint) =
+            (struct served_checkpoint){backend->journal.count, backend->records.covered_count};
+    }
+    return problem;
+}
+
+static void allow_drop(struct records *records, record_id id)
+{
+    records_at(records, id)->may_be_dropped = true;
+}
+
+static const char *dropped(struct backend *backend, json_t *body)
+{
+    return apply_to_keys(backend, body, allow_drop);
+}
+
+static json_t *finish(struct backend *backend)
+{
+    backend_heal(backend);
+    backend->finish_requested = true;
+    const struct served_verdict verdict = verdict_judge(backend, NULL, &backend->scratch);
+    return json_pack(
+        "{s:s,s:s}", "verdict", report_verdict_name(verdict.verdict), "message", verdict.message);
+}
+
+static json_t *status(const struct backend *backend)
+{
+    json_t *faults = json_array();
+    for (uint32_t i = 0; i < BUFFER_COUNT(&backend->plan.fired, struct fired_fault); i++) {
+        (void)json_array_append_new(
+            faults, json_string(BUFFER_AT(&backend->plan.fired, struct fired_fault, i)->text));
+    }
+    return json_pack("{s:I,s:o}", "requests", (json_int_t)backend->request_count, "faults", faults);
+}
+
+static const char *expect(struct backend *backend, struct bytes content)
+{
+    struct scenario_fault fault;
+    if (records_expect(
+            &backend->records, content, "body", backend->settings->key_or_null, &fault) != ERR_OK) {
+        return words_printable(&backend->scratch, bytes_of_text(fault.message));
+    }
+    return NULL;
+}
+
+static const char *post(struct backend *backend, struct bytes name, struct bytes content)
+{
+    static const struct {
+        const char *name;
+        control_action *action;
+    } actions[] = {
+        {"advance", advance},
+        {"checkpoint", checkpoint},
+        {"dropped", dropped},
+        {"faults", script_faults},
+        {"heal", heal},
+    };
+    if (words_equal(name, "expect")) {
+        return expect(backend, content);
+    }
+    for (size_t i = 0; i < ARRAY_COUNT(actions); i++) {
+        if (words_equal(name, actions[i].name)) {
+            json_t *body =
+                json_loadb((const char *)content.data, content.size, JSON_REJECT_DUPLICATES, NULL);
+            const char *problem = json_object_size(body) > 1 ? "the body has more than one field"
+                                                             : actions[i].action(backend, body);
+            json_decref(body);
+            return problem;
+        }
+    }
+    return "no such action; allowed: advance, checkpoint, dropped, expect, faults, finish, heal, "
+           "status";
+}
+
+json_t *
+control_handle(struct backend *backend, const struct http_request *request, const char **problem)
+{
+    struct bytes name = request->path;
+    if (!words_skip(&name, "/sinkproof/")) {
+        return NULL;
+    }
+    const bool is_post = words_equal(request->verb, "POST");
+    if (words_equal(name, "status")) {
+        return status(backend);
+    }
+    if (is_post && words_equal(name, "finish")) {
+        return finish(backend);
+    }
+    const char *cause = is_post ? post(backend, name, request->body) : "use POST";
+    if (cause == NULL) {
+        return json_object();
+    }
+    backend->has_refused_control = true;
+    *problem = text_format(
+        &backend->scratch, "%s: %s", words_printable(&backend->scratch, request->path), cause);
+    return NULL;
+}

@@ -1,0 +1,84 @@
+/* Names the destinations of a served run. */
+#include "scenarios/src/commands/serve/destinations.h"
+
+#include "scenarios/src/base/words.h"
+
+/* A change that a model makes by itself has no request. */
+static struct served_destination destination_of(const struct backend *backend,
+                                                const struct journal_entry *entry)
+{
+    const struct served_service *service = served_services[entry->service];
+    const struct served_request *request = backend_request(backend, entry->request);
+    const struct bytes resource = entry->resource == 0
+                                      ? bytes_of_text("")
+                                      : world_resource_name(&backend->world, entry->resource);
+    if (service->table_of != NULL && request->method != NULL) {
+        return (struct served_destination){bytes_of_text(request->destination),
+                                           service->table_of(resource)};
+    }
+    return (struct served_destination){.path = service_destination(service, resource)};
+}
+
+bool destinations_select(const struct backend *backend, const struct journal_entry *entry)
+{
+    const char *name = backend->settings->destination_or_null;
+    if (name == NULL) {
+        return true;
+    }
+    const struct served_destination found = destination_of(backend, entry);
+    const struct bytes parts[] = {
+        found.path, bytes_of_text(found.table.size == 0 ? "" : "tables"), found.table};
+    struct bytes wanted = bytes_of_text(name);
+    for (size_t i = 0; i < ARRAY_COUNT(parts); i++) {
+        for (struct bytes rest = parts[i]; rest.size > 0 && wanted.size > 0;) {
+            if (!bytes_equal(words_split(&rest, '/'), words_split(&wanted, '/'))) {
+                return false;
+            }
+        }
+    }
+    return wanted.size == 0;
+}
+
+bool destinations_contain(const struct destinations *set,
+                          const struct backend *backend,
+                          const struct journal_entry *entry)
+{
+    const struct served_destination found = destination_of(backend, entry);
+    for (uint32_t i = 0; i < set->count; i++) {
+        if (bytes_equal(set->items[i].path, found.path) &&
+            bytes_equal(set->items[i].table, found.table)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void destinations_add(struct destinations *set,
+                      const struct backend *backend,
+                      const struct journal_entry *entry)
+{
+    if (destinations_contain(set, backend, entry)) {
+        return;
+    }
+    if (set->count < ARRAY_COUNT(set->items)) {
+        set->items[set->count++] = destination_of(backend, entry);
+    } else {
+        set->has_more = true;
+    }
+}
+
+const char *destinations_text(const struct destinations *set, struct text_pool *pool)
+{
+    const char *text = "";
+    for (uint32_t i = 0; i < set->count; i++) {
+        const struct served_destination *item = &set->items[i];
+        text = text_format(pool,
+                           "%s%s%s%s%s",
+                           text,
+                           i == 0 ? "" : ", ",
+                           words_printable(pool, item->path),
+                           item->table.size == 0 ? "" : "/tables/",
+                           words_printable(pool, item->table));
+    }
+    return set->has_more ? text_format(pool, "%s and others", text) : text;
+}

@@ -1,0 +1,34 @@
+/* The queue, table or topic that a journal entry changed, and whether --destination selects it. */
+#ifndef SCENARIOS_SRC_COMMANDS_SERVE_DESTINATIONS_H
+#define SCENARIOS_SRC_COMMANDS_SERVE_DESTINATIONS_H
+
+#include "scenarios/src/commands/serve/backend.h"
+
+/* Its full name is PATH, or PATH/tables/TABLE where the path is a database. Both are borrowed from
+ * the backend. */
+struct served_destination {
+    struct bytes path;
+    struct bytes table;
+};
+
+/* The first few distinct destinations. Zeroed, it is empty. */
+struct destinations {
+    struct served_destination items[4];
+    uint32_t count;
+    bool has_more;
+};
+
+/* True if --destination is absent, or names the entry's destination or a parent of it. */
+bool destinations_select(const struct backend *backend, const struct journal_entry *entry);
+
+bool destinations_contain(const struct destinations *set,
+                          const struct backend *backend,
+                          const struct journal_entry *entry);
+void destinations_add(struct destinations *set,
+                      const struct backend *backend,
+                      const struct journal_entry *entry);
+
+/* The full names, separated by commas. */
+const char *destinations_text(const struct destinations *set, struct text_pool *pool);
+
+#endif

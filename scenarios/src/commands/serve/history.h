@@ -1,0 +1,40 @@
+/* The history of a served run: its settings, its expected records and every input.
+ *
+ * After the line "sinkproof history 1" come frames. All numbers are little-endian:
+ *
+ *   u32 size of the data, u8 kind, u64 time, u64 call, u64 number,
+ *   u64 digest of the responses so far, u32 checksum of the data, u32 checksum of all these; data
+ *
+ * The first frame holds the settings as JSON, the second the file of expected records. The server
+ * flushes an input before it sends any response to it. A killed server therefore leaves a history
+ * that explains all that its clients saw, with at most one incomplete frame at the end. */
+#ifndef SCENARIOS_SRC_COMMANDS_SERVE_HISTORY_H
+#define SCENARIOS_SRC_COMMANDS_SERVE_HISTORY_H
+
+#include "scenarios/src/commands/serve/backend.h"
+
+#include <stdio.h>
+
+#define HISTORY_DATA_MAX ((size_t)1 << 30)
+
+/* Write errors show in the stream. */
+void history_write_start(FILE *file, const json_t *settings, struct bytes expected);
+void history_write(FILE *file, const struct input *input, uint64_t response_digest);
+
+struct history_reader {
+    FILE *file;         /* set before the first call; the rest zeroed */
+    uint64_t offset;    /* read: of the last frame that was started */
+    uint64_t next;      /* private */
+    struct buffer data; /* the caller frees it */
+};
+
+/* The caller releases *settings. *expected is valid until the next call.
+ * ERR_OK, ERR_VERSION (not a history of this format), ERR_TRUNCATED, ERR_CORRUPT, ERR_SYSTEM. */
+MUST_USE enum err
+history_read_start(struct history_reader *reader, json_t **settings, struct bytes *expected);
+
+/* Feed all complete frames to a backend. ERR_OK, ERR_CORRUPT, ERR_SYSTEM, or ERR_CONFLICT when the
+ * responses differ from the recorded ones. */
+MUST_USE enum err history_replay(struct history_reader *reader, struct backend *backend);
+
+#endif

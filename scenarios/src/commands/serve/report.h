@@ -1,0 +1,36 @@
+/* The verdict over all runs of `serve` or `judge`, on the terminal and in the usual report files. */
+#ifndef SCENARIOS_SRC_COMMANDS_SERVE_REPORT_H
+#define SCENARIOS_SRC_COMMANDS_SERVE_REPORT_H
+
+#include "scenarios/src/commands/serve/reduce.h"
+#include "scenarios/src/run/session.h"
+
+/* Set the first three members and zero the rest. */
+struct served_report {
+    struct session *session;
+    const char *name;
+    const char *seeds;
+    uint64_t runs;
+    uint64_t passed;
+    uint64_t failed;
+    uint64_t limited;
+    uint64_t with_faults;
+    uint64_t requests;
+    uint64_t digest;
+    const char *doubt_or_null;     /* the first inconclusive run that had faults to offer */
+    struct served_verdict example; /* the first failure, or else the run that judged least */
+    struct reduction reduction;    /* of that failure */
+    const char *command_or_null;   /* that repeats it */
+    const char *history_or_null;   /* that holds it */
+    struct lines notes;
+};
+
+/* Count a run and print its line. */
+void served_report_add(struct served_report *report,
+                       const char *label,
+                       const struct served_verdict *verdict);
+
+/* Print the summary, write the files and return the exit status. */
+MUST_USE enum status served_report_finish(const struct served_report *report);
+
+#endif

@@ -1,0 +1,248 @@
+/* Of a scenario, a served run uses the models, the profile, the fault menu and the guarantee of the
+ * sink. The client takes the place of everything else. */
+#include "scenarios/src/commands/serve/settings.h"
+
+#include "scenarios/src/base/words.h"
+#include "scenarios/src/setup/load/scenario_build.h"
+#include "scenarios/src/setup/services/catalogue.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define MEMORY_MIB_DEFAULT 2048u
+#define MEMORY_MIB_MAX     (SIZE_MAX > UINT32_MAX ? 65536u : 2048u)
+#define CLIENT_SINK        "client"
+#define EPOCH_MAX          (CLOCK_BASE * 4)
+
+const char *served_settings_guarantee_name(enum sink_guarantee guarantee)
+{
+    static const char *const names[] = {
+        "none", "at-least-once", "effectively-once", "exactly-once"};
+    return names[guarantee];
+}
+
+static void put_text(json_t *json, const char *key, const char *text_or_null)
+{
+    if (text_or_null != NULL) {
+        /* Text that is not UTF-8 becomes null, which served_settings_init refuses. */
+        json_t *text = json_string(text_or_null);
+        (void)json_object_set_new(json, key, text == NULL ? json_null() : text);
+    }
+}
+
+void served_settings_override(json_t *json, const struct options *options)
+{
+    put_text(json, "key", options->key);
+    put_text(json, "compare", options->compare);
+    put_text(
+        json, "allow-unjudged", option_is_given(options, OPTION_ALLOW_UNJUDGED) ? "yes" : NULL);
+    put_text(json, "guarantee", options->guarantee);
+    put_text(json, "destination", options->destination);
+    put_text(json, "faults", options->faults);
+    put_text(json, "max-memory", options->max_memory);
+    if (option_is_given(options, OPTION_PROFILE)) {
+        put_text(json_object_get(json, "scenario"), "profile", profile_name(options->profile));
+    }
+}
+
+void served_settings_stamp(json_t *json, const uint64_t *seed_or_null, nanos epoch)
+{
+    if (seed_or_null != NULL) {
+        (void)json_object_set_new(json, "seed", json_sprintf("%" PRIu64, *seed_or_null));
+    }
+    (void)json_object_set_new(json, "epoch", json_sprintf("%" PRIu64, epoch));
+}
+
+static const char *text_of(const json_t *json, const char *key)
+{
+    return json_string_value(json_object_get(json, key));
+}
+
+static bool read_number(const json_t *json, const char *key, uint64_t max, uint64_t *number)
+{
+    const char *text = text_of(json, key);
+    return text == NULL || (number_parse(text, number) == ERR_OK && *number <= max);
+}
+
+static enum err read_guarantee(struct reader *reader, struct served_settings *settings)
+{
+    const char *name = text_of(settings->json, "guarantee");
+    for (enum sink_guarantee each = SINK_AT_LEAST_ONCE; name != NULL && each <= SINK_EXACTLY_ONCE;
+         each++) {
+        if (strcmp(name, served_settings_guarantee_name(each)) == 0) {
+            settings->guarantee = each;
+            return ERR_OK;
+        }
+    }
+    return name == NULL ? ERR_OK
+                        : reader_reject(reader,
+                                        ERR_INVALID,
+                                        "--guarantee",
+                                        name,
+                                        "at-least-once, effectively-once, exactly-once");
+}
+
+static enum err read_compared(struct reader *reader, struct served_settings *settings)
+{
+    const char *list = text_of(settings->json, "compare");
+    if (list == NULL) {
+        return ERR_OK;
+    }
+    if (settings->key_or_null == NULL) {
+        return reader_say(reader, ERR_INVALID, "--compare", "needs --key");
+    }
+    struct bytes rest = bytes_of_text(list);
+    struct compared_field *fields =
+        text_memory(&settings->texts, rest.size / 2 + 1, sizeof(*fields));
+    settings->compared = fields;
+    do {
+        (void)words_skip(&rest, " ");
+        const struct bytes item = words_split(&rest, ',');
+        struct bytes stored_name = item;
+        const struct bytes name = words_split(&stored_name, '=');
+        stored_name = name.size == item.size ? name : stored_name;
+        if (name.size == 0 || stored_name.size == 0) {
+            return reader_reject(reader, ERR_INVALID, "--compare", list, "FIELD[=STORED_NAME],...");
+        }
+        fields[settings->compared_count++] = (struct compared_field){
+            text_copy(&settings->texts, name), text_copy(&settings->texts, stored_name)};
+    } while (rest.size > 0);
+    return ERR_OK;
+}
+
+static enum err read_flags(struct reader *reader, struct served_settings *settings)
+{
+    json_t *json = settings->json;
+    for (void *at = json_object_iter(json); at != NULL; at = json_object_iter_next(json, at)) {
+        if (json_is_null(json_object_iter_value(at))) {
+            return reader_say(reader, ERR_INVALID, json_object_iter_key(at), "not valid UTF-8");
+        }
+    }
+    uint64_t memory_mib = MEMORY_MIB_DEFAULT;
+    if (!read_number(json, "max-memory", MEMORY_MIB_MAX, &memory_mib) || memory_mib == 0) {
+        return reader_reject(reader,
+                             ERR_INVALID,
+                             "--max-memory",
+                             text_of(json, "max-memory"),
+                             "1 to %u (MiB)",
+                             MEMORY_MIB_MAX);
+    }
+    if (!read_number(json, "seed", UINT64_MAX, &settings->seed) ||
+        !read_number(json, "epoch", EPOCH_MAX, &settings->epoch)) {
+        return reader_say(reader, ERR_INVALID, "", "the seed or the start time is invalid");
+    }
+    const char *faults = text_of(json, "faults");
+    settings->memory_max = (size_t)memory_mib << 20;
+    settings->draws_faults = faults == NULL && text_of(json, "seed") != NULL;
+    settings->faults = faults == NULL || strcmp(faults, "none") == 0 ? "" : faults;
+    settings->key_or_null = text_of(json, "key");
+    settings->destination_or_null = text_of(json, "destination");
+    settings->allows_unjudged = text_of(json, "allow-unjudged") != NULL;
+    const enum err err = read_compared(reader, settings);
+    return err == ERR_OK ? read_guarantee(reader, settings) : err;
+}
+
+static enum err
+read_model(struct reader *reader, json_t *models, uint32_t index, struct served_settings *settings)
+{
+    const struct model_type *model = served_services[index]->model;
+    const struct option_table table = {model->name, model->options, model->option_count};
+    json_t *options = json_loads(served_services[index]->default_options, 0, NULL);
+    char path[READER_PATH_SIZE] = "";
+    for (size_t i = 0; i < json_array_size(models); i++) {
+        const json_t *item = json_array_get(models, i);
+        if (strcmp(text_of(item, "type"), model->name) == 0) {
+            (void)json_object_update(options, json_object_get(item, "options"));
+            (void)snprintf(path, sizeof(path), "models[%zu].options", i);
+        }
+    }
+    const enum err err =
+        options_read(reader, path, &table, options, &settings->model_options[index]);
+    json_decref(options);
+    return err;
+}
+
+static enum err
+read_models(struct reader *reader, struct fields *fields, struct served_settings *settings)
+{
+    json_t *models = fields->values[FIELD_MODELS].json;
+    enum err err = ERR_OK;
+    for (uint32_t i = 0; err == ERR_OK && i < json_array_size(models); i++) {
+        err = fields_read_item(reader, FIELD_MODELS, i, json_array_get(models, i), fields);
+        const char *type = text_of(json_array_get(models, i), "type");
+        if (err == ERR_OK && (type == NULL || catalogue_model(bytes_of_text(type)) == NULL)) {
+            err = reader_reject(reader,
+                                ERR_INVALID,
+                                "models.type",
+                                type == NULL ? "missing" : type,
+                                "see sinkproof list models");
+        }
+    }
+    for (uint32_t i = 0; err == ERR_OK && i < SERVED_COUNT; i++) {
+        err = read_model(reader, models, i, settings);
+    }
+    return err;
+}
+
+static enum err
+read_menu(struct reader *reader, const struct fields *fields, struct served_settings *settings)
+{
+    struct run_config *config = memory_take(sizeof(*config));
+    const enum err err =
+        build_faults(&(struct build){.reader = reader, .fields = fields, .config = config});
+    settings->menu = config->faults;
+    settings->menu.kinds &= ~(UINT32_C(1) << FAULT_PAUSE); /* a server cannot stop its client */
+    if (!fields->values[FIELD_FAULTS_CAP_TOTAL].given) {
+        settings->menu.cap_total =
+            0; /* a shared cap would make one resource's faults depend on another's */
+    }
+    free(config);
+    return err;
+}
+
+static enum err
+read_scenario(struct reader *reader, struct fields *fields, struct served_settings *settings)
+{
+    /* A scenario for a real client need not name a sink. */
+    json_t *scenario = json_object_get(settings->json, "scenario");
+    (void)json_object_update_missing_new(
+        scenario, json_pack("{s:i,s:{s:s}}", "schema", 1, "sink", "type", CLIENT_SINK));
+    enum err err = fields_read(reader, scenario, fields);
+    if (err != ERR_OK) {
+        return err;
+    }
+    const struct bytes type = fields->values[FIELD_SINK_TYPE].text;
+    const struct sink_type *sink = catalogue_sink(type);
+    if (sink != NULL && sink->guarantee != SINK_GUARANTEE_NONE) {
+        settings->guarantee = (enum sink_guarantee)sink->guarantee;
+    } else if (sink == NULL && !bytes_equal(type, BYTES_LITERAL(CLIENT_SINK))) {
+        return reader_reject(
+            reader, ERR_INVALID, "sink.type", (const char *)type.data, "see sinkproof list sinks");
+    }
+    settings->profile = (enum profile)field_number(fields, FIELD_PROFILE);
+    err = read_menu(reader, fields, settings);
+    return err == ERR_OK ? read_models(reader, fields, settings) : err;
+}
+
+enum err served_settings_init(struct served_settings *settings,
+                              json_t *json,
+                              const char *name,
+                              struct scenario_fault *fault)
+{
+    *settings = (struct served_settings){
+        .json = json, .epoch = CLOCK_BASE, .guarantee = SINK_AT_LEAST_ONCE};
+    struct reader reader = {.name = name, .fault = fault, .memory = &settings->memory};
+    if (!json_is_object(json_object_get(json, "scenario"))) {
+        return reader_say(&reader, ERR_INVALID, "", "the settings are missing");
+    }
+    struct fields *fields = memory_take(sizeof(*fields));
+    const enum err err = read_scenario(&reader, fields, settings);
+    free(fields);
+    return err == ERR_OK ? read_flags(&reader, settings) : err;
+}
+
+void served_settings_fini(struct served_settings *settings)
+{
+    scenario_give_all(&settings->memory);
+    text_pool_fini(&settings->texts);
+}

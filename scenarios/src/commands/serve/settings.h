@@ -1,0 +1,51 @@
+/* The settings of a served run. They are made from one JSON object, which also heads the history,
+ * so that `serve` and `judge` read them the same way. */
+#ifndef SCENARIOS_SRC_COMMANDS_SERVE_SETTINGS_H
+#define SCENARIOS_SRC_COMMANDS_SERVE_SETTINGS_H
+
+#include "scenarios/src/run/options.h"
+#include "scenarios/src/setup/load/scenario_reader.h"
+#include "scenarios/src/setup/services/served.h"
+
+struct compared_field {
+    const char *name; /* in the expected records */
+    const char *stored_name;
+};
+
+struct served_settings {
+    json_t *json;
+    uint64_t seed;
+    nanos epoch;        /* wall time at the start */
+    bool draws_faults;  /* from the seed; otherwise only scripted ones fire */
+    const char *faults; /* the script; may be empty */
+    const char *key_or_null;
+    const char *destination_or_null;
+    const struct compared_field *compared;
+    size_t compared_count;
+    bool allows_unjudged;
+    enum sink_guarantee guarantee;
+    enum profile profile;
+    struct fault_menu menu;
+    size_t memory_max;
+    const struct sink_option_value *model_options[SERVED_COUNT];
+    struct scenario_store memory; /* private */
+    struct text_pool texts;       /* private */
+};
+
+/* Put what the command line says into the object, over what is there. */
+void served_settings_override(json_t *json, const struct options *options);
+
+/* Set the seed and the wall time at which the run starts. */
+void served_settings_stamp(json_t *json, const uint64_t *seed_or_null, nanos epoch);
+
+/* The object is borrowed. `name` is for messages. Call served_settings_fini after an error too.
+ * ERR_OK, ERR_INVALID, ERR_LIMIT; *fault says why. */
+MUST_USE enum err served_settings_init(struct served_settings *settings,
+                                       json_t *json,
+                                       const char *name,
+                                       struct scenario_fault *fault);
+void served_settings_fini(struct served_settings *settings);
+
+const char *served_settings_guarantee_name(enum sink_guarantee guarantee);
+
+#endif

@@ -1,0 +1,19 @@
+/* The requests of a served run as lines: call, faults, status and the records that were stored. */
+#ifndef SCENARIOS_SRC_COMMANDS_SERVE_TIMELINE_H
+#define SCENARIOS_SRC_COMMANDS_SERVE_TIMELINE_H
+
+#include "scenarios/src/commands/serve/verdict.h"
+
+#include <stdio.h>
+
+/* Fill the story and the suspects of a verdict: the requests that carried the record, and, if it
+ * was never stored, those that failed. */
+void timeline_of_record(const struct backend *backend,
+                        record_id record,
+                        struct text_pool *pool,
+                        struct served_verdict *verdict);
+
+/* Every request and checkpoint. */
+void timeline_print(const struct backend *backend, FILE *file);
+
+#endif

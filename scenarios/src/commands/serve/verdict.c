@@ -1,0 +1,285 @@
+/* Decides what the findings of the oracles amount to. */
+#include "scenarios/src/commands/serve/verdict.h"
+
+#include "scenarios/src/base/words.h"
+#include "scenarios/src/commands/serve/comparison.h"
+#include "scenarios/src/commands/serve/evidence.h"
+#include "scenarios/src/commands/serve/timeline.h"
+
+#include <inttypes.h>
+
+#define VALUE_ORACLE "value-intact" /* which a wrong field breaks */
+
+void lines_add(struct lines *lines, struct text_pool *pool, const char *text)
+{
+    if ((lines->count & (lines->count - 1)) == 0) { /* full at each power of two */
+        const char **items = text_memory(pool, lines->count * 2 + 1, sizeof(*items));
+        lines->items =
+            lines->count == 0 ? items : memcpy(items, lines->items, lines->count * sizeof(*items));
+    }
+    lines->items[lines->count++] = text;
+}
+
+bool lines_contain(struct lines lines, const char *text)
+{
+    for (size_t i = 0; i < lines.count; i++) {
+        if (strcmp(lines.items[i], text) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *lines_join(struct lines lines, struct text_pool *pool, const char *separator)
+{
+    struct buffer joined = {0};
+    for (size_t i = 0; i < lines.count; i++) {
+        buffer_append(&joined, bytes_of_text(i == 0 ? "" : separator));
+        buffer_append(&joined, bytes_of_text(lines.items[i]));
+    }
+    const char *text = text_copy(pool, buffer_bytes(&joined));
+    buffer_fini(&joined);
+    return text;
+}
+
+/* Why the findings say nothing about the client, or NULL. */
+static const char *why_unusable(const struct backend *backend,
+                                const struct judgement *judgement,
+                                struct text_pool *pool)
+{
+    const struct served_settings *settings = backend->settings;
+    if (!backend->has_seen_write) {
+        return backend->request_count == 0 ? "no request reached the server"
+                                           : "the client sent no write request";
+    }
+    if (judgement->writes == 0 && judgement->has_unjudged && settings->key_or_null != NULL) {
+        return text_format(
+            pool, "no stored record has the field \"%s\"; check --key", settings->key_or_null);
+    }
+    if (judgement->writes == 0 && judgement->excluded.count > 0) {
+        return text_format(pool,
+                           "records were stored only in %s; check --destination",
+                           destinations_text(&judgement->excluded, pool));
+    }
+    /* Only the user knows whether each record belongs in all of them, in one, or in any. */
+    if ((judgement->judged.count > 1 && settings->destination_or_null == NULL) ||
+        (judgement->services & (judgement->services - 1)) != 0) {
+        return text_format(pool,
+                           "records were stored in %s; name the one to judge with --destination",
+                           destinations_text(&judgement->judged, pool));
+    }
+    return NULL;
+}
+
+/* Why a run without a violation is no pass, or NULL. */
+static const char *why_incomplete(const struct backend *backend,
+                                  const struct judgement *judgement,
+                                  struct text_pool *pool)
+{
+    if (backend->records.expected.size == 0) {
+        return "data loss was not judged: name the expected records with --expect FILE --key FIELD";
+    }
+    for (uint32_t i = 0; i < judgement->result_count; i++) {
+        if (judgement->results[i].finding.verdict == VERDICT_INCONCLUSIVE) {
+            return text_format(pool, "%s", judgement->results[i].finding.message);
+        }
+    }
+    if (judgement->writes == 0) {
+        return "no record was stored";
+    }
+    if (judgement->has_unjudged_at_destination && !backend->settings->allows_unjudged) {
+        return "a write to the destination had no key, deleted data or overwrote another record; "
+               "if that is intended, add --allow-unjudged";
+    }
+    const char *unknown = comparison_unknown_field(backend);
+    if (unknown != NULL) {
+        return text_format(
+            pool, "no expected record has the field \"%s\"; check --compare", unknown);
+    }
+    if (backend->has_refused_control) {
+        return "a request to the control endpoint was refused";
+    }
+    const char *unfired = fault_plan_unfired(&backend->plan);
+    return unfired == NULL ? NULL : text_format(pool, "the scripted fault %s never fired", unfired);
+}
+
+static const char *record_name(const struct backend *backend, record_id id, struct text_pool *pool)
+{
+    return text_format(
+        pool, "record \"%s\"", words_printable(pool, records_key(&backend->records, id)));
+}
+
+/* Oracles number records, which users know by key, and name attempts, which a socket does not show. */
+static void describe_violation(const struct backend *backend,
+                               const struct oracle_result *result,
+                               struct text_pool *pool,
+                               struct served_verdict *verdict)
+{
+    char *message = text_format(pool, "%s", result->finding.message);
+    char *attempt = strstr(message, ", last by attempt");
+    if (attempt != NULL) {
+        *attempt = '\0';
+    }
+    const char *numbered = text_format(pool, "record %" PRIu64, result->finding.subject);
+    const char *place = strstr(message, numbered);
+    verdict->verdict = REPORT_FAILS;
+    verdict->subject = "job";
+    verdict->message = message;
+    if (result->record == 0) {
+        return;
+    }
+    verdict->subject = record_name(backend, result->record, pool);
+    if (result->finding.subject_kind != SUBJECT_RECORD) {
+        verdict->message =
+            text_format(pool,
+                        "unexpected data: %s was stored but is not among the expected records",
+                        verdict->subject);
+    } else if (place != NULL) {
+        verdict->message = text_format(pool,
+                                       "%.*s%s%s",
+                                       (int)(place - message),
+                                       message,
+                                       verdict->subject,
+                                       place + strlen(numbered));
+    }
+    timeline_of_record(backend, result->record, pool, verdict);
+}
+
+static void list_oracles(const struct backend *backend,
+                         const struct judgement *judgement,
+                         struct text_pool *pool,
+                         struct served_verdict *verdict)
+{
+    for (uint32_t i = 0; i < judgement->result_count; i++) {
+        const struct oracle_result *result = &judgement->results[i];
+        if (result->not_judged_or_null != NULL) {
+            lines_add(&verdict->not_judged, pool, result->type->name);
+            lines_add(&verdict->reasons, pool, result->not_judged_or_null);
+            continue;
+        }
+        lines_add(&verdict->judged, pool, result->type->name);
+        if (result->finding.verdict == VERDICT_VIOLATION) {
+            lines_add(&verdict->broken, pool, result->type->name);
+            if (verdict->broken.count == 1) {
+                describe_violation(backend, result, pool, verdict);
+            }
+        }
+    }
+}
+
+/* A client that did not finish might still have updated its rows. */
+static void judge_fields(const struct backend *backend,
+                         bool is_complete,
+                         struct text_pool *pool,
+                         struct served_verdict *verdict)
+{
+    const char *obstacle = backend->settings->compared_count == 0
+                               ? "only keys were compared; see --compare"
+                           : backend->records.expected.size == 0 ? "needs the expected records"
+                           : !is_complete                        ? "needs a client that finished"
+                                                                 : NULL;
+    if (obstacle != NULL) {
+        lines_add(&verdict->not_judged, pool, "field values");
+        lines_add(&verdict->reasons, pool, obstacle);
+        return;
+    }
+    struct lines names = {0};
+    for (size_t i = 0; i < backend->settings->compared_count; i++) {
+        lines_add(&names, pool, backend->settings->compared[i].name);
+    }
+    lines_add(&verdict->notes,
+              pool,
+              text_format(pool, "compared fields: %s", lines_join(names, pool, ", ")));
+    const struct mismatch mismatch = comparison_find_mismatch(backend, pool);
+    if (mismatch.record == 0 || lines_contain(verdict->broken, VALUE_ORACLE)) {
+        return;
+    }
+    lines_add(&verdict->broken, pool, VALUE_ORACLE);
+    if (verdict->broken.count == 1) {
+        verdict->verdict = REPORT_FAILS;
+        verdict->subject = record_name(backend, mismatch.record, pool);
+        verdict->message =
+            text_format(pool, "corrupt data: %s: %s", verdict->subject, mismatch.text);
+        timeline_of_record(backend, mismatch.record, pool, verdict);
+    }
+}
+
+static void describe_run(const struct backend *backend,
+                         const struct judgement *judgement,
+                         struct text_pool *pool,
+                         struct served_verdict *verdict)
+{
+    verdict->counts = text_format(pool,
+                                  "requests %" PRIu32 ", faults %" PRIu32 ", writes %" PRIu32,
+                                  backend->request_count,
+                                  fault_plan_injected(&backend->plan),
+                                  judgement->writes);
+    if (judgement->missing_count > 0) {
+        verdict->counts =
+            text_format(pool, "%s, missing %" PRIu32, verdict->counts, judgement->missing_count);
+    }
+    if (judgement->duplicated_count > 0) {
+        verdict->counts = text_format(
+            pool, "%s, duplicated %" PRIu32, verdict->counts, judgement->duplicated_count);
+    }
+    for (uint32_t i = 0; i < BUFFER_COUNT(&backend->plan.fired, struct fired_fault); i++) {
+        lines_add(
+            &verdict->faults,
+            pool,
+            text_format(pool, "%s", BUFFER_AT(&backend->plan.fired, struct fired_fault, i)->text));
+    }
+    struct bytes note = {0};
+    uint64_t unused = 0;
+    for (uint32_t cursor = 0; map_next(&backend->notes, &cursor, &note, &unused);) {
+        lines_add(&verdict->notes, pool, text_copy(pool, note));
+    }
+    if (judgement->has_unjudged) {
+        lines_add(&verdict->notes, pool, "keyless writes, deletes and overwrites were not judged");
+    }
+}
+
+struct served_verdict
+verdict_judge(const struct backend *backend, const char *unfinished_or_null, struct text_pool *pool)
+{
+    const struct served_settings *settings = backend->settings;
+    struct served_verdict verdict = {
+        .verdict = REPORT_INCONCLUSIVE,
+        .seed = settings->seed,
+        .digest = backend->response_digest,
+        .requests = backend->request_count,
+        .guarantee = settings->guarantee,
+        .profile = settings->profile,
+    };
+    struct judgement *judgement = text_memory(pool, 1, sizeof(*judgement));
+    verdict.is_limit =
+        backend->is_over_limit || !evidence_judge(backend, unfinished_or_null == NULL, judgement);
+    describe_run(backend, judgement, pool, &verdict);
+    if (verdict.is_limit) {
+        verdict.message = text_format(pool,
+                                      "the server's memory is used up: --max-memory is %zu (MiB)",
+                                      settings->memory_max >> 20);
+        return verdict;
+    }
+    verdict.message = why_unusable(backend, judgement, pool);
+    if (verdict.message == NULL) {
+        list_oracles(backend, judgement, pool, &verdict);
+        judge_fields(backend, unfinished_or_null == NULL, pool, &verdict);
+        if (judgement->judged.count > 1) {
+            lines_add(
+                &verdict.notes, pool, "all destinations under --destination were judged as one");
+        }
+    }
+    if (unfinished_or_null != NULL && verdict.verdict != REPORT_FAILS) {
+        verdict.message = text_format(pool, "%s", unfinished_or_null);
+    }
+    if (verdict.message == NULL) {
+        verdict.message = why_incomplete(backend, judgement, pool);
+    }
+    if (verdict.message == NULL) {
+        verdict.only_lacks_faults =
+            settings->draws_faults && fault_plan_injected(&backend->plan) == 0;
+        verdict.verdict = verdict.only_lacks_faults ? REPORT_INCONCLUSIVE : REPORT_NO_VIOLATION;
+        verdict.message = verdict.only_lacks_faults ? "no fault fired" : "";
+    }
+    return verdict;
+}

@@ -1,0 +1,45 @@
+/* The verdict on one served run, in texts that outlive its backend. A real client is not
+ * deterministic, so the best verdict is "no violation observed". */
+#ifndef SCENARIOS_SRC_COMMANDS_SERVE_VERDICT_H
+#define SCENARIOS_SRC_COMMANDS_SERVE_VERDICT_H
+
+#include "reports/records.h"
+#include "scenarios/src/commands/serve/backend.h"
+
+/* A list of texts in a pool. Zeroed, it is empty. */
+struct lines {
+    const char **items;
+    size_t count;
+};
+
+void lines_add(struct lines *lines, struct text_pool *pool, const char *text);
+bool lines_contain(struct lines lines, const char *text);
+const char *lines_join(struct lines lines, struct text_pool *pool, const char *separator);
+
+struct served_verdict {
+    enum report_verdict verdict;
+    const char *message; /* the violation, or why the run is inconclusive; else empty */
+    const char *subject; /* of a violation */
+    const char *counts;  /* of requests, writes and faults, as one line */
+    bool is_limit;
+    bool only_lacks_faults; /* inconclusive because its seed injected nothing */
+    uint64_t seed;
+    uint64_t digest; /* of the responses */
+    uint32_t requests;
+    enum sink_guarantee guarantee;
+    enum profile profile;
+    struct lines judged;
+    struct lines broken;
+    struct lines not_judged;
+    struct lines reasons; /* parallel to not_judged */
+    struct lines faults;
+    struct lines suspects; /* the faults that hit requests which wrote the subject */
+    struct lines story;
+    struct lines notes;
+};
+
+struct served_verdict verdict_judge(const struct backend *backend,
+                                    const char *unfinished_or_null,
+                                    struct text_pool *pool);
+
+#endif

@@ -1,0 +1,129 @@
+/* The command line of one command, read and checked. */
+#ifndef SCENARIOS_SRC_RUN_OPTIONS_H
+#define SCENARIOS_SRC_RUN_OPTIONS_H
+
+#include "scenarios/src/base/seeds.h"
+#include "sim/tape/fault.h"
+
+#include <stddef.h>
+#include <stdio.h>
+
+enum option_id {
+    OPTION_NONE = 0,
+#define X(id, name, placeholder, sentence) OPTION_##id,
+#include "scenarios/src/run/options.def"
+#undef X
+    OPTION_COUNT,
+};
+
+/* A list of options, ended by OPTION_NONE. */
+#define OPTIONS(...) ((const enum option_id[]){__VA_ARGS__, OPTION_NONE})
+
+#define OPTION_MESSAGE_SIZE 320
+#define SETS_MAX            128u
+#define JOBS_MAX            256u
+#define DEVIATIONS_MAX      8u
+
+struct options {
+    const char *program; /* argv[0], for commands that replay */
+    const char *const *arguments;
+    size_t argument_count;
+    size_t trailing_count;    /* of these, how many came after "--" */
+    bool given[OPTION_COUNT]; /* those on the command line */
+    struct seed_range seeds;
+    nanos duration;
+    const char *seed_from;
+    uint32_t jobs;      /* default: the number of processors */
+    struct shard shard; /* default 1/1 */
+    enum profile profile;
+    const char *sink;
+    const char *records;
+    const char *schema;
+    const char *key;
+    const char *sets[SETS_MAX];
+    size_t set_count;
+    const char *flink_config;
+    const char *out;
+    const char *json;
+    const char *junit;
+    const char *sarif;
+    const char *summary;
+    const char *baseline;
+    const char *plots;
+    const char *searches;
+    const char *markdown;
+    const char *html;
+    nanos hang_after; /* default 20 s */
+    const char *without_oracle;
+    const char *stop_at;
+    uint64_t seed;
+    const char *tape;
+    const char *host;
+    const char *expect;
+    const char *guarantee;
+    const char *destination;
+    const char *compare;
+    const char *faults;
+    const char *history;
+    const char *max_memory;
+    uint64_t port;
+    nanos stall_after;
+    const char *fuzz;
+    const char *only;
+    uint64_t until_event;
+    const char *oracle;
+    uint64_t attempts;
+    uint64_t below;
+    uint8_t policy; /* enum policy_kind */
+    uint64_t depth;
+    const char *resume;
+    const char *output;
+    uint64_t small;
+    const char *mutants;
+    const char *source;
+    const char *name;
+    const char *with;
+    const char *with_sink;
+    uint32_t deviations; /* default 2 */
+    uint64_t max_runs;   /* 0: no limit */
+    int64_t fail_under;  /* ns */
+    const char *costs;
+    const char *cell;
+};
+
+static inline bool option_is_given(const struct options *options, enum option_id id)
+{
+    return options->given[id];
+}
+
+/* Read the arguments behind the command's name. allowed: OPTIONS(...). argument_min, argument_max:
+ * how many words beside options. The words of argv are borrowed and reordered: arguments come
+ * first. ERR_OK, or ERR_INVALID with a line in message that names argument, value and what is
+ * allowed. */
+struct options_rule {
+    const char *command;
+    const enum option_id *allowed;
+    size_t argument_min;
+    size_t argument_max;
+    const char *arguments; /* "SCENARIO...", for messages */
+};
+MUST_USE enum err options_parse(const struct options_rule *rule,
+                                const char **words,
+                                size_t word_count,
+                                struct options *options,
+                                char message[OPTION_MESSAGE_SIZE]);
+
+/* The seeds that --seeds, --for and --seed-from ask for; by default so many from 1. */
+struct seed_range options_seeds(const struct options *options, uint64_t count);
+
+/* "seeds", "pct", "mixed", of enum policy_kind; and back: ERR_OK or ERR_NOT_FOUND. */
+const char *policy_name(uint8_t kind);
+MUST_USE enum err policy_parse(const char *name, uint8_t *kind);
+
+/* Print the help lines of the options in a set. */
+void options_describe(FILE *file, const enum option_id *allowed);
+
+/* Print the options of a set as in "[--seeds A-B] [--jobs J]". */
+void options_synopsis(FILE *file, const enum option_id *allowed);
+
+#endif

@@ -1,0 +1,277 @@
+/* One pass marks the requests that write the record; a second follows it in the order of time. A
+ * request that only buffers it leaves a name, by which the committable and the commit are found. */
+#include "scenarios/src/run/story/chain.h"
+
+#include "scenarios/src/run/story/message_text.h"
+
+#include <string.h>
+
+struct follower {
+    const struct traced_run *run;
+    struct chain chain;
+    bool *follows;         /* by request */
+    bool *writes;          /* by request: it made the record visible */
+    uint32_t *generations; /* by resource: of the record's effect in it */
+    uint64_t *identities;  /* of its committables */
+    uint32_t identity_count;
+    struct bytes buffer;                /* name of where it waits for its commit; empty: nowhere */
+    const struct journal_entry *handed; /* the hand-over whose barrier is still to come, or NULL */
+    uint32_t commit;                    /* the last request to commit that buffer; 0: none */
+    const char *receipt;                /* the names in its response, or NULL */
+    uint32_t checkpoint;                /* the first that can cover it; 0: none is awaited */
+    uint32_t restart;                   /* position of the latest start of the job */
+    bool has_begun;
+};
+
+/* Effects and requests cannot tell equal records apart. */
+static bool is_same(const struct traced_run *run, record_id a, record_id b)
+{
+    const struct source_log *log =
+        run->transcript_or_null == NULL ? NULL : run->transcript_or_null->log;
+    if (a == 0 || b == 0 || log == NULL || a > log->record_count || b > log->record_count) {
+        return a != 0 && a == b;
+    }
+    return a == b ||
+           (log->equal_payloads && log->records[a - 1].digest == log->records[b - 1].digest);
+}
+
+uint32_t chain_index_in(const struct traced_run *run,
+                        const struct printed_message *request,
+                        record_id record)
+{
+    uint32_t index = 0;
+    while (index < request->record_count && !is_same(run, request->records[index], record)) {
+        index++;
+    }
+    return index;
+}
+
+struct bytes chain_target_of(const struct printed_message *request)
+{
+    return (struct bytes){(const uint8_t *)request->names, strcspn(request->names, "\n")};
+}
+
+record_id chain_subject(const struct traced_run *run, uint8_t subject_kind, uint64_t subject)
+{
+    if (subject_kind != SUBJECT_IDENTITY) {
+        return subject_kind == SUBJECT_RECORD ? (record_id)subject : 0;
+    }
+    uint32_t request = 0;
+    for (uint32_t at = 0; at < run->world->journal->count; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        request = entry->identity == subject ? entry->request : request;
+        if (entry->record != 0 &&
+            (entry->identity == subject || (request != 0 && entry->request == request))) {
+            return entry->record;
+        }
+    }
+    return 0;
+}
+
+static bool has_identity(const struct follower *follower, uint64_t identity)
+{
+    for (uint32_t i = 0; identity != 0 && i < follower->identity_count; i++) {
+        if (follower->identities[i] == identity) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A request that only repeats names from a commit's response polls it, as GetJob does. */
+static bool polls(const struct printed_message *request, const char *receipt_or_null)
+{
+    if (receipt_or_null == NULL || request->record_count > 0 || request->names[0] == '\0') {
+        return false;
+    }
+    for (const char *name = request->names; *name != '\0';) {
+        const size_t size = strcspn(name, "\n");
+        if (!message_has_name(bytes_of_text(receipt_or_null),
+                              (struct bytes){(const uint8_t *)name, size})) {
+            return false;
+        }
+        name += name[size] == '\n' ? size + 1 : size;
+    }
+    return true;
+}
+
+static bool follow_request(struct follower *follower,
+                           const struct journal_entry *entry,
+                           const struct printed_message *request)
+{
+    const bool carries =
+        chain_index_in(follower->run, request, follower->chain.record) < request->record_count;
+    const bool commits = request->record_count == 0 &&
+                         message_has_name(bytes_of_text(request->names), follower->buffer);
+    follower->chain.carries[entry->request] = carries;
+    if (carries && entry->identity == 0 && !follower->writes[entry->request]) {
+        follower->buffer = chain_target_of(request);
+    }
+    if (commits && entry->identity != 0) {
+        follower->commit = entry->request;
+    }
+    follower->follows[entry->request] =
+        carries || (follower->buffer.size > 0 && polls(request, follower->receipt)) || commits ||
+        follower->writes[entry->request] || has_identity(follower, entry->identity);
+    return follower->follows[entry->request];
+}
+
+static bool follow_effect(struct follower *follower, const struct journal_entry *entry)
+{
+    if (entry->record != 0) {
+        const bool is_own = is_same(follower->run, entry->record, follower->chain.record);
+        if (is_own) {
+            follower->generations[entry->resource] = entry->generation;
+            follower->buffer.size = 0;
+        }
+        return is_own;
+    }
+    if (entry->resource == 0) {
+        return follower->follows[entry->request];
+    }
+    const struct bytes name = world_resource_name(follower->run->world, entry->resource);
+    if (entry->kind == WORLD_CREATED && follower->follows[entry->request]) {
+        follower->buffer = name; /* an upload has become a file, or a file a temporary table */
+    }
+    return follower->follows[entry->request] || bytes_equal(name, follower->buffer) ||
+           (entry->generation != 0 && follower->generations[entry->resource] == entry->generation);
+}
+
+static bool is_of_its_writer(const struct follower *follower, const struct journal_entry *entry)
+{
+    return follower->handed != NULL && entry->lane == follower->handed->lane &&
+           entry->attempt == follower->handed->attempt;
+}
+
+static bool
+follow_committable(struct follower *follower, const struct journal_entry *entry, struct bytes data)
+{
+    const bool holds = entry->record != 0 ? entry->record == follower->chain.record
+                                          : is_of_its_writer(follower, entry) &&
+                                                (follower->buffer.size == 0 ||
+                                                 message_has_name(data, follower->buffer));
+    if (holds) {
+        follower->identities[follower->identity_count++] = entry->identity;
+    }
+    return holds;
+}
+
+/* The checkpoint of an acknowledged barrier. What a writer flushes at the end of input belongs to
+ * the one after its last barrier. */
+static uint32_t checkpoint_of(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *done = trace_entry(run, position);
+    for (uint32_t at = position + 1; at > 0; at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        if (entry->kind == HOST_BARRIER_DONE && entry->lane == done->lane &&
+            entry->checkpoint != UINT32_MAX) {
+            return entry->checkpoint + (entry == done ? 0 : 1);
+        }
+    }
+    return 1;
+}
+
+static bool follow_checkpoint(struct follower *follower, const struct journal_entry *entry)
+{
+    const bool is_awaited = follower->checkpoint != 0 && entry->checkpoint >= follower->checkpoint;
+    if (is_awaited && entry->kind == HOST_CHECKPOINT_COMPLETED) {
+        follower->checkpoint = 0;
+    }
+    return is_awaited;
+}
+
+static bool follow(struct follower *follower, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(follower->run, position);
+    const struct transcript_detail *detail =
+        transcript_at(follower->run->transcript_or_null, position);
+    switch (entry->kind) {
+    case HOST_RECORD:
+        if (entry->record == follower->chain.record) {
+            follower->handed = entry;
+            follower->receipt = NULL;
+            follower->checkpoint = 0;
+        }
+        return entry->record == follower->chain.record;
+    case WIRE_ISSUED:
+        return follow_request(follower, entry, &detail->message);
+    case WIRE_ANSWERED:
+        if (entry->request == follower->commit) {
+            follower->receipt = detail->message.names;
+        }
+        return follower->follows[entry->request];
+    case HOST_STAGED:
+        return follow_committable(follower, entry, detail->data);
+    case HOST_BARRIER_DONE:
+        if (!is_of_its_writer(follower, entry)) {
+            return false;
+        }
+        follower->handed = NULL;
+        follower->checkpoint = checkpoint_of(follower->run, position);
+        return true;
+    case HOST_CHECKPOINT_COMPLETED:
+    case HOST_CHECKPOINT_ABORTED:
+        return follow_checkpoint(follower, entry);
+    case HOST_JOB_STARTED:
+    case HOST_REGION_STARTED:
+        follower->restart = follower->has_begun ? position : NO_POSITION;
+        return false;
+    default:
+        if (lane_kind_of(entry->lane) == LANE_SERVICE) {
+            return follow_effect(follower, entry);
+        }
+        return entry->record == follower->chain.record || follower->follows[entry->request] ||
+               has_identity(follower, entry->identity);
+    }
+}
+
+struct chain chain_of_record(const struct traced_run *run, record_id record)
+{
+    const uint32_t count = run->world->journal->count;
+    size_t requests = 1;
+    CHECK(journal_first(run->world->journal) == 0);
+    for (uint32_t at = 0; at < count; at++) {
+        const size_t request = trace_entry(run, at)->request;
+        requests = request < requests ? requests : request + 1;
+    }
+    struct follower follower = {
+        .run = run,
+        .chain = {record,
+                  text_memory(run->texts, (size_t)count + 1, sizeof(bool)),
+                  text_memory(run->texts, requests, sizeof(bool))},
+        .follows = text_memory(run->texts, requests, sizeof(bool)),
+        .writes = text_memory(run->texts, requests, sizeof(bool)),
+        .generations =
+            text_memory(run->texts, (size_t)world_resource_count(run->world) + 1, sizeof(uint32_t)),
+        .identities = text_memory(
+            run->texts, (size_t)run->world->kind_counts[HOST_STAGED] + 1, sizeof(uint64_t)),
+        .restart = NO_POSITION,
+    };
+    for (uint32_t at = 0; at < count; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->request != 0 && is_same(run, entry->record, record)) {
+            follower.writes[entry->request] = true;
+        }
+    }
+    for (uint32_t at = 0; at < count && record != 0; at++) {
+        if (!follow(&follower, at)) {
+            continue;
+        }
+        follower.chain.has[at] = true;
+        follower.has_begun = true;
+        /* A restart belongs to the chain if the chain goes on after it, and so does a fault, which
+         * is noted just before the request that it hits. */
+        if (follower.restart != NO_POSITION) {
+            follower.chain.has[follower.restart] = true;
+        }
+        const uint32_t request = trace_entry(run, at)->request;
+        for (uint32_t before = at; request != 0 && before > 0; before--) {
+            const struct journal_entry *fault = trace_entry(run, before - 1);
+            if (fault->kind != HOST_INJECTED || fault->request != request) {
+                break;
+            }
+            follower.chain.has[before - 1] = true;
+        }
+    }
+    return follower.chain;
+}

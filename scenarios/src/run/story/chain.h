@@ -1,0 +1,29 @@
+/* The chain of a record: the journal entries of its way from the source through requests,
+ * committables and checkpoints to its effect. */
+#ifndef SCENARIOS_SRC_RUN_STORY_CHAIN_H
+#define SCENARIOS_SRC_RUN_STORY_CHAIN_H
+
+#include "scenarios/src/run/story/trace_text.h"
+#include "sim/judge/oracle.h"
+
+struct chain {
+    record_id record;
+    bool *has;     /* by position */
+    bool *carries; /* by request: it holds the record itself, not just the name of where it is */
+};
+
+/* The run must have kept its whole journal. Record 0 has an empty chain. O(entries). */
+struct chain chain_of_record(const struct traced_run *run, record_id record);
+
+/* The record that the subject of a finding is or holds; 0 if there is none. */
+record_id chain_subject(const struct traced_run *run, uint8_t subject_kind, uint64_t subject);
+
+/* The place of a record, or of one equal to it, in a request; its record_count if there is none. */
+uint32_t chain_index_in(const struct traced_run *run,
+                        const struct printed_message *request,
+                        record_id record);
+
+/* The first text field of a request: the stream, file or transaction that it writes to. */
+struct bytes chain_target_of(const struct printed_message *request);
+
+#endif

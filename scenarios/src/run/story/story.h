@@ -1,0 +1,24 @@
+/* Which lines of a trace a failure report shows. */
+#ifndef SCENARIOS_SRC_RUN_STORY_STORY_H
+#define SCENARIOS_SRC_RUN_STORY_STORY_H
+
+#include "scenarios/src/run/story/diagnosis.h"
+
+#define STORY_LINES 80u /* the last of them; the decisive one is always there */
+
+/* The lines about the subject of a finding and what happened to the job, each ended by a newline.
+ * *decisive is the number of the line at which the chain breaks, from 1, or 0. */
+const char *story_text(const struct traced_run *run,
+                       const struct finding *finding,
+                       const struct diagnosis *diagnosis,
+                       uint32_t *decisive);
+
+/* The main steps of the record's chain in the same form, at most REPORT_CHAIN_LINES. */
+const char *story_chain_text(const struct traced_run *run,
+                             const struct finding *finding,
+                             const struct diagnosis *diagnosis);
+
+/* Whether an entry of a chain is one of its main steps. */
+bool story_is_step(const struct traced_run *run, const struct chain *chain, uint32_t position);
+
+#endif

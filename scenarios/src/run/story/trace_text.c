@@ -1,0 +1,324 @@
+/* Entries with a detail or a name are worded here, all others by the journal's own sentences. */
+#include "scenarios/src/run/story/trace_text.h"
+
+#include "scenarios/src/run/story/message_text.h"
+#include "sim/model.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define SENTENCE_SIZE 400
+
+uint32_t
+trace_find(const struct traced_run *run, enum journal_kind kind, uint32_t request, uint32_t before)
+{
+    const uint32_t first = journal_first(run->world->journal);
+    for (uint32_t at = before; at > first; at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        if (entry->request == request && entry->kind == kind) {
+            return at - 1;
+        }
+        if (entry->request == request && entry->kind == WIRE_ISSUED) {
+            break;
+        }
+    }
+    return NO_POSITION;
+}
+
+const char *trace_resource(const struct traced_run *run, uint32_t resource)
+{
+    return resource == 0
+               ? "the service"
+               : message_short_name(run->texts, world_resource_name(run->world, resource), 2);
+}
+
+static const struct model_type *model_of_entry(const struct traced_run *run,
+                                               const struct journal_entry *entry)
+{
+    return run->world->services[entry->service].type;
+}
+
+static const char *method_name(const struct traced_run *run, const struct journal_entry *issued)
+{
+    const struct port_service *service = model_of_entry(run, issued)->service;
+    for (uint16_t i = 0; i < service->method_count; i++) {
+        if (service->methods[i]->id == issued->code) {
+            return service->methods[i]->name;
+        }
+    }
+    return "an unknown method";
+}
+
+/* "text (remark)", or the text alone. */
+static const char *remarked(const struct traced_run *run, const char *text, const char *remark)
+{
+    return remark[0] == '\0' ? text : text_format(run->texts, "%s (%s)", text, remark);
+}
+
+/* Append the fields of a response, except those that only echo its request. */
+static const char *
+with_new_fields(const struct traced_run *run, const char *call, const char *fields)
+{
+    const struct bytes request = bytes_of_text(call);
+    struct bytes rest = bytes_of_text(fields);
+    for (struct bytes field = bytes_next_word(&rest); field.size > 0;
+         field = bytes_next_word(&rest)) {
+        if (memchr(field.data, '=', field.size) == NULL || !message_has_name(request, field)) {
+            call = text_format(run->texts, "%s %s", call, text_copy(run->texts, field));
+        }
+    }
+    return call;
+}
+
+const char *trace_call(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    const uint32_t issued = trace_find(run, WIRE_ISSUED, entry->request, position + 1);
+    const char *fields = transcript_at(run->transcript_or_null, issued)->message.text;
+    const char *call =
+        text_format(run->texts,
+                    "%s%s%s",
+                    issued == NO_POSITION ? "the call" : method_name(run, trace_entry(run, issued)),
+                    fields[0] == '\0' ? "" : " ",
+                    fields);
+    if (entry->kind != WIRE_ANSWERED) {
+        return call;
+    }
+    const struct transcript_detail *response = transcript_at(run->transcript_or_null, position);
+    const uint32_t refused = trace_find(run, WORLD_REFUSED, entry->request, position);
+    call =
+        text_format(run->texts,
+                    "%s -> %s",
+                    call,
+                    response->status[0] != '\0' ? response->status : port_code_name(entry->code));
+    call = with_new_fields(run, call, response->message.text);
+    return remarked(run,
+                    call,
+                    entry->a == PORT_OUTCOME_UNKNOWN
+                        ? "outcome unknown"
+                        : transcript_at(run->transcript_or_null, refused)->text);
+}
+
+static const char *name_at(const char *const *names_or_null, uint32_t index)
+{
+    for (uint32_t i = 0; names_or_null != NULL && names_or_null[i] != NULL; i++) {
+        if (i == index) {
+            return strcmp(names_or_null[i], "none") == 0 ? "" : names_or_null[i];
+        }
+    }
+    return "";
+}
+
+/* What the service itself calls an effect; empty if it has no words for it. */
+static const char *own_effect(const struct traced_run *run, const struct journal_entry *entry)
+{
+    const struct wiring_print *print = message_print_of(model_of_entry(run, entry)->service);
+    uint8_t text[SENTENCE_SIZE];
+    struct byte_writer writer;
+    byte_writer_init(&writer, text, sizeof text);
+    if (print->effect != NULL) {
+        print->effect(entry, trace_resource(run, entry->resource), &writer);
+    }
+    return text_copy(run->texts, byte_writer_view(&writer));
+}
+
+/* Empty for entries that the journal's sentence says well enough. */
+static const char *default_effect(const struct traced_run *run, const struct journal_entry *entry)
+{
+    struct text_pool *texts = run->texts;
+    const struct model_type *model = model_of_entry(run, entry);
+    const char *name = trace_resource(run, entry->resource);
+    const char *cause = name_at(model->causes, entry->code);
+    const char *what = entry->record == 0
+                           ? name
+                           : text_format(texts, "record %" PRIu32 " in %s", entry->record, name);
+    switch (entry->kind) {
+    case WORLD_CREATED:
+        return entry->record == 0
+                   ? text_format(texts, "%s was created", name)
+                   : text_format(
+                         texts, "record %" PRIu32 " became visible in %s", entry->record, name);
+    case WORLD_REPLACED:
+        return entry->record == 0
+                   ? text_format(texts, "%s was replaced", name)
+                   : text_format(
+                         texts, "%s was replaced with record %" PRIu32, name, entry->record);
+    case WORLD_REMOVED:
+        return remarked(run, text_format(texts, "%s was removed", what), cause);
+    case WORLD_EXPIRED:
+        return remarked(run, text_format(texts, "%s expired", what), cause);
+    case WORLD_CHANGED:
+        return remarked(run, text_format(texts, "%s was changed from outside", what), cause);
+    case WORLD_VISIBLE:
+        return text_format(texts,
+                           "%s became visible to reader \"%s\"",
+                           what,
+                           name_at(model->readers, entry->code));
+    case WORLD_HIDDEN:
+        return text_format(texts,
+                           "%s is no longer visible to reader \"%s\"",
+                           what,
+                           name_at(model->readers, entry->code));
+    default:
+        return "";
+    }
+}
+
+static const char *by_request(const struct traced_run *run, const char *effect, uint32_t request)
+{
+    return request == 0 ? effect
+                        : text_format(run->texts, "%s by request %" PRIu32, effect, request);
+}
+
+static struct bytes resource_name(void *context, uint32_t resource)
+{
+    return bytes_of_text(trace_resource(context, resource));
+}
+
+/* The journal's own line, cut in two after "time  lane: ". Returns the first part. */
+static const char *
+split_line(const struct traced_run *run, uint32_t position, const char **sentence)
+{
+    struct traced_run context = *run;
+    const struct journal_names names = {.context = &context, .resource = resource_name};
+    uint8_t text[SENTENCE_SIZE];
+    struct byte_writer writer;
+    byte_writer_init(&writer, text, sizeof text);
+    journal_describe_named(trace_entry(run, position), &names, &writer);
+    char *line = text_copy(run->texts, byte_writer_view(&writer));
+    char *colon = strstr(line, ": ");
+    CHECK(colon != NULL);
+    *colon = '\0';
+    *sentence = colon + 2;
+    return line;
+}
+
+static const char *fault_sentence(const struct traced_run *run, const struct journal_entry *entry)
+{
+    const char *text =
+        text_format(run->texts,
+                    "injected fault: %s",
+                    entry->code == FAULT_SERVICE ? "slow service"
+                                                 : fault_kind_name((enum fault_kind)entry->code));
+    if (entry->request != 0) {
+        text = text_format(run->texts, "%s on request %" PRIu32, text, entry->request);
+    }
+    return entry->a == 0 ? text
+                         : text_format(run->texts,
+                                       "%s, for %" PRIu64 ".%03" PRIu64 " s",
+                                       text,
+                                       entry->a / NANOS_PER_S,
+                                       entry->a % NANOS_PER_S / NANOS_PER_MS);
+}
+
+/* Why a user's row does not fit its table, or "". */
+static const char *flaw_of(const struct traced_run *run, record_id record)
+{
+    const struct source_log *log =
+        run->transcript_or_null == NULL ? NULL : run->transcript_or_null->log;
+    const bool is_known = log != NULL && record != 0 && record <= log->record_count;
+    const char *flaw = is_known ? log->records[record - 1].flaw_or_null : NULL;
+    return flaw == NULL ? "" : flaw;
+}
+
+const char *trace_sentence(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    const struct transcript_detail *detail = transcript_at(run->transcript_or_null, position);
+    const char *sentence = NULL;
+    if (entry->kind == WIRE_ISSUED || entry->kind == WIRE_ANSWERED) {
+        return text_format(run->texts,
+                           "%srequest %" PRIu32 ": %s",
+                           entry->kind == WIRE_ISSUED ? "sends " : "",
+                           entry->request,
+                           trace_call(run, position));
+    }
+    if (entry->kind == HOST_INJECTED) {
+        return fault_sentence(run, entry);
+    }
+    if (lane_kind_of(entry->lane) == LANE_SERVICE) {
+        sentence = own_effect(run, entry);
+        sentence = sentence[0] != '\0' ? sentence : default_effect(run, entry);
+        if (sentence[0] != '\0') {
+            return by_request(run, sentence, entry->request);
+        }
+    }
+    (void)split_line(run, position, &sentence);
+    if (entry->kind == HOST_RECORD_FAILED) {
+        return remarked(run, sentence, flaw_of(run, entry->record));
+    }
+    if (entry->kind == HOST_STAGED) {
+        /* An identity may end in binary data, which the transcript has replaced. */
+        const struct bytes identity = {(const uint8_t *)detail->text, strcspn(detail->text, "?")};
+        return remarked(run,
+                        sentence,
+                        entry->record != 0
+                            ? text_format(run->texts, "record %" PRIu32, entry->record)
+                            : message_short_name(run->texts, identity, 1));
+    }
+    if (entry->kind == HOST_HALF_FAILED && detail->text[0] != '\0') {
+        return text_format(run->texts, "%s: \"%s\"", sentence, detail->text);
+    }
+    return remarked(run, sentence, detail->text);
+}
+
+static const char *line_with(const struct traced_run *run, uint32_t position, const char *sentence)
+{
+    const char *unused = NULL;
+    return text_format(run->texts, "%s: %s", split_line(run, position, &unused), sentence);
+}
+
+const char *trace_line(const struct traced_run *run, uint32_t position)
+{
+    return line_with(run, position, trace_sentence(run, position));
+}
+
+static bool continues(const struct journal_entry *entry, const struct journal_entry *next)
+{
+    return entry->kind == WORLD_CREATED && next->kind == WORLD_CREATED && entry->record != 0 &&
+           next->record == entry->record + 1 && next->request == entry->request &&
+           next->resource == entry->resource && next->time == entry->time;
+}
+
+static const char *range_line(const struct traced_run *run, uint32_t first, uint32_t last)
+{
+    const struct journal_entry *entry = trace_entry(run, first);
+    const char *noun = message_print_of(model_of_entry(run, entry)->service)->records;
+    const char *effect = text_format(run->texts,
+                                     "%s %" PRIu32 "..%" PRIu32 " became visible in %s",
+                                     noun != NULL ? noun : "records",
+                                     entry->record,
+                                     trace_entry(run, last)->record,
+                                     trace_resource(run, entry->resource));
+    return line_with(run, first, by_request(run, effect, entry->request));
+}
+
+void trace_print(const struct traced_run *run, const bool *selected_or_null, FILE *file)
+{
+    const uint32_t count = run->world->journal->count;
+    uint32_t last = 0;
+    for (uint32_t at = journal_first(run->world->journal); at < count; at = last + 1) {
+        /* A trace may have millions of lines, so each has a pool of its own. */
+        struct text_pool texts = {0};
+        const struct traced_run line = {&texts, run->world, run->transcript_or_null};
+        last = at;
+        if (selected_or_null != NULL && !selected_or_null[at]) {
+            continue;
+        }
+        while (selected_or_null == NULL && last + 1 < count &&
+               continues(trace_entry(run, last), trace_entry(run, last + 1)) &&
+               own_effect(&line, trace_entry(run, at))[0] == '\0') {
+            last++;
+        }
+        (void)fprintf(file,
+                      "#%" PRIu32 " %s\n",
+                      at,
+                      last > at ? range_line(&line, at, last) : trace_line(&line, at));
+        text_pool_fini(&texts);
+    }
+    if (run->transcript_or_null != NULL && run->transcript_or_null->is_full) {
+        (void)fprintf(file,
+                      "(the fields of later requests exceeded %zu MiB and are left out)\n",
+                      TRANSCRIPT_SIZE >> 20);
+    }
+}

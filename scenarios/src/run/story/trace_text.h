@@ -1,0 +1,36 @@
+/* Journal entries as lines of a trace, with the fields and statuses of the protocol. */
+#ifndef SCENARIOS_SRC_RUN_STORY_TRACE_TEXT_H
+#define SCENARIOS_SRC_RUN_STORY_TRACE_TEXT_H
+
+#include "scenarios/src/run/story/transcript.h"
+
+#include <stdio.h>
+
+#define NO_POSITION UINT32_MAX
+
+static inline const struct journal_entry *trace_entry(const struct traced_run *run,
+                                                      uint32_t position)
+{
+    return journal_at(run->world->journal, position);
+}
+
+/* The last entry of a kind for a request before a position, or NO_POSITION. */
+uint32_t
+trace_find(const struct traced_run *run, enum journal_kind kind, uint32_t request, uint32_t before);
+
+/* "tables/t" */
+const char *trace_resource(const struct traced_run *run, uint32_t resource);
+
+/* The call of a wire entry; of a response, with its status:
+ * "AppendRows stream=s1 offset=4 rows=[5,6] -> ALREADY_EXISTS". */
+const char *trace_call(const struct traced_run *run, uint32_t position);
+
+/* What happened, and the same after its time and lane. */
+const char *trace_sentence(const struct traced_run *run, uint32_t position);
+const char *trace_line(const struct traced_run *run, uint32_t position);
+
+/* Print the selected entries, or all, with their positions. Consecutive records that one request
+ * made visible share a line. */
+void trace_print(const struct traced_run *run, const bool *selected_or_null, FILE *file);
+
+#endif

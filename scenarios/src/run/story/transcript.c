@@ -1,0 +1,184 @@
+/* Details are printed as they occur: the messages themselves live only for one event. */
+#include "scenarios/src/run/story/transcript.h"
+
+#include "scenarios/src/run/story/message_text.h"
+#include "sinks/base/format.h"
+#include "sinks/port/wellknown.h"
+
+#include <stdalign.h>
+#include <string.h>
+
+#define DATA_MAX 1024u /* of a committable: enough for the names that it begins with */
+#define TEXT_MAX 300u
+
+/* A copy with a NUL after it; NULL once the memory is used up. */
+static void *keep(struct transcript *transcript, const void *data, size_t size)
+{
+    const size_t used =
+        sizeof *transcript + ((size_t)transcript->count + 1) * sizeof transcript->details[0];
+    const size_t rounded = (size / alignof(record_id) + 1) * alignof(record_id);
+    if (used + rounded > transcript->free_end) {
+        transcript->is_full = true;
+        return NULL;
+    }
+    transcript->free_end -= rounded;
+    char *copy = (char *)transcript + transcript->free_end;
+    if (size > 0) {
+        memcpy(copy, data, size);
+    }
+    copy[size] = '\0';
+    return copy;
+}
+
+static const char *keep_text(struct transcript *transcript, const char *text)
+{
+    return keep(transcript, text, strlen(text));
+}
+
+/* The chain of causes, outermost first. A sink may have filled it in, so nothing is trusted. */
+static const char *status_text(struct text_pool *texts, const struct port_status *status)
+{
+    const char *text = status->count == 0 ? "OK" : "";
+    for (uint32_t i = 0; i < status->count && i < PORT_CHAIN_MAX; i++) {
+        const struct port_cause *cause = &status->causes[i];
+        const char *name = cause->domain == PORT_DOMAIN_HTTP
+                               ? text_format(texts, "HTTP %u", (unsigned)cause->code)
+                           : cause->code == PORT_CODE_NONE ? "client error"
+                                                           : port_code_name(cause->code);
+        text = text_format(texts, "%s%s%s", text, i == 0 ? "" : " caused by ", name);
+    }
+    return text;
+}
+
+/* A sink's text must not break the line or steer a terminal. */
+static const char *one_line(struct text_pool *texts, struct bytes text)
+{
+    const size_t size = text.data == NULL ? 0 : text.size < TEXT_MAX ? text.size : TEXT_MAX;
+    const bool is_utf8 = bytes_is_utf8((struct bytes){text.data, size});
+    uint8_t *line = text_memory(texts, size + 1, 1);
+    for (size_t i = 0; i < size; i++) {
+        const uint8_t byte = text.data[i];
+        line[i] = byte < ' ' || byte == 0x7f || (byte > 0x7f && !is_utf8) ? '?' : byte;
+    }
+    return text_format(texts, "%s%s", (const char *)line, size < text.size ? "..." : "");
+}
+
+/* With the service's own name for an error, where a model gives one. */
+static const char *status_of(struct text_pool *texts, const struct world_detail *detail)
+{
+    const struct port_status *status = detail->status_or_null;
+    if (status == NULL) {
+        return "";
+    }
+    const char *text = status_text(texts, status);
+    const struct port_cause *cause = &status->causes[0];
+    if (detail->method_or_null == NULL || status->count != 1 || cause->reason == 0 ||
+        cause->detail_message_or_null != &rpc_status_message) {
+        return text;
+    }
+    const struct rpc_status *error = cause->detail_or_null;
+    return text_format(texts, "%s (%s)", text, one_line(texts, error->message));
+}
+
+static struct printed_message print_message(struct text_pool *texts,
+                                            const struct transcript *transcript,
+                                            const struct world *world,
+                                            const struct world_detail *detail)
+{
+    const struct port_method *method = detail->method_or_null;
+    struct printed_message printed = {.text = "", .names = ""};
+    if (method == NULL) {
+        return printed;
+    }
+    const struct port_message *message =
+        detail->status_or_null == NULL ? method->request : method->response;
+    if (message != NULL && detail->payload_or_null != NULL) {
+        const struct message_context context = {
+            texts, world, transcript->log, message_print_of(method->service)};
+        printed = message_print(&context, message, detail->payload_or_null);
+
+    } else if (detail->envelope_kind == PORT_HALF_CLOSE) {
+        printed.text = "(half-closes the connection)";
+    }
+    printed.method = method;
+    return printed;
+}
+
+static void add_part(struct transcript_stream *stream, uint32_t request, const char *text)
+{
+    if (stream->request != request) {
+        *stream = (struct transcript_stream){.request = request};
+    }
+    struct byte_writer writer;
+    byte_writer_init(&writer, (uint8_t *)stream->text, sizeof(stream->text) - 1);
+    writer.size = strlen(stream->text);
+    format_append(&writer, "%s%s", writer.size > 0 ? " " : "", text);
+}
+
+static void observe(struct world_observer *observer,
+                    const struct world *world,
+                    const struct world_detail *detail)
+{
+    struct transcript *transcript = (struct transcript *)observer;
+    struct text_pool texts = {0};
+    if (transcript->is_full) {
+        return;
+    }
+    struct transcript_detail kept = {
+        .position = world->journal->count,
+        .message = print_message(&texts, transcript, world, detail),
+        .data.size = detail->data.size < DATA_MAX ? detail->data.size : DATA_MAX,
+    };
+    struct transcript_stream *stream = &transcript->streams[detail->request % TRANSCRIPT_STREAMS];
+    if (detail->is_part) {
+        add_part(stream, detail->request, kept.message.text);
+        text_pool_fini(&texts);
+        return;
+    }
+    if (detail->request != 0 && detail->request == stream->request) {
+        kept.message.text = stream->text;
+    }
+    kept.message.text = keep_text(transcript, kept.message.text);
+    kept.message.names = keep_text(transcript, kept.message.names);
+    kept.message.records =
+        keep(transcript, kept.message.records, kept.message.record_count * sizeof(record_id));
+    kept.status = keep_text(transcript, status_of(&texts, detail));
+    kept.text = keep_text(transcript, one_line(&texts, detail->text));
+    kept.data.data = keep(transcript, detail->data.data, kept.data.size);
+    if (!transcript->is_full) {
+        transcript->details[transcript->count++] = kept;
+    }
+    text_pool_fini(&texts);
+}
+
+struct transcript *transcript_init(void *memory, const struct source_log *log)
+{
+    struct transcript *transcript = memory;
+    *transcript =
+        (struct transcript){.observer = {observe}, .log = log, .free_end = TRANSCRIPT_SIZE};
+    const size_t size = TRANSCRIPT_STREAMS * sizeof(struct transcript_stream);
+    transcript->free_end -= size;
+    transcript->streams = memset((char *)memory + transcript->free_end, 0, size);
+    return transcript;
+}
+
+const struct transcript_detail *transcript_at(const struct transcript *transcript_or_null,
+                                              uint32_t position)
+{
+    static const struct transcript_detail none = {
+        .message = {.text = "", .names = ""}, .status = "", .text = ""};
+    uint32_t low = 0;
+    uint32_t high = transcript_or_null == NULL ? 0 : transcript_or_null->count;
+    /* The last detail of a position is the entry's own. */
+    while (low < high) {
+        const uint32_t middle = low + (high - low) / 2;
+        if (transcript_or_null->details[middle].position <= position) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low > 0 && transcript_or_null->details[low - 1].position == position
+               ? &transcript_or_null->details[low - 1]
+               : &none;
+}

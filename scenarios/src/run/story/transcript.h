@@ -1,0 +1,55 @@
+/* What a trace shows beyond the journal: the fields of requests and responses, statuses, committables
+ * and failure messages. It lies in memory of the caller's, outside the run's arena, so keeping it
+ * cannot change the run. */
+#ifndef SCENARIOS_SRC_RUN_STORY_TRANSCRIPT_H
+#define SCENARIOS_SRC_RUN_STORY_TRANSCRIPT_H
+
+#include "scenarios/src/base/text.h"
+#include "scenarios/src/setup/services/print.h"
+#include "sim/history/source_log.h"
+#include "sim/world.h"
+
+#define TRANSCRIPT_SIZE ((size_t)128 << 20)
+
+/* The detail of one journal entry. Texts are empty where it has none. */
+struct transcript_detail {
+    uint32_t position;
+    struct printed_message message;
+    const char *status;
+    const char *text;
+    struct bytes data; /* the start of a committable */
+};
+
+#define TRANSCRIPT_STREAMS 256u
+
+/* The messages that a server stream has delivered so far. */
+struct transcript_stream {
+    uint32_t request;
+    char text[124];
+};
+
+struct transcript {
+    struct world_observer observer; /* for run_request or world */
+    const struct source_log *log;
+    bool is_full;    /* read: later entries have no details */
+    size_t free_end; /* private: texts grow down from the end of the memory */
+    uint32_t count;
+    struct transcript_stream *streams; /* private: by request modulo TRANSCRIPT_STREAMS */
+    struct transcript_detail details[];
+};
+
+/* Start an empty transcript in TRANSCRIPT_SIZE bytes, of which it touches only what it uses. */
+struct transcript *transcript_init(void *memory, const struct source_log *log);
+
+/* The detail of a journal entry; an empty one if there is none. */
+const struct transcript_detail *transcript_at(const struct transcript *transcript_or_null,
+                                              uint32_t position);
+
+/* A run that is over, to be put into words. */
+struct traced_run {
+    struct text_pool *texts; /* owns all that is made from it */
+    const struct world *world;
+    const struct transcript *transcript_or_null;
+};
+
+#endif

@@ -1,0 +1,193 @@
+#include "scenarios/src/setup/flink/config_file.h"
+
+#include <yaml.h>
+
+#include <string.h>
+
+/* Aliases can make a small file cyclic or huge once expanded. */
+#define DEPTH_MAX     32u
+#define KEY_COUNT_MAX 20000u
+#define KEY_SIZE_MAX  1024u
+
+struct entries {
+    struct text_pool *texts;
+    const struct flink_entry *last;
+};
+
+/* A mapping that is being flattened. */
+struct frame {
+    const char *prefix; /* empty, or ends with a dot */
+    const yaml_node_t *mapping;
+    size_t step;
+};
+
+static void add(struct entries *entries, const char *key, const char *value_or_null, size_t line)
+{
+    struct flink_entry *entry = text_memory(entries->texts, 1, sizeof *entry);
+    *entry = (struct flink_entry){entries->last, key, value_or_null, line};
+    entries->last = entry;
+}
+
+static bool is_text(const yaml_node_t *node)
+{
+    return node->type == YAML_SCALAR_NODE &&
+           strlen((const char *)node->data.scalar.value) == node->data.scalar.length;
+}
+
+static bool is_word(const yaml_node_t *node, const char *word)
+{
+    return is_text(node) && strcmp((const char *)node->data.scalar.value, word) == 0;
+}
+
+static void
+add_node(struct entries *entries, const char *key, const yaml_node_t *value, size_t line)
+{
+    if (!is_text(value)) {
+        add(entries, key, NULL, line);
+    } else if (!is_word(value, "") && !is_word(value, "~") && !is_word(value, "null")) {
+        add(entries, key, text_format(entries->texts, "%s", value->data.scalar.value), line);
+    }
+}
+
+/* The next pair of a mapping, or NULL. Merge keys come first, so that its own keys override them. */
+static const yaml_node_pair_t *next_pair(yaml_document_t *document, struct frame *frame)
+{
+    const yaml_node_pair_t *pairs = frame->mapping->data.mapping.pairs.start;
+    const size_t count = (size_t)(frame->mapping->data.mapping.pairs.top - pairs);
+    while (frame->step < 2 * count) {
+        const bool wants_merge = frame->step < count;
+        const yaml_node_pair_t *pair = &pairs[wants_merge ? frame->step : frame->step - count];
+        frame->step++;
+        if (is_word(yaml_document_get_node(document, pair->key), "<<") == wants_merge) {
+            return pair;
+        }
+    }
+    return NULL;
+}
+
+static const char *
+flatten(struct entries *entries, yaml_document_t *document, const yaml_node_t *root)
+{
+    struct text_pool *texts = entries->texts;
+    struct frame stack[DEPTH_MAX] = {{.prefix = "", .mapping = root}};
+    size_t key_count = 0;
+    for (size_t depth = 1; depth > 0;) {
+        struct frame *frame = &stack[depth - 1];
+        const yaml_node_pair_t *pair = next_pair(document, frame);
+        if (pair == NULL) {
+            depth--;
+            continue;
+        }
+        const yaml_node_t *name = yaml_document_get_node(document, pair->key);
+        const yaml_node_t *value = yaml_document_get_node(document, pair->value);
+        const size_t line = name->start_mark.line + 1;
+        if (!is_text(name) || strlen(frame->prefix) + name->data.scalar.length > KEY_SIZE_MAX) {
+            return text_format(
+                texts, "line %zu: a key must be text of at most %u bytes", line, KEY_SIZE_MAX);
+        }
+        if (++key_count > KEY_COUNT_MAX || depth == DEPTH_MAX) {
+            return text_format(texts,
+                               "line %zu: more than %u keys or %u levels",
+                               line,
+                               KEY_COUNT_MAX,
+                               DEPTH_MAX - 1);
+        }
+        const char *key = text_format(texts, "%s%s", frame->prefix, name->data.scalar.value);
+        if (value->type == YAML_MAPPING_NODE) {
+            const char *prefix =
+                is_word(name, "<<") ? frame->prefix : text_format(texts, "%s.", key);
+            stack[depth++] = (struct frame){.prefix = prefix, .mapping = value};
+        } else if (is_word(name, "<<")) {
+            return text_format(texts, "line %zu: << must name one mapping", line);
+        } else {
+            add_node(entries, key, value, line);
+        }
+    }
+    return NULL;
+}
+
+static const char *parse_document(struct entries *entries, yaml_parser_t *parser, bool *ended)
+{
+    yaml_document_t document;
+    if (yaml_parser_load(parser, &document) == 0) {
+        const char *cause = parser->problem != NULL ? parser->problem : "out of memory";
+        return parser->error == YAML_READER_ERROR
+                   ? text_format(entries->texts, "byte %zu: %s", parser->problem_offset + 1, cause)
+                   : text_format(entries->texts,
+                                 "line %zu, column %zu: %s",
+                                 parser->problem_mark.line + 1,
+                                 parser->problem_mark.column + 1,
+                                 cause);
+    }
+    const yaml_node_t *root = yaml_document_get_root_node(&document);
+    const char *problem = NULL;
+    *ended = root == NULL;
+    if (root != NULL && !is_word(root, "")) {
+        problem = root->type == YAML_MAPPING_NODE && entries->last == NULL
+                      ? flatten(entries, &document, root)
+                      : text_format(entries->texts,
+                                    "line %zu: expected one document of \"key: value\" settings",
+                                    root->start_mark.line + 1);
+    }
+    yaml_document_delete(&document);
+    return problem;
+}
+
+static const char *parse_yaml(struct entries *entries, const char *text, size_t size)
+{
+    yaml_parser_t parser;
+    if (yaml_parser_initialize(&parser) == 0) {
+        return "out of memory";
+    }
+    yaml_parser_set_input_string(&parser, (const unsigned char *)text, size);
+    const char *problem = NULL;
+    for (bool ended = false; !ended && problem == NULL;) {
+        problem = parse_document(entries, &parser, &ended);
+    }
+    yaml_parser_delete(&parser);
+    return problem;
+}
+
+static char *trim(char *text)
+{
+    for (size_t size = strlen(text); size > 0 && strchr(" \t", text[size - 1]) != NULL; size--) {
+        text[size - 1] = '\0';
+    }
+    return text + strspn(text, " \t");
+}
+
+/* False if a line is not a flat setting: the file is then broken YAML, and nothing may be skipped. */
+static bool parse_legacy(struct entries *entries, char *text)
+{
+    for (size_t number = 1; *text != '\0'; number++) {
+        char *line = text;
+        text += strcspn(text, "\n");
+        text += *text == '\n';
+        line[strcspn(line, "#\n")] = '\0';
+        line = trim(line);
+        char *colon = strstr(line, ": ");
+        if (colon != NULL) {
+            *colon = '\0';
+            add(entries, trim(line), trim(colon + 1), number);
+        } else if (*line != '\0' && strcmp(line, "---") != 0 && strcmp(line, "...") != 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+const char *flink_config_parse(struct text_pool *texts,
+                               struct bytes text,
+                               bool allow_legacy,
+                               const struct flink_entry **last)
+{
+    struct entries entries = {.texts = texts};
+    char *copy = text_copy(texts, text);
+    const char *problem = parse_yaml(&entries, copy, text.size);
+    if (problem != NULL && allow_legacy && strlen(copy) == text.size) {
+        entries.last = NULL;
+        problem = parse_legacy(&entries, copy) ? NULL : problem;
+    }
+    *last = entries.last;
+    return problem;
+}

@@ -1,0 +1,20 @@
+/* Translates Flink's parallelism, checkpointing and restart settings into scenario fields. */
+#ifndef SCENARIOS_SRC_SETUP_FLINK_SETTINGS_H
+#define SCENARIOS_SRC_SETUP_FLINK_SETTINGS_H
+
+#include "scenarios/src/base/text.h"
+
+struct flink_settings {
+    struct bytes overlay; /* JSON, for scenario_options.overlay */
+    const char *report;   /* a line per setting that was used, and per related one that was not */
+};
+
+/* Both return NULL, or the place and cause of an error. Results live in texts. */
+const char *
+flink_settings_read(struct text_pool *texts, const char *path, struct flink_settings *settings);
+const char *flink_settings_parse(struct text_pool *texts,
+                                 struct bytes text,
+                                 bool allow_legacy,
+                                 struct flink_settings *settings);
+
+#endif

@@ -1,0 +1,222 @@
+/* Decides which format the rows of a file have, and makes a record of each. */
+#include "scenarios/src/setup/load/record_file.h"
+
+#include "scenarios/src/base/text_file.h"
+#include "scenarios/src/setup/load/json_rows.h"
+#include "scenarios/src/setup/load/workload.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+static const char *const change_names[] = {"+I", "-U", "+U", "-D", NULL};
+
+enum line_field {
+    LINE_KEY = 0,
+    LINE_VALUE,
+    LINE_SPLIT,
+    LINE_CHANGE,
+    LINE_TIME,
+    LINE_FIELD_COUNT,
+};
+
+static const struct field line_fields[LINE_FIELD_COUNT] = {
+    [LINE_KEY] = {.type = FIELD_TYPE_TEXT, .key = "key", .max = 65536},
+    [LINE_VALUE] = {.type = FIELD_TYPE_TEXT, .key = "value", .max = WORKLOAD_BYTES_MAX},
+    [LINE_SPLIT] = {.type = FIELD_TYPE_COUNT, .key = "split", .max = WORKLOAD_SPLIT_MAX - 1},
+    [LINE_CHANGE] = {.type = FIELD_TYPE_ENUM, .key = "change", .names = change_names},
+    [LINE_TIME] = {.type = FIELD_TYPE_COUNT, .key = "time_ms", .max = INT64_MAX / 1000000},
+};
+
+static json_t *parse_valid(struct bytes text)
+{
+    const size_t flags = JSON_DECODE_ANY | JSON_DECODE_INT_AS_REAL | JSON_ALLOW_NUL;
+    return json_loadb((const char *)text.data, text.size, flags, NULL);
+}
+
+static void place_of(const struct json_row *row, const char *key, char place[READER_PATH_SIZE])
+{
+    (void)snprintf(place, READER_PATH_SIZE, "line %" PRIu32 ": %.100s", row->line, key);
+}
+
+/* --- the record format --------------------------------------------------------------------------- */
+
+static uint32_t line_field_of(const char *key)
+{
+    uint32_t index = 0;
+    while (index < LINE_FIELD_COUNT && strcmp(key, line_fields[index].key) != 0) {
+        index++;
+    }
+    return index;
+}
+
+static enum err
+read_record(struct reader *reader, const struct json_row *row, struct sink_record *record)
+{
+    struct field_value values[LINE_FIELD_COUNT] = {0};
+    char place[READER_PATH_SIZE];
+    json_t *object = parse_valid(row->text);
+    json_make_integers(object);
+    enum err err = ERR_OK;
+    const char *key = NULL;
+    json_t *value = NULL;
+    json_object_foreach(object, key, value)
+    {
+        const uint32_t index = line_field_of(key);
+        place_of(row, key, place);
+        err = index < LINE_FIELD_COUNT
+                  ? reader_value(reader, &line_fields[index], place, value, &values[index])
+                  : reader_reject(reader,
+                                  ERR_INVALID,
+                                  place,
+                                  "unknown key",
+                                  "key, value, split, change, time_ms");
+        if (err != ERR_OK) {
+            break;
+        }
+    }
+    if (err == ERR_OK && json_object_get(object, "value") == NULL) {
+        place_of(row, "value", place);
+        err = reader_reject(reader, ERR_INVALID, place, "missing", "the record's value as a text");
+    }
+    json_decref(object);
+    *record = (struct sink_record){.key = values[LINE_KEY].text,
+                                   .value = values[LINE_VALUE].text,
+                                   .change = (uint8_t)values[LINE_CHANGE].number,
+                                   .event_time = MS(values[LINE_TIME].number),
+                                   .split = (uint32_t)values[LINE_SPLIT].number};
+    return err;
+}
+
+/* --- rows ---------------------------------------------------------------------------------------- */
+
+static enum err
+reject_key(struct reader *reader, const struct json_row *row, const char *field, const char *seen)
+{
+    char place[READER_PATH_SIZE];
+    char names[READER_PATH_SIZE] = "";
+    json_t *object = parse_valid(row->text);
+    for (void *at = json_object_iter(object); at != NULL; at = json_object_iter_next(object, at)) {
+        reader_add_name(names, sizeof names, json_object_iter_key(at));
+    }
+    json_decref(object);
+    place_of(row, field, place);
+    return reader_reject(reader,
+                         ERR_INVALID,
+                         place,
+                         seen,
+                         "a key field with a value in every row (this row has: %s)",
+                         names);
+}
+
+/* The key of a string is its content; that of any other value is its JSON text. */
+static enum err
+read_key(struct reader *reader, const struct json_row *row, const char *field, struct bytes *key)
+{
+    *key = json_row_field(row->text, field);
+    if (key->size == 0) {
+        return reject_key(reader, row, field, "missing");
+    }
+    if (bytes_equal(*key, BYTES_LITERAL("null")) || bytes_equal(*key, BYTES_LITERAL("\"\""))) {
+        return reject_key(reader, row, field, "null or empty");
+    }
+    if (key->data[0] != '"') {
+        return ERR_OK;
+    }
+    json_t *string = parse_valid(*key);
+    const enum err err = string == NULL ? reader_out_of_memory(reader)
+                                        : reader_copy(reader, json_string_bytes(string), key);
+    json_decref(string);
+    return err;
+}
+
+/* --- the file ------------------------------------------------------------------------------------ */
+
+/* The first row decides, so a misspelled field further down is an error instead of silently
+ * changing the meaning of every line. */
+static bool holds_rows(struct reader *reader,
+                       const struct record_file_options *options,
+                       const struct json_rows *rows)
+{
+    if (options->format != RECORD_FORMAT_AUTO) {
+        return options->format == RECORD_FORMAT_ROWS;
+    }
+    struct scenario_fault ignored;
+    struct reader trial = {.name = reader->name, .fault = &ignored, .memory = reader->memory};
+    struct sink_record record;
+    return options->key_or_null != NULL || read_record(&trial, &rows->items[0], &record) != ERR_OK;
+}
+
+static enum err make_records(struct reader *reader,
+                             const struct record_file_options *options,
+                             const struct json_rows *rows,
+                             struct record_file *file)
+{
+    struct sink_record *records = scenario_take(reader->memory, rows->count * sizeof *records);
+    if (records == NULL) {
+        return reader_out_of_memory(reader);
+    }
+    const bool is_rows = holds_rows(reader, options, rows);
+    *file = (struct record_file){.records = records,
+                                 .count = rows->count,
+                                 .is_rows = is_rows,
+                                 .has_keys = !is_rows || options->key_or_null != NULL};
+    enum err err = ERR_OK;
+    for (uint32_t i = 0; err == ERR_OK && i < rows->count; i++) {
+        const struct json_row *row = &rows->items[i];
+        records[i].value = row->text;
+        err = is_rows ? ERR_OK : read_record(reader, row, &records[i]);
+        if (err == ERR_OK && options->key_or_null != NULL) {
+            err = read_key(reader, row, options->key_or_null, &records[i].key);
+        }
+        if (records[i].split >= file->split_count) {
+            file->split_count = records[i].split + 1;
+            file->split_line = row->line;
+        }
+    }
+    if (err == ERR_INVALID && !is_rows && options->format == RECORD_FORMAT_AUTO) {
+        reader_add_hint(reader,
+                        "the first line is in the record format; to read plain rows, name a key "
+                        "field or set workload.format to \"rows\"");
+    }
+    return err;
+}
+
+static enum err read_decoded(const struct reader *outer,
+                             const struct record_file_options *options,
+                             enum err decoding,
+                             struct text_file *text,
+                             struct record_file *file)
+{
+    struct reader reader = *outer;
+    reader.name = options->path;
+    if (decoding != ERR_OK) {
+        return reader_say(&reader, decoding, "", "%s", text->problem);
+    }
+    struct json_rows rows;
+    enum err err = json_rows_split(&reader, text, &rows);
+    text_file_fini(text);
+    if (err == ERR_OK) {
+        err = make_records(&reader, options, &rows, file);
+    }
+    free(rows.items);
+    return err;
+}
+
+enum err record_file_read(struct reader *reader,
+                          const struct record_file_options *options,
+                          struct record_file *file)
+{
+    struct text_file text;
+    const enum err decoding = text_file_read(options->path, WORKLOAD_BYTES_MAX, &text);
+    return read_decoded(reader, options, decoding, &text, file);
+}
+
+enum err record_file_parse(struct reader *reader,
+                           const struct record_file_options *options,
+                           struct bytes content,
+                           struct record_file *file)
+{
+    struct text_file text;
+    return read_decoded(reader, options, text_file_decode(content, &text), &text, file);
+}

@@ -1,0 +1,165 @@
+/* Serves BigQuery. This file translates the Storage Write API: the port wraps each row, has its own
+ * numbers for column types and modes, and carries an append's error as a status. */
+#include "models/bigquery/bigquery.h"
+#include "scenarios/src/setup/services/bigquery/json.h"
+#include "scenarios/src/setup/services/bigquery/rest.h"
+
+static const struct port_service write_v1_service = {.name = "bigquery"};
+
+/* The order matters. */
+/* clang-format off */
+#include "sinks/port/as_structs.def"
+#include "scenarios/src/setup/services/bigquery/served.def"
+#include "sinks/port/as_end.def"
+
+#include "sinks/port/as_tables.def"
+#include "scenarios/src/setup/services/bigquery/served.def"
+#include "sinks/port/as_end.def"
+/* clang-format on */
+
+static const struct bigquery_proto_rows *wrap_rows(struct text_pool *scratch,
+                                                   struct port_texts serialized)
+{
+    struct bigquery_row *rows = text_memory(scratch, serialized.count, sizeof(*rows));
+    const void **items = text_memory(scratch, serialized.count, sizeof(*items));
+    for (uint32_t i = 0; i < serialized.count; i++) {
+        rows[i].serialized = serialized.items[i];
+        items[i] = &rows[i];
+    }
+    return POOL_NEW(
+        scratch, struct bigquery_proto_rows, .serialized_rows = {items, serialized.count});
+}
+
+static const void *append_request(struct text_pool *scratch, const void *wire)
+{
+    const struct write_v1_append_request *request = wire;
+    const struct write_v1_proto_data *data = request->proto_rows;
+    if (request->has_arrow_rows) {
+        return NULL;
+    }
+    struct bigquery_append_rows_request *result = text_memory(scratch, 1, sizeof(*result));
+    result->write_stream = request->write_stream;
+    result->offset = request->offset;
+    result->missing_value_interpretations = request->missing_value_interpretations;
+    result->default_missing_value_interpretation = request->default_missing_value_interpretation;
+    if (data != NULL) {
+        const struct bigquery_proto_rows *rows =
+            data->rows == NULL ? NULL : wrap_rows(scratch, data->rows->serialized_rows);
+        result->proto_rows = POOL_NEW(scratch,
+                                      struct bigquery_proto_data,
+                                      .writer_schema = data->writer_schema,
+                                      .rows = rows);
+    }
+    return result;
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): a table's columns nest at most 15 deep */
+static struct port_list renumber_columns(struct text_pool *scratch, struct port_list columns)
+{
+    struct bigquery_table_field_schema *copies =
+        text_memory(scratch, columns.count, sizeof(*copies));
+    const void **items = text_memory(scratch, columns.count, sizeof(*items));
+    for (uint32_t i = 0; i < columns.count; i++) {
+        struct bigquery_table_field_schema *column =
+            memcpy(&copies[i], columns.items[i], sizeof(*column));
+        column->type = bigquery_type_names[column->type].number;
+        column->mode = bigquery_mode_names[column->mode].number;
+        column->fields = renumber_columns(scratch, column->fields);
+        if (column->range_element_type != NULL) {
+            column->range_element_type =
+                POOL_NEW(scratch,
+                         struct bigquery_field_element_type,
+                         bigquery_type_names[column->range_element_type->type].number);
+        }
+        items[i] = column;
+    }
+    return (struct port_list){items, columns.count};
+}
+
+static const struct bigquery_table_schema *
+renumber(struct text_pool *scratch, const struct bigquery_table_schema *schema_or_null)
+{
+    return schema_or_null == NULL
+               ? NULL
+               : POOL_NEW(scratch,
+                          struct bigquery_table_schema,
+                          .fields = renumber_columns(scratch, schema_or_null->fields));
+}
+
+static const void *
+append_response(struct text_pool *scratch, const void *payload, const struct rpc_status *status)
+{
+    static const struct bigquery_append_rows_response empty = {0};
+    static const struct bigquery_append_result no_offset = {0};
+    const struct bigquery_append_rows_response *response = payload == NULL ? &empty : payload;
+    struct write_v1_append_response *result = text_memory(scratch, 1, sizeof(*result));
+    result->updated_schema = renumber(scratch, response->updated_schema);
+    result->row_errors = response->row_errors;
+    result->write_stream = response->write_stream;
+    if (status->code != PORT_OK) {
+        result->error = status;
+    } else {
+        result->append_result =
+            response->append_result == NULL ? &no_offset : response->append_result;
+    }
+    return result;
+}
+
+static const void *
+stream_response(struct text_pool *scratch, const void *payload, const struct rpc_status *status)
+{
+    (void)status;
+    struct bigquery_write_stream *stream = text_memory(scratch, 1, sizeof(*stream));
+    memcpy(stream, payload, sizeof(*stream));
+    stream->table_schema = renumber(scratch, stream->table_schema);
+    return stream;
+}
+
+static void add_storage_error(struct text_pool *scratch,
+                              uint16_t reason,
+                              struct bytes resource,
+                              struct rpc_status *status)
+{
+    if (reason == BIGQUERY_STORAGE_ERROR_NONE || reason >= BIGQUERY_REASON_INVALID) {
+        return;
+    }
+    const struct write_v1_storage_error error = {reason, resource, status->message};
+    struct proto_any *detail = text_memory(scratch, 1, sizeof(*detail));
+    detail->type_url =
+        BYTES_LITERAL("type.googleapis.com/google.cloud.bigquery.storage.v1.StorageError");
+    detail->value = service_encode(scratch, &write_v1_storage_error_message, &error);
+    status->details = (struct port_list){POOL_NEW(scratch, const void *, detail), 1};
+}
+
+static const struct translation translations[] = {
+    {&write_v1_append_rows_method, append_request, append_response},
+    {&bigquery_create_write_stream_method, NULL, stream_response},
+    {&bigquery_get_write_stream_method, NULL, stream_response},
+    {0},
+};
+
+#define WRITE_METHODS                                                                              \
+    "AppendRows CreateWriteStream FlushRows FinalizeWriteStream BatchCommitWriteStreams"
+
+static const struct served_api apis[] = {
+    {"google.cloud.bigquery.storage.v1.BigQueryWrite",
+     WRITE_METHODS " GetWriteStream",
+     translations},
+    {0},
+};
+
+const struct served_service served_bigquery = {
+    .model = &bigquery_model,
+    .apis = apis,
+    .host_variable = "BIGQUERY_EMULATOR_HOST",
+    .host_prefix = "http://",
+    .default_options = "{\"table\": \"\"}",
+    .write_methods = WRITE_METHODS,
+    .destination_segments = 6,
+    .record_key = service_json_key,
+    .record_field = service_json_field,
+    .updates = UPDATES_ROWS,
+    .add_details = add_storage_error,
+    .rest_request = bigquery_rest_request,
+    .rest_response = bigquery_rest_response,
+};

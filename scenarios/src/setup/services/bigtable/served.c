@@ -1,0 +1,63 @@
+/* Serves Bigtable's data and admin APIs. */
+#include "scenarios/src/setup/services/served.h"
+
+#include "models/bigtable/bigtable.h"
+#include "scenarios/src/base/words.h"
+#include "sinks/port/bigtable.h"
+
+static bool is_column(struct bytes family, struct bytes qualifier, const char *name)
+{
+    struct bytes rest = bytes_of_text(name);
+    return bytes_equal(qualifier, rest) ||
+           (bytes_equal(family, words_split(&rest, ':')) && bytes_equal(qualifier, rest));
+}
+
+/* The field is "row_key", a column qualifier or "family:qualifier". Its last mutation counts. */
+static struct stored_field
+record_field(struct text_pool *scratch, struct bytes value, const char *field)
+{
+    const struct bigtable_entry *entry = service_parse(scratch, &bigtable_entry_message, value);
+    if (entry != NULL && strcmp(field, "row_key") == 0) {
+        return (struct stored_field){entry->row_key, true};
+    }
+    for (uint32_t i = entry == NULL ? 0 : entry->mutations.count; i > 0; i--) {
+        const struct bigtable_mutation *mutation = entry->mutations.items[i - 1];
+        const struct bigtable_set_cell *set = mutation->set_cell;
+        const struct bigtable_delete_from_column *deleted = mutation->delete_from_column;
+        if (set != NULL && is_column(set->family_name, set->column_qualifier, field)) {
+            return (struct stored_field){set->value, true};
+        }
+        if (deleted != NULL && is_column(deleted->family_name, deleted->column_qualifier, field)) {
+            return (struct stored_field){.data = BYTES_LITERAL("null")};
+        }
+    }
+    return (struct stored_field){0};
+}
+
+static struct bytes
+record_key(struct text_pool *scratch, struct bytes value, const char *field_or_null)
+{
+    const struct stored_field key =
+        record_field(scratch, value, field_or_null == NULL ? "row_key" : field_or_null);
+    return key.is_raw ? key.data : (struct bytes){0};
+}
+
+static const struct served_api apis[] = {
+    {.name = "google.bigtable.v2.Bigtable"},
+    {.name = "google.bigtable.admin.v2.BigtableTableAdmin"},
+    {.name = "google.bigtable.admin.v2.BigtableInstanceAdmin"},
+    {0},
+};
+
+const struct served_service served_bigtable = {
+    .model = &bigtable_model,
+    .apis = apis,
+    .host_variable = "BIGTABLE_EMULATOR_HOST",
+    .host_prefix = "",
+    .default_options = "{}",
+    .write_methods = "MutateRow MutateRows CheckAndMutateRow ReadModifyWriteRow",
+    .destination_segments = 6,
+    .record_key = record_key,
+    .record_field = record_field,
+    .updates = UPDATES_FIELDS,
+};

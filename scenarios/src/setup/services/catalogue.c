@@ -1,0 +1,209 @@
+#include "scenarios/src/setup/services/catalogue.h"
+
+#include "models/bigquery/bigquery.h"
+#include "models/bigtable/bigtable.h"
+#include "models/cloudtasks/cloudtasks.h"
+#include "models/generic/generic.h"
+#include "models/generic/keyed.h"
+#include "models/generic/table.h"
+#include "models/pubsub/pubsub.h"
+#include "models/spanner/spanner.h"
+#include "models/storage/storage.h"
+#include "models/two_phase/target.h"
+#include "sim/engine/job.h"
+#include "sim/link/link.h"
+#include "sim/sched.h"
+#include "sinks/base/digest.h"
+#include "sinks/bigquery/at_least_once/at_least_once.h"
+#include "sinks/bigquery/exactly_once/exactly_once.h"
+#include "sinks/bigquery/file_loads/file_loads.h"
+#include "sinks/bigtable/bigtable_sinks.h"
+#include "sinks/cloudtasks/cloudtasks_sinks.h"
+#include "sinks/generic/generic_sinks.h"
+#include "sinks/generic/idempotent.h"
+#include "sinks/generic/transactional.h"
+#include "sinks/generic/two_phase/broker.h"
+#include "sinks/generic/two_phase/database.h"
+#include "sinks/generic/two_phase/files.h"
+#include "sinks/generic/two_phase/wrong.h"
+#include "sinks/pubsub/pubsub_sink.h"
+#include "sinks/spanner/spanner_sinks.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+const struct sink_type *const catalogue_sinks[] = {
+    &cloudtasks_at_least_once_unnamed,
+    &cloudtasks_at_least_once_named,
+    &cloudtasks_exactly_once,
+    &bigquery_exactly_once,
+    &bigquery_file_loads,
+    &bigquery_at_least_once,
+    &bigquery_committed,
+    &bigtable_bulk,
+    &bigtable_single_row,
+    &bigtable_async,
+    &bigtable_marker,
+    &bigtable_exactly_once,
+    &pubsub_at_least_once,
+    &spanner_batch_write_sink,
+    &spanner_table_sink,
+    &spanner_ledger_sink,
+    &spanner_transactions_sink,
+    &generic_idempotent,
+    &generic_staged,
+    &generic_transactional,
+    &broker_two_phase,
+    &broker_consume_produce,
+    &files_two_phase,
+    &files_manifest,
+    &database_two_phase,
+    &database_upsert,
+    &wrong_memory_only,
+    &wrong_timer_commit,
+    &wrong_abort_on_notice,
+    &wrong_eager_commit,
+    &wrong_database_no_abort,
+    &wrong_broker_no_abort,
+    &wrong_copy_delete,
+    &wrong_random_key,
+};
+const size_t catalogue_sink_count = ARRAY_COUNT(catalogue_sinks);
+
+const struct model_type *const catalogue_models[] = {
+    &cloudtasks_model,
+    &bigquery_model,
+    &generic_model,
+    &table_model,
+    &keyed_model,
+    &storage_model,
+    &broker_model,
+    &files_model,
+    &database_model,
+    &bigtable_model,
+    &pubsub_model,
+    &pubsub_dead_letter_model,
+    &spanner_model,
+};
+const size_t catalogue_model_count = ARRAY_COUNT(catalogue_models);
+
+/* --- sinks and models by name -------------------------------------------------------------------- */
+
+/* An abbreviation is a beginning that only one name has. */
+static bool is_prefix(struct bytes text, const char *name)
+{
+    return text.size > 0 && text.size <= strlen(name) && memcmp(text.data, name, text.size) == 0;
+}
+
+const struct sink_type *catalogue_sink(struct bytes name_or_abbreviation)
+{
+    const struct sink_type *found = NULL;
+    uint32_t matches = 0;
+    for (size_t i = 0; i < catalogue_sink_count; i++) {
+        if (bytes_equal(name_or_abbreviation, bytes_of_text(catalogue_sinks[i]->name))) {
+            return catalogue_sinks[i];
+        }
+        if (is_prefix(name_or_abbreviation, catalogue_sinks[i]->name)) {
+            found = catalogue_sinks[i];
+            matches++;
+        }
+    }
+    return matches == 1 ? found : NULL;
+}
+
+const struct model_type *catalogue_model(struct bytes name)
+{
+    for (size_t i = 0; i < catalogue_model_count; i++) {
+        if (bytes_equal(name, bytes_of_text(catalogue_models[i]->name))) {
+            return catalogue_models[i];
+        }
+    }
+    return NULL;
+}
+
+const struct model_type *catalogue_model_of(const struct port_service *service)
+{
+    for (size_t i = 0; i < catalogue_model_count; i++) {
+        if (catalogue_models[i]->service == service) {
+            return catalogue_models[i];
+        }
+    }
+    return NULL;
+}
+
+/* --- sites --------------------------------------------------------------------------------------- */
+
+struct site_list {
+    const struct choice_site **sites;
+    size_t count;
+};
+
+/* Add a module's sites, keeping the list sorted by key. */
+static void add_sites(struct site_list *list, const struct choice_site *sites, size_t count)
+{
+    const size_t size = (list->count + count) * sizeof(const struct choice_site *);
+    const struct choice_site **grown = realloc(list->sites, size);
+    CHECK(grown != NULL);
+    list->sites = grown;
+    for (size_t i = 0; i < count; i++) {
+        size_t at = list->count++;
+        for (; at > 0 && grown[at - 1]->key > sites[i].key; at--) {
+            grown[at] = grown[at - 1];
+        }
+        grown[at] = &sites[i];
+    }
+}
+
+/* Built from constant tables at the first call, and never changed afterwards. */
+const struct choice_registry *catalogue_registry(void)
+{
+    static struct choice_registry registry;
+    if (registry.sites == NULL) {
+        struct site_list list = {0};
+        add_sites(&list, sched_sites, sched_site_count);
+        add_sites(&list, link_sites, link_site_count);
+        add_sites(&list, engine_sites, engine_site_count);
+        for (size_t i = 0; i < catalogue_model_count; i++) {
+            add_sites(&list, catalogue_models[i]->sites, catalogue_models[i]->site_count);
+        }
+        registry = (struct choice_registry){list.sites, list.count};
+    }
+    return &registry;
+}
+
+const char *catalogue_outcome_words(const struct choice_site *site, uint32_t value)
+{
+    static const char *const sentences[FAULT_KIND_COUNT] = {
+#define X(constant, name, is_fault, sentence) [constant] = (sentence),
+#include "sim/tape/fault_kinds.def"
+#undef X
+    };
+    CHECK(value < site->outcome_count);
+    for (size_t i = 0; i < engine_site_count; i++) {
+        if (site == &engine_sites[i]) {
+            return engine_site_words[i][value];
+        }
+    }
+    for (size_t i = 0; i < link_site_count; i++) {
+        if (site == &link_sites[i]) {
+            return link_site_words[i][value];
+        }
+    }
+    const uint8_t kind = site->outcomes[value].kind;
+    return kind == FAULT_NONE ? site->sentence : sentences[kind];
+}
+
+uint64_t catalogue_clause_digest(void)
+{
+    uint64_t digest = 0;
+    for (size_t i = 0; i < catalogue_model_count; i++) {
+        const struct model_type *model = catalogue_models[i];
+        for (size_t k = 0; k < model->clause_count; k++) {
+            const struct clause *clause = &model->clauses[k];
+            digest = digest_fold(digest, digest_bytes(bytes_of_text(clause->id)));
+            digest = digest_fold(digest, clause->class);
+            digest = digest_fold(digest, digest_bytes(bytes_of_text(clause->sentence)));
+        }
+    }
+    return digest;
+}

@@ -1,0 +1,91 @@
+/* The terms of BigQuery and Cloud Tasks in traces and failure reports. */
+#include "scenarios/src/setup/services/print.h"
+
+#include "sinks/port/bigquery.h"
+
+#include <string.h>
+
+static void
+bigquery_effect(const struct journal_entry *entry, const char *resource, struct byte_writer *writer)
+{
+    if (entry->kind == WORLD_REMOVED && strncmp(resource, "streams/", strlen("streams/")) == 0) {
+        byte_writer_text(writer, resource);
+        byte_writer_text(writer, " was finalized");
+    }
+}
+
+/* A row of a buffered stream becomes visible when a flush reaches its offset. */
+static void bigquery_loss(const struct print_loss *loss, struct byte_writer *writer)
+{
+    const struct printed_message *flush = loss->commit_or_null;
+    const uint64_t offset = loss->write->offset + loss->index;
+    if (!loss->write->has_offset ||
+        (flush != NULL &&
+         (flush->method != &bigquery_flush_rows_method || flush->offset >= offset))) {
+        return;
+    }
+    byte_writer_text(writer, "was appended to ");
+    byte_writer_text(writer, loss->target);
+    byte_writer_text(writer, " at offset ");
+    byte_writer_decimal(writer, offset);
+    byte_writer_text(writer, loss->covered);
+    byte_writer_text(writer, ", but ");
+    byte_writer_text(writer, loss->target);
+    if (flush == NULL) {
+        byte_writer_text(writer, " was never flushed or committed");
+    } else {
+        byte_writer_text(writer, " was only flushed to offset ");
+        byte_writer_decimal(writer, flush->offset);
+    }
+}
+
+static const struct print_label bigquery_labels[] = {
+    {"write_stream", "stream"},
+    {"write_streams", "stream"},
+    {"writer_schema", NULL},
+    {"schema", NULL},
+    {"table_schema", NULL},
+    {"source_uris", "file"},
+    {"table_id", "table"},
+    {"dataset_id", NULL},
+    {"use_avro_logical_types", NULL},
+    {"project_id", NULL},
+    {"default_missing_value_interpretation", NULL},
+    {NULL, NULL},
+};
+
+const struct wiring_print print_bigquery = {
+    .labels = bigquery_labels,
+    .records = "rows",
+    .effect = bigquery_effect,
+    .loss = bigquery_loss,
+};
+
+static void cloudtasks_effect(const struct journal_entry *entry,
+                              const char *resource,
+                              struct byte_writer *writer)
+{
+    if (entry->kind == WORLD_EXPIRED) {
+        byte_writer_text(writer, "the name ");
+        byte_writer_text(writer, resource);
+        byte_writer_text(writer, " was released");
+    } else if (entry->kind == WORLD_CREATED && entry->record != 0) {
+        byte_writer_text(writer, resource);
+        byte_writer_text(writer, entry->generation > 1 ? " was created again" : " was created");
+        byte_writer_text(writer, " for record ");
+        byte_writer_decimal(writer, entry->record);
+    }
+}
+
+static const struct print_label cloudtasks_labels[] = {
+    {"parent", "queue"},
+    {"url", NULL},
+    {"http_method", NULL},
+    {"schedule_time", NULL},
+    {"create_time", NULL},
+    {"dispatch_deadline", NULL},
+    {NULL, NULL},
+};
+
+const struct wiring_print print_cloudtasks = {.labels = cloudtasks_labels,
+                                              .effect = cloudtasks_effect};

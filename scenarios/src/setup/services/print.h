@@ -1,0 +1,64 @@
+/* How traces and failure reports show a service's calls and effects. All of it is optional: without
+ * it, messages are printed from their field tables, and a field that holds a source record is shown
+ * as that record's number. */
+#ifndef SCENARIOS_SRC_SETUP_SERVICES_PRINT_H
+#define SCENARIOS_SRC_SETUP_SERVICES_PRINT_H
+
+#include "sim/history/journal.h"
+#include "sinks/port/port.h"
+
+/* A shorter name for a field, in any message of the service. */
+struct print_label {
+    const char *field;
+    const char *label_or_null; /* NULL hides the field and everything in it */
+};
+
+/* What is kept of a request or response. */
+struct printed_message {
+    const struct port_method *method;
+    const char *text;         /* "stream=s1 offset=4 rows=[5,6]" */
+    const char *names;        /* its text fields in full, each followed by a newline */
+    const record_id *records; /* those that it carries, in order */
+    uint32_t record_count;
+    uint64_t offset; /* the field labelled "offset", or 0 */
+    bool has_offset;
+};
+
+/* A record that the service accepted and that never became visible. */
+struct print_loss {
+    const struct printed_message *write; /* the last request that carried it */
+    uint32_t index;                      /* of the record in that request */
+    const char *target;                  /* short form of the first name in that request */
+    const char *covered;                 /* " and covered by checkpoint 2", or "" */
+    /* The last successful request that names the same target and carries no records. */
+    const struct printed_message *commit_or_null;
+};
+
+struct wiring_print {
+    const struct print_label *labels; /* ended by one without a field; may be NULL */
+    const char *records;              /* what the service calls them: "rows"; NULL: "records" */
+    /* Message fields whose whole encoding may stand for a record; NULL-terminated, or NULL. */
+    const char *const *record_fields;
+    /* Say what a world entry means, given the short name of its resource. Writing nothing, like
+     * NULL, leaves the default. */
+    void (*effect)(const struct journal_entry *entry,
+                   const char *resource,
+                   struct byte_writer *writer);
+    /* Describe a whole request or response in place of its fields; likewise optional. */
+    void (*summary)(const struct port_message *message,
+                    const void *value,
+                    struct byte_writer *writer);
+    /* Continue the sentence "record 5 " in the terms of the protocol; likewise optional. */
+    void (*loss)(const struct print_loss *loss, struct byte_writer *writer);
+};
+
+/* Also for Spanner, whose outbox relay publishes. */
+void print_pubsub_effect(const struct journal_entry *entry,
+                         const char *topic,
+                         struct byte_writer *writer);
+
+extern const struct wiring_print print_bigquery;
+extern const struct wiring_print print_cloudtasks;
+extern const struct wiring_print print_spanner;
+
+#endif

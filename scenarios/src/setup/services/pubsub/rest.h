@@ -1,0 +1,13 @@
+/* Pub/Sub's topics.publish over REST, which is how Beam's PubsubIO writes. */
+#ifndef SCENARIOS_SRC_SETUP_SERVICES_PUBSUB_REST_H
+#define SCENARIOS_SRC_SETUP_SERVICES_PUBSUB_REST_H
+
+#include "scenarios/src/setup/services/served.h"
+
+struct rest_call pubsub_rest_request(struct text_pool *scratch, const struct http_request *request);
+json_t *pubsub_rest_response(const struct port_answer *answer,
+                             const struct rpc_status *status,
+                             uint64_t context,
+                             uint32_t *http_status);
+
+#endif

@@ -1,0 +1,138 @@
+/* What the server must know of a service besides its model. The rest of the server has no
+ * per-service code. Every result lives in the `scratch` pool that is passed in. */
+#ifndef SCENARIOS_SRC_SETUP_SERVICES_SERVED_H
+#define SCENARIOS_SRC_SETUP_SERVICES_SERVED_H
+
+#include "scenarios/src/base/text.h"
+#include "scenarios/src/base/values.h"
+#include "sim/model.h"
+
+#include <jansson.h>
+
+/* For a method whose published tables differ from Google's messages. */
+struct translation {
+    const struct port_method *wire; /* Google's shape, with the name of the model's method */
+    /* The model's request, or NULL for a feature that is not modelled. NULL: no change. */
+    const void *(*request)(struct text_pool *scratch, const void *wire);
+    /* Also called for an error inside a stream, where the payload may be NULL. */
+    const void *(*response)(struct text_pool *scratch,
+                            const void *payload,
+                            const struct rpc_status *status);
+};
+
+struct served_api {
+    const char *name;                       /* "google.pubsub.v1.Publisher" */
+    const char *methods_or_null;            /* separated by spaces; NULL: all of the model's */
+    const struct translation *translations; /* ends with a zeroed one; may be NULL */
+};
+
+struct http_request {
+    struct bytes verb;
+    struct bytes path;
+    struct bytes query;
+    struct bytes if_match;
+    struct bytes body;
+};
+
+struct rest_call {
+    const struct port_method *method; /* NULL: no such route */
+    const void *payload;
+    const char *error_or_null; /* why the request is invalid */
+    struct bytes resource;
+    uint64_t context; /* handed to rest_response */
+};
+
+/* What a later write can do to a stored record. */
+enum served_updates {
+    UPDATES_NONE = 0,
+    UPDATES_ROWS,   /* WORLD_REPLACED replaces the whole row */
+    UPDATES_FIELDS, /* a resource is a row, and a write changes the fields that it has */
+};
+
+struct served_service {
+    const struct model_type *model;
+    const struct served_api *apis; /* ends with a zeroed one */
+    const char *host_variable;
+    const char *host_prefix;
+    const char *default_options;   /* of the model, as JSON */
+    const char *write_methods;     /* those that seeded faults hit, separated by spaces */
+    uint32_t destination_segments; /* of a resource name that name the queue, table or topic */
+    /* A field of a stored record, or its payload if none is named. Empty if it has none. */
+    struct bytes (*record_key)(struct text_pool *scratch,
+                               struct bytes value,
+                               const char *field_or_null);
+    /* A field of a stored record that has a key. */
+    struct stored_field (*record_field)(struct text_pool *scratch,
+                                        struct bytes value,
+                                        const char *field);
+    enum served_updates updates;
+    /* The following may be NULL. */
+    /* Where requests name only a database: the table of a resource in the journal. */
+    struct bytes (*table_of)(struct bytes resource);
+    /* What to report when a request has fields that the method's tables lack; NULL: nothing. */
+    const char *(*ignored_fields_note)(const struct port_method *method);
+    void (*add_details)(struct text_pool *scratch,
+                        uint16_t reason,
+                        struct bytes resource,
+                        struct rpc_status *status);
+    struct rest_call (*rest_request)(struct text_pool *scratch, const struct http_request *request);
+    /* The body, or NULL for none. */
+    json_t *(*rest_response)(const struct port_answer *answer,
+                             const struct rpc_status *status,
+                             uint64_t context,
+                             uint32_t *http_status);
+};
+
+enum {
+#define SERVICE(name) SERVED_INDEX_##name,
+#include "scenarios/src/setup/services/services.def"
+#undef SERVICE
+    SERVED_COUNT,
+};
+
+#define SERVICE(name) extern const struct served_service served_##name;
+#include "scenarios/src/setup/services/services.def"
+#undef SERVICE
+
+extern const struct served_service *const served_services[SERVED_COUNT];
+
+struct route {
+    uint32_t service;
+    const struct port_method *method; /* the model's; NULL: not served */
+    const struct translation *translation_or_null;
+};
+
+/* Look up "/package.Service/Method". */
+struct route service_route(struct bytes path);
+
+/* The first resource name among the top-level fields of a request; may be empty. */
+struct bytes service_resource(const struct port_message *message, const void *payload);
+struct bytes service_destination(const struct served_service *service, struct bytes resource);
+
+/* The Int64Value named "offset" of a request, or -1. */
+int64_t service_offset(const struct port_message *message, const void *payload);
+
+/* NULL if the bytes are malformed, or take more than SERVICE_DECODED_MAX as structs. */
+#define SERVICE_DECODED_MAX ((size_t)128 << 20)
+const void *
+service_parse(struct text_pool *scratch, const struct port_message *message, struct bytes encoded);
+struct bytes
+service_encode(struct text_pool *scratch, const struct port_message *message, const void *value);
+
+/* A record_field for a JSON object. */
+struct stored_field
+service_json_field(struct text_pool *scratch, struct bytes json, const char *field);
+
+/* A record_key for a JSON object: a string's content, or the text of any other value. */
+struct bytes
+service_json_key(struct text_pool *scratch, struct bytes json, const char *field_or_null);
+
+/* The HTTP status of a code, and the error body of Google's REST APIs. */
+uint32_t service_http_status(enum port_code code);
+json_t *service_http_error(uint32_t http_status, const struct rpc_status *status);
+
+/* A struct in the pool, initialised like a compound literal. */
+#define POOL_NEW(scratch, type, ...)                                                               \
+    ((type *)memcpy(text_memory(scratch, 1, sizeof(type)), &(type){__VA_ARGS__}, sizeof(type)))
+
+#endif

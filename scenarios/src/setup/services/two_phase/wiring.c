@@ -1,0 +1,230 @@
+/* The descriptors of the broker, the file system and the database: how a record is serialized, what
+ * the oracles may assume, and what `check` varies. */
+#include "scenarios/src/setup/services/wiring.h"
+
+#include "models/two_phase/target.h"
+#include "sinks/base/format.h"
+#include "sinks/port/broker.h"
+#include "sinks/port/database.h"
+#include "sinks/port/files.h"
+
+#include <inttypes.h>
+
+static void serialize_record(const struct wiring_input *input,
+                             const struct source_record *source,
+                             struct byte_writer *writer)
+{
+    (void)input;
+    const struct broker_record record = {.key = source->record.key, .value = source->record.value};
+    port_encode(&broker_record_message, &record, writer);
+}
+
+static void serialize_line(const struct wiring_input *input,
+                           const struct source_record *source,
+                           struct byte_writer *writer)
+{
+    (void)input;
+    port_encode(&files_line_message, &(struct files_line){.value = source->record.value}, writer);
+}
+
+/* The key is the source position, which a replay reproduces. */
+static void serialize_row(const struct wiring_input *input,
+                          const struct source_record *source,
+                          struct byte_writer *writer)
+{
+    (void)input;
+    const struct sink_record *record = &source->record;
+    uint8_t key[32];
+    const struct database_row row = {
+        .key =
+            format_into(key, sizeof(key), "%" PRIu32 ":%" PRIu64, record->split, record->position),
+        .value = record->value,
+    };
+    port_encode(&database_row_message, &row, writer);
+}
+
+static struct sink_option_table options_of(const struct wiring_input *input)
+{
+    return (struct sink_option_table){
+        input->sink->options, input->sink->option_count, input->sink_options};
+}
+
+static struct bytes destinations(const struct wiring_input *input)
+{
+    const struct port_service *service = input->model->service;
+    const char *key = service == &broker_service  ? "topic"
+                      : service == &files_service ? "directory"
+                                                  : "table";
+    const struct sink_option_table table = options_of(input);
+    const struct bytes name = wiring_option_text(&table, key);
+    return name.size > 0 ? name : BYTES_LITERAL("out");
+}
+
+static void windows_of(const struct wiring_input *input, struct wiring_windows *windows)
+{
+    const struct sink_option_table table = options_of(input);
+    const bool is_staged = input->sink->committer_or_null != NULL;
+    const nanos timeout = wiring_option(&table, "request_timeout", SECONDS(60));
+    const nanos backoff = wiring_option(&table, "retry_max_backoff", SECONDS(10));
+    const uint64_t attempts = wiring_option(&table, "retry_max_attempts", 0);
+    const nanos attempt = nanos_add(timeout, nanos_add(backoff, backoff / 4));
+    *windows = (struct wiring_windows){
+        .request_timeout = timeout,
+        .residence = nanos_mul(attempt, attempts == 0 ? 8 : attempts),
+        .retry = {{wiring_option(&table, "retry_initial_backoff", 0), backoff, (uint32_t)attempts}},
+        .resources = {.recovers = true},
+        .commit_requests = is_staged ? 1 : 0,
+        .writer_waits = is_staged,
+    };
+}
+
+static void windows_of_broker(const struct wiring_input *input, struct wiring_windows *windows)
+{
+    const struct sink_option_table table = options_of(input);
+    windows_of(input, windows);
+    windows->recovery_window = wiring_option(&table, "transaction_timeout", 0);
+    windows->control_methods = UINT64_C(1) << broker_init_method.id | UINT64_C(1)
+                                                                          << broker_list_method.id;
+}
+
+/* An entry without content is about a transaction, or about the other producer's record. */
+static void
+print_effect(const struct journal_entry *entry, const char *resource, struct byte_writer *writer)
+{
+    static const char *const endings[] = {
+        [TARGET_CAUSE_NONE] = "now awaits a commit or abort",
+        [TARGET_COMMITTED] = "was committed",
+        [TARGET_ABORTED] = "was discarded",
+        [TARGET_TIMED_OUT] = "timed out and was discarded",
+        [TARGET_HEURISTIC] = "was resolved from outside the job",
+        [TARGET_DISCONNECTED] = "was rolled back when its session ended",
+    };
+    if (entry->value != 0) {
+        return;
+    }
+    if (entry->kind == WORLD_HIDDEN || entry->kind == WORLD_VISIBLE) {
+        format_append(writer,
+                      "another producer's record in %s %s",
+                      resource,
+                      entry->kind == WORLD_HIDDEN ? "was committed" : "became readable");
+    } else if (entry->kind == WORLD_CREATED || entry->kind == WORLD_REMOVED ||
+               entry->kind == WORLD_EXPIRED) {
+        format_append(writer, "%s %s", resource, endings[entry->code]);
+    }
+}
+
+static const struct print_label labels[] = {
+    {"transactional_id", "id"}, {"transactional_ids", "ids"}, {"producer_id", NULL}, {NULL, NULL}};
+static const struct wiring_print print = {.labels = labels, .effect = print_effect};
+
+/* With $lossy=yes the target may lose a checkpointed transaction. The sink must then fail the job
+ * instead of hiding the loss. With $overlap=yes restarts are quick and checkpoints slow, so that
+ * a recovery meets the requests and pending transactions of other attempts. */
+/* clang-format off */
+#define TWO_PHASE_RULES                                                                            \
+    {.when = "committer!=none", .set = "oracles+=handle-safe"},                                    \
+    {.when = "committer!=none $plan=recover", .set = "$lossy=no*4|yes"},                           \
+    {.when = "$lossy=yes", .set = "stop_reasons+=expired option.skip_lost_transactions=false"},    \
+    {.when = "$lossy=yes", .set = "oracles-=at-least-once,exactly-once-write"},                    \
+    {.when = "$lossy=no workload.records<41", .set = "$overlap=no*2|yes"},                         \
+    {.when = "$overlap=yes",                                                                       \
+     .set = "faults.kinds=order,latency,service,request_lost,applied_later,crash,restore,zombie "  \
+            "faults.cap_total=12 faults.caps.crash=4 faults.caps.zombie=3 "                        \
+            "engine.zombies=true engine.chained=false engine.restart.delay=1ms..50ms "             \
+            "engine.detection=- engine.checkpoint.duration=500ms..3s"},                            \
+    {.scope = "no-abandoned-savepoint",                                                            \
+     .condition = "a savepoint is not restored after the job has fallen back to an earlier "       \
+                  "checkpoint, because that recovery aborts the savepoint's transactions",         \
+     .when = "committer!=none engine.savepoint.at!=never",                                         \
+     .set = "oracles-=handle-safe"}
+/* clang-format on */
+
+static const struct wiring_rule broker_rules[] = {
+    TWO_PHASE_RULES,
+    {.set = "option.partitions=1..4*7|64 model.marker_lag=-|1ms..1s oracles+=no-expiry"},
+    {.scope = "transaction-timeout",
+     .condition =
+         "transaction_timeout outlasts a checkpoint and the longest recovery (see `timing`)",
+     .set = "option.transaction_timeout=20d model.transaction_max_timeout=20d "
+            "model.transactional_id_expiration=60d"},
+    /* The whole job is down for those days; otherwise its checkpoint timer would use up the run. */
+    {.when = "$lossy=yes",
+     .set =
+         "engine.downtimes=short,after_window faults.kinds-=pause $regions=no oracles-=no-expiry"},
+    {.scope = "ordered-splits",
+     .condition = "offsets in the transaction need each split to reach one subtask, in order",
+     .when = "sink.type=broker-consume-produce",
+     .set = "engine.routing=forward engine.barriers=-"},
+    {.scope = "stable-offsets",
+     .condition = "with offsets in the transaction, the retry budget outlasts the recovery of "
+                  "pending transactions",
+     .when = "sink.type=broker-consume-produce",
+     .set =
+         "option.retry_max_attempts=- option.retry_initial_backoff=- option.retry_max_backoff=-"},
+    {.scope = "one-submission",
+     .condition = "with offsets in the transaction, a job is resubmitted only after its old "
+                  "processes have stopped",
+     .when = "sink.type=broker-consume-produce",
+     .set = "$resubmit=no|yes"},
+    {.scope = "one-submission",
+     .when = "$resubmit=no",
+     .set = "$redeploy=no engine.savepoint.at=-"},
+    {.scope = "one-submission", .when = "$resubmit=yes", .set = "faults.kinds-=zombie,pause"},
+    {.when = "$resubmit=yes $plan!=absorb $bad=no", .set = "engine.stateless_restores=-|beginning"},
+    /* Discarded state no longer owns its transactions. */
+    {.when = "engine.stateless_restores=beginning", .set = "oracles-=handle-safe $regions=no"},
+    {0},
+};
+
+static const struct wiring_rule files_rules[] = {
+    TWO_PHASE_RULES,
+    {.scope = "files-kept",
+     .condition = "nobody else deletes or moves a file before the next checkpoint completes",
+     .when = "committer!=none"},
+    {.when = "$lossy=yes", .set = "model.cleaner=true"},
+    {.when = "sink.type=files-manifest", .set = "reader=manifest*3|-"},
+    {0},
+};
+
+static const struct wiring_rule database_rules[] = {
+    TWO_PHASE_RULES,
+    {.scope = "durable-prepare",
+     .condition = "a prepared transaction survives a disconnect, and nobody else rolls it back",
+     .when = "committer!=none",
+     .set = "model.prepared=-*2|heuristic_commit"},
+    {.when = "$lossy=yes",
+     .set = "model.prepared=manual_rollback|heuristic_rollback|lost_on_disconnect"},
+    {.set = "oracles+=value-stable"},
+    {.scope = "deterministic-values",
+     .condition = "without transactions, a replay must compute the same row",
+     .when = "committer=none",
+     .set = "option.processing_time=false"},
+    {0},
+};
+
+const struct wiring wiring_broker = {
+    .service = &broker_service,
+    .print = &print,
+    .rules = broker_rules,
+    .serialize = serialize_record,
+    .destinations = destinations,
+    .windows = windows_of_broker,
+};
+
+const struct wiring wiring_files = {
+    .service = &files_service,
+    .print = &print,
+    .rules = files_rules,
+    .serialize = serialize_line,
+    .destinations = destinations,
+    .windows = windows_of,
+};
+
+const struct wiring wiring_database = {
+    .service = &database_service,
+    .print = &print,
+    .rules = database_rules,
+    .serialize = serialize_row,
+    .destinations = destinations,
+    .windows = windows_of,
+};

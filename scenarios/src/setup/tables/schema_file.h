@@ -1,0 +1,23 @@
+/* Reads the schema of a BigQuery table: the output of `bq show --schema`, an object with "fields",
+ * or a whole table resource as `bq show --format=json` prints it. */
+#ifndef SCENARIOS_SRC_SETUP_TABLES_SCHEMA_FILE_H
+#define SCENARIOS_SRC_SETUP_TABLES_SCHEMA_FILE_H
+
+#include "scenarios/src/setup/load/scenario_reader.h"
+#include "sinks/port/bigquery_columns.h"
+
+/* The result is valid and lives in the reader's memory. Messages name file, column and cause.
+ * ERR_OK, ERR_NOT_FOUND, ERR_SYSTEM, ERR_INVALID, ERR_TRUNCATED, ERR_LIMIT. */
+MUST_USE enum err schema_file_read(struct reader *reader,
+                                   const char *path,
+                                   const struct bigquery_table_schema **schema);
+
+/* The same for parsed JSON. */
+MUST_USE enum err schema_file_convert(struct reader *reader,
+                                      json_t *root,
+                                      const struct bigquery_table_schema **schema);
+
+/* Make an error about a column the reader's message. Returns ERR_INVALID. */
+MUST_USE enum err schema_file_refuse(struct reader *reader, const struct field_error *error);
+
+#endif

@@ -1,0 +1,89 @@
+/* What `make install` gives a user beside the binary: the fuzzer, pkg-config and completion.
+ *
+ * link: product binary scenarios/src/base/workshop_testkit
+ */
+#include "scenarios/src/base/workshop_testkit.h"
+#include "sinks/base/test.h"
+
+#define INSTALLED "unset MAKEFLAGS; PATH=$PWD/prefix/bin:$PATH; "
+
+static struct workshop *install(void **state)
+{
+    assert_int_equal(workshop_open(state), 0);
+    workshop_must(*state,
+                  INSTALLED "make -s -C \"$ROOT\" -o \"$SINKPROOF\" install PREFIX=\"$PWD/prefix\""
+                            " BINARY=\"$SINKPROOF\" && sinkproof new-sink my-sink",
+                  0);
+    return *state;
+}
+
+/* The planted bug drops a record when its third attempt fails, which no fault-free run shows. */
+static void make_fuzz_finds_a_planted_bug_and_shrinks_it(void **state)
+{
+    struct workshop *workshop = install(state);
+    workshop_must(
+        workshop, INSTALLED "make -C my-sink fuzz CFLAGS= FUZZ_FLAGS='-seed=1 -runs=500'", 0);
+    workshop_says(workshop, "no violation found");
+    workshop_must(workshop, "nm my-sink/fuzzing/fuzzer | grep 'T LLVMFuzzerCustomMutator'", 0);
+    workshop_must(workshop, "cp my-sink/libmy_sink.so correct.so", 0);
+    const char *source = workshop_read(workshop, "my-sink/sink.c");
+    workshop_write(
+        workshop,
+        "my-sink/sink.c",
+        workshop_edit(
+            workshop, source, "== PORT_OUTCOME_OK", "== PORT_OUTCOME_OK || call->failures == 2"));
+    workshop_must(
+        workshop, INSTALLED "make -C my-sink fuzz CFLAGS= FUZZ_FLAGS='-seed=1 -runs=200000'", 2);
+    workshop_must(workshop, "test $(grep -c '#[0-9]* = ' my-sink/finding.tape) -le 4", 0);
+    workshop_must(workshop,
+                  INSTALLED "cd my-sink && sinkproof replay scenario.json --tape finding.tape"
+                            " --sink ./libmy_sink.so",
+                  1);
+    workshop_must(workshop,
+                  INSTALLED "cd my-sink && sinkproof replay scenario.json --tape finding.tape"
+                            " --sink ../correct.so",
+                  0);
+    assert_int_equal(workshop_close(state), 0);
+}
+
+static void pkg_config_links_a_plugin_that_needs_libsodium(void **state)
+{
+    struct workshop *workshop = install(state);
+    workshop_must(workshop,
+                  INSTALLED "export PKG_CONFIG_PATH=prefix/lib/pkgconfig;"
+                            " cc -shared -Wl,--no-undefined,--require-defined=sha256 my-sink/sink.c"
+                            " $(pkg-config --cflags --libs sinkproof) -o linked.so &&"
+                            " sinkproof run my-sink/scenario.json --sink ./linked.so --seeds 1-50",
+                  0);
+    assert_int_equal(workshop_close(state), 0);
+}
+
+static void bash_completes_commands_flags_and_names(void **state)
+{
+    static const char *const cases[][2] = {
+        {"mat", "matrix\n"},
+        {"run --sar", "--sarif\n"},
+        {"run --profile o", "observed\n"},
+        {"run --json c", "\n"},
+        {"list or", "oracles\n"},
+        {"run cloudtasks/exactly-once-2x-sm", "cloudtasks/exactly-once-2x-small\n"},
+    };
+    struct workshop *workshop = install(state);
+    workshop_write(workshop,
+                   "complete",
+                   ". prefix/share/bash-completion/completions/sinkproof\n"
+                   "COMP_WORDS=(sinkproof \"$@\") COMP_CWORD=$#\n"
+                   "_sinkproof sinkproof \"${COMP_WORDS[-1]}\" \"${COMP_WORDS[-2]}\"\n"
+                   "echo \"${COMPREPLY[*]}\"\n");
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        workshop_must(
+            workshop, text_format(&workshop->texts, INSTALLED "bash complete %s", cases[i][0]), 0);
+        assert_string_equal(workshop->output, cases[i][1]);
+    }
+    assert_int_equal(workshop_close(state), 0);
+}
+
+TEST_MAIN(installation,
+          TEST(make_fuzz_finds_a_planted_bug_and_shrinks_it),
+          TEST(pkg_config_links_a_plugin_that_needs_libsodium),
+          TEST(bash_completes_commands_flags_and_names))
