@@ -56,7 +56,8 @@ SOURCES := $(sort $(shell find $(FOLDERS) -name build -prune -o -name '*.[ch]' -
 HEADERS := $(filter %.h,$(SOURCES))
 
 # From here on a module is its path without .c: sinks/base/bytes.
-MODULES := $(patsubst %.c,%,$(filter %.c,$(SOURCES)))
+# sinks/hosts/ is no part of the binary, and is built by tools/make/.
+MODULES := $(patsubst %.c,%,$(filter-out sinks/hosts/%,$(filter %.c,$(SOURCES))))
 TESTS := $(filter %_test,$(MODULES))
 FUZZERS := $(filter scenarios/src/fuzz/fuzz_%,$(MODULES))
 # SERVER=0 leaves out the folders named net/ and their libraries; each no_server.c takes their place.
@@ -462,9 +463,6 @@ explore: build/sinkproof ## all runs with at most two deviations of every small 
 bench: build/fast/sinkproof ## speed of the packaged binary against the reference loops
 	$< bench
 
-# Targets of one topic each: comparisons with real services, packages, scores.
-include $(wildcard tools/make/*.mk)
-
 # --- Whole jobs --------------------------------------------------------------------------------
 
 # tools/gates makes one step after the other, goes on after a failed one, and closes with a count.
@@ -472,6 +470,10 @@ TEST_STEPS := format-check patches unit-quick symbols quick interop-quick
 CHECK_STEPS := format-check patches headers fences symbols ports scenario-schema unit matrix \
     html-check reports marks mutants regress \
     controls all-scenarios report-check check-sinks old-plugins interop-quick x1 determinism fuzz-smoke corpus lint tidy cppcheck coverage
+
+# Targets of one topic each: comparisons with real services, packages, scores. They may add steps.
+include $(wildcard tools/make/*.mk)
+
 FULL_STEPS := $(filter-out determinism fuzz-smoke,$(CHECK_STEPS)) matrix-full explore \
     memcheck setup:cross cross foreign,N_FOREIGN=$(N_FOREIGN) determinism,N=$(N) \
     fuzz-smoke,TIME=$(FULL_TIME)

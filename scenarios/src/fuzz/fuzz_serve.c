@@ -70,7 +70,7 @@ static void play(struct backend *backend, struct bytes script, FILE *history)
         input.time = now;
         /* Calls that time ends must end before their number is used again. */
         const struct input tick = {.time = now};
-        history_write(history, &tick, backend->response_digest);
+        history_write(history, &tick, backend->calls.response_digest);
         backend_input(backend, &tick);
         (void)buffer_extend(&data, 0);
         expand(byte_reader_bytes(&reader, byte_reader_left(&reader)), &data);
@@ -80,7 +80,7 @@ static void play(struct backend *backend, struct bytes script, FILE *history)
             *client = (struct client){{on_message, on_end}, input.kind != INPUT_CANCEL};
             input.peer_or_null = &client->peer;
         }
-        history_write(history, &input, backend->response_digest);
+        history_write(history, &input, backend->calls.response_digest);
         backend_input(backend, &input);
         buffer_fini(&data);
     }

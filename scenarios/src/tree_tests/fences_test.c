@@ -133,7 +133,9 @@ static const char *system_include_violation(const char *path, const char *includ
                    ? NULL
                    : "a library outside its fence";
     }
-    if (is_iso_header(included) || starts_with(path, "scenarios/")) {
+    /* sinks/hosts/ runs in the process of a hosted sink, and is no part of the simulator. */
+    if (is_iso_header(included) || starts_with(path, "scenarios/") ||
+        starts_with(path, "sinks/hosts/")) {
         return NULL;
     }
     return "neither ISO C nor a known library: POSIX is for scenarios/ only";
@@ -146,6 +148,37 @@ static bool is_for_tests(const char *path)
            ends_with(path, "_testkit.h");
 }
 
+/* The application's folders, lowest first. Each includes only itself and those before it. */
+static const char *const layers[] = {
+    "scenarios/src/base/",
+    "scenarios/src/setup/",
+    "scenarios/src/run/",
+    "scenarios/src/commands/",
+    "scenarios/src/fuzz/",
+    "scenarios/src/tree_tests/",
+};
+
+/* The place in `layers`; their count for any other path. */
+static size_t layer_of(const char *path)
+{
+    size_t i = 0;
+    while (i < ARRAY_COUNT(layers) && !starts_with(path, layers[i])) {
+        i++;
+    }
+    return i;
+}
+
+/* A test may drive its code from a higher layer. */
+static const char *layer_violation(const char *path, const char *included)
+{
+    if (layer_of(path) == ARRAY_COUNT(layers) || layer_of(included) == ARRAY_COUNT(layers)) {
+        return "this folder of the application belongs to no layer";
+    }
+    return layer_of(included) <= layer_of(path) || ends_with(path, "_test.c")
+               ? NULL
+               : "a layer may not include a higher one";
+}
+
 /* What forbids "included" in the file at path, or NULL. The simulator's tests bring services of their
  * own, and tables like those of the real ones. The engine's bring sinks as well, and a test sink is a
  * sink: it may use the helper that builds effects. */
@@ -153,6 +186,9 @@ static const char *project_include_violation(const char *path, const char *inclu
 {
     if (strchr(included, '/') == NULL || strstr(included, "./") != NULL) {
         return "write the path from the root of the project";
+    }
+    if (starts_with(path, "scenarios/src/") && starts_with(included, "scenarios/src/")) {
+        return layer_violation(path, included);
     }
     if (starts_with(path, "sim/engine/") && is_for_tests(path) &&
         strcmp(included, "sinks/effects.h") == 0) {
@@ -330,6 +366,10 @@ static void a_planted_violation_is_caught(void **state)
         {"reports/text.c", "#include \"sim/world.h\""},
         {"reports/text.c", "#include \"sinks/sink.h\""},
         {"reports/text.c", "#include \"scenarios/src/run/options.h\""},
+        {"scenarios/src/base/files.c", "#include \"scenarios/src/setup/load/scenario.h\""},
+        {"scenarios/src/setup/load/claims.c", "#include \"scenarios/src/run/session.h\""},
+        {"scenarios/src/run/session.c", "#include \"scenarios/src/commands/serve/backend.h\""},
+        {"scenarios/src/other/x.c", "#include \"scenarios/src/base/text.h\""},
         {"sim/trace.c", "#include <xxhash.h>"},
         {"scenarios/src/commands/main.c", "#include <xxhash.h>"},
         {"sinks/bigquery/state.c", "#include <sodium/crypto_hash_sha256.h>"},

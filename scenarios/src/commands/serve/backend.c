@@ -122,6 +122,75 @@ identify(void *context, struct bytes value, uint64_t digest, struct world_guesse
     return id;
 }
 
+/* A socket names no subtask, so all clients are one sender. */
+#define SENDER 1u
+
+static uint32_t put_on_link(struct backend *backend, const struct port_envelope *envelope)
+{
+    return link_send(
+        backend->world.link, backend->client_node, SENDER, lane_make(LANE_WRITER, 0), 1, envelope);
+}
+
+static void send_call(void *context,
+                      const struct port_envelope *envelope,
+                      const struct call_target *target_or_null)
+{
+    struct backend *backend = context;
+    const struct port_method *method = envelope->method;
+    if (target_or_null == NULL) {
+        (void)put_on_link(backend, envelope);
+        return;
+    }
+    struct served_request request = {
+        .method = method,
+        .resource = target_or_null->resource,
+        .offset = service_offset(method->request, envelope->payload),
+        .destination = target_or_null->destination,
+        .service = (uint8_t)target_or_null->service,
+        .is_write = words_contain(served_services[target_or_null->service]->write_methods,
+                                  bytes_of_text(method->name)),
+    };
+    request.occurrence = fault_plan_reach(&backend->plan, method->name, request.destination);
+    backend->sending_or_null = &request;
+    const uint32_t number = put_on_link(backend, envelope);
+    backend->sending_or_null = NULL;
+    memcpy(arena_array_at(&backend->requests, &backend->arena, number, sizeof(request)),
+           &request,
+           sizeof(request));
+    backend->request_count++;
+    backend->has_seen_write |= request.is_write;
+}
+
+static void cancel_call(void *context, uint64_t number)
+{
+    struct backend *backend = context;
+    (void)link_cancel(backend->world.link, SENDER, number);
+}
+
+static void note_call(void *context, const char *text)
+{
+    backend_note(context, text);
+}
+
+static json_t *control_call(void *context, const struct http_request *request, const char **problem)
+{
+    return control_handle(context, request, problem);
+}
+
+static const struct calls_driver driver = {send_call, cancel_call, note_call, control_call};
+
+static void answer_call(void *context, const struct link_answer *received)
+{
+    struct backend *backend = context;
+    calls_answer(&backend->calls, &received->answer);
+}
+
+static void take_input(struct backend *backend, const struct input *input)
+{
+    calls_input(&backend->calls, input);
+    backend->is_over_limit |= backend->calls.is_over_limit;
+}
+
 static void add_service(struct backend *backend, uint32_t index)
 {
     struct world *world = &backend->world;
@@ -173,7 +242,7 @@ static void create_world(struct backend *backend)
         add_service(backend, i);
     }
     backend->client_node = world_add_node(world, lane_make(LANE_TASK, 0));
-    (void)link_create(world, &link_options, calls_answer, backend);
+    (void)link_create(world, &link_options, answer_call, backend);
 }
 
 static bool prepare(struct backend *backend, struct scenario_fault *fault)
@@ -206,7 +275,11 @@ struct backend *backend_create(json_t *json,
     map_init(&backend->value_indexes, &backend->allocator);
     records_init(&backend->records, &backend->allocator);
     fault_plan_init(&backend->plan, &backend->allocator);
-    calls_init(backend);
+    backend->calls = (struct calls){.driver = &driver,
+                                    .context = backend,
+                                    .scratch = &backend->scratch,
+                                    .timeout_default = SECONDS(30)};
+    calls_init(&backend->calls, &backend->allocator);
 
     struct scenario_fault fault;
     const bool is_ready =
@@ -233,7 +306,7 @@ void backend_destroy(struct backend *backend)
     served_settings_fini(backend->settings);
     fault_plan_fini(&backend->plan);
     records_fini(&backend->records);
-    buffer_fini(&backend->destination_names);
+    calls_fini(&backend->calls);
     buffer_fini(&backend->values);
     text_pool_fini(&backend->scratch);
     text_pool_fini(&backend->texts);
@@ -311,7 +384,7 @@ nanos backend_next_due(struct backend *backend)
 void backend_input(struct backend *backend, const struct input *input)
 {
     if (input->kind == INPUT_CANCEL) {
-        calls_input(backend, input); /* first, so that no event reaches a peer that is gone */
+        take_input(backend, input); /* first, so that no event reaches a peer that is gone */
     }
     backend_run_until(backend,
                       (input->time < BACKEND_TIME_MAX ? input->time : BACKEND_TIME_MAX) +
@@ -326,7 +399,7 @@ void backend_input(struct backend *backend, const struct input *input)
     } else if (input->kind == INPUT_REFUSED) {
         backend_note(backend, words_printable(&backend->scratch, input->data));
     } else if (input->kind != INPUT_TICK) {
-        calls_input(backend, input);
+        take_input(backend, input);
     }
     run_due(backend, backend->sched.now + LOOK_AHEAD);
     text_pool_fini(&backend->scratch);

@@ -3,7 +3,6 @@
  * the same responses and journal, which is all that a history needs.
  *
  *   backend.c   the world and its time
- *   calls.c     gRPC and REST calls, to the link and back
  *   control.c   the control endpoint */
 #ifndef SCENARIOS_SRC_COMMANDS_SERVE_BACKEND_H
 #define SCENARIOS_SRC_COMMANDS_SERVE_BACKEND_H
@@ -11,39 +10,11 @@
 #include "scenarios/src/commands/serve/fault_plan.h"
 #include "scenarios/src/commands/serve/records.h"
 #include "scenarios/src/commands/serve/settings.h"
+#include "scenarios/src/run/edge/calls.h"
 #include "sim/link/link.h"
-#include "sinks/base/pool.h"
 
-/* The numbers are stored in histories. */
-enum input_kind {
-    INPUT_TICK = 0, /* time passes */
-    INPUT_OPEN,     /* a gRPC call; data: its path; number: its timeout in ns, or 0 */
-    INPUT_MESSAGE,  /* data: one request */
-    INPUT_HALF_CLOSE,
-    INPUT_CANCEL,  /* the client is gone; its peer is not called again */
-    INPUT_HTTP,    /* data: verb, target and If-Match, each ended by a newline, then the body */
-    INPUT_REFUSED, /* data: why the transport refused something, for the report */
-    INPUT_END,     /* data: why the client did not finish; empty if it did */
-    INPUT_KIND_COUNT,
-};
-
-/* Where the responses to a call go. Both callbacks only queue; `end` is the last one. */
-struct peer {
-    void (*message)(struct peer *peer, struct bytes message);
-    /* gRPC: code, message and the encoded google.rpc.Status, if it has details. HTTP: status and body. */
-    void (*end)(struct peer *peer, uint32_t code, struct bytes text, struct bytes details);
-};
-
-struct input {
-    uint8_t kind; /* enum input_kind */
-    nanos time;   /* since the start */
-    uint64_t call;
-    uint64_t number;
-    struct bytes data;
-    struct peer *peer_or_null; /* OPEN, HTTP; not recorded */
-};
-
-#define BACKEND_TIME_MAX DAYS(3650) /* of a run, and of all that the control endpoint skips */
+#define BACKEND_TIME_MAX                                                                           \
+    CALLS_TIMEOUT_MAX /* of a run, and of all that the control endpoint skips */
 
 struct backend {
     /* read */
@@ -53,7 +24,7 @@ struct backend {
     struct records records;
     struct map notes; /* text to count: unimplemented and refused requests */
     uint32_t request_count;
-    uint64_t response_digest;
+    struct calls calls;
     bool has_seen_write;
     bool has_refused_control;
     bool finish_requested;
@@ -72,10 +43,6 @@ struct backend {
     uint32_t client_node;
     uint32_t active_service;
     nanos skipped;
-    struct map calls; /* id to a handle of call_pool */
-    struct pool call_pool;
-    struct map destinations; /* name to an index of destination_names */
-    struct buffer destination_names;
     struct map value_indexes;    /* digest to an index of values */
     struct buffer values;        /* struct bytes in the arena */
     struct arena_array requests; /* struct served_request by the link's number */
@@ -112,9 +79,6 @@ void backend_unmap_arena(struct arena *arena);
 void backend_note(struct backend *backend, const char *text);
 void backend_run_until(struct backend *backend, nanos until);
 void backend_heal(struct backend *backend);
-void calls_init(struct backend *backend);
-void calls_input(struct backend *backend, const struct input *input);
-link_receiver calls_answer;
 /* The body of the response, or NULL with *problem set, or not set if there is no such path. */
 json_t *
 control_handle(struct backend *backend, const struct http_request *request, const char **problem);

@@ -51,7 +51,7 @@ static void feed(struct client *client, enum input_kind kind, struct bytes data)
     }
     client->now += MS(1);
     const struct input input = {(uint8_t)kind, client->now, client->call, 0, data, &client->peer};
-    history_write(client->history, &input, client->backend->response_digest);
+    history_write(client->history, &input, client->backend->calls.response_digest);
     backend_input(client->backend, &input);
 }
 
@@ -330,7 +330,7 @@ static void a_cut_history_is_inconclusive_and_a_damaged_one_refused(void **state
         assert_int_not_equal(replay(&client, client.recorded_size, &verdict), ERR_OK);
         client.recorded[at] ^= 1;
     }
-    history_write(client.history, &(struct input){0}, client.backend->response_digest + 1);
+    history_write(client.history, &(struct input){0}, client.backend->calls.response_digest + 1);
     assert_int_equal(fflush(client.history), 0);
     assert_int_equal(replay(&client, client.recorded_size, &verdict), ERR_CONFLICT);
     stop(&client);

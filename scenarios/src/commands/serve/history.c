@@ -104,7 +104,7 @@ enum err history_replay(struct history_reader *reader, struct backend *backend)
         if (err != ERR_OK) {
             return err == ERR_TRUNCATED ? ERR_OK : err;
         }
-        if (response_digest != backend->response_digest) {
+        if (response_digest != backend->calls.response_digest) {
             return ERR_CONFLICT;
         }
         backend_input(backend, &input);

@@ -245,7 +245,7 @@ verdict_judge(const struct backend *backend, const char *unfinished_or_null, str
     struct served_verdict verdict = {
         .verdict = REPORT_INCONCLUSIVE,
         .seed = settings->seed,
-        .digest = backend->response_digest,
+        .digest = backend->calls.response_digest,
         .requests = backend->request_count,
         .guarantee = settings->guarantee,
         .profile = settings->profile,

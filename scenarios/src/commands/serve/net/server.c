@@ -28,6 +28,8 @@ enum {
 
 struct server {
     const struct server_options *options;
+    struct backend *backend;
+    FILE *history_or_null;
     struct edge edge;
     struct http *http;
     int listener;
@@ -92,20 +94,36 @@ static enum status start_listening(struct server *server)
     return listens ? STATUS_OK : fail("listen on", server->endpoint, error);
 }
 
+static void take_input(void *context, const struct input *input)
+{
+    struct server *server = context;
+    if (server->history_or_null != NULL) {
+        history_write(server->history_or_null, input, server->backend->calls.response_digest);
+    }
+    backend_input(server->backend, input);
+}
+
+/* False if the history cannot be written. */
+static bool flush_history(void *context)
+{
+    const struct server *server = context;
+    FILE *history = server->history_or_null;
+    return history == NULL || (fflush(history) == 0 && ferror(history) == 0);
+}
+
 static enum status start_history(struct server *server)
 {
     const char *path = server->options->history_or_null;
     if (path == NULL) {
         return STATUS_OK;
     }
-    server->edge.history_or_null = fopen(path, "wbe");
-    if (server->edge.history_or_null == NULL) {
+    server->history_or_null = fopen(path, "wbe");
+    if (server->history_or_null == NULL) {
         return fail("write", path, errno);
     }
-    history_write_start(server->edge.history_or_null,
-                        server->edge.backend->settings->json,
-                        server->options->expected);
-    return edge_flush(&server->edge) ? STATUS_OK : fail("write", path, errno);
+    history_write_start(
+        server->history_or_null, server->backend->settings->json, server->options->expected);
+    return flush_history(server) ? STATUS_OK : fail("write", path, errno);
 }
 
 static enum status start_client(struct server *server)
@@ -121,7 +139,7 @@ static enum status start_client(struct server *server)
     }
     lines_add(&variables,
               texts,
-              text_format(texts, "SINKPROOF_SEED=%" PRIu64, server->edge.backend->settings->seed));
+              text_format(texts, "SINKPROOF_SEED=%" PRIu64, server->backend->settings->seed));
     (void)fflush(stdout);
     const int error = child_start(server->options, variables, texts, &server->child);
     return error == 0 ? STATUS_OK : fail("run", server->options->command_or_null[0], error);
@@ -167,7 +185,7 @@ static void read_signals(struct server *server)
 
 static bool wait_for_events(struct server *server, nanos delay)
 {
-    const nanos backend_delay = nanos_sub(backend_next_due(server->edge.backend), server->edge.now);
+    const nanos backend_delay = nanos_sub(backend_next_due(server->backend), server->edge.now);
     const nanos rest_delay = http_delay(server->http);
     delay = backend_delay < delay ? backend_delay : delay;
     delay = rest_delay < delay ? rest_delay : delay;
@@ -206,7 +224,7 @@ static bool turn(struct server *server, nanos delay)
 {
     struct edge *edge = &server->edge;
     const bool is_busy = wait_for_events(server, delay);
-    if (backend_next_due(edge->backend) <= edge->now) {
+    if (backend_next_due(server->backend) <= edge->now) {
         edge_input(edge, (struct input){.kind = INPUT_TICK});
     }
     for (size_t i = 0; i < server->connection_count; i++) {
@@ -229,8 +247,8 @@ static bool turn(struct server *server, nanos delay)
 
 static bool goes_on(struct server *server)
 {
-    const struct backend *backend = server->edge.backend;
-    if (server->is_signalled || backend->is_over_limit || !edge_flush(&server->edge)) {
+    const struct backend *backend = server->backend;
+    if (server->is_signalled || backend->is_over_limit || !flush_history(server)) {
         return false;
     }
     return server->child == 0
@@ -253,7 +271,7 @@ static const char *serve(struct server *server)
     /* What the client sent just before it ended would reach a real service too. */
     const nanos until = server->edge.now + DRAIN_MAX;
     for (bool is_busy = true;
-         is_busy && server->edge.now < until && !server->edge.backend->is_over_limit;) {
+         is_busy && server->edge.now < until && !server->backend->is_over_limit;) {
         is_busy = turn(server, MS(1)) || http_is_sending(server->http);
     }
     return outcome;
@@ -269,8 +287,7 @@ static enum status run_listening(struct server *server)
     }
     http_destroy(server->http);
     edge_input(&server->edge, (struct input){.kind = INPUT_END, .data = bytes_of_text(outcome)});
-    return edge_flush(&server->edge) ? status
-                                     : fail("write", server->options->history_or_null, errno);
+    return flush_history(server) ? status : fail("write", server->options->history_or_null, errno);
 }
 
 enum status
@@ -287,7 +304,11 @@ server_run(const struct server_options *options, struct backend *backend, bool *
 
     struct server *server = memory_take(sizeof(*server));
     server->options = options;
-    server->edge = (struct edge){.backend = backend, .stall_timeout = options->stall_timeout};
+    server->backend = backend;
+    server->edge = (struct edge){.take = take_input,
+                                 .flush = flush_history,
+                                 .context = server,
+                                 .stall_timeout = options->stall_timeout};
     server->chunk = memory_resize(NULL, CONNECTION_CHUNK_SIZE);
     server->listener = -1;
     server->signals = signalfd(-1, &handled, SFD_NONBLOCK | SFD_CLOEXEC);
@@ -300,8 +321,8 @@ server_run(const struct server_options *options, struct backend *backend, bool *
         status = run_listening(server);
     }
     *interrupted = server->is_signalled && server->child != 0;
-    if (server->edge.history_or_null != NULL) {
-        (void)fclose(server->edge.history_or_null);
+    if (server->history_or_null != NULL) {
+        (void)fclose(server->history_or_null);
     }
     (void)close(server->listener);
     (void)close(server->signals);

@@ -6,11 +6,13 @@
 #include "scenarios/src/base/workshop_testkit.h"
 #include "scenarios/src/run/edge/net/edge.h"
 #include "sinks/base/test.h"
+#include "sinks/port/code.h"
 
 #include <errno.h>
 #include <netinet/in.h>
 #include <nghttp2/nghttp2.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <sys/time.h>

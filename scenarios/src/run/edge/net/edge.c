@@ -1,8 +1,6 @@
-/* Recording, buffer accounting and decompression. */
+/* Buffer accounting and decompression. */
 #define ZLIB_CONST
 #include "scenarios/src/run/edge/net/edge.h"
-
-#include "scenarios/src/commands/serve/history.h"
 
 #include <zlib.h>
 
@@ -12,10 +10,7 @@
 void edge_input(struct edge *edge, struct input input)
 {
     input.time = edge->now;
-    if (edge->history_or_null != NULL) {
-        history_write(edge->history_or_null, &input, edge->backend->response_digest);
-    }
-    backend_input(edge->backend, &input);
+    edge->take(edge->context, &input);
 }
 
 void edge_refused(struct edge *edge, const char *why)
@@ -25,8 +20,7 @@ void edge_refused(struct edge *edge, const char *why)
 
 bool edge_flush(struct edge *edge)
 {
-    FILE *history = edge->history_or_null;
-    return history == NULL || (fflush(history) == 0 && ferror(history) == 0);
+    return edge->flush == NULL || edge->flush(edge->context);
 }
 
 bool edge_buffer(struct edge *edge, struct buffer *buffer, struct bytes data)

@@ -1,10 +1,10 @@
-/* What the two protocols share: the way into the backend, and the limits on clients. */
+/* What the two protocols share: the way to their owner, and the limits on clients. */
 #ifndef SCENARIOS_SRC_RUN_EDGE_NET_EDGE_H
 #define SCENARIOS_SRC_RUN_EDGE_NET_EDGE_H
 
-#include "scenarios/src/commands/serve/backend.h"
-
-#include <stdio.h>
+#include "scenarios/src/base/buffer.h"
+#include "scenarios/src/run/edge/input.h"
+#include "sinks/base/err.h"
 
 #define EDGE_MESSAGE_MAX ((size_t)32 << 20) /* one request, also after decompression */
 #define EDGE_BUFFERED_MAX                                                                          \
@@ -14,19 +14,21 @@
 #define EDGE_CONNECTIONS_MAX 480u /* per protocol: both stay within 1,024 descriptors */
 
 struct edge {
-    struct backend *backend;
-    FILE *history_or_null;
+    void (*take)(void *context, const struct input *input); /* which is borrowed */
+    /* Called before responses leave, which they do not if it returns false. May be NULL. */
+    bool (*flush)(void *context);
+    void *context;
     nanos now; /* since the start */
     nanos stall_timeout;
     uint64_t call_count;
     size_t buffered;
 };
 
-/* Stamp an input with the time, record it and hand it to the backend. */
+/* Stamp an input with the time and hand it to the owner. */
 void edge_input(struct edge *edge, struct input input);
 void edge_refused(struct edge *edge, const char *why);
 
-/* Call before responses leave. False if the history cannot be written. */
+/* Call before responses leave. False if they must not. */
 bool edge_flush(struct edge *edge);
 
 /* Buffers that count towards EDGE_BUFFERED_MAX. False, and nothing is added, at the limit. */

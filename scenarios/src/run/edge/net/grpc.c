@@ -1,7 +1,9 @@
 /* gRPC framing, headers and trailers on top of nghttp2. */
 #include "scenarios/src/run/edge/net/grpc.h"
 
+#include "scenarios/src/base/seeds.h"
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/setup/services/served.h"
 #include "sinks/base/list.h"
 
 #include <inttypes.h>

@@ -2,6 +2,7 @@
 #include "scenarios/src/run/edge/net/http.h"
 
 #include "scenarios/src/run/edge/net/mhd.h"
+#include "scenarios/src/setup/services/served.h"
 #include "sinks/base/list.h"
 
 #include <stdlib.h>

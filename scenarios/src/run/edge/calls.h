@@ -1,0 +1,65 @@
+/* Turns gRPC and REST calls into envelopes for the link, and the link's answers into responses.
+ * `serve` has one of these for all its clients; a hosted sink has one per writer and committer. */
+#ifndef SCENARIOS_SRC_RUN_EDGE_CALLS_H
+#define SCENARIOS_SRC_RUN_EDGE_CALLS_H
+
+#include "scenarios/src/base/buffer.h"
+#include "scenarios/src/run/edge/input.h"
+#include "scenarios/src/setup/services/served.h"
+#include "sinks/base/map.h"
+#include "sinks/base/pool.h"
+
+#define CALLS_TIMEOUT_MAX DAYS(3650)
+
+/* What an envelope with a request is about. The texts live as long as the struct calls. */
+struct call_target {
+    uint32_t service; /* index of served_services */
+    const char *resource;
+    const char *destination; /* the queue, table or topic of the resource */
+};
+
+/* Who owns the link. No function may call back into the struct calls. */
+struct calls_driver {
+    /* The envelope is borrowed. `target` is NULL where a stream is opened or half-closed. The number
+     * of a call or stream is not used again while it is open; stream messages have none. */
+    void (*send)(void *context,
+                 const struct port_envelope *envelope,
+                 const struct call_target *target_or_null);
+    void (*cancel)(void *context, uint64_t number);
+    /* A request that no model will see, or something else that the user should know. */
+    void (*note)(void *context, const char *text);
+    /* Routes that are not a service's. The body of the response; or NULL, with *problem set unless
+     * there is no such route. May be NULL. */
+    json_t *(*control)(void *context, const struct http_request *request, const char **problem);
+};
+
+struct calls {
+    /* set before calls_init */
+    const struct calls_driver *driver;
+    void *context;
+    struct text_pool *scratch; /* the owner empties it between inputs */
+    nanos timeout_default;     /* of a call that has none */
+    /* read */
+    uint64_t response_digest;
+    bool is_over_limit; /* the allocator refused */
+    /* private */
+    struct map handles; /* by the id of the call */
+    struct pool pool;
+    struct map name_indexes;
+    struct buffer names;
+    struct text_pool texts;
+};
+
+void calls_init(struct calls *calls, const struct allocator *allocator);
+void calls_fini(struct calls *calls);
+
+/* Take an input that belongs to a call. What still arrives for one that has ended is ignored. */
+void calls_input(struct calls *calls, const struct input *input);
+
+/* Whether an answer belongs to a call that is still open. */
+bool calls_awaits(const struct calls *calls, const struct port_answer *answer);
+
+/* Respond to the client. The call must be open. */
+void calls_answer(struct calls *calls, const struct port_answer *answer);
+
+#endif

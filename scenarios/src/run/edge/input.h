@@ -1,0 +1,37 @@
+/* What a client does, without its transport: the network side produces these, and calls.h takes them. */
+#ifndef SCENARIOS_SRC_RUN_EDGE_INPUT_H
+#define SCENARIOS_SRC_RUN_EDGE_INPUT_H
+
+#include "sinks/base/bytes.h"
+#include "sinks/base/units.h"
+
+/* The numbers are stored in histories. */
+enum input_kind {
+    INPUT_TICK = 0, /* time passes */
+    INPUT_OPEN,     /* a gRPC call; data: its path; number: its timeout in ns, or 0 */
+    INPUT_MESSAGE,  /* data: one request */
+    INPUT_HALF_CLOSE,
+    INPUT_CANCEL,  /* the client is gone; its peer is not called again */
+    INPUT_HTTP,    /* data: verb, target and If-Match, each ended by a newline, then the body */
+    INPUT_REFUSED, /* data: why the transport refused something, for the report */
+    INPUT_END,     /* data: why the client did not finish; empty if it did */
+    INPUT_KIND_COUNT,
+};
+
+/* Where the responses to a call go. Both callbacks only queue; `end` is the last one. */
+struct peer {
+    void (*message)(struct peer *peer, struct bytes message);
+    /* gRPC: code, message and the encoded google.rpc.Status, if it has details. HTTP: status and body. */
+    void (*end)(struct peer *peer, uint32_t code, struct bytes text, struct bytes details);
+};
+
+struct input {
+    uint8_t kind; /* enum input_kind */
+    nanos time;   /* since the start */
+    uint64_t call;
+    uint64_t number;
+    struct bytes data;
+    struct peer *peer_or_null; /* OPEN, HTTP; not recorded */
+};
+
+#endif
