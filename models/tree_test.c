@@ -1,5 +1,4 @@
 /* The ordered index against an array of flags.
- * link: models/tree sinks/base/bytes
  */
 #include "models/tree.h"
 

@@ -1,5 +1,5 @@
 /* A violation in lines, and what stays the same of it.
- * link: reports/failure reports/records reports/report_testkit sinks/base/sha256 sinks/base/bytes
+ * link: reports/failure reports/records reports/report_testkit
  */
 #include "reports/failure.h"
 

@@ -1,6 +1,5 @@
 /* JUnit XML: whole files of small literals, and who counts as failed.
  * link: reports/junit reports/escape reports/failure reports/records reports/report_testkit
- * link: sinks/base/sha256 sinks/base/bytes
  */
 #include "reports/junit.h"
 

@@ -1,6 +1,5 @@
 /* SARIF: a whole file of a small literal, and what is a result.
  * link: reports/sarif reports/escape reports/failure reports/records reports/report_testkit
- * link: sinks/base/sha256 sinks/base/bytes
  */
 #include "reports/sarif.h"
 

@@ -1,6 +1,6 @@
 /* The step summary: whole texts of small literals.
  * link: reports/step_summary reports/baseline reports/escape reports/failure reports/records
- * link: reports/report_testkit sinks/base/sha256 sinks/base/bytes
+ * link: reports/report_testkit
  */
 #include "reports/step_summary.h"
 

@@ -1,6 +1,6 @@
 /* Reports for a terminal: their length, and that nothing in them breaks a line.
- * link: reports/text reports/explanation reports/records reports/failure sinks/base/sha256
- * link: sinks/base/bytes reports/baseline reports/escape
+ * link: reports/text reports/explanation reports/records reports/failure reports/baseline
+ * link: reports/escape
  */
 #include "reports/text.h"
 

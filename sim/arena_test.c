@@ -1,5 +1,4 @@
 /* The arena: caps, recycling, the sinks' allocator, and its account.
- * link: sim/arena sinks/base/allocator
  */
 #include "sim/arena.h"
 

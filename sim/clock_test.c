@@ -1,5 +1,4 @@
 /* Wall clocks: exact drift, jumps, saturation, largest error.
- * link: sim/clock sinks/base/units
  */
 #include "sim/clock.h"
 

@@ -1,6 +1,5 @@
 /* The scheduler against a naive model that keeps all pending events in an array and looks through
  * it for each step, and its edges one by one.
- * link: sim/sched sim/tape/choice sim/arena sim/tape/lane sinks/base/units sinks/base/bytes
  */
 #include "sim/sched.h"
 

@@ -1,5 +1,4 @@
 /* The trace: what moves its digest, which records it keeps, and how one reads.
- * link: sim/trace sim/arena sinks/base/bytes sinks/base/units
  */
 #include "sim/trace.h"
 

@@ -1,8 +1,4 @@
 /* The world: nodes, notes in journal and trace, resources, marks; notes and replies of models.
- * link: sinks/port/port sinks/port/decode sinks/base/allocator
- * link: sim/world sim/model sim/tape/fault sim/clock sim/history/journal sim/trace sim/sched sim/tape/choice sim/tape/lane
- * link: sim/arena sinks/port/status sinks/base/bytes sinks/base/digest sinks/base/units
- * link: sinks/base/allocator
  */
 #include "sim/world.h"
 

@@ -1,8 +1,5 @@
 /* The operator, calls and the batcher, tested through a small writer that is built from them.
- * link: sinks/operator sinks/call sinks/batcher sinks/requests sinks/parking sinks/retry
- * link: sinks/host_testkit sinks/port/port sinks/port/decode sinks/port/status sinks/port/keyed
- * link: sinks/base/bytes sinks/base/digest sinks/base/list sinks/base/allocator sinks/base/units
- * link: sinks/base/format sinks/base/map sinks/base/pool
+ * link: sinks/host_testkit
  */
 #include "sinks/batcher.h"
 

@@ -1,5 +1,4 @@
 /* Waiting behind one timer: windows are kept whatever the host draws.
- * link: sinks/parking sinks/base/allocator sinks/base/units
  */
 #include "sinks/parking.h"
 

@@ -1,5 +1,4 @@
 /* Request numbers against a plain array.
- * link: sinks/requests sinks/base/list sinks/base/allocator sinks/base/units
  */
 #include "sinks/requests.h"
 

@@ -1,5 +1,4 @@
 /* The backoff schedule.
- * link: sinks/retry sinks/base/units
  */
 #include "sinks/retry.h"
 

@@ -1,5 +1,4 @@
 /* Names of reasons.
- * link: sinks/sink
  */
 #include "sinks/sink.h"
 

@@ -1,5 +1,4 @@
 /* The reader of Avro: files that libavro wrote, and bytes that are none.
- * link: models/bigquery/avro
  */
 #include "models/bigquery/avro.h"
 

@@ -1,11 +1,6 @@
 /* The keyed store, clause by clause.
  *
- * link: models/generic/keyed models/model_testkit sinks/port/keyed sinks/port/port
- * link: sinks/port/decode
- * link: sinks/port/status sinks/base/err sinks/base/bytes sinks/base/digest sinks/base/list
- * link: sinks/base/units sinks/base/allocator
- * link: sim/model sim/world sim/tape/fault sim/tape/choice sim/tape/lane sim/sched sim/history/journal sim/trace sim/clock
- * link: sim/arena
+ * link: models/model_testkit
  */
 #include "models/generic/keyed.h"
 

@@ -1,6 +1,5 @@
 /* The Pub/Sub model against its clauses.
- * link: models/pubsub/pubsub models/pubsub/topics models/pubsub/subscriptions models/pubsub/backlog
- * link: models/pubsub/consumer models/scratch models/tree models/model_testkit
+ * link: models/model_testkit
  */
 #include "models/model_testkit.h"
 #include "models/pubsub/state.h"

@@ -1,11 +1,5 @@
 /* The Spanner model against its clauses. `make emulator-spanner` covers more types and key ranges.
- * link: models/spanner/spanner models/spanner/actors models/spanner/admin models/spanner/batch_write
- * link: models/spanner/ddl models/spanner/effects models/spanner/mutations models/spanner/queries
- * link: models/spanner/reads models/spanner/rows models/spanner/tokens models/spanner/transactions
- * link: models/spanner/values models/values/decimal models/values/json_span
- * link: models/pubsub/pubsub models/pubsub/topics models/pubsub/subscriptions models/pubsub/backlog
- * link: models/pubsub/consumer models/scratch models/tree models/model_testkit
- * link: sinks/port/spanner_testkit
+ * link: models/model_testkit sinks/port/spanner_testkit
  */
 #include "models/model_testkit.h"
 #include "models/spanner/state.h"

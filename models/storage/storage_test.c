@@ -1,10 +1,6 @@
 /* Object storage, clause by clause.
  *
- * link: models/storage/storage models/model_testkit sinks/port/storage sinks/port/port
- * link: sinks/port/decode sinks/port/status sinks/base/err sinks/base/bytes sinks/base/digest sinks/base/list
- * link: sinks/base/units sinks/base/allocator
- * link: sim/model sim/world sim/tape/fault sim/tape/choice sim/tape/lane sim/sched sim/history/journal sim/trace sim/clock
- * link: sim/arena
+ * link: models/model_testkit
  */
 #include "models/storage/storage.h"
 

@@ -1,28 +1,5 @@
 /* Barriers that do not wait for each other: what is in the cut, in the state and in the channels.
- * link: sim/engine/crash sim/engine/moment
- * link: sim/engine/job sim/engine/task sim/engine/async sinks/base/list sim/engine/half sim/engine/source sim/engine/committer
- * link: sim/engine/savepoint sim/engine/restart sim/engine/region sim/engine/start
- * link: sim/engine/barrier
- * link: sim/engine/coordinator sim/history/store sim/engine/sites sim/engine/toy_testkit sim/run
- * link: sim/world sim/history/journal sim/history/journal_text sim/trace sim/tape/fault sim/tape/choice sim/tape/lane sim/clock
- * link: sim/sched sim/arena sim/model sim/link/link sim/link/link_call sim/link/link_unary sim/link/link_stream
- * link: sim/link/link_reply sinks/base/bytes sinks/base/digest sinks/base/units sinks/base/list
- * link: sinks/base/pool sinks/base/allocator sinks/port/port sinks/port/status sinks/port/decode
- * link: sinks/sink sim/judge/oracle sim/judge/oracle_types sim/judge/oracle_ledger sim/judge/oracle_ledger_envelopes
- * link: sim/judge/oracle_ledger_faults sim/judge/oracle_excuse sim/judge/oracle_once sim/oracles/accounting
- * link: sim/oracles/at_least_once sim/oracles/bounded_concurrency sim/oracles/checkpoint_durable
- * link: sim/oracles/contract sim/oracles/dead_letter_complete sim/oracles/deadline_respected
- * link: sim/oracles/atomic_visibility sim/oracles/idempotent_commit sim/oracles/attempt_fenced
- * link: sim/oracles/retry_budget sim/oracles/refused sim/oracles/no_leak sim/oracles/order_per_key
- * link: sim/oracles/end_to_end sim/oracles/one_cut sim/oracles/channel_state
- * link: sim/oracles/handle_safe
- * link: sim/oracles/scope sim/oracles/latest_per_key
- * link: sim/oracles/no_overwrite sim/oracles/nothing_written sim/oracles/rolled_back
- * link: sim/judge/oracle_table
- * link: sim/oracles/effectively_once sim/oracles/exactly_once_write sim/oracles/identity_stable
- * link: sim/oracles/liveness sim/oracles/no_early_visibility sim/oracles/no_silent_loss
- * link: sim/oracles/ownership sim/oracles/progress sim/oracles/quiescent_at_barrier
- * link: sim/oracles/staged_silence sim/oracles/value_intact
+ * link: sim/engine/toy_testkit
  */
 #include "sim/engine/toy_testkit.h"
 #include "sim/judge/oracle_set.h"

@@ -1,6 +1,4 @@
 /* The journal: appending, the listener, names, words.
- * link: sim/history/journal sim/history/journal_text sim/tape/choice sim/tape/lane sim/arena sinks/sink sinks/port/status
- * link: sinks/base/bytes sinks/base/units sinks/base/allocator sinks/base/digest
  */
 #include "sim/history/journal.h"
 

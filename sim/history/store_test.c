@@ -1,5 +1,4 @@
 /* The checkpoint store: life cycle, coverage, retention.
- * link: sim/history/store sim/arena sinks/base/units
  */
 #include "sim/history/store.h"
 

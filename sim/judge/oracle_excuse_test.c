@@ -1,7 +1,5 @@
 /* Excuses: each with its cause, and each without it: words alone excuse nothing.
- * link: sim/judge/oracle sim/judge/oracle_ledger sim/judge/oracle_ledger_envelopes sim/judge/oracle_ledger_faults
- * link: sim/judge/oracle_testkit sim/history/journal sim/history/store sim/arena sim/tape/lane sinks/base/units
- * link: sim/judge/oracle_excuse sim/judge/oracle_once sim/oracles/at_least_once sim/oracles/effectively_once
+ * link: sim/judge/oracle_testkit
  */
 #include "sim/judge/oracle_testkit.h"
 #include "sinks/base/test.h"

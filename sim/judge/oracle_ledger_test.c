@@ -1,7 +1,5 @@
 /* The ledger: growth, several splits, rollbacks, lookups, and stretches of faults.
- * link: sim/judge/oracle sim/judge/oracle_ledger sim/judge/oracle_ledger_envelopes sim/judge/oracle_ledger_faults
- * link: sim/judge/oracle_testkit sim/history/journal sim/history/store sim/arena sim/tape/lane sinks/base/units
- * link: sim/oracles/contract
+ * link: sim/judge/oracle_testkit
  */
 #include "sim/judge/oracle_testkit.h"
 #include "sinks/base/test.h"

@@ -1,10 +1,6 @@
 /* Regions before the oracles: what a part of the job restarts is judged in its own attempt, and what
  * the others go on with in theirs; lawful partial restarts are flagged by nobody.
- * link: sim/judge/oracle sim/judge/oracle_ledger sim/judge/oracle_ledger_envelopes sim/judge/oracle_ledger_faults
- * link: sim/judge/oracle_testkit sim/history/journal sim/history/store sim/arena sim/tape/lane sinks/base/units
- * link: sim/oracles/accounting sim/oracles/attempt_fenced sim/oracles/checkpoint_durable
- * link: sim/oracles/contract sim/oracles/exactly_once_write sim/judge/oracle_once sim/judge/oracle_excuse
- * link: sim/oracles/liveness sim/oracles/no_early_visibility sim/oracles/ownership sinks/sink
+ * link: sim/judge/oracle_testkit
  */
 #include "sim/judge/oracle_testkit.h"
 #include "sinks/base/test.h"

@@ -1,5 +1,4 @@
 /* The table of oracles: keys keep their slots, however many there are.
- * link: sim/judge/oracle_table sim/arena
  */
 #include "sim/judge/oracle_table.h"
 

@@ -1,22 +1,5 @@
 /* The list of oracles: order, names, lookup, and that each says what it must.
- * link: sim/judge/oracle_types sim/judge/oracle sim/judge/oracle_ledger sim/judge/oracle_ledger_envelopes
- * link: sim/judge/oracle_ledger_faults sim/judge/oracle_excuse sim/judge/oracle_once sim/judge/oracle_testkit
- * link: sim/oracles/checkpoint_durable sim/oracles/at_least_once sim/oracles/effectively_once
- * link: sim/oracles/exactly_once_write sim/oracles/no_early_visibility sim/oracles/staged_silence
- * link: sim/oracles/ownership sim/oracles/value_intact sim/oracles/accounting
- * link: sim/oracles/identity_stable sim/oracles/deadline_respected sim/oracles/dead_letter_complete
- * link: sim/oracles/quiescent_at_barrier sim/oracles/bounded_concurrency sim/oracles/liveness
- * link: sim/oracles/progress sim/oracles/no_silent_loss sim/oracles/contract
- * link: sim/oracles/atomic_visibility sim/oracles/idempotent_commit sim/oracles/attempt_fenced
- * link: sim/oracles/retry_budget sim/oracles/refused sim/oracles/no_leak sim/oracles/order_per_key
- * link: sim/oracles/end_to_end sim/oracles/one_cut sim/oracles/channel_state
- * link: sim/oracles/handle_safe sim/world sim/clock sim/trace sim/sched sim/tape/choice sim/tape/fault sim/tape/tape
- * link: sim/oracles/scope sim/oracles/latest_per_key
- * link: sim/oracles/no_overwrite sim/oracles/nothing_written sim/oracles/rolled_back
- * link: sim/judge/oracle_table
- * link: sim/history/journal sim/history/store sim/arena sim/tape/lane sinks/base/units sinks/base/bytes sinks/sink
- * link: sinks/base/digest sinks/base/pool sinks/base/list sinks/base/allocator
- * link: sim/world sim/clock sinks/base/bytes sinks/base/digest
+ * link: sim/judge/oracle_testkit
  */
 #include "sim/judge/oracle_testkit.h"
 #include "sinks/base/test.h"

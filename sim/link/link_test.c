@@ -1,9 +1,5 @@
 /* The link, unary calls: fates, deadlines, pauses, late effects, servers, senders, heal.
- * link: sim/link/link sim/link/link_call sim/link/link_unary sim/link/link_stream sim/link/link_reply sim/link/link_testkit
- * link: sim/world sim/model sim/tape/fault sim/clock sim/history/journal sim/trace sim/sched sim/tape/choice sim/tape/lane
- * link: sim/arena sinks/port/port sinks/port/decode sinks/port/status
- * link: sinks/base/bytes sinks/base/digest sinks/base/list sinks/base/pool sinks/base/units
- * link: sinks/base/allocator
+ * link: sim/link/link_testkit
  */
 #include "sim/link/link_internal.h"
 #include "sim/link/link_testkit.h"

@@ -1,9 +1,5 @@
 /* handle-safe: what is named, by whom, and who may end it all the same.
- * link: sim/judge/oracle sim/judge/oracle_ledger sim/judge/oracle_ledger_envelopes sim/judge/oracle_ledger_faults
- * link: sim/judge/oracle_testkit sim/history/journal sim/history/store sim/arena sim/tape/lane sinks/base/units
- * link: sim/judge/oracle_table sim/oracles/handle_safe sim/world sim/clock sim/trace sim/sched sim/tape/choice
- * link: sim/tape/fault sim/tape/tape sinks/base/bytes sinks/base/digest sinks/base/pool sinks/base/list
- * link: sinks/base/allocator
+ * link: sim/judge/oracle_testkit
  */
 #include "sim/judge/oracle_testkit.h"
 #include "sinks/base/test.h"

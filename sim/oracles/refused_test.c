@@ -1,7 +1,5 @@
 /* refused: nothing but readings, and then an end.
- * link: sim/judge/oracle sim/judge/oracle_ledger sim/judge/oracle_ledger_envelopes sim/judge/oracle_ledger_faults
- * link: sim/judge/oracle_testkit sim/history/journal sim/history/store sim/arena sim/tape/lane sinks/base/units
- * link: sim/oracles/refused sinks/sink
+ * link: sim/judge/oracle_testkit
  */
 #include "sim/judge/oracle_testkit.h"
 #include "sinks/base/test.h"

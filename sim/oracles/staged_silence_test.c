@@ -1,7 +1,5 @@
 /* staged-silence: what lets a request of an envelope leave.
- * link: sim/judge/oracle sim/judge/oracle_ledger sim/judge/oracle_ledger_envelopes sim/judge/oracle_ledger_faults
- * link: sim/judge/oracle_testkit sim/history/journal sim/history/store sim/arena sim/tape/lane sinks/base/units
- * link: sim/oracles/staged_silence
+ * link: sim/judge/oracle_testkit
  */
 #include "sim/judge/oracle_testkit.h"
 #include "sinks/base/test.h"

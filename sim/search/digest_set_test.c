@@ -1,5 +1,4 @@
 /* The set of digests: what is in it, what it does without memory, and its encoded form.
- * link: sim/search/digest_set sinks/base/allocator sinks/base/bytes
  */
 #include "sim/search/digest_set.h"
 

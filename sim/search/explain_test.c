@@ -1,5 +1,4 @@
 /* Explaining against a made-up world whose causes are known.
- * link: sim/search/explain sim/tape/lane sinks/base/bytes
  */
 #include "sim/search/explain.h"
 

@@ -1,6 +1,5 @@
 /* The frontier over toy spaces whose things are easily listed in another way: each is met once, fewest
  * deviations first; shards share them out; what is kept on the way goes on as if nothing had been.
- * link: sim/search/frontier sim/search/digest_set sinks/base/allocator sinks/base/bytes
  */
 #include "sim/search/frontier.h"
 

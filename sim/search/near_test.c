@@ -1,5 +1,4 @@
 /* Looking near a tape, against made-up runs: what a change of the code moved is found.
- * link: sim/search/near sim/tape/tape sim/tape/choice sim/tape/lane sim/arena sinks/base/bytes sinks/base/allocator
  */
 #include "sim/search/near.h"
 

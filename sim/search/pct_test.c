@@ -1,5 +1,4 @@
 /* Priority schedules against the definition and their bound.
- * link: sim/search/pct sim/tape/choice sim/arena sim/tape/lane sinks/base/bytes
  */
 #include "sim/search/pct.h"
 

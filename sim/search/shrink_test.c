@@ -1,5 +1,4 @@
 /* Shrinking against made-up runs: what must stay stays, all else goes.
- * link: sim/search/shrink sim/search/below sim/tape/lane sinks/base/bytes
  */
 #include "sim/search/shrink.h"
 

@@ -1,5 +1,4 @@
 /* Snapshots of an arena: all of it comes back, to the same place.
- * link: sim/search/snapshot sim/arena sinks/base/allocator
  */
 #include "sim/search/snapshot.h"
 

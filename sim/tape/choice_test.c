@@ -1,5 +1,4 @@
 /* The tape's draws: stability under edits, replay, drift, weights, swarm, overrides.
- * link: sim/tape/choice sim/tape/lane sim/arena sinks/base/bytes sinks/base/allocator
  */
 #include "sim/tape/choice.h"
 

@@ -1,6 +1,4 @@
 /* The fault menu: kinds, caps, profiles, heal.
- * link: sim/tape/fault sim/tape/choice sim/tape/lane sim/arena sinks/base/bytes sinks/base/units
- * link: sinks/base/allocator
  */
 #include "sim/tape/fault.h"
 

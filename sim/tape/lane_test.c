@@ -1,5 +1,4 @@
 /* Lanes: packing, and one spelling for each.
- * link: sim/tape/lane sinks/base/bytes
  */
 #include "sim/tape/lane.h"
 

@@ -1,5 +1,4 @@
 /* Tapes at rest: text and the fuzzer's binary, written, read, cut and damaged.
- * link: sim/tape/tape sim/tape/tape_binary sim/tape/choice sim/tape/lane sim/arena sinks/base/bytes sinks/base/allocator
  */
 #include "sim/tape/tape.h"
 

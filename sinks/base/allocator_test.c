@@ -1,5 +1,4 @@
 /* The allocator's helpers, over malloc and over the test allocator.
- * link: sinks/base/allocator
  */
 #include "sinks/base/allocator.h"
 

@@ -1,5 +1,4 @@
 /* The base64 encoder against libsodium's.
- * link: sinks/base/bytes
  */
 #include "sinks/base/base64.h"
 

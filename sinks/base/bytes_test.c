@@ -1,5 +1,4 @@
 /* Views, UTF-8, the writer at every capacity and the reader at every length.
- * link: sinks/base/bytes
  */
 #include "sinks/base/bytes.h"
 

@@ -1,5 +1,4 @@
 /* XXH3 known values over every length path, and the integer chain.
- * link: sinks/base/digest
  */
 #include "sinks/base/digest.h"
 

@@ -1,5 +1,4 @@
 /* Names of errors.
- * link: sinks/base/err
  */
 #include "sinks/base/err.h"
 

@@ -1,5 +1,4 @@
 /* The bounded formatter.
- * link: sinks/base/format sinks/base/bytes
  */
 #include "sinks/base/format.h"
 

@@ -1,5 +1,4 @@
 /* The intrusive list against a plain array.
- * link: sinks/base/list
  */
 #include "sinks/base/list.h"
 

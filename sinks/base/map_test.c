@@ -1,5 +1,4 @@
 /* The insertion-ordered map against a naive list of pairs.
- * link: sinks/base/map sinks/base/allocator sinks/base/bytes sinks/base/digest
  */
 #include "sinks/base/map.h"
 

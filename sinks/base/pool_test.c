@@ -1,5 +1,4 @@
 /* Handles, growth, exhaustion and stale handles of the pool.
- * link: sinks/base/pool sinks/base/units sinks/base/allocator
  */
 #include "sinks/base/pool.h"
 

@@ -1,5 +1,4 @@
 /* The test vectors of FIPS 180 and lengths around the block size.
- * link: sinks/base/sha256 sinks/base/bytes
  */
 #include "sinks/base/sha256.h"
 

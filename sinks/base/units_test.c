@@ -1,5 +1,4 @@
 /* Saturation at the edges, exact scaling, checked narrowing.
- * link: sinks/base/units
  */
 #include "sinks/base/units.h"
 

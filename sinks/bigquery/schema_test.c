@@ -1,6 +1,5 @@
 /* Schemas of tables: what rows are written as, and how columns are united.
- * link: sinks/bigquery/schema sinks/port/port sinks/port/decode sinks/port/status sinks/port/bigquery
- * link: sinks/base/bytes sinks/base/digest sinks/base/allocator sinks/base/units sinks/base/err
+ * link: sinks/bigquery/schema
  */
 #include "sinks/bigquery/schema.h"
 

@@ -2,10 +2,7 @@
  * link: sinks/cloudtasks/cloudtasks_sinks sinks/cloudtasks/committer sinks/cloudtasks/eager_writer
  * link: sinks/cloudtasks/entry sinks/cloudtasks/staged_writer sinks/cloudtasks/envelope
  * link: sinks/cloudtasks/options sinks/cloudtasks/identity sinks/cloudtasks/classify
- * link: sinks/cloudtasks/user_testkit sinks/parking sinks/requests sinks/retry
- * link: sinks/port/port sinks/port/decode sinks/port/status sinks/port/cloudtasks
- * link: sinks/base/bytes sinks/base/digest sinks/base/list sinks/base/allocator sinks/base/units
- * link: sinks/base/sha256 sinks/base/err
+ * link: sinks/cloudtasks/user_testkit
  */
 #include "sinks/cloudtasks/cloudtasks_sinks.h"
 

@@ -2,10 +2,7 @@
  * policies, validation before sending, the queue's retention, and closing at every moment.
  * link: sinks/cloudtasks/committer sinks/cloudtasks/options sinks/cloudtasks/envelope
  * link: sinks/cloudtasks/identity sinks/cloudtasks/classify sinks/cloudtasks/user_testkit
- * link: sinks/cloudtasks/staged_writer
- * link: sinks/host_testkit sinks/parking sinks/requests sinks/retry sinks/port/port sinks/port/decode
- * link: sinks/port/status sinks/port/cloudtasks sinks/base/bytes sinks/base/digest sinks/base/list
- * link: sinks/base/allocator sinks/base/units sinks/base/sha256 sinks/base/err
+ * link: sinks/cloudtasks/staged_writer sinks/host_testkit
  */
 #include "sinks/cloudtasks/committer.h"
 

@@ -2,9 +2,7 @@
  * failure policy, and closing at every moment.
  * link: sinks/cloudtasks/eager_writer sinks/cloudtasks/entry sinks/cloudtasks/options
  * link: sinks/cloudtasks/identity sinks/cloudtasks/classify sinks/cloudtasks/user_testkit
- * link: sinks/host_testkit sinks/parking sinks/requests sinks/retry sinks/port/port sinks/port/decode
- * link: sinks/port/status sinks/port/cloudtasks sinks/base/bytes sinks/base/digest sinks/base/list
- * link: sinks/base/allocator sinks/base/units sinks/base/sha256
+ * link: sinks/host_testkit
  */
 #include "sinks/cloudtasks/eager_writer.h"
 

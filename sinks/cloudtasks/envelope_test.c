@@ -1,7 +1,5 @@
 /* The envelope's bytes: exact form, and every cut and every flipped bit refused.
- * link: sinks/cloudtasks/envelope sinks/cloudtasks/identity sinks/port/port sinks/port/decode
- * link: sinks/port/cloudtasks sinks/base/bytes sinks/base/digest sinks/base/sha256
- * link: sinks/base/allocator
+ * link: sinks/cloudtasks/envelope sinks/cloudtasks/identity
  */
 #include "sinks/cloudtasks/envelope.h"
 

@@ -1,9 +1,6 @@
 /* The exactly-once writer of Cloud Tasks: identity, window, caps, and never a request.
  * link: sinks/cloudtasks/staged_writer sinks/cloudtasks/options sinks/cloudtasks/envelope
- * link: sinks/cloudtasks/identity sinks/cloudtasks/user_testkit
- * link: sinks/host_testkit sinks/retry sinks/port/port sinks/port/decode
- * link: sinks/port/status sinks/port/cloudtasks sinks/base/bytes sinks/base/digest
- * link: sinks/base/allocator sinks/base/units sinks/base/sha256
+ * link: sinks/cloudtasks/identity sinks/cloudtasks/user_testkit sinks/host_testkit
  */
 #include "sinks/cloudtasks/staged_writer.h"
 

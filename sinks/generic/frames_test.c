@@ -1,6 +1,5 @@
 /* The frames that the generic sinks leave in a checkpoint: what is written is read, and nothing else.
- * link: sinks/generic/unit_frame sinks/generic/buffered sinks/base/bytes sinks/base/digest
- * link: sinks/base/list sinks/base/allocator sinks/base/units sinks/base/err
+ * link: sinks/generic/unit_frame sinks/generic/buffered
  */
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"

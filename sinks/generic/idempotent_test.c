@@ -1,9 +1,7 @@
 /* The idempotent sink: when a batch leaves, what its verdicts do, order, pauses, entries that go alone,
  * barriers with and without state, the failure policy, and what a close leaves.
  * link: sinks/generic/idempotent sinks/generic/idempotent_writer sinks/generic/options
- * link: sinks/generic/buffered sinks/generic/user_testkit sinks/host_testkit sinks/parking sinks/retry
- * link: sinks/port/port sinks/port/decode sinks/port/status sinks/port/keyed sinks/base/bytes
- * link: sinks/base/digest sinks/base/list sinks/base/allocator sinks/base/units sinks/base/err
+ * link: sinks/generic/buffered sinks/generic/user_testkit sinks/host_testkit
  */
 #include "sinks/generic/idempotent.h"
 

@@ -1,9 +1,8 @@
 /* What the generic sinks refuse before the first request, and what they read.
  * link: sinks/generic/transactional sinks/generic/transactional_writer
- * link: sinks/generic/transactional_committer sinks/generic/idempotent sinks/generic/idempotent_writer
- * link: sinks/generic/options sinks/generic/unit_frame sinks/generic/buffered sinks/parking sinks/retry
- * link: sinks/port/table sinks/port/keyed sinks/port/port sinks/port/decode sinks/port/status
- * link: sinks/base/bytes sinks/base/digest sinks/base/list sinks/base/allocator sinks/base/units sinks/base/err
+ * link: sinks/generic/transactional_committer sinks/generic/idempotent
+ * link: sinks/generic/idempotent_writer sinks/generic/options sinks/generic/unit_frame
+ * link: sinks/generic/buffered
  */
 #include "sinks/base/test.h"
 #include "sinks/generic/idempotent.h"

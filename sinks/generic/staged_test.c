@@ -1,9 +1,7 @@
 /* generic-staged: envelopes leave at the barrier, are put by a commit until all are stored, and are
  * refused when their bytes are not what a writer made.
  * link: sinks/generic/staged_writer sinks/generic/staged_committer sinks/generic/generic_sinks
- * link: sinks/host_testkit sinks/retry sinks/port/port sinks/port/decode sinks/port/status
- * link: sinks/port/generic sinks/base/bytes sinks/base/digest sinks/base/list sinks/base/allocator
- * link: sinks/base/units sinks/base/err
+ * link: sinks/host_testkit
  */
 #include "sinks/generic/staged.h"
 

@@ -2,9 +2,7 @@
  * what fails, and what a close leaves.
  * link: sinks/generic/transactional sinks/generic/transactional_writer
  * link: sinks/generic/transactional_committer sinks/generic/options sinks/generic/unit_frame
- * link: sinks/generic/user_testkit sinks/host_testkit sinks/retry sinks/port/port sinks/port/decode
- * link: sinks/port/status sinks/port/table sinks/base/bytes sinks/base/digest sinks/base/list
- * link: sinks/base/allocator sinks/base/units sinks/base/err
+ * link: sinks/generic/user_testkit sinks/host_testkit
  */
 #include "sinks/generic/transactional.h"
 

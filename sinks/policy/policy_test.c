@@ -1,7 +1,5 @@
 /* The failure policies.
- * link: sinks/policy/plain sinks/policy/dead_letter sinks/host_testkit sinks/parking sinks/requests
- * link: sinks/retry sinks/port/port sinks/port/decode sinks/port/status sinks/port/generic
- * link: sinks/base/bytes sinks/base/digest sinks/base/list sinks/base/allocator sinks/base/units
+ * link: sinks/policy/plain sinks/policy/dead_letter sinks/host_testkit
  */
 #include "sinks/policy/policy.h"
 

@@ -1,6 +1,4 @@
 /* Decoding by the rules of https://protobuf.dev/programming-guides/encoding/ .
- * link: sinks/port/port sinks/port/decode
- * link: sinks/base/bytes sinks/base/digest sinks/base/allocator
  */
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"

@@ -1,6 +1,4 @@
 /* Messages by their field tables: bytes against the wire format, and everything that decoding refuses.
- * link: sinks/port/port sinks/port/decode sinks/port/status sinks/port/cloudtasks sinks/port/generic
- * link: sinks/port/table sinks/port/keyed sinks/base/bytes sinks/base/digest sinks/base/allocator
  */
 #include "sinks/port/port.h"
 

@@ -1,5 +1,4 @@
 /* Unrolled code against the table-driven code, on random and on damaged messages of Bigtable.
- * link: sinks/port/bigtable
  */
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"

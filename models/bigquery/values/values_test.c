@@ -1,6 +1,5 @@
 /* Values of every column type, from JSON and from protobuf. Expected values are written out from
  * BigQuery's documentation; tools/interop/bigquery compares with other people's libraries.
- * link: models/bigquery/values/row_json
  */
 #include "models/bigquery/values/binding.h"
 #include "models/bigquery/values/cell.h"

@@ -1,5 +1,5 @@
 /* Ranges of seeds, shards, durations: what is read, what is refused, and that shards partition.
- * link: scenarios/src/base/seeds sinks/base/bytes sinks/base/digest sinks/base/units
+ * link: scenarios/src/base/seeds
  */
 #include "scenarios/src/base/seeds.h"
 

@@ -1,6 +1,6 @@
 /* The built binary from outside: exit statuses, and that results do not depend on how they were
  * made. Runs in the root of the source tree.
- * link: binary scenarios/src/base/process scenarios/src/base/text sinks/base/bytes
+ * link: binary scenarios/src/base/process scenarios/src/base/text
  */
 #include "scenarios/src/base/process.h"
 #include "scenarios/src/base/text.h"

@@ -1,7 +1,7 @@
 /* explain from outside: what it says of a run is true when it is tried, and fits a screen.
  *
- * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process scenarios/src/base/text
- * link: sinks/base/bytes
+ * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process
+ * link: scenarios/src/base/text
  */
 #include "scenarios/src/base/workshop_testkit.h"
 #include "sinks/base/test.h"

@@ -1,8 +1,8 @@
 /* explore from outside: results do not depend on how the work is cut, a kill loses nothing, a frontier
  * that is not whole is refused, and a bug is found with the fewest choices.
  *
- * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process scenarios/src/base/text
- * link: sinks/base/bytes
+ * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process
+ * link: scenarios/src/base/text
  */
 #include "scenarios/src/base/workshop_testkit.h"
 #include "sinks/base/digest.h"

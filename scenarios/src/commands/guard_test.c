@@ -1,7 +1,7 @@
 /* A sink that crashes or hangs costs its own run: the sweep goes on, and the finding has a seed, a
  * tape and a last event. The sink is the template of new-sink with a bug written into it; where
  * there is no compiler the test is skipped.
- * link: binary scenarios/src/base/process scenarios/src/base/text sinks/base/bytes
+ * link: binary scenarios/src/base/process scenarios/src/base/text
  */
 #include "scenarios/src/base/process.h"
 #include "scenarios/src/base/text.h"

@@ -1,8 +1,8 @@
 /* The way of a user: install into a prefix, write a new sink elsewhere, build it by its own Makefile,
  * certify it, break it by one line.
  *
- * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process scenarios/src/base/text
- * link: sinks/base/bytes
+ * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process
+ * link: scenarios/src/base/text
  */
 #include "scenarios/src/base/workshop_testkit.h"
 #include "sinks/base/test.h"

@@ -2,8 +2,8 @@
  * and can be written anew. The changes are made to the tapes, which is the same as the other way
  * round.
  *
- * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process scenarios/src/base/text
- * link: sinks/base/bytes
+ * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process
+ * link: scenarios/src/base/text
  */
 #include "scenarios/src/base/workshop_testkit.h"
 #include "sinks/base/test.h"

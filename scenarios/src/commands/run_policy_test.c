@@ -1,8 +1,8 @@
 /* Sweeps by priority schedules, from outside: the same for any number of workers and shards, replayed by
  * seed with the policy and by tape without it.
  *
- * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process scenarios/src/base/text
- * link: sinks/base/bytes
+ * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process
+ * link: scenarios/src/base/text
  */
 #include "scenarios/src/base/workshop_testkit.h"
 #include "sinks/base/test.h"

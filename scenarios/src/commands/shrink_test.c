@@ -1,8 +1,8 @@
 /* shrink from outside: what it finds below a tape, what it keeps beside, its time box, and that a
  * search that was killed goes on as if nothing had been.
  *
- * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process scenarios/src/base/text
- * link: sinks/base/bytes
+ * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process
+ * link: scenarios/src/base/text
  */
 #include "scenarios/src/base/workshop_testkit.h"
 #include "sinks/base/test.h"

@@ -1,7 +1,8 @@
 /* No false pass and no false alarm, from the command line: what a verdict needs, which stored results
  * belong together, and what happens to the user's files.
  *
- * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process scenarios/src/base/text
+ * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process
+ * link: scenarios/src/base/text
  */
 #include "scenarios/src/base/workshop_testkit.h"
 #include "sinks/base/test.h"

@@ -1,7 +1,6 @@
 /* The moves of the tape fuzzer's mutator: each makes of a tape another one that names draws which were
  * offered.
- * link: scenarios/src/fuzz/tape_moves sim/tape/tape sim/tape/choice sim/tape/lane sim/arena sinks/base/bytes
- * link: sinks/base/allocator
+ * link: scenarios/src/fuzz/tape_moves
  */
 #include "scenarios/src/fuzz/tape_moves.h"
 

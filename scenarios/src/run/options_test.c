@@ -1,6 +1,5 @@
 /* The command line: what is read, and the one line that says why it was not.
- * link: scenarios/src/run/options scenarios/src/base/seeds scenarios/src/run/shard_auto sim/tape/fault sim/tape/choice sim/arena sim/tape/lane
- * link: sinks/base/allocator sinks/base/bytes sinks/base/digest sinks/base/units
+ * link: scenarios/src/run/options scenarios/src/base/seeds scenarios/src/run/shard_auto
  */
 #include "scenarios/src/run/options.h"
 

@@ -1,7 +1,7 @@
 /* Every command of docs/ci-gate.md works, and each step of its workflow.
  *
- * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process scenarios/src/base/text
- * link: sinks/base/bytes scenarios/src/tree_tests/document_testkit
+ * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process
+ * link: scenarios/src/base/text scenarios/src/tree_tests/document_testkit
  */
 #include "scenarios/src/base/workshop_testkit.h"
 #include "scenarios/src/tree_tests/document_testkit.h"

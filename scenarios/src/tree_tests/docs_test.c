@@ -1,8 +1,8 @@
 /* The manual says what the help says, and every command of docs/bring-your-own-sink.md and docs/gate.md
  * works.
  *
- * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process scenarios/src/base/text
- * link: sinks/base/bytes scenarios/src/tree_tests/document_testkit
+ * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process
+ * link: scenarios/src/base/text scenarios/src/tree_tests/document_testkit
  */
 #include "scenarios/src/base/workshop_testkit.h"
 #include "scenarios/src/tree_tests/document_testkit.h"

@@ -1,7 +1,7 @@
 /* tools/gates, which runs the steps of `make check-full`, with a stand-in for make.
  *
- * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process scenarios/src/base/text
- * link: sinks/base/bytes
+ * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process
+ * link: scenarios/src/base/text
  */
 #include "scenarios/src/base/workshop_testkit.h"
 #include "sinks/base/test.h"

@@ -1,5 +1,4 @@
 /* Regular expressions: RE2's own syntax by example, and the common part against the C library.
- * link: models/bigtable/regex models/scratch
  */
 #include "models/bigtable/regex.h"
 #include "sinks/base/digest.h"

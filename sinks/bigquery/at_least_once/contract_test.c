@@ -1,16 +1,14 @@
 /* The contract of a table whose rows change others (section 5.4).
  *
- * link: sinks/bigquery/at_least_once/at_least_once sinks/bigquery/at_least_once/at_least_once_writer sinks/bigquery/at_least_once/outlet
- * link: sinks/bigquery/at_least_once/change sinks/bigquery/destination_host sinks/bigquery/table_writer sinks/bigquery/table_set
- * link: sinks/bigquery/at_least_once/contract sinks/bigquery/table_caller sinks/base/sha256
- * link: sinks/bigquery/client/appender sinks/bigquery/client/append
- * link: sinks/bigquery/client/classify sinks/bigquery/options sinks/bigquery/client/appends_testkit sinks/bigquery/schema
- * link: sinks/bigquery/reconcile
- * link: sinks/generic/user_testkit sinks/host_testkit sinks/parking sinks/retry
- * link: sinks/port/port sinks/port/decode sinks/port/status sinks/port/bigquery
- * link: sinks/base/bytes sinks/base/digest sinks/base/list sinks/base/allocator sinks/base/units
- * link: sinks/base/err
- * link: sinks/bigquery/client/connection_pool sinks/bigquery/intake
+ * link: sinks/bigquery/at_least_once/at_least_once
+ * link: sinks/bigquery/at_least_once/at_least_once_writer sinks/bigquery/at_least_once/outlet
+ * link: sinks/bigquery/at_least_once/change sinks/bigquery/destination_host
+ * link: sinks/bigquery/table_writer sinks/bigquery/table_set sinks/bigquery/at_least_once/contract
+ * link: sinks/bigquery/table_caller sinks/bigquery/client/appender sinks/bigquery/client/append
+ * link: sinks/bigquery/client/classify sinks/bigquery/options
+ * link: sinks/bigquery/client/appends_testkit sinks/bigquery/schema sinks/bigquery/reconcile
+ * link: sinks/generic/user_testkit sinks/host_testkit sinks/bigquery/client/connection_pool
+ * link: sinks/bigquery/intake
  */
 #include "sinks/bigquery/at_least_once/contract.h"
 

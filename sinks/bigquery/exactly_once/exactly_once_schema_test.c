@@ -1,13 +1,12 @@
 /* The exactly-once sink when columns come: refreshes, and what a mismatch asks for (sections 4.2, 4.5, 4.7).
  * link: sinks/bigquery/exactly_once/exactly_once sinks/bigquery/exactly_once/exactly_once_writer
- * link: sinks/bigquery/exactly_once/exactly_once_committer sinks/bigquery/exactly_once/destination sinks/bigquery/client/appender
- * link: sinks/bigquery/destination_host sinks/bigquery/table_writer sinks/bigquery/table_set sinks/bigquery/table_caller sinks/bigquery/schema sinks/bigquery/reconcile
- * link: sinks/bigquery/client/append sinks/bigquery/client/classify sinks/bigquery/frames sinks/bigquery/options
- * link: sinks/bigquery/client/appends_testkit sinks/generic/user_testkit sinks/host_testkit sinks/parking
- * link: sinks/retry sinks/port/port sinks/port/decode sinks/port/status sinks/port/bigquery
- * link: sinks/base/bytes sinks/base/digest sinks/base/list sinks/base/allocator sinks/base/units
- * link: sinks/base/err
- * link: sinks/bigquery/client/connection_pool sinks/bigquery/intake
+ * link: sinks/bigquery/exactly_once/exactly_once_committer sinks/bigquery/exactly_once/destination
+ * link: sinks/bigquery/client/appender sinks/bigquery/destination_host sinks/bigquery/table_writer
+ * link: sinks/bigquery/table_set sinks/bigquery/table_caller sinks/bigquery/schema
+ * link: sinks/bigquery/reconcile sinks/bigquery/client/append sinks/bigquery/client/classify
+ * link: sinks/bigquery/frames sinks/bigquery/options sinks/bigquery/client/appends_testkit
+ * link: sinks/generic/user_testkit sinks/host_testkit sinks/bigquery/client/connection_pool
+ * link: sinks/bigquery/intake
  */
 #include "sinks/base/test.h"
 #include "sinks/bigquery/client/appends_testkit.h"

@@ -1,5 +1,5 @@
 /* What is written as Avro, as libavro reads it: a reader that has nothing to do with this one.
- * link: sinks/bigquery/file_loads/avro sinks/base/bytes sinks/base/err
+ * link: sinks/bigquery/file_loads/avro
  */
 #include "sinks/bigquery/file_loads/avro.h"
 

@@ -1,17 +1,16 @@
 /* The sink that writes by load jobs, half by half: what is staged under which names, which jobs a commit
  * finds, starts and attaches to, how a table is made ready, and that nothing is deleted before the end.
- * link: sinks/bigquery/file_loads/file_loads sinks/bigquery/file_loads/file_loads_writer sinks/bigquery/file_loads/file_loads_committer
- * link: sinks/bigquery/file_loads/file_loads_options sinks/bigquery/file_loads/staging sinks/bigquery/file_loads/plan
- * link: sinks/bigquery/file_loads/clean_up sinks/bigquery/file_loads/commit_waves sinks/bigquery/file_loads/commit_jobs
+ * link: sinks/bigquery/file_loads/file_loads sinks/bigquery/file_loads/file_loads_writer
+ * link: sinks/bigquery/file_loads/file_loads_committer
+ * link: sinks/bigquery/file_loads/file_loads_options sinks/bigquery/file_loads/staging
+ * link: sinks/bigquery/file_loads/plan sinks/bigquery/file_loads/clean_up
+ * link: sinks/bigquery/file_loads/commit_waves sinks/bigquery/file_loads/commit_jobs
  * link: sinks/bigquery/file_loads/commit_tables sinks/bigquery/file_loads/commit_locations
- * link: sinks/bigquery/file_loads/commit_requests sinks/bigquery/file_loads/plan_jobs sinks/bigquery/file_loads/plan_names
- * link: sinks/bigquery/file_loads/load_job sinks/bigquery/file_loads/load_table sinks/bigquery/frames sinks/bigquery/options
+ * link: sinks/bigquery/file_loads/commit_requests sinks/bigquery/file_loads/plan_jobs
+ * link: sinks/bigquery/file_loads/plan_names sinks/bigquery/file_loads/load_job
+ * link: sinks/bigquery/file_loads/load_table sinks/bigquery/frames sinks/bigquery/options
  * link: sinks/bigquery/schema sinks/bigquery/file_loads/avro sinks/bigquery/client/classify
- * link: sinks/generic/user_testkit sinks/host_testkit sinks/retry
- * link: sinks/port/port sinks/port/decode sinks/port/status sinks/port/bigquery sinks/port/storage
- * link: sinks/base/bytes sinks/base/digest sinks/base/list sinks/base/allocator sinks/base/units
- * link: sinks/base/err sinks/base/sha256
- * link: sinks/bigquery/intake
+ * link: sinks/generic/user_testkit sinks/host_testkit sinks/bigquery/intake
  */
 #include "sinks/bigquery/file_loads/file_loads.h"
 

@@ -1,7 +1,6 @@
 /* W1 against the reference results that any correct implementation must print. They depend on the
  * exact order of every event: on FIFO among equal due times, on what is cancelled, on each draw.
- * link: scenarios/src/commands/bench/w1 sim/sched sim/trace sim/arena sim/tape/choice sim/tape/lane
- * link: sinks/base/bytes sinks/base/units
+ * link: scenarios/src/commands/bench/w1
  */
 #include "scenarios/src/commands/bench/w1.h"
 

@@ -1,7 +1,6 @@
 /* X1 through the explorer: exactly as many states and transitions as are published, however the work
  * is cut, and a planted bug is seen.
- * link: scenarios/src/commands/bench/x1 sim/search/state_space sim/search/frontier sim/search/digest_set
- * link: sim/search/snapshot sim/arena sinks/base/allocator sinks/base/bytes sinks/base/digest
+ * link: scenarios/src/commands/bench/x1
  */
 #include "scenarios/src/commands/bench/x1.h"
 

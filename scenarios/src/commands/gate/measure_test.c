@@ -1,8 +1,7 @@
 /* What is read from a journal: instants per record, exact percentiles, throughput over whole
  * checkpoint intervals, and the lag curve. The journals are written by hand.
  *
- * link: scenarios/src/commands/gate/measure scenarios/src/base/text sim/history/journal sim/arena
- * link: sinks/base/bytes sinks/base/units
+ * link: scenarios/src/commands/gate/measure scenarios/src/base/text
  */
 #include "scenarios/src/commands/gate/measure.h"
 

@@ -1,7 +1,7 @@
 /* What the command mutants makes of what it builds and runs. Method: a source tree that is a mere
  * stand-in, whose make and tools/build-mutant write shell scripts for unit tests and binaries.
- * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process scenarios/src/base/text
- * link: sinks/base/bytes
+ * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process
+ * link: scenarios/src/base/text
  */
 #include "scenarios/src/base/workshop_testkit.h"
 #include "sinks/base/test.h"

@@ -1,5 +1,5 @@
 /* Answers that are known are given again, in their order, and to no other questions.
- * link: scenarios/src/run/search/answers scenarios/src/base/text sinks/base/bytes
+ * link: scenarios/src/run/search/answers scenarios/src/base/text
  */
 #include "scenarios/src/run/search/answers.h"
 

@@ -1,6 +1,5 @@
 /* What replay --only picks out of a journal.
- * link: scenarios/src/run/story/subject scenarios/src/base/seeds sim/tape/lane sinks/base/bytes sinks/base/digest
- * link: sinks/base/units
+ * link: scenarios/src/run/story/subject scenarios/src/base/seeds
  */
 #include "scenarios/src/run/story/subject.h"
 

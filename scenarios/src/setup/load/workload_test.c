@@ -1,9 +1,11 @@
 /* Records: generated ones are what the options say and nothing else, the user's own come through as
  * they stand in the file, and a bad line is named.
  *
- * link: scenarios/src/setup/load/workload scenarios/src/setup/load/workload_file scenarios/src/setup/load/record_index scenarios/src/setup/load/scenario_memory
- * link: scenarios/src/setup/load/record_file scenarios/src/setup/load/json_rows scenarios/src/setup/load/json_file
- * link: scenarios/src/base/text_file scenarios/src/setup/load/scenario_value sinks/base/bytes sinks/base/digest
+ * link: scenarios/src/setup/load/workload scenarios/src/setup/load/workload_file
+ * link: scenarios/src/setup/load/record_index scenarios/src/setup/load/scenario_memory
+ * link: scenarios/src/setup/load/record_file scenarios/src/setup/load/json_rows
+ * link: scenarios/src/setup/load/json_file scenarios/src/base/text_file
+ * link: scenarios/src/setup/load/scenario_value
  */
 #include "scenarios/src/setup/load/workload.h"
 

@@ -1,8 +1,8 @@
 /* Sinks that users bring and that are no good are told for what they are: tiny plugins, built with cc
  * in a temporary folder, each with one thing wrong.
  *
- * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process scenarios/src/base/text
- * link: sinks/base/bytes
+ * link: binary scenarios/src/base/workshop_testkit scenarios/src/base/process
+ * link: scenarios/src/base/text
  */
 #include "scenarios/src/base/workshop_testkit.h"
 #include "sinks/base/test.h"
