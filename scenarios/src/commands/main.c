@@ -15,14 +15,16 @@
 
 #define SWEEP_OPTIONS                                                                              \
     OPTION_JOBS, OPTION_HANG_AFTER, OPTION_SEEDS, OPTION_JSON, OPTION_OUT, OPTION_SHARD
-#define SELECTION_OPTIONS OPTION_PROFILE, OPTION_FLINK_CONFIG, OPTION_SINK, OPTION_WITHOUT_ORACLE
+#define SELECTION_OPTIONS                                                                          \
+    OPTION_PROFILE, OPTION_FLINK_CONFIG, OPTION_SINK, OPTION_CLASSPATH, OPTION_WITHOUT_ORACLE
 #define RUN_OPTIONS                                                                                \
     SWEEP_OPTIONS, SELECTION_OPTIONS, OPTION_FOR, OPTION_SEED_FROM, OPTION_STOP_AT, OPTION_POLICY, \
         OPTION_DEPTH, OPTION_JUNIT, OPTION_SARIF, OPTION_SUMMARY, OPTION_BASELINE, OPTION_PLOTS
 #define CHECK_OPTIONS                                                                              \
     SWEEP_OPTIONS, OPTION_RECORDS, OPTION_SCHEMA, OPTION_KEY, OPTION_SET, OPTION_FLINK_CONFIG,     \
         OPTION_PROFILE, OPTION_WITHOUT_ORACLE, OPTION_FOR, OPTION_SEED_FROM, OPTION_STOP_AT,       \
-        OPTION_JUNIT, OPTION_SARIF, OPTION_SUMMARY, OPTION_BASELINE
+        OPTION_JUNIT, OPTION_SARIF, OPTION_SUMMARY, OPTION_BASELINE, OPTION_WITHOUT,               \
+        OPTION_IGNORE_UNKNOWN_VALUES, OPTION_CLASSPATH
 #define SOURCE_OF_RUN                                                                              \
     OPTION_SEED, OPTION_TAPE, OPTION_FUZZ, OPTION_HANG_AFTER, OPTION_POLICY, OPTION_DEPTH
 #define REJUDGE_OPTIONS                                                                            \
@@ -30,7 +32,7 @@
         OPTION_WITHOUT_ORACLE, OPTION_HANG_AFTER
 #define REPLAY_OPTIONS                                                                             \
     SELECTION_OPTIONS, SOURCE_OF_RUN, OPTION_STRICT, OPTION_TRACE, OPTION_ONLY, OPTION_ORACLE,     \
-        OPTION_UNTIL, OPTION_BREAK, OPTION_PLOTS
+        OPTION_UNTIL, OPTION_BREAK, OPTION_PLOTS, OPTION_DEBUG_PORT
 #define DIGESTS_OPTIONS                                                                            \
     SELECTION_OPTIONS, OPTION_SEEDS, OPTION_TAPE, OPTION_HANG_AFTER, OPTION_UNTIL, OPTION_POLICY,  \
         OPTION_DEPTH, OPTION_ORACLE, OPTION_TRACE
@@ -54,7 +56,8 @@
 #define SERVE_OPTIONS                                                                              \
     JUDGING_OPTIONS, OPTION_SEED, OPTION_SEEDS, OPTION_FAULTS, OPTION_PROFILE, OPTION_HOST,        \
         OPTION_PORT, OPTION_HISTORY, OPTION_OUT, OPTION_ATTEMPTS, OPTION_NO_REDUCE,                \
-        OPTION_HANG_AFTER, OPTION_STALL_AFTER
+        OPTION_HANG_AFTER, OPTION_STALL_AFTER, OPTION_EXPLORE, OPTION_VIRTUAL_TIME,                \
+        OPTION_OFFLINE, OPTION_CREATE
 #define GATE_OPTIONS                                                                               \
     OPTION_JOBS, OPTION_HANG_AFTER, OPTION_SEEDS, OPTION_JSON, OPTION_OUT, OPTION_QUICK,           \
         OPTION_COSTS, OPTION_CELL, OPTION_PLOTS
@@ -212,7 +215,7 @@ static const struct command commands[] = {
      "write a small sink of your own to start from, with its Makefile and scenarios",
      1,
      1,
-     OPTIONS(OPTION_NAME),
+     OPTIONS(OPTION_NAME, OPTION_LANGUAGE),
      command_new_sink},
     {"bench",
      "[SCENARIO...]",

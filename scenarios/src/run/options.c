@@ -65,6 +65,8 @@ static const char *allowed_values(enum option_id id)
         return "A-B or A, decimal, A <= B, at most 2^40 seeds";
     case OPTION_PORT:
         return "a number from 0 to 65535";
+    case OPTION_DEBUG_PORT:
+        return "a number from 1 to 65535";
     case OPTION_STALL_AFTER:
     case OPTION_FOR:
     case OPTION_HANG_AFTER:
@@ -146,6 +148,14 @@ static const char *allowed_values(enum option_id id)
     case OPTION_RE_EXECUTE:
     case OPTION_COSTS:
     case OPTION_CELL:
+    case OPTION_WITHOUT:
+    case OPTION_IGNORE_UNKNOWN_VALUES:
+    case OPTION_CLASSPATH:
+    case OPTION_LANGUAGE:
+    case OPTION_EXPLORE:
+    case OPTION_VIRTUAL_TIME:
+    case OPTION_OFFLINE:
+    case OPTION_CREATE:
     case OPTION_COUNT:
         return "a value that is not empty";
     }
@@ -304,7 +314,21 @@ static bool take(struct options *options, enum option_id id, const char *value)
         return take_text(value, &options->costs);
     case OPTION_CELL:
         return take_text(value, &options->cell);
+    case OPTION_WITHOUT:
+        return take_text(value, &options->without);
+    case OPTION_CLASSPATH:
+        return take_text(value, &options->classpath);
+    case OPTION_LANGUAGE:
+        return take_text(value, &options->language);
+    case OPTION_CREATE:
+        return take_text(value, &options->create);
+    case OPTION_DEBUG_PORT:
+        return number_within(value, 1, UINT16_MAX, &options->debug_port);
     case OPTION_NONE:
+    case OPTION_IGNORE_UNKNOWN_VALUES:
+    case OPTION_EXPLORE:
+    case OPTION_VIRTUAL_TIME:
+    case OPTION_OFFLINE:
     case OPTION_STRICT:
     case OPTION_TRACE:
     case OPTION_ALLOW_UNJUDGED:

@@ -89,6 +89,11 @@ struct options {
     int64_t fail_under;  /* ns */
     const char *costs;
     const char *cell;
+    const char *without;
+    const char *classpath;
+    const char *language;
+    uint64_t debug_port;
+    const char *create;
 };
 
 static inline bool option_is_given(const struct options *options, enum option_id id)
