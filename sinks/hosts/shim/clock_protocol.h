@@ -1,0 +1,30 @@
+/* Between the shim and its parent, over a SOCK_SEQPACKET socket whose descriptor is in the variable
+ * SHIM_FD_VARIABLE. The shim sends a shim_idle whenever no thread of the process can run, first when
+ * start-up ends. The process then stands still until the parent sends a shim_time. */
+#ifndef SINKS_HOSTS_SHIM_CLOCK_PROTOCOL_H
+#define SINKS_HOSTS_SHIM_CLOCK_PROTOCOL_H
+
+#include <stdint.h>
+
+#define SHIM_FD_VARIABLE "SINKPROOF_CLOCK_FD"
+
+/* All times are in nanoseconds. The two clocks start at these values. */
+#define SHIM_MONOTONIC_START INT64_C(3600000000000)
+#define SHIM_WALL_START      INT64_C(1800000000000000000)
+#define SHIM_NEVER           INT64_MAX
+
+struct shim_idle {
+    int64_t next_deadline;        /* on the monotonic clock; SHIM_NEVER if no thread has one */
+    uint32_t thread_count;        /* alive */
+    uint32_t forced_switches;     /* so far: thread switches that depended on real time */
+    uint32_t refused_connections; /* so far: to addresses other than loopback */
+    uint32_t reserved;
+};
+
+struct shim_time {
+    int64_t monotonic;   /* never goes back */
+    int64_t wall_offset; /* the wall clock minus the monotonic clock */
+    uint64_t seed;       /* unless 0, random bytes start again from it */
+};
+
+#endif
