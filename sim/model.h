@@ -161,6 +161,9 @@ struct model_type {
     /* Prepare zeroed state; may schedule events. */
     void (*init)(void *state, const struct model_env *env);
     void (*handle)(void *state, const struct model_request *request, struct model_replies *replies);
+    /* A message of a stream that its fate refuses. It has no effect and gets no reply here, but what it
+     * says about its connection holds for the messages behind it. May be NULL. */
+    void (*see_refused)(void *state, const struct model_request *request);
     /* A background event of the model's own: what is the low byte it was scheduled with. */
     void (*event)(void *state, uint8_t what, uint64_t a, uint64_t b);
     /* Faults are over: end what was injected (pauses, outages); rules of the service go on. */

@@ -371,7 +371,9 @@ static void append_rows(struct bigquery *state,
     }
     if (code != PORT_OK) {
         bigquery_refuse(state, request, code, reason, replies);
-        if (code != PORT_INVALID_ARGUMENT && append->offset != NULL) {
+        if (reason == BIGQUERY_STREAM_FINALIZED) {
+            bigquery_explain_finalized(state, stream, replies);
+        } else if (code != PORT_INVALID_ARGUMENT && append->offset != NULL) {
             /* Google's Java client reads both numbers from this wording. */
             bigquery_explain(replies,
                              code == PORT_ALREADY_EXISTS ? "The offset is within stream, "
@@ -403,6 +405,7 @@ void bigquery_append(struct bigquery *state,
         return;
     }
     if (!fits(state, request)) {
+        bigquery_see_refused(state, request);
         bigquery_refuse(
             state, request, PORT_INVALID_ARGUMENT, BIGQUERY_STORAGE_ERROR_NONE, replies);
         bigquery_explain(replies, "AppendRows request is too large", (struct bytes){0});

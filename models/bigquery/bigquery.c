@@ -241,6 +241,12 @@ model_handle(void *memory, const struct model_request *request, struct model_rep
     UNREACHABLE();
 }
 
+static void model_see_refused(void *memory, const struct model_request *request)
+{
+    begin_step(memory);
+    bigquery_see_refused(memory, request);
+}
+
 /* Only jobs and idle connections go on by themselves: a stream is found to be over when it is asked for. */
 static void model_event(void *memory, uint8_t what, uint64_t a, uint64_t b)
 {
@@ -421,6 +427,7 @@ const struct model_type bigquery_model = {
     .state_size = sizeof(struct bigquery),
     .init = model_init,
     .handle = model_handle,
+    .see_refused = model_see_refused,
     .event = model_event,
     .heal = model_heal,
     .pending = model_pending,

@@ -132,12 +132,30 @@ static void attach(struct bigquery *state, struct connection *connection, struct
     meet(state, connection);
 }
 
+static struct connection *
+add_connection(struct bigquery *state, uint64_t number, struct stream *stream)
+{
+    struct arena *arena = state->env.world->arena;
+    struct connection *connection = arena_take_recycled(arena, sizeof(*connection));
+    *connection = (struct connection){
+        .number = number, .idle_event = SCHED_NONE, .scratch = {.arena = arena}};
+    *place_of(state, number) = connection;
+    list_push_back(&state->connections, &connection->link);
+    attach(state, connection, stream);
+    return connection;
+}
+
+static bool is_full(const struct bigquery *state)
+{
+    return state->connections.count >= bigquery_option(state, OPTION_CONNECTIONS);
+}
+
 static struct connection *open_connection(struct bigquery *state,
                                           const struct model_request *request,
                                           struct model_replies *replies)
 {
     const struct bigquery_append_rows_request *append = request->payload;
-    if (state->connections.count >= bigquery_option(state, OPTION_CONNECTIONS)) {
+    if (is_full(state)) {
         turn_away(state, PORT_RESOURCE_EXHAUSTED, request, replies);
         return NULL;
     }
@@ -150,14 +168,7 @@ static struct connection *open_connection(struct bigquery *state,
         turn_away(state, PORT_ABORTED, request, replies);
         return NULL;
     }
-    struct arena *arena = state->env.world->arena;
-    struct connection *connection = arena_take_recycled(arena, sizeof(*connection));
-    *connection = (struct connection){
-        .number = request->stream, .idle_event = SCHED_NONE, .scratch = {.arena = arena}};
-    *place_of(state, request->stream) = connection;
-    list_push_back(&state->connections, &connection->link);
-    attach(state, connection, stream);
-    return connection;
+    return add_connection(state, request->stream, stream);
 }
 
 /* Only default streams share a connection, and from then on each request names its own. False: refused. */
@@ -217,4 +228,32 @@ struct connection *bigquery_connect(struct bigquery *state,
     connection->used_at = world_now(state->env.world);
     watch_idle(state, connection);
     return connection;
+}
+
+/* BQW-10, BQW-18. */
+void bigquery_see_refused(struct bigquery *state, const struct model_request *request)
+{
+    const struct bigquery_append_rows_request *append = request->payload;
+    struct connection *connection = connection_of(state, request->stream);
+    struct stream *stream = append->write_stream.size == 0 && connection != NULL
+                                ? connection->stream
+                                : bigquery_stream_of(state, append->write_stream);
+    if (stream == NULL || !stream->table->exists) {
+        return;
+    }
+    if (connection == NULL) {
+        if (is_full(state) || is_fenced(state, stream, request)) {
+            return;
+        }
+        connection = add_connection(state, request->stream, stream);
+    } else if (stream != connection->stream) {
+        if (!stream->is_default || !connection->stream->is_default) {
+            return;
+        }
+        connection->is_multiplexed = true;
+        attach(state, connection, stream);
+    }
+    connection->used_at = world_now(state->env.world);
+    watch_idle(state, connection);
+    (void)bigquery_take_schema(state, connection, request);
 }

@@ -42,19 +42,72 @@ static void bqw_26_an_explicit_stream_shares_none(void **state)
     testkit_close(kit);
 }
 
-static void bqw_26_another_table_needs_its_own_schema(void **state)
+static void see_refused(struct testkit *kit, uint64_t connection, const char *stream)
 {
-    (void)state;
-    struct testkit *kit = two_tables();
+    const struct bigquery_proto_data data = {.writer_schema = &schema_of_rows};
+    const struct bigquery_append_rows_request append = {.write_stream = bytes_of_text(stream),
+                                                        .proto_rows = &data};
+    const struct model_request request = {.method = &bigquery_append_rows_method,
+                                          .payload = &append,
+                                          .stream = connection,
+                                          .kind = PORT_STREAM_SEND};
+    bigquery_model.see_refused(kit->state, &request);
+}
+
+static enum port_code
+append_without_schema(struct testkit *kit, uint64_t connection, const char *stream)
+{
     const struct bigquery_row row = {BYTES_LITERAL("\x0a\x01z")};
     const void *items[] = {&row};
     const struct bigquery_proto_rows rows = {{items, 1}};
     const struct bigquery_proto_data data = {.rows = &rows};
-    const struct bigquery_append_rows_request request = {.write_stream = BYTES_LITERAL(OTHER),
+    const struct bigquery_append_rows_request request = {.write_stream = bytes_of_text(stream),
                                                          .proto_rows = &data};
-    assert_int_equal(
-        testkit_stream(kit, CONNECTION, PORT_STREAM_SEND, &bigquery_append_rows_method, &request),
-        PORT_INVALID_ARGUMENT);
+    return testkit_stream(
+        kit, connection, PORT_STREAM_SEND, &bigquery_append_rows_method, &request);
+}
+
+static void bqw_26_another_table_needs_its_own_schema(void **state)
+{
+    (void)state;
+    struct testkit *kit = two_tables();
+    assert_int_equal(append_without_schema(kit, CONNECTION, OTHER), PORT_INVALID_ARGUMENT);
+    testkit_close(kit);
+}
+
+static void bqw_18_a_refused_request_still_names_stream_and_schema(void **state)
+{
+    (void)state;
+    struct testkit *kit = two_tables();
+    see_refused(kit, 2, DEFAULT);
+    assert_int_equal(visible(kit), 1);
+    assert_int_equal(append_without_schema(kit, 2, ""), PORT_OK);
+    see_refused(kit, 2, OTHER);
+    assert_int_equal(append_without_schema(kit, 2, OTHER), PORT_OK);
+    see_refused(kit, 3, TABLE "/streams/none");
+    assert_int_equal(append_without_schema(kit, 3, ""), PORT_NOT_FOUND);
+    testkit_close(kit);
+}
+
+static void bqw_19_an_oversized_request_still_names_stream_and_schema(void **state)
+{
+    (void)state;
+    struct testkit *kit = start_with(PROFILE_DOCUMENTED, "append_bytes_max", 40);
+    assert_int_equal(append(kit, DEFAULT, NO_OFFSET, "a"), PORT_INVALID_ARGUMENT);
+    assert_int_equal(append_without_schema(kit, CONNECTION, ""), PORT_OK);
+    assert_int_equal(visible(kit), 1);
+    testkit_close(kit);
+}
+
+static void bqw_33_the_observed_profile_refuses_without_a_draw(void **state)
+{
+    (void)state;
+    struct testkit *kit = start_with(PROFILE_OBSERVED, "flush_finalized", 0);
+    assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
+    assert_int_equal(append(kit, S1, 0, "a"), PORT_OK);
+    assert_int_equal(finalize(kit, S1), PORT_OK);
+    assert_int_equal(flush(kit, S1, 0), PORT_INVALID_ARGUMENT);
+    assert_int_equal(visible(kit), 0);
     testkit_close(kit);
 }
 
@@ -87,5 +140,8 @@ TEST_MAIN(connections,
           TEST(bqw_26_default_streams_share_a_connection_and_are_named_then),
           TEST(bqw_26_an_explicit_stream_shares_none),
           TEST(bqw_26_another_table_needs_its_own_schema),
+          TEST(bqw_18_a_refused_request_still_names_stream_and_schema),
+          TEST(bqw_19_an_oversized_request_still_names_stream_and_schema),
+          TEST(bqw_33_the_observed_profile_refuses_without_a_draw),
           TEST(bqw_49_an_hour_has_so_many_streams),
           TEST(bqw_50_a_connection_too_many_is_ended))

@@ -557,6 +557,10 @@ void bigquery_stream_commit(struct bigquery *state,
 /* When that was, in the state's answer; NULL: it is not committed. */
 const struct bigquery_timestamp *bigquery_commit_time(struct bigquery *state,
                                                       const struct stream *stream);
+/* Give the refusal of a call on a finalized stream BigQuery's own text. */
+void bigquery_explain_finalized(const struct bigquery *state,
+                                const struct stream *stream,
+                                struct model_replies *replies);
 void bigquery_touch(struct bigquery *state, struct stream *stream);
 void bigquery_show(struct bigquery *state,
                    struct stream *stream,
@@ -585,6 +589,9 @@ void bigquery_batch_commit(struct bigquery *state,
 struct connection *bigquery_connect(struct bigquery *state,
                                     const struct model_request *request,
                                     struct model_replies *replies);
+/* An append is refused before it is looked at. Its connection keeps the stream and the schema that it
+ * names, since later requests may leave both out. */
+void bigquery_see_refused(struct bigquery *state, const struct model_request *request);
 void bigquery_disconnect(struct bigquery *state, uint64_t number);
 void bigquery_idle_event(struct bigquery *state, uint64_t number);
 /* After a refusal that concerns no single row or offset, end the connection too, by reading (BQW-29). */

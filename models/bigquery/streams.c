@@ -375,13 +375,26 @@ static void flush_past_end(struct bigquery *state,
                     replies);
 }
 
-/* BQW-33. */
+void bigquery_explain_finalized(const struct bigquery *state,
+                                const struct stream *stream,
+                                struct model_replies *replies)
+{
+    bigquery_explain(replies,
+                     "Stream has been finalized and cannot be appended: ",
+                     world_resource_name(state->env.world, stream->resource));
+}
+
+/* BQW-33. Every measurement found the refusal, so under the observed profile it is no matter of chance. */
 static bool refuses_finalized(struct bigquery *state, const struct stream *stream)
 {
     if (!stream->finalized) {
         return false;
     }
     COVER(state->env.world, BIGQUERY_FLUSHED_FINALIZED);
+    if (bigquery_option(state, OPTION_FINALIZED) == 0 &&
+        state->env.world->fault->profile == PROFILE_OBSERVED) {
+        return true;
+    }
     return bigquery_reading(state, OPTION_FINALIZED, SITE_FINALIZED_READING) == FINALIZED_REFUSES;
 }
 
@@ -401,9 +414,15 @@ void bigquery_flush(struct bigquery *state,
             state, request, PORT_INVALID_ARGUMENT, BIGQUERY_INVALID_STREAM_TYPE, replies);
         return;
     }
-    if (flush->offset == NULL || flush->offset->value < 0 || refuses_finalized(state, stream)) {
+    if (flush->offset == NULL || flush->offset->value < 0) {
         bigquery_refuse(
             state, request, PORT_INVALID_ARGUMENT, BIGQUERY_STORAGE_ERROR_NONE, replies);
+        return;
+    }
+    if (refuses_finalized(state, stream)) {
+        bigquery_refuse(
+            state, request, PORT_INVALID_ARGUMENT, BIGQUERY_STORAGE_ERROR_NONE, replies);
+        bigquery_explain_finalized(state, stream, replies);
         return;
     }
     const uint64_t last = (uint64_t)flush->offset->value;

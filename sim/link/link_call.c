@@ -593,13 +593,9 @@ nanos link_leg(const struct link *link, const struct link_call *call)
 
 /* --- at the service ---------------------------------------------------------------------------- */
 
-void link_call_handle(struct link *link,
-                      const struct link_call *call,
-                      struct model_replies *replies)
+static struct model_request request_of(const struct link_call *call)
 {
-    const struct service *service = &link->world->services[call->service];
-    struct choice *choice = link->world->choice;
-    const struct model_request request = {
+    return (struct model_request){
         .request = call->request,
         .attempt = call->attempt,
         .sender = call->lane,
@@ -614,6 +610,15 @@ void link_call_handle(struct link *link,
         .is_disconnected = call->stream_or_null != NULL && call->stream_or_null->is_cut,
         .sender_method_or_null = call->method,
     };
+}
+
+void link_call_handle(struct link *link,
+                      const struct link_call *call,
+                      struct model_replies *replies)
+{
+    const struct service *service = &link->world->services[call->service];
+    struct choice *choice = link->world->choice;
+    const struct model_request request = request_of(call);
     replies->count = 0;
     replies->first_part = NULL;
     if (call->sender->forgotten) {
@@ -633,4 +638,11 @@ void link_call_refuse(struct link *link, const struct link_call *call)
     entry.code = call->fate.code;
     world_note(link->world, entry);
     COVER(link->world, LINK_REFUSED);
+    const struct service *service = &world->services[call->service];
+    if (call->kind == PORT_STREAM_SEND && service->type->see_refused != NULL) {
+        const struct model_request request = request_of(call);
+        choice_span(world->choice, SPAN_REQUEST, call->request);
+        service->type->see_refused(service->state, &request);
+        choice_span(world->choice, SPAN_NONE, 0);
+    }
 }
