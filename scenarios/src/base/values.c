@@ -206,6 +206,10 @@ bool values_match(struct text_pool *scratch, struct bytes expected, struct store
     if (is_too_deep(expected) || (!stored.is_raw && is_too_deep(stored.data))) {
         return bytes_equal(expected, stored.data);
     }
+    if (stored.is_numeric && span_is(expected, '"') &&
+        numbers_match(scratch, text_of(scratch, expected), text_of(scratch, stored.data))) {
+        return true;
+    }
     if (!stored.is_raw) {
         return json_matches(scratch, expected, stored.data);
     }

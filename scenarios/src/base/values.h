@@ -9,6 +9,7 @@
 struct stored_field {
     struct bytes data; /* JSON, unless is_raw */
     bool is_raw;       /* a cell or an attribute, which may be empty */
+    bool is_numeric;   /* its column holds numbers, so an expected string is read as one */
 };
 
 static inline bool stored_field_is_absent(struct stored_field field)

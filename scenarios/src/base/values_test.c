@@ -57,7 +57,7 @@ static void json_is_compared_by_value(void **state)
     }
 }
 
-#define CELL(literal) ((struct stored_field){BYTES_LITERAL(literal), true})
+#define CELL(literal) ((struct stored_field){.data = BYTES_LITERAL(literal), .is_raw = true})
 
 static void cells_may_be_text_or_binary(void **state)
 {

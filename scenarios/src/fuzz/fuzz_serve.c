@@ -77,7 +77,8 @@ static void play(struct backend *backend, struct bytes script, FILE *history)
         input.data = buffer_bytes(&data);
         struct client *client = &clients[input.call];
         if (input.kind == INPUT_OPEN || input.kind == INPUT_HTTP || input.kind == INPUT_CANCEL) {
-            *client = (struct client){{on_message, on_end}, input.kind != INPUT_CANCEL};
+            *client =
+                (struct client){{.message = on_message, .end = on_end}, input.kind != INPUT_CANCEL};
             input.peer_or_null = &client->peer;
         }
         history_write(history, &input, backend->calls.response_digest);

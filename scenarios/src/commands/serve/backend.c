@@ -278,7 +278,8 @@ struct backend *backend_create(json_t *json,
     backend->calls = (struct calls){.driver = &driver,
                                     .context = backend,
                                     .scratch = &backend->scratch,
-                                    .timeout_default = SECONDS(30)};
+                                    .timeout_default = SECONDS(30),
+                                    .digests_wording = true};
     calls_init(&backend->calls, &backend->allocator);
 
     struct scenario_fault fault;

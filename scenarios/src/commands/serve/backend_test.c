@@ -110,7 +110,7 @@ static uint32_t control(struct client *client, const char *action, const char *b
 /* With one setting beside --key id --guarantee exactly-once. */
 static void start(struct client *client, const char *key, const char *value, const char *expected)
 {
-    *client = (struct client){.peer = {on_message, on_end}};
+    *client = (struct client){.peer = {.message = on_message, .end = on_end}};
     client->settings = json_pack(
         "{s:{},s:s,s:s,s:s}", "scenario", "key", "id", "guarantee", "exactly-once", key, value);
     client->backend = backend_create(

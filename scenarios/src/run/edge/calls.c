@@ -16,6 +16,7 @@ struct call {
     const char *resource; /* of the last request that named one */
     uint64_t rest_context;
     bool is_rest;
+    bool has_deadline;
     bool is_on_link;
     bool is_half_closed;
 };
@@ -62,6 +63,7 @@ static struct call *create_call(struct calls *calls, const struct input *input)
                                                                            : input->number,
         .resource = "",
         .is_rest = input->kind == INPUT_HTTP,
+        .has_deadline = input->number != 0,
     };
     return call;
 }
@@ -89,20 +91,27 @@ static const char *intern(struct calls *calls, struct bytes name)
 
 /* --- responses --------------------------------------------------------------------------------- */
 
-static void
-fold_response(struct calls *calls, const struct call *call, uint32_t code, struct bytes data)
+static void fold_response(
+    struct calls *calls, const struct call *call, uint32_t code, struct bytes data, bool is_error)
 {
     /* Only what models answer counts: `judge` may be given other expectations than the server had. */
     if (call->route.method != NULL) {
-        const uint64_t digest = digest_fold(digest_fold(call->id, code), digest_bytes(data));
+        const uint64_t content = is_error && !calls->digests_wording ? 0 : digest_bytes(data);
+        const uint64_t digest = digest_fold(digest_fold(call->id, code), content);
         calls->response_digest = digest_fold(calls->response_digest, digest);
+        calls->success_count += !is_error;
     }
 }
 
 static void end_call(
     struct calls *calls, struct call *call, uint32_t code, struct bytes text, struct bytes details)
 {
-    fold_response(calls, call, code, details.size > 0 ? details : text);
+    fold_response(calls,
+                  call,
+                  code,
+                  details.size > 0 && !call->is_rest ? details : text,
+                  call->is_rest ? code >= service_http_status(PORT_INVALID_ARGUMENT)
+                                : code != PORT_OK);
     if (call->peer_or_null != NULL) {
         call->peer_or_null->end(call->peer_or_null, code, text, details);
     }
@@ -110,10 +119,14 @@ static void end_call(
 }
 
 /* Releases the body. */
-static void end_http(struct calls *calls, struct call *call, uint32_t status, json_t *body_or_null)
+static void end_http(struct calls *calls,
+                     struct call *call,
+                     uint32_t status,
+                     json_t *body_or_null,
+                     struct bytes headers)
 {
     char *text = body_or_null == NULL ? NULL : json_dumps(body_or_null, JSON_COMPACT);
-    end_call(calls, call, status, bytes_of_text(text == NULL ? "" : text), (struct bytes){0});
+    end_call(calls, call, status, bytes_of_text(text == NULL ? "" : text), headers);
     free(text);
     json_decref(body_or_null);
 }
@@ -127,7 +140,8 @@ static void refuse(struct calls *calls, struct call *call, enum port_code code, 
         end_http(calls,
                  call,
                  service_http_status(code),
-                 service_http_error(service_http_status(code), &status));
+                 service_http_error(service_http_status(code), &status),
+                 (struct bytes){0});
     } else {
         end_call(calls, call, code, status.message, (struct bytes){0});
     }
@@ -178,7 +192,7 @@ static void send_message(struct calls *calls,
     } else if (payload_or_null != NULL) {
         encoded = service_encode(calls->scratch, call->route.method->response, payload_or_null);
     }
-    fold_response(calls, call, PORT_CODE_NONE, encoded);
+    fold_response(calls, call, PORT_CODE_NONE, encoded, status->code != PORT_OK);
     if (call->peer_or_null != NULL) {
         call->peer_or_null->message(call->peer_or_null, encoded);
     }
@@ -205,9 +219,15 @@ void calls_answer(struct calls *calls, const struct port_answer *answer)
     call->is_on_link = false;
     if (call->is_rest) {
         uint32_t http_status = service_http_status((enum port_code)status.code);
-        json_t *body = served_services[call->route.service]->rest_response(
-            answer, &status, call->rest_context, &http_status);
-        end_http(calls, call, http_status, body);
+        const struct served_service *service = served_services[call->route.service];
+        json_t *body = service->rest_response(answer, &status, call->rest_context, &http_status);
+        end_http(calls,
+                 call,
+                 http_status,
+                 body,
+                 service->rest_headers == NULL
+                     ? ((struct bytes){0})
+                     : service->rest_headers(calls->scratch, answer, call->rest_context));
         return;
     }
     if (answer->kind == PORT_ANSWER && status.code == PORT_OK) {
@@ -217,6 +237,26 @@ void calls_answer(struct calls *calls, const struct port_answer *answer)
                                      ? ((struct bytes){0})
                                      : service_encode(calls->scratch, &rpc_status_message, &status);
     end_call(calls, call, (uint32_t)status.code, status.message, details);
+}
+
+void calls_answer_failing(struct calls *calls,
+                          const struct port_answer *answer,
+                          enum peer_failure failure)
+{
+    const struct call *call = pool_get(&calls->pool, handle_of(answer));
+    if (call->peer_or_null != NULL && answer->kind != PORT_STREAM_MESSAGE) {
+        call->peer_or_null->failure = (uint8_t)failure;
+    }
+    calls_answer(calls, answer);
+}
+
+void calls_end_all(struct calls *calls, const char *why)
+{
+    struct bytes key = {0};
+    pool_handle handle = POOL_NONE;
+    for (uint32_t cursor = 0; map_next(&calls->handles, &cursor, &key, &handle);) {
+        refuse(calls, pool_get(&calls->pool, handle), PORT_UNAVAILABLE, why);
+    }
 }
 
 /* --- requests ---------------------------------------------------------------------------------- */
@@ -251,6 +291,8 @@ send_request(struct calls *calls, struct call *call, const void *payload, struct
         .service = call->route.service,
         .resource = call->resource,
         .destination = intern(calls, service_destination(service, bytes_of_text(call->resource))),
+        .is_rest = call->is_rest,
+        .has_deadline = call->has_deadline,
     };
     if (method->kind == PORT_BIDI && !call->is_on_link) {
         send_envelope(calls, call, PORT_OPEN, payload, NULL);
@@ -352,14 +394,15 @@ static void take_http(struct calls *calls, struct call *call, struct bytes data)
     struct http_request request = {.verb = words_split(&data, '\n')};
     request.query = words_split(&data, '\n');
     request.path = words_split(&request.query, '?');
-    request.if_match = words_split(&data, '\n');
+    request.headers = words_split(&data, '\n');
+    request.if_match = words_split(&request.headers, '\r');
     request.body = data;
     const char *problem = NULL;
     json_t *body = calls->driver->control == NULL
                        ? NULL
                        : calls->driver->control(calls->context, &request, &problem);
     if (body != NULL) {
-        end_http(calls, call, service_http_status(PORT_OK), body);
+        end_http(calls, call, service_http_status(PORT_OK), body, (struct bytes){0});
     } else if (problem != NULL) {
         refuse(calls, call, PORT_INVALID_ARGUMENT, problem);
     } else if (!take_rest(calls, call, &request)) {

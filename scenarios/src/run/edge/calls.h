@@ -16,6 +16,8 @@ struct call_target {
     uint32_t service; /* index of served_services */
     const char *resource;
     const char *destination; /* the queue, table or topic of the resource */
+    bool is_rest;
+    bool has_deadline; /* of the client's own */
 };
 
 /* Who owns the link. No function may call back into the struct calls. */
@@ -39,9 +41,11 @@ struct calls {
     void *context;
     struct text_pool *scratch; /* the owner empties it between inputs */
     nanos timeout_default;     /* of a call that has none */
+    bool digests_wording;      /* as 0.2.0 did; otherwise only the code of an error counts */
     /* read */
     uint64_t response_digest;
-    bool is_over_limit; /* the allocator refused */
+    uint32_t success_count; /* of the responses in that digest; wraps around */
+    bool is_over_limit;     /* the allocator refused */
     /* private */
     struct map handles; /* by the id of the call */
     struct pool pool;
@@ -61,5 +65,13 @@ bool calls_awaits(const struct calls *calls, const struct port_answer *answer);
 
 /* Respond to the client. The call must be open. */
 void calls_answer(struct calls *calls, const struct port_answer *answer);
+
+/* The same, but if the answer ends the call, the transport fails in its place. */
+void calls_answer_failing(struct calls *calls,
+                          const struct port_answer *answer,
+                          enum peer_failure failure);
+
+/* End every open call with UNAVAILABLE. */
+void calls_end_all(struct calls *calls, const char *why);
 
 #endif

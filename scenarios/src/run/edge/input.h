@@ -11,18 +11,32 @@ enum input_kind {
     INPUT_OPEN,     /* a gRPC call; data: its path; number: its timeout in ns, or 0 */
     INPUT_MESSAGE,  /* data: one request */
     INPUT_HALF_CLOSE,
-    INPUT_CANCEL,  /* the client is gone; its peer is not called again */
-    INPUT_HTTP,    /* data: verb, target and If-Match, each ended by a newline, then the body */
+    INPUT_CANCEL, /* the client is gone; its peer is not called again */
+    /* data: verb, target and If-Match, each ended by a newline, then the body. Before its newline,
+     * If-Match may be followed by other headers, each as "\rname:value". */
+    INPUT_HTTP,
     INPUT_REFUSED, /* data: why the transport refused something, for the report */
     INPUT_END,     /* data: why the client did not finish; empty if it did */
     INPUT_KIND_COUNT,
 };
 
+/* How the transport fails instead of delivering the end of a call. */
+enum peer_failure {
+    PEER_INTACT = 0,
+    PEER_CLOSED,   /* the socket is closed, which ends all calls on it */
+    PEER_RESET,    /* gRPC: RST_STREAM with INTERNAL_ERROR */
+    PEER_GOAWAY,   /* gRPC: GOAWAY, and RST_STREAM with REFUSED_STREAM */
+    PEER_CUT_BODY, /* HTTP: the socket is closed in the middle of the body */
+    PEER_HTML,     /* HTTP: a proxy's 502 page */
+};
+
 /* Where the responses to a call go. Both callbacks only queue; `end` is the last one. */
 struct peer {
     void (*message)(struct peer *peer, struct bytes message);
-    /* gRPC: code, message and the encoded google.rpc.Status, if it has details. HTTP: status and body. */
+    /* gRPC: code, message and the encoded google.rpc.Status, if it has details. HTTP: status, body
+     * and further headers, each as "Name: value\n". */
     void (*end)(struct peer *peer, uint32_t code, struct bytes text, struct bytes details);
+    uint8_t failure; /* enum peer_failure; set before `end` is called */
 };
 
 struct input {

@@ -153,6 +153,17 @@ service_json_key(struct text_pool *scratch, struct bytes json, const char *field
     return key;
 }
 
+struct bytes service_http_header(const struct http_request *request, const char *name)
+{
+    for (struct bytes rest = request->headers; rest.size > 0;) {
+        struct bytes value = words_split(&rest, '\r');
+        if (words_equal(words_split(&value, ':'), name)) {
+            return value;
+        }
+    }
+    return (struct bytes){0};
+}
+
 /* From google/rpc/code.proto. */
 uint32_t service_http_status(enum port_code code)
 {

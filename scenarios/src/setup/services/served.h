@@ -31,6 +31,7 @@ struct http_request {
     struct bytes path;
     struct bytes query;
     struct bytes if_match;
+    struct bytes headers; /* read them with service_http_header */
     struct bytes body;
 };
 
@@ -52,10 +53,10 @@ enum served_updates {
 struct served_service {
     const struct model_type *model;
     const struct served_api *apis; /* ends with a zeroed one */
-    const char *host_variable;
+    const char *host_variable;     /* one name, or several separated by spaces */
     const char *host_prefix;
     const char *default_options;   /* of the model, as JSON */
-    const char *write_methods;     /* those that seeded faults hit, separated by spaces */
+    const char *write_methods;     /* those that store or commit records, separated by spaces */
     uint32_t destination_segments; /* of a resource name that name the queue, table or topic */
     /* A field of a stored record, or its payload if none is named. Empty if it has none. */
     struct bytes (*record_key)(struct text_pool *scratch,
@@ -66,7 +67,13 @@ struct served_service {
                                         struct bytes value,
                                         const char *field);
     enum served_updates updates;
+    /* PORT_CODE_BIT of each code besides UNAVAILABLE that all of Google's clients retry on a write
+     * by default. A client may give up after any other. */
+    uint32_t retried_codes;
     /* The following may be NULL. */
+    /* Further options of the model, as JSON, under which it answers as it did in 0.2.0. They apply
+     * to the histories of that release. */
+    const char *options_of_0_2;
     /* Where requests name only a database: the table of a resource in the journal. */
     struct bytes (*table_of)(struct bytes resource);
     /* What to report when a request has fields that the method's tables lack; NULL: nothing. */
@@ -81,6 +88,10 @@ struct served_service {
                              const struct rpc_status *status,
                              uint64_t context,
                              uint32_t *http_status);
+    /* Further headers of that response, each as "Name: value\n". A Location may be a path. */
+    struct bytes (*rest_headers)(struct text_pool *scratch,
+                                 const struct port_answer *answer,
+                                 uint64_t context);
 };
 
 enum {
@@ -126,6 +137,10 @@ service_json_field(struct text_pool *scratch, struct bytes json, const char *fie
 /* A record_key for a JSON object: a string's content, or the text of any other value. */
 struct bytes
 service_json_key(struct text_pool *scratch, struct bytes json, const char *field_or_null);
+
+/* The value of a header whose name, given in lower case, begins with "content-", "x-upload-" or
+ * "x-goog-upload-"; empty if the request has none. */
+struct bytes service_http_header(const struct http_request *request, const char *name);
 
 /* The HTTP status of a code, and the error body of Google's REST APIs. */
 uint32_t service_http_status(enum port_code code);

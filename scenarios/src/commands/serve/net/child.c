@@ -1,6 +1,8 @@
 /* Starts and ends the client's command. */
 #include "scenarios/src/commands/serve/net/child.h"
 
+#include "scenarios/src/base/words.h"
+
 #include <fcntl.h>
 #include <signal.h>
 #include <spawn.h>
@@ -15,10 +17,12 @@ struct lines child_variables(struct text_pool *pool, const char *endpoint)
     lines_add(&variables, pool, text_format(pool, "SINKPROOF_ENDPOINT=%s", endpoint));
     for (uint32_t i = 0; i < SERVED_COUNT; i++) {
         const struct served_service *service = served_services[i];
-        lines_add(
-            &variables,
-            pool,
-            text_format(pool, "%s=%s%s", service->host_variable, service->host_prefix, endpoint));
+        for (struct bytes names = bytes_of_text(service->host_variable); names.size > 0;) {
+            const char *name = text_copy(pool, words_split(&names, ' '));
+            lines_add(&variables,
+                      pool,
+                      text_format(pool, "%s=%s%s", name, service->host_prefix, endpoint));
+        }
     }
     return variables;
 }

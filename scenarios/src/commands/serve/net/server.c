@@ -88,6 +88,8 @@ static enum status start_listening(struct server *server)
             0;
     const int error = errno;
     server->listener = listener;
+    server->edge.is_loopback =
+        strncmp(host, "127.", strlen("127.")) == 0 || strcmp(host, "::1") == 0;
     server->endpoint = text_format(
         &server->texts, address->ai_family == AF_INET6 ? "[%s]:%s" : "%s:%s", host, port);
     freeaddrinfo(address);

@@ -223,11 +223,12 @@ call(const struct served *served, const char *path, bool compressed, struct byte
 static long
 post(const struct served *served, const char *path, const char *header, struct bytes body)
 {
-    const char *head = text_format(&served->workshop->texts,
-                                   "POST %s HTTP/1.1\r\nHost: x\r\n%sContent-Length: %zu\r\n\r\n",
-                                   path,
-                                   header,
-                                   body.size);
+    const char *head =
+        text_format(&served->workshop->texts,
+                    "POST %s HTTP/1.1\r\nHost: localhost\r\n%sContent-Length: %zu\r\n\r\n",
+                    path,
+                    header,
+                    body.size);
     const int client = connect_and_send(served, bytes_of_text(head));
     char line[sizeof("HTTP/1.1 200")] = "";
     put(client, body);
@@ -316,7 +317,8 @@ static void stalled_and_vanished_clients_are_dropped_but_idle_ones_are_not(void 
             connect_and_send(served, BYTES_LITERAL("\x16\x03\x01\x02 as TLS starts")),
             connect_and_send(served, BYTES_LITERAL("POST / HTTP/1.1\r\nHos")),
             connect_and_send(
-                served, BYTES_LITERAL("POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 9\r\n\r\n{")),
+                served,
+                BYTES_LITERAL("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n{")),
         };
         put_message(clients[0], false, 100, BYTES_LITERAL("cut"));
         for (size_t i = 0; i < ARRAY_COUNT(clients); i++) {

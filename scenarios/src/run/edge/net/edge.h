@@ -20,6 +20,7 @@ struct edge {
     void *context;
     nanos now; /* since the start */
     nanos stall_timeout;
+    bool is_loopback; /* then an HTTP request must be addressed to localhost or an IP address */
     uint64_t call_count;
     size_t buffered;
 };

@@ -22,6 +22,8 @@ struct grpc {
     struct list streams;
     bool has_frame;
     bool is_over_limit;
+    bool must_close;
+    bool must_go_away;
 };
 
 struct stream {
@@ -38,7 +40,7 @@ struct stream {
     struct buffer request; /* the message that is arriving, with its prefix */
     struct buffer responses;
     size_t responses_sent;
-    nghttp2_nv headers[6]; /* two headers, then the trailers */
+    nghttp2_nv headers[7]; /* two headers, then the trailers */
     size_t trailer_count;
     struct text_pool texts;
 };
@@ -106,7 +108,7 @@ static ssize_t read_responses(nghttp2_session *session,
     }
     edge_release(grpc->edge, &stream->responses);
     stream->responses_sent = 0;
-    if (!stream->has_ended) {
+    if (!stream->has_ended || stream->peer.failure != PEER_INTACT) {
         return size == 0 ? NGHTTP2_ERR_DEFERRED : (ssize_t)size;
     }
     *flags |= NGHTTP2_DATA_FLAG_EOF | NGHTTP2_DATA_FLAG_NO_END_STREAM;
@@ -153,19 +155,37 @@ static void add_trailer(struct stream *stream, const char *name, const char *val
     stream->headers[HEADER_COUNT + stream->trailer_count++] = header(name, value);
 }
 
-/* Spanner's clients look for a RetryInfo in a trailer of its own. */
+/* Spanner's clients look for these two details in trailers of their own. */
 static void add_details(struct stream *stream, struct bytes details)
 {
+    static const char *const trailers[][2] = {
+        {"type.googleapis.com/google.rpc.RetryInfo", "google.rpc.retryinfo-bin"},
+        {"type.googleapis.com/google.rpc.ResourceInfo", "google.rpc.resourceinfo-bin"},
+    };
     const struct rpc_status *status = service_parse(&stream->texts, &rpc_status_message, details);
     add_trailer(stream, "grpc-status-details-bin", base64_encoded(&stream->texts, details));
-    for (uint32_t i = 0; status != NULL && i < status->details.count; i++) {
-        const struct proto_any *detail = status->details.items[i];
-        if (words_equal(detail->type_url, "type.googleapis.com/google.rpc.RetryInfo")) {
-            add_trailer(
-                stream, "google.rpc.retryinfo-bin", base64_encoded(&stream->texts, detail->value));
-            return;
+    for (size_t kind = 0; status != NULL && kind < ARRAY_COUNT(trailers); kind++) {
+        for (uint32_t i = 0; i < status->details.count; i++) {
+            const struct proto_any *detail = status->details.items[i];
+            if (words_equal(detail->type_url, trailers[kind][0])) {
+                add_trailer(
+                    stream, trailers[kind][1], base64_encoded(&stream->texts, detail->value));
+                break;
+            }
         }
     }
+}
+
+static void fail_stream(struct stream *stream)
+{
+    struct grpc *grpc = stream->grpc;
+    const bool goes_away = stream->peer.failure == PEER_GOAWAY;
+    grpc->must_close |= stream->peer.failure == PEER_CLOSED;
+    grpc->must_go_away |= goes_away;
+    (void)nghttp2_submit_rst_stream(grpc->session,
+                                    NGHTTP2_FLAG_NONE,
+                                    stream->id,
+                                    goes_away ? NGHTTP2_REFUSED_STREAM : NGHTTP2_INTERNAL_ERROR);
 }
 
 static void queue_end(struct peer *peer, uint32_t code, struct bytes text, struct bytes details)
@@ -173,6 +193,10 @@ static void queue_end(struct peer *peer, uint32_t code, struct bytes text, struc
     struct stream *stream = LIST_ITEM(peer, struct stream, peer);
     CHECK(!stream->has_ended);
     stream->has_ended = true;
+    if (peer->failure != PEER_INTACT) {
+        fail_stream(stream);
+        return;
+    }
     add_trailer(stream,
                 "grpc-status",
                 code == PORT_OK ? "0" : text_format(&stream->texts, "%" PRIu32, code));
@@ -309,7 +333,7 @@ static int on_begin_headers(nghttp2_session *session, const nghttp2_frame *frame
         return 0;
     }
     struct stream *stream = memory_take(sizeof(*stream));
-    stream->peer = (struct peer){queue_message, queue_end};
+    stream->peer = (struct peer){.message = queue_message, .end = queue_end};
     stream->grpc = grpc;
     stream->id = frame->hd.stream_id;
     list_push_back(&grpc->streams, &stream->link);
@@ -428,6 +452,19 @@ bool grpc_receive(struct grpc *grpc, struct bytes data)
 
 bool grpc_send(struct grpc *grpc, struct buffer *output)
 {
+    if (grpc->must_close) {
+        return false;
+    }
+    if (grpc->must_go_away) {
+        /* Only now is it known which calls were taken: clients repeat those above the last id. */
+        grpc->must_go_away = false;
+        (void)nghttp2_submit_goaway(grpc->session,
+                                    NGHTTP2_FLAG_NONE,
+                                    nghttp2_session_get_last_proc_stream_id(grpc->session),
+                                    NGHTTP2_NO_ERROR,
+                                    NULL,
+                                    0);
+    }
     ssize_t size = 1;
     while (size > 0 && output->size < SEND_BATCH_SIZE && !grpc->is_over_limit) {
         const uint8_t *data = NULL;

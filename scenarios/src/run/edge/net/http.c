@@ -1,14 +1,21 @@
 /* Collects a request with libmicrohttpd and suspends its connection until the backend responds. */
 #include "scenarios/src/run/edge/net/http.h"
 
+#include "scenarios/src/base/words.h"
 #include "scenarios/src/run/edge/net/mhd.h"
 #include "scenarios/src/setup/services/served.h"
 #include "sinks/base/list.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <strings.h>
 #include <sys/socket.h>
 #include <unistd.h>
+
+#define CUT_BLOCK_SIZE 4096u
+#define PROXY_PAGE                                                                                 \
+    "<!DOCTYPE html>\n<html lang=en><title>Error 502 (Server Error)</title>\n"                     \
+    "<p>The server encountered a temporary error and could not complete your request.</html>\n"
 
 struct http {
     struct edge *edge;
@@ -27,6 +34,7 @@ struct exchange {
     struct buffer target; /* with its query, not decoded */
     struct buffer body;
     struct buffer response;
+    struct buffer response_headers;
     uint64_t call;
     uint32_t status; /* 0 until there is a response */
     bool has_headers;
@@ -35,9 +43,14 @@ struct exchange {
 
 static void queue_end(struct peer *peer, uint32_t status, struct bytes text, struct bytes details)
 {
-    (void)details;
     struct exchange *exchange = LIST_ITEM(peer, struct exchange, peer);
     struct http *http = exchange->http;
+    if (peer->failure == PEER_HTML) {
+        status = MHD_HTTP_BAD_GATEWAY;
+        text = BYTES_LITERAL(PROXY_PAGE);
+    } else {
+        buffer_append(&exchange->response_headers, details);
+    }
     exchange->status =
         edge_buffer(http->edge, &exchange->response, text) ? status : MHD_HTTP_INSUFFICIENT_STORAGE;
     http->sending_count++;
@@ -74,6 +87,35 @@ static void append_line(struct buffer *buffer, struct bytes line)
     buffer_append(buffer, BYTES_LITERAL("\n"));
 }
 
+/* Credentials and the like stay out of histories. */
+static enum MHD_Result
+append_header(void *data, enum MHD_ValueKind kind, const char *name, const char *value)
+{
+    static const char *const kept[] = {"content-", "x-upload-", "x-goog-upload-"};
+    (void)kind;
+    for (size_t i = 0; value != NULL && i < ARRAY_COUNT(kept); i++) {
+        if (strncasecmp(name, kept[i], strlen(kept[i])) == 0) {
+            *BUFFER_ADD(data, char) = '\r';
+            for (const char *at = name; *at != '\0'; at++) {
+                *BUFFER_ADD(data, char) = (char)tolower((unsigned char)*at);
+            }
+            *BUFFER_ADD(data, char) = ':';
+            buffer_append(data, bytes_of_text(value));
+        }
+    }
+    return MHD_YES;
+}
+
+/* A web page whose name resolves to loopback sends no Origin with its reads, but names its host. */
+static bool names_foreign_host(const struct exchange *exchange)
+{
+    const char *host = header(exchange, "Host", "");
+    const size_t size = strcspn(host, ":");
+    const bool is_address = host[0] == '[' || strspn(host, "0123456789.") == size;
+    return exchange->http->edge->is_loopback && !is_address &&
+           (size != strlen("localhost") || strncasecmp(host, "localhost", size) != 0);
+}
+
 /* Google's Java client compresses bodies, and sends PATCH as a POST with an override. */
 static void forward(struct exchange *exchange, const char *verb)
 {
@@ -82,7 +124,10 @@ static void forward(struct exchange *exchange, const char *verb)
     enum err err = ERR_OK;
     append_line(&data, bytes_of_text(header(exchange, "X-HTTP-Method-Override", verb)));
     append_line(&data, buffer_bytes(&exchange->target));
-    append_line(&data, bytes_of_text(header(exchange, "If-Match", "")));
+    buffer_append(&data, bytes_of_text(header(exchange, "If-Match", "")));
+    (void)exchange->http->mhd.get_connection_values(
+        exchange->connection, MHD_HEADER_KIND, append_header, &data);
+    buffer_append(&data, BYTES_LITERAL("\n"));
     if (exchange->body.size == 0 ||
         strcasecmp(header(exchange, "Content-Encoding", "identity"), "identity") == 0) {
         buffer_append(&data, buffer_bytes(&exchange->body));
@@ -92,6 +137,10 @@ static void forward(struct exchange *exchange, const char *verb)
     if (header(exchange, "Origin", NULL) != NULL) {
         /* Any web page that the user has open can post to loopback. */
         refuse(exchange, MHD_HTTP_FORBIDDEN, "requests from web pages are not accepted");
+    } else if (names_foreign_host(exchange)) {
+        refuse(exchange,
+               MHD_HTTP_FORBIDDEN,
+               "on loopback, the Host header must be localhost or an IP address");
     } else if (err == ERR_LIMIT) {
         refuse(exchange, MHD_HTTP_CONTENT_TOO_LARGE, EDGE_TOO_LARGE);
     } else if (err != ERR_OK) {
@@ -107,15 +156,59 @@ static void forward(struct exchange *exchange, const char *verb)
     buffer_fini(&data);
 }
 
+static ssize_t read_first_half(void *context, uint64_t position, char *place, size_t room)
+{
+    const struct exchange *exchange = context;
+    const size_t left = exchange->response.size / 2 - (size_t)position;
+    const size_t size = left < room ? left : room;
+    if (size == 0) {
+        return MHD_CONTENT_READER_END_WITH_ERROR;
+    }
+    memcpy(place, exchange->response.data + position, size);
+    return (ssize_t)size;
+}
+
+static void add_headers(const struct exchange *exchange, struct MHD_Response *response)
+{
+    const struct mhd *mhd = &exchange->http->mhd;
+    struct text_pool texts = {0};
+    (void)mhd->add_response_header(response,
+                                   "Content-Type",
+                                   exchange->peer.failure == PEER_HTML
+                                       ? "text/html; charset=UTF-8"
+                                       : "application/json; charset=UTF-8");
+    for (struct bytes rest = buffer_bytes(&exchange->response_headers); rest.size > 0;) {
+        struct bytes line = words_split(&rest, '\n');
+        const char *name = text_copy(&texts, words_split(&line, ':'));
+        (void)words_skip(&line, " ");
+        const char *value = text_copy(&texts, line);
+        if (strcmp(name, "Location") == 0 && value[0] == '/') {
+            value =
+                text_format(&texts, "http://%s%s", header(exchange, "Host", "localhost"), value);
+        }
+        (void)mhd->add_response_header(response, name, value);
+    }
+    text_pool_fini(&texts);
+}
+
 static enum MHD_Result send_response(struct exchange *exchange)
 {
     const struct mhd *mhd = &exchange->http->mhd;
-    struct MHD_Response *response = mhd->create_response_from_buffer(
-        exchange->response.size, exchange->response.data, MHD_RESPMEM_PERSISTENT);
+    const size_t size = exchange->response.size;
+    if (exchange->peer.failure == PEER_CLOSED) {
+        (void)edge_flush(exchange->http->edge);
+        return MHD_NO;
+    }
+    struct MHD_Response *response = exchange->peer.failure == PEER_CUT_BODY
+                                        ? mhd->create_response_from_callback(
+                                              size, CUT_BLOCK_SIZE, read_first_half, exchange, NULL)
+                                        : mhd->create_response_from_buffer(size,
+                                                                           exchange->response.data,
+                                                                           MHD_RESPMEM_PERSISTENT);
     if (response == NULL) {
         return MHD_NO;
     }
-    (void)mhd->add_response_header(response, "Content-Type", "application/json; charset=UTF-8");
+    add_headers(exchange, response);
     const enum MHD_Result result =
         edge_flush(exchange->http->edge)
             ? mhd->queue_response(exchange->connection, exchange->status, response)
@@ -192,6 +285,7 @@ static void on_completed(void *context,
         edge_release(http->edge, &exchange->body);
         edge_release(http->edge, &exchange->response);
         buffer_fini(&exchange->target);
+        buffer_fini(&exchange->response_headers);
         free(exchange);
         *state = NULL;
     }

@@ -18,14 +18,14 @@ record_field(struct text_pool *scratch, struct bytes value, const char *field)
 {
     const struct bigtable_entry *entry = service_parse(scratch, &bigtable_entry_message, value);
     if (entry != NULL && strcmp(field, "row_key") == 0) {
-        return (struct stored_field){entry->row_key, true};
+        return (struct stored_field){.data = entry->row_key, .is_raw = true};
     }
     for (uint32_t i = entry == NULL ? 0 : entry->mutations.count; i > 0; i--) {
         const struct bigtable_mutation *mutation = entry->mutations.items[i - 1];
         const struct bigtable_set_cell *set = mutation->set_cell;
         const struct bigtable_delete_from_column *deleted = mutation->delete_from_column;
         if (set != NULL && is_column(set->family_name, set->column_qualifier, field)) {
-            return (struct stored_field){set->value, true};
+            return (struct stored_field){.data = set->value, .is_raw = true};
         }
         if (deleted != NULL && is_column(deleted->family_name, deleted->column_qualifier, field)) {
             return (struct stored_field){.data = BYTES_LITERAL("null")};

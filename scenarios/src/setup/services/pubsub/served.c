@@ -34,7 +34,7 @@ record_field(struct text_pool *scratch, struct bytes value, const char *field)
     const struct pubsub_message *message = service_parse(scratch, &pubsub_message_message, value);
     CHECK(message != NULL);
     const struct bytes *attribute = attribute_of(message, field);
-    return attribute != NULL ? (struct stored_field){*attribute, true}
+    return attribute != NULL ? (struct stored_field){.data = *attribute, .is_raw = true}
                              : service_json_field(scratch, message->data, field);
 }
 
