@@ -1,0 +1,54 @@
+/* For each function NAME of calls.def, shim_NAME is the replacement, exported as NAME, and REAL(NAME)
+ * is the C library's. Code in the shim never calls such a function by its plain name. */
+#ifndef SINKS_HOSTS_SHIM_CALLS_H
+#define SINKS_HOSTS_SHIM_CALLS_H
+
+#include <netdb.h>
+#include <poll.h>
+#include <pthread.h>
+#include <semaphore.h>
+#include <signal.h>
+#include <sys/epoll.h>
+#include <sys/eventfd.h>
+#include <sys/select.h>
+#include <sys/socket.h>
+#include <sys/time.h>
+#include <sys/uio.h>
+#include <time.h>
+#include <unistd.h>
+
+#define EXPORTED __attribute__((visibility("default")))
+
+#define CALL(result, name, parameters)                                                             \
+    typedef result name##_function parameters;                                                     \
+    EXPORTED name##_function shim_##name __asm__(#name);
+#include "sinks/hosts/shim/calls.def"
+#undef CALL
+
+enum call {
+#define CALL(result, name, parameters) CALL_##name,
+#include "sinks/hosts/shim/calls.def"
+#undef CALL
+    CALL_COUNT
+};
+
+typedef void any_function(void);
+
+#define REAL(name) ((name##_function *)calls_real(CALL_##name))
+
+any_function *calls_real(enum call call);
+
+/* Look up every function now, because the dynamic linker's lock is not safe to take later. */
+void calls_resolve(void);
+
+/* For struct iovec and struct msghdr, which have no const variant. */
+static inline void *without_const(const void *pointer)
+{
+    const union {
+        const void *in;
+        void *out;
+    } cast = {pointer};
+    return cast.out;
+}
+
+#endif

@@ -1,0 +1,149 @@
+#include "sinks/hosts/shim/clocks.h"
+
+#include "sinks/hosts/shim/calls.h"
+#include "sinks/hosts/shim/hotspot.h"
+#include "sinks/hosts/shim/scheduler.h"
+
+#include <errno.h>
+
+#define MICROSECOND INT64_C(1000)
+/* Runtimes express "for ever" as a long timeout: HotSpot's is three years. */
+#define TIMEOUT_MAX (SECOND * 365 * 24 * 3600)
+
+int64_t clocks_nanoseconds(struct timespec time)
+{
+    if (time.tv_sec < 0) {
+        return 0;
+    }
+    return time.tv_sec >= SHIM_NEVER / SECOND ? SHIM_NEVER : time.tv_sec * SECOND + time.tv_nsec;
+}
+
+struct timespec clocks_timespec(int64_t nanoseconds)
+{
+    return (struct timespec){.tv_sec = nanoseconds / SECOND, .tv_nsec = nanoseconds % SECOND};
+}
+
+static int64_t deadline_after(int64_t span)
+{
+    return span > TIMEOUT_MAX ? SHIM_NEVER : scheduler_now() + span;
+}
+
+static int64_t read_clock(clockid_t clock)
+{
+    const bool is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE ||
+                         clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
+    return scheduler_now() + (is_wall ? scheduler_wall_offset() : 0);
+}
+
+int64_t clocks_deadline_after(const struct timespec *span_or_null)
+{
+    return span_or_null == NULL ? SHIM_NEVER : deadline_after(clocks_nanoseconds(*span_or_null));
+}
+
+int64_t clocks_deadline_after_ms(int milliseconds)
+{
+    return milliseconds < 0 ? SHIM_NEVER : deadline_after(milliseconds * MILLISECOND);
+}
+
+int64_t clocks_deadline_at(clockid_t clock, const struct timespec *instant_or_null)
+{
+    if (instant_or_null == NULL) {
+        return SHIM_NEVER;
+    }
+    return deadline_after(clocks_nanoseconds(*instant_or_null) - read_clock(clock));
+}
+
+static bool is_virtual(clockid_t clock)
+{
+    return scheduler_is_active() && clock >= 0 && clock != CLOCK_PROCESS_CPUTIME_ID &&
+           clock != CLOCK_THREAD_CPUTIME_ID;
+}
+
+int shim_clock_gettime(clockid_t clock, struct timespec *time)
+{
+    if (!is_virtual(clock)) {
+        return REAL(clock_gettime)(clock, time);
+    }
+    int64_t drift = 0;
+    if (self != NULL && self->role == ROLE_APPLICATION) {
+        scheduler_spin(SPIN_CLOCK_READ);
+    } else if (self != NULL) {
+        /* HotSpot's handshakes spin until the clock has moved. */
+        drift = MICROSECOND * self->clock_reads++;
+    }
+    *time = clocks_timespec(read_clock(clock) + drift);
+    return 0;
+}
+
+int shim_gettimeofday(struct timeval *time, void *zone)
+{
+    if (!scheduler_is_active() || time == NULL) {
+        return REAL(gettimeofday)(time, zone);
+    }
+    struct timespec now;
+    shim_clock_gettime(CLOCK_REALTIME, &now);
+    *time = (struct timeval){.tv_sec = now.tv_sec, .tv_usec = now.tv_nsec / MICROSECOND};
+    return zone != NULL ? REAL(gettimeofday)(&(struct timeval){0}, zone) : 0;
+}
+
+time_t shim_time(time_t *result)
+{
+    struct timespec now;
+    shim_clock_gettime(CLOCK_REALTIME, &now);
+    if (result != NULL) {
+        *result = now.tv_sec;
+    }
+    return now.tv_sec;
+}
+
+int shim_timespec_get(struct timespec *time, int base)
+{
+    return base == TIME_UTC && shim_clock_gettime(CLOCK_REALTIME, time) == 0 ? base : 0;
+}
+
+int shim_clock_nanosleep(clockid_t clock,
+                         int flags,
+                         const struct timespec *time,
+                         struct timespec *rest)
+{
+    if (self == NULL || !is_virtual(clock)) {
+        return REAL(clock_nanosleep)(clock, flags, time, rest);
+    }
+    if (time->tv_sec < 0 || time->tv_nsec < 0 || time->tv_nsec >= SECOND) {
+        return EINVAL;
+    }
+    scheduler_sleep((flags & TIMER_ABSTIME) != 0 ? clocks_deadline_at(clock, time)
+                                                 : clocks_deadline_after(time));
+    return 0;
+}
+
+int shim_nanosleep(const struct timespec *span, struct timespec *rest)
+{
+    /* HotSpot's spin loops back off with short sleeps, which must end while the clock stands
+     * still. Thread.sleep does not come here. */
+    if (self != NULL && hotspot_is_running() && clocks_nanoseconds(*span) <= MILLISECOND) {
+        scheduler_yield(true);
+        const struct timespec pause = {.tv_nsec = 10 * MICROSECOND};
+        return self->role == ROLE_APPLICATION ? 0 : REAL(nanosleep)(&pause, NULL);
+    }
+    const int error = shim_clock_nanosleep(CLOCK_MONOTONIC, 0, span, rest);
+    if (error != 0) {
+        errno = error;
+    }
+    return error != 0 ? -1 : 0;
+}
+
+int shim_usleep(useconds_t microseconds)
+{
+    const struct timespec span = clocks_timespec(microseconds * MICROSECOND);
+    return shim_nanosleep(&span, NULL);
+}
+
+unsigned shim_sleep(unsigned seconds)
+{
+    if (self == NULL) {
+        return REAL(sleep)(seconds);
+    }
+    scheduler_sleep(deadline_after(seconds * SECOND));
+    return 0;
+}

@@ -1,0 +1,16 @@
+/* Virtual clocks and sleeps. A deadline is an instant on the monotonic clock, or SHIM_NEVER. */
+#ifndef SINKS_HOSTS_SHIM_CLOCKS_H
+#define SINKS_HOSTS_SHIM_CLOCKS_H
+
+#include <stdint.h>
+#include <time.h>
+
+int64_t clocks_nanoseconds(struct timespec time);
+struct timespec clocks_timespec(int64_t nanoseconds);
+
+/* NULL and a negative number of milliseconds mean no deadline. */
+int64_t clocks_deadline_after(const struct timespec *span_or_null);
+int64_t clocks_deadline_after_ms(int milliseconds);
+int64_t clocks_deadline_at(clockid_t clock, const struct timespec *instant_or_null);
+
+#endif

@@ -1,0 +1,18 @@
+/* What the shim knows about the HotSpot JVM. */
+#ifndef SINKS_HOSTS_SHIM_HOTSPOT_H
+#define SINKS_HOSTS_SHIM_HOTSPOT_H
+
+#include "sinks/hosts/shim/scheduler.h"
+
+/* Say whether a new thread with this start routine is one of HotSpot's. */
+bool hotspot_starts_thread(void *(*start)(void *));
+
+/* Say whether HotSpot has started a thread in this process. */
+bool hotspot_is_running(void);
+
+enum role hotspot_role_of(const char *thread_name);
+
+/* Say whether the caller is inside the JDWP agent, as a thread is at a breakpoint. */
+bool hotspot_is_in_debug_agent(void);
+
+#endif

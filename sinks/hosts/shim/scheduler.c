@@ -1,0 +1,546 @@
+#include "sinks/hosts/shim/scheduler.h"
+
+#include "sinks/hosts/shim/calls.h"
+#include "sinks/hosts/shim/hotspot.h"
+#include "sinks/hosts/shim/randomness.h"
+#include "sinks/hosts/shim/timers.h"
+
+#include <errno.h>
+#include <limits.h>
+#include <linux/futex.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+
+enum {
+    SPIN_COST_MAX = 1000000,
+    SPIN_COST_BETWEEN_SLEEPS = 1000, /* once a thread is known to spin */
+    YIELDS_PER_SWITCH = 16,          /* of an application thread in HotSpot */
+    YIELDS_WHEN_STUCK = 200,         /* of a runtime thread that is the only one running */
+    CHILD_PATIENCE_MS = 5000,
+    RUNTIME_TIMER_PERIOD_MS = 20, /* real time */
+};
+
+_Thread_local struct thread *self;
+
+static _Thread_local bool has_lock;
+
+static struct {
+    pthread_mutex_t lock;
+    bool is_active;
+    int parent;
+    _Atomic int64_t now;
+    _Atomic int64_t wall_offset;
+
+    struct thread main_thread;
+    struct thread *threads;
+    struct thread *holder; /* of the turn; it may be blocked */
+    struct thread *to_wake;
+    uint32_t thread_count;
+    uint32_t running_count;
+    uint64_t last_ticket;
+
+    struct pollfd *fds;
+    size_t fd_capacity;
+    int child_patience_ms;
+    int64_t runtime_timers_at; /* real time */
+    uint32_t forced_switches;
+    atomic_uint refusals;
+} all = {.lock = PTHREAD_MUTEX_INITIALIZER};
+
+/* A thread that waits for this object continues as soon as the runtime's threads have blocked. */
+static const char runtime_is_quiet;
+
+void scheduler_start(int parent)
+{
+    all.parent = parent;
+    all.now = SHIM_MONOTONIC_START;
+    all.wall_offset = SHIM_WALL_START - SHIM_MONOTONIC_START;
+    all.main_thread.id = pthread_self();
+    self = all.threads = all.holder = &all.main_thread;
+    all.thread_count = all.running_count = 1;
+    all.is_active = true;
+}
+
+void scheduler_stop(void)
+{
+    all.is_active = false;
+    self = NULL;
+}
+
+bool scheduler_is_active(void)
+{
+    return all.is_active;
+}
+
+int64_t scheduler_now(void)
+{
+    return atomic_load_explicit(&all.now, memory_order_relaxed);
+}
+
+int64_t scheduler_wall_offset(void)
+{
+    return atomic_load_explicit(&all.wall_offset, memory_order_relaxed);
+}
+
+static void set_time(struct shim_time time)
+{
+    all.now = time.monotonic;
+    all.wall_offset = time.wall_offset;
+    if (time.seed != 0) {
+        randomness_seed(time.seed);
+    }
+}
+
+/* --- Passing the turn, with the lock held --------------------------------------------------- */
+
+void scheduler_lock(void)
+{
+    has_lock = true;
+    REAL(pthread_mutex_lock)(&all.lock);
+}
+
+/* Threads are woken after unlocking, or they would run straight into the lock. */
+void scheduler_unlock(void)
+{
+    struct thread *thread = all.to_wake;
+    all.to_wake = NULL;
+    REAL(pthread_mutex_unlock)(&all.lock);
+    has_lock = false;
+    while (thread != NULL) {
+        struct thread *next = thread->next_to_wake;
+        atomic_store(&thread->may_run, 1);
+        if (thread != self) {
+            REAL(syscall)(SYS_futex, &thread->may_run, FUTEX_WAKE_PRIVATE, 1);
+        }
+        thread = next;
+    }
+}
+
+static void run(struct thread *thread)
+{
+    thread->state = THREAD_RUNNING;
+    all.running_count++;
+    if (thread->role == ROLE_APPLICATION) {
+        all.holder = thread;
+    }
+    thread->next_to_wake = all.to_wake;
+    all.to_wake = thread;
+}
+
+static void make_ready(struct thread *thread)
+{
+    thread->state = THREAD_READY;
+    thread->ticket = ++all.last_ticket;
+    if (thread->role != ROLE_APPLICATION || thread == all.holder) {
+        run(thread);
+    }
+}
+
+int scheduler_wake_locked(const void *object, int count)
+{
+    int woken = 0;
+    for (; woken < count; woken++) {
+        struct thread *oldest = NULL;
+        for (struct thread *t = all.threads; t != NULL; t = t->next) {
+            if (t->wait.object == object && t->state == THREAD_WAITING &&
+                (oldest == NULL || t->ticket < oldest->ticket)) {
+                oldest = t;
+            }
+        }
+        if (oldest == NULL) {
+            break;
+        }
+        make_ready(oldest);
+    }
+    return woken;
+}
+
+static bool run_oldest_ready(void)
+{
+    struct thread *oldest = NULL;
+    for (struct thread *t = all.threads; t != NULL; t = t->next) {
+        if (t->state == THREAD_READY && (oldest == NULL || t->ticket < oldest->ticket)) {
+            oldest = t;
+        }
+    }
+    if (oldest != NULL) {
+        run(oldest);
+    }
+    return oldest != NULL;
+}
+
+static nfds_t awaited_fd_count(const struct thread *thread)
+{
+    return thread->state == THREAD_WAITING ? thread->wait.fd_count : 0;
+}
+
+static nfds_t gather_descriptors(void)
+{
+    nfds_t count = 0;
+    for (const struct thread *t = all.threads; t != NULL; t = t->next) {
+        const nfds_t more = awaited_fd_count(t);
+        if (more == 0) {
+            continue;
+        }
+        if (count + more > all.fd_capacity) {
+            all.fd_capacity = 2 * (count + more);
+            struct pollfd *larger = realloc(all.fds, all.fd_capacity * sizeof *larger);
+            if (larger == NULL) {
+                abort();
+            }
+            all.fds = larger;
+        }
+        memcpy(all.fds + count, t->wait.fds, more * sizeof *all.fds);
+        count += more;
+    }
+    return count;
+}
+
+static bool wake_for_descriptors(int real_timeout_ms)
+{
+    const nfds_t count = gather_descriptors();
+    if (count == 0 && real_timeout_ms == 0) {
+        return false;
+    }
+    int ready = 0;
+    do {
+        ready = REAL(poll)(all.fds, count, real_timeout_ms);
+    } while (ready < 0 && errno == EINTR);
+    const struct pollfd *polled = all.fds;
+    for (struct thread *t = all.threads; t != NULL && ready > 0; t = t->next) {
+        bool is_ready = false;
+        for (nfds_t i = awaited_fd_count(t); i > 0; i--) {
+            is_ready |= (polled++)->revents != 0;
+        }
+        if (is_ready) {
+            make_ready(t);
+        }
+    }
+    return ready > 0;
+}
+
+static struct thread *earliest_waiter(enum role role)
+{
+    struct thread *first = NULL;
+    for (struct thread *t = all.threads; t != NULL; t = t->next) {
+        if (t->state == THREAD_WAITING && t->role == role &&
+            (first == NULL || t->wait.deadline < first->wait.deadline ||
+             (t->wait.deadline == first->wait.deadline && t->ticket < first->ticket))) {
+            first = t;
+        }
+    }
+    return first;
+}
+
+static void time_out(struct thread *thread)
+{
+    thread->has_timed_out = true;
+    make_ready(thread);
+}
+
+/* Virtual time passes so fast that the runtime's periodic tasks would be due in every round. */
+static bool expire_runtime_waits(void)
+{
+    struct timespec real;
+    REAL(clock_gettime)(CLOCK_MONOTONIC_COARSE, &real);
+    const int64_t real_now = real.tv_sec * SECOND + real.tv_nsec;
+    if (real_now < all.runtime_timers_at) {
+        return false;
+    }
+    all.runtime_timers_at = real_now + RUNTIME_TIMER_PERIOD_MS * MILLISECOND;
+    for (struct thread *t = all.threads; t != NULL; t = t->next) {
+        if (t->state == THREAD_WAITING && t->role == ROLE_RUNTIME && t->wait.deadline <= all.now) {
+            time_out(t);
+        }
+    }
+    return all.running_count > 0;
+}
+
+/* Another process runs in real time. Its output is awaited, but not for ever: it may be a daemon. */
+static bool await_child_process(void)
+{
+    if (all.child_patience_ms == 0) {
+        return false;
+    }
+    siginfo_t child = {0};
+    if (waitid(P_ALL, 0, &child, WEXITED | WNOHANG | WNOWAIT) != 0 || child.si_pid != 0) {
+        all.child_patience_ms = 0;
+        return true; /* it may have written since the last poll */
+    }
+    all.child_patience_ms--;
+    wake_for_descriptors(1);
+    return true;
+}
+
+static void report_idle(int64_t next_deadline)
+{
+    const struct shim_idle idle = {.next_deadline = next_deadline,
+                                   .thread_count = all.thread_count,
+                                   .forced_switches = all.forced_switches,
+                                   .refused_connections = all.refusals};
+    struct shim_time time;
+    ssize_t size = 0;
+    do {
+        size = REAL(send)(all.parent, &idle, sizeof idle, MSG_NOSIGNAL);
+    } while (size < 0 && errno == EINTR);
+    do {
+        size = REAL(recv)(all.parent, &time, sizeof time, 0);
+    } while (size < 0 && errno == EINTR);
+    if (size != sizeof time) {
+        _exit(EXIT_FAILURE); /* the parent has gone */
+    }
+    set_time(time);
+}
+
+static void advance(void)
+{
+    struct thread *first = earliest_waiter(ROLE_APPLICATION);
+    const int64_t of_thread = first != NULL ? first->wait.deadline : SHIM_NEVER;
+    const int64_t of_timer = timers_next_deadline();
+    if (first != NULL && of_thread <= all.now && of_thread <= of_timer) {
+        time_out(first);
+    } else if (of_timer <= all.now) {
+        timers_fire_next();
+    } else if (!await_child_process() && !expire_runtime_waits()) {
+        report_idle(of_thread < of_timer ? of_thread : of_timer);
+    }
+}
+
+/* Call after the caller has stopped running. */
+static void pass_turn(void)
+{
+    all.running_count--;
+    if (all.running_count > 0 || scheduler_wake_locked(&runtime_is_quiet, 1) > 0 ||
+        (all.holder != NULL && all.holder->keeps_turn)) {
+        return;
+    }
+    all.holder = NULL;
+    while (all.running_count == 0 && !run_oldest_ready()) {
+        if (!wake_for_descriptors(0)) {
+            advance();
+        }
+    }
+}
+
+/* --- Waiting -------------------------------------------------------------------------------- */
+
+static void await_turn(void)
+{
+    while (atomic_exchange(&self->may_run, 0) == 0) {
+        REAL(syscall)(SYS_futex, &self->may_run, FUTEX_WAIT_PRIVATE, 0, NULL);
+    }
+}
+
+static void block(struct wait wait)
+{
+    self->state = THREAD_WAITING;
+    self->wait = wait;
+    self->ticket = ++all.last_ticket;
+    self->has_timed_out = false;
+    pass_turn();
+    scheduler_unlock();
+}
+
+static void wait_in_real_time(struct wait wait)
+{
+    const int64_t span = wait.deadline > all.now ? wait.deadline - all.now : 0;
+    const struct timespec timeout = {.tv_sec = span / SECOND, .tv_nsec = span % SECOND};
+    const struct timespec *limit = wait.deadline == SHIM_NEVER ? NULL : &timeout;
+    block((struct wait){.object = wait.object, .deadline = SHIM_NEVER});
+    bool has_timed_out = false;
+    if (wait.fd_count > 0) {
+        has_timed_out = REAL(ppoll)(wait.fds, wait.fd_count, limit, NULL) == 0;
+    }
+    while (wait.fd_count == 0 && !has_timed_out && self->may_run == 0) {
+        has_timed_out =
+            REAL(syscall)(SYS_futex, &self->may_run, FUTEX_WAIT_PRIVATE, 0, limit) != 0 &&
+            errno == ETIMEDOUT;
+    }
+    scheduler_lock();
+    if (self->state == THREAD_WAITING) {
+        self->has_timed_out = has_timed_out;
+        make_ready(self);
+    }
+    scheduler_unlock();
+}
+
+static bool has_spun_too_long(enum spin spin)
+{
+    self->spin_cost += (uint32_t)spin;
+    if (self->spin_cost <= SPIN_COST_MAX) {
+        return false;
+    }
+    self->spin_cost = SPIN_COST_MAX - SPIN_COST_BETWEEN_SLEEPS;
+    return true;
+}
+
+bool scheduler_wait(struct wait wait)
+{
+    const int saved_errno = errno;
+    const bool is_application = self->role == ROLE_APPLICATION;
+    self->keeps_turn = is_application && (self->is_at_breakpoint || hotspot_is_in_debug_agent());
+    if (self->role == ROLE_DEBUGGER || self->keeps_turn) {
+        wait_in_real_time(wait);
+    } else {
+        if (wait.deadline > all.now) {
+            self->spin_cost = self->yields = 0;
+        } else if (is_application && has_spun_too_long(SPIN_POLL)) {
+            wait.deadline = all.now + MILLISECOND;
+        }
+        block(wait);
+    }
+    await_turn();
+    self->keeps_turn = false;
+    self->clock_reads = 0;
+    errno = saved_errno;
+    return !self->has_timed_out;
+}
+
+int scheduler_wake(const void *object, int count)
+{
+    /* With the lock held, this is a signal handler or the C library working for the shim. */
+    if (!all.is_active || has_lock) {
+        return 0;
+    }
+    const int saved_errno = errno;
+    scheduler_lock();
+    const int woken = scheduler_wake_locked(object, count);
+    scheduler_unlock();
+    errno = saved_errno;
+    return woken;
+}
+
+void scheduler_sleep(int64_t deadline)
+{
+    scheduler_lock();
+    scheduler_wait((struct wait){.deadline = deadline});
+}
+
+void scheduler_spin(enum spin spin)
+{
+    if (self->role == ROLE_APPLICATION && !has_lock && has_spun_too_long(spin)) {
+        const uint32_t spin_cost = self->spin_cost;
+        scheduler_sleep(all.now + MILLISECOND);
+        self->spin_cost = spin_cost;
+    }
+}
+
+/* A safepoint may need a thread that waits for its turn. */
+static void yield_in_runtime(void)
+{
+    scheduler_lock();
+    if (all.running_count > 1 || scheduler_wake_locked(&runtime_is_quiet, 1) > 0) {
+        self->yields = 0;
+    } else if (++self->yields % YIELDS_WHEN_STUCK == 0 && run_oldest_ready()) {
+        all.forced_switches++;
+    }
+    scheduler_unlock();
+    REAL(sched_yield)();
+}
+
+/* HotSpot's own spin loops yield as Thread.yield does, but how often depends on real time. They end
+ * once the runtime's threads are quiet, so only a long series of yields passes the turn. */
+void scheduler_yield(bool is_hotspot)
+{
+    if (self->role != ROLE_APPLICATION) {
+        yield_in_runtime();
+    } else if (!is_hotspot || ++self->yields % YIELDS_PER_SWITCH == 0) {
+        scheduler_sleep(all.now);
+    } else {
+        scheduler_lock();
+        block((struct wait){.object = &runtime_is_quiet, .deadline = SHIM_NEVER});
+        await_turn();
+    }
+}
+
+/* --- The life of a thread ------------------------------------------------------------------- */
+
+static struct thread **link_to(const struct thread *thread_or_null)
+{
+    struct thread **link = &all.threads;
+    while (*link != thread_or_null) {
+        link = &(*link)->next;
+    }
+    return link;
+}
+
+void scheduler_add(struct thread *thread)
+{
+    scheduler_lock();
+    *link_to(NULL) = thread;
+    all.thread_count++;
+    make_ready(thread);
+    thread->first_ticket = thread->ticket;
+    scheduler_unlock();
+}
+
+void scheduler_enter(struct thread *thread)
+{
+    self = thread;
+    await_turn();
+}
+
+void scheduler_set_role(enum role role)
+{
+    scheduler_lock();
+    const bool needs_turn = role == ROLE_APPLICATION && self->role != ROLE_APPLICATION;
+    self->role = role;
+    if (role != ROLE_APPLICATION && all.holder == self) {
+        all.holder = NULL;
+    }
+    if (needs_turn) {
+        self->state = THREAD_READY;
+        self->ticket = self->first_ticket;
+        pass_turn();
+    }
+    scheduler_unlock();
+    if (needs_turn) {
+        await_turn();
+    }
+}
+
+void scheduler_exit(void)
+{
+    struct thread *thread = self;
+    scheduler_lock();
+    *link_to(thread) = thread->next;
+    all.thread_count--;
+    scheduler_wake_locked(thread, INT_MAX);
+    if (all.holder == thread) {
+        all.holder = NULL;
+    }
+    if (all.thread_count > 0) {
+        pass_turn();
+    }
+    scheduler_unlock();
+    self = NULL;
+    if (thread != &all.main_thread) {
+        free(thread);
+    }
+}
+
+void scheduler_await_exit(pthread_t id)
+{
+    scheduler_lock();
+    for (const struct thread *t = all.threads; t != NULL; t = t->next) {
+        if (t != self && pthread_equal(t->id, id)) {
+            scheduler_wait((struct wait){.object = t, .deadline = SHIM_NEVER});
+            return;
+        }
+    }
+    scheduler_unlock();
+}
+
+void scheduler_expect_child(void)
+{
+    scheduler_lock();
+    all.child_patience_ms = CHILD_PATIENCE_MS;
+    scheduler_unlock();
+}
+
+uint32_t scheduler_count_refusal(void)
+{
+    return ++all.refusals;
+}

@@ -1,0 +1,122 @@
+/* Decides which thread runs. The shim replaces every blocking call with a wait in this module, so it
+ * knows exactly when no thread can run.
+ *
+ * One application thread runs at a time: it holds the turn until it blocks. When the last running
+ * thread blocks, that thread picks the next one: the oldest ready thread, else those with a ready
+ * descriptor, else the one whose deadline passed first. If there is none it reports to the parent
+ * and waits for the new time.
+ *
+ * A runtime's own threads (compiler, garbage collector) run whenever they can. The turn does not
+ * pass while one of them runs, so a thread that only waited for them continues, and their timing
+ * has no effect on the order of application threads. */
+#ifndef SINKS_HOSTS_SHIM_SCHEDULER_H
+#define SINKS_HOSTS_SHIM_SCHEDULER_H
+
+#include "sinks/hosts/shim/clock_protocol.h"
+
+#include <poll.h>
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#define MILLISECOND INT64_C(1000000)
+#define SECOND      INT64_C(1000000000)
+
+enum role {
+    ROLE_APPLICATION = 0,
+    ROLE_RUNTIME,  /* runs freely; its deadlines expire, but never move the clock */
+    ROLE_DEBUGGER, /* runs freely, and waits in real time */
+};
+
+enum thread_state {
+    THREAD_RUNNING = 0,
+    THREAD_WAITING,
+    THREAD_READY
+};
+
+/* A wait ends at a wake-up for its object, when a descriptor is ready, or at its deadline. */
+struct wait {
+    const void *object;
+    struct pollfd *fds;
+    nfds_t fd_count;
+    int64_t deadline; /* on the monotonic clock */
+};
+
+struct thread {
+    /* Set before scheduler_add. */
+    enum role role;
+    pthread_t id;
+    void *(*start)(void *);
+    void *argument;
+    bool is_unnamed; /* a thread of HotSpot whose role is not known yet */
+
+    /* The thread's own. */
+    bool is_at_breakpoint; /* it keeps the turn when it blocks, and waits in real time */
+    uint32_t exit_round;
+    uint32_t clock_reads; /* since it last blocked */
+
+    /* Private. */
+    struct thread *next; /* in order of creation */
+    struct thread *next_to_wake;
+    enum thread_state state;
+    struct wait wait;
+    uint64_t ticket; /* the lowest goes first */
+    uint64_t first_ticket;
+    uint32_t spin_cost; /* of what it did since it last waited for something in the future */
+    uint32_t yields;
+    bool has_timed_out;
+    bool keeps_turn;
+    atomic_int may_run; /* a futex */
+};
+
+/* The calling thread. NULL if the shim does not schedule it; it then makes the real calls. */
+extern _Thread_local struct thread *self;
+
+/* Begin with the calling thread, reporting to the socket `parent`. */
+void scheduler_start(int parent);
+/* Make the shim inert, in the child of a fork. */
+void scheduler_stop(void);
+bool scheduler_is_active(void);
+
+int64_t scheduler_now(void);
+int64_t scheduler_wall_offset(void);
+
+void scheduler_lock(void);
+void scheduler_unlock(void);
+
+/* With the lock held: wait, and return without the lock. False means that the deadline passed.
+ * Preserves errno. */
+bool scheduler_wait(struct wait wait);
+/* With the lock held: wake the `count` oldest waiters for an object. Returns how many there were. */
+int scheduler_wake_locked(const void *object, int count);
+
+/* The rest is called without the lock. */
+int scheduler_wake(const void *object, int count);
+void scheduler_sleep(int64_t deadline);
+
+/* Note a call that a busy wait would repeat. A thread that makes very many without blocking is put
+ * to sleep for a millisecond, or it would wait for ever. */
+enum spin {
+    SPIN_NONE = 0,
+    SPIN_CLOCK_READ = 1,
+    SPIN_POLL = 100
+};
+void scheduler_spin(enum spin spin);
+
+/* Let the thread run that the caller spins for. In HotSpot that is usually a runtime thread. */
+void scheduler_yield(bool is_hotspot);
+
+/* Take over a new thread from malloc, which itself calls scheduler_enter first. */
+void scheduler_add(struct thread *thread);
+void scheduler_enter(struct thread *thread);
+void scheduler_set_role(enum role role);
+void scheduler_exit(void);
+void scheduler_await_exit(pthread_t id);
+
+/* Note that the process may be about to start another. It is not idle while that one works. */
+void scheduler_expect_child(void);
+/* Count a refused connection. Returns the count so far. */
+uint32_t scheduler_count_refusal(void);
+
+#endif

@@ -1,0 +1,240 @@
+#include "sinks/hosts/shim/sockets.h"
+
+#include "sinks/hosts/shim/calls.h"
+#include "sinks/hosts/shim/clocks.h"
+#include "sinks/hosts/shim/isolation.h"
+#include "sinks/hosts/shim/polling.h"
+#include "sinks/hosts/shim/scheduler.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <netinet/tcp.h>
+
+enum {
+    NOTED_FDS_MAX = 4096
+};
+
+static bool is_socket[NOTED_FDS_MAX];
+
+void sockets_note(int fd)
+{
+    if (fd >= 0 && fd < NOTED_FDS_MAX) {
+        is_socket[fd] = true;
+    }
+}
+
+void sockets_forget(int fd)
+{
+    if (sockets_is_noted(fd)) {
+        is_socket[fd] = false;
+    }
+}
+
+bool sockets_is_noted(int fd)
+{
+    return fd >= 0 && fd < NOTED_FDS_MAX && is_socket[fd];
+}
+
+/* False, with EAGAIN, if the socket's own timeout passes first. */
+static bool await_socket(int fd, short events)
+{
+    struct timeval timeout = {0};
+    getsockopt(fd,
+               SOL_SOCKET,
+               events == POLLIN ? SO_RCVTIMEO : SO_SNDTIMEO,
+               &timeout,
+               &(socklen_t){sizeof timeout});
+    const struct timespec span = {.tv_sec = timeout.tv_sec, .tv_nsec = timeout.tv_usec * 1000};
+    const bool is_ready =
+        polling_await(fd, events, clocks_deadline_after(timerisset(&timeout) ? &span : NULL));
+    errno = EAGAIN;
+    return is_ready;
+}
+
+static bool may_block(int fd, int flags)
+{
+    return (flags & (MSG_DONTWAIT | MSG_ERRQUEUE)) == 0 && polling_is_blocking(fd);
+}
+
+static ssize_t transfer_once(int fd, short direction, struct msghdr *message, int flags)
+{
+    ssize_t size = 0;
+    do {
+        size = direction == POLLIN ? REAL(recvmsg)(fd, message, flags | MSG_DONTWAIT)
+                                   : REAL(sendmsg)(fd, message, flags | MSG_DONTWAIT);
+    } while (size < 0 && errno == EAGAIN && may_block(fd, flags) && await_socket(fd, direction));
+    return size;
+}
+
+/* Goes on after a partial transfer, as the kernel does on a blocking socket. */
+static ssize_t transfer_all(int fd, short direction, struct msghdr *message, int flags)
+{
+    ssize_t total = transfer_once(fd, direction, message, flags);
+    size_t end = 0;
+    for (size_t i = 0; total > 0 && i < message->msg_iovlen; i++) {
+        const struct iovec part = message->msg_iov[i];
+        end += part.iov_len;
+        while ((size_t)total < end) {
+            const size_t missing = end - (size_t)total;
+            struct iovec rest = {(char *)part.iov_base + part.iov_len - missing, missing};
+            struct msghdr more = {.msg_iov = &rest, .msg_iovlen = 1};
+            const ssize_t size =
+                may_block(fd, flags) ? transfer_once(fd, direction, &more, flags) : 0;
+            if (size <= 0) {
+                return total;
+            }
+            total += size;
+        }
+    }
+    return total;
+}
+
+ssize_t shim_recvmsg(int fd, struct msghdr *message, int flags)
+{
+    if (self == NULL) {
+        return REAL(recvmsg)(fd, message, flags);
+    }
+    return (flags & (MSG_WAITALL | MSG_PEEK)) == MSG_WAITALL
+               ? transfer_all(fd, POLLIN, message, flags)
+               : transfer_once(fd, POLLIN, message, flags);
+}
+
+ssize_t shim_recvfrom(int fd,
+                      void *data,
+                      size_t capacity,
+                      int flags,
+                      struct sockaddr *address,
+                      socklen_t *address_size)
+{
+    const bool wants_address = address != NULL && address_size != NULL;
+    struct msghdr message = {.msg_name = address,
+                             .msg_namelen = wants_address ? *address_size : 0,
+                             .msg_iov = &(struct iovec){data, capacity},
+                             .msg_iovlen = 1};
+    const ssize_t size = shim_recvmsg(fd, &message, flags);
+    if (size >= 0 && wants_address) {
+        *address_size = message.msg_namelen;
+    }
+    return size;
+}
+
+ssize_t shim___recvfrom_chk(int fd,
+                            void *data,
+                            size_t capacity,
+                            size_t data_size,
+                            int flags,
+                            struct sockaddr *address,
+                            socklen_t *address_size)
+{
+    return capacity <= data_size
+               ? shim_recvfrom(fd, data, capacity, flags, address, address_size)
+               : REAL(__recvfrom_chk)(fd, data, capacity, data_size, flags, address, address_size);
+}
+
+ssize_t shim_recv(int fd, void *data, size_t capacity, int flags)
+{
+    return shim_recvfrom(fd, data, capacity, flags, NULL, NULL);
+}
+
+ssize_t shim___recv_chk(int fd, void *data, size_t capacity, size_t data_size, int flags)
+{
+    return shim___recvfrom_chk(fd, data, capacity, data_size, flags, NULL, NULL);
+}
+
+ssize_t shim_sendmsg(int fd, const struct msghdr *message, int flags)
+{
+    if (!isolation_allows(message->msg_name, message->msg_namelen)) {
+        return -1;
+    }
+    struct msghdr copy = *message;
+    return self != NULL ? transfer_all(fd, POLLOUT, &copy, flags)
+                        : REAL(sendmsg)(fd, message, flags);
+}
+
+ssize_t shim_sendto(int fd,
+                    const void *data,
+                    size_t size,
+                    int flags,
+                    const struct sockaddr *address,
+                    socklen_t address_size)
+{
+    const struct msghdr message = {.msg_name = without_const(address),
+                                   .msg_namelen = address_size,
+                                   .msg_iov = &(struct iovec){without_const(data), size},
+                                   .msg_iovlen = 1};
+    return shim_sendmsg(fd, &message, flags);
+}
+
+ssize_t shim_send(int fd, const void *data, size_t size, int flags)
+{
+    return shim_sendto(fd, data, size, flags, NULL, 0);
+}
+
+int shim_sendmmsg(int fd, struct mmsghdr *messages, unsigned count, int flags)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if (!isolation_allows(messages[i].msg_hdr.msg_name, messages[i].msg_hdr.msg_namelen)) {
+            return -1;
+        }
+    }
+    return REAL(sendmmsg)(fd, messages, count, flags);
+}
+
+/* Nagle's algorithm, and the pacing of other congestion controls, hold bytes back in real time. */
+static void adopt(int fd)
+{
+    static const char control[] = "reno";
+    sockets_note(fd);
+    if (setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int)) == 0) {
+        setsockopt(fd, IPPROTO_TCP, TCP_CONGESTION, control, sizeof control - 1);
+    }
+}
+
+static int connect_blocking(int fd, const struct sockaddr *address, socklen_t size)
+{
+    const int flags = fcntl(fd, F_GETFL);
+    fcntl(fd, F_SETFL, flags | O_NONBLOCK);
+    int error = REAL(connect)(fd, address, size) == 0 ? 0 : errno;
+    while (error == EAGAIN) { /* a full backlog of a Unix socket, for which poll cannot wait */
+        scheduler_sleep(clocks_deadline_after_ms(1));
+        error = REAL(connect)(fd, address, size) == 0 ? 0 : errno;
+    }
+    fcntl(fd, F_SETFL, flags);
+    if (error == EINPROGRESS && (polling_is_ready(fd, POLLOUT) || await_socket(fd, POLLOUT))) {
+        getsockopt(fd, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){sizeof error});
+    }
+    errno = error;
+    return error == 0 ? 0 : -1;
+}
+
+int shim_connect(int fd, const struct sockaddr *address, socklen_t size)
+{
+    if (!isolation_allows(address, size)) {
+        return -1;
+    }
+    if (self == NULL) {
+        return REAL(connect)(fd, address, size);
+    }
+    adopt(fd);
+    return polling_is_blocking(fd) ? connect_blocking(fd, address, size)
+                                   : REAL(connect)(fd, address, size);
+}
+
+int shim_accept4(int fd, struct sockaddr *address, socklen_t *size, int flags)
+{
+    while (self != NULL && !polling_is_ready(fd, POLLIN) && polling_is_blocking(fd)) {
+        if (!await_socket(fd, POLLIN)) {
+            return -1;
+        }
+    }
+    const int accepted = REAL(accept4)(fd, address, size, flags);
+    if (self != NULL && accepted >= 0) {
+        adopt(accepted);
+    }
+    return accepted;
+}
+
+int shim_accept(int fd, struct sockaddr *address, socklen_t *size)
+{
+    return shim_accept4(fd, address, size, 0);
+}

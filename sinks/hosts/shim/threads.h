@@ -1,0 +1,20 @@
+/* The start, name and end of threads. */
+#ifndef SINKS_HOSTS_SHIM_THREADS_H
+#define SINKS_HOSTS_SHIM_THREADS_H
+
+#include "sinks/hosts/shim/calls.h"
+
+/* Call once, in the main thread, after scheduler_start. */
+void threads_init(void);
+
+/* Give a new thread of HotSpot the role that its name implies. It may then wait for its turn. */
+void threads_note_name(const char *name);
+
+/* For hosts whose debugger runs inside the process; they find these two with dlsym. */
+
+/* Take the calling thread, and those that it starts, out of virtual time. */
+EXPORTED void sinkproof_shim_debugger_thread(void);
+/* While `is_stopped`, the calling thread waits in real time and no other application thread runs. */
+EXPORTED void sinkproof_shim_breakpoint(int is_stopped);
+
+#endif
