@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A Flink job to run under `sinkproof serve`. Add your connector here and in Sinks.java. -->
+<!-- Sinks to run under `sinkproof check`, and a Flink job to run under `sinkproof serve`.
+     Add your connector here and in Sinks.java. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>example</groupId>
@@ -7,6 +8,8 @@
   <version>1</version>
   <properties>
     <flink.version>2.2.0</flink.version>
+    <!-- The folder of sinkproof-flink.jar: build/hosts, or PREFIX/share/sinkproof/hosts. -->
+    <sinkproof.hosts>${project.basedir}/../hosts</sinkproof.hosts>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
@@ -22,6 +25,13 @@
     </dependencies>
   </dependencyManagement>
   <dependencies>
+    <dependency>
+      <groupId>io.sinkproof</groupId>
+      <artifactId>sinkproof-flink</artifactId>
+      <version>1</version>
+      <scope>system</scope>
+      <systemPath>${sinkproof.hosts}/sinkproof-flink.jar</systemPath>
+    </dependency>
     <dependency>
       <groupId>org.apache.flink</groupId>
       <artifactId>flink-clients</artifactId>

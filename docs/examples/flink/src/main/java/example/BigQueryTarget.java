@@ -28,7 +28,7 @@ import java.util.List;
 
 /** A row per order: on the default stream, or on a BUFFERED stream that the commit flushes. */
 final class BigQueryTarget implements Target.TwoPhase {
-  private static final String TABLE = "projects/p/datasets/shop/tables/orders";
+  static final String TABLE = "projects/p/datasets/shop/tables/orders";
   private static final DescriptorProto ROW =
       DescriptorProto.newBuilder()
           .setName("Order")

@@ -13,7 +13,7 @@ import java.util.List;
 /** A task per order. A commit names the task, so the service refuses a second one. */
 final class CloudTasksTarget implements Target.TwoPhase {
   private static final String LOCATION = "projects/p/locations/l";
-  private static final String QUEUE = LOCATION + "/queues/orders";
+  static final String QUEUE = LOCATION + "/queues/orders";
   private final CloudTasksClient client;
 
   CloudTasksTarget(Endpoint endpoint) throws IOException {

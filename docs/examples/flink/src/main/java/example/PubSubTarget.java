@@ -12,7 +12,7 @@ import java.util.List;
 
 /** A message per order. */
 final class PubSubTarget implements Target {
-  private static final String TOPIC = "projects/p/topics/orders";
+  static final String TOPIC = "projects/p/topics/orders";
   private final Endpoint endpoint;
   private final Publisher publisher;
 

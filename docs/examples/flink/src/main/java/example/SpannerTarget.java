@@ -8,6 +8,7 @@ import java.util.List;
 
 /** An upsert per order, so a replay changes nothing. */
 final class SpannerTarget implements Target {
+  static final String SCHEMA = "CREATE TABLE orders (id STRING(MAX)) PRIMARY KEY (id)";
   private final Spanner client;
 
   SpannerTarget(Endpoint endpoint) {
@@ -23,8 +24,7 @@ final class SpannerTarget implements Target {
 
   @Override
   public void createDestination() throws Exception {
-    String table = "CREATE TABLE orders (id STRING(MAX)) PRIMARY KEY (id)";
-    client.getDatabaseAdminClient().createDatabase("i", "shop", List.of(table)).get();
+    client.getDatabaseAdminClient().createDatabase("i", "shop", List.of(SCHEMA)).get();
   }
 
   @Override

@@ -1,0 +1,122 @@
+package io.sinkproof;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/** Where a sink writes, what it guarantees, and which of its options sinkproof may vary. */
+public final class Contract {
+  private final Map<String, Object> entries = new LinkedHashMap<>();
+  private final Map<String, Map<String, Object>> options = new LinkedHashMap<>();
+
+  /**
+   * Creates a contract without options.
+   *
+   * @param destination the resource name of the table, queue or topic, which sinkproof creates
+   * @param key the field that identifies a row: {@code FIELD}, or {@code FIELD=STORED_NAME} if the
+   *     sink stores it under another name
+   */
+  public Contract(Service service, Guarantee guarantee, String destination, String key) {
+    entries.put("service", service.name().toLowerCase(Locale.ROOT));
+    entries.put("guarantee", guarantee.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+    entries.put("destination", destination);
+    entries.put("key", key);
+  }
+
+  /** Sets BigQuery's JSON schema, Spanner's CREATE TABLE, or Bigtable's families, with spaces. */
+  public Contract schema(String schema) {
+    entries.put("schema", schema);
+    return this;
+  }
+
+  /** Compares only these fields with what is stored. Each has the same form as the key. */
+  public Contract fields(String... fields) {
+    entries.put("fields", List.of(fields));
+    return this;
+  }
+
+  /**
+   * Gives sample rows as JSON objects, for use without {@code --records}. The default rows have two
+   * text fields: the key and {@code payload}.
+   */
+  public Contract rows(String... rows) {
+    entries.put("rows", List.of(rows));
+    return this;
+  }
+
+  /** Names a text field that sinkproof may lengthen to make large rows. */
+  public Contract padding(String field) {
+    entries.put("padding", field);
+    return this;
+  }
+
+  /** Declares an option for {@link Setup#count}. The range includes both ends. */
+  public Contract count(String name, int byDefault, int min, int max) {
+    return range(name, "count", byDefault, min, max);
+  }
+
+  /** Declares an option for {@link Setup#bytes}. */
+  public Contract bytes(String name, long byDefault, long min, long max) {
+    return range(name, "bytes", byDefault, min, max);
+  }
+
+  /** Declares an option for {@link Setup#duration}, which is drawn in whole milliseconds. */
+  public Contract duration(String name, Duration byDefault, Duration min, Duration max) {
+    return range(name, "duration", byDefault.toMillis(), min.toMillis(), max.toMillis());
+  }
+
+  /** Declares an option for {@link Setup#flag}. */
+  public Contract flag(String name, boolean byDefault) {
+    declare(name, "bool", byDefault);
+    return this;
+  }
+
+  /** Declares an option for {@link Setup#choice}. */
+  public Contract choice(String name, String byDefault, String... others) {
+    List<String> values = new ArrayList<>(List.of(byDefault));
+    values.addAll(List.of(others));
+    declare(name, "enum", byDefault).put("values", values);
+    return this;
+  }
+
+  /** Returns the contract with the keys and values of the host protocol's first line. */
+  public Map<String, Object> toMap() {
+    Map<String, Object> all = new LinkedHashMap<>(entries);
+    all.put("options", List.copyOf(options.values()));
+    return Collections.unmodifiableMap(all);
+  }
+
+  /** Returns the default of each option, by name. */
+  public Map<String, Object> defaults() {
+    Map<String, Object> defaults = new LinkedHashMap<>();
+    options.forEach((name, option) -> defaults.put(name, option.get("default")));
+    return defaults;
+  }
+
+  private Contract range(String name, String type, long byDefault, long min, long max) {
+    if (min < 0 || byDefault < min || byDefault > max) {
+      throw new IllegalArgumentException(
+          "option %s: expected 0 <= min <= default <= max, but min is %d, default %d and max %d"
+              .formatted(name, min, byDefault, max));
+    }
+    Map<String, Object> option = declare(name, type, byDefault);
+    option.put("min", min);
+    option.put("max", max);
+    return this;
+  }
+
+  private Map<String, Object> declare(String name, String type, Object byDefault) {
+    Map<String, Object> option = new LinkedHashMap<>();
+    option.put("name", name);
+    option.put("type", type);
+    option.put("default", byDefault);
+    if (options.putIfAbsent(name, option) != null) {
+      throw new IllegalArgumentException("option " + name + " is declared twice");
+    }
+    return option;
+  }
+}

@@ -1,0 +1,15 @@
+package io.sinkproof;
+
+/** A service that sinkproof models. Each constant shows the form of its destinations. */
+public enum Service {
+  /** {@code projects/P/datasets/D/tables/T} */
+  BIGQUERY,
+  /** {@code projects/P/instances/I/tables/T} */
+  BIGTABLE,
+  /** {@code projects/P/locations/L/queues/Q} */
+  CLOUDTASKS,
+  /** {@code projects/P/topics/T} */
+  PUBSUB,
+  /** {@code projects/P/instances/I/databases/D/tables/T} */
+  SPANNER
+}

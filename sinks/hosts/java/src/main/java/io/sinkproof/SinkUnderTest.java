@@ -1,0 +1,23 @@
+package io.sinkproof;
+
+import org.apache.flink.api.connector.sink2.Sink;
+
+/**
+ * Tells {@code sinkproof check} how to run a sink. An implementation is a public class with a public
+ * constructor that takes no arguments.
+ *
+ * @param <T> the sink's record type
+ */
+public interface SinkUnderTest<T> {
+  /** Says where the sink writes and what it guarantees. */
+  Contract contract();
+
+  /**
+   * Builds the sink, without sending a request. Each attempt of a writer or committer has its own
+   * endpoint, so this is called for each. The result is serialized and deserialized, as in Flink.
+   */
+  Sink<T> sink(Setup setup) throws Exception;
+
+  /** Turns an input row into a record. */
+  T record(Row row) throws Exception;
+}

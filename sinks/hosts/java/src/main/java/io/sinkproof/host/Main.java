@@ -1,0 +1,90 @@
+package io.sinkproof.host;
+
+import java.io.BufferedReader;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+
+/** Connects a {@link Host} to the socket on descriptor 0. */
+public final class Main {
+  private static final OutputStream SOCKET = new FileOutputStream(FileDescriptor.in);
+
+  private Main() {}
+
+  /** Takes the name of a class that implements SinkUnderTest. */
+  public static void main(String[] args) {
+    int status = 0;
+    try {
+      if (args.length != 1) {
+        throw new IllegalArgumentException("usage: io.sinkproof.host.Main CLASS");
+      }
+      System.setIn(InputStream.nullInputStream());
+      Logging.install();
+      serve(args[0]);
+    } catch (Throwable e) {
+      e.printStackTrace();
+      status = 1;
+    }
+    // Shutdown hooks could wait for virtual time, which no longer moves.
+    Runtime.getRuntime().halt(status);
+  }
+
+  private static void serve(String className) throws IOException {
+    Host host = start(className);
+    InputStream socket = new FileInputStream(FileDescriptor.in);
+    BufferedReader lines = new BufferedReader(new InputStreamReader(socket, StandardCharsets.UTF_8));
+    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+      if (host != null) {
+        host.accept(new Command(Json.parseObject(line)));
+      }
+    }
+  }
+
+  /** Sends the first line. Returns null after a refusal. */
+  private static Host start(String className) {
+    String message;
+    try {
+      requireFlink();
+      Subject<?> subject = Subject.load(className);
+      send(subject.hello());
+      return new Host(subject, Main::send);
+    } catch (Refusal e) {
+      message = e.getMessage();
+    } catch (Exception | LinkageError e) {
+      e.printStackTrace();
+      message = "cannot build the sink of " + className + ": " + Failures.summary(e);
+    }
+    send(Map.of("op", "refused", "message", message));
+    return null;
+  }
+
+  private static void requireFlink() throws Refusal {
+    String[] needed = {
+      "org/apache/flink/api/common/operators/MailboxExecutor$MailOptions.class",
+      "org/apache/flink/runtime/metrics/groups/InternalSinkWriterMetricGroup.class",
+      "org/apache/flink/streaming/api/connector/sink2/SupportsPreCommitTopology.class"
+    };
+    for (String name : needed) {
+      if (ClassLoader.getSystemResource(name) == null) {
+        throw new Refusal(
+            "the class path needs flink-streaming-java 1.20 or later, with its dependencies; "
+                + "it has no "
+                + name);
+      }
+    }
+  }
+
+  private static synchronized void send(Map<String, Object> reply) {
+    try {
+      SOCKET.write(Json.toLine(reply));
+    } catch (IOException e) {
+      Runtime.getRuntime().halt(0); // sinkproof has closed the socket.
+    }
+  }
+}

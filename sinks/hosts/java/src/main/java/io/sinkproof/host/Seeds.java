@@ -1,0 +1,71 @@
+package io.sinkproof.host;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+
+/**
+ * The source of all unseeded randomness. Each calling class has a sequence of its own, which starts
+ * again with every run. A draw that a library makes only once per process therefore does not shift
+ * the draws of the sink.
+ */
+final class Seeds {
+  private static final StackWalker STACK =
+      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+  private static final long MULTIPLIER = 0xD1342543DE82EF95L;
+  private static final ThreadLocal<Sequences> REPEATED = new ThreadLocal<>();
+  private static volatile Sequences current = new Sequences(0);
+
+  private Seeds() {}
+
+  static void restart(long seed) {
+    current = new Sequences(seed);
+  }
+
+  static long next() {
+    Sequences repeated = REPEATED.get();
+    return (repeated == null ? current : repeated).next(caller());
+  }
+
+  static void fill(byte[] bytes) {
+    new SplittableRandom(next()).nextBytes(bytes);
+  }
+
+  /** Within a run, every action that is passed here sees the same random values. */
+  static <V> V withRepeatedDraws(Callable<V> action) throws Exception {
+    REPEATED.set(new Sequences(~current.seed));
+    try {
+      return action.call();
+    } finally {
+      REPEATED.remove();
+    }
+  }
+
+  /** Returns the innermost class on the stack that is not part of the JDK. */
+  private static String caller() {
+    return STACK.walk(
+        frames ->
+            frames
+                .map(StackWalker.StackFrame::getDeclaringClass)
+                .filter(type -> type != Seeds.class && type.getClassLoader() != null)
+                .findFirst()
+                .map(Class::getName)
+                .orElse(""));
+  }
+
+  private static final class Sequences {
+    private final long seed;
+    private final Map<String, SplittableRandom> byCaller = new HashMap<>();
+
+    Sequences(long seed) {
+      this.seed = seed;
+    }
+
+    synchronized long next(String caller) {
+      return byCaller
+          .computeIfAbsent(caller, name -> new SplittableRandom(seed * MULTIPLIER + name.hashCode()))
+          .nextLong();
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.sinkproof.host;
+
+import io.sinkproof.Contract;
+import io.sinkproof.Setup;
+import io.sinkproof.SinkUnderTest;
+import java.io.IOException;
+import java.io.NotSerializableException;
+import java.io.Serializable;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.flink.api.common.serialization.SerializerConfigImpl;
+import org.apache.flink.api.common.typeutils.TypeSerializer;
+import org.apache.flink.api.connector.sink2.Sink;
+import org.apache.flink.api.connector.sink2.SupportsCommitter;
+import org.apache.flink.api.java.typeutils.TypeExtractor;
+import org.apache.flink.util.InstantiationUtil;
+
+/** The user's class. */
+record Subject<T>(SinkUnderTest<T> user) {
+  private static final int PROTOCOL = 1;
+  private static final String UNSERVED_ENDPOINT = "127.0.0.1:1";
+
+  /** A sink as a task receives it. */
+  record Deployed<T>(Sink<T> sink, Topology topology) {}
+
+  static Subject<?> load(String className) throws Refusal, ReflectiveOperationException {
+    Class<?> type;
+    try {
+      type = Class.forName(className);
+    } catch (ClassNotFoundException e) {
+      throw new Refusal("the class path has no class " + className);
+    }
+    if (!SinkUnderTest.class.isAssignableFrom(type)) {
+      throw new Refusal(className + " does not implement " + SinkUnderTest.class.getName());
+    }
+    try {
+      return new Subject<>((SinkUnderTest<?>) type.getConstructor().newInstance());
+    } catch (NoSuchMethodException | IllegalAccessException | InstantiationException e) {
+      throw new Refusal(className + " must be public, with a public constructor without arguments");
+    }
+  }
+
+  Map<String, Object> hello() throws Exception {
+    Contract contract = user.contract();
+    Deployed<T> deployed = deploy(new Setup(UNSERVED_ENDPOINT, contract.defaults()), false);
+    String committer = deployed.topology().isGlobal() ? "global" : "subtask";
+    Map<String, Object> hello = new LinkedHashMap<>();
+    hello.put("op", "hello");
+    hello.put("protocol", PROTOCOL);
+    hello.put("name", user.getClass().getSimpleName());
+    hello.put("committer", deployed.sink() instanceof SupportsCommitter ? committer : "none");
+    hello.putAll(contract.toMap());
+    return hello;
+  }
+
+  /**
+   * Flink builds a sink once and sends each task a copy, so all copies share an identifier that the
+   * builder draws at random. Here each endpoint needs a build of its own, which repeats the draws.
+   */
+  Deployed<T> deploy(Setup setup, boolean batch) throws Exception {
+    return Seeds.withRepeatedDraws(
+        () -> {
+          Sink<T> sink = user.sink(setup);
+          if (sink == null) {
+            throw new Refusal(user.getClass().getName() + ".sink returned null");
+          }
+          Topology topology = Topology.of(sink, batch);
+          return new Deployed<>(copy(sink), topology);
+        });
+  }
+
+  <I> TypeSerializer<I> inputSerializer() {
+    return TypeExtractor.<Object, Object, I>createTypeInfo(
+            SinkUnderTest.class, user.getClass(), 0, null, null)
+        .createSerializer(new SerializerConfigImpl());
+  }
+
+  static <S extends Serializable> S copy(S value)
+      throws IOException, ClassNotFoundException, Refusal {
+    try {
+      return InstantiationUtil.clone(value, Subject.class.getClassLoader());
+    } catch (NotSerializableException e) {
+      throw new Refusal(
+          "Flink cannot serialize %s, because it holds a %s"
+              .formatted(value.getClass().getName(), e.getMessage()));
+    }
+  }
+}
