@@ -114,26 +114,47 @@ struct bt_error bt_get_table(struct bt_call *call)
                : bt_reply(call, describe(call->state, call->table, request->view));
 }
 
+static int compare_names(const void *a, const void *b)
+{
+    return bytes_compare(((const struct bt_table *)a)->name, ((const struct bt_table *)b)->name);
+}
+
+/* A page token is the name of the last table of the page before. */
 struct bt_error bt_list_tables(struct bt_call *call)
 {
     const struct bigtable_list_tables_request *request = call->request->payload;
     struct bt_state *state = call->state;
-    struct bigtable_list_tables_response *response =
-        SCRATCH_NEW(&state->scratch, struct bigtable_list_tables_response, 1);
-    const void **items = SCRATCH_NEW(&state->scratch, const void *, state->tables.count);
-    const uint32_t view = request->view == 0 ? BIGTABLE_NAME_ONLY : request->view;
+    if (request->page_size < 0) {
+        return BT_INVALID("page_size must not be negative");
+    }
+    void **tables = SCRATCH_NEW(&state->scratch, void *, state->tables.count);
+    uint32_t count = 0;
     struct bytes name;
     uint64_t resource = 0;
     for (uint32_t cursor = 0; map_next(&state->tables, &cursor, &name, &resource);) {
         struct bytes instance;
         struct bytes id;
         if (bigtable_split_table_name(name, &instance, &id) &&
-            bytes_equal(instance, request->parent)) {
-            items[response->tables.count++] =
-                describe(state, bt_named(state, (uint32_t)resource)->table, view);
+            bytes_equal(instance, request->parent) &&
+            bytes_compare(name, request->page_token) > 0) {
+            tables[count++] = bt_named(state, (uint32_t)resource)->table;
         }
     }
-    response->tables.items = items;
+    if (request->page_size > 0) {
+        scratch_sort(&state->scratch, tables, count, compare_names);
+    }
+    struct bigtable_list_tables_response *response =
+        SCRATCH_NEW(&state->scratch, struct bigtable_list_tables_response, 1);
+    if (request->page_size > 0 && count > (uint32_t)request->page_size) {
+        count = (uint32_t)request->page_size;
+        response->next_page_token = ((const struct bt_table *)tables[count - 1])->name;
+    }
+    const void **items = SCRATCH_NEW(&state->scratch, const void *, count);
+    for (uint32_t i = 0; i < count; i++) {
+        items[i] =
+            describe(state, tables[i], request->view == 0 ? BIGTABLE_NAME_ONLY : request->view);
+    }
+    response->tables = (struct port_list){items, count};
     return bt_reply(call, response);
 }
 
@@ -152,12 +173,38 @@ struct bt_error bt_delete_table(struct bt_call *call)
     if (error.code != PORT_OK) {
         return error;
     }
-    const struct bt_edit edit = {.kind = BT_EDIT_DELETE_ROW};
     for (uint32_t i = 0; i < call->table->row_count; i++) {
+        const struct bt_edit edit = {.kind = BT_EDIT_DELETE_ROW};
         bt_row_erase(call->state, call->table->rows[i], &edit, BT_CAUSE_DELETED);
     }
     (void)map_remove(&call->state->tables, request->name);
     note_configured(call, CONFIGURED_REMOVED);
+    return bt_reply(call, NULL);
+}
+
+/* BT-35. */
+struct bt_error bt_drop_row_range(struct bt_call *call)
+{
+    const struct bigtable_drop_row_range_request *request = call->request->payload;
+    const struct bytes prefix = request->row_key_prefix;
+    if (prefix.size == 0 && !request->has_delete_all_data_from_table) {
+        return BT_INVALID("A row key prefix or delete_all_data_from_table is required");
+    }
+    const struct bt_error error = bt_open_table(call, request->name);
+    if (error.code != PORT_OK) {
+        return error;
+    }
+    if (prefix.size == 0 && !request->delete_all_data_from_table) {
+        return bt_reply(call, NULL);
+    }
+    for (uint32_t i = 0; i < call->table->row_count; i++) {
+        struct bt_row *row = call->table->rows[i];
+        if (row->key.size >= prefix.size &&
+            bytes_equal((struct bytes){row->key.data, prefix.size}, prefix)) {
+            bt_row_destroy(call, row, NULL);
+        }
+    }
+    note_configured(call, CONFIGURED_EMPTIED);
     return bt_reply(call, NULL);
 }
 
@@ -203,7 +250,7 @@ static void modify(struct bt_call *call, const struct bigtable_modification *cha
         set_family(call, change->id, &schema);
         note_configured(call, CONFIGURED_CHANGED);
     } else {
-        bt_family_drop(call->state, call->table, change->id);
+        bt_family_drop(call, change->id);
         note_configured(call, CONFIGURED_EMPTIED);
     }
 }

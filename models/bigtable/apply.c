@@ -10,7 +10,7 @@
  *                      removed
  *   WORLD_REPLACED     any other repetition
  *   WORLD_HIDDEN       its timestamp is already past the family's maximum age, so it is lost
- *   WORLD_OVERWRITTEN  it destroyed a cell
+ *   WORLD_OVERWRITTEN  it destroyed a cell, or condemned it to garbage collection (gc.c)
  *   WORLD_REMOVED      it left the row without data */
 #include "models/bigtable/state.h"
 
@@ -175,6 +175,9 @@ static void note_destroyed(const struct change *change)
             note(change, WORLD_OVERWRITTEN, 0, (struct model_content){.record = cell->record});
             noted = cell;
         }
+    }
+    for (uint32_t i = 0; change->adds_version && i < change->stored_count; i++) {
+        bt_gc_note_displaced(change->call, change->row, change->stored[i]);
     }
 }
 

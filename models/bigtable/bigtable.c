@@ -2,7 +2,7 @@
  *
  * Guarantees. Tables hold real rows, families and cell versions. A write to one row is atomic, and
  * what was written can be read back through filters.
- * Freedoms. The order of a batch's entries, what a bad entry takes with it, when expired cells are
+ * Freedoms. The order of a batch's entries, what fails with an invalid entry, when expired cells are
  * collected, and which of two clusters serves a multi-cluster request.
  * Faults. Those of any call; failed entries and broken streams; another application that deletes
  * cells or repoints an app profile.
@@ -99,6 +99,7 @@ static void handle(void *memory, const struct model_request *request, struct mod
         bt_modify_column_families,
         bt_get_app_profile,
         bt_create_app_profile,
+        bt_drop_row_range,
     };
     struct bt_state *state = memory;
     struct bt_call call = {.state = state, .request = request, .replies = replies};
@@ -143,6 +144,10 @@ static const struct fate_menu fates[] = {
     {&bigtable_get_table_method, &sites[SITE_ADMIN], admin_fates},
     {&bigtable_modify_column_families_method, &sites[SITE_ADMIN], admin_fates},
     {&bigtable_get_app_profile_method, &sites[SITE_ADMIN], admin_fates},
+    {&bigtable_sample_row_keys_method, &sites[SITE_READ], read_fates},
+    {&bigtable_list_tables_method, &sites[SITE_ADMIN], admin_fates},
+    {&bigtable_delete_table_method, &sites[SITE_ADMIN], admin_fates},
+    {&bigtable_drop_row_range_method, &sites[SITE_ADMIN], admin_fates},
 };
 
 static const struct clause clauses[] = {

@@ -20,10 +20,11 @@ enum bt_option {
     BT_OPTION_REPLICATION_LAG,
     BT_OPTION_HOT_ROW_RATE,
     BT_OPTION_INTERFERENCE,
-    /* What the scenario's serializer writes; the model does not read these. */
+    /* What the scenario's serializer writes; the model does not read these three. */
     BT_OPTION_RECORD_TIMESTAMPS,
     BT_OPTION_RECORD_AGGREGATOR,
     BT_OPTION_RECORD_SHAPE,
+    BT_OPTION_FAMILIES,
     BT_OPTION_COUNT,
 };
 
@@ -66,6 +67,9 @@ enum bt_shape {
 #define BT_FAMILY_META  "meta"
 #define BT_FAMILY_OTHER "other"
 #define BT_COLUMN_VALUE "value"
+
+/* What the RetryInfo of RESOURCE_EXHAUSTED asks for. */
+#define BIGTABLE_RETRY_DELAY MS(100)
 
 /* From BIGTABLE_SUM on; also the names of their families. */
 extern const char *const bt_aggregator_names[];

@@ -415,8 +415,94 @@ static void admin_calls_apply_whole_or_not_at_all(void **state)
                 .granularity = BIGTABLE_MICROS)));
     OK(WRITE("b", SET("f", "c", 1001, "x")));
     HOLDS("b@1=x;");
-    OK(CALL(list_tables, instance, 0));
-    assert_int_equal(((const struct bigtable_list_tables_response *)kit->payload)->tables.count, 1);
+    testkit_close(kit);
+}
+
+static void tables_are_listed_in_pages_and_rows_dropped_by_prefix(void **state)
+{
+    (void)state;
+    struct testkit *kit = start_with_rows();
+    const struct bytes instance = B("projects/p/instances/i");
+    OK(CALL(create_table, instance, B("s"), NULL));
+    OK(CALL(list_tables, instance, .page_size = 1));
+    const struct bigtable_list_tables_response *page = kit->payload;
+    assert_int_equal(page->tables.count, 1);
+    OK(CALL(list_tables, instance, .page_token = page->next_page_token, .page_size = 1));
+    page = kit->payload;
+    assert_bytes_equal(((const struct bigtable_table *)page->tables.items[0])->name, TABLE);
+    assert_int_equal(page->next_page_token.size, 0);
+    OK(WRITE("ba", SET("data", "c", 0, "x")));
+    INVALID(CALL(drop_row_range, TABLE, HAS(row_key_prefix, B(""))));
+    OK(CALL(drop_row_range, TABLE, HAS(delete_all_data_from_table, false)));
+    OK(CALL(drop_row_range, TABLE, HAS(row_key_prefix, B("b"))));
+    HOLDS("a@3=r;");
+    OK(CALL(drop_row_range, TABLE, HAS(delete_all_data_from_table, true)));
+    HOLDS("");
+    assert_int_equal(testkit_count(kit, WORLD_OVERWRITTEN, TESTKIT_ANY_CODE), 3);
+    testkit_close(kit);
+}
+
+static record_id
+last_byte_of(void *context, struct bytes value, uint64_t digest, struct world_guesses *guesses)
+{
+    (void)context;
+    (void)digest;
+    (void)guesses;
+    return value.size == 0 ? 0 : value.data[value.size - 1];
+}
+
+static void admin_calls_and_version_limits_journal_what_they_destroy(void **state)
+{
+    (void)state;
+    struct testkit *kit = start_with_rows();
+    OK(CALL(modify_column_families, TABLE, LIST(NEW(modification, B("meta"), HAS(drop, true)))));
+    assert_int_equal(testkit_count(kit, WORLD_OVERWRITTEN, TESTKIT_ANY_CODE), 1);
+    assert_int_not_equal(testkit_last(kit, WORLD_OVERWRITTEN)->request, 0);
+    testkit_close(kit);
+
+    kit = start_with("max_versions", 1);
+    kit->world->served = true;
+    kit->world->identify = last_byte_of;
+    OK(WRITE("r", SET("data", "c", 1000, "a")));
+    OK(WRITE("r", SET("data", "c", 2000, "a")));
+    assert_int_equal(testkit_count(kit, WORLD_OVERWRITTEN, TESTKIT_ANY_CODE), 0);
+    OK(WRITE("r", SET("data", "c", 3000, "b")));
+    assert_int_equal(testkit_last(kit, WORLD_OVERWRITTEN)->record, 'a');
+    testkit_close(kit);
+}
+
+static void a_missing_family_fails_every_entry_but_not_the_call(void **state)
+{
+    (void)state;
+    struct testkit *kit = start();
+    OK(CALL(mutate_rows,
+            TABLE,
+            .entries = LIST(NEW(entry, B("a"), LIST(SET("data", "c", 0, "x")), NULL),
+                            NEW(entry, B("b"), LIST(SET("absent", "c", 0, "x")), NULL))));
+    uint32_t failed = 0;
+    for (const struct model_part *part = kit->parts; part != NULL; part = part->next) {
+        const struct bigtable_mutate_rows_response *response = part->payload;
+        const struct bigtable_entry_result *result = response->entries.items[0];
+        failed += result->status->code == PORT_NOT_FOUND;
+    }
+    assert_int_equal(failed, 2);
+    HOLDS("");
+    testkit_close(kit);
+}
+
+static void a_delete_needs_a_range_of_whole_milliseconds(void **state)
+{
+    (void)state;
+    struct testkit *kit = testkit_open(&bigtable_model, PROFILE_DOCUMENTED);
+    kit->options[BT_OPTION_FAMILIES].text = B("cf1 cf2");
+    testkit_init(kit);
+    const struct bigtable_timestamp_range ranges[] = {{1000, 1001}, {1000, 1000}, {1, 0}};
+    for (size_t i = 0; i < ARRAY_COUNT(ranges); i++) {
+        INVALID(WRITE(
+            "r",
+            NEW(mutation,
+                .delete_from_column = NEW(delete_from_column, B("cf2"), B("c"), &ranges[i]))));
+    }
     testkit_close(kit);
 }
 
@@ -435,6 +521,9 @@ static void tables_are_consistent_and_clauses_tested(void **state)
         {"BT-15 BT-22 BT-23", "clusters_lag_and_then_agree"},
         {"BT-24", "expired_cells_stay_readable_for_a_week"},
         {"BT-32", "admin_calls_apply_whole_or_not_at_all"},
+        {"BT-33", "a_missing_family_fails_every_entry_but_not_the_call"},
+        {"BT-34", "a_delete_needs_a_range_of_whole_milliseconds"},
+        {"BT-35", "tables_are_listed_in_pages_and_rows_dropped_by_prefix"},
         {"X-01 X-03 X-04 X-05 X-10 X-11 X-16", "tables_are_consistent_and_clauses_tested"},
     };
     testkit_check_tables(&bigtable_model, 0x1200, 0x12ff);
@@ -454,4 +543,8 @@ TEST_MAIN(bigtable_model,
           TEST(clusters_lag_and_then_agree),
           TEST(expired_cells_stay_readable_for_a_week),
           TEST(admin_calls_apply_whole_or_not_at_all),
+          TEST(tables_are_listed_in_pages_and_rows_dropped_by_prefix),
+          TEST(admin_calls_and_version_limits_journal_what_they_destroy),
+          TEST(a_missing_family_fails_every_entry_but_not_the_call),
+          TEST(a_delete_needs_a_range_of_whole_milliseconds),
           TEST(tables_are_consistent_and_clauses_tested))

@@ -1,5 +1,8 @@
 /* Garbage collection (BT-24). It is lazy: when a row is accessed, the cells go that had already
- * expired gc_delay ago. */
+ * expired gc_delay ago.
+ *
+ * A served run ends long before that, so there the journal tells at once which record a new version
+ * has condemned. A scenario sets the rules itself, and its sink is not blamed for their effect. */
 #include "models/bigtable/state.h"
 
 #define MICROS_PER_S    INT64_C(1000000)
@@ -57,6 +60,45 @@ bool bt_gc_is_too_old(const struct bt_state *state, const struct bt_position *at
     return rule != NULL && expires(rule, bt_wall_micros(state) - at->timestamp, 0);
 }
 
+void bt_gc_note_displaced(struct bt_call *call,
+                          const struct bt_row *row,
+                          const struct bt_cell *cell)
+{
+    const struct bigtable_gc_rule *rule = cell->at.family->schema->gc_rule;
+    if (rule == NULL || !call->state->env.world->served) {
+        return;
+    }
+    const int64_t now = bt_wall_micros(call->state);
+    const uint32_t first = bt_cells_seek(
+        &row->cells, (struct bt_position){cell->at.family, cell->at.qualifier, INT64_MAX});
+    struct bt_cell *const *versions = row->cells.items + first;
+    uint32_t kept = 0;
+    while (first + kept < row->cells.count && bt_same_column(&versions[kept]->at, &cell->at) &&
+           !expires(rule, now - versions[kept]->at.timestamp, kept)) {
+        kept++;
+    }
+    if (kept == 0 || first + kept == row->cells.count ||
+        !bt_same_column(&versions[kept]->at, &cell->at) || !versions[kept]->is_data) {
+        return;
+    }
+    for (uint32_t i = 0; i < kept; i++) {
+        if (versions[i]->record == versions[kept]->record) {
+            return;
+        }
+    }
+    bt_note_destroyed(call->state, row, versions[kept]->record, call->request);
+}
+
+static bool is_last_of_record(const struct bt_row *row, const struct bt_cell *cell)
+{
+    for (uint32_t i = 0; i < row->cells.count; i++) {
+        if (row->cells.items[i] != cell && row->cells.items[i]->record == cell->record) {
+            return false;
+        }
+    }
+    return cell->is_data;
+}
+
 void bt_gc_collect(struct bt_state *state, struct bt_row *row)
 {
     if (!row->table->has_gc_rules || row->cells.count == 0) {
@@ -86,6 +128,9 @@ void bt_gc_collect(struct bt_state *state, struct bt_row *row)
         edit.cell.at.qualifier =
             scratch_join(&state->scratch, cell->at.qualifier, (struct bytes){0});
         COVER(state->env.world, BIGTABLE_COLLECTED);
+        if (state->env.world->served && is_last_of_record(row, cell)) {
+            bt_note_destroyed(state, row, cell->record, NULL);
+        }
         bt_row_erase(state, row, &edit, BT_CAUSE_COLLECTED);
     }
 }

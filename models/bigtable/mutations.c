@@ -3,6 +3,8 @@
 
 #define ROW_KEY_SIZE_MAX   4096u
 #define QUALIFIER_SIZE_MAX 16384u
+#define GRANULARITY_MISMATCH                                                                       \
+    "Timestamp granularity mismatch. Expected a multiple of 1000 (millisecond granularity)"
 
 struct bt_error bt_check_row_key(struct bytes key)
 {
@@ -31,8 +33,7 @@ resolve_timestamp(const struct bt_call *call, int64_t given, struct bt_edit *edi
     }
     if (excess != 0 && !is_server_time &&
         edit->mutation->timestamp_origin != BIGTABLE_CLIENT_AUTO_GENERATED) {
-        return BT_INVALID("Timestamp granularity mismatch. Expected a multiple of 1000 "
-                          "(millisecond granularity)");
+        return BT_INVALID(GRANULARITY_MISMATCH);
     }
     edit->cell.at.timestamp = micros - excess;
     return BT_OK;
@@ -117,14 +118,18 @@ static struct bt_error resolve_accumulate(const struct bt_call *call,
                                                : resolve_state(&call->state->scratch, &input, edit);
 }
 
-static struct bt_error resolve_delete(const struct bigtable_delete_from_column *source,
+static struct bt_error resolve_delete(const struct bt_call *call,
+                                      const struct bigtable_delete_from_column *source,
                                       struct bt_edit *edit)
 {
     const int64_t start =
         source->time_range != NULL ? source->time_range->start_timestamp_micros : 0;
     const int64_t end = source->time_range != NULL ? source->time_range->end_timestamp_micros : 0;
-    if (start < 0 || (end != 0 && end < start)) {
+    if (start < 0 || (end != 0 && end <= start)) {
         return BT_INVALID("Invalid timestamp range");
+    }
+    if (!call->table->has_micros && (start % 1000 != 0 || end % 1000 != 0)) { /* BT-34 */
+        return BT_INVALID(GRANULARITY_MISMATCH);
     }
     edit->kind = BT_EDIT_DELETE_COLUMN;
     edit->cell.at.qualifier = source->column_qualifier;
@@ -156,7 +161,7 @@ static struct bt_error resolve_one(const struct bt_call *call, struct bt_edit *e
         return resolve_set(call, mutation->set_cell, edit);
     }
     if (mutation->delete_from_column != NULL) {
-        return resolve_delete(mutation->delete_from_column, edit);
+        return resolve_delete(call, mutation->delete_from_column, edit);
     }
     if (bigtable_accumulate_of(mutation) != NULL) {
         return resolve_accumulate(call, bigtable_accumulate_of(mutation), edit);

@@ -63,5 +63,7 @@ const struct sink_option bt_options[BT_OPTION_COUNT] = {
         .sentence = "The family that the serializer writes in write mode aggregate."},
     [BT_OPTION_RECORD_SHAPE] = {.key = "record_shape", ONE_OF(shapes),
         .sentence = "A variation of the mutations that the serializer writes."},
+    [BT_OPTION_FAMILIES] = {.key = "families", TEXT(""),
+        .sentence = "More column families for the destination tables, separated by spaces."},
 };
 /* clang-format on */

@@ -83,6 +83,38 @@ struct bt_row *bt_row_of(struct bt_call *call, struct bytes key)
     return named->row;
 }
 
+void bt_note_destroyed(struct bt_state *state,
+                       const struct bt_row *row,
+                       record_id record,
+                       const struct model_request *request_or_null)
+{
+    const struct model_effect effect = {.kind = WORLD_OVERWRITTEN,
+                                        .resource = row->resource,
+                                        .generation = row->writes,
+                                        .content.record = record,
+                                        .request_or_null = request_or_null};
+    model_note(&state->env, &effect);
+}
+
+void bt_row_destroy(struct bt_call *call,
+                    struct bt_row *row,
+                    const struct bt_family *family_or_null)
+{
+    uint64_t noted = 0;
+    for (uint32_t i = 0; i < row->cells.count; i++) {
+        const struct bt_cell *cell = row->cells.items[i];
+        if (cell->is_data && cell->write != noted &&
+            (family_or_null == NULL || cell->at.family == family_or_null)) {
+            bt_note_destroyed(call->state, row, cell->record, call->request);
+            noted = cell->write;
+        }
+    }
+    const struct bt_edit edit = {.kind = family_or_null == NULL ? BT_EDIT_DELETE_ROW
+                                                                : BT_EDIT_DELETE_FAMILY,
+                                 .cell.at.family = family_or_null};
+    bt_row_erase(call->state, row, &edit, BT_CAUSE_DELETED);
+}
+
 void bt_row_erase(struct bt_state *state,
                   struct bt_row *row,
                   const struct bt_edit *edit,

@@ -163,7 +163,7 @@ void bt_family_set(struct bt_state *state,
                    struct bt_table *table,
                    struct bytes name,
                    const struct bigtable_column_family *schema);
-void bt_family_drop(struct bt_state *state, struct bt_table *table, struct bytes name);
+void bt_family_drop(struct bt_call *call, struct bytes name);
 void bt_tables_init(struct bt_state *state);
 /* Set call->table. */
 struct bt_error bt_open_table(struct bt_call *call, struct bytes name);
@@ -180,6 +180,14 @@ struct bt_row *bt_row_for_write(struct bt_call *call, struct bytes key);
 const struct bt_cells *bt_row_view(const struct bt_call *call, const struct bt_row *row);
 /* Keep a write that is about to be applied from the other cluster for a while. */
 void bt_row_replicate(struct bt_call *call, struct bt_row *row, struct bt_write write);
+void bt_note_destroyed(struct bt_state *state,
+                       const struct bt_row *row,
+                       record_id record,
+                       const struct model_request *request_or_null);
+/* Delete a row, or one of its families, for an admin request. */
+void bt_row_destroy(struct bt_call *call,
+                    struct bt_row *row,
+                    const struct bt_family *family_or_null);
 /* Delete on all clusters, for another cause than a data request. */
 void bt_row_erase(struct bt_state *state,
                   struct bt_row *row,
@@ -190,6 +198,10 @@ void bt_row_erase(struct bt_state *state,
 bool bt_gc_rule_is_valid(const struct bigtable_gc_rule *rule);
 /* Whether even the newest version of a column expires at once with this timestamp. */
 bool bt_gc_is_too_old(const struct bt_state *state, const struct bt_position *at);
+/* Note the record, if any, whose last version a new cell has pushed beyond the family's limit. */
+void bt_gc_note_displaced(struct bt_call *call,
+                          const struct bt_row *row,
+                          const struct bt_cell *cell);
 void bt_gc_collect(struct bt_state *state, struct bt_row *row);
 
 /* mutations.c */
@@ -221,7 +233,7 @@ bt_method bt_mutate_row, bt_mutate_rows;                                  /* wri
 bt_method bt_check_and_mutate_row, bt_read_modify_write_row;              /* transactions.c */
 bt_method bt_read_rows, bt_sample_row_keys, bt_ping_and_warm;             /* reads.c */
 bt_method bt_create_table, bt_get_table, bt_list_tables, bt_delete_table; /* admin.c */
-bt_method bt_modify_column_families;                                      /* admin.c */
+bt_method bt_modify_column_families, bt_drop_row_range;                   /* admin.c */
 bt_method bt_get_app_profile, bt_create_app_profile;                      /* profiles.c */
 
 static inline struct bt_error bt_reply(struct bt_call *call, const void *payload_or_null)

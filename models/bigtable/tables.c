@@ -71,12 +71,12 @@ void bt_family_set(struct bt_state *state,
     table->has_gc_rules = table->has_gc_rules || bigtable_has_gc_rule(schema);
 }
 
-void bt_family_drop(struct bt_state *state, struct bt_table *table, struct bytes name)
+void bt_family_drop(struct bt_call *call, struct bytes name)
 {
+    struct bt_table *table = call->table;
     const struct bt_family *family = bt_family_find(table, name);
-    const struct bt_edit edit = {.kind = BT_EDIT_DELETE_FAMILY, .cell.at.family = family};
     for (uint32_t i = 0; i < table->row_count; i++) {
-        bt_row_erase(state, table->rows[i], &edit, BT_CAUSE_DELETED);
+        bt_row_destroy(call, table->rows[i], family);
     }
     uint32_t kept = 0;
     for (uint32_t i = 0; i < table->family_count; i++) {
@@ -126,6 +126,11 @@ add_initial_table(struct bt_state *state, struct bytes name, const struct schema
     }
     bt_family_set(state, table, BYTES_LITERAL(BT_FAMILY_OTHER), &schemas->plain);
     bt_family_set(state, table, state->env.options[BT_OPTION_MARKER_FAMILY].text, &schemas->plain);
+    struct bytes rest = state->env.options[BT_OPTION_FAMILIES].text;
+    for (struct bytes family = bytes_next_word(&rest); family.size > 0;
+         family = bytes_next_word(&rest)) {
+        bt_family_set(state, table, family, &schemas->data[BIGTABLE_RAW]);
+    }
     return table;
 }
 

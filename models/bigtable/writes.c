@@ -1,5 +1,6 @@
 /* MutateRow and MutateRows (BT-01, BT-06 to BT-09), with idempotency tokens (BT-20). */
 #include "models/bigtable/state.h"
+#include "models/details.h"
 
 #define TOKEN_SIZE_MIN 8u
 #define TOKEN_WINDOW_S 900
@@ -105,7 +106,10 @@ prepare_all(struct bt_call *call, struct port_list entries, struct slot *slots)
     if (first.code == PORT_OK) {
         return BT_OK;
     }
-    const uint32_t reach = bt_draw(call->state, SITE_REJECTION, CHOICE_ALL);
+    uint32_t reach = bt_draw(call->state, SITE_REJECTION, CHOICE_ALL);
+    if (reach == REJECTION_REQUEST && first.code == PORT_NOT_FOUND) {
+        reach = REJECTION_ALL_ENTRIES; /* BT-33 */
+    }
     SOMETIMES(call->state->env.world,
               BIGTABLE_BATCH_REJECTED,
               entries.count > 1 && reach != REJECTION_OWN_ENTRY);
@@ -173,6 +177,9 @@ static void apply_all(struct bt_call *call, struct port_list entries, struct slo
         }
         slot->status = (struct rpc_status){.code = (int32_t)error.code,
                                            .message = bytes_of_text(error.message)};
+        if (error.code == PORT_RESOURCE_EXHAUSTED) {
+            slot->status.details = details_retry_info(&call->state->scratch, BIGTABLE_RETRY_DELAY);
+        }
         slot->result = (struct bigtable_entry_result){index, &slot->status};
         results[reported++] = &slot->result;
     }

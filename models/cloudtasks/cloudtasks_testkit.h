@@ -96,6 +96,7 @@
     X("CT-27", ct_27_the_queues_target_wins_over_the_tasks_url)                                    \
     X("T7", t7_a_ttl_may_change_right_after_it_was_read)                                           \
     X("T7 CT-06", t7_a_shorter_ttl_may_be_that_of_older_names)                                     \
+    X("CT-20", ct_20_a_served_purge_journals_the_tasks_that_it_destroys)                           \
     X("CT-20", ct_20_a_slow_purge_may_take_later_tasks)
 
 #define LISTS_TESTS(X)                                                                             \

@@ -145,6 +145,7 @@ void cloudtasks_dispatch_resume(struct cloudtasks *state, struct queue *queue)
  * takes the place of the task's (CT-27). */
 static void run_handler(struct cloudtasks *state, struct task *task)
 {
+    task->was_delivered = true;
     if (UNLIKELY(task->queue->has_target)) {
         cloudtasks_task_visible(state, task, CLOUDTASKS_READER_QUEUE_TARGET, NULL);
         return;

@@ -310,6 +310,16 @@ void cloudtasks_task_remove(struct cloudtasks *state,
     task->state = TASK_REMEMBERED;
     task->removed_at = cloudtasks_now(state);
     task->tombstone_ttl = task->queue->tombstone_ttl;
+    /* In a scenario it is an administrator who deletes, and oracles judge what the handler got. */
+    if (UNLIKELY(state->env.world->served) && !task->was_delivered &&
+        (cause == CAUSE_DELETED || cause == CAUSE_PURGED || cause == CAUSE_QUEUE_DELETED)) {
+        cloudtasks_note(state,
+                        &(struct model_effect){.kind = WORLD_OVERWRITTEN,
+                                               .resource = task->resource,
+                                               .generation = task->generation,
+                                               .content = task->content,
+                                               .request_or_null = request_or_null});
+    }
     cloudtasks_note(state,
                     &(struct model_effect){.kind = WORLD_REMOVED,
                                            .code = (uint8_t)cause,

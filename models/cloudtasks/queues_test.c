@@ -735,5 +735,21 @@ static void ct_20_a_slow_purge_may_take_later_tasks(void **state)
     }
 }
 
+static void ct_20_a_served_purge_journals_the_tasks_that_it_destroys(void **state)
+{
+    (void)state;
+    struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
+    testkit_init(kit);
+    kit->world->served = true;
+    (void)create_and_execute(kit, TASK_A);
+    assert_int_equal(create(kit, TASK_B), PORT_OK);
+    assert_int_equal(testkit_count(kit, WORLD_OVERWRITTEN, ANY), 0);
+    assert_int_equal(purge_queue(kit), PORT_OK);
+    assert_int_equal(testkit_count(kit, WORLD_OVERWRITTEN, ANY), 1);
+    assert_int_equal(testkit_last(kit, WORLD_OVERWRITTEN)->resource,
+                     testkit_last(kit, WORLD_CREATED)->resource);
+    testkit_close(kit);
+}
+
 #define X(ids, test) TEST(test),
 TEST_MAIN(cloudtasks_queues, QUEUES_TESTS(X))

@@ -128,6 +128,7 @@ struct task {
     uint8_t release;      /* 1 + enum cloudtasks_release or _retention, 0 not drawn */
     bool late;            /* the dispatch was put off already */
     bool last;            /* RUNNING: the attempt failed, and was the last */
+    bool was_delivered;   /* a handler has done its work */
     bool in_ledger;       /* the handler's ledger has the name; outlives the task */
     uint32_t attempts;
     uint32_t responses; /* of the handler, the one at response_at included */

@@ -124,6 +124,24 @@ static void one_invalid_message_rejects_the_request(void **state)
     testkit_close(kit);
 }
 
+static void attribute_keys_of_google_are_reserved(void **state)
+{
+    (void)state;
+    static const char *const keys[] = {
+        "goo", "googclient_traceparent", "GOOG", "googclient_deliveryattempt"};
+    struct testkit *kit = start();
+    for (size_t i = 0; i < ARRAY_COUNT(keys); i++) {
+        const void *attribute =
+            &(struct pubsub_message_attributes_entry){.key = bytes_of_text(keys[i])};
+        const void *message = &(struct pubsub_message){.attributes = {&attribute, 1}};
+        assert_int_equal(testkit_call(kit,
+                                      &pubsub_publish_method,
+                                      &(struct pubsub_publish_request){TOPIC, {&message, 1}}),
+                         i < 2 ? PORT_OK : PORT_INVALID_ARGUMENT);
+    }
+    testkit_close(kit);
+}
+
 static void unacknowledged_messages_return_until_retention_ends(void **state)
 {
     (void)state;
@@ -218,6 +236,7 @@ static void tables_are_consistent(void **state)
 TEST_MAIN(pubsub,
           TEST(every_copy_gets_a_new_id_and_a_failure_may_store_some),
           TEST(one_invalid_message_rejects_the_request),
+          TEST(attribute_keys_of_google_are_reserved),
           TEST(unacknowledged_messages_return_until_retention_ends),
           TEST(an_ordered_redelivery_repeats_the_rest_of_its_key),
           TEST(exactly_once_delivery_takes_only_the_newest_ack_id),

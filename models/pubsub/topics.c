@@ -90,6 +90,26 @@ void pubsub_handle_delete_topic(struct pubsub *model,
 
 /* --- Publish ----------------------------------------------------------------------------------- */
 
+/* PS-23. The exceptions are what Google's libraries add for tracing, and the service for schemas. */
+static bool is_reserved(struct bytes key)
+{
+    struct bytes allowed = BYTES_LITERAL(
+        "googclient_traceparent googclient_tracestate googclient_baggage "
+        "googclient_OpenTelemetrySpanContext "
+        "googclient_schemaname googclient_schemaencoding googclient_schemarevisionid");
+    for (size_t i = 0; i < strlen("goog"); i++) {
+        if (i == key.size || (key.data[i] | 0x20) != "goog"[i]) {
+            return false;
+        }
+    }
+    while (allowed.size > 0) {
+        if (bytes_equal(bytes_next_word(&allowed), key)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* Why a message is invalid, or NULL. */
 static const char *message_error(const struct pubsub_message *message)
 {
@@ -107,6 +127,10 @@ static const char *message_error(const struct pubsub_message *message)
         if (entry->key.size == 0 || entry->key.size > ATTRIBUTE_KEY_MAX ||
             !bytes_is_utf8(entry->key)) {
             return "an attribute key is not a string of 1 to 256 bytes";
+        }
+        if (is_reserved(entry->key)) {
+            return "Attribute keys must be non-empty and must not begin with 'goog' "
+                   "(case-insensitive).";
         }
         if (entry->value.size > ATTRIBUTE_VALUE_MAX || !bytes_is_utf8(entry->value)) {
             return "an attribute value is not a string of at most 1024 bytes";

@@ -19,7 +19,7 @@ static bool respond_with_operation(struct spanner *model,
     model->last_id++;
     operation->name = scratch_format(
         &model->scratch, "%.*s/operations/_auto%" PRIu64, FORMAT_BYTES(resource), model->last_id);
-    operation->metadata = sp_any(model, metadata_type, (struct bytes){0});
+    operation->metadata = details_any(&model->scratch, metadata_type, (struct bytes){0});
     operation->done = true;
     operation->response = response_or_null;
     operation->error = response_or_null == NULL ? &model->error : NULL;
@@ -63,7 +63,7 @@ bool sp_handle_create_instance(struct spanner *model, const void *payload)
         model,
         instance.name,
         "google.spanner.admin.instance.v1.CreateInstanceMetadata",
-        sp_any(model, "google.spanner.admin.instance.v1.Instance", encoded));
+        details_any(&model->scratch, "google.spanner.admin.instance.v1.Instance", encoded));
 }
 
 /* --- databases --------------------------------------------------------------------------------- */
@@ -81,6 +81,8 @@ static struct database *find_database(struct spanner *model, struct bytes name)
     struct database *database = tree_find(&model->databases, name);
     if (database == NULL) {
         SP_FAIL(model, PORT_NOT_FOUND, "Database not found: %.*s", FORMAT_BYTES(name));
+        model->error.details = details_resource_info(
+            &model->scratch, "google.spanner.admin.database.v1.Database", name);
     }
     return database;
 }
@@ -134,7 +136,7 @@ bool sp_handle_create_database(struct spanner *model, const void *payload)
         model,
         name,
         "google.spanner.admin.database.v1.CreateDatabaseMetadata",
-        sp_any(model, "google.spanner.admin.database.v1.Database", encoded));
+        details_any(&model->scratch, "google.spanner.admin.database.v1.Database", encoded));
 }
 
 bool sp_handle_update_database_ddl(struct spanner *model, const void *payload)
@@ -152,7 +154,7 @@ bool sp_handle_update_database_ddl(struct spanner *model, const void *payload)
         model,
         request->database,
         "google.spanner.admin.database.v1.UpdateDatabaseDdlMetadata",
-        applied ? sp_any(model, "google.protobuf.Empty", (struct bytes){0}) : NULL);
+        applied ? details_any(&model->scratch, "google.protobuf.Empty", (struct bytes){0}) : NULL);
 }
 
 bool sp_handle_get_database(struct spanner *model, const void *payload)
@@ -167,6 +169,11 @@ bool sp_handle_drop_database(struct spanner *model, const void *payload)
     const struct spanner_drop_database_request *request = payload;
     struct database *database = tree_find(&model->databases, request->database);
     if (database != NULL) {
+        for (const struct table *table = tree_from(&database->tables, (struct bytes){0});
+             table != NULL;
+             table = tree_after(&database->tables, table->node.key)) {
+            sp_journal_drop(model, table);
+        }
         database->dropped = true;
         tree_remove(&model->databases, &database->node);
         const struct model_effect effect = {
@@ -211,16 +218,29 @@ add_session(struct spanner *model, struct database *database, bool multiplexed)
     return describe_session(model, session);
 }
 
-/* SP-25. Clients recognise this error by the start of its message. */
+static bool is_deleted_now(struct spanner *model, const struct session *session)
+{
+    const uint32_t offered = session->multiplexed ? SESSION_MULTIPLEXED_LOST : SESSION_DELETED;
+    return sp_pick(model, SITE_SESSION, 1u << offered) != SESSION_KEPT;
+}
+
+/* SP-25, SP-33. Some clients recognise the error by its text, Java's only by its details. */
 struct session *sp_session(struct spanner *model, struct bytes name)
 {
     const nanos now = world_now(model->env.world);
     struct session *session = tree_find(&model->sessions, name);
+    if (session != NULL && sp_option(model, OPTION_SESSIONS_DELETED) &&
+        is_deleted_now(model, session)) {
+        tree_remove(&model->sessions, &session->node);
+        session = NULL;
+    }
     if (session == NULL || session->database->dropped ||
         now - session->created_at > sp_option(model, OPTION_SESSION_LIFETIME) ||
         (!session->multiplexed && now - session->used_at > SESSION_IDLE_MAX)) {
         SOMETIMES(model->env.world, SPANNER_SESSION_EXPIRED, session != NULL);
         SP_FAIL(model, PORT_NOT_FOUND, "Session not found: %.*s", FORMAT_BYTES(name));
+        model->error.details =
+            details_resource_info(&model->scratch, "google.spanner.v1.Session", name);
         return NULL;
     }
     session->used_at = now;
@@ -247,6 +267,10 @@ bool sp_handle_batch_create_sessions(struct spanner *model, const void *payload)
     }
     if (request->session_count <= 0) {
         return SP_FAIL(model, PORT_INVALID_ARGUMENT, "session_count must be positive");
+    }
+    if (request->session_template != NULL && request->session_template->multiplexed) {
+        return SP_FAIL(
+            model, PORT_INVALID_ARGUMENT, "Multiplexed sessions cannot be created in a batch.");
     }
     const void **sessions = SP_NEW(model, const void *, SESSION_BATCH_MAX);
     uint32_t count = 0;

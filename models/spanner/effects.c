@@ -94,3 +94,16 @@ void sp_journal_change(struct spanner *model, const struct change *change)
         note(model, WORLD_REMOVED, resource, (struct model_content){0});
     }
 }
+
+void sp_journal_drop(struct spanner *model, const struct table *table)
+{
+    for (const struct row *row = tree_from(&table->rows, (struct bytes){0});
+         row != NULL && table->role == TABLE_DATA;
+         row = tree_after(&table->rows, row->node.key)) {
+        const struct bytes name =
+            sp_row_name(model, table, sp_key_of(model, &table->key, row->cells));
+        const uint32_t resource = world_resource(model->env.world, name);
+        note(model, WORLD_OVERWRITTEN, resource, row->content);
+        note(model, WORLD_REMOVED, resource, (struct model_content){0});
+    }
+}

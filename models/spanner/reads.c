@@ -2,6 +2,7 @@
 #include "models/spanner/state.h"
 
 #define ROWS_PER_MESSAGE 64u
+#define MESSAGE_BYTES    ((size_t)1 << 20) /* SP-35 */
 
 void sp_append_row(struct spanner *model,
                    struct result_rows *rows,
@@ -36,23 +37,66 @@ row_type(struct spanner *model, const struct column *const *columns, uint32_t co
     return type;
 }
 
+struct result_stream {
+    struct spanner *model;
+    struct spanner_partial_result_set part;
+    const void **values;
+    size_t size;
+};
+
+static void flush(struct result_stream *stream, bool is_chunked)
+{
+    struct spanner *model = stream->model;
+    stream->part.chunked_value = is_chunked;
+    model_stream(model->replies, &model->env, model->request, &stream->part);
+    stream->part.metadata = NULL;
+    stream->part.values.count = 0;
+    stream->size = 0;
+}
+
+/* A string that is too long for one message is cut between characters. An array is never cut. */
+static void put_value(struct result_stream *stream, const struct spanner_value *value)
+{
+    if (stream->size > 0 &&
+        stream->size + port_encoded_size(&spanner_value_message, value) > MESSAGE_BYTES) {
+        flush(stream, false);
+    }
+    while (value->string_value.size > MESSAGE_BYTES) {
+        const struct bytes text = value->string_value;
+        size_t cut = MESSAGE_BYTES;
+        while ((text.data[cut] & 0xc0) == 0x80) {
+            cut--;
+        }
+        stream->values[stream->part.values.count++] =
+            sp_string(stream->model, (struct bytes){text.data, cut});
+        flush(stream, true);
+        value = sp_string(stream->model, (struct bytes){text.data + cut, text.size - cut});
+    }
+    stream->values[stream->part.values.count++] = value;
+    stream->size += port_encoded_size(&spanner_value_message, value);
+}
+
 /* There are no resume tokens, so a client starts an interrupted stream again. */
 static void stream(struct spanner *model, const struct spanner_result_set *result, uint32_t width)
 {
     const void **values = SP_NEW(model, const void *, (size_t)ROWS_PER_MESSAGE *width);
-    struct spanner_partial_result_set part = {.metadata = result->metadata,
-                                              .precommit_token = result->precommit_token};
-    uint32_t next = 0;
-    do {
-        part.values = (struct port_list){values, 0};
-        for (uint32_t i = 0; i < ROWS_PER_MESSAGE && next < result->rows.count; i++, next++) {
-            const struct spanner_list_value *row = result->rows.items[next];
-            memcpy(values + part.values.count, row->values.items, width * sizeof(values[0]));
-            part.values.count += width;
+    struct result_stream out = {
+        .model = model,
+        .part = {.metadata = result->metadata,
+                 .values.items = values,
+                 .precommit_token = result->precommit_token},
+        .values = values,
+    };
+    for (uint32_t i = 0; i < result->rows.count; i++) {
+        if (i > 0 && i % ROWS_PER_MESSAGE == 0) {
+            flush(&out, false);
         }
-        model_stream(model->replies, &model->env, model->request, &part);
-        part.metadata = NULL;
-    } while (next < result->rows.count);
+        const struct spanner_list_value *row = result->rows.items[i];
+        for (uint32_t k = 0; k < width; k++) {
+            put_value(&out, row->values.items[k]);
+        }
+    }
+    flush(&out, false);
 }
 
 bool sp_respond_with(struct spanner *model,

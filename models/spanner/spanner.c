@@ -70,14 +70,6 @@ const struct proto_timestamp *sp_timestamp(struct spanner *model, int64_t micros
     return time;
 }
 
-const struct proto_any *sp_any(struct spanner *model, const char *type, struct bytes value)
-{
-    struct proto_any *any = SP_NEW(model, struct proto_any, 1);
-    any->type_url = scratch_format(&model->scratch, "type.googleapis.com/%s", type);
-    any->value = value;
-    return any;
-}
-
 /* A served model starts empty unless its scenario has a schema. */
 static void init(void *state, const struct model_env *env)
 {
@@ -97,14 +89,13 @@ static void init(void *state, const struct model_env *env)
 }
 
 /* Google's clients wait for seconds after an ABORTED that suggests no delay. */
-static struct port_list retry_info(struct spanner *model)
+bool sp_fail(struct spanner *model, enum port_code code, struct bytes message)
 {
-    const struct rpc_retry_info info = {&(struct proto_duration){.nanos = (int32_t)MS(10)}};
-    const void **details = SP_NEW(model, const void *, 1);
-    details[0] = sp_any(model,
-                        "google.rpc.RetryInfo",
-                        scratch_encode(&model->scratch, &rpc_retry_info_message, &info));
-    return (struct port_list){details, 1};
+    model->error = (struct rpc_status){.code = (int32_t)code, .message = message};
+    if (code == PORT_ABORTED) {
+        model->error.details = details_retry_info(&model->scratch, SPANNER_RETRY_DELAY);
+    }
+    return false;
 }
 
 static void handle(void *state, const struct model_request *request, struct model_replies *replies)
@@ -130,8 +121,9 @@ static void handle(void *state, const struct model_request *request, struct mode
     }
     struct rpc_status *status = model_fail(
         replies, (enum port_code)model->error.code, "%.*s", FORMAT_BYTES(model->error.message));
-    if (status->code == PORT_ABORTED) {
-        status->details = retry_info(model);
+    status->details = model->error.details;
+    if (status->code == PORT_RESOURCE_EXHAUSTED) {
+        replies->items[0].status.causes[0].reason = SPANNER_REASON_TOO_LARGE;
     }
 }
 

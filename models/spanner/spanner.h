@@ -4,6 +4,12 @@
 
 #include "sim/model.h"
 
+/* What the RetryInfo of ABORTED and RESOURCE_EXHAUSTED asks for. */
+#define SPANNER_RETRY_DELAY MS(10)
+
+/* The reason of a RESOURCE_EXHAUSTED that no retry can cure. */
+#define SPANNER_REASON_TOO_LARGE 1u
+
 extern const struct model_type spanner_model;
 
 #endif

@@ -80,6 +80,20 @@ static enum port_code commit_in(struct fixture *f, struct bytes id, const char *
     return testkit_call(f->kit, &spanner_commit_method, &request);
 }
 
+static enum port_code
+commit_with_token(struct fixture *f, struct bytes id, int32_t sequence, const char *mutations)
+{
+    const struct spanner_multiplexed_session_precommit_token token = {id, sequence};
+    const struct spanner_commit_request request = {
+        .session = f->session,
+        .transaction_id = id,
+        .has_transaction_id = true,
+        .mutations = builder_mutations(&f->builder, mutations),
+        .precommit_token = sequence > 0 ? &token : NULL,
+    };
+    return testkit_call(f->kit, &spanner_commit_method, &request);
+}
+
 static enum port_code commit(struct fixture *f, const char *mutations)
 {
     return commit_in(f, (struct bytes){0}, mutations);
@@ -270,7 +284,7 @@ static void a_commit_needs_its_token_and_may_have_to_be_resent(void **state)
     assert_int_equal(commit_in(f, id, "insert t k,v 1,a"), PORT_OK);
     assert_null(((const struct spanner_commit_response *)f->kit->payload)->commit_timestamp);
     assert_table(f, "t", "");
-    assert_int_equal(commit_in(f, id, ""), PORT_OK);
+    assert_int_equal(commit_with_token(f, id, 2, ""), PORT_OK);
     assert_table(f, "t", "1,a");
 }
 
@@ -354,6 +368,109 @@ static void damaged_ddl_is_accepted_or_leaves_no_database(void **state)
     }
 }
 
+static void a_blind_write_commits_only_with_the_newest_token(void **state)
+{
+    struct fixture *f = *state;
+    const struct spanner_begin_transaction_request begin = {f->session, &read_write, NULL};
+    assert_int_equal(testkit_call(f->kit, &spanner_begin_transaction_method, &begin), PORT_OK);
+    const struct bytes id = ((const struct spanner_transaction *)f->kit->payload)->id;
+    assert_int_equal(commit_with_token(f, id, 0, "insert t k,v 1,a"), PORT_OK);
+    assert_null(((const struct spanner_commit_response *)f->kit->payload)->commit_timestamp);
+    assert_table(f, "t", "");
+    assert_int_equal(commit_with_token(f, id, 1, ""), PORT_OK);
+    assert_table(f, "t", "1,a");
+
+    const struct bytes second = begin_reading(f, "2");
+    const struct spanner_read_request read = {
+        .session = f->session,
+        .transaction = &(struct spanner_transaction_selector){.id = second, .has_id = true},
+        .table = BYTES_LITERAL("t"),
+        .columns = {&BYTES_LITERAL("k"), 1},
+        .key_set = &(struct spanner_key_set){.all = true},
+    };
+    assert_int_equal(testkit_call(f->kit, &spanner_read_method, &read), PORT_OK);
+    assert_int_equal(commit_with_token(f, second, 1, ""), PORT_FAILED_PRECONDITION);
+    assert_int_equal(commit_with_token(f, second, 2, ""), PORT_OK);
+}
+
+static void a_deleted_session_is_not_found_and_named(void **state)
+{
+    struct fixture *f = *state;
+    f->kit->options[OPTION_SESSIONS_DELETED].number = 1;
+    struct testkit_pin *pin = testkit_pin(f->kit, "spanner.session", "deleted");
+    assert_int_equal(commit(f, ""), PORT_OK);
+    new_session(f, false);
+    assert_int_equal(commit(f, ""), PORT_NOT_FOUND);
+    pin->value = SESSION_KEPT;
+    assert_int_equal(commit(f, ""), PORT_NOT_FOUND);
+    const struct proto_any *detail = port_status_detail(&f->kit->status)->details.items[0];
+    assert_bytes_equal(detail->type_url,
+                       BYTES_LITERAL("type.googleapis.com/google.rpc.ResourceInfo"));
+}
+
+static void large_values_are_streamed_in_chunks(void **state)
+{
+    struct fixture *f = *state;
+    const size_t size = ((size_t)1 << 20) + 101;
+    uint8_t *text = malloc(size);
+    CHECK(text != NULL);
+    for (size_t i = 0; i < size; i++) {
+        text[i] = i == 0 ? 'a' : i % 2 == 1 ? 0xc3 : 0xa9;
+    }
+    assert_int_equal(
+        ddl(f, BYTES_LITERAL("CREATE TABLE u (k INT64, v STRING(MAX)) PRIMARY KEY (k)")), PORT_OK);
+    const struct spanner_value value = spanner_string((struct bytes){text, size});
+    const void *row = &(struct spanner_list_value){{(const void *[]){&value}, 1}};
+    const struct bytes column = BYTES_LITERAL("v");
+    const void *mutation = &(struct spanner_mutation){
+        .insert = &(struct spanner_mutation_write){BYTES_LITERAL("u"), {&column, 1}, {&row, 1}}};
+    const struct spanner_commit_request write = {
+        .session = f->session, .single_use_transaction = &read_write, .mutations = {&mutation, 1}};
+    assert_int_equal(testkit_call(f->kit, &spanner_commit_method, &write), PORT_OK);
+    const struct spanner_read_request read = {.session = f->session,
+                                              .table = BYTES_LITERAL("u"),
+                                              .columns = {&column, 1},
+                                              .key_set = &(struct spanner_key_set){.all = true}};
+    assert_int_equal(testkit_call(f->kit, &spanner_streaming_read_method, &read), PORT_OK);
+    size_t at = 0;
+    for (const struct model_part *part = f->kit->parts; part != NULL; part = part->next) {
+        const struct spanner_partial_result_set *set = part->payload;
+        const struct bytes chunk =
+            ((const struct spanner_value *)set->values.items[0])->string_value;
+        assert_true(chunk.size <= 1 << 20 && bytes_is_utf8(chunk));
+        assert_memory_equal(chunk.data, text + at, chunk.size);
+        assert_int_equal(set->chunked_value, part->next != NULL);
+        at += chunk.size;
+    }
+    assert_int_equal(at, size);
+    free(text);
+}
+
+static void json_numbers_must_survive_a_double(void **state)
+{
+    struct fixture *f = *state;
+    assert_int_equal(ddl(f, BYTES_LITERAL("CREATE TABLE u (k INT64, v JSON) PRIMARY KEY (k)")),
+                     PORT_OK);
+    assert_int_equal(commit(f,
+                            "upsert u k,v 1,[18446744073709551615] 2,0.30000000000000004 "
+                            "3,1000000000000000000000000 4,\"\\\"0.12345678901234567891\""),
+                     PORT_OK);
+    assert_int_equal(commit(f, "upsert u k,v 1,[18446744073709551617]"), PORT_FAILED_PRECONDITION);
+    assert_int_equal(commit(f, "upsert u k,v 1,{\"a\":0.12345678901234567891}"),
+                     PORT_FAILED_PRECONDITION);
+}
+
+static void dropping_a_database_journals_each_row(void **state)
+{
+    struct fixture *f = *state;
+    assert_int_equal(commit(f, "insert t k 1 2; insert c k,v 1,a"), PORT_OK);
+    assert_int_equal(testkit_call(f->kit,
+                                  &spanner_drop_database_method,
+                                  &(struct spanner_drop_database_request){DATABASE}),
+                     PORT_OK);
+    assert_int_equal(testkit_count(f->kit, WORLD_OVERWRITTEN, TESTKIT_ANY_CODE), 3);
+}
+
 static void tables_are_consistent(void **state)
 {
     (void)state;
@@ -374,4 +491,9 @@ TEST_MAIN(spanner,
           WITH_FIXTURE(idle_transactions_and_sessions_end),
           WITH_FIXTURE(schema_changes_respect_stored_rows),
           WITH_FIXTURE(damaged_ddl_is_accepted_or_leaves_no_database),
+          WITH_FIXTURE(a_blind_write_commits_only_with_the_newest_token),
+          WITH_FIXTURE(a_deleted_session_is_not_found_and_named),
+          WITH_FIXTURE(large_values_are_streamed_in_chunks),
+          WITH_FIXTURE(json_numbers_must_survive_a_double),
+          WITH_FIXTURE(dropping_a_database_journals_each_row),
           TEST(tables_are_consistent))

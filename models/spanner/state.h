@@ -3,6 +3,7 @@
 #ifndef MODELS_SPANNER_STATE_H
 #define MODELS_SPANNER_STATE_H
 
+#include "models/details.h"
 #include "models/scratch.h"
 #include "models/spanner/spanner.h"
 #include "models/tree.h"
@@ -178,12 +179,6 @@ static inline uint64_t sp_option(const struct spanner *model, enum spanner_model
 #define SP_FAIL(model, code, ...)                                                                  \
     sp_fail(model, code, scratch_format(&(model)->scratch, __VA_ARGS__))
 
-static inline bool sp_fail(struct spanner *model, enum port_code code, struct bytes message)
-{
-    model->error = (struct rpc_status){.code = (int32_t)code, .message = message};
-    return false;
-}
-
 /* One handler per method, named sp_handle_METHOD. On success it may set model->response. */
 typedef bool sp_handler(struct spanner *model, const void *payload);
 /* clang-format off */
@@ -198,7 +193,7 @@ typedef bool sp_handler(struct spanner *model, const void *payload);
 uint32_t sp_pick(struct spanner *model, enum spanner_site site, uint32_t wanted);
 int64_t sp_clock(const struct spanner *model); /* microseconds; not before the last commit */
 const struct proto_timestamp *sp_timestamp(struct spanner *model, int64_t micros);
-const struct proto_any *sp_any(struct spanner *model, const char *type, struct bytes value);
+bool sp_fail(struct spanner *model, enum port_code code, struct bytes message);
 
 /* values.c */
 extern const struct spanner_value sp_null;
@@ -270,6 +265,8 @@ struct bytes sp_row_name(struct spanner *model,
                          const struct table *table,
                          const struct spanner_list_value *key_or_null);
 void sp_journal_change(struct spanner *model, const struct change *change);
+/* Every row of a table is destroyed. */
+void sp_journal_drop(struct spanner *model, const struct table *table);
 
 /* actors.c */
 void sp_provide_row(struct spanner *model,

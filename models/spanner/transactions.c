@@ -6,6 +6,7 @@
 
 #define IDLE_MAX                  SECONDS(10)
 #define ISOLATION_REPEATABLE_READ 2u
+#define COMMIT_DELAY_MAX          MS(500)
 #define ID_SIZE                   24u
 
 struct read_span {
@@ -26,6 +27,7 @@ struct transaction {
     nanos used_at;
     struct read_span *reads;
     int32_t tokens;                                /* precommit tokens issued */
+    uint8_t faults_before;                         /* injected in the run when it began */
     const struct spanner_commit_request *prepared; /* of a commit that must be resent */
 };
 
@@ -89,6 +91,7 @@ static struct transaction *begin(struct spanner *model,
     byte_writer_decimal(&id, model->last_id);
     transaction->node.key = byte_writer_view(&id);
     transaction->session = session;
+    transaction->faults_before = model->env.world->fault->fired_total;
     transaction->read_only = options->read_only != NULL;
     transaction->timestamp = sp_clock(model);
     transaction->used_at = world_now(model->env.world);
@@ -191,7 +194,7 @@ static uint32_t attempt(struct spanner *model, struct transaction *transaction, 
     }
     if (outcome == ATTEMPT_ABORTED) {
         end_with(transaction, PORT_ABORTED, "Transaction was aborted.");
-        model->error = transaction->failure;
+        sp_fail(model, (enum port_code)transaction->failure.code, transaction->failure.message);
     }
     transaction->used_at = now;
     transaction->timestamp = sp_clock(model);
@@ -285,7 +288,8 @@ static bool apply(struct spanner *model,
     return true;
 }
 
-/* Any token of the transaction will do: the newest may have been in a response that was lost. */
+/* SP-10. The newest token may have been in a response that was lost, so an older one is refused only
+ * if no fault has been injected since the transaction began. */
 static bool check_commit(struct spanner *model,
                          const struct transaction *transaction,
                          const struct spanner_commit_request *request)
@@ -293,12 +297,17 @@ static bool check_commit(struct spanner *model,
     if (transaction->read_only) {
         return SP_FAIL(model, PORT_FAILED_PRECONDITION, "Cannot commit a read-only transaction.");
     }
-    return transaction->tokens == 0 ||
-           (request->precommit_token != NULL &&
-            bytes_equal(request->precommit_token->precommit_token, transaction->node.key)) ||
+    const uint8_t faults = model->env.world->fault->fired_total;
+    const bool has_all_tokens = faults == transaction->faults_before && faults != UINT8_MAX;
+    const struct spanner_multiplexed_session_precommit_token *token = request->precommit_token;
+    const bool is_valid = token != NULL &&
+                          bytes_equal(token->precommit_token, transaction->node.key) &&
+                          (token->seq_num == transaction->tokens || !has_all_tokens);
+    return is_valid || transaction->tokens == 0 || (token == NULL && !has_all_tokens) ||
            SP_FAIL(model,
                    PORT_FAILED_PRECONDITION,
-                   "The commit needs the transaction's precommit token.");
+                   "The commit needs the transaction's precommit token with the highest sequence "
+                   "number.");
 }
 
 static bool commit(struct spanner *model,
@@ -316,11 +325,15 @@ static bool commit(struct spanner *model,
     if (outcome == ATTEMPT_ABORTED) {
         return false;
     }
-    if (outcome == ATTEMPT_RESEND) {
+    const bool lacks_token = request->has_transaction_id && transaction->session->multiplexed &&
+                             request->precommit_token == NULL; /* SP-34 */
+    if (outcome == ATTEMPT_RESEND || lacks_token) {
         /* Some clients leave the mutations out when they resend. */
         COVER(model->env.world, SPANNER_COMMIT_RESENT);
-        transaction->prepared =
-            scratch_keep_message(&model->scratch, &spanner_commit_request_message, request);
+        if (transaction->prepared == NULL) {
+            transaction->prepared =
+                scratch_keep_message(&model->scratch, &spanner_commit_request_message, request);
+        }
         response->precommit_token = issue_token(model, transaction);
         return true;
     }
@@ -342,6 +355,11 @@ bool sp_handle_commit(struct spanner *model, const void *payload)
     struct session *session = sp_session(model, request->session);
     if (session == NULL || !sp_check_request_size(model)) {
         return false;
+    }
+    const struct proto_duration *delay = request->max_commit_delay;
+    if (delay != NULL &&
+        (delay->seconds != 0 || delay->nanos < 0 || (nanos)delay->nanos > COMMIT_DELAY_MAX)) {
+        return SP_FAIL(model, PORT_INVALID_ARGUMENT, "max_commit_delay must be 0 to 500 ms.");
     }
     struct spanner_commit_response *response = SP_NEW(model, struct spanner_commit_response, 1);
     model->response = response;

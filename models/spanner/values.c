@@ -3,6 +3,7 @@
 #include "models/spanner/state.h"
 #include "models/values/decimal.h"
 #include "models/values/json_span.h"
+#include "models/values/scan.h"
 #include "sinks/port/bigquery_time.h"
 
 #define SIGN_BIT          (UINT64_C(1) << 63)
@@ -13,6 +14,8 @@
 #define NUMERIC_DIGITS    38u
 #define TEXT_SIZE         48u /* of the longest number or timestamp */
 #define SECONDS_SIZE      19u /* of a timestamp up to its fraction */
+#define DOUBLE_DIGITS     17u
+#define JSON_DEPTH_MAX    80u
 #define NOT_BASE64        64u
 
 const struct spanner_value sp_null = {.has_null_value = true};
@@ -197,6 +200,55 @@ struct bytes sp_decode_base64(struct spanner *model, struct bytes text)
     return byte_writer_view(&writer);
 }
 
+/* SP-36. No double needs more than 17 digits, so a longer number cannot come back from one. */
+static bool number_is_preserved(struct bytes *rest)
+{
+    const bool negative = scan_text(rest, "-");
+    const struct bytes whole = scan_digits(rest);
+    const struct bytes fraction = scan_text(rest, ".") ? scan_digits(rest) : (struct bytes){0};
+    const bool has_exponent = scan_any(rest, "eE") != 0;
+    if (has_exponent) {
+        (void)scan_sign(rest);
+        (void)scan_digits(rest);
+    }
+    const struct bytes limit =
+        bytes_of_text(negative ? "9223372036854775808" : "18446744073709551615");
+    if (fraction.size == 0 && !has_exponent &&
+        (whole.size < limit.size ||
+         (whole.size == limit.size && bytes_compare(whole, limit) <= 0))) {
+        return true;
+    }
+    size_t first = SIZE_MAX;
+    size_t last = 0;
+    for (size_t i = 0; i < whole.size + fraction.size; i++) {
+        if ((i < whole.size ? whole.data[i] : fraction.data[i - whole.size]) != '0') {
+            first = first < i ? first : i;
+            last = i;
+        }
+    }
+    return first == SIZE_MAX || last - first < DOUBLE_DIGITS;
+}
+
+static bool is_storable_json(struct bytes text)
+{
+    struct bytes rest = span_parse(text);
+    bool is_valid = rest.size > 0;
+    for (uint32_t depth = 0; is_valid && rest.size > 0;) {
+        const uint8_t c = rest.data[0];
+        if (c == '-' || (c >= '0' && c <= '9')) {
+            is_valid = number_is_preserved(&rest);
+            continue;
+        }
+        (void)scan_bytes(&rest, 1);
+        while (c == '"' && !scan_text(&rest, "\"")) {
+            (void)scan_bytes(&rest, rest.data[0] == '\\' ? 2 : 1);
+        }
+        depth = depth + (c == '[' || c == '{') - (c == ']' || c == '}');
+        is_valid = depth <= JSON_DEPTH_MAX;
+    }
+    return is_valid;
+}
+
 static bool convert_text(struct spanner *model, uint8_t type, struct bytes *text)
 {
     switch (type) {
@@ -213,7 +265,7 @@ static bool convert_text(struct spanner *model, uint8_t type, struct bytes *text
     case SPANNER_DATE:
         return text->size == sizeof("YYYY-MM-DD") - 1 && is_civil_time(*text);
     case SPANNER_JSON:
-        return span_parse(*text).size > 0;
+        return is_storable_json(*text);
     case SPANNER_FLOAT32:
     case SPANNER_FLOAT64:
         return bytes_equal(*text, BYTES_LITERAL("NaN")) ||

@@ -3,6 +3,7 @@
 
 #include "models/bigtable/bigtable.h"
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/setup/services/injected_status.h"
 #include "sinks/port/bigtable.h"
 
 static bool is_column(struct bytes family, struct bytes qualifier, const char *name)
@@ -42,6 +43,16 @@ record_key(struct text_pool *scratch, struct bytes value, const char *field_or_n
     return key.is_raw ? key.data : (struct bytes){0};
 }
 
+static void add_details(struct text_pool *scratch,
+                        uint16_t reason,
+                        struct bytes resource,
+                        struct rpc_status *status)
+{
+    (void)reason;
+    (void)resource;
+    injected_status_complete(scratch, BIGTABLE_RETRY_DELAY, status);
+}
+
 static const struct served_api apis[] = {
     {.name = "google.bigtable.v2.Bigtable"},
     {.name = "google.bigtable.admin.v2.BigtableTableAdmin"},
@@ -60,4 +71,6 @@ const struct served_service served_bigtable = {
     .record_key = record_key,
     .record_field = record_field,
     .updates = UPDATES_FIELDS,
+    .retried_codes = PORT_CODE_BIT(PORT_DEADLINE_EXCEEDED),
+    .add_details = add_details,
 };

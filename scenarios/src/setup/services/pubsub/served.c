@@ -12,10 +12,12 @@ static const struct bytes *attribute_of(const struct pubsub_message *message, co
             return &attribute->value;
         }
     }
-    return NULL;
+    const bool is_ordering_key =
+        strcmp(name, "ordering_key") == 0 && message->ordering_key.size > 0;
+    return is_ordering_key ? &message->ordering_key : NULL;
 }
 
-/* The field is an attribute or, if there is none of that name, a field of the JSON data. */
+/* The field is an attribute, "ordering_key" or, if there is none of that name, a field of the JSON data. */
 static struct bytes
 record_key(struct text_pool *scratch, struct bytes value, const char *field_or_null)
 {
@@ -54,6 +56,10 @@ const struct served_service served_pubsub = {
     .destination_segments = 4,
     .record_key = record_key,
     .record_field = record_field,
+    .retried_codes = PORT_CODE_BIT(PORT_ABORTED) | PORT_CODE_BIT(PORT_CANCELLED) |
+                     PORT_CODE_BIT(PORT_DEADLINE_EXCEEDED) | PORT_CODE_BIT(PORT_INTERNAL) |
+                     PORT_CODE_BIT(PORT_RESOURCE_EXHAUSTED) |
+                     PORT_CODE_BIT(PORT_UNKNOWN), /* PS-21 */
     .rest_request = pubsub_rest_request,
     .rest_response = pubsub_rest_response,
 };

@@ -5,6 +5,7 @@
 #include "models/spanner/spanner.h"
 #include "models/values/json_span.h"
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/setup/services/injected_status.h"
 #include "sinks/port/spanner.h"
 
 #include <strings.h>
@@ -89,13 +90,25 @@ record_field(struct text_pool *scratch, struct bytes value, const char *field)
     print_cell(cell, &json); /* measures */
     byte_writer_init(&json, text_memory(scratch, json.size, 1), json.size);
     print_cell(cell, &json);
-    return (struct stored_field){.data = byte_writer_view(&json)};
+    return (struct stored_field){.data = byte_writer_view(&json),
+                                 .is_numeric = cell->has_number_value};
 }
 
 /* A row is named TABLE(KEY). */
 static struct bytes table_of(struct bytes resource)
 {
     return words_split(&resource, '(');
+}
+
+static void add_details(struct text_pool *scratch,
+                        uint16_t reason,
+                        struct bytes resource,
+                        struct rpc_status *status)
+{
+    (void)resource;
+    if (reason != SPANNER_REASON_TOO_LARGE) {
+        injected_status_complete(scratch, SPANNER_RETRY_DELAY, status);
+    }
 }
 
 static const struct served_api apis[] = {
@@ -110,11 +123,14 @@ const struct served_service served_spanner = {
     .apis = apis,
     .host_variable = "SPANNER_EMULATOR_HOST",
     .host_prefix = "",
-    .default_options = "{}",
+    .default_options = "{\"sessions_deleted\": true}",
     .write_methods = "BatchWrite Commit",
     .destination_segments = 6,
     .record_key = record_key,
     .record_field = record_field,
     .updates = UPDATES_FIELDS,
+    .retried_codes = PORT_CODE_BIT(PORT_ABORTED),
+    .options_of_0_2 = "{\"sessions_deleted\": false}",
     .table_of = table_of,
+    .add_details = add_details,
 };
