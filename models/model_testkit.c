@@ -1,5 +1,6 @@
 #include "models/model_testkit.h"
 
+#include "models/clause_probe.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 
@@ -41,6 +42,7 @@ pinned(void *context, const struct choice_site *site, lane who, uint32_t ordinal
     (void)who;
     (void)ordinal;
     const uint32_t value = choose(kit, site, mask);
+    CLAUSE_APPLIES(site->outcomes[value].clause);
     for (size_t i = 0; i < kit->type->site_count; i++) {
         if (&kit->type->sites[i] == site) {
             kit->fired[i] |= UINT32_C(1) << value;
@@ -436,6 +438,7 @@ static void check_offer(const struct model_type *type,
 
 void testkit_check_profiles(const struct model_type *type)
 {
+    (void)clause_probe_watch(NULL); /* these draws bypass the model, so they exercise no clause */
     for (size_t i = 0; i < type->site_count; i++) {
         for (uint32_t value = 0; value < type->sites[i].outcome_count; value++) {
             for (uint32_t profile = 0; profile < PROFILE_COUNT; profile++) {

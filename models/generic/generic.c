@@ -12,6 +12,7 @@
  */
 #include "models/generic/generic.h"
 
+#include "models/clause_probe.h"
 #include "sinks/base/digest.h"
 #include "sinks/port/generic.h"
 
@@ -56,6 +57,7 @@ model_handle(void *memory, const struct model_request *request, struct model_rep
     const struct bytes name =
         put->destination.size > 0 ? put->destination : BYTES_LITERAL("generic");
     CHECK(state->entries < UINT32_MAX);
+    CLAUSE_APPLIES("GD-01 GD-02 GD-03");
     state->entries++;
     const struct model_effect effect = {
         .kind = WORLD_CREATED,

@@ -1,9 +1,10 @@
 /* The generic durable target, clause by clause.
  *
- * link: models/model_testkit
+ * link: models/clause_testkit models/model_testkit
  */
 #include "models/generic/generic.h"
 
+#include "models/clause_testkit.h"
 #include "models/model_testkit.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
@@ -72,35 +73,18 @@ static void gd_03_entries_are_visible_at_once_and_stay(void **state)
  * effect. */
 static void gd_04_a_timeout_says_nothing(void **state)
 {
-    const struct fate_menu *menu = &generic_model.fates[0];
-    uint32_t actions = 0;
     (void)state;
-    assert_int_equal(generic_model.fate_count, 1);
-    for (uint32_t i = 0; i < menu->site->outcome_count; i++) {
-        actions |= UINT32_C(1) << menu->fates[i].action;
-    }
-    assert_true((actions >> FATE_REQUEST_LOST & 1) != 0);
-    assert_true((actions >> FATE_ANSWER_LOST & 1) != 0);
-    assert_true((actions >> FATE_REFUSED & 1) != 0);
+    clause_check_fate(
+        &generic_model, &generic_put_method, "request_lost", FATE_REQUEST_LOST, PORT_OK);
+    clause_check_fate(
+        &generic_model, &generic_put_method, "answer_lost", FATE_ANSWER_LOST, PORT_OK);
 }
 
-#define CLAUSE_TESTS(X)                                                                            \
-    X("GD-01", gd_01_a_put_that_is_ok_is_stored)                                                   \
-    X("GD-02", gd_02_a_repeated_put_makes_a_second_entry)                                          \
-    X("GD-03", gd_03_entries_are_visible_at_once_and_stay)                                         \
-    X("GD-04 X-01 X-03 X-04 X-05 X-16", gd_04_a_timeout_says_nothing)
-
-/* Goal: the tables agree, and every clause has its test. Method: walk them. */
+/* Goal: the tables agree. Method: walk them. */
 static void tables_agree(void **state)
 {
-    static const struct testkit_clause_test tests[] = {
-#define X(ids, test) {ids, #test},
-        CLAUSE_TESTS(X)
-#undef X
-    };
     (void)state;
     testkit_check_tables(&generic_model, 0x1500, 0x15ff);
-    testkit_check_clause_tests(&generic_model, tests, ARRAY_COUNT(tests));
 }
 
 /* Goal: equal histories have equal digests, others do not. Method: two runs that differ by a
@@ -122,5 +106,10 @@ static void digest_covers_what_was_stored(void **state)
     testkit_close(b);
 }
 
-#define X(ids, test) TEST(test),
-TEST_MAIN(generic, CLAUSE_TESTS(X) TEST(tables_agree), TEST(digest_covers_what_was_stored))
+TEST_MAIN(generic,
+          TEST_CLAUSES("GD-01", gd_01_a_put_that_is_ok_is_stored),
+          TEST_CLAUSES("GD-02", gd_02_a_repeated_put_makes_a_second_entry),
+          TEST_CLAUSES("GD-03", gd_03_entries_are_visible_at_once_and_stay),
+          TEST_CLAUSES("GD-04", gd_04_a_timeout_says_nothing),
+          TEST(tables_agree),
+          TEST(digest_covers_what_was_stored))

@@ -10,6 +10,7 @@
  */
 #include "models/generic/keyed.h"
 
+#include "models/clause_probe.h"
 #include "sinks/base/digest.h"
 #include "sinks/port/keyed.h"
 
@@ -131,13 +132,17 @@ store(struct keyed *state, const struct keyed_entry *entry, const struct model_r
     const uint64_t id = digest_bytes(entry->id);
     struct known **place = place_of(state, key, id);
     if (is_known(state, *place)) {
+        CLAUSE_APPLIES("GK-02");
         COVER(state->env.world, KEYED_ID_KNOWN);
         return;
     }
     if (*place == NULL) {
         *place = arena_take(state->env.world->arena, sizeof(**place));
         **place = (struct known){.key = key, .id = id};
+    } else {
+        CLAUSE_APPLIES("GK-08");
     }
+    CLAUSE_APPLIES("GK-01");
     (*place)->at = world_now(state->env.world);
     state->stored++;
     const struct model_effect effect = {
@@ -202,6 +207,7 @@ static void apply(struct keyed *state, struct batch *batch, enum keyed_batch out
             decide(batch, index, PORT_OK);
             continue;
         }
+        CLAUSE_APPLIES(index == refused ? NULL : "GK-06");
         decide(batch, index, index == refused ? PORT_UNAVAILABLE : PORT_INVALID_ARGUMENT);
         if (state->order == BATCH_IN_ORDER) {
             COVER(state->env.world, KEYED_BATCH_STOPPED);

@@ -1,9 +1,10 @@
 /* The keyed store, clause by clause.
  *
- * link: models/model_testkit
+ * link: models/clause_testkit models/model_testkit
  */
 #include "models/generic/keyed.h"
 
+#include "models/clause_testkit.h"
 #include "models/model_testkit.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
@@ -198,16 +199,11 @@ static void gk_06_a_bad_entry_is_refused_alone_or_with_its_batch(void **state)
 static void gk_07_a_timeout_says_nothing(void **state)
 {
     (void)state;
-    const struct fate_menu *menu = &keyed_model.fates[0];
-    uint32_t actions = 0;
-    assert_int_equal(keyed_model.fate_count, 1);
-    for (uint32_t i = 0; i < menu->site->outcome_count; i++) {
-        actions |= UINT32_C(1) << menu->fates[i].action;
-    }
-    assert_true((actions >> FATE_REQUEST_LOST & 1) != 0);
-    assert_true((actions >> FATE_ANSWER_LOST & 1) != 0);
-    assert_true((actions >> FATE_APPLIED_LATER & 1) != 0);
-    assert_true((actions >> FATE_REFUSED & 1) != 0);
+    clause_check_fate(
+        &keyed_model, &keyed_append_method, "request_lost", FATE_REQUEST_LOST, PORT_OK);
+    clause_check_fate(&keyed_model, &keyed_append_method, "answer_lost", FATE_ANSWER_LOST, PORT_OK);
+    clause_check_fate(
+        &keyed_model, &keyed_append_method, "applied_later", FATE_APPLIED_LATER, PORT_OK);
 }
 
 /* Goal: ids are forgotten at their time only. Method: look on either side of the instant. */
@@ -232,28 +228,12 @@ static void gk_08_an_id_is_forgotten_after_its_window(void **state)
     testkit_close(kit);
 }
 
-#define CLAUSE_TESTS(X)                                                                            \
-    X("GK-01", gk_01_an_entry_that_is_ok_is_stored)                                                \
-    X("GK-02", gk_02_a_known_id_has_no_effect)                                                     \
-    X("GK-03", gk_03_a_batch_stops_at_the_first_failure)                                           \
-    X("GK-04", gk_04_an_entry_without_a_verdict_may_be_stored)                                     \
-    X("GK-05", gk_05_any_order_is_by_option)                                                       \
-    X("GK-06", gk_06_a_bad_entry_is_refused_alone_or_with_its_batch)                               \
-    X("GK-07 X-01 X-03 X-04 X-05 X-16", gk_07_a_timeout_says_nothing)                              \
-    X("GK-08", gk_08_an_id_is_forgotten_after_its_window)
-
-/* Goal: the tables agree, and every clause has its test. Method: walk them. */
+/* Goal: the tables agree. Method: walk them. */
 static void tables_agree(void **state)
 {
-    static const struct testkit_clause_test tests[] = {
-#define X(ids, test) {ids, #test},
-        CLAUSE_TESTS(X)
-#undef X
-    };
     (void)state;
     testkit_check_tables(&keyed_model, 0x1700, 0x17ff);
     testkit_check_profiles(&keyed_model);
-    testkit_check_clause_tests(&keyed_model, tests, ARRAY_COUNT(tests));
 }
 
 /* Goal: equal histories have equal digests, others do not. Method: two runs that differ by a value. */
@@ -275,5 +255,14 @@ static void digest_covers_what_was_stored(void **state)
     testkit_close(b);
 }
 
-#define X(ids, test) TEST(test),
-TEST_MAIN(keyed, CLAUSE_TESTS(X) TEST(tables_agree), TEST(digest_covers_what_was_stored))
+TEST_MAIN(keyed,
+          TEST_CLAUSES("GK-01", gk_01_an_entry_that_is_ok_is_stored),
+          TEST_CLAUSES("GK-02", gk_02_a_known_id_has_no_effect),
+          TEST_CLAUSES("GK-03", gk_03_a_batch_stops_at_the_first_failure),
+          TEST_CLAUSES("GK-04", gk_04_an_entry_without_a_verdict_may_be_stored),
+          TEST_CLAUSES("GK-05", gk_05_any_order_is_by_option),
+          TEST_CLAUSES("GK-06", gk_06_a_bad_entry_is_refused_alone_or_with_its_batch),
+          TEST_CLAUSES("GK-07", gk_07_a_timeout_says_nothing),
+          TEST_CLAUSES("GK-08", gk_08_an_id_is_forgotten_after_its_window),
+          TEST(tables_agree),
+          TEST(digest_covers_what_was_stored))

@@ -12,6 +12,7 @@
  */
 #include "models/generic/table.h"
 
+#include "models/clause_probe.h"
 #include "sinks/base/digest.h"
 #include "sinks/port/table.h"
 
@@ -182,10 +183,12 @@ static void handle_stage(struct table *state,
         return;
     }
     if (request->offset != count) {
+        CLAUSE_APPLIES("GT-02");
         model_reply(
             replies, request->offset < count ? PORT_ALREADY_EXISTS : PORT_OUT_OF_RANGE, NULL);
         return;
     }
+    CLAUSE_APPLIES("GT-01");
     unit = unit == NULL ? make_unit(state, name) : unit;
     add_rows(state, unit, request);
     state->staged = (struct table_stage_result){.count = unit->count};
@@ -201,6 +204,7 @@ static void handle_discard(struct table *state,
         const uint32_t name = world_resource(state->env.world, request->units.items[i]);
         const struct unit *unit = unit_of(state, name);
         if (unit != NULL) {
+            CLAUSE_APPLIES("GT-08");
             state->digest = digest_fold(state->digest, unit->generation);
             remove_unit(state, unit);
         }
@@ -217,6 +221,7 @@ static void model_event(void *memory, uint8_t what, uint64_t a, uint64_t b)
     if (unit == NULL || unit->generation != b) {
         return;
     }
+    CLAUSE_APPLIES("GT-09");
     COVER(state->env.world, TABLE_UNIT_EXPIRED);
     const struct model_effect effect = {
         .kind = WORLD_EXPIRED, .resource = (uint32_t)a, .generation = (uint32_t)b};
@@ -229,7 +234,10 @@ static void model_event(void *memory, uint8_t what, uint64_t a, uint64_t b)
 /* GT-10. */
 static bool is_known(const struct table *state, uint32_t unit)
 {
-    return world_now(state->env.world) < look_up(state, unit).known_until;
+    const nanos until = look_up(state, unit).known_until;
+    const bool is_remembered = world_now(state->env.world) < until;
+    CLAUSE_APPLIES(until != 0 && !is_remembered ? "GT-10" : NULL);
+    return is_remembered;
 }
 
 static uint64_t sequence_of(const struct table *state, uint32_t application)
@@ -253,16 +261,19 @@ static enum port_code refusal_of(struct table *state, const struct table_commit_
         return PORT_INVALID_ARGUMENT;
     }
     if (request->if_newer && sequence_of(state, application) >= request->sequence) {
+        CLAUSE_APPLIES("GT-06");
         return PORT_ALREADY_EXISTS;
     }
     for (uint32_t i = 0; request->if_fresh && i < request->units.count; i++) {
         if (is_known(state, world_resource(state->env.world, request->units.items[i]))) {
+            CLAUSE_APPLIES("GT-05");
             COVER(state->env.world, TABLE_NOT_FRESH);
             return PORT_ALREADY_EXISTS;
         }
     }
     for (uint32_t i = 0; i < request->units.count; i++) {
         if (unit_of(state, world_resource(state->env.world, request->units.items[i])) == NULL) {
+            CLAUSE_APPLIES("GT-07");
             COVER(state->env.world, TABLE_COMMIT_OF_NOTHING);
             return PORT_NOT_FOUND;
         }
@@ -302,6 +313,7 @@ static void handle_commit(struct table *state,
         const uint32_t name = world_resource(state->env.world, commit->units.items[i]);
         const struct unit *unit = unit_of(state, name);
         CHECK(unit != NULL); /* refusal_of has looked */
+        CLAUSE_APPLIES(is_known(state, name) ? "GT-03 GT-04" : "GT-03");
         publish(state, unit, request);
         named(state, name)->known_until =
             nanos_add(world_now(state->env.world), state->history_retention);
@@ -321,6 +333,7 @@ static void handle_read(struct table *state,
     uint32_t count = 0;
     for (uint32_t i = 0; i < request->units.count; i++) {
         if (is_known(state, world_resource(state->env.world, request->units.items[i]))) {
+            CLAUSE_APPLIES("GT-11");
             committed[count] = request->units.items[i];
             count++;
         }

@@ -1,9 +1,10 @@
 /* The table with staged units, clause by clause.
  *
- * link: models/model_testkit
+ * link: models/clause_testkit models/model_testkit
  */
 #include "models/generic/table.h"
 
+#include "models/clause_testkit.h"
 #include "models/model_testkit.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
@@ -294,7 +295,7 @@ static void gt_12_a_timeout_says_nothing(void **state)
         for (uint32_t i = 0; i < menu->site->outcome_count; i++) {
             actions |= UINT32_C(1) << menu->fates[i].action;
         }
-        assert_true((actions >> FATE_REQUEST_LOST & 1) != 0);
+        clause_check_fate(&table_model, menu->method, "request_lost", FATE_REQUEST_LOST, PORT_OK);
         assert_true((actions >> FATE_REFUSED & 1) != 0);
         const bool changes = menu->method != &table_read_method;
         assert_int_equal(actions >> FATE_ANSWER_LOST & 1, changes);
@@ -302,32 +303,12 @@ static void gt_12_a_timeout_says_nothing(void **state)
     }
 }
 
-#define CLAUSE_TESTS(X)                                                                            \
-    X("GT-01", gt_01_staged_rows_are_not_visible)                                                  \
-    X("GT-02", gt_02_offsets_are_compared_with_the_count)                                          \
-    X("GT-03", gt_03_a_commit_is_whole)                                                            \
-    X("GT-04", gt_04_a_plain_commit_compares_nothing)                                              \
-    X("GT-05", gt_05_a_known_unit_is_refused)                                                      \
-    X("GT-06", gt_06_the_marker_is_compared_when_asked)                                            \
-    X("GT-07", gt_07_a_unit_that_is_not_there_is_not_found)                                        \
-    X("GT-08", gt_08_a_discarded_unit_is_gone_and_its_id_free)                                     \
-    X("GT-09", gt_09_a_unit_expires)                                                               \
-    X("GT-10", gt_10_the_history_forgets)                                                          \
-    X("GT-11", gt_11_a_read_says_what_is_committed)                                                \
-    X("GT-12 X-01 X-03 X-04 X-05 X-16", gt_12_a_timeout_says_nothing)
-
-/* Goal: the tables agree, and every clause has its test. Method: walk them. */
+/* Goal: the tables agree. Method: walk them. */
 static void tables_agree(void **state)
 {
-    static const struct testkit_clause_test tests[] = {
-#define X(ids, test) {ids, #test},
-        CLAUSE_TESTS(X)
-#undef X
-    };
     (void)state;
     testkit_check_tables(&table_model, 0x1600, 0x16ff);
     testkit_check_profiles(&table_model);
-    testkit_check_clause_tests(&table_model, tests, ARRAY_COUNT(tests));
 }
 
 /* Goal: equal histories have equal digests, others do not. Method: two runs that differ by a staged
@@ -350,5 +331,18 @@ static void digest_covers_what_was_done(void **state)
     testkit_close(b);
 }
 
-#define X(ids, test) TEST(test),
-TEST_MAIN(table, CLAUSE_TESTS(X) TEST(tables_agree), TEST(digest_covers_what_was_done))
+TEST_MAIN(table,
+          TEST_CLAUSES("GT-01", gt_01_staged_rows_are_not_visible),
+          TEST_CLAUSES("GT-02", gt_02_offsets_are_compared_with_the_count),
+          TEST_CLAUSES("GT-03", gt_03_a_commit_is_whole),
+          TEST_CLAUSES("GT-04", gt_04_a_plain_commit_compares_nothing),
+          TEST_CLAUSES("GT-05", gt_05_a_known_unit_is_refused),
+          TEST_CLAUSES("GT-06", gt_06_the_marker_is_compared_when_asked),
+          TEST_CLAUSES("GT-07", gt_07_a_unit_that_is_not_there_is_not_found),
+          TEST_CLAUSES("GT-08", gt_08_a_discarded_unit_is_gone_and_its_id_free),
+          TEST_CLAUSES("GT-09", gt_09_a_unit_expires),
+          TEST_CLAUSES("GT-10", gt_10_the_history_forgets),
+          TEST_CLAUSES("GT-11", gt_11_a_read_says_what_is_committed),
+          TEST_CLAUSES("GT-12", gt_12_a_timeout_says_nothing),
+          TEST(tables_agree),
+          TEST(digest_covers_what_was_done))
