@@ -203,11 +203,8 @@ static void print_stage_1(FILE *file, const struct report_gate_candidate *candid
         return;
     }
     (void)fprintf(file, "  stage 1, the primitive, %s: %s", cell->shape, cell->verdict);
-    (void)fprintf(file,
-                  " by rule \"%s\" (%s): %s; as much as the service takes\n",
-                  cell->rule,
-                  cell->clause,
-                  cell->reason);
+    (void)fprintf(
+        file, " by rule \"%s\": %s; as much as the service takes\n", cell->rule, cell->reason);
     (void)fprintf(file,
                   "    ratios: throughput %s, p95 %s; other costs: %s\n",
                   milli_text(cell->throughput_ratio, text),
@@ -340,12 +337,11 @@ static void print_cases(FILE *file, const struct report_gate *gate)
     for (size_t i = 0; i < gate->case_count; i++) {
         const struct report_gate_case *one = &gate->cases[i];
         (void)fprintf(file,
-                      "  %-6s %-12s %s; rule \"%s\" (%s)%s\n",
+                      "  %-6s %-12s %s; rule \"%s\"%s\n",
                       one->name,
                       one->verdict,
                       one->title,
                       one->rule,
-                      one->clause,
                       one->as_published ? "" : ": NOT AS PUBLISHED");
         print_more(file, one->figures);
         print_more(file, one->note);
@@ -364,4 +360,7 @@ void report_gate_text(FILE *file, const struct report_gate *gate)
     }
     print_cases(file, gate);
     (void)fprintf(file, "\n%" PRIu64 " runs, digest 0x%016" PRIx64 "\n", gate->runs, gate->digest);
+    for (size_t i = 0; i < gate->unexpected_count; i++) {
+        (void)fprintf(file, "unexpected: %s\n", gate->unexpected[i]);
+    }
 }

@@ -61,7 +61,6 @@ struct report_gate_cell {
     size_t arm_count;
     const char *verdict; /* GENERAL and so on, or "no verdict" */
     const char *rule;
-    const char *clause;
     const char *reason;        /* a sentence: the rule, whom it is about, and the cause */
     const char *as_written;    /* what the thresholds say without exemption */
     uint64_t throughput_ratio; /* thousandths */
@@ -105,7 +104,6 @@ struct report_gate_case {
     const char *title;
     const char *verdict;
     const char *rule;
-    const char *clause;
     const char *figures; /* recomputed, beside what was published */
     const char *note;
     bool as_published;
@@ -127,6 +125,8 @@ struct report_gate {
     size_t candidate_count;
     const struct report_gate_case *cases;
     size_t case_count;
+    const char *const *unexpected; /* results that differ from the plan, one line each */
+    size_t unexpected_count;
     uint64_t digest; /* of all that was measured */
     uint64_t runs;
 };

@@ -4,6 +4,8 @@
 
 #include <inttypes.h>
 
+#define RULES_PAGE "docs/gate.md#verdicts"
+
 static json_t *number(uint64_t value)
 {
     return json_integer(value > INT64_MAX ? INT64_MAX : (json_int_t)value);
@@ -101,7 +103,7 @@ static json_t *cell_json_of(const struct report_gate_cell *cell)
                                 "rule",
                                 text_of(cell->rule),
                                 "clause",
-                                text_of(cell->clause),
+                                text_of(RULES_PAGE),
                                 "reason",
                                 text_of(cell->reason),
                                 "as_written",
@@ -219,7 +221,7 @@ static json_t *cases_json(const struct report_gate *gate)
                                               "rule",
                                               text_of(one->rule),
                                               "clause",
-                                              text_of(one->clause),
+                                              text_of(RULES_PAGE),
                                               "figures",
                                               text_of(one->figures),
                                               "note",
@@ -238,7 +240,11 @@ bool report_gate_json(FILE *file, const struct report_gate *gate)
     for (size_t i = 0; i < gate->candidate_count; i++) {
         (void)json_array_append_new(candidates, candidate_json(&gate->candidates[i]));
     }
-    json_t *root = json_pack("{s:i, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}",
+    json_t *unexpected = json_array();
+    for (size_t i = 0; i < gate->unexpected_count; i++) {
+        (void)json_array_append_new(unexpected, text_of(gate->unexpected[i]));
+    }
+    json_t *root = json_pack("{s:i, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o}",
                              "schema",
                              1,
                              "version",
@@ -257,6 +263,8 @@ bool report_gate_json(FILE *file, const struct report_gate *gate)
                              candidates,
                              "published",
                              cases_json(gate),
+                             "unexpected",
+                             unexpected,
                              "runs",
                              number(gate->runs),
                              "digest",

@@ -52,7 +52,6 @@ static struct report_gate_cell cell_of(const char *verdict, const char *rule)
         .arm_count = 3,
         .verdict = verdict,
         .rule = rule,
-        .clause = "13.2",
         .reason = "why",
         .as_written = "DECLINE",
         .throughput_ratio = 998,
@@ -94,8 +93,8 @@ static void fill(struct sheet *sheet)
                                                       .cells = sheet->cells,
                                                       .cell_count = 3,
                                                       .grid_count = 108};
-    sheet->published = (struct report_gate_case){
-        "F0", "a set", "DECLINE", "p95", "13.2", "p95 ratio 5", "", false};
+    sheet->published =
+        (struct report_gate_case){"F0", "a set", "DECLINE", "p95", "p95 ratio 5", "", false};
     sheet->gate = (struct report_gate){.version = "0",
                                        .costs_name = "toy",
                                        .costs_title = "nothing real",
@@ -145,7 +144,7 @@ static void a_person_reads_verdict_rule_ratios_and_assumptions(void **state)
         "  3 of the 108 cells of the grid were asked for: 1 GENERAL, 1 no verdict, 1 UNMEASURED\n",
         "without the exemption, 1 of them would be another verdict (DECLINE)\n",
         "    candidate new            24.390/1034.3\n",
-        "  F0     DECLINE      a set; rule \"p95\" (13.2): NOT AS PUBLISHED\n",
+        "  F0     DECLINE      a set; rule \"p95\": NOT AS PUBLISHED\n",
         "\n         p95 ratio 5\n",
         "\n5 runs, digest 0x0000000000000034\n",
     };

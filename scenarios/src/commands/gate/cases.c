@@ -203,6 +203,7 @@ static void PRINTF_LIKE(2, 3) say(struct comparison *comparison, const char *for
 static void compare_ratio(struct comparison *comparison,
                           const char *name,
                           const char *published,
+                          const char *unit,
                           struct decision_ratio ratio,
                           struct figures_range range)
 {
@@ -213,15 +214,23 @@ static void compare_ratio(struct comparison *comparison,
     const enum figures_match match = figures_compare(published, ratio, range, computed);
     comparison->is_good = comparison->is_good && match != FIGURES_DIFFER;
     if (match == FIGURES_EQUAL) {
-        say(comparison, "%s %s", name, published);
+        say(comparison, "%s %s%s", name, published, unit);
     } else if (match == FIGURES_WITHIN_ROUNDING) {
         say(comparison,
-            "%s %s, published %s: within the rounding of the printed figures",
+            "%s %s%s, published %s%s: within the rounding of the printed figures",
             name,
             computed,
-            published);
+            unit,
+            published,
+            unit);
     } else {
-        say(comparison, "%s %s, published %s: NOT THE SAME", name, computed, published);
+        say(comparison,
+            "%s %s%s, published %s%s: NOT THE SAME",
+            name,
+            computed,
+            unit,
+            published,
+            unit);
     }
 }
 
@@ -254,12 +263,12 @@ static void compare_variations(struct comparison *comparison)
     for (uint32_t i = 0; i < DECISION_SIDE_COUNT; i++) {
         const struct decision_ratio ratio = comparison->decision->variation[i];
         const struct decision_ratio percent = {ratio.numerator * 100, ratio.denominator};
-        compare_ratio(
-            comparison,
-            text_format(comparison->input->texts, "%s varies by %%", decision_side_name(i)),
-            optional_text(comparison->input, variation, decision_side_name(i)),
-            percent,
-            figures_variation_range(comparison->figures, (enum decision_side)i));
+        compare_ratio(comparison,
+                      text_format(comparison->input->texts, "%s varies by", decision_side_name(i)),
+                      optional_text(comparison->input, variation, decision_side_name(i)),
+                      "%",
+                      percent,
+                      figures_variation_range(comparison->figures, (enum decision_side)i));
     }
 }
 
@@ -272,11 +281,13 @@ static void compare(struct comparison *comparison)
     compare_ratio(comparison,
                   "throughput ratio",
                   optional_text(input, expected, "throughput_ratio"),
+                  "",
                   decision->throughput,
                   figures_throughput_range(comparison->figures));
     compare_ratio(comparison,
                   "p95 ratio",
                   optional_text(input, expected, "p95_ratio"),
+                  "",
                   decision->latency,
                   figures_latency_range(comparison->figures));
     compare_variations(comparison);
@@ -345,7 +356,6 @@ static void judge_figures(struct json_input *input, json_t *item, struct report_
     compare_failed(&comparison, item);
     record->verdict = decision_verdict_name(decision.verdict);
     record->rule = decision_rule_name(decision.rule);
-    record->clause = decision_rule_clause(decision.rule);
     record->figures = comparison.words;
     record->as_published = comparison.is_good && !input->failed;
 }
@@ -404,7 +414,6 @@ judge_case(struct json_input *input, json_t *item, uint32_t jobs, struct report_
         .note = optional_text(input, item, "note"),
         .verdict = "",
         .rule = "",
-        .clause = "",
         .figures = "",
     };
     if (json_object_get(item, "simulated") != NULL) {

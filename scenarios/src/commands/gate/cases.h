@@ -1,5 +1,5 @@
 /* Cases of the decision rule, as data: the published data sets with the verdicts that they were given
- * (13.8), and the boundaries and refusals that the claims PD-1 to PD-14 are about. A case brings its
+ *, and the boundaries and refusals that the claims PD-1 to PD-14 are about. A case brings its
  * figures along, or names a cell that is simulated. */
 #ifndef SCENARIOS_SRC_COMMANDS_GATE_CASES_H
 #define SCENARIOS_SRC_COMMANDS_GATE_CASES_H

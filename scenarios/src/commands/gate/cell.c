@@ -79,7 +79,7 @@ static void set_rate(struct cell *cell, uint64_t milli_per_s, nanos length)
     cell->records = (uint32_t)((each > 0 ? each : 1) * sources);
 }
 
-/* Stage 2: a share of what the current path carries, within what the plan allows (13.4, 13.6). */
+/* Stage 2: a share of what the current path carries, within what the plan allows. */
 static void plan_load(const struct plan *plan,
                       const struct costs *costs,
                       uint64_t ceiling_per_s,

@@ -304,7 +304,7 @@ static void judge_candidate(struct gate *gate, uint32_t index)
     struct cell_shape shape = {0};
     if (!is_admitted(gate, index)) {
         record->refused = text_format(&gate->session->texts,
-                                      "stage 1 says %s, and nothing exempts it (13.5)",
+                                      "stage 1 says %s, and nothing exempts it",
                                       decision_verdict_name(gate->stage_1[index]));
         return;
     }
@@ -380,26 +380,81 @@ static void fill_report(struct gate *gate)
     gate->report.digest = verdict_digest(&gate->book);
 }
 
-/* As expected: every verdict that was come to, and at least one of each candidate that is measured. */
-static enum status status_of(const struct gate *gate)
+static void note_unexpected(struct gate *gate, const char *what)
 {
-    bool is_good = true;
-    for (uint32_t i = 0; i < gate->report.case_count; i++) {
-        is_good = is_good && gate->report.cases[i].as_published;
+    struct report_gate *report = &gate->report;
+    const char **all =
+        text_memory(&gate->session->texts, report->unexpected_count + 1, sizeof *all);
+    for (size_t i = 0; i < report->unexpected_count; i++) {
+        all[i] = report->unexpected[i];
     }
+    all[report->unexpected_count++] = what;
+    report->unexpected = all;
+}
+
+static void compare_cell(struct gate *gate,
+                         const char *name,
+                         const struct report_gate_cell *cell,
+                         uint8_t expected)
+{
+    if (!cell->as_expected) {
+        note_unexpected(gate,
+                        text_format(&gate->session->texts,
+                                    "%s (%s): %s by rule \"%s\"; expected %s",
+                                    name,
+                                    cell->shape,
+                                    cell->verdict,
+                                    cell->rule,
+                                    expected == DECISION_NO_VERDICT
+                                        ? "any other verdict"
+                                        : decision_verdict_name(expected)));
+    }
+}
+
+/* Each verdict must be the plan's, and a candidate that is measured must get at least one. */
+static void compare_candidate(struct gate *gate, uint32_t index)
+{
+    struct text_pool *texts = &gate->session->texts;
+    const struct plan_candidate *planned = gate->chosen[index];
+    const struct report_gate_candidate *record = &gate->candidates[index];
+    const char *stage_2 = text_format(texts, "%s, stage 2", planned->name);
+    if (record->has_stage_1) {
+        compare_cell(gate,
+                     text_format(texts, "%s, stage 1", planned->name),
+                     &record->stage_1,
+                     planned->expected_stage_1);
+    }
+    size_t verdicts = 0;
+    for (size_t i = 0; i < record->cell_count; i++) {
+        compare_cell(gate, stage_2, &record->cells[i], planned->expected_stage_2);
+        verdicts += record->cells[i].has_ratios ? 1 : 0;
+    }
+    const bool is_refused = record->refused[0] != '\0';
+    if (is_refused != (planned->expected_stage_2 == DECISION_REFUSED)) {
+        note_unexpected(gate,
+                        text_format(texts,
+                                    "%s: %s",
+                                    stage_2,
+                                    is_refused ? "REFUSED; expected it to be measured"
+                                               : "measured; expected REFUSED"));
+    } else if (!is_refused && verdicts == 0) {
+        note_unexpected(gate, text_format(texts, "%s: no cell has a verdict", stage_2));
+    }
+}
+
+static void compare_with_plan(struct gate *gate)
+{
     for (uint32_t i = 0; i < gate->chosen_count; i++) {
-        const struct report_gate_candidate *record = &gate->candidates[i];
-        size_t verdicts = 0;
-        for (size_t k = 0; k < record->cell_count; k++) {
-            is_good = is_good && record->cells[k].as_expected;
-            verdicts += record->cells[k].has_ratios ? 1 : 0;
-        }
-        const bool is_refused = record->refused[0] != '\0';
-        is_good = is_good && (!record->has_stage_1 || record->stage_1.as_expected);
-        is_good = is_good && is_refused == (gate->chosen[i]->expected_stage_2 == DECISION_REFUSED);
-        is_good = is_good && (is_refused || verdicts > 0);
+        compare_candidate(gate, i);
     }
-    return is_good ? STATUS_OK : STATUS_BROKEN;
+    for (uint32_t i = 0; i < gate->report.case_count; i++) {
+        const struct report_gate_case *one = &gate->report.cases[i];
+        if (!one->as_published) {
+            note_unexpected(
+                gate,
+                text_format(&gate->session->texts, "data set %s: not as published", one->name));
+        }
+    }
 }
 
 /* The text, and with --out each run that was not observed as a scenario to run again. */
@@ -476,11 +531,12 @@ static enum status work(struct gate *gate)
         return status;
     }
     fill_report(gate);
+    compare_with_plan(gate);
     report_gate_text(stdout, &gate->report);
     status = keep_scenarios(gate);
     status = status_worse(status, draw(gate));
     status = status_worse(status, output_gate(gate->session->options->json, &gate->report));
-    return status_worse(status, status_of(gate));
+    return status_worse(status, gate->report.unexpected_count == 0 ? STATUS_OK : STATUS_BROKEN);
 }
 
 enum status command_gate(const struct options *options)

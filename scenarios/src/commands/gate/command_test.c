@@ -34,6 +34,21 @@ static void an_inconclusive_cell_ends_with_status_1(void **state)
     struct workshop *workshop = *state;
     workshop_must(workshop, CELL "--seeds 1-2", 1);
     workshop_says(workshop, "INCONCLUSIVE (repetitions)");
+    workshop_says(
+        workshop,
+        "unexpected: tasks-staged/tasks-unnamed, stage 2 (1024 B, even keys, 1 x 1, 1 s): "
+        "INCONCLUSIVE by rule \"repetitions\"; expected GENERAL");
+}
+
+/* This cell's p95 ratio is 4.23, so doubled latencies move it across the limit of 4. */
+static void a_verdict_may_depend_on_costs_where_the_plan_says_so(void **state)
+{
+    struct workshop *workshop = *state;
+    workshop_must(workshop,
+                  "cd \"$ROOT\" && $SINKPROOF gate bigtable-staged/bigtable-bulk --cell "
+                  "1024,hot,16,1,1 --seeds 1-3",
+                  0);
+    workshop_says(workshop, "INCONCLUSIVE (costs)");
 }
 
 /* Goal: what was not observed has no verdict, and can be run again from the file that is left. Method: a
@@ -123,6 +138,7 @@ static void plots_are_of_the_gate_s_own_figures(void **state)
 TEST_MAIN(gate,
           WORKSHOP_TEST(staged_tasks_keep_throughput_and_add_an_interval_whatever_the_jobs),
           WORKSHOP_TEST(an_inconclusive_cell_ends_with_status_1),
+          WORKSHOP_TEST(a_verdict_may_depend_on_costs_where_the_plan_says_so),
           WORKSHOP_TEST(what_was_not_observed_is_left_as_a_scenario),
           WORKSHOP_TEST(plots_are_of_the_gate_s_own_figures),
           WORKSHOP_TEST(the_wrong_word_is_one_line))

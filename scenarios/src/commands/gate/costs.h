@@ -1,5 +1,5 @@
 /* What things cost in the gate's simulated arms: a named file of whole numbers, each with the source
- * that it comes from. They are inputs: a verdict describes this cost model, not the service (13.9).
+ * that it comes from. They are inputs: a verdict describes this cost model, not the service.
  * Processor time that was measured enters as a frozen number, marked MEASURED, like any other. */
 #ifndef SCENARIOS_SRC_COMMANDS_GATE_COSTS_H
 #define SCENARIOS_SRC_COMMANDS_GATE_COSTS_H
@@ -90,7 +90,7 @@ struct costs {
     uint64_t digest; /* of names, numbers, kinds and sources */
 };
 
-/* A verdict must stand under each of them (13.9). */
+/* A verdict must stand under each of them. */
 enum costs_variant {
     COSTS_AS_GIVEN = 0,
     COSTS_LATENCY_HALVED,

@@ -83,8 +83,8 @@ static void bad_costs_are_refused(void **state)
         {"\"leg_ns\"", "\"name_latency_ns\""},
         {"\"MODEL\"", "\"GUESSED\""},
         {"\"kind\"", "\"sort\""},
-        {"half of 4.1 ms, the in-zone round trip (p50) that section 13.9 offers as input; it was "
-         "measured on another service",
+        {"half of 4.1 ms, the in-zone round trip (p50) that flink-connector-gcp measured "
+         "on another service",
          ""},
         {"\"schema\": 1", "\"schema\": 2"},
         {"\"title\"", "\"subtitle\""},

@@ -9,7 +9,7 @@
 #define CONSTRAINED_THROUGHPUT_PERCENT 25u
 #define CONSTRAINED_LATENCY_TIMES      4u
 
-/* Of buckets of keys (13.4): most / least <= 12 / 10. */
+/* Of buckets of keys: most / least <= 12 / 10. */
 #define KEYS_MOST_NUMERATOR   12u
 #define KEYS_MOST_DENOMINATOR 10u
 
@@ -238,7 +238,7 @@ static bool is_not_read_back(const struct decision_input *input,
     return arm_of(input, side)->given && !arm_of(input, side)->read_back;
 }
 
-/* Exactly 10 % passes (13.3). */
+/* Exactly 10 % passes. */
 static bool
 varies(const struct decision_input *input, const struct decision *decision, enum decision_side side)
 {
@@ -254,7 +254,7 @@ static bool was_held_back(const struct decision_input *input,
     return arm_of(input, side)->pacing_waits > 0;
 }
 
-/* A control that reaches a quarter of the candidate shows an instrument that sees nothing (13.4). */
+/* A control that reaches a quarter of the candidate shows an instrument that sees nothing. */
 static bool is_insensitive(const struct decision_input *input,
                            const struct decision *decision,
                            enum decision_side side)
@@ -385,10 +385,9 @@ const char *decision_side_name(uint32_t side)
 
 static const struct {
     const char *name;
-    const char *clause;
     const char *sentence;
 } rule_words[DECISION_RULE_COUNT] = {
-#define X(constant, name, clause, sentence) {name, clause, sentence},
+#define X(constant, name, sentence) {name, sentence},
     DECISION_RULES(X)
 #undef X
 };
@@ -397,12 +396,6 @@ const char *decision_rule_name(uint32_t rule)
 {
     CHECK(rule < DECISION_RULE_COUNT);
     return rule_words[rule].name;
-}
-
-const char *decision_rule_clause(uint32_t rule)
-{
-    CHECK(rule < DECISION_RULE_COUNT);
-    return rule_words[rule].clause;
 }
 
 const char *decision_rule_sentence(uint32_t rule)

@@ -1,6 +1,5 @@
 /* The performance decision rule: from the figures of a candidate and of its current path to a verdict,
- * in whole numbers. Clauses are those of section 13 of the sink spec: 13.1 the order of judgement, 13.2
- * the thresholds, 13.3 the statistics, 13.7 the algorithm.
+ * in whole numbers. docs/gate.md lists the rules.
  *
  * Nothing here knows where the figures come from: simulated cells and published data sets are judged
  * by the same function. Ratios are compared by cross-multiplication, so that a boundary is exact. */
@@ -17,7 +16,7 @@
 /* Figures above this are a CHECK: sums and products of them stay in 64 bits. */
 #define DECISION_FIGURE_MAX (UINT64_C(1) << 48)
 
-/* What became of a run (13.5). Only one that was observed has figures. */
+/* What became of a run. Only one that was observed has figures. */
 enum decision_standing {
     DECISION_UNMEASURED = 0,
     DECISION_OBSERVED,
@@ -89,32 +88,32 @@ enum decision_verdict {
     DECISION_VERDICT_COUNT,
 };
 
-/* Which rule decided, in the order of judgement: X(constant, name, clause, sentence). */
+/* Which rule decided, in the order of judgement: X(constant, name, sentence). */
 #define DECISION_RULES(X)                                                                          \
-    X(DECISION_BY_NOTHING, "none", "13.7", "nothing decided")                                      \
-    X(DECISION_BY_DOUBLED, "doubled effect", "13.1 (1)", "a replayed record took effect twice")    \
-    X(DECISION_BY_STAGE, "stage", "13.5", "its primitive did not pass stage 1")                    \
-    X(DECISION_BY_SHAPE, "shape", "13.4", "the arms differ in what they must share")               \
-    X(DECISION_BY_STANDING, "not observed", "13.5", "a run of the cell was not observed")          \
-    X(DECISION_BY_MISSING_ARM, "missing arm", "13.1 (2)", "an arm of the cell is missing")         \
-    X(DECISION_BY_WARM_UP, "warm-up", "13.3", "no warm-up came before the repetitions")            \
-    X(DECISION_BY_REPETITIONS, "repetitions", "13.3", "fewer repetitions than asked for")          \
-    X(DECISION_BY_ERRORS, "errors", "13.1 (2)", "requests failed for no known reason")             \
-    X(DECISION_BY_READ_BACK, "read-back", "13.1 (2)", "what is stored was not compared")           \
-    X(DECISION_BY_VARIATION, "variation", "13.3", "(max - min) / mean is above 10 %")              \
-    X(DECISION_BY_LIMITER, "limiter", "13.4", "the load was held back by its own limiter")         \
-    X(DECISION_BY_CONTROL, "control", "13.4", "one request at a time reaches 25 % of it")          \
-    X(DECISION_BY_CALIBRATION, "calibration", "13.5", "an arm did not show a known answer")        \
-    X(DECISION_BY_THROUGHPUT_ONLY, "throughput gate", "13.2", "p95 is exempt; throughput decides") \
-    X(DECISION_BY_GENERAL, "general", "13.2", "throughput >= 0.70 and p95 <= 2.0")                 \
-    X(DECISION_BY_CONSTRAINED, "constrained", "13.2", "throughput >= 0.25 and p95 <= 4.0")         \
-    X(DECISION_BY_THROUGHPUT, "throughput", "13.2", "throughput is below 0.25")                    \
-    X(DECISION_BY_LATENCY, "p95", "13.2", "p95 is above 4.0")                                      \
-    X(DECISION_BY_KEYS, "keys", "13.4", "keys are not spread evenly: max / min is above 1.2")      \
-    X(DECISION_BY_COSTS, "costs", "13.9", "halved or doubled costs give another verdict")
+    X(DECISION_BY_NOTHING, "none", "nothing decided")                                              \
+    X(DECISION_BY_DOUBLED, "doubled effect", "a replayed record took effect twice")                \
+    X(DECISION_BY_STAGE, "stage", "its primitive did not pass stage 1")                            \
+    X(DECISION_BY_SHAPE, "shape", "the arms differ in what they must share")                       \
+    X(DECISION_BY_STANDING, "not observed", "a run of the cell was not observed")                  \
+    X(DECISION_BY_MISSING_ARM, "missing arm", "an arm of the cell is missing")                     \
+    X(DECISION_BY_WARM_UP, "warm-up", "no warm-up came before the repetitions")                    \
+    X(DECISION_BY_REPETITIONS, "repetitions", "fewer repetitions than asked for")                  \
+    X(DECISION_BY_ERRORS, "errors", "requests failed for no known reason")                         \
+    X(DECISION_BY_READ_BACK, "read-back", "what is stored was not compared")                       \
+    X(DECISION_BY_VARIATION, "variation", "(max - min) / mean is above 10 %")                      \
+    X(DECISION_BY_LIMITER, "limiter", "the load was held back by its own limiter")                 \
+    X(DECISION_BY_CONTROL, "control", "one request at a time reaches 25 % of it")                  \
+    X(DECISION_BY_CALIBRATION, "calibration", "an arm did not show a known answer")                \
+    X(DECISION_BY_THROUGHPUT_ONLY, "throughput gate", "p95 is exempt; throughput decides")         \
+    X(DECISION_BY_GENERAL, "general", "throughput >= 0.70 and p95 <= 2.0")                         \
+    X(DECISION_BY_CONSTRAINED, "constrained", "throughput >= 0.25 and p95 <= 4.0")                 \
+    X(DECISION_BY_THROUGHPUT, "throughput", "throughput is below 0.25")                            \
+    X(DECISION_BY_LATENCY, "p95", "p95 is above 4.0")                                              \
+    X(DECISION_BY_KEYS, "keys", "keys are not spread evenly: max / min is above 1.2")              \
+    X(DECISION_BY_COSTS, "costs", "halved or doubled costs give another verdict")
 
 enum decision_rule {
-#define X(constant, name, clause, sentence) constant,
+#define X(constant, name, sentence) constant,
     DECISION_RULES(X)
 #undef X
     DECISION_RULE_COUNT,
@@ -141,7 +140,7 @@ struct decision {
 /* Judge a cell. Complete: *decision is filled in any case, with the ratios that can be had. */
 void decision_make(const struct decision_input *input, struct decision *decision);
 
-/* A verdict stands only if it does under halved and doubled costs, too (13.9): make it inconclusive
+/* A verdict stands only if it does under halved and doubled costs, too: make it inconclusive
  * when one of the others has another verdict. True when it was left as it is. */
 bool decision_confirm(struct decision *decision, const struct decision *others, uint32_t count);
 
@@ -156,7 +155,6 @@ const char *decision_verdict_name(uint32_t verdict);
 const char *decision_standing_name(uint32_t standing);
 const char *decision_side_name(uint32_t side);
 const char *decision_rule_name(uint32_t rule);
-const char *decision_rule_clause(uint32_t rule);
 const char *decision_rule_sentence(uint32_t rule);
 
 #endif

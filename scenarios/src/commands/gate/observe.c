@@ -236,7 +236,7 @@ static nanos trigger_of(const struct measure *measure, nanos completed)
     return completed;
 }
 
-/* Stage 2: whole checkpoint intervals by visibility, and the arrivals between their triggers (13.6). */
+/* Stage 2: whole checkpoint intervals by visibility, and the arrivals between their triggers. */
 static void measure_load(const struct measure *measure,
                          const struct cell *cell,
                          uint8_t reader_class,
@@ -254,7 +254,7 @@ static void measure_load(const struct measure *measure,
     }
 }
 
-/* Stage 1: from the end of the warm-up to the last effect, drain included (13.3). */
+/* Stage 1: from the end of the warm-up to the last effect, drain included. */
 static void measure_primitive(const struct measure *measure,
                               const struct cell *cell,
                               uint8_t reader_class,

@@ -192,7 +192,7 @@ read_candidate(struct json_input *input, json_t *item, struct plan *plan, uint32
                 "candidates",
                 "name candidate baseline primitive exempt_from_p95 exempt_from_stage_1 expected");
     json_t *expected = json_input_object(input, item, "expected");
-    strict_keys(input, expected, "expected", "stage_1 stage_2");
+    strict_keys(input, expected, "expected", "stage_1 stage_2 may_depend_on_costs");
     const bool has_primitive = json_input_text(input, item, "primitive")[0] != '\0';
     plan->candidates[index] = (struct plan_candidate){
         .name = json_input_text(input, item, "name"),
@@ -203,6 +203,8 @@ read_candidate(struct json_input *input, json_t *item, struct plan *plan, uint32
         .exempt_stage_1 = json_input_text(input, item, "exempt_from_stage_1"),
         .expected_stage_1 = read_verdict(input, expected, "stage_1"),
         .expected_stage_2 = read_verdict(input, expected, "stage_2"),
+        .may_depend_on_costs = json_object_get(expected, "may_depend_on_costs") != NULL &&
+                               json_input_bool(input, expected, "may_depend_on_costs"),
     };
     if (!has_primitive && plan->candidates[index].exempt_stage_1[0] == '\0') {
         json_input_complain(input, "primitive", "an arm, unless exempt_from_stage_1 says why not");

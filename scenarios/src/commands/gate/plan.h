@@ -39,6 +39,8 @@ struct plan_candidate {
     const char *exempt_stage_1; /* why stage 2 needs no pass of stage 1; "" it does */
     uint8_t expected_stage_1;   /* enum decision_verdict */
     uint8_t expected_stage_2;
+    /* A cell of stage 2 may have the expected verdict under the given costs only. */
+    bool may_depend_on_costs;
 };
 
 struct plan_grid {

@@ -31,7 +31,6 @@ static void fill_record(struct text_pool *texts,
         request->grid_cells == 0 || request->grid_cells == grid_cells(&plan->grid);
     record->verdict = cell->verdict;
     record->rule = cell->rule;
-    record->clause = cell->clause;
     record->figures =
         text_format(texts,
                     "MODEL, %s: throughput ratio %" PRIu64 ".%03" PRIu64 ", p95 ratio %" PRIu64

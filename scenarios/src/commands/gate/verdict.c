@@ -134,7 +134,7 @@ move_doubled(const struct verdicts *verdicts, uint32_t arm, struct decision_inpu
     }
 }
 
-/* Of a replay by restores: its downtime is no throughput (13.5), and its load is its own. */
+/* Of a replay by restores: its downtime is no throughput, and its load is its own. */
 static void ask_for_correctness_alone(struct decision_input *input)
 {
     struct decision_arm *replay = &input->arms[DECISION_REPLAY];
@@ -305,7 +305,6 @@ static void fill_shape(const struct verdicts *verdicts,
         .interval_s = shape->interval / NANOS_PER_S,
         .verdict = decision_verdict_name(DECISION_NO_VERDICT),
         .rule = decision_rule_name(DECISION_BY_NOTHING),
-        .clause = "",
         .reason = "",
         .as_written = "",
         .varied = "",
@@ -320,7 +319,6 @@ static void fill_verdict(const struct verdicts *verdicts,
     const bool speaks_of_one = decision->rule < DECISION_BY_THROUGHPUT_ONLY;
     cell->verdict = decision_verdict_name(decision->verdict);
     cell->rule = decision_rule_name(decision->rule);
-    cell->clause = decision_rule_clause(decision->rule);
     cell->as_written = decision_verdict_name(decision->as_written);
     cell->throughput_ratio = decision_round(decision->throughput, 3);
     cell->latency_ratio = decision_round(decision->latency, 2);
@@ -418,8 +416,12 @@ uint8_t verdict_cell(struct verdicts *verdicts,
             DECISION_REPLAY,
             cell_of(candidate->candidate, shape, CELL_CRASHED, 0),
             cell);
+    const uint8_t under_given_costs = decisions[0].verdict;
     confirm(verdicts, &decisions[0], &decisions[1], cell);
     fill_verdict(verdicts, &decisions[0], candidate->expected_stage_2, cell);
+    if (candidate->may_depend_on_costs && decisions[0].rule == DECISION_BY_COSTS) {
+        cell->as_expected = cell->as_expected || under_given_costs == candidate->expected_stage_2;
+    }
     return decisions[0].verdict;
 }
 

@@ -9,7 +9,7 @@
 #define KEY_PAYLOAD      16u
 #define KEY_BUCKETS      16u
 #define KNOWN_PARTS      100u /* of the offered rate: what both services must carry ... */
-#define KNOWN_LEAST      95u  /* ... at least (13.6) */
+#define KNOWN_LEAST      95u  /* ... at least */
 #define CALIBRATION_RUNS 1u
 
 /* --- keys -------------------------------------------------------------------------------------- */
