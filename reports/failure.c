@@ -140,6 +140,24 @@ static void take_broken(const struct report_violation *violation, void *context,
     finish(&line, FAILURE_PART_PLAIN, context, take);
 }
 
+/* Lines under an optional heading. */
+static void take_list(const char *heading_or_null,
+                      const char *const *lines,
+                      size_t count,
+                      void *context,
+                      failure_line *take)
+{
+    struct line line = {0};
+    if (heading_or_null != NULL && count > 0) {
+        add(&line, "    %s", heading_or_null);
+        finish(&line, FAILURE_PART_PLAIN, context, take);
+    }
+    for (size_t i = 0; i < count; i++) {
+        add(&line, "    %s%s", heading_or_null != NULL ? "  " : "", lines[i]);
+        finish(&line, FAILURE_PART_PLAIN, context, take);
+    }
+}
+
 /* Lines: verdict, subject with message, a heading, up to CHOICE_LINES choices, the decisive event,
  * the command. */
 void failure_lines(const struct report_violation *violation, void *context, failure_line *take)
@@ -150,6 +168,7 @@ void failure_lines(const struct report_violation *violation, void *context, fail
         add(&line, "    with: %s", violation->settings_or_null);
         finish(&line, FAILURE_PART_PLAIN, context, take);
     }
+    take_list(NULL, violation->notes, violation->note_count, context, take);
     add(&line, "    ");
     add_run(&line, violation);
     if (violation->tape[0] != '\0') {
@@ -163,18 +182,13 @@ void failure_lines(const struct report_violation *violation, void *context, fail
     if (violation->tape[0] != '\0') {
         take_choices(violation, context, take);
     }
-    for (size_t i = 0; i < violation->chain_count; i++) {
-        if (i == 0) {
-            add(&line, "    the record's chain:");
-            finish(&line, FAILURE_PART_PLAIN, context, take);
-        }
-        add(&line, "      %s", violation->chain[i]);
-        finish(&line, FAILURE_PART_PLAIN, context, take);
-    }
+    take_list("the record's chain:", violation->chain, violation->chain_count, context, take);
     if (violation->decisive[0] != '\0') {
         add(&line, "    decided by: %s", violation->decisive);
         finish(&line, FAILURE_PART_PLAIN, context, take);
     }
+    take_list(
+        "the sink's exception:", violation->exception, violation->exception_count, context, take);
     if (violation->command[0] != '\0') {
         add(&line, "    replay: %s", violation->command);
         finish(&line, FAILURE_PART_COMMAND, context, take);

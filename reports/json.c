@@ -177,29 +177,60 @@ static json_t *reached_json(const struct report_run *run, bool *ok)
     return list;
 }
 
+static void
+put_lines(const struct builder *builder, const char *key, const char *const *lines, size_t count)
+{
+    if (count > 0) {
+        put_texts(builder, key, lines, count);
+    }
+}
+
+static void put_optional(const struct builder *builder, const char *key, const char *text_or_null)
+{
+    if (text_or_null != NULL) {
+        put_text(builder, key, text_or_null);
+    }
+}
+
 static json_t *details_json(const struct report_run *run, bool *ok)
 {
     char fingerprint[FAILURE_FINGERPRINT_SIZE];
     json_t *details = json_array();
     for (size_t i = 0; i < run->violation_count; i++) {
+        const struct report_violation *violation = &run->violations[i];
         const struct builder builder = builder_in(ok);
-        put_count(&builder, "deviations_found", run->violations[i].deviations_found);
-        put_text(&builder, "decisive", run->violations[i].decisive);
-        put_text(&builder, "command", run->violations[i].command);
-        if (run->violations[i].chain_count > 0) {
-            put_texts(&builder, "chain", run->violations[i].chain, run->violations[i].chain_count);
-        }
-        failure_fingerprint(run->scenario, &run->violations[i], fingerprint);
+        put_count(&builder, "deviations_found", violation->deviations_found);
+        put_text(&builder, "decisive", violation->decisive);
+        put_text(&builder, "command", violation->command);
+        put_lines(&builder, "chain", violation->chain, violation->chain_count);
+        failure_fingerprint(run->scenario, violation, fingerprint);
         put_text(&builder, "fingerprint", fingerprint);
-        if (run->violations[i].novelty != REPORT_NOVELTY_NONE) {
-            put_text(&builder, "novelty", report_novelty_name(run->violations[i].novelty));
+        if (violation->novelty != REPORT_NOVELTY_NONE) {
+            put_text(&builder, "novelty", report_novelty_name(violation->novelty));
         }
-        if (run->violations[i].run_or_null != NULL) {
-            put_text(&builder, "run", run->violations[i].run_or_null);
-        }
+        put_optional(&builder, "run", violation->run_or_null);
+        put_optional(&builder, "class", violation->class_or_null);
+        put_optional(&builder, "settings", violation->settings_or_null);
+        put_lines(&builder, "notes", violation->notes, violation->note_count);
+        put_lines(&builder, "exception", violation->exception, violation->exception_count);
         append(details, builder.object, ok);
     }
     return details;
+}
+
+static json_t *conditions_json(const struct report_run *run, bool *ok)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < run->condition_count; i++) {
+        const struct builder builder = builder_in(ok);
+        put_text(&builder, "name", run->conditions[i].name);
+        put_text(&builder, "sentence", run->conditions[i].sentence);
+        put_text(&builder, "state", run->conditions[i].state);
+        put_count(&builder, "runs", run->conditions[i].runs);
+        put_count(&builder, "stops", run->conditions[i].stops);
+        append(list, builder.object, ok);
+    }
+    return list;
 }
 
 /* What merge needs beside the record: enough to judge the union of shards as one sweep. */
@@ -257,8 +288,9 @@ static json_t *evidence_json(const struct report_run *run, bool *ok)
     put_texts(&builder, "never_reached", run->never, run->never_count);
     put_count(&builder, "pairs", run->pair_count);
     put_texts(&builder, "shortfalls", run->shortfalls, run->shortfall_count);
-    if (run->note_count > 0) {
-        put_texts(&builder, "notes", run->notes, run->note_count);
+    put_lines(&builder, "notes", run->notes, run->note_count);
+    if (run->condition_count > 0) {
+        put(&builder, "conditions", conditions_json(run, ok));
     }
     put(&builder, "policy", run->policy.name == NULL ? json_null() : policy_json(&run->policy, ok));
     put(&builder, "details", details_json(run, ok));

@@ -55,6 +55,20 @@ struct report_violation {
     size_t story_decisive;    /* of these, the one that decided, from 1; 0: none */
     const char *const *chain; /* the main steps of the record that it is about */
     size_t chain_count;
+    const char *class_or_null; /* "data loss"; results of 0.2.0 have none */
+    const char *const *notes;  /* such as the condition that the settings leave */
+    size_t note_count;
+    const char *const *exception; /* of a hosted sink that failed: stack trace and last log lines */
+    size_t exception_count;
+};
+
+/* A named condition under which a guarantee was checked. */
+struct report_condition {
+    const char *name;
+    const char *sentence;
+    const char *state; /* "assumed", "lifted" or "not ensured" */
+    uint64_t runs;     /* that used it */
+    uint64_t stops;    /* of these, runs in which it excused a permanent stop */
 };
 
 /* How often something was seen, and how often it had to be. */
@@ -143,6 +157,8 @@ struct report_run {
     size_t shortfall_count;
     const char *const *notes; /* of served runs: unimplemented and refused requests */
     size_t note_count;
+    const struct report_condition *conditions;
+    size_t condition_count;
 };
 
 /* What a sweep found of what an earlier one had found. */

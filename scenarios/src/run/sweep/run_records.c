@@ -40,6 +40,19 @@ uint8_t run_record_subject_kind(const char *subject)
     return SUBJECT_NONE;
 }
 
+static const char *optional_text(struct json_input *input, json_t *object, const char *key)
+{
+    return json_object_get(object, key) == NULL ? NULL : json_input_text(input, object, key);
+}
+
+static const char *const *
+optional_texts(struct json_input *input, json_t *object, const char *key, size_t *count)
+{
+    *count = 0;
+    return json_object_get(object, key) == NULL ? NULL
+                                                : json_input_texts(input, object, key, count);
+}
+
 void run_record_violation(struct json_input *input,
                           json_t *object,
                           json_t *detail,
@@ -54,12 +67,12 @@ void run_record_violation(struct json_input *input,
     violation->decisive = json_input_text(input, detail, "decisive");
     violation->command = json_input_text(input, detail, "command");
     violation->deviations_found = (uint32_t)json_input_number(input, detail, "deviations_found");
-    if (json_object_get(detail, "chain") != NULL) {
-        violation->chain = json_input_texts(input, detail, "chain", &violation->chain_count);
-    }
-    if (json_object_get(detail, "run") != NULL) {
-        violation->run_or_null = json_input_text(input, detail, "run");
-    }
+    violation->chain = optional_texts(input, detail, "chain", &violation->chain_count);
+    violation->run_or_null = optional_text(input, detail, "run");
+    violation->class_or_null = optional_text(input, detail, "class");
+    violation->settings_or_null = optional_text(input, detail, "settings");
+    violation->notes = optional_texts(input, detail, "notes", &violation->note_count);
+    violation->exception = optional_texts(input, detail, "exception", &violation->exception_count);
     violation->choice_count = failures_choices(input->texts, violation->tape, &violation->choices);
     uint8_t oracle = 0;
     if (violation->oracle_count == 0 ||
@@ -101,6 +114,31 @@ void run_record_violating(struct json_input *input,
     }
 }
 
+/* Sum the counts of conditions by name. */
+static void add_conditions(struct json_input *input, json_t *list, struct report_run *run)
+{
+    struct report_condition *all =
+        text_memory(input->texts, run->condition_count + json_array_size(list) + 1, sizeof *all);
+    for (size_t i = 0; i < run->condition_count; i++) {
+        all[i] = run->conditions[i];
+    }
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        json_t *item = json_array_get(list, i);
+        const char *name = json_input_text(input, item, "name");
+        size_t at = 0;
+        while (at < run->condition_count && strcmp(all[at].name, name) != 0) {
+            at++;
+        }
+        run->condition_count += at == run->condition_count ? 1 : 0;
+        all[at].name = name;
+        all[at].sentence = json_input_text(input, item, "sentence");
+        all[at].state = json_input_text(input, item, "state");
+        all[at].runs += json_input_number(input, item, "runs");
+        all[at].stops += json_input_number(input, item, "stops");
+    }
+    run->conditions = all;
+}
+
 void run_record_scope(struct json_input *input,
                       json_t *evidence,
                       struct summary *summary,
@@ -108,6 +146,9 @@ void run_record_scope(struct json_input *input,
                       struct report_run *run)
 {
     inputs_join(input, evidence, &run->inputs_or_null);
+    if (json_object_get(evidence, "conditions") != NULL) {
+        add_conditions(input, json_input_list(input, evidence, "conditions"), run);
+    }
     if (json_object_get(evidence, "doubt") != NULL) {
         run->doubt_or_null = json_input_text(input, evidence, "doubt");
     }
