@@ -119,14 +119,10 @@ static void end_call(
 }
 
 /* Releases the body. */
-static void end_http(struct calls *calls,
-                     struct call *call,
-                     uint32_t status,
-                     json_t *body_or_null,
-                     struct bytes headers)
+static void end_http(struct calls *calls, struct call *call, uint32_t status, json_t *body_or_null)
 {
     char *text = body_or_null == NULL ? NULL : json_dumps(body_or_null, JSON_COMPACT);
-    end_call(calls, call, status, bytes_of_text(text == NULL ? "" : text), headers);
+    end_call(calls, call, status, bytes_of_text(text == NULL ? "" : text), (struct bytes){0});
     free(text);
     json_decref(body_or_null);
 }
@@ -140,8 +136,7 @@ static void refuse(struct calls *calls, struct call *call, enum port_code code, 
         end_http(calls,
                  call,
                  service_http_status(code),
-                 service_http_error(service_http_status(code), &status),
-                 (struct bytes){0});
+                 service_http_error(service_http_status(code), &status));
     } else {
         end_call(calls, call, code, status.message, (struct bytes){0});
     }
@@ -198,6 +193,23 @@ static void send_message(struct calls *calls,
     }
 }
 
+static void end_rest(struct calls *calls,
+                     struct call *call,
+                     const struct port_answer *answer,
+                     const struct rpc_status *status)
+{
+    const struct served_service *service = served_services[call->route.service];
+    if (service->rest_reply != NULL) {
+        const struct http_response response =
+            service->rest_reply(calls->scratch, answer, status, call->rest_context);
+        end_call(calls, call, response.status, response.body, response.headers);
+        return;
+    }
+    uint32_t http_status = service_http_status((enum port_code)status->code);
+    json_t *body = service->rest_response(answer, status, call->rest_context, &http_status);
+    end_http(calls, call, http_status, body);
+}
+
 static pool_handle handle_of(const struct port_answer *answer)
 {
     return answer->stream != 0 ? answer->stream : answer->request;
@@ -218,16 +230,7 @@ void calls_answer(struct calls *calls, const struct port_answer *answer)
     }
     call->is_on_link = false;
     if (call->is_rest) {
-        uint32_t http_status = service_http_status((enum port_code)status.code);
-        const struct served_service *service = served_services[call->route.service];
-        json_t *body = service->rest_response(answer, &status, call->rest_context, &http_status);
-        end_http(calls,
-                 call,
-                 http_status,
-                 body,
-                 service->rest_headers == NULL
-                     ? ((struct bytes){0})
-                     : service->rest_headers(calls->scratch, answer, call->rest_context));
+        end_rest(calls, call, answer, &status);
         return;
     }
     if (answer->kind == PORT_ANSWER && status.code == PORT_OK) {
@@ -402,7 +405,7 @@ static void take_http(struct calls *calls, struct call *call, struct bytes data)
                        ? NULL
                        : calls->driver->control(calls->context, &request, &problem);
     if (body != NULL) {
-        end_http(calls, call, service_http_status(PORT_OK), body, (struct bytes){0});
+        end_http(calls, call, service_http_status(PORT_OK), body);
     } else if (problem != NULL) {
         refuse(calls, call, PORT_INVALID_ARGUMENT, problem);
     } else if (!take_rest(calls, call, &request)) {

@@ -35,6 +35,13 @@ struct http_request {
     struct bytes body;
 };
 
+struct http_response {
+    uint32_t status;
+    /* Each as "Name: value\n". A Location may be a path. The Content-Type is JSON unless one is given. */
+    struct bytes headers;
+    struct bytes body;
+};
+
 struct rest_call {
     const struct port_method *method; /* NULL: no such route */
     const void *payload;
@@ -88,10 +95,11 @@ struct served_service {
                              const struct rpc_status *status,
                              uint64_t context,
                              uint32_t *http_status);
-    /* Further headers of that response, each as "Name: value\n". A Location may be a path. */
-    struct bytes (*rest_headers)(struct text_pool *scratch,
-                                 const struct port_answer *answer,
-                                 uint64_t context);
+    /* Instead of rest_response, for responses that have headers or are not JSON. */
+    struct http_response (*rest_reply)(struct text_pool *scratch,
+                                       const struct port_answer *answer,
+                                       const struct rpc_status *status,
+                                       uint64_t context);
 };
 
 enum {
@@ -138,8 +146,8 @@ service_json_field(struct text_pool *scratch, struct bytes json, const char *fie
 struct bytes
 service_json_key(struct text_pool *scratch, struct bytes json, const char *field_or_null);
 
-/* The value of a header whose name, given in lower case, begins with "content-", "x-upload-" or
- * "x-goog-upload-"; empty if the request has none. */
+/* The value of a header whose name, given in lower case, is "range" or "x-goog-hash" or begins with
+ * "content-", "x-upload-", "x-guploader-" or "x-goog-upload-"; empty if the request has none. */
 struct bytes service_http_header(const struct http_request *request, const char *name);
 
 /* The HTTP status of a code, and the error body of Google's REST APIs. */

@@ -91,7 +91,8 @@ static void append_line(struct buffer *buffer, struct bytes line)
 static enum MHD_Result
 append_header(void *data, enum MHD_ValueKind kind, const char *name, const char *value)
 {
-    static const char *const kept[] = {"content-", "x-upload-", "x-goog-upload-"};
+    static const char *const kept[] = {
+        "content-", "x-upload-", "x-goog-upload-", "x-guploader-", "x-goog-hash", "range"};
     (void)kind;
     for (size_t i = 0; value != NULL && i < ARRAY_COUNT(kept); i++) {
         if (strncasecmp(name, kept[i], strlen(kept[i])) == 0) {
@@ -172,11 +173,8 @@ static void add_headers(const struct exchange *exchange, struct MHD_Response *re
 {
     const struct mhd *mhd = &exchange->http->mhd;
     struct text_pool texts = {0};
-    (void)mhd->add_response_header(response,
-                                   "Content-Type",
-                                   exchange->peer.failure == PEER_HTML
-                                       ? "text/html; charset=UTF-8"
-                                       : "application/json; charset=UTF-8");
+    const char *type = exchange->peer.failure == PEER_HTML ? "text/html; charset=UTF-8"
+                                                           : "application/json; charset=UTF-8";
     for (struct bytes rest = buffer_bytes(&exchange->response_headers); rest.size > 0;) {
         struct bytes line = words_split(&rest, '\n');
         const char *name = text_copy(&texts, words_split(&line, ':'));
@@ -186,8 +184,13 @@ static void add_headers(const struct exchange *exchange, struct MHD_Response *re
             value =
                 text_format(&texts, "http://%s%s", header(exchange, "Host", "localhost"), value);
         }
-        (void)mhd->add_response_header(response, name, value);
+        if (strcmp(name, "Content-Type") == 0) {
+            type = value;
+        } else {
+            (void)mhd->add_response_header(response, name, value);
+        }
     }
+    (void)mhd->add_response_header(response, "Content-Type", type);
     text_pool_fini(&texts);
 }
 

@@ -159,6 +159,7 @@ const struct served_service served_bigquery = {
     .record_key = service_json_key,
     .record_field = service_json_field,
     .updates = UPDATES_ROWS,
+    .options_of_0_2 = "{\"flush_finalized\": \"any\"}",
     .add_details = add_storage_error,
     .rest_request = bigquery_rest_request,
     .rest_response = bigquery_rest_response,
