@@ -4,8 +4,17 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 /* The source record is what wiring recognises by content. */
+NOINLINE static void keep_stray(struct world *world, uint64_t digest, struct bytes value)
+{
+    struct world_stray *stray = arena_take(world->arena, sizeof(*stray));
+    value.data = memcpy(arena_take(world->arena, value.size), value.data, value.size);
+    *stray = (struct world_stray){world->strays, digest, value};
+    world->strays = stray;
+}
+
 struct model_content model_content_of(const struct model_env *env, struct bytes value)
 {
     struct world *world = env->world;
@@ -15,6 +24,9 @@ struct model_content model_content_of(const struct model_env *env, struct bytes 
     if (world->identify != NULL) {
         content.record =
             world->identify(world->identify_context, value, content.digest, &world->guesses);
+    }
+    if (UNLIKELY(content.record == 0 && world->keeps_strays) && value.size > 0) {
+        keep_stray(world, content.digest, value);
     }
     /* An empty value is content only if a record is empty. */
     return value.size == 0 && content.record == 0 ? ((struct model_content){0}) : content;

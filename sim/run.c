@@ -126,6 +126,8 @@ static void create_run(struct runner *runner,
     world_init(
         &run->world, arena, &run->choice, &run->sched, &run->journal, &run->trace, &run->fault);
     run->world.observer_or_null = request->observer_or_null;
+    run->world.served = config->job.host_or_null != NULL;
+    run->world.keeps_strays = run->world.served;
     run->world.identify = config->identify;
     run->world.identify_context = config->identify_context;
     store_init(&run->store, arena, config->job.log, config->job.checkpoint_retained);
@@ -147,6 +149,9 @@ static void create_run(struct runner *runner,
     runner->world = &run->world;
     runner->judge = &run->judge;
     runner->store = &run->store;
+    if (config->job.host_or_null != NULL) {
+        config->job.host_or_null->begin(config->job.host_or_null->context, &run->world);
+    }
 }
 
 static void heal(struct run *run)
@@ -282,11 +287,26 @@ static bool is_where_to_stop(const struct run *run)
     return false;
 }
 
+NOINLINE static bool run_host(struct run *run)
+{
+    const struct job_host *host = run->config->job.host_or_null;
+    if (job_restarts(run->job) >= HOST_RESTARTS_BEFORE_HEAL) {
+        heal(run);
+    }
+    if (!host->run_until(host->context, sched_next_due(&run->sched))) {
+        run->end = RUN_END_LIMIT;
+    }
+    return run->end == RUN_END_NONE;
+}
+
 static inline bool step(struct run *run)
 {
     struct sched_event event;
     run->end = (uint8_t)ending(run);
     if (run->end != RUN_END_NONE || is_where_to_stop(run)) {
+        return false;
+    }
+    if (UNLIKELY(run->config->job.host_or_null != NULL) && !run_host(run)) {
         return false;
     }
     if (!sched_step(&run->sched, &event)) {
@@ -500,6 +520,10 @@ void runner_finish(struct runner *runner, struct result *result)
     }
     fill_result(run, end, result);
     run->finished = true;
+    const struct job_host *host = run->config->job.host_or_null;
+    if (host != NULL) {
+        host->finish(host->context, result);
+    }
 }
 
 void runner_run(struct runner *runner,

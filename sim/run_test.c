@@ -167,6 +167,7 @@ static void every_outcome_of_the_engine_is_reached(void **state)
         toy.config.job.stateless_restores = (uint8_t)(seed % 3);
         toy.config.job.allow_non_restored = true;
         toy.config.job.source_renumbers = true;
+        toy.config.job.zombie_input = true;
         toy.config.job.barriers = (uint8_t)(seed % 5 < 3 ? seed % 5 : 0);
         toy_next_sink(&toy, seed % 4 < 2 ? TOY_STAGED : TOY_EAGER);
         toy.config.job.savepoint =

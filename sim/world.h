@@ -90,7 +90,8 @@ struct world {
     struct service *services; /* sim/model.h */
     uint32_t service_count;
     bool served; /* real clients call the models, which keep the data so that it can be read back */
-    const struct world_stray *strays; /* that a model chose to keep */
+    bool keeps_strays; /* every value that matches no record is kept as it was stored */
+    const struct world_stray *strays; /* those, and what a model chose to keep */
     world_identify *identify;
     void *identify_context;
     struct world_guesses guesses;      /* private: of identify */

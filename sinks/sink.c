@@ -16,6 +16,7 @@ const char *sink_reason_name(uint32_t reason)
         "state",
         "policy",
         "memory",
+        "exception",
     };
     return reason < SINK_REASON_COUNT ? names[reason] : "?";
 }

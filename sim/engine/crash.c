@@ -25,6 +25,7 @@ static void lose_half(struct job *job, struct half *half_or_null, bool zombie)
     job_note(job, entry);
     if (zombie) {
         half_or_null->zombie = true;
+        zombie_keep_input(half_or_null);
     } else {
         half_kill(half_or_null);
     }

@@ -4,6 +4,8 @@
  *   start.c        what a start brings, and to whom
  *   region.c       restarts of a part of the job
  *   crash.c        crashes, and processes that fall silent
+ *   zombie.c       input for a writer that was replaced but still runs
+ *   host.c         hooks for operators that run outside the engine's thread
  *   source.c       sources, channels, barrier alignment
  *   half.c         the host of one half of a sink: events in, effects out
  *   task.c         a subtask's thread: what may be delivered when
@@ -94,8 +96,10 @@ struct half {
     bool closing;      /* CLOSE was told */
     bool closed;       /* CLOSED was said in the step that is carried out */
     bool zombie;
-    uint64_t barrier; /* checkpoint being answered */
-    record_id record; /* of record_open */
+    bool
+        has_unnoted_records; /* a zombie that was given records of which the journal knows nothing */
+    uint64_t barrier;        /* checkpoint being answered */
+    record_id record;        /* of record_open */
     struct choice_nonces nonces;
     uint64_t request_highest; /* that it sent; greater ones are new */
     uint32_t calls_open; /* calls and streams whose end it has not seen, cancelled ones included */
@@ -325,9 +329,11 @@ struct job {
     uint32_t crashes; /* attempts that were started after a crash */
     bool failed;
     bool healed;
-    bool closed;             /* finished, and its operators were told to close */
-    bool finished;           /* complete and told so: no more checkpoints */
-    bool chained;            /* committers run on their writers' threads */
+    bool closed;                         /* finished, and its operators were told to close */
+    bool finished;                       /* complete and told so: no more checkpoints */
+    bool chained;                        /* committers run on their writers' threads */
+    struct zombie_queue *zombie_or_null; /* input of the latest zombie writer */
+    struct bytes failure_details;        /* of host_attach */
     uint32_t crashes_wanted; /* outcomes of engine.crash that the config offers; 0 not yet known */
 };
 
@@ -547,6 +553,12 @@ static inline bool job_is_pointwise(const struct job *job)
 bool crash_is_given_up(struct job *job, struct half *half); /* too silent to hear CLOSE */
 void crash_silent(struct job *job,
                   const struct half *half); /* heartbeats of a paused process are missing */
+
+/* zombie.c */
+void zombie_keep_input(struct half *writer); /* as it becomes a zombie */
+/* These two need job->zombie_or_null. */
+void zombie_offer_input(struct task *task); /* before its replacement gets a record */
+void zombie_feed(struct job *job);          /* after an event that may have made it idle */
 
 /* moment.c */
 uint32_t moment_now(void *context, lane who); /* a fault_moment */

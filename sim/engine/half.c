@@ -11,6 +11,11 @@
 static const enum lane_kind lane_of_role[] = {
     [HALF_WRITER] = LANE_WRITER, [HALF_COMMITTER] = LANE_COMMITTER, [HALF_POLICY] = LANE_POLICY};
 
+static bool is_hosted(const struct half *half)
+{
+    return half->job->config->host_or_null != NULL;
+}
+
 static void note_half(struct half *half, enum journal_kind kind, uint8_t code, uint64_t a)
 {
     job_note(half->job,
@@ -114,6 +119,9 @@ static void note_record(struct half *half, enum journal_kind kind, uint64_t toke
         half_broke(half, CONTRACT_UNKNOWN_TOKEN, token);
         return;
     }
+    if (UNLIKELY(half->has_unnoted_records)) {
+        return;
+    }
     job_note(half->job,
              (struct journal_entry){.kind = (uint8_t)kind,
                                     .code = (uint8_t)reason,
@@ -157,14 +165,14 @@ static void apply_send(struct half *half, const struct port_envelope *envelope)
     if (envelope->kind == PORT_CANCEL) {
         /* What reached a half after it failed was never told to it. */
         /* One that closes over several steps may ignore the responses that arrive meanwhile. */
-        const bool may_be_over =
-            half->failed || (half->closing && envelope->request <= half->request_highest);
+        const bool may_be_over = half->failed || is_hosted(half) ||
+                                 (half->closing && envelope->request <= half->request_highest);
         if (!link_cancel(job->link, half->number, envelope->request) && !may_be_over) {
             half_broke(half, CONTRACT_UNKNOWN_REQUEST, envelope->request);
         }
         return;
     }
-    if (half->closing || half->closed) {
+    if ((half->closing && !is_hosted(half)) || half->closed) {
         half_broke(half,
                    half->closed ? CONTRACT_SEND_AFTER_CLOSED : CONTRACT_SEND_AFTER_CLOSE,
                    envelope->request);
@@ -320,7 +328,7 @@ static void apply_commit(struct half *half, const struct sink_effect *effect)
 static void apply_closed(struct half *half)
 {
     const uint32_t open = link_open_streams(half->job->link, half->number);
-    if (open > 0) {
+    if (open > 0 && !is_hosted(half)) {
         half_broke(half, CONTRACT_CONNECTION_LEAK, open);
     }
     note_half(half, HOST_CLOSED, 0, 0);
@@ -355,8 +363,11 @@ static void apply_fail(struct half *half, const struct sink_effect *effect)
     mark_restart(half, effect->u.fail.reason);
     half->failed = true;
     clear_timer(half);
-    WORLD_DETAIL(
-        half->job->world, .status_or_null = &effect->u.fail.status, .text = effect->u.fail.message);
+    WORLD_DETAIL(half->job->world,
+                 .status_or_null = &effect->u.fail.status,
+                 .text = effect->u.fail.message,
+                 .data = half->job->failure_details);
+    half->job->failure_details = (struct bytes){0};
     note_half(half,
               HOST_HALF_FAILED,
               (uint8_t)effect->u.fail.reason,
@@ -486,7 +497,7 @@ static bool may_come_before_opened(uint8_t kind)
 static bool
 step_alone(struct half *half, const struct sink_event *event, struct sink_effects *effects)
 {
-    if (half->gone || (half->failed && !half->closing)) {
+    if (half->gone || (half->failed && !half->closing && !is_hosted(half))) {
         return false;
     }
     struct job *job = half->job;
@@ -703,7 +714,10 @@ static void send_close(struct half *half)
 static void give_up_closing(struct half *half)
 {
     half->close_bound = SCHED_NONE;
-    half_broke(half, CONTRACT_CLOSE_UNANSWERED, 0);
+    /* Flink kills a task that it cannot cancel, but waits for ever for one that has finished. */
+    if (!is_hosted(half) || region_is_whole(half->region, half->job)) {
+        half_broke(half, CONTRACT_CLOSE_UNANSWERED, 0);
+    }
     half_kill(half);
     job_half_closed(half);
 }

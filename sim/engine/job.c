@@ -324,6 +324,16 @@ void job_fail(struct job *job, enum stop_cause cause, uint32_t reason)
 
 /* --- events ------------------------------------------------------------------------------------ */
 
+static inline void after_event(struct job *job)
+{
+    if (UNLIKELY(job->stopping != 0)) {
+        savepoint_progress(job);
+    }
+    if (UNLIKELY(job->zombie_or_null != NULL)) {
+        zombie_feed(job);
+    }
+}
+
 void job_answer(void *context, const struct link_answer *answer)
 {
     struct job *job = context;
@@ -341,9 +351,7 @@ void job_answer(void *context, const struct link_answer *answer)
         half->calls_open--;
     }
     half_step(half, &event);
-    if (UNLIKELY(job->stopping != 0)) {
-        savepoint_progress(job);
-    }
+    after_event(job);
 }
 
 static void attempt_event(struct job *job, enum engine_event what, uint64_t b)
@@ -486,9 +494,7 @@ void job_event(struct job *job, const struct sched_event *event)
         }
         break;
     }
-    if (UNLIKELY(job->stopping != 0)) {
-        savepoint_progress(job);
-    }
+    after_event(job);
 }
 
 /* --- completion -------------------------------------------------------------------------------- */
@@ -601,6 +607,11 @@ void job_heal(struct job *job)
         }
     }
     region_heal(job);
+}
+
+uint32_t job_restarts(const struct job *job)
+{
+    return job->restarts;
 }
 
 uint32_t job_crashes(const struct job *job)

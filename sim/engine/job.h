@@ -8,6 +8,7 @@
 #ifndef SIM_ENGINE_JOB_H
 #define SIM_ENGINE_JOB_H
 
+#include "sim/engine/host.h"
 #include "sim/history/store.h"
 #include "sim/link/link.h"
 #include "sim/world.h"
@@ -115,6 +116,7 @@ enum job_source_pace {
 
 struct job_config {
     const struct sink_type *sink;
+    const struct job_host *host_or_null;
     const struct sink_option_value *options;
     const struct sink_user *user;
     const struct sink_user
@@ -161,6 +163,7 @@ struct job_config {
     uint32_t rescale_to[4];         /* parallelism offered at a restore; 0 ends the list */
     nanos downtime[DOWNTIME_COUNT]; /* length per class; 0: class not offered */
     bool zombies;                   /* lost contact leaves the old attempt running */
+    bool zombie_input;              /* and its writer may go on with its input */
     struct job_savepoint savepoint;
     uint8_t stateless_restores; /* enum job_stateless: a restore may bring no state */
     bool allow_non_restored;    /* committer state that no operator takes is left behind */
@@ -221,6 +224,9 @@ uint32_t job_zombies(const struct job *job);
 /* Faults are over: notices that were lost stay lost, dead nodes come back at once, living
  * ones, zombies among them, are left as they are. */
 void job_heal(struct job *job);
+
+/* Restarts after failures of the job's own making. */
+uint32_t job_restarts(const struct job *job);
 
 /* Attempts that were started after a crash. */
 uint32_t job_crashes(const struct job *job);

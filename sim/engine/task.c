@@ -197,6 +197,9 @@ static struct channel *pick_channel(struct task *task, uint32_t *index)
 
 static void deliver_record(struct task *task, record_id record)
 {
+    if (UNLIKELY(task->job->zombie_or_null != NULL)) {
+        zombie_offer_input(task);
+    }
     struct half *writer = task->writer;
     const struct source_record *source = &task->job->config->log->records[record - 1];
     struct sink_event event; /* nothing but the record is the writer's to read */

@@ -95,6 +95,7 @@ enum journal_kind {
     WORLD_CONFIGURED, /* resource; code = enum configured */
     /* world: directly after the effect of a write that destroyed stored data */
     WORLD_OVERWRITTEN, /* resource; record whose data it was, 0: another application's */
+    HOST_CALL,         /* a method of a hosted sink is called; the detail names it */
     JOURNAL_KIND_COUNT,
 };
 

@@ -31,7 +31,9 @@ struct source_log {
     uint32_t split_count;
     uint32_t flawed_count; /* records with a flaw */
     bool equal_payloads;   /* the scenario asked for records with equal values */
-    bool json_rows;        /* every value is a JSON object from the user's file */
+    bool
+        by_key; /* the sink encodes the values in its own way, and only their keys are recognised */
+    bool json_rows; /* every value is a JSON object from the user's file */
 };
 
 #endif

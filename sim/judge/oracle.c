@@ -69,8 +69,9 @@ const char *oracle_not_judged(const struct oracle_type *type,
         "needs an event for each record and barrier",
         "needs the sink's committables and state",
         "needs virtual time",
+        "needs to know the purpose of each request and committable",
     };
-    _Static_assert((1u << ARRAY_COUNT(reasons)) - 1 == EVIDENCE_ALL, "a reason for each bit");
+    _Static_assert(1u << (ARRAY_COUNT(reasons) - 1) == EVIDENCE_INTENT, "a reason for each bit");
     const uint32_t missing = type->needs & facts->evidence_missing;
     if (missing != 0) {
         return reasons[highest_bit(missing)];

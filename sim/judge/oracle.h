@@ -75,7 +75,8 @@ enum evidence {
     EVIDENCE_RECORDS = 8,     /* each record and barrier as it reaches a writer */
     EVIDENCE_STATE = 16,      /* committables, operator state and life cycle */
     EVIDENCE_TIMING = 32,     /* virtual time, in which a backoff can be measured exactly */
-    EVIDENCE_ALL = 63,
+    EVIDENCE_ALL = 63,        /* of the above */
+    EVIDENCE_INTENT = 64,     /* what the sink means by its requests, state and committables */
 };
 
 /* What the scenario fixes and oracles may rely on: never a number that sink or model reports about

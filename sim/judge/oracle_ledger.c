@@ -773,6 +773,7 @@ void ledger_note(struct ledger *ledger, const struct journal_entry *entry, uint3
     case HOST_CHECKPOINT_ABORTED:
     case HOST_NOTICE:
     case HOST_NOTICE_LOST:
+    case HOST_CALL:
     case HOST_OPENED:
     case HOST_POLICY_FLUSHED:
     case HOST_STATE_PIECE:

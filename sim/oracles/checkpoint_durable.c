@@ -37,6 +37,10 @@ static bool is_in_writer_state(const struct judge *judge, record_id record, uint
 {
     const struct stored_checkpoint *stored = store_get(judge->store, checkpoint);
     const struct bytes value = judge->log->records[record - 1].record.value;
+    /* State in an unknown encoding may hold any record. A restore shows whether it did. */
+    if ((judge->facts->evidence_missing & EVIDENCE_INTENT) != 0) {
+        return stored->piece_count > 0;
+    }
     for (uint32_t i = 0; i < stored->piece_count && !judge->facts->at_destination; i++) {
         const struct bytes state = stored->pieces[i].data;
         for (size_t at = 0; at + value.size < state.size + 1; at++) {

@@ -110,7 +110,7 @@ const struct oracle_type oracle_identity_stable = {
     .sentence = "the id and content of a committable never change, in any attempt",
     .mutants = mutants,
     .marks = marks,
-    .needs = EVIDENCE_ALL,
+    .needs = EVIDENCE_ALL | EVIDENCE_INTENT,
     .kinds = KINDS(HOST_STAGED, HOST_RESTORED, HOST_COMMIT_REQUEST, WIRE_ISSUED, WORLD_CREATED),
     .kinds_unusual =
         KINDS(HOST_STAGED, HOST_RESTORED, HOST_COMMIT_REQUEST, WIRE_ISSUED, WORLD_CREATED),

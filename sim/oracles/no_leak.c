@@ -295,7 +295,7 @@ const struct oracle_type oracle_no_leak = {
     .sentence = "nothing is created without need, and no resource, connection or memory is leaked",
     .mutants = mutants,
     .marks = marks,
-    .needs = EVIDENCE_SENDERS,
+    .needs = EVIDENCE_SENDERS | EVIDENCE_INTENT,
     .kinds = KINDS(HOST_CONTRACT,
                    HOST_INJECTED,
                    HOST_JOB_STARTED,

@@ -57,7 +57,7 @@ const struct oracle_type oracle_quiescent_at_barrier = {
         "a writer without a committer has no request in flight when it acknowledges a barrier",
     .mutants = mutants,
     .marks = marks,
-    .needs = EVIDENCE_SENDERS | EVIDENCE_CHECKPOINTS | EVIDENCE_RECORDS,
+    .needs = EVIDENCE_SENDERS | EVIDENCE_CHECKPOINTS | EVIDENCE_RECORDS | EVIDENCE_INTENT,
     .obstacle = obstacle,
     .kinds = KINDS(HOST_BARRIER_DONE),
     .on_entry = on_entry,

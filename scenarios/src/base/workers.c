@@ -135,7 +135,9 @@ static void become_worker(const struct pool *pool, const struct worker *self, in
     }
     const struct rlimit no_core = {0, 0};
     const rlim_t memory_max = (rlim_t)pool->options->memory_max;
-    const struct rlimit memory = {memory_max, memory_max};
+    struct rlimit memory = {0};
+    (void)getrlimit(RLIMIT_AS, &memory);
+    memory.rlim_cur = memory_max; /* the process of a hosted sink lifts it again */
     (void)setrlimit(RLIMIT_CORE, &no_core);
     /* More than fits is more than there are addresses. */
     if (memory_max > 0 && memory_max == pool->options->memory_max) {

@@ -50,14 +50,14 @@
     SWEEP_OPTIONS, OPTION_QUICK, OPTION_SMALL, OPTION_BY_SINK, OPTION_SINK, OPTION_MUTANTS,        \
         OPTION_JUNIT, OPTION_SUMMARY, OPTION_MARKDOWN, OPTION_HTML
 #define JUDGING_OPTIONS                                                                            \
-    OPTION_EXPECT, OPTION_KEY, OPTION_COMPARE, OPTION_ALLOW_UNJUDGED, OPTION_GUARANTEE,            \
-        OPTION_DESTINATION, OPTION_MAX_MEMORY, OPTION_JSON, OPTION_JUNIT, OPTION_SARIF,            \
-        OPTION_SUMMARY
+    OPTION_EXPECT, OPTION_ORDER_BY, OPTION_KEY, OPTION_COMPARE, OPTION_ALLOW_UNJUDGED,             \
+        OPTION_GUARANTEE, OPTION_DESTINATION, OPTION_MAX_MEMORY, OPTION_JSON, OPTION_JUNIT,        \
+        OPTION_SARIF, OPTION_SUMMARY
 #define SERVE_OPTIONS                                                                              \
     JUDGING_OPTIONS, OPTION_SEED, OPTION_SEEDS, OPTION_FAULTS, OPTION_PROFILE, OPTION_HOST,        \
         OPTION_PORT, OPTION_HISTORY, OPTION_OUT, OPTION_ATTEMPTS, OPTION_NO_REDUCE,                \
-        OPTION_HANG_AFTER, OPTION_STALL_AFTER, OPTION_EXPLORE, OPTION_VIRTUAL_TIME,                \
-        OPTION_OFFLINE, OPTION_CREATE
+        OPTION_HANG_AFTER, OPTION_STALL_AFTER, OPTION_EXPLORE, OPTION_MAX_RUNS,                    \
+        OPTION_VIRTUAL_TIME, OPTION_OFFLINE, OPTION_CREATE
 #define GATE_OPTIONS                                                                               \
     OPTION_JOBS, OPTION_HANG_AFTER, OPTION_SEEDS, OPTION_JSON, OPTION_OUT, OPTION_QUICK,           \
         OPTION_COSTS, OPTION_CELL, OPTION_PLOTS
@@ -88,7 +88,7 @@ static const struct command commands[] = {
      OPTIONS(OPTION_NONE),
      command_schema},
     {"check",
-     "SINK|PLUGIN.so",
+     "SINK|PLUGIN.so|CLASS|FILE.py",
      "test the guarantee that a sink declares, on generated scenarios",
      1,
      1,
@@ -344,6 +344,7 @@ run_command(const struct command *command, const char *program, size_t count, co
         return STATUS_USAGE;
     }
     options.program = program;
+    hosted_adjust(&options, command->run == command_check ? options.arguments[0] : options.sink);
     return command->run(&options);
 }
 

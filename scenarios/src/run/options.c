@@ -156,6 +156,7 @@ static const char *allowed_values(enum option_id id)
     case OPTION_VIRTUAL_TIME:
     case OPTION_OFFLINE:
     case OPTION_CREATE:
+    case OPTION_ORDER_BY:
     case OPTION_COUNT:
         return "a value that is not empty";
     }
@@ -322,6 +323,8 @@ static bool take(struct options *options, enum option_id id, const char *value)
         return take_text(value, &options->language);
     case OPTION_CREATE:
         return take_text(value, &options->create);
+    case OPTION_ORDER_BY:
+        return take_text(value, &options->order_by);
     case OPTION_DEBUG_PORT:
         return number_within(value, 1, UINT16_MAX, &options->debug_port);
     case OPTION_NONE:

@@ -89,11 +89,13 @@ struct options {
     int64_t fail_under;  /* ns */
     const char *costs;
     const char *cell;
+    nanos hosted_hang_after; /* set by hosted_adjust */
     const char *without;
     const char *classpath;
     const char *language;
     uint64_t debug_port;
     const char *create;
+    const char *order_by;
 };
 
 static inline bool option_is_given(const struct options *options, enum option_id id)

@@ -100,6 +100,9 @@ enum status session_open(struct session *session, const struct options *options)
     if (status == STATUS_OK) {
         status = check_paths(options);
     }
+    if (status == STATUS_OK && options->sink != NULL && hosted_is_named(options, options->sink)) {
+        return hosted_open(options, &session->hosted_or_null);
+    }
     if (status == STATUS_OK && options->sink != NULL &&
         plugin_load(&session->plugin, options->sink, message) != ERR_OK) {
         complain("%s", message);
@@ -110,12 +113,18 @@ enum status session_open(struct session *session, const struct options *options)
 
 void session_close(struct session *session)
 {
+    if (session->hosted_or_null != NULL) {
+        hosted_close(session->hosted_or_null);
+    }
     plugin_unload(&session->plugin);
     text_pool_fini(&session->texts);
 }
 
 const struct sink_type *session_sink(const struct session *session)
 {
+    if (session->hosted_or_null != NULL) {
+        return hosted_sink(session->hosted_or_null);
+    }
     return session->plugin.handle != NULL ? &session->plugin.type : NULL;
 }
 
@@ -310,7 +319,7 @@ const char *session_selection(struct session *session)
     const bool profile = option_is_given(options, OPTION_PROFILE);
     return text_format(
         &session->texts,
-        "%s%s%s%s%s%s%s%s",
+        "%s%s%s%s%s%s%s%s%s%s",
         options->without_oracle != NULL ? " --without-oracle " : "",
         options->without_oracle != NULL ? options->without_oracle : "",
         options->flink_config != NULL ? " --flink-config " : "",
@@ -319,7 +328,9 @@ const char *session_selection(struct session *session)
         profile ? " --profile " : "",
         profile ? profile_name(options->profile) : "",
         options->sink != NULL ? " --sink " : "",
-        options->sink != NULL ? text_shell_word(&session->texts, options->sink) : "");
+        options->sink != NULL ? text_shell_word(&session->texts, options->sink) : "",
+        options->classpath != NULL ? " --classpath " : "",
+        options->classpath != NULL ? text_shell_word(&session->texts, options->classpath) : "");
 }
 
 const char *session_policy(struct session *session)

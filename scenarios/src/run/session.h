@@ -4,6 +4,7 @@
 
 #include "scenarios/src/base/status.h"
 #include "scenarios/src/base/text.h"
+#include "scenarios/src/run/hosted/hosted.h"
 #include "scenarios/src/run/options.h"
 #include "scenarios/src/setup/load/scenario.h"
 #include "scenarios/src/setup/plugin/plugin.h"
@@ -13,6 +14,7 @@ struct session {
     const struct options *options; /* read */
     struct text_pool texts;
     struct plugin plugin;
+    struct hosted *hosted_or_null; /* a Java or Python sink, instead of the plugin */
     struct bytes flink_overlay; /* read: the scenario fields of --flink-config as JSON, or empty */
 };
 

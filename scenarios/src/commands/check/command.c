@@ -5,6 +5,7 @@
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/base/interrupt.h"
 #include "scenarios/src/commands/check/findings.h"
+#include "scenarios/src/commands/check/hosted.h"
 #include "scenarios/src/commands/check/survey.h"
 #include "scenarios/src/run/output.h"
 #include "scenarios/src/run/sweep/baseline.h"
@@ -54,7 +55,9 @@ sweep_seeds(struct generator *generator, struct sweep *sweep, struct report_run 
         .scenario = generator->simplest,
         .scenario_of = generator_scenario_of,
         .context = generator,
-        .seeds = options_seeds(options, SEEDS_DEFAULT),
+        .seeds = options_seeds(options,
+                               generator->session->hosted_or_null != NULL ? HOSTED_SEEDS_DEFAULT
+                                                                          : SEEDS_DEFAULT),
         .shard = options->shard,
         .jobs = options->jobs,
         .duration = options->duration,
@@ -65,6 +68,7 @@ sweep_seeds(struct generator *generator, struct sweep *sweep, struct report_run 
     const uint64_t count = shard_seed_count(plan.shard, plan.seeds);
     progress_start(&progress, generator->name, plan.duration > 0 ? 0 : count);
     interrupt_catch();
+    hosted_before_sweep(generator, count);
     const enum err error = sweep_run(&plan, sweep);
     progress_end(&progress);
     if (error != ERR_OK) {
@@ -102,8 +106,15 @@ static enum status check(struct generator *generator, struct baseline *baseline_
     if (status != STATUS_OK) {
         return status;
     }
+    const char *hosted_notes = "";
+    const enum status repeated = hosted_after_sweep(generator, &run, &hosted_notes);
     status = findings_collect(generator, &sweep->summary, &run);
-    if (session_sink(session) != NULL && !interrupt_is_pending() &&
+    if (status == STATUS_NONDETERMINISM) {
+        hosted_print_unrepeated(generator, stdout);
+    }
+    status = status_worse(status, repeated);
+    if (session->hosted_or_null == NULL && session_sink(session) != NULL &&
+        !interrupt_is_pending() &&
         !summary_breaks(&sweep->summary, UINT64_C(1) << SUMMARY_ORACLE_HANG)) {
         status = status_worse(status, findings_check_determinism(generator, &run));
     }
@@ -121,6 +132,7 @@ static enum status check(struct generator *generator, struct baseline *baseline_
     if (run.verdict == REPORT_HOLDS) {
         survey_print_judged(&run, stdout);
     }
+    (void)fputs(hosted_notes, stdout);
     if (compared != NULL) {
         report_text_baseline(stdout, compared);
     }
@@ -150,10 +162,11 @@ static enum status check_sink(struct session *session, const struct sink_type *s
 enum status command_check(const struct options *options)
 {
     const char *name = options->arguments[0];
-    const struct sink_type *built_in = catalogue_sink(bytes_of_text(name));
-    if (built_in == NULL && strpbrk(name, "/.") == NULL && !file_exists(name)) {
-        complain("check: \"%s\": no such sink; allowed: a name of sinkproof list sinks, or the "
-                 "path of a plugin",
+    const bool is_hosted = hosted_is_named(options, name);
+    const struct sink_type *built_in = is_hosted ? NULL : catalogue_sink(bytes_of_text(name));
+    if (built_in == NULL && !is_hosted && strpbrk(name, "/.") == NULL && !file_exists(name)) {
+        complain("check: \"%s\": no such sink; allowed: a name of sinkproof list sinks, the "
+                 "path of a plugin or Python file, or a Java class with --classpath",
                  name);
         return STATUS_USAGE;
     }

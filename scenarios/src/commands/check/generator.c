@@ -3,6 +3,7 @@
 #include "scenarios/src/commands/check/generator.h"
 
 #include "scenarios/src/commands/check/general.h"
+#include "scenarios/src/commands/check/hosted.h"
 #include "scenarios/src/commands/check/option_rules.h"
 #include "scenarios/src/commands/check/pins.h"
 #include "scenarios/src/setup/load/scenario_file.h"
@@ -166,13 +167,17 @@ static void add_rules(struct generator *generator, const struct wiring *wiring)
     const bool has_file = generator->records.file.count > 0;
     generator->rules.settings = &generator->settings;
     add_default_oracles(generator);
-    ruleset_add_table(&generator->rules, general_rules_first);
-    pins_add_pace(&generator->rules);
-    option_rules_add(&generator->rules,
-                     has_file ? 2 * generator->records.bytes_max : GENERATED_BYTES);
-    ruleset_add_table(&generator->rules, wiring->rules);
-    option_rules_add_budget(&generator->rules);
-    ruleset_add_table(&generator->rules, general_rules_last);
+    if (hosted_type_of(generator->settings.sink) != NULL) {
+        hosted_add_rules(generator);
+    } else {
+        ruleset_add_table(&generator->rules, general_rules_first);
+        pins_add_pace(&generator->rules);
+        option_rules_add(&generator->rules,
+                         has_file ? 2 * generator->records.bytes_max : GENERATED_BYTES);
+        ruleset_add_table(&generator->rules, wiring->rules);
+        option_rules_add_budget(&generator->rules);
+        ruleset_add_table(&generator->rules, general_rules_last);
+    }
     if (has_file) {
         user_records_add_rules(&generator->records, &generator->rules);
     }
@@ -222,7 +227,8 @@ generator_open(struct generator *generator, struct session *session, const struc
     }
     settings_init(&generator->settings, &session->texts, sink);
     if (!pins_apply(&generator->settings, session) ||
-        !user_records_init(&generator->records, &generator->settings)) {
+        !user_records_init(&generator->records, &generator->settings) ||
+        !hosted_pin_schema(generator)) {
         return STATUS_USAGE;
     }
     add_rules(generator, wiring);

@@ -15,8 +15,9 @@
 #define TAPE_ATTEMPTS 400u
 #define ENTRIES_MAX   65536u
 /* The effort is counted in events, not time, so that the result is the same on every machine. */
-#define EVENTS_MAX      3000000u
-#define EVENTS_PER_FORK 5000u
+#define EVENTS_MAX            3000000u
+#define EVENTS_PER_FORK       5000u
+#define EVENTS_PER_HOSTED_RUN 10000u
 
 /* In memory shared with the worker. */
 struct best {
@@ -62,8 +63,10 @@ static bool fails(struct search *search, struct run_request request)
 {
     const nanos hang_after = search->generator->session->options->hang_after;
     const bool shows = reproducer_shows(search->reproducer, &request, &search->culprit, hang_after);
-    const uint64_t events =
-        ends_process(search) ? EVENTS_PER_FORK : reproducer_result(search->reproducer)->events;
+    const bool is_hosted = search->scenario->config.job.host_or_null != NULL;
+    const uint64_t events = ends_process(search) ? EVENTS_PER_FORK
+                                                 : reproducer_result(search->reproducer)->events +
+                                                       (is_hosted ? EVENTS_PER_HOSTED_RUN : 0);
     const struct tape recorded = reproducer_recorded(search->reproducer);
     struct best *best = search->best;
     search->events += events;

@@ -155,7 +155,8 @@ static bool add_records(struct printer *printer, struct bytes value)
     if (!add_whole_record(printer, value) && log->record_count <= SEARCH_RECORDS_MAX &&
         (uint64_t)value.size * log->record_count <= SEARCH_COST_MAX) {
         for (uint32_t i = 0; i < log->record_count; i++) {
-            const struct bytes part = log->records[i].record.value;
+            const struct bytes part =
+                log->by_key ? log->records[i].record.key : log->records[i].record.value;
             if (part.size >= SEARCH_SIZE_MIN && find(value, part, 0) < value.size) {
                 add_record(printer, i + 1);
             }

@@ -218,6 +218,13 @@ static enum reproducer_end run_guarded(struct reproducer *reproducer,
     CHECK(!reproducer->is_alone);
     *detail = 0;
     reproducer->done = 0;
+    /* A hosted sink has a process of its own already, and a fork would have to start another. */
+    if (reproducer->scenario->config.job.host_or_null != NULL) {
+        for (uint32_t i = 0; i < count; i++) {
+            reproducer->digests[i] = reproducer_run(reproducer, &requests[i])->digest;
+        }
+        return REPRODUCER_DONE;
+    }
     if (pipe(pipe_ends) != 0) {
         return REPRODUCER_NO_PROCESS;
     }

@@ -2,6 +2,7 @@
  * are read by their own tables, the records are made, and all of it is put together. */
 #include "scenarios/src/setup/load/scenario_build.h"
 
+#include "scenarios/src/setup/hosted/wire.h"
 #include "scenarios/src/setup/load/record_file.h"
 #include "scenarios/src/setup/load/workload.h"
 #include "scenarios/src/setup/services/catalogue.h"
@@ -613,6 +614,7 @@ static enum err build_engine(struct build *build)
     job->detection_delay = build_number(build, FIELD_ENGINE_DETECTION);
     job->close_bound = build_number(build, FIELD_ENGINE_CLOSE_BOUND);
     job->zombies = build_flag(build, FIELD_ENGINE_ZOMBIES);
+    job->zombie_input = build_flag(build, FIELD_ENGINE_ZOMBIE_INPUT);
     job->fixed_job_id = build_flag(build, FIELD_ENGINE_FIXED_JOB_ID);
     job->repeats_numbers = build_flag(build, FIELD_ENGINE_REPEATS_NUMBERS);
     job->older_restores = build_flag(build, FIELD_ENGINE_OLDER_RESTORES);
@@ -744,7 +746,9 @@ enum err scenario_build(struct reader *reader,
     if (windows == NULL) {
         return reader_out_of_memory(reader);
     }
-    const enum err err = wire(&build, windows);
+    const enum err err = hosted_type_of(scenario->config.job.sink) != NULL
+                             ? hosted_wire(&build, windows)
+                             : wire(&build, windows);
     if (err == ERR_OK) {
         scenario->windows = windows;
         build_facts(&build, windows);

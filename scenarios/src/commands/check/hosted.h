@@ -1,0 +1,30 @@
+/* What `check` does differently for a Java or Python sink. The functions do nothing for a sink in C,
+ * except hosted_add_rules. */
+#ifndef SCENARIOS_SRC_COMMANDS_CHECK_HOSTED_H
+#define SCENARIOS_SRC_COMMANDS_CHECK_HOSTED_H
+
+#include "reports/records.h"
+#include "scenarios/src/commands/check/generator.h"
+#include "scenarios/src/setup/hosted/type.h"
+
+#define HOSTED_SEEDS_DEFAULT 1000u
+
+/* In place of the general rules, the option rules and those of the service. */
+void hosted_add_rules(struct generator *generator);
+
+/* Check the rows of --records, and give the scenarios a schema that holds them all, unless there is
+ * one. False after a line on standard error. */
+MUST_USE bool hosted_pin_schema(struct generator *generator);
+
+/* Have the runs of a sweep over this many seeds leave their notes and samples. */
+void hosted_before_sweep(struct generator *generator, uint64_t seed_count);
+
+/* Repeat the sampled runs in another process. *notes gets the lines to print below the verdict.
+ * STATUS_NONDETERMINISM, and the verdict is in doubt, if more than a tenth of them differ. */
+enum status
+hosted_after_sweep(struct generator *generator, struct report_run *run, const char **notes);
+
+/* Print the violation that the sweep saw first, for one that does not come again. */
+void hosted_print_unrepeated(const struct generator *generator, FILE *file);
+
+#endif

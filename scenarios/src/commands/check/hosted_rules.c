@@ -1,0 +1,138 @@
+/* What varies for a hosted sink. It gets about a thousand runs instead of 20,000, so runs are short and
+ * nearly all of them recover from a failure. */
+#include "scenarios/src/commands/check/hosted.h"
+#include "scenarios/src/commands/check/pins.h"
+
+#include <inttypes.h>
+
+#define REQUEST_FAULTS "request_lost,answer_lost,applied_later,refused,ambiguous,stream_cut,outage"
+#define ENGINE_FAULTS  "checkpoint_aborted,notice_lost,notice_late,crash,restore,zombie"
+
+static const struct wiring_rule first_rules[] = {
+    /* recover: crashes, and a few failed requests. requests: only those, so that no replay hides what
+     * they lost. large: rows that fill a client's batches between two checkpoints. */
+    {.set = "$plan=recover*13|requests*6|large profile=-|observed*2 oracles+=scope"},
+
+    /* Workload and topology. */
+    {.set = "workload.records=1..8*2|6..24*7|24..60 workload.padding_bytes=-*5|200..20000 "
+            "engine.sources=-|2*2 engine.subtasks=-*4|2*4|3 workload.splits=-*2|2..4 "
+            "engine.routing=-|round_robin|hash engine.chained=-*3|false engine.burst=-|2..6*2 "
+            "engine.record_interval=-*3|20ms..600ms*2 link.latency=-*2|5ms..100ms "
+            "engine.checkpoint.interval=-*4|300ms..1s|2s..5s engine.checkpoint.timeout=1d "
+            "engine.checkpoint.duration=-|50ms..1s engine.checkpoint.concurrent=-*4|2 "
+            "engine.barriers=-*9|unaligned"},
+    {.when = "workload.records>24", .set = "engine.burst=4..30"},
+    {.when = "$plan=large",
+     .set =
+         "workload.records=8..14 workload.padding_bytes=100000..400000|2000000*2 engine.sources=- "
+         "engine.subtasks=- engine.burst=6..7 engine.record_interval=- "
+         "engine.checkpoint.interval=500ms"},
+
+    /* Faults. */
+    {.set = "faults.kinds=order,latency,service,reading," REQUEST_FAULTS
+            " faults.cap_total=1..3|3..6*2 "
+            "faults.caps.latency=4 faults.caps.outage=2 faults.random_start=false|true*3 "
+            "faults.outage_calls=-*2|2..12 engine.downtimes=short,request engine.close_bound=10m "
+            "budgets.choices=60000 budgets.arena_bytes=268435456"},
+    {.when = "$plan=requests", .set = "faults.terminal_errors=-|true"},
+    {.when = "$plan!=requests",
+     .set = "faults.kinds+=" ENGINE_FAULTS
+            " faults.caps.crash=1..3 faults.caps.restore=2 faults.caps.zombie=1 "
+            "engine.rescale_to=-|1,3|1,2 engine.zombies=-|true engine.restart.delay=-*2|100ms..5s "
+            "engine.detection=-*2|1ms..2s engine.savepoint.at=-*9|middle|first|last "
+            "$redeploy=no*5|yes "
+            "$calm=no|yes"},
+    {.when = "$calm=yes", .set = "faults.kinds-=" REQUEST_FAULTS},
+    {.when = "engine.savepoint.at!=never", .set = "engine.savepoint.kind=-|stop*3"},
+    {.when = "$plan=recover committer!=none", .set = "engine.runtime=-*11|batch"},
+
+    {.scope = "restarts",
+     .condition =
+         "the job is restarted as often as faults require, and up to three times after they end",
+     .set = "engine.restart.attempts=12 engine.restart.strategy=fixed_delay "
+            "budgets.restarts_after_heal=3"},
+    {.scope = "latest-state",
+     .condition =
+         "the job restores its latest checkpoint or savepoint, and the source can replay from it"},
+    {.scope = "savepoint-resumed",
+     .condition = "a job that fails during stop-with-savepoint is resumed from that savepoint",
+     .when = "committer!=none engine.savepoint.kind=stop",
+     .set = "engine.savepoint.always_resumed=true"},
+    {.scope = "exactly-once-barriers",
+     .condition = "checkpoints run in EXACTLY_ONCE mode",
+     .when = "guarantee=exactly-once"},
+    {.when = "guarantee=at-least-once", .set = "engine.barriers=-*7|unaligned|at_least_once"},
+    {.scope = "valid-rows",
+     .condition = "every row has a key of its own, and the sink and the service accept it"},
+    {.scope = "one-process",
+     .condition =
+         "all operators share one process and one clock, so static fields survive a crash"},
+    {0},
+};
+
+static const struct wiring_rule last_rules[] = {
+    {.when = "engine.zombies=true", .set = "engine.zombie_input=true"},
+    {.when = "engine.runtime=batch",
+     .set = "engine.checkpoint.enabled=false engine.savepoint.at=- engine.rescale_to=- "
+            "engine.barriers=- $redeploy=no"},
+    {.when = "$redeploy=yes", .set = "engine.next_sink.type=@sink.type"},
+    {0},
+};
+
+/* The sink declares the range that it is meant to work in, so all of it is drawn. */
+static const char *alternatives_of(struct text_pool *texts, const struct sink_option *option)
+{
+    if (option->type == SINK_OPTION_BOOL) {
+        return option->fallback != 0 ? "-|false" : "-|true";
+    }
+    if (option->type == SINK_OPTION_ENUM) {
+        const char *all = "-";
+        for (const char *const *name = option->names; *name != NULL; name++) {
+            all = text_format(texts, "%s|'%s'", all, *name);
+        }
+        return all;
+    }
+    const bool is_time = option->type == SINK_OPTION_DURATION;
+    const char *unit = is_time ? "ms" : "";
+    const uint64_t min = option->min / (is_time ? NANOS_PER_MS : 1);
+    const uint64_t max = option->max / (is_time ? NANOS_PER_MS : 1);
+    const uint64_t small = min + (option->type == SINK_OPTION_COUNT ? 4 : 200);
+    return text_format(texts,
+                       "-|%" PRIu64 "%s..%" PRIu64 "%s*2|%" PRIu64 "%s..%" PRIu64 "%s",
+                       min,
+                       unit,
+                       small < max ? small : max,
+                       unit,
+                       min,
+                       unit,
+                       max,
+                       unit);
+}
+
+static void add_option(struct ruleset *rules, const struct sink_option *option)
+{
+    struct text_pool *texts = rules->settings->texts;
+    const char *alternatives = alternatives_of(texts, option);
+    ruleset_add(rules,
+                &(struct wiring_rule){
+                    .set = text_format(texts, "option.%s=%s", option->key, alternatives)});
+    /* Sizes are what users change between deployments. */
+    if (option->type == SINK_OPTION_COUNT || option->type == SINK_OPTION_BYTES) {
+        ruleset_add(rules,
+                    &(struct wiring_rule){
+                        .when = "$redeploy=yes",
+                        .set = text_format(texts, "next.%s=%s", option->key, alternatives)});
+    }
+}
+
+void hosted_add_rules(struct generator *generator)
+{
+    const struct hosted_type *type = hosted_type_of(generator->settings.sink);
+    ruleset_add_table(&generator->rules, first_rules);
+    pins_add_pace(&generator->rules);
+    for (uint32_t i = 0; i < type->sink.option_count; i++) {
+        add_option(&generator->rules, &type->sink.options[i]);
+    }
+    ruleset_add_table(&generator->rules, type->service->rules);
+    ruleset_add_table(&generator->rules, last_rules);
+}

@@ -1,0 +1,96 @@
+#include "scenarios/src/run/hosted/board.h"
+
+#include "scenarios/src/base/workers.h"
+
+#include <sched.h>
+#include <stdio.h>
+#include <string.h>
+
+/* A worker that is killed may leave the lock taken. What it guards is only advice, so go on then. */
+#define LOCK_TRIES_MAX 100000u
+
+static void lock(struct board *board)
+{
+    for (uint32_t i = 0; i < LOCK_TRIES_MAX && atomic_flag_test_and_set(&board->lock); i++) {
+        (void)sched_yield();
+    }
+}
+
+static void unlock(struct board *board)
+{
+    atomic_flag_clear(&board->lock);
+}
+
+/* A text that does not fit ends in "...". */
+static void keep(char *place, size_t capacity, const char *text)
+{
+    if ((size_t)snprintf(place, capacity, "%s", text) >= capacity) {
+        memcpy(place + capacity - sizeof("..."), "...", sizeof("..."));
+    }
+}
+
+struct board *board_create(void)
+{
+    return workers_memory(sizeof(struct board));
+}
+
+void board_destroy(struct board *board)
+{
+    workers_memory_free(board, sizeof(*board));
+}
+
+void board_note(struct board *board, const char *text)
+{
+    char kept[BOARD_NOTE_SIZE];
+    keep(kept, sizeof(kept), text);
+    lock(board);
+    uint32_t index = 0;
+    while (index < board->note_count && strcmp(board->notes[index].text, kept) != 0) {
+        index++;
+    }
+    if (index >= BOARD_NOTES_MAX - 1) {
+        index = BOARD_NOTES_MAX - 1;
+        keep(kept, sizeof(kept), "further notes");
+    }
+    memcpy(board->notes[index].text, kept, sizeof(kept));
+    board->notes[index].runs++;
+    board->note_count += index == board->note_count;
+    unlock(board);
+}
+
+void board_add_sample(struct board *board, const struct board_sample *sample)
+{
+    lock(board);
+    struct board_sample *highest = board->samples;
+    for (uint32_t i = 1; i < board->sample_count; i++) {
+        highest = board->samples[i].seed > highest->seed ? &board->samples[i] : highest;
+    }
+    if (board->sample_count < BOARD_SAMPLES_MAX) {
+        board->samples[board->sample_count] = *sample;
+        board->sample_count++;
+    } else if (sample->seed < highest->seed) {
+        *highest = *sample;
+    }
+    unlock(board);
+}
+
+void board_add_violation(struct board *board, uint64_t seed, const char *trace)
+{
+    lock(board);
+    if (board->violation_trace[0] == '\0' || seed < board->violation_seed) {
+        board->violation_seed = seed;
+        keep(board->violation_trace, sizeof(board->violation_trace), trace);
+    }
+    unlock(board);
+}
+
+bool board_fail(struct board *board, const char *why)
+{
+    lock(board);
+    const bool is_first = board->failure[0] == '\0';
+    if (is_first) {
+        keep(board->failure, sizeof(board->failure), why);
+    }
+    unlock(board);
+    return is_first;
+}

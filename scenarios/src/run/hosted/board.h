@@ -1,0 +1,60 @@
+/* What the runs of a hosted sink have to tell the user besides their results. It lies in memory that
+ * all worker processes share. */
+#ifndef SCENARIOS_SRC_RUN_HOSTED_BOARD_H
+#define SCENARIOS_SRC_RUN_HOSTED_BOARD_H
+
+#include "scenarios/src/base/text.h"
+
+#include <stdatomic.h>
+
+#define BOARD_NOTES_MAX   24u
+#define BOARD_NOTE_SIZE   240u
+#define BOARD_SAMPLES_MAX 32u
+#define BOARD_EVENTS_MAX  4096u
+#define BOARD_TRACE_SIZE  16384u
+
+/* How a run went, to compare a repetition with. */
+struct board_sample {
+    uint64_t seed;
+    uint64_t digest;
+    uint32_t event_count;
+    struct {
+        uint32_t digest;   /* of all before the event */
+        uint32_t position; /* of the journal's next entry */
+    } events[BOARD_EVENTS_MAX];
+};
+
+struct board {
+    atomic_flag lock;
+    /* set while no worker runs */
+    bool is_open;          /* runs leave notes, samples and violations */
+    uint64_t sample_every; /* about one run in this many is sampled */
+    /* read once the workers have ended */
+    struct {
+        char text[BOARD_NOTE_SIZE];
+        uint64_t runs;
+    } notes[BOARD_NOTES_MAX];
+    uint32_t note_count;
+    struct board_sample samples[BOARD_SAMPLES_MAX];
+    uint32_t sample_count;
+    uint64_t violation_seed; /* the lowest, and the end of its journal */
+    char violation_trace[BOARD_TRACE_SIZE];
+    /* Why the child cannot go on. Once it is set, no further run is made. */
+    char failure[BOARD_NOTE_SIZE];
+};
+
+/* NULL if there is no memory. */
+struct board *board_create(void);
+void board_destroy(struct board *board);
+
+/* Count one more run for a note. */
+void board_note(struct board *board, const char *text);
+
+/* Keeps those with the lowest seeds. */
+void board_add_sample(struct board *board, const struct board_sample *sample);
+void board_add_violation(struct board *board, uint64_t seed, const char *trace);
+
+/* True for the first failure. */
+bool board_fail(struct board *board, const char *why);
+
+#endif

@@ -1,0 +1,100 @@
+/* Between hosted.c and operator.c. */
+#ifndef SCENARIOS_SRC_RUN_HOSTED_DRIVER_H
+#define SCENARIOS_SRC_RUN_HOSTED_DRIVER_H
+
+#include "scenarios/src/run/edge/calls.h"
+#include "scenarios/src/run/hosted/endpoint.h"
+#include "scenarios/src/run/hosted/guest.h"
+#include "scenarios/src/run/hosted/hosted.h"
+#include "scenarios/src/setup/hosted/type.h"
+
+/* The calls of docs/host-protocol.md. */
+enum operator_call {
+    CALL_NONE = 0,
+    CALL_OPEN,
+    CALL_WRITE,
+    CALL_FLUSH,
+    CALL_PREPARE_COMMIT,
+    CALL_SNAPSHOT_STATE,
+    CALL_COMMIT,
+    CALL_CLOSE,
+};
+
+/* One attempt of a writer or committer. The struct and its port serve the same number in every run. */
+struct hosted_operator {
+    struct hosted *hosted;
+    uint32_t number; /* from 1 */
+    struct endpoint *endpoint;
+    /* The rest is of one run. */
+    struct {
+        const struct sink_env *env_or_null; /* NULL once the engine has dropped it */
+        bool is_writer;
+        bool is_in_child; /* it was opened, and `closed` has not come */
+        bool is_cut_off;  /* its requests are refused */
+        bool has_ended_input;
+        bool has_failed;
+        enum operator_call call; /* in progress */
+        uint64_t token;
+        uint64_t barrier;    /* or SINK_END_OF_INPUT */
+        uint64_t checkpoint; /* that its committables go with */
+        uint32_t commit_count;
+        uint32_t committable_count;
+        uint64_t message_count;
+        struct calls calls;
+        struct buffer open; /* struct port_answer: how to refuse each call or stream that is open */
+        struct buffer queue; /* struct operator_item */
+        uint32_t queue_taken;
+        struct text_pool queue_memory;
+    } run;
+};
+
+struct hosted {
+    struct hosted_type type;
+    const char *name;
+    struct allocator allocator;
+    struct text_pool texts;
+    struct launch launch;
+    nanos hang_after;
+    struct board *board;
+    struct guest child;
+    uint32_t threads_at_start;
+    struct buffer operators; /* struct hosted_operator *, by number - 1 */
+    struct buffer endpoints; /* struct endpoint *, likewise */
+    struct text_pool scratch;
+    struct board_sample *sample;
+    /* The rest is of one run. */
+    struct {
+        struct world *world;
+        uint32_t operator_count;
+        int64_t base;    /* the child's monotonic clock when the run began */
+        nanos now;       /* of the child, in the run's time */
+        nanos active_at; /* when it last heard or said something */
+        bool has_news;   /* the child has not run since */
+        uint32_t refused_connections;
+        const char *unserved_or_null; /* a call that no model takes */
+        bool uses_closed_endpoint;
+        struct buffer notes; /* const char * */
+        struct text_pool texts;
+    } run;
+};
+
+/* hosted.c */
+/* Let the child run at this time until it has nothing more to say, and wake the operators that have
+ * news, but for the one that is stepping. */
+void hosted_settle(struct hosted *hosted,
+                   nanos now,
+                   const struct hosted_operator *stepping_or_null);
+void hosted_say(struct hosted *hosted, json_t *command); /* takes over the JSON */
+void hosted_note(struct hosted *hosted, const char *text);
+void hosted_fail(struct hosted *hosted, const char *why);
+
+/* operator.c */
+extern const struct sink_half operator_writer;
+extern const struct sink_half operator_committer;
+void operator_hear(struct hosted_operator *op, json_t *reply);
+bool operator_has_news(const struct hosted_operator *op);
+void operator_refuse_open_calls(struct hosted_operator *op); /* if it is cut off */
+void operator_kill(struct hosted_operator *op);
+void operator_end_run(struct hosted_operator *op);
+
+#endif

@@ -1,0 +1,27 @@
+/* A loopback port with its connections. Each operator has its own, which tells whose a request is. */
+#ifndef SCENARIOS_SRC_RUN_HOSTED_ENDPOINT_H
+#define SCENARIOS_SRC_RUN_HOSTED_ENDPOINT_H
+
+#include "scenarios/src/run/edge/input.h"
+
+struct endpoint;
+
+/* NULL if no socket is to be had, or this build has no network side. */
+struct endpoint *endpoint_create(void (*take)(void *context, const struct input *input),
+                                 void *context);
+
+/* Close its connections, and cancel their calls through `take`. The port stays open. */
+void endpoint_disconnect(struct endpoint *endpoint);
+
+/* It must have no connections. */
+void endpoint_destroy(struct endpoint *endpoint);
+
+uint16_t endpoint_port(const struct endpoint *endpoint);
+
+/* Send the responses that were queued. */
+void endpoint_write(struct endpoint *endpoint);
+
+/* Accept and read what has arrived at each, in their order, without waiting. False if that was nothing. */
+bool endpoints_read(struct endpoint *const *endpoints, size_t count);
+
+#endif

@@ -1,0 +1,63 @@
+/* A process under the shim. It runs only inside guest_run, and its clock moves only there. */
+#ifndef SCENARIOS_SRC_RUN_HOSTED_GUEST_H
+#define SCENARIOS_SRC_RUN_HOSTED_GUEST_H
+
+#include "scenarios/src/base/buffer.h"
+#include "scenarios/src/run/hosted/launch.h"
+#include "sinks/hosts/shim/clock_protocol.h"
+
+#include <sys/types.h>
+
+/* Zeroed, there is none. */
+struct guest {
+    /* read */
+    pid_t pid;
+    struct shim_idle idle; /* as of its last stop */
+    /* to be changed between rounds */
+    struct shim_time time;
+    nanos hang_after; /* 0: never */
+    /* private */
+    pid_t parent;
+    int clock;
+    int lines;
+    int log;
+    struct buffer said;
+    size_t said_sent;
+    struct buffer heard;
+    size_t heard_taken;
+    char problem[200];
+};
+
+/* Start it and wait until it is idle. This and guest_run return NULL, or why the child cannot go on;
+ * it has then been killed, and its log and lines can still be read. */
+const char *guest_start(struct guest *child, const struct launch *launch, nanos hang_after);
+
+/* Send what was said and the time, and wait until it is idle again. */
+const char *guest_run(struct guest *child);
+
+/* Kill it, unless another process started it, and free everything. */
+void guest_stop(struct guest *child);
+
+/* Whether this process started it. A fork must start its own. */
+bool guest_is_own(const struct guest *child);
+
+/* Queue a line, without its newline. */
+void guest_say(struct guest *child, struct bytes line);
+
+/* Whether something that was said has not been sent. */
+bool guest_has_unsent(const struct guest *child);
+
+/* Read what it has written. False if that was nothing. */
+bool guest_listen(struct guest *child);
+
+/* Whether it wrote so much that it may be waiting for room, and must run again. */
+bool guest_is_speaking(const struct guest *child);
+
+/* Take the next whole line, which is valid until guest_listen. */
+bool guest_line(struct guest *child, struct bytes *line);
+
+/* Its last lines on standard output and standard error since guest_clear_log, each with a newline. */
+const char *guest_log(const struct guest *child, struct text_pool *pool, uint32_t line_count);
+void guest_clear_log(struct guest *child);
+
+#endif

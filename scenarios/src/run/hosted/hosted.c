@@ -1,0 +1,450 @@
+#include "scenarios/src/base/words.h"
+#include "scenarios/src/run/hosted/driver.h"
+#include "scenarios/src/run/session.h"
+#include "scenarios/src/run/story/trace_text.h"
+#include "sim/result.h"
+#include "sinks/base/digest.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define START_LOG_LINES    20u
+#define ROUNDS_MAX         100000u /* at one instant */
+#define DRAIN_TIME         HOURS(1)
+#define THREADS_LEAKED_MAX 200u
+
+/* Clients poll, some every 100 ms. After a second of silence their deadlines are rounded up to a grid
+ * that widens with the silence, by at most this part of it. */
+#define SLACK_AFTER   SECONDS(1)
+#define SLACK_DIVISOR 16u
+
+static struct hosted_operator *operator_at(const struct hosted *hosted, uint32_t index)
+{
+    return *BUFFER_AT(&hosted->operators, struct hosted_operator *, index);
+}
+
+static bool has_failed(const struct hosted *hosted)
+{
+    return hosted->board->failure[0] != '\0';
+}
+
+static void print_log(const struct hosted *hosted, struct text_pool *texts)
+{
+    for (struct bytes rest = bytes_of_text(guest_log(&hosted->child, texts, START_LOG_LINES));
+         rest.size > 0;) {
+        (void)fprintf(stderr, "  | %s\n", text_copy(texts, words_split(&rest, '\n')));
+    }
+}
+
+void hosted_fail(struct hosted *hosted, const char *why)
+{
+    if (board_fail(hosted->board, why)) {
+        complain("%s: %s", hosted->name, why);
+        print_log(hosted, &hosted->scratch);
+    }
+}
+
+void hosted_note(struct hosted *hosted, const char *text)
+{
+    for (uint32_t i = 0; i < BUFFER_COUNT(&hosted->run.notes, const char *); i++) {
+        if (strcmp(*BUFFER_AT(&hosted->run.notes, const char *, i), text) == 0) {
+            return;
+        }
+    }
+    *BUFFER_ADD(&hosted->run.notes, const char *) =
+        text_copy(&hosted->run.texts, bytes_of_text(text));
+}
+
+void hosted_say(struct hosted *hosted, json_t *command)
+{
+    char *line = json_dumps(command, JSON_COMPACT);
+    CHECK(line != NULL);
+    guest_say(&hosted->child, bytes_of_text(line));
+    hosted->run.has_news = true;
+    free(line);
+    json_decref(command);
+}
+
+/* --- running the child ------------------------------------------------------------------------- */
+
+static void hear_lines(struct hosted *hosted)
+{
+    for (struct bytes line = {0}; guest_line(&hosted->child, &line);) {
+        json_t *reply = json_loadb((const char *)line.data, line.size, JSON_ALLOW_NUL, NULL);
+        const json_int_t number = json_integer_value(json_object_get(reply, "operator"));
+        if (number >= 1 && number <= hosted->run.operator_count) {
+            operator_hear(operator_at(hosted, (uint32_t)number - 1), reply);
+        } else {
+            hosted_fail(hosted,
+                        text_format(&hosted->scratch,
+                                    "the host sent a line that is no reply: %s",
+                                    words_printable(&hosted->scratch, line)));
+        }
+        json_decref(reply);
+    }
+}
+
+/* One stop of the child. True if it may have more to hear or say. */
+static bool run_round(struct hosted *hosted)
+{
+    const uint32_t count = hosted->run.operator_count;
+    for (uint32_t i = 0; i < count; i++) {
+        endpoint_write(operator_at(hosted, i)->endpoint);
+    }
+    hosted->run.has_news = false;
+    hosted->child.time.monotonic = hosted->run.base + (int64_t)hosted->run.now;
+    const char *problem = guest_run(&hosted->child);
+    if (problem != NULL) {
+        hosted_fail(hosted, problem);
+        return false;
+    }
+    bool has_traffic = false;
+    while (count > 0 &&
+           endpoints_read(BUFFER_AT(&hosted->endpoints, struct endpoint *, 0), count)) {
+        has_traffic = true;
+    }
+    for (uint32_t i = 0; i < count && has_traffic; i++) {
+        operator_refuse_open_calls(operator_at(hosted, i));
+    }
+    const bool has_spoken = guest_listen(&hosted->child);
+    hosted->run.active_at = has_traffic || has_spoken ? hosted->run.now : hosted->run.active_at;
+    return has_traffic || guest_has_unsent(&hosted->child) ||
+           (has_spoken && guest_is_speaking(&hosted->child));
+}
+
+/* The requests that a call made come before its reply. */
+static void run_child(struct hosted *hosted)
+{
+    hosted->run.active_at = hosted->run.has_news ? hosted->run.now : hosted->run.active_at;
+    for (uint32_t round = 0; !has_failed(hosted) && run_round(hosted); round++) {
+        if (round == ROUNDS_MAX) {
+            hosted_fail(hosted,
+                        "the sink keeps sending without waiting for anything: an endless loop?");
+        }
+    }
+    hear_lines(hosted);
+    text_pool_fini(&hosted->scratch);
+}
+
+/* True if one was woken. */
+static bool wake_operators(struct hosted *hosted, const struct hosted_operator *stepping_or_null)
+{
+    bool has_woken = false;
+    for (uint32_t i = 0; i < hosted->run.operator_count; i++) {
+        const struct hosted_operator *op = operator_at(hosted, i);
+        if (op != stepping_or_null && operator_has_news(op)) {
+            has_woken |= host_wake(op->run.env_or_null, hosted->run.now);
+        }
+    }
+    return has_woken;
+}
+
+/* The child's next deadline, in the run's time. */
+static nanos next_deadline(const struct hosted *hosted)
+{
+    const int64_t deadline = hosted->child.idle.next_deadline;
+    if (deadline >= SHIM_NEVER / 4) {
+        return TIME_NEVER;
+    }
+    const nanos next = deadline > hosted->run.base ? (nanos)(deadline - hosted->run.base) : 0;
+    const nanos silence = nanos_sub(next, hosted->run.active_at);
+    if (silence <= SLACK_AFTER) {
+        return next > hosted->run.now ? next : hosted->run.now;
+    }
+    const nanos grid = (UINT64_C(1) << highest_bit(silence)) / SLACK_DIVISOR;
+    return hosted->run.active_at + (silence + grid - 1) / grid * grid;
+}
+
+void hosted_settle(struct hosted *hosted, nanos now, const struct hosted_operator *stepping_or_null)
+{
+    hosted->run.now = now > hosted->run.now ? now : hosted->run.now;
+    if (hosted->run.has_news) {
+        run_child(hosted);
+        (void)wake_operators(hosted, stepping_or_null);
+    }
+}
+
+/* --- starting and stopping --------------------------------------------------------------------- */
+
+static void stop(struct hosted *hosted)
+{
+    guest_stop(&hosted->child);
+    for (uint32_t i = 0; i < BUFFER_COUNT(&hosted->operators, struct hosted_operator *); i++) {
+        endpoint_destroy(operator_at(hosted, i)->endpoint);
+        free(operator_at(hosted, i));
+    }
+    buffer_fini(&hosted->operators);
+    buffer_fini(&hosted->endpoints);
+}
+
+/* Its first line, which may take virtual time; or NULL after hosted_fail. */
+static json_t *start(struct hosted *hosted)
+{
+    struct guest *child = &hosted->child;
+    struct bytes line = {0};
+    stop(hosted);
+    const char *problem = guest_start(child, &hosted->launch, hosted->hang_after);
+    for (;;) {
+        const bool has_spoken = guest_listen(child);
+        if (guest_line(child, &line) || problem != NULL) {
+            break;
+        }
+        if (!has_spoken && child->idle.next_deadline > SHIM_MONOTONIC_START + (int64_t)DRAIN_TIME) {
+            problem = "it waits for ever while it is loaded";
+            break;
+        }
+        child->time.monotonic = has_spoken ? child->time.monotonic : child->idle.next_deadline;
+        problem = guest_run(child);
+    }
+    json_t *hello = line.size == 0 ? NULL : json_loadb((const char *)line.data, line.size, 0, NULL);
+    const char *refusal = json_string_value(json_object_get(hello, "message"));
+    problem = refusal != NULL ? refusal : problem;
+    if (problem != NULL || hello == NULL) {
+        hosted_fail(hosted,
+                    text_format(&hosted->scratch,
+                                "cannot be started: %s",
+                                problem != NULL ? problem : "its host's first line is not JSON"));
+        json_decref(hello);
+        return NULL;
+    }
+    hosted->threads_at_start = child->idle.thread_count;
+    return hello;
+}
+
+/* --- the hooks of a run ------------------------------------------------------------------------ */
+
+static void begin(void *context, struct world *world)
+{
+    struct hosted *hosted = context;
+    const bool is_old =
+        hosted->child.time.monotonic > SHIM_NEVER / 8; /* its clock would overflow */
+    if ((!guest_is_own(&hosted->child) || is_old) && !has_failed(hosted)) {
+        json_decref(start(hosted));
+    }
+    struct shim_time *time = &hosted->child.time;
+    const uint64_t seed = digest_mix(world->choice->identity) >> 1 | 1;
+    hosted->run.world = world;
+    /* The monotonic clock goes on, by whole seconds. The wall clock starts again, with the models'. */
+    hosted->run.base = (time->monotonic / (int64_t)NANOS_PER_S + 1) * (int64_t)NANOS_PER_S;
+    hosted->run.refused_connections = hosted->child.idle.refused_connections;
+    time->wall_offset = (int64_t)CLOCK_BASE - hosted->run.base;
+    time->seed = seed;
+    hosted->sample->event_count = 0;
+    guest_clear_log(&hosted->child);
+    hosted_say(
+        hosted,
+        json_pack(
+            "{s:s,s:s}", "op", "run", "seed", text_format(&hosted->scratch, "%" PRIu64, seed)));
+}
+
+static void sample_event(struct hosted *hosted)
+{
+    struct board_sample *sample = hosted->sample;
+    if (sample->event_count < BOARD_EVENTS_MAX) {
+        sample->events[sample->event_count].digest = (uint32_t)hosted->run.world->trace->digest;
+        sample->events[sample->event_count].position = hosted->run.world->journal->count;
+        sample->event_count++;
+    }
+}
+
+/* A wake-up without output is no event, so pollers stay out of the run's digest. */
+static bool run_until(void *context, nanos due)
+{
+    struct hosted *hosted = context;
+    sample_event(hosted);
+    const nanos now = world_now(hosted->run.world);
+    hosted->run.now = now > hosted->run.now ? now : hosted->run.now;
+    if (hosted->run.has_news) {
+        run_child(hosted);
+    }
+    while (!has_failed(hosted) && !wake_operators(hosted, NULL) && next_deadline(hosted) <= due &&
+           next_deadline(hosted) != TIME_NEVER) {
+        hosted->run.now = next_deadline(hosted);
+        run_child(hosted);
+    }
+    return !has_failed(hosted);
+}
+
+/* No thread or timer of this run may reach into the next. False if one does. */
+static bool drain(struct hosted *hosted)
+{
+    const nanos until = hosted->run.now + DRAIN_TIME;
+    for (uint32_t i = 0; i < hosted->run.operator_count; i++) {
+        operator_kill(operator_at(hosted, i));
+    }
+    run_child(hosted);
+    while (!has_failed(hosted) && next_deadline(hosted) < until) {
+        hosted->run.now = next_deadline(hosted);
+        run_child(hosted);
+    }
+    bool is_clean = hosted->child.idle.thread_count < hosted->threads_at_start + THREADS_LEAKED_MAX;
+    for (uint32_t i = 0; i < hosted->run.operator_count; i++) {
+        is_clean = is_clean && !operator_at(hosted, i)->run.is_in_child;
+        operator_end_run(operator_at(hosted, i));
+    }
+    return is_clean;
+}
+
+static void make_limit(struct result *result, const char *why)
+{
+    result->verdict = RUN_LIMIT;
+    result->finding_count = 0;
+    const int room = (int)(sizeof(result->message) - sizeof("..."));
+    (void)snprintf(result->message,
+                   sizeof(result->message),
+                   "%.*s%s",
+                   room,
+                   why,
+                   strlen(why) > (size_t)room ? "..." : "");
+}
+
+/* A job that cannot finish because of what sinkproof lacks says nothing about the sink. */
+static void excuse_harness(struct hosted *hosted, struct result *result)
+{
+    if (result->end == RUN_END_COMPLETE || result->finding_count == 0) {
+        return;
+    }
+    if (hosted->run.unserved_or_null != NULL) {
+        make_limit(result,
+                   text_format(&hosted->run.texts,
+                               "the job did not finish, and made a call that sinkproof refuses: %s",
+                               hosted->run.unserved_or_null));
+    } else if (hosted->run.uses_closed_endpoint) {
+        make_limit(result,
+                   "the job did not finish, and sent requests to the endpoint of a closed "
+                   "operator: does the sink keep its client in a static field?");
+    }
+}
+
+static void post_violation(struct hosted *hosted, const struct result *result)
+{
+    const struct world *world = hosted->run.world;
+    const struct traced_run traced = {&hosted->run.texts, world, NULL};
+    const uint32_t count = world->journal->count;
+    const char *trace = text_format(
+        traced.texts, "  %s\n  the end of its journal:\n", result->findings[0].finding.message);
+    for (uint32_t at = count > JOURNAL_CHUNK ? count - JOURNAL_CHUNK : 0; at < count; at++) {
+        if (at >= journal_first(world->journal)) {
+            trace = text_format(traced.texts, "%s    %s\n", trace, trace_line(&traced, at));
+        }
+    }
+    board_add_violation(hosted->board, world->choice->identity, trace);
+}
+
+static void post(struct hosted *hosted, const struct result *result)
+{
+    struct board *board = hosted->board;
+    struct board_sample *sample = hosted->sample;
+    sample->seed = hosted->run.world->choice->identity;
+    sample->digest = result->digest;
+    if (!board->is_open) {
+        return;
+    }
+    for (uint32_t i = 0; i < BUFFER_COUNT(&hosted->run.notes, const char *); i++) {
+        board_note(board, *BUFFER_AT(&hosted->run.notes, const char *, i));
+    }
+    if (result->finding_count > 0) {
+        post_violation(hosted, result);
+    }
+    if (result->verdict != RUN_LIMIT && digest_mix(sample->seed) % board->sample_every == 0) {
+        board_add_sample(board, sample);
+    }
+}
+
+static void finish(void *context, struct result *result)
+{
+    struct hosted *hosted = context;
+    excuse_harness(hosted, result);
+    const bool is_clean = drain(hosted);
+    if (has_failed(hosted) && result->finding_count == 0) {
+        make_limit(result, hosted->board->failure);
+    }
+    if (hosted->child.idle.refused_connections != hosted->run.refused_connections) {
+        hosted_note(hosted, "a connection to an address other than loopback was refused");
+    }
+    if (!is_clean && !has_failed(hosted)) {
+        hosted_note(hosted,
+                    "threads of the sink outlived the run, so its process was started again");
+        stop(hosted);
+    }
+    post(hosted, result);
+    buffer_fini(&hosted->run.notes);
+    text_pool_fini(&hosted->run.texts);
+    memset(&hosted->run, 0, sizeof(hosted->run));
+}
+
+/* --- opening ----------------------------------------------------------------------------------- */
+
+void hosted_adjust(struct options *options, const char *name_or_null)
+{
+    if (name_or_null != NULL && hosted_is_named(options, name_or_null)) {
+        options->hosted_hang_after = options->given[OPTION_DEBUG_PORT] ? 0 : options->hang_after;
+        options->hang_after = DAYS(1);
+    }
+}
+
+static enum status describe(struct hosted *hosted, const struct options *options)
+{
+    const char *problem = launch_prepare(&hosted->texts, options, &hosted->launch);
+    if (problem == NULL && options->given[OPTION_DEBUG_PORT]) {
+        complain("waiting for a debugger on 127.0.0.1:%" PRIu64, options->debug_port);
+    }
+    json_t *hello = problem == NULL ? start(hosted) : NULL;
+    problem = hello == NULL ? problem : hosted_type_read(&hosted->texts, hello, &hosted->type);
+    json_decref(hello);
+    if (problem != NULL) {
+        complain("%s: %s", hosted->name, problem);
+    }
+    struct sink_type *sink = &hosted->type.sink;
+    sink->writer = &operator_writer;
+    sink->committer_or_null =
+        sink->committer_kind == SINK_COMMITTER_NONE ? NULL : &operator_committer;
+    hosted->type.host = (struct job_host){hosted, begin, run_until, finish};
+    return problem != NULL || has_failed(hosted) ? STATUS_USAGE : STATUS_OK;
+}
+
+enum status hosted_open(const struct options *options, struct hosted **hosted)
+{
+    struct board *board = board_create();
+    if (board == NULL) {
+        complain("no memory for a hosted sink");
+        return STATUS_INTERNAL;
+    }
+    struct hosted *made = memory_take(sizeof(*made));
+    made->name = options->sink;
+    made->board = board;
+    made->hang_after = options->hosted_hang_after;
+    made->allocator = allocator_of_malloc();
+    made->sample = text_memory(&made->texts, 1, sizeof(*made->sample));
+    const enum status status = describe(made, options);
+    if (status == STATUS_OK) {
+        *hosted = made;
+    } else {
+        hosted_close(made);
+    }
+    return status;
+}
+
+void hosted_close(struct hosted *hosted)
+{
+    stop(hosted);
+    board_destroy(hosted->board);
+    text_pool_fini(&hosted->scratch);
+    text_pool_fini(&hosted->texts);
+    free(hosted);
+}
+
+const struct sink_type *hosted_sink(const struct hosted *hosted)
+{
+    return &hosted->type.sink;
+}
+
+struct board *hosted_board(const struct hosted *hosted)
+{
+    return hosted->board;
+}
+
+const struct board_sample *hosted_last_run(const struct hosted *hosted)
+{
+    return hosted->sample;
+}

@@ -1,0 +1,206 @@
+#include "scenarios/src/run/hosted/launch.h"
+
+#include "scenarios/src/base/files.h"
+#include "scenarios/src/base/words.h"
+#include "scenarios/src/run/hosted/hosted.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define WORDS_MAX 128u
+#define SHIM_FILE "libsinkproof_shim.so"
+#define JAR_FILE  "sinkproof-flink.jar"
+
+/* Google's clients look for a metadata server and export metrics unless they are told not to. */
+static const char *const quiet_clients[] = {
+    "http_proxy",
+    "https_proxy",
+    "HTTP_PROXY",
+    "HTTPS_PROXY",
+    "all_proxy",
+    "ALL_PROXY",
+    "grpc_proxy",
+    "GOOGLE_APPLICATION_CREDENTIALS",
+    "CLOUDSDK_CONFIG=/nonexistent",
+    "NO_GCE_CHECK=true",
+    "GCE_METADATA_HOST=127.0.0.1:1",
+    "GCE_METADATA_IP=127.0.0.1:1",
+    "METADATA_SERVER_DETECTION=none",
+    "GOOGLE_CLOUD_DISABLE_DIRECT_PATH=true",
+    "CBT_ENABLE_DIRECTPATH=false",
+    "OTEL_SDK_DISABLED=true",
+    "SPANNER_DISABLE_BUILTIN_METRICS=true",
+    "SPANNER_DISABLE_DIRECT_ACCESS_GRPC_BUILTIN_METRICS=true",
+};
+
+/* One collector thread and the quick compiler suit many short runs. Pool sizes must not depend on
+ * the machine. Flink's own scripts open the same modules. */
+static const char *const java_flags[] = {
+    "-XX:+UseSerialGC",
+    "-XX:TieredStopAtLevel=1",
+    "-XX:-UsePerfData",
+    "-Xshare:auto",
+    "-Xmn128m",
+    "-XX:ActiveProcessorCount=2",
+    "-XX:-OmitStackTraceInFastThrow",
+    "--enable-native-access=ALL-UNNAMED",
+    "--add-opens=java.base/java.lang=ALL-UNNAMED",
+    "--add-opens=java.base/java.util=ALL-UNNAMED",
+};
+
+struct list {
+    const char **items;
+    size_t count;
+};
+
+static void add(struct list *list, const char *item)
+{
+    CHECK(list->count + 1 < WORDS_MAX);
+    list->items[list->count++] = item;
+}
+
+static const char *variable(const char *name)
+{
+    const char *value = getenv(name); /* NOLINT(concurrency-mt-unsafe): one thread */
+    return value == NULL ? "" : value;
+}
+
+static bool is_python_file(const char *name)
+{
+    const char *ending = strstr(name, ".py:");
+    const size_t size = strlen(name);
+    return ending != NULL ||
+           (size > strlen(".py") && strcmp(name + size - strlen(".py"), ".py") == 0);
+}
+
+bool hosted_is_named(const struct options *options, const char *name)
+{
+    return options->classpath != NULL || is_python_file(name);
+}
+
+const char *launch_hosts_folder(struct text_pool *pool)
+{
+    const char *program = program_path(pool);
+    const char *source = source_folder(pool);
+    const int size = program == NULL ? 0 : (int)(strrchr(program, '/') - program);
+    const char *installed =
+        text_format(pool, "%.*s/../lib/sinkproof", size, program == NULL ? "" : program);
+    if (file_exists(installed)) {
+        return installed;
+    }
+    return source == NULL ? NULL : text_format(pool, "%s/build/hosts", source);
+}
+
+static const char *artifact(struct text_pool *pool, const char *name)
+{
+    const char *folder = launch_hosts_folder(pool);
+    const char *path = folder == NULL ? NULL : text_format(pool, "%s/%s", folder, name);
+    return path != NULL && file_exists(path) ? path : NULL;
+}
+
+const char *launch_shim(struct text_pool *pool)
+{
+    return artifact(pool, SHIM_FILE);
+}
+
+/* NULL if there is no such program. */
+static const char *on_path(struct text_pool *pool, const char *name)
+{
+    if (strchr(name, '/') != NULL) {
+        return access(name, X_OK) == 0 ? name : NULL;
+    }
+    for (struct bytes rest = bytes_of_text(variable("PATH")); rest.size > 0;) {
+        const char *path =
+            text_format(pool, "%s/%s", text_copy(pool, words_split(&rest, ':')), name);
+        if (access(path, X_OK) == 0 && !folder_is_readable(path)) {
+            return path;
+        }
+    }
+    return NULL;
+}
+
+static const char *
+prepare_java(struct text_pool *pool, const struct options *options, struct list *words)
+{
+    const char *home = variable("JAVA_HOME");
+    const char *java =
+        on_path(pool, home[0] == '\0' ? "java" : text_format(pool, "%s/bin/java", home));
+    const char *jar = artifact(pool, JAR_FILE);
+    if (java == NULL) {
+        return home[0] == '\0'
+                   ? "there is no java on PATH; install a JDK 17 or later, or set JAVA_HOME"
+                   : text_format(pool, "there is no bin/java in JAVA_HOME (%s)", home);
+    }
+    if (jar == NULL) {
+        return "the Java host (" JAR_FILE ") is missing; in a checkout, run make java-host";
+    }
+    add(words, java);
+    for (size_t i = 0; i < ARRAY_COUNT(java_flags); i++) {
+        add(words, java_flags[i]);
+    }
+    if (options->given[OPTION_DEBUG_PORT]) {
+        add(words,
+            text_format(
+                pool,
+                "-agentlib:jdwp=transport=dt_socket,server=y,suspend=y,address=127.0.0.1:%" PRIu64,
+                options->debug_port));
+    }
+    add(words, text_format(pool, "-agentpath:%s", launch_shim(pool)));
+    add(words, text_format(pool, "-javaagent:%s", jar));
+    add(words, "-cp");
+    add(words, text_format(pool, "%s:%s", jar, options->classpath));
+    add(words, "io.sinkproof.host.Main");
+    add(words, options->sink);
+    return NULL;
+}
+
+static const char *prepare_python(struct text_pool *pool,
+                                  const struct options *options,
+                                  struct list *words,
+                                  struct list *variables)
+{
+    const char *named = variable("SINKPROOF_PYTHON");
+    const char *python = on_path(pool, named[0] == '\0' ? "python3" : named);
+    const char *source = source_folder(pool);
+    const char *package = artifact(pool, "python");
+    if (python == NULL) {
+        return named[0] == '\0'
+                   ? "there is no python3 on PATH; SINKPROOF_PYTHON names another interpreter"
+                   : text_format(pool, "SINKPROOF_PYTHON (%s) is no program", named);
+    }
+    if (package == NULL && source == NULL) {
+        return "the Python host is missing from this installation";
+    }
+    package = package != NULL ? package : text_format(pool, "%s/sinks/hosts/python", source);
+    const char *others = variable("PYTHONPATH");
+    add(variables,
+        text_format(pool, "PYTHONPATH=%s%s%s", package, others[0] == '\0' ? "" : ":", others));
+    add(variables, "PYTHONHASHSEED=0");
+    add(variables, "PYTHONUNBUFFERED=1");
+    if (options->given[OPTION_DEBUG_PORT]) {
+        add(variables, text_format(pool, "SINKPROOF_DEBUG_PORT=%" PRIu64, options->debug_port));
+    }
+    add(words, python);
+    add(words, "-m");
+    add(words, "sinkproof.host");
+    add(words, options->sink);
+    return NULL;
+}
+
+const char *
+launch_prepare(struct text_pool *pool, const struct options *options, struct launch *launch)
+{
+    struct list words = {text_memory(pool, WORDS_MAX, sizeof(char *)), 0};
+    struct list variables = {text_memory(pool, WORDS_MAX, sizeof(char *)), 0};
+    *launch = (struct launch){launch_shim(pool), words.items, variables.items};
+    if (launch->shim == NULL) {
+        return "the shim (" SHIM_FILE ") is missing; in a checkout, run make";
+    }
+    for (size_t i = 0; i < ARRAY_COUNT(quiet_clients); i++) {
+        add(&variables, quiet_clients[i]);
+    }
+    return is_python_file(options->sink) ? prepare_python(pool, options, &words, &variables)
+                                         : prepare_java(pool, options, &words);
+}

@@ -1,0 +1,24 @@
+/* How the child of a hosted sink is started. */
+#ifndef SCENARIOS_SRC_RUN_HOSTED_LAUNCH_H
+#define SCENARIOS_SRC_RUN_HOSTED_LAUNCH_H
+
+#include "scenarios/src/base/text.h"
+#include "scenarios/src/run/options.h"
+
+struct launch {
+    const char *shim;
+    const char *const *words;     /* the program's path and its arguments; ends with NULL */
+    const char *const *variables; /* NAME=VALUE, or NAME to remove it; ends with NULL */
+};
+
+/* For options->sink. Returns NULL, or what is missing. */
+const char *
+launch_prepare(struct text_pool *pool, const struct options *options, struct launch *launch);
+
+/* The path of the shim, or NULL. */
+const char *launch_shim(struct text_pool *pool);
+
+/* The folder of the hosts' artifacts, or NULL. */
+const char *launch_hosts_folder(struct text_pool *pool);
+
+#endif

@@ -1,0 +1,38 @@
+/* Takes the place of net/ in builds without the network side. No endpoint can be made. */
+#include "scenarios/src/run/hosted/endpoint.h"
+
+struct endpoint *endpoint_create(void (*take)(void *context, const struct input *input),
+                                 void *context)
+{
+    (void)take;
+    (void)context;
+    return NULL;
+}
+
+void endpoint_destroy(struct endpoint *endpoint)
+{
+    (void)endpoint;
+}
+
+void endpoint_disconnect(struct endpoint *endpoint)
+{
+    (void)endpoint;
+}
+
+uint16_t endpoint_port(const struct endpoint *endpoint)
+{
+    (void)endpoint;
+    return 0;
+}
+
+void endpoint_write(struct endpoint *endpoint)
+{
+    (void)endpoint;
+}
+
+bool endpoints_read(struct endpoint *const *endpoints, size_t count)
+{
+    (void)endpoints;
+    (void)count;
+    return false;
+}

@@ -1,0 +1,574 @@
+/* A writer or committer of a hosted sink, as the engine sees it.
+ *
+ * An event becomes a command to the host, or a response on the operator's endpoint. Replies and requests
+ * come whenever the child runs, perhaps during another operator's step, so they wait in a queue until the
+ * engine steps this one. A barrier is three calls, each in a step of its own, so that the journal shows
+ * which requests each caused. */
+#include "scenarios/src/base/words.h"
+#include "scenarios/src/run/hosted/driver.h"
+#include "sinks/base/base64.h"
+#include "sinks/base/digest.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define LOG_LINES 6u
+#define TIMEOUT_DEFAULT                                                                            \
+    MINUTES(2) /* of a call without a deadline, after which the link gives it up */
+#define MESSAGE_NUMBERS (UINT64_C(1) << 62) /* apart from those of calls */
+
+struct operator_item {
+    enum operator_call call; /* to be made next; CALL_NONE: an effect */
+    struct sink_effect effect;
+    struct bytes details; /* of a failure */
+};
+
+/* --- the queue --------------------------------------------------------------------------------- */
+
+static struct operator_item *add_effect(struct hosted_operator *op, struct sink_effect effect)
+{
+    struct operator_item *item = BUFFER_ADD(&op->run.queue, struct operator_item);
+    *item = (struct operator_item){.effect = effect};
+    return item;
+}
+
+static void add_call(struct hosted_operator *op, enum operator_call call)
+{
+    add_effect(op, (struct sink_effect){0})->call = call;
+}
+
+bool operator_has_news(const struct hosted_operator *op)
+{
+    return op->run.env_or_null != NULL &&
+           op->run.queue_taken < BUFFER_COUNT(&op->run.queue, struct operator_item);
+}
+
+/* --- requests and responses -------------------------------------------------------------------- */
+
+static void
+remember_open(struct hosted_operator *op, const struct port_envelope *envelope, enum port_code code)
+{
+    *BUFFER_ADD(&op->run.open, struct port_answer) = (struct port_answer){
+        .request = envelope->request,
+        .stream = envelope->stream,
+        .kind = envelope->kind == PORT_CALL ? PORT_ANSWER : PORT_STREAM_END,
+        .outcome = PORT_OUTCOME_ERROR,
+        .method = envelope->method,
+        .status = port_status_grpc(code),
+    };
+}
+
+/* A reset would be retried for minutes. Nobody retries these codes, so the operator's threads end. */
+void operator_refuse_open_calls(struct hosted_operator *op)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < BUFFER_COUNT(&op->run.open, struct port_answer); i++) {
+        const struct port_answer answer = *BUFFER_AT(&op->run.open, struct port_answer, i);
+        if (!calls_awaits(&op->run.calls, &answer)) {
+            continue;
+        }
+        if (op->run.is_cut_off || port_status_first(&answer.status) == PORT_UNIMPLEMENTED) {
+            calls_answer(&op->run.calls, &answer);
+            op->hosted->run.has_news = true;
+        } else {
+            *BUFFER_AT(&op->run.open, struct port_answer, kept++) = answer;
+        }
+    }
+    op->run.open.size = kept * sizeof(struct port_answer);
+}
+
+static void send_call(void *context,
+                      const struct port_envelope *envelope,
+                      const struct call_target *target_or_null)
+{
+    (void)target_or_null;
+    struct hosted_operator *op = context;
+    const bool is_modelled = model_of(op->hosted->run.world, envelope->method->service) != NULL;
+    if (envelope->kind == PORT_CALL || envelope->kind == PORT_OPEN) {
+        remember_open(op, envelope, is_modelled ? PORT_PERMISSION_DENIED : PORT_UNIMPLEMENTED);
+    }
+    op->hosted->run.uses_closed_endpoint |= !op->run.is_in_child && envelope->payload != NULL;
+    if (op->run.is_cut_off || !is_modelled) {
+        return;
+    }
+    struct port_envelope copy = *envelope;
+    if (copy.payload != NULL) {
+        const size_t size = port_clone_size(copy.method->request, copy.payload);
+        void *memory = text_memory(&op->run.queue_memory, 1, size);
+        copy.payload = port_clone_into(copy.method->request, copy.payload, memory, size, NULL);
+    }
+    if (copy.kind == PORT_STREAM_SEND) {
+        copy.request = MESSAGE_NUMBERS | ++op->run.message_count;
+    }
+    (void)add_effect(op, (struct sink_effect){SINK_EFFECT_SEND, .u.send = copy});
+}
+
+static void cancel_call(void *context, uint64_t number)
+{
+    (void)add_effect(
+        context,
+        (struct sink_effect){SINK_EFFECT_SEND, .u.send = {.request = number, .kind = PORT_CANCEL}});
+}
+
+static void note_call(void *context, const char *text)
+{
+    struct hosted *hosted = ((struct hosted_operator *)context)->hosted;
+    hosted_note(hosted, text);
+    hosted->run.unserved_or_null = text_copy(&hosted->run.texts, bytes_of_text(text));
+}
+
+static void take_input(void *context, const struct input *input)
+{
+    struct hosted_operator *op = context;
+    if (input->kind == INPUT_REFUSED) {
+        note_call(op, words_printable(&op->hosted->scratch, input->data));
+    } else {
+        calls_input(&op->run.calls, input);
+    }
+}
+
+/* --- commands ---------------------------------------------------------------------------------- */
+
+static json_t *encoded(struct bytes data)
+{
+    uint8_t *text = memory_resize(NULL, base64_size(data.size) + 1);
+    json_t *json = json_stringn_nocheck((const char *)text, base64_encode(data, text).size);
+    free(text);
+    return json;
+}
+
+/* Takes over the arguments. `shown` is the call as traces name it, or NULL. */
+static void command(struct hosted_operator *op,
+                    enum operator_call call,
+                    json_t *arguments,
+                    const char *shown_or_null)
+{
+    static const char *const names[] = {
+        "kill", "open", "write", "flush", "prepare_commit", "snapshot_state", "commit", "close"};
+    if (arguments == NULL) {
+        hosted_fail(op->hosted, "a row or an option is not valid UTF-8");
+        return;
+    }
+    (void)json_object_set_new(arguments, "op", json_string(names[call]));
+    (void)json_object_set_new(arguments, "operator", json_integer(op->number));
+    if (shown_or_null != NULL) {
+        host_note_call(op->run.env_or_null, shown_or_null);
+    }
+    op->run.call = call;
+    hosted_say(op->hosted, arguments);
+}
+
+static json_t *options_of(const struct sink_type *sink, const struct sink_option_value *values)
+{
+    json_t *options = json_object();
+    for (uint32_t i = 0; i < sink->option_count; i++) {
+        const struct sink_option *option = &sink->options[i];
+        const uint64_t number =
+            values[i].number / (option->type == SINK_OPTION_DURATION ? NANOS_PER_MS : 1);
+        json_t *value = option->type == SINK_OPTION_BOOL   ? json_boolean(number != 0)
+                        : option->type == SINK_OPTION_ENUM ? json_string(option->names[number])
+                                                           : json_integer((json_int_t)number);
+        (void)json_object_set_new(options, option->key, value);
+    }
+    return options;
+}
+
+static void open_operator(struct hosted_operator *op, const struct sink_event *event)
+{
+    struct text_pool *scratch = &op->hosted->scratch;
+    const struct sink_env *env = op->run.env_or_null;
+    const uint64_t restored = event->u.open.restored ? host_restored(env) : 0;
+    const uint64_t job = digest_bytes(env->job_id);
+    json_t *states = json_array();
+    for (uint32_t i = 0; i < event->u.open.piece_count; i++) {
+        (void)json_array_append_new(states, encoded(event->u.open.pieces[i].data));
+    }
+    /* clang-format off */
+    json_t *arguments = json_pack("{s:s,s:i,s:i,s:i,s:s,s:s,s:b,s:o,s:o,s:o}",
+        "role", op->run.is_writer ? "writer" : "committer",
+        "subtask", (int)env->subtask,
+        "parallelism", op->run.is_writer || op->hosted->type.sink.committer_kind != SINK_COMMITTER_GLOBAL ? (int)env->parallelism : 1,
+        "attempt", (int)env->attempt - 1,
+        "job_id", text_format(scratch, "%016" PRIx64 "%016" PRIx64, job, digest_mix(job)),
+        "endpoint", text_format(scratch, "127.0.0.1:%u", endpoint_port(op->endpoint)),
+        "batch", env->job->batch,
+        "options", options_of(&op->hosted->type.sink, env->options),
+        "restored", restored == 0 ? json_null() : json_integer((json_int_t)restored),
+        "data", states);
+    /* clang-format on */
+    op->run.is_in_child = true;
+    command(
+        op,
+        CALL_OPEN,
+        arguments,
+        !op->run.is_writer ? "createCommitter()"
+        : event->u.open.piece_count == 0
+            ? "createWriter()"
+            : text_format(scratch, "restoreWriter(%" PRIu32 " states)", event->u.open.piece_count));
+}
+
+static void write_record(struct hosted_operator *op, const struct sink_record *record)
+{
+    op->run.token = record->token;
+    const json_int_t time_ms =
+        (json_int_t)(nanos_add(CLOCK_BASE, record->event_time % CLOCK_BASE) / NANOS_PER_MS);
+    command(op,
+            CALL_WRITE,
+            json_pack(
+                "{s:s%,s:I}", "row", record->value.data, record->value.size, "timestamp", time_ms),
+            text_format(&op->hosted->scratch,
+                        "write(%s)",
+                        words_printable(&op->hosted->scratch, record->key)));
+}
+
+static void commit(struct hosted_operator *op, const struct sink_event *event)
+{
+    json_t *committables = json_array();
+    for (uint32_t i = 0; i < event->u.commit.count; i++) {
+        (void)json_array_append_new(committables, encoded(event->u.commit.requests[i].data));
+    }
+    op->run.commit_count = event->u.commit.count;
+    command(op,
+            CALL_COMMIT,
+            json_pack("{s:o}", "data", committables),
+            text_format(&op->hosted->scratch,
+                        "commit(%" PRIu32 " committable%s)",
+                        event->u.commit.count,
+                        event->u.commit.count == 1 ? "" : "s"));
+}
+
+/* The calls of a barrier, which Flink makes in one mailbox action. */
+static void make_call(struct hosted_operator *op, enum operator_call call)
+{
+    const bool is_end = op->run.barrier == SINK_END_OF_INPUT;
+    const bool stages = op->hosted->type.sink.committer_or_null != NULL;
+    if (call == CALL_FLUSH) {
+        command(op,
+                call,
+                json_pack("{s:b,s:b}", "end_of_input", is_end, "continues", stages || !is_end),
+                is_end ? "flush(true)" : "flush(false)");
+    } else if (call == CALL_PREPARE_COMMIT) {
+        command(
+            op,
+            call,
+            json_pack(
+                "{s:b,s:I}", "continues", !is_end, "checkpoint", (json_int_t)op->run.checkpoint),
+            "prepareCommit()");
+    } else {
+        CHECK(call == CALL_SNAPSHOT_STATE);
+        command(op,
+                call,
+                json_pack("{s:I}", "checkpoint", (json_int_t)op->run.barrier),
+                text_format(&op->hosted->scratch, "snapshotState(%" PRIu64 ")", op->run.barrier));
+    }
+}
+
+static void tell(struct hosted_operator *op, const struct sink_event *event)
+{
+    const uint8_t kind = event->kind;
+    if (kind == SINK_EVENT_OPEN) {
+        open_operator(op, event);
+    } else if (kind == SINK_EVENT_RECORD) {
+        write_record(op, &event->u.record);
+    } else if (kind == SINK_EVENT_BARRIER || kind == SINK_EVENT_END_OF_INPUT) {
+        op->run.barrier = kind == SINK_EVENT_BARRIER ? event->u.checkpoint : SINK_END_OF_INPUT;
+        op->run.checkpoint =
+            kind == SINK_EVENT_BARRIER ? event->u.checkpoint : event->u.end.checkpoint;
+        add_call(op, op->run.has_ended_input ? CALL_SNAPSHOT_STATE : CALL_FLUSH);
+        op->run.has_ended_input |= kind == SINK_EVENT_END_OF_INPUT;
+    } else if (kind == SINK_EVENT_COMMIT) {
+        commit(op, event);
+    } else if (kind == SINK_EVENT_CLOSE) {
+        command(op, CALL_CLOSE, json_object(), "close()");
+    } else if ((kind == SINK_EVENT_ANSWER || kind == SINK_EVENT_STREAM_MESSAGE ||
+                kind == SINK_EVENT_STREAM_END) &&
+               calls_awaits(&op->run.calls, &event->u.answer)) {
+        calls_answer(&op->run.calls, &event->u.answer);
+        op->hosted->run.has_news = true;
+    }
+}
+
+/* --- replies ----------------------------------------------------------------------------------- */
+
+static const char *text_of(json_t *reply, const char *key)
+{
+    const char *text = json_string_value(json_object_get(reply, key));
+    return text == NULL ? "" : text;
+}
+
+static void add_data(struct hosted_operator *op, json_t *reply, enum sink_effect_kind kind)
+{
+    json_t *list = json_object_get(reply, "data");
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const struct bytes text = json_string_bytes(json_array_get(list, i));
+        struct bytes data = {0};
+        if (!base64_decode(text, text_memory(&op->run.queue_memory, text.size + 1, 1), &data)) {
+            hosted_fail(op->hosted, "the host sent data that is not base64");
+        }
+        (void)add_effect(op, (struct sink_effect){(uint8_t)kind, .u.piece = data});
+    }
+}
+
+static void add_signals(struct hosted_operator *op, json_t *list)
+{
+    static const char *const names[] = {"committed", "already_committed", "retry_later", "failed"};
+    for (uint32_t i = 0; i < op->run.commit_count; i++) {
+        uint8_t how = 0;
+        while (how < ARRAY_COUNT(names) &&
+               !words_equal(json_string_bytes(json_array_get(list, i)), names[how])) {
+            how++;
+        }
+        if (how == ARRAY_COUNT(names)) {
+            hosted_fail(op->hosted, "the host did not send a known signal for each committable");
+        } else if (how != SINK_SIGNAL_NONE) {
+            (void)add_effect(op, (struct sink_effect){SINK_EFFECT_SIGNAL, .u.signal = {i, how}});
+        }
+    }
+}
+
+static void go_on_with_barrier(struct hosted_operator *op, enum operator_call done)
+{
+    if (done == CALL_FLUSH && op->hosted->type.sink.committer_or_null != NULL) {
+        add_call(op, CALL_PREPARE_COMMIT);
+    } else if (done != CALL_SNAPSHOT_STATE && op->run.barrier != SINK_END_OF_INPUT) {
+        add_call(op, CALL_SNAPSHOT_STATE);
+    } else {
+        (void)add_effect(
+            op, (struct sink_effect){SINK_EFFECT_BARRIER_DONE, .u.checkpoint = op->run.barrier});
+    }
+}
+
+static void hear_return(struct hosted_operator *op, json_t *reply)
+{
+    const enum operator_call call = op->run.call;
+    op->run.call = CALL_NONE;
+    switch (call) {
+    case CALL_OPEN:
+        (void)add_effect(op, (struct sink_effect){.kind = SINK_EFFECT_OPENED});
+        return;
+    case CALL_WRITE:
+        (void)add_effect(op, (struct sink_effect){SINK_EFFECT_ACCEPTED, .u.token = op->run.token});
+        return;
+    case CALL_FLUSH:
+    case CALL_PREPARE_COMMIT:
+    case CALL_SNAPSHOT_STATE:
+        add_data(op,
+                 reply,
+                 call == CALL_PREPARE_COMMIT ? SINK_EFFECT_COMMITTABLES : SINK_EFFECT_STATE_PIECE);
+        go_on_with_barrier(op, call);
+        return;
+    case CALL_COMMIT:
+        add_signals(op, json_object_get(reply, "signals"));
+        (void)add_effect(op, (struct sink_effect){.kind = SINK_EFFECT_COMMIT_RETURNED});
+        return;
+    case CALL_CLOSE: /* it crossed the command to close */
+        op->run.call = CALL_CLOSE;
+        return;
+    case CALL_NONE:
+        hosted_fail(op->hosted, "the host reported the return of a call that was not made");
+        return;
+    }
+    UNREACHABLE();
+}
+
+static void hear_failure(struct hosted_operator *op, json_t *reply)
+{
+    struct text_pool *memory = &op->run.queue_memory;
+    op->run.has_failed = true;
+    const char *stack = text_of(reply, "stack");
+    const char *call = text_of(reply, "call");
+    if (strcmp(call, "sink") == 0 ||
+        strcmp(call, "record") == 0) { /* the test's code, not the sink's */
+        hosted_fail(
+            op->hosted,
+            text_format(memory, "its method %s threw %s", call, text_of(reply, "exception")));
+    }
+    const char *log = guest_log(&op->hosted->child, memory, LOG_LINES);
+    const char *message = text_format(memory, "%s threw %s", call, text_of(reply, "exception"));
+    const struct sink_effect effect = {
+        SINK_EFFECT_FAIL,
+        .u.fail = {.reason = SINK_REASON_EXCEPTION, .message = bytes_of_text(message)}};
+    const bool lacks_newline = stack[0] != '\0' && stack[strlen(stack) - 1] != '\n';
+    add_effect(op, effect)->details =
+        bytes_of_text(text_format(memory,
+                                  "%s%s%s%s",
+                                  stack,
+                                  lacks_newline ? "\n" : "",
+                                  log[0] == '\0' ? "" : "last log lines:\n",
+                                  log));
+}
+
+void operator_hear(struct hosted_operator *op, json_t *reply)
+{
+    const char *kind = text_of(reply, "op");
+    if (strcmp(kind, "closed") == 0) {
+        op->run.is_in_child = false;
+        op->run.is_cut_off = true;
+        (void)add_effect(op, (struct sink_effect){.kind = SINK_EFFECT_CLOSED});
+    } else if (op->run.env_or_null == NULL) {
+        return; /* it crossed the command to kill */
+    } else if (strcmp(kind, "returned") == 0) {
+        hear_return(op, reply);
+    } else if (strcmp(kind, "failed") == 0) {
+        hear_failure(op, reply);
+    } else {
+        hosted_fail(op->hosted, "the host sent a reply that the protocol does not have");
+    }
+}
+
+/* --- the engine's side ------------------------------------------------------------------------- */
+
+/* The sink does not say what makes a committable this one, so each gets a name of its own. */
+static struct sink_committable *committable_of(struct hosted_operator *op, struct bytes data)
+{
+    const struct bytes name = bytes_of_text(text_format(&op->hosted->scratch,
+                                                        "committable %" PRIu32 ".%" PRIu32,
+                                                        op->number,
+                                                        ++op->run.committable_count));
+    const size_t size = sizeof(struct sink_committable) + name.size + data.size;
+    struct sink_committable *item = allocator_take(op->run.env_or_null->allocator, size);
+    if (item != NULL) {
+        uint8_t *text = memcpy(item + 1, name.data, name.size);
+        *item = (struct sink_committable){
+            .header = {{text, name.size}, 0, TIME_NEVER},
+            .data = {memcpy(text + name.size, data.data, data.size), data.size},
+            .block_size = size,
+        };
+    }
+    return item;
+}
+
+static void hand_over(struct hosted_operator *op,
+                      const struct operator_item *item,
+                      struct sink_effects *effects)
+{
+    struct sink_effect effect = item->effect;
+    if (effect.kind == SINK_EFFECT_COMMITTABLES) {
+        effect.u.committables = committable_of(op, item->effect.u.piece);
+    } else if (effect.kind == SINK_EFFECT_FAIL) {
+        host_attach(op->run.env_or_null, item->details);
+    } else if (effect.kind == SINK_EFFECT_SEND && op->run.call == CALL_CLOSE &&
+               effect.u.send.payload != NULL) {
+        hosted_note(op->hosted,
+                    text_format(&op->hosted->scratch,
+                                "close() sent %s, which Flink allows",
+                                effect.u.send.method->name));
+    }
+    effects->items[effects->count++] = effect;
+}
+
+static void step(void *state,
+                 const struct sink_now *now,
+                 const struct sink_event *event,
+                 struct sink_effects *effects)
+{
+    struct hosted_operator *op = *(struct hosted_operator **)state;
+    if (!operator_has_news(op)) { /* the effects of the last step are carried out */
+        op->run.queue.size = 0;
+        op->run.queue_taken = 0;
+        text_pool_fini(&op->run.queue_memory);
+    }
+    tell(op, event);
+    hosted_settle(op->hosted, now->monotonic, op);
+    while (operator_has_news(op)) {
+        const struct operator_item item =
+            *BUFFER_AT(&op->run.queue, struct operator_item, op->run.queue_taken);
+        if (effects->count >= (item.call == CALL_NONE ? effects->send_room : 1)) {
+            effects->more = true;
+            return;
+        }
+        op->run.queue_taken++;
+        if (item.call == CALL_NONE) {
+            hand_over(op, &item, effects);
+        } else if (op->run.call != CALL_CLOSE && !op->run.has_failed) {
+            make_call(op, item.call);
+            hosted_settle(op->hosted, now->monotonic, op);
+        }
+    }
+}
+
+static struct hosted_operator *next_operator(struct hosted *hosted)
+{
+    if (hosted->run.operator_count == BUFFER_COUNT(&hosted->operators, struct hosted_operator *)) {
+        struct hosted_operator *op = memory_take(sizeof(*op));
+        *op = (struct hosted_operator){.hosted = hosted, .number = hosted->run.operator_count + 1};
+        op->endpoint = endpoint_create(take_input, op);
+        if (op->endpoint == NULL) {
+            free(op);
+            return NULL;
+        }
+        *BUFFER_ADD(&hosted->operators, struct hosted_operator *) = op;
+        *BUFFER_ADD(&hosted->endpoints, struct endpoint *) = op->endpoint;
+    }
+    return *BUFFER_AT(&hosted->operators, struct hosted_operator *, hosted->run.operator_count++);
+}
+
+static enum err init(void *state, const struct sink_env *env, bool is_writer)
+{
+    static const struct calls_driver driver = {
+        .send = send_call, .cancel = cancel_call, .note = note_call};
+    struct hosted *hosted = host_context(env);
+    struct hosted_operator *op = next_operator(hosted);
+    if (op == NULL) {
+        hosted_fail(hosted, "no loopback port is to be had for the sink");
+        return ERR_LIMIT;
+    }
+    op->run.env_or_null = env;
+    op->run.is_writer = is_writer;
+    op->run.calls = (struct calls){.driver = &driver,
+                                   .context = op,
+                                   .scratch = &hosted->scratch,
+                                   .timeout_default = TIMEOUT_DEFAULT};
+    calls_init(&op->run.calls, &hosted->allocator);
+    *(struct hosted_operator **)state = op;
+    return ERR_OK;
+}
+
+static enum err init_writer(void *state, const struct sink_env *env)
+{
+    return init(state, env, true);
+}
+
+static enum err init_committer(void *state, const struct sink_env *env)
+{
+    return init(state, env, false);
+}
+
+void operator_kill(struct hosted_operator *op)
+{
+    if (op->run.env_or_null != NULL && op->run.is_in_child) {
+        if (op->run.call == CALL_CLOSE) {
+            hosted_note(op->hosted, "close() had not returned when its task was killed");
+        }
+        command(op, CALL_NONE, json_object(), NULL);
+    }
+    op->run.env_or_null = NULL;
+    op->run.is_cut_off = true;
+    operator_refuse_open_calls(op);
+}
+
+static void fini(void *state)
+{
+    operator_kill(*(struct hosted_operator **)state);
+}
+
+void operator_end_run(struct hosted_operator *op)
+{
+    endpoint_disconnect(op->endpoint);
+    calls_fini(&op->run.calls);
+    buffer_fini(&op->run.open);
+    buffer_fini(&op->run.queue);
+    text_pool_fini(&op->run.queue_memory);
+    memset(&op->run, 0, sizeof(op->run));
+}
+
+/* Its state is in the child. What it does is in the journal, and so in the run's digest. */
+static uint64_t digest(const void *state)
+{
+    return (*(struct hosted_operator *const *)state)->run.message_count;
+}
+
+const struct sink_half operator_writer = {
+    sizeof(struct hosted_operator *), init_writer, step, digest, fini};
+const struct sink_half operator_committer = {
+    sizeof(struct hosted_operator *), init_committer, step, digest, fini};

@@ -1,0 +1,215 @@
+#include "scenarios/src/setup/hosted/rows.h"
+
+#include "models/values/json_span.h"
+#include "scenarios/src/base/buffer.h"
+#include "scenarios/src/setup/load/json_rows.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+
+#define KEY_DIGITS 6u
+
+static struct bytes quoted(struct text_pool *pool, struct bytes text)
+{
+    struct byte_writer writer = {0};
+    span_quote(text, &writer); /* measures */
+    byte_writer_init(&writer, text_memory(pool, writer.size + 1, 1), writer.size);
+    span_quote(text, &writer);
+    return byte_writer_view(&writer);
+}
+
+const char *hosted_row_member_name(struct text_pool *pool, struct bytes quoted_name)
+{
+    struct byte_writer writer;
+    char *name = text_memory(pool, quoted_name.size + 1, 1);
+    byte_writer_init(&writer, (uint8_t *)name, quoted_name.size);
+    span_unescape(quoted_name, &writer);
+    return name;
+}
+
+/* `old` lies within the row. */
+static struct bytes
+replaced(struct text_pool *pool, struct bytes row, struct bytes old, struct bytes new)
+{
+    const size_t before = (size_t)(old.data - row.data);
+    const size_t size = row.size - old.size + new.size;
+    struct byte_writer writer;
+    byte_writer_init(&writer, text_memory(pool, size + 1, 1), size);
+    byte_writer_bytes(&writer, (struct bytes){row.data, before});
+    byte_writer_bytes(&writer, new);
+    byte_writer_bytes(&writer, (struct bytes){old.data + old.size, row.size - before - old.size});
+    return byte_writer_view(&writer);
+}
+
+struct bytes hosted_row_default(struct text_pool *pool, const char *key)
+{
+    const char *name = text_copy(pool, quoted(pool, bytes_of_text(key)));
+    return bytes_of_text(
+        strcmp(key, HOSTED_DEFAULT_FIELD) == 0
+            ? text_format(pool, "{%s:\"row\"}", name)
+            : text_format(pool, "{%s:\"row\",\"" HOSTED_DEFAULT_FIELD "\":\"\"}", name));
+}
+
+static enum column_kind kind_of(struct bytes value)
+{
+    if (span_is(value, 'n')) {
+        return COLUMN_UNKNOWN;
+    }
+    if (span_is(value, '"')) {
+        return COLUMN_TEXT;
+    }
+    if (span_is(value, 't') || span_is(value, 'f')) {
+        return COLUMN_BOOL;
+    }
+    if (span_is(value, '{') || span_is(value, '[')) {
+        return COLUMN_JSON;
+    }
+    for (size_t i = span_is(value, '-'); i < value.size; i++) {
+        if (!isdigit(value.data[i])) {
+            return COLUMN_FLOAT;
+        }
+    }
+    return COLUMN_INTEGER;
+}
+
+const char *
+hosted_row_take_sample(struct text_pool *pool, const char *text, const char *key, struct bytes *row)
+{
+    const struct bytes json = span_parse(bytes_of_text(text));
+    if (!span_is(json, '{')) {
+        return "it is not a JSON object";
+    }
+    struct byte_writer writer;
+    byte_writer_init(&writer, text_memory(pool, json.size + 1, 1), json.size);
+    for (size_t at = 0, end = 0; at < json.size; at = end) {
+        end = json.data[at] == '"' ? json_string_end(json, at) : at + 1;
+        if (json.data[at] > ' ') {
+            byte_writer_bytes(&writer, (struct bytes){json.data + at, end - at});
+        }
+    }
+    *row = byte_writer_view(&writer);
+    const struct bytes value = json_row_field(*row, key);
+    return value.size > 0 && (kind_of(value) == COLUMN_TEXT || kind_of(value) == COLUMN_INTEGER)
+               ? NULL
+               : text_format(pool, "its key \"%s\" must be a text or a whole number", key);
+}
+
+/* A long key keeps its length, so that a UUID stays one. */
+static const char *key_like(struct text_pool *pool, struct bytes sample, uint32_t number)
+{
+    const struct bytes text = span_raw(sample);
+    if (kind_of(sample) == COLUMN_INTEGER) {
+        return text_format(pool, "%" PRIu32, number);
+    }
+    bool keeps_length =
+        text.size > (size_t)2 * KEY_DIGITS && memchr(text.data, '\\', text.size) == NULL;
+    for (size_t i = 1; keeps_length && i <= KEY_DIGITS; i++) {
+        keeps_length = isalnum(text.data[text.size - i]);
+    }
+    return keeps_length ? text_format(pool,
+                                      "\"%.*s%0*" PRIu32 "\"",
+                                      (int)(text.size - KEY_DIGITS),
+                                      (const char *)text.data,
+                                      (int)KEY_DIGITS,
+                                      number)
+                        : text_format(pool,
+                                      "\"%.*s-%04" PRIu32 "\"",
+                                      (int)text.size,
+                                      (const char *)text.data,
+                                      number);
+}
+
+struct bytes
+hosted_row_make(struct text_pool *pool, const struct hosted_type *type, uint32_t number)
+{
+    struct bytes row = type->rows[(number - 1) % type->row_count];
+    const struct bytes key = json_row_field(row, type->key.name);
+    row = replaced(pool, row, key, bytes_of_text(key_like(pool, key, number)));
+    if (type->has_own_rows || strcmp(type->key.name, HOSTED_DEFAULT_FIELD) == 0) {
+        return row;
+    }
+    const char *value = text_format(pool, "\"value of row %" PRIu32 "\"", number);
+    return replaced(pool, row, json_row_field(row, HOSTED_DEFAULT_FIELD), bytes_of_text(value));
+}
+
+struct bytes
+hosted_row_pad(struct text_pool *pool, struct bytes row, const char *field, size_t length)
+{
+    const struct bytes old = field[0] == '\0' ? (struct bytes){0} : span_member(row, field);
+    if (!span_is(old, '"') || old.size >= length + 2) {
+        return row;
+    }
+    struct text_pool scratch = {0};
+    uint8_t *text = memset(text_memory(&scratch, length + 2, 1), 'x', length + 1);
+    memcpy(text, old.data, old.size - 1);
+    text[length + 1] = '"';
+    row = replaced(pool, row, old, (struct bytes){text, length + 2});
+    text_pool_fini(&scratch);
+    return row;
+}
+
+/* --- schemas ----------------------------------------------------------------------------------- */
+
+static enum column_kind widened(enum column_kind a, enum column_kind b)
+{
+    const enum column_kind low = a < b ? a : b;
+    const enum column_kind high = a < b ? b : a;
+    const bool fits =
+        low == high || low == COLUMN_UNKNOWN || (low == COLUMN_INTEGER && high == COLUMN_FLOAT);
+    return fits ? high : COLUMN_JSON;
+}
+
+static const char *
+stored_name_of(const struct hosted_type *type, struct hosted_field key, const char *name)
+{
+    for (uint32_t i = 0; i < type->field_count; i++) {
+        if (strcmp(type->fields_or_null[i].name, name) == 0) {
+            return type->fields_or_null[i].stored_name;
+        }
+    }
+    return strcmp(key.name, name) == 0 ? key.stored_name : name;
+}
+
+static struct hosted_column *
+column_named(struct buffer *columns, struct text_pool *pool, const char *name)
+{
+    for (uint32_t i = 0; i < BUFFER_COUNT(columns, struct hosted_column); i++) {
+        if (strcmp(BUFFER_AT(columns, struct hosted_column, i)->name, name) == 0) {
+            return BUFFER_AT(columns, struct hosted_column, i);
+        }
+    }
+    struct hosted_column *column = BUFFER_ADD(columns, struct hosted_column);
+    *column = (struct hosted_column){.name = text_copy(pool, bytes_of_text(name))};
+    return column;
+}
+
+const char *hosted_rows_schema(struct text_pool *pool,
+                               const struct hosted_type *type,
+                               struct hosted_field key,
+                               const struct bytes *rows,
+                               uint32_t count)
+{
+    if (type->service->infer_schema == NULL) {
+        return "";
+    }
+    struct buffer columns = {0};
+    column_named(&columns, pool, key.stored_name)->is_key = true;
+    for (uint32_t i = 0; i < count; i++) {
+        struct text_pool scratch = {0};
+        struct bytes rest = rows[i];
+        struct bytes name = {0};
+        struct bytes value = {0};
+        while (span_next_member(&rest, &name, &value)) {
+            struct hosted_column *column = column_named(
+                &columns, pool, stored_name_of(type, key, hosted_row_member_name(&scratch, name)));
+            column->kind = widened(column->kind, kind_of(value));
+        }
+        text_pool_fini(&scratch);
+    }
+    const char *schema = type->service->infer_schema(pool,
+                                                     type->destination,
+                                                     BUFFER_AT(&columns, struct hosted_column, 0),
+                                                     BUFFER_COUNT(&columns, struct hosted_column));
+    buffer_fini(&columns);
+    return schema;
+}

@@ -1,0 +1,37 @@
+/* The JSON rows that a hosted sink is given. They stay text, so that no number is rounded. */
+#ifndef SCENARIOS_SRC_SETUP_HOSTED_ROWS_H
+#define SCENARIOS_SRC_SETUP_HOSTED_ROWS_H
+
+#include "scenarios/src/setup/hosted/type.h"
+
+#define HOSTED_DEFAULT_FIELD                                                                       \
+    "payload" /* beside the key, in the rows of a sink that has no samples */
+
+/* The sample of a sink that has none. */
+struct bytes hosted_row_default(struct text_pool *pool, const char *key);
+
+/* Check a sample and copy it without white space. Returns NULL, or what is wrong with it. */
+const char *hosted_row_take_sample(struct text_pool *pool,
+                                   const char *text,
+                                   const char *key,
+                                   struct bytes *row);
+
+/* A row like one of the sink's samples, with a key that only this number has. */
+struct bytes
+hosted_row_make(struct text_pool *pool, const struct hosted_type *type, uint32_t number);
+
+/* The row with a text of this length in one of its top-level fields; unchanged if it lacks that field. */
+struct bytes
+hosted_row_pad(struct text_pool *pool, struct bytes row, const char *field, size_t length);
+
+/* A schema that holds these rows, in the form of the sink's service; empty if that needs none. */
+const char *hosted_rows_schema(struct text_pool *pool,
+                               const struct hosted_type *type,
+                               struct hosted_field key,
+                               const struct bytes *rows,
+                               uint32_t count);
+
+/* The name of a member, from the JSON string that span_next_member gives. */
+const char *hosted_row_member_name(struct text_pool *pool, struct bytes quoted);
+
+#endif

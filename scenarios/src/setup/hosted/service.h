@@ -1,0 +1,65 @@
+/* What a service must add so that hosted sinks can write to it: how its model gets the destination,
+ * and what `check` varies. Each service has one in its folder, in hosted.c. */
+#ifndef SCENARIOS_SRC_SETUP_HOSTED_SERVICE_H
+#define SCENARIOS_SRC_SETUP_HOSTED_SERVICE_H
+
+#include "scenarios/src/setup/load/scenario_reader.h"
+#include "scenarios/src/setup/services/rules.h"
+#include "scenarios/src/setup/services/served.h"
+
+enum column_kind {
+    COLUMN_UNKNOWN = 0, /* only null was seen */
+    COLUMN_BOOL,
+    COLUMN_INTEGER,
+    COLUMN_FLOAT,
+    COLUMN_TEXT,
+    COLUMN_JSON, /* objects, arrays, or values of several kinds */
+    COLUMN_KIND_COUNT,
+};
+
+/* A field that occurs in the rows, under its stored name. */
+struct hosted_column {
+    const char *name;
+    enum column_kind kind;
+    bool is_key;
+};
+
+/* The model of a run, while it is given its destination. */
+struct hosted_model {
+    /* read */
+    const struct model_type *type;
+    struct bytes destination;
+    struct bytes schema;
+    /* to be changed by `prepare` */
+    struct sink_option_value *options;
+    const void *input_or_null;
+    nanos release_max; /* after which the service has forgotten a name or stream; 0: never */
+};
+
+struct hosted_service {
+    const struct served_service *served;
+    const char *destination_form; /* segments in capitals stand for any name */
+    const struct wiring_rule *rules;
+    bool effects_name_destination; /* an effect's resource is the destination, or lies below it */
+    /* ERR_OK, or the reader's error. */
+    enum err (*prepare)(struct reader *reader, struct hosted_model *model);
+    /* The schema for a sink that declares none. NULL: the service needs none. */
+    const char *(*infer_schema)(struct text_pool *pool,
+                                const char *destination,
+                                const struct hosted_column *columns,
+                                uint32_t count);
+};
+
+/* An option of the model, which must exist. */
+struct sink_option_value *hosted_model_option(struct hosted_model *model, const char *key);
+
+/* Set a text option. The text must outlive the scenario. */
+void hosted_model_set(struct hosted_model *model, const char *key, struct bytes text);
+
+extern const struct hosted_service hosted_bigquery;
+extern const struct hosted_service hosted_bigtable;
+extern const struct hosted_service hosted_cloudtasks;
+extern const struct hosted_service hosted_pubsub;
+extern const struct hosted_service hosted_spanner;
+
+#endif

@@ -1,0 +1,39 @@
+/* What a Java or Python sink says about itself (docs/host-protocol.md), as a sink type. */
+#ifndef SCENARIOS_SRC_SETUP_HOSTED_TYPE_H
+#define SCENARIOS_SRC_SETUP_HOSTED_TYPE_H
+
+#include "scenarios/src/setup/hosted/service.h"
+#include "sim/engine/host.h"
+
+/* A field of a row, and the name under which the sink stores it. */
+struct hosted_field {
+    const char *name;
+    const char *stored_name;
+};
+
+struct hosted_type {
+    struct sink_type sink; /* first; its halves are the driver's to set */
+    struct job_host host;  /* the driver's to set */
+    const struct hosted_service *service;
+    const char *destination;
+    struct hosted_field key;
+    const struct hosted_field *fields_or_null; /* to compare; NULL: all */
+    uint32_t field_count;
+    const char *schema;       /* empty if it declares none */
+    const char *padding;      /* empty if it has no such field */
+    const struct bytes *rows; /* samples without white space; at least one */
+    uint32_t row_count;
+    bool has_own_rows;
+};
+
+/* Read a host's first line. All that the type points to lives in the pool. Returns NULL, or what is
+ * wrong with the description. */
+const char *hosted_type_read(struct text_pool *pool, json_t *hello, struct hosted_type *type);
+
+/* NULL for a sink in C. */
+const struct hosted_type *hosted_type_of(const struct sink_type *sink);
+
+/* "FIELD" or "FIELD=STORED_NAME". */
+struct hosted_field hosted_field_parse(struct text_pool *pool, const char *text);
+
+#endif

@@ -1,0 +1,294 @@
+#include "scenarios/src/setup/hosted/wire.h"
+
+#include "models/values/json_span.h"
+#include "scenarios/src/base/words.h"
+#include "scenarios/src/setup/hosted/rows.h"
+#include "scenarios/src/setup/load/json_rows.h"
+#include "scenarios/src/setup/load/record_index.h"
+#include "scenarios/src/setup/services/wiring.h"
+#include "sinks/base/digest.h"
+
+#include <inttypes.h>
+
+/* A hosted sink does not declare its timeouts and retries. These are beyond the defaults of Google's
+ * clients, and only bound how long a run waits for it. */
+#define REQUEST_TIMEOUT SECONDS(60)
+#define RESIDENCE       HOURS(1)
+
+struct recogniser {
+    const struct hosted_type *type;
+    struct hosted_field key;
+    const struct source_log *log;
+    struct record_index keys;
+};
+
+struct sink_option_value *hosted_model_option(struct hosted_model *model, const char *key)
+{
+    size_t index = 0;
+    while (strcmp(model->type->options[index].key, key) != 0) {
+        index++;
+        CHECK(index < model->type->option_count);
+    }
+    return &model->options[index];
+}
+
+void hosted_model_set(struct hosted_model *model, const char *key, struct bytes text)
+{
+    *hosted_model_option(model, key) = (struct sink_option_value){.text = text, .given = true};
+}
+
+struct hosted_field hosted_key(const struct hosted_type *type, const char *field)
+{
+    return field[0] == '\0' || strcmp(field, type->key.name) == 0
+               ? type->key
+               : (struct hosted_field){field, field};
+}
+
+/* --- recognising stored records ---------------------------------------------------------------- */
+
+/* NULL if the field has the value of the row. */
+static const char *field_difference(const struct recogniser *recogniser,
+                                    struct text_pool *scratch,
+                                    struct hosted_field field,
+                                    const struct sink_record *record,
+                                    struct bytes value)
+{
+    const struct bytes expected = json_row_field(record->value, field.name);
+    const struct stored_field stored =
+        recogniser->type->service->served->record_field(scratch, value, field.stored_name);
+    if (values_match(scratch, expected, stored)) {
+        return NULL;
+    }
+    return text_format(scratch,
+                       "field \"%s\" of the row with key %s is %s, expected %s",
+                       field.stored_name,
+                       words_printable(scratch, record->key),
+                       stored_field_is_absent(stored) ? "missing"
+                                                      : words_printable(scratch, stored.data),
+                       expected.size == 0 ? "no value" : words_printable(scratch, expected));
+}
+
+static const char *row_difference(const struct recogniser *recogniser,
+                                  struct text_pool *scratch,
+                                  const struct sink_record *record,
+                                  struct bytes value)
+{
+    const struct hosted_type *type = recogniser->type;
+    const char *difference = NULL;
+    for (uint32_t i = 0; i < type->field_count && difference == NULL; i++) {
+        difference = field_difference(recogniser, scratch, type->fields_or_null[i], record, value);
+    }
+    struct bytes rest = record->value;
+    struct bytes quoted = {0};
+    struct bytes ignored = {0};
+    while (type->fields_or_null == NULL && difference == NULL &&
+           span_next_member(&rest, &quoted, &ignored)) {
+        const char *name = hosted_row_member_name(scratch, quoted);
+        if (strcmp(name, recogniser->key.name) != 0) {
+            difference = field_difference(
+                recogniser, scratch, (struct hosted_field){name, name}, record, value);
+        }
+    }
+    return difference;
+}
+
+/* The record that a stored value is, or else 0 and why. */
+static record_id recognise(const struct recogniser *recogniser,
+                           struct text_pool *scratch,
+                           struct bytes value,
+                           const char **why)
+{
+    const char *field = recogniser->key.stored_name;
+    struct world_guesses guesses = {0};
+    const struct bytes key = recogniser->type->service->served->record_key(scratch, value, field);
+    const record_id id =
+        key.size == 0 ? 0 : record_index_find(&recogniser->keys, digest_bytes(key), &guesses);
+    if (key.size == 0) {
+        *why = text_format(scratch, "a stored record lacks the key field \"%s\"", field);
+    } else if (id == 0) {
+        *why = text_format(scratch,
+                           "a stored record has the key %s, which no row has",
+                           words_printable(scratch, key));
+    } else {
+        *why = row_difference(recogniser, scratch, &recogniser->log->records[id - 1].record, value);
+    }
+    return *why == NULL ? id : 0;
+}
+
+static record_id
+identify(void *context, struct bytes value, uint64_t digest, struct world_guesses *guesses)
+{
+    (void)digest;
+    (void)guesses;
+    struct text_pool scratch = {0};
+    const char *why = NULL;
+    const record_id id = recognise(context, &scratch, value, &why);
+    text_pool_fini(&scratch);
+    return id;
+}
+
+static void explain(const void *context, struct bytes value, struct byte_writer *writer)
+{
+    struct text_pool scratch = {0};
+    const char *why = NULL;
+    if (recognise(context, &scratch, value, &why) == 0) {
+        byte_writer_text(writer, why);
+    }
+    text_pool_fini(&scratch);
+}
+
+/* --- building ---------------------------------------------------------------------------------- */
+
+static enum err make_row(struct build *build,
+                         struct recogniser *recogniser,
+                         uint32_t index,
+                         struct source_record *source)
+{
+    const struct hosted_type *type = recogniser->type;
+    const bool is_default =
+        !build->log->json_rows && !type->has_own_rows && type->padding[0] == '\0';
+    struct text_pool scratch = {0};
+    struct bytes row =
+        build->log->json_rows ? source->record.value : hosted_row_make(&scratch, type, index + 1);
+    row = hosted_row_pad(&scratch,
+                         row,
+                         is_default ? HOSTED_DEFAULT_FIELD : type->padding,
+                         (size_t)build_number(build, FIELD_WORKLOAD_PADDING));
+    const struct bytes key = service_json_key(&scratch, row, recogniser->key.name);
+    enum err err = reader_copy(build->reader, row, &source->record.value);
+    err = err == ERR_OK ? reader_copy(build->reader, key, &source->record.key) : err;
+    if (err == ERR_OK &&
+        (key.size == 0 || !record_index_add(&recogniser->keys, digest_bytes(key), index + 1))) {
+        err = reader_say(build->reader,
+                         ERR_INVALID,
+                         "workload.key",
+                         "the row %.60s has %s \"%s\"; allowed: a key of its own in each row",
+                         words_printable(&scratch, row),
+                         key.size == 0 ? "no" : "a repeated",
+                         recogniser->key.name);
+    }
+    source->record.change = SINK_INSERT;
+    source->digest = digest_bytes(row);
+    source->traits = 0;
+    text_pool_fini(&scratch);
+    return err;
+}
+
+static enum err make_rows(struct build *build, struct recogniser *recogniser)
+{
+    struct source_log *log = build->log;
+    struct source_record *records =
+        scenario_take(build->reader->memory, log->record_count * sizeof(*records));
+    if (records == NULL) {
+        return reader_out_of_memory(build->reader);
+    }
+    if (build_value_of(build, FIELD_WORKLOAD_FILE)->text.size > 0 && !log->json_rows) {
+        return build_reject(build, "workload.format", "records", "rows, for a Java or Python sink");
+    }
+    enum err err = record_index_init(build->reader, log->record_count, &recogniser->keys);
+    for (uint32_t i = 0; err == ERR_OK && i < log->record_count; i++) {
+        records[i] = log->records[i];
+        err = make_row(build, recogniser, i, &records[i]);
+    }
+    log->records = records;
+    log->equal_payloads = false;
+    log->flawed_count = 0;
+    log->json_rows = true;
+    log->by_key = true;
+    return err;
+}
+
+/* The scenario's, else the declared one, else one that fits the samples or the rows of the file. */
+static enum err
+find_schema(struct build *build, const struct recogniser *recogniser, struct bytes *schema)
+{
+    const struct hosted_type *type = recogniser->type;
+    const struct source_log *log = build->log;
+    *schema = build_value_of(build, FIELD_SINK_SCHEMA)->text;
+    *schema = schema->size > 0 ? *schema : bytes_of_text(type->schema);
+    if (schema->size > 0) {
+        return ERR_OK;
+    }
+    struct text_pool scratch = {0};
+    struct bytes *rows = text_memory(&scratch, log->record_count, sizeof(*rows));
+    for (uint32_t i = 0; i < log->record_count; i++) {
+        rows[i] = log->records[i].record.value;
+    }
+    const char *text =
+        build_value_of(build, FIELD_WORKLOAD_FILE)->text.size > 0
+            ? hosted_rows_schema(&scratch, type, recogniser->key, rows, log->record_count)
+            : hosted_rows_schema(&scratch, type, recogniser->key, type->rows, type->row_count);
+    const enum err err = reader_copy(build->reader, bytes_of_text(text), schema);
+    text_pool_fini(&scratch);
+    return err;
+}
+
+static enum err make_destination(struct build *build,
+                                 const struct recogniser *recogniser,
+                                 struct wiring_windows *windows)
+{
+    const struct hosted_type *type = recogniser->type;
+    struct run_service *service = &build->config->services[build->target];
+    const size_t size = service->type->option_count * sizeof(struct sink_option_value);
+    struct hosted_model *model = scenario_take(build->reader->memory, sizeof(*model));
+    struct sink_option_value *options = scenario_take(build->reader->memory, size);
+    if (model == NULL || options == NULL) {
+        return reader_out_of_memory(build->reader);
+    }
+    *model = (struct hosted_model){
+        .type = service->type,
+        .destination = bytes_of_text(type->destination),
+        .options = memcpy(options, service->options, size),
+        .input_or_null = build->scenario->schema_or_null,
+    };
+    enum err err = find_schema(build, recogniser, &model->schema);
+    err = err == ERR_OK ? type->service->prepare(build->reader, model) : err;
+    service->options = model->options;
+    service->input_or_null = model->input_or_null;
+    windows->release_max = model->release_max;
+    if (type->service->effects_name_destination) {
+        build->config->facts.destinations = &model->destination;
+        build->config->facts.destination_count = 1;
+    }
+    return err;
+}
+
+enum err hosted_wire(struct build *build, struct wiring_windows *windows)
+{
+    static const struct sink_user no_user = {0};
+    struct run_config *config = build->config;
+    const struct hosted_type *type = hosted_type_of(config->job.sink);
+    struct recogniser *recogniser = scenario_take(build->reader->memory, sizeof(*recogniser));
+    if (recogniser == NULL) {
+        return reader_out_of_memory(build->reader);
+    }
+    if (config->job.next_sink_or_null != NULL &&
+        config->job.next_sink_or_null != config->job.sink) {
+        return build_reject(build,
+                            "engine.next_sink.type",
+                            config->job.next_sink_or_null->name,
+                            "the hosted sink itself");
+    }
+    const struct bytes key = build_value_of(build, FIELD_WORKLOAD_KEY)->text;
+    *recogniser = (struct recogniser){
+        .type = type,
+        .key = hosted_key(type, key.size > 0 ? (const char *)key.data : ""),
+        .log = build->log,
+    };
+    *windows = (struct wiring_windows){
+        .request_timeout = REQUEST_TIMEOUT,
+        .residence = RESIDENCE,
+        .last_attempt = REQUEST_TIMEOUT,
+        .own_identities = true,
+        .writer_waits = true,
+    };
+    config->job.host_or_null = &type->host;
+    config->job.user = &no_user;
+    config->identify = identify;
+    config->identify_context = recogniser;
+    config->facts.explain_or_null = explain;
+    config->facts.explain_context = recogniser;
+    config->facts.evidence_missing = EVIDENCE_INTENT;
+    const enum err err = make_rows(build, recogniser);
+    return err == ERR_OK ? make_destination(build, recogniser, windows) : err;
+}

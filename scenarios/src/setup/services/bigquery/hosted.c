@@ -1,0 +1,67 @@
+/* BigQuery as the destination of a hosted sink. */
+#include "scenarios/src/setup/hosted/service.h"
+#include "scenarios/src/setup/tables/schema_file.h"
+
+#include <stdlib.h>
+
+static const struct wiring_rule rules[] = {
+    {.set = "model.flush_finalized=invalid_argument"},
+    {.scope = "no-zombies",
+     .condition = "a replaced attempt stops appending before its replacement starts",
+     .when = "guarantee!=at-least-once",
+     .set = "engine.zombies=false"},
+    {.scope = "stream-ttl",
+     .condition = "the job recovers before its write streams expire",
+     .when = "guarantee!=at-least-once",
+     .set = "engine.downtimes-=after_release"},
+    {.scope = "table-kept", .condition = "the table exists, and nobody changes or deletes it"},
+    {0},
+};
+
+static enum err prepare(struct reader *reader, struct hosted_model *model)
+{
+    hosted_model_set(model, "table", model->destination);
+    model->release_max = hosted_model_option(model, "buffered_ttl")->number;
+    if (model->input_or_null != NULL) {
+        return ERR_OK; /* of --schema */
+    }
+    struct reader own = *reader;
+    const struct bigquery_table_schema *schema = NULL;
+    json_t *root = NULL;
+    own.name = "the table's schema";
+    enum err err = reader_parse(&own, model->schema, &root);
+    err = err == ERR_OK ? schema_file_convert(&own, root, &schema) : err;
+    json_decref(root);
+    model->input_or_null = schema;
+    return err;
+}
+
+static const char *infer_schema(struct text_pool *pool,
+                                const char *destination,
+                                const struct hosted_column *columns,
+                                uint32_t count)
+{
+    static const char *const types[COLUMN_KIND_COUNT] = {
+        "STRING", "BOOLEAN", "INTEGER", "FLOAT", "STRING", "JSON"};
+    (void)destination;
+    json_t *fields = json_array();
+    for (uint32_t i = 0; i < count; i++) {
+        (void)json_array_append_new(
+            fields,
+            json_pack("{s:s,s:s}", "name", columns[i].name, "type", types[columns[i].kind]));
+    }
+    char *dump = json_dumps(fields, JSON_COMPACT);
+    const char *schema = text_copy(pool, bytes_of_text(dump != NULL ? dump : ""));
+    free(dump);
+    json_decref(fields);
+    return schema;
+}
+
+const struct hosted_service hosted_bigquery = {
+    .served = &served_bigquery,
+    .destination_form = "projects/PROJECT/datasets/DATASET/tables/TABLE",
+    .rules = rules,
+    .effects_name_destination = true,
+    .prepare = prepare,
+    .infer_schema = infer_schema,
+};

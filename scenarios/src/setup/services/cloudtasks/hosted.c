@@ -1,0 +1,28 @@
+/* Cloud Tasks as the destination of a hosted sink. */
+#include "scenarios/src/setup/hosted/service.h"
+
+static const struct wiring_rule rules[] = {
+    {.set = "model.tasks_readable=true"},
+    {.scope = "name-retention",
+     .condition = "a task is repeated only while the queue remembers its name",
+     .when = "guarantee!=at-least-once",
+     .set = "model.tombstone_reading=fixed_ttl model.tombstone_ttl=9d "
+            "engine.downtimes-=after_release"},
+    {.scope = "queue-kept", .condition = "the queue exists, and nobody purges or recreates it"},
+    {0},
+};
+
+static enum err prepare(struct reader *reader, struct hosted_model *model)
+{
+    (void)reader;
+    hosted_model_set(model, "queue", model->destination);
+    model->release_max = DAYS(10);
+    return ERR_OK;
+}
+
+const struct hosted_service hosted_cloudtasks = {
+    .served = &served_cloudtasks,
+    .destination_form = "projects/PROJECT/locations/LOCATION/queues/QUEUE",
+    .rules = rules,
+    .prepare = prepare,
+};

@@ -1,0 +1,44 @@
+/* Spanner as the destination of a hosted sink. */
+#include "scenarios/src/setup/hosted/service.h"
+
+static const struct wiring_rule rules[] = {
+    {.scope = "table-kept", .condition = "the table exists, and nobody else writes to its rows"},
+    {0},
+};
+
+static enum err prepare(struct reader *reader, struct hosted_model *model)
+{
+    (void)reader;
+    hosted_model_set(model, "database", service_destination(&served_spanner, model->destination));
+    hosted_model_set(model, "ddl", model->schema);
+    return ERR_OK;
+}
+
+static const char *infer_schema(struct text_pool *pool,
+                                const char *destination,
+                                const struct hosted_column *columns,
+                                uint32_t count)
+{
+    static const char *const types[COLUMN_KIND_COUNT] = {
+        "STRING(MAX)", "BOOL", "INT64", "FLOAT64", "STRING(MAX)", "JSON"};
+    const char *list = "";
+    const char *key = "";
+    for (uint32_t i = 0; i < count; i++) {
+        list = text_format(
+            pool, "%s%s`%s` %s", list, i == 0 ? "" : ", ", columns[i].name, types[columns[i].kind]);
+        key = columns[i].is_key ? columns[i].name : key;
+    }
+    return text_format(pool,
+                       "CREATE TABLE `%s` (%s) PRIMARY KEY (`%s`)",
+                       strrchr(destination, '/') + 1,
+                       list,
+                       key);
+}
+
+const struct hosted_service hosted_spanner = {
+    .served = &served_spanner,
+    .destination_form = "projects/PROJECT/instances/INSTANCE/databases/DATABASE/tables/TABLE",
+    .rules = rules,
+    .prepare = prepare,
+    .infer_schema = infer_schema,
+};

@@ -1,0 +1,45 @@
+#include "sim/engine/host.h"
+
+#include "sim/engine/engine.h"
+
+static struct half *half_of(const struct sink_env *env)
+{
+    /* NOLINTNEXTLINE(performance-no-int-to-ptr): the engine owns the half that it lent as const */
+    return (struct half *)((uintptr_t)env - offsetof(struct half, env));
+}
+
+void *host_context(const struct sink_env *env)
+{
+    return half_of(env)->job->config->host_or_null->context;
+}
+
+uint64_t host_restored(const struct sink_env *env)
+{
+    const struct half *half = half_of(env);
+    const uint32_t restored = half->region->restored;
+    return restored == half->job->discarded ? 0 : half_shown(half, restored);
+}
+
+bool host_wake(const struct sink_env *env, nanos at)
+{
+    struct half *half = half_of(env);
+    if (half->gone || half->more != SCHED_NONE) {
+        return false;
+    }
+    half->more = job_schedule(half->job, half->node, ENGINE_MORE, at, half->number, 0);
+    return true;
+}
+
+void host_note_call(const struct sink_env *env, const char *call)
+{
+    struct half *half = half_of(env);
+    WORLD_DETAIL(half->job->world, .text = bytes_of_text(call));
+    job_note(
+        half->job,
+        (struct journal_entry){.kind = HOST_CALL, .lane = half->lane, .attempt = half->attempt});
+}
+
+void host_attach(const struct sink_env *env, struct bytes details)
+{
+    half_of(env)->job->failure_details = details;
+}

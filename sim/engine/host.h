@@ -1,0 +1,46 @@
+/* Hooks for a sink whose operators run outside the engine's thread, on the engine's clock.
+ *
+ * Such a sink is still a struct sink_type. It differs in three ways: any event, or the mere passing of
+ * time, can make any of its operators speak; its state is not in the arena, so a run cannot be copied;
+ * and it follows Flink's rules rather than the stricter ones of sinks/sink.h. It may send while it
+ * closes, leave connections open, and cancel what has just ended. */
+#ifndef SIM_ENGINE_HOST_H
+#define SIM_ENGINE_HOST_H
+
+#include "sim/world.h"
+#include "sinks/sink.h"
+
+struct result;
+
+struct job_host {
+    void *context;
+    /* Before the first operator is made. */
+    void (*begin)(void *context, struct world *world);
+    /* Before each event: let the operators run up to its time, or until one of them is woken. False
+     * ends the run at a limit, without a verdict. */
+    bool (*run_until)(void *context, nanos due);
+    /* After the last operator has gone. May turn the result into a limit, and say which. */
+    void (*finish)(void *context, struct result *result);
+};
+
+/* Restarts that a hosted sink may cause before faults end. A run is too dear to wait for more. */
+#define HOST_RESTARTS_BEFORE_HEAL 6u
+
+/* An operator is named by the sink_env that its init was given. */
+
+/* The context of the job's hooks. */
+void *host_context(const struct sink_env *env);
+
+/* The checkpoint that it is restored from, as the sink numbers it; 0 if there is none. */
+uint64_t host_restored(const struct sink_env *env);
+
+/* Give it a MORE event at a time that is not before now. False if one is on its way already. */
+bool host_wake(const struct sink_env *env, nanos at);
+
+/* Note in the journal that a method of the sink is called. The text is for traces. */
+void host_note_call(const struct sink_env *env, const char *call);
+
+/* Attach text, such as a stack trace, to the failure that it reports in this step. Borrowed until then. */
+void host_attach(const struct sink_env *env, struct bytes details);
+
+#endif
