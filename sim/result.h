@@ -22,9 +22,10 @@ struct result_finding {
 };
 
 struct result {
-    uint8_t verdict; /* enum run_verdict */
-    uint8_t end;     /* enum run_end */
-    uint64_t digest; /* trace, choices and unseed */
+    uint8_t verdict;       /* enum run_verdict */
+    uint8_t end;           /* enum run_end */
+    uint8_t failed_reason; /* enum sink_reason of a job that ended in failure */
+    uint64_t digest;       /* trace, choices and unseed */
     uint64_t events;
     nanos ended_at;
     uint32_t draws;

@@ -433,6 +433,8 @@ static void say_limit(const struct run *run, struct result *result)
 static void fill_result(struct run *run, enum run_end end, struct result *result)
 {
     result->end = (uint8_t)end;
+    result->failed_reason =
+        end == RUN_END_FAILED ? run->judge.ledger->failed_reason : SINK_REASON_NONE;
     result->events = run->sched.stepped;
     result->ended_at = run->sched.now;
     result->draws = run->choice.draws;

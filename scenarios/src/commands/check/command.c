@@ -4,21 +4,19 @@
 #include "reports/text.h"
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/base/interrupt.h"
+#include "scenarios/src/commands/check/each.h"
 #include "scenarios/src/commands/check/findings.h"
 #include "scenarios/src/commands/check/hosted.h"
 #include "scenarios/src/commands/check/survey.h"
+#include "scenarios/src/commands/check/trial.h"
 #include "scenarios/src/run/output.h"
 #include "scenarios/src/run/sweep/baseline.h"
-#include "scenarios/src/run/sweep/inputs.h"
 #include "scenarios/src/run/sweep/run_reports.h"
-#include "scenarios/src/run/sweep/sweep.h"
 #include "scenarios/src/setup/services/catalogue.h"
 
-#include <inttypes.h>
 #include <string.h>
 
-#define SEEDS_DEFAULT 20000u
-#define OUT_DEFAULT   "sinkproof-failures"
+#define OUT_DEFAULT "sinkproof-failures"
 
 /* The first failure is enough, unless the user chose the budget or may compare or merge results. */
 static uint64_t stop_oracles_of(const struct options *options)
@@ -29,80 +27,16 @@ static uint64_t stop_oracles_of(const struct options *options)
     return is_whole ? summary_stop_oracles(options->stop_at) : SUMMARY_ORACLES_ALL;
 }
 
-/* Which faults and coverage points a sink can meet is not known, so they are counted but not required.
- * The points are reported for a sink without a retry budget: they show its needless restarts. */
-static void judge(struct generator *generator, const struct sweep *sweep, struct report_run *run)
-{
-    struct summary_demand demand = summary_demand_of(generator->simplest, &sweep->marks);
-    demand.kinds = (UINT32_C(1) << FAULT_KIND_COUNT) - 2;
-    demand.optional_kinds = demand.kinds;
-    if (generator->simplest->config.facts.absorbed_attempts > 1) {
-        demand.scenario_or_null = NULL;
-    }
-    /* A sink that rejects every record, or always stops for a declared reason, breaks no oracle. */
-    if (sweep->summary.behaviour.runs[MARK_JUDGE_EFFECT] == 0) {
-        run->doubt_or_null = "a run in which a record reaches the destination";
-    }
-    summary_judge(&sweep->summary, &demand, &generator->session->texts, run);
-}
-
-static enum status
-sweep_seeds(struct generator *generator, struct sweep *sweep, struct report_run *run)
-{
-    const struct options *options = generator->session->options;
-    struct progress progress;
-    const struct sweep_options plan = {
-        .scenario = generator->simplest,
-        .scenario_of = generator_scenario_of,
-        .context = generator,
-        .seeds = options_seeds(options,
-                               generator->session->hosted_or_null != NULL ? HOSTED_SEEDS_DEFAULT
-                                                                          : SEEDS_DEFAULT),
-        .shard = options->shard,
-        .jobs = options->jobs,
-        .duration = options->duration,
-        .hang_after = options->hang_after,
-        .stop_oracles = stop_oracles_of(options),
-        .progress_or_null = &progress,
-    };
-    const uint64_t count = shard_seed_count(plan.shard, plan.seeds);
-    progress_start(&progress, generator->name, plan.duration > 0 ? 0 : count);
-    interrupt_catch();
-    hosted_before_sweep(generator, count);
-    const enum err error = sweep_run(&plan, sweep);
-    progress_end(&progress);
-    if (error != ERR_OK) {
-        complain("check: %s", error == ERR_LIMIT ? "no memory for a run" : "no processes");
-        return STATUS_INTERNAL;
-    }
-    const struct seed_range taken = {
-        plan.seeds.first, sweep->seeds_taken < count ? sweep->last_seed : plan.seeds.last};
-    *run = (struct report_run){
-        .scenario = generator->name,
-        .file = "",
-        .profile =
-            profile_name(options->given[OPTION_PROFILE] ? options->profile : PROFILE_OBSERVED),
-        .inputs_or_null = inputs_of(generator->session, generator->simplest),
-        .seeds = text_format(
-            &generator->session->texts, "%" PRIu64 "-%" PRIu64, taken.first, taken.last),
-        .elapsed_ms = sweep->elapsed_ms,
-        .runs_per_s = rate_per_second(sweep->summary.runs, sweep->elapsed_ms),
-        .events_per_s = rate_per_second(sweep->summary.events, sweep->elapsed_ms),
-        .shard_index = plan.shard.index,
-        .shard_count = plan.shard.count,
-    };
-    judge(generator, sweep, run);
-    survey_oracles(generator, taken, run);
-    return STATUS_OK;
-}
-
 static enum status check(struct generator *generator, struct baseline *baseline_or_null)
 {
     struct session *session = generator->session;
     struct sweep *sweep = text_memory(&session->texts, 1, sizeof *sweep);
     struct report_run run;
     survey_print_scope(generator, stdout);
-    enum status status = sweep_seeds(generator, sweep, &run);
+    const struct seed_range seeds = trial_seeds(generator, 1);
+    hosted_before_sweep(generator, shard_seed_count(session->options->shard, seeds));
+    enum status status =
+        trial_run(generator, seeds, stop_oracles_of(session->options), sweep, &run);
     if (status != STATUS_OK) {
         return status;
     }
@@ -129,14 +63,15 @@ static enum status check(struct generator *generator, struct baseline *baseline_
         compared = baseline_record(baseline_or_null);
     }
     report_text_run(stdout, &run, output_style());
-    if (run.verdict == REPORT_HOLDS) {
-        survey_print_judged(&run, stdout);
-    }
+    survey_print_counts(generator, &sweep->summary, &run, stdout);
     (void)fputs(hosted_notes, stdout);
     if (compared != NULL) {
         report_text_baseline(stdout, compared);
     }
     status = status_worse(status, compared == NULL ? summary_status(&run) : baseline_status(&run));
+    if (generator_lifts_each(generator) && status == STATUS_OK) {
+        status = each_lift(generator, &run);
+    }
     return status_worse(status, run_reports_write(session, &run, 1, compared));
 }
 

@@ -32,8 +32,14 @@ static const char *save(struct generator *generator, json_t *json, const char *w
 {
     struct text_pool *texts = &generator->session->texts;
     const char *folder = generator->session->options->out;
-    char *stem =
-        text_format(texts, "%s-%s-seed%" PRIu64, generator->settings.sink->name, what, seed);
+    const struct condition *focus = generator->focus_or_null;
+    char *stem = text_format(texts,
+                             "%s%s%s-%s-seed%" PRIu64,
+                             generator->settings.sink->name,
+                             focus != NULL ? "-without-" : "",
+                             focus != NULL ? focus->name : "",
+                             what,
+                             seed);
     for (char *at = stem; *at != '\0'; at++) {
         *at = isalnum((unsigned char)*at) || *at == '_' ? *at : '-';
     }
@@ -58,7 +64,15 @@ const char *findings_save_seed(struct generator *generator, uint64_t seed)
     return save(generator, generator_json(generator, recipe), "scenario", seed);
 }
 
-/* The settings in which a recipe differs from the simplest one. The tape shows the faults. */
+/* The tape shows the faults, and budgets and lists of names only say how a run is judged. */
+static bool is_telling(const struct setting *setting)
+{
+    return setting->place != SETTING_VARIABLE && setting->type != FIELD_TYPE_NAMES &&
+           strncmp(setting->path, "budgets.", strlen("budgets.")) != 0 &&
+           strncmp(setting->path, "faults.cap", strlen("faults.cap")) != 0;
+}
+
+/* The user's settings, and those in which a recipe differs from the simplest one. */
 static const char *describe(struct generator *generator, const struct pick *recipe)
 {
     struct text_pool *texts = &generator->session->texts;
@@ -71,10 +85,11 @@ static const char *describe(struct generator *generator, const struct pick *reci
         const char *text = setting_format(texts, setting, &values[i]);
         const bool is_next = setting->place == SETTING_NEXT_OPTION;
         const char *usual = setting_format(texts, setting, is_next ? &values[i - 1] : &plain[i]);
-        if (setting->place != SETTING_VARIABLE && setting->type != FIELD_TYPE_NAMES &&
-            strncmp(setting->path, "budgets.", strlen("budgets.")) != 0 &&
-            strncmp(setting->path, "faults.cap", strlen("faults.cap")) != 0 &&
-            (values[i].given || is_next) && strcmp(text, usual) != 0) {
+        if (setting->is_from_user) {
+            text = setting_format(texts, setting, &setting->initial);
+        }
+        if (setting->is_from_user ||
+            (is_telling(setting) && (values[i].given || is_next) && strcmp(text, usual) != 0)) {
             words = text_format(texts,
                                 "%s, %s=%.*s%s",
                                 words,
@@ -137,6 +152,8 @@ static enum status collect_one(struct generator *generator,
         violation->run_or_null = NULL;
         violation->deviations_found = minimal.deviations_found;
         violation->settings_or_null = describe(generator, minimal.recipe);
+        violation->notes =
+            conditions_notes(&generator->rules, minimal.recipe, &violation->note_count);
     }
     return status;
 }

@@ -6,8 +6,11 @@
 #define CHECKPOINT_FAULTS "checkpoint_aborted,notice_lost,notice_late"
 
 const struct wiring_rule general_rules_first[] = {
-    {.set =
-         "$plan=absorb*2|recover*3|exhaust*3 $bad=no*2|yes $tuned=no|yes*7 profile=-|observed*2"},
+    {.set = "$plan=absorb*2|recover*3|exhaust*3 $bad=no*2|yes $tuned=no|yes*7"},
+    {.scope = "known-behaviour",
+     .condition = "services do only what is documented or has been observed",
+     .set = "profile=-|observed*2",
+     .without = "profile=adversary"},
 
     /* Workload. */
     {.set = "workload.records=1..12*10|8..40*12|40..400 workload.seed=-|2..1000*15 "
@@ -44,10 +47,10 @@ const struct wiring_rule general_rules_first[] = {
     {.set = "faults.kinds=order,latency,service,reading," REQUEST_FAULTS "," CHECKPOINT_FAULTS
             " faults.cap_total=1..4|4..12 faults.caps.latency=16 faults.random_start=false|true "
             "engine.downtimes=short,request engine.restart.after_declared_stop=false "
-            "excuses=final_stop budgets.choices=60000"},
+            "budgets.choices=60000"},
     {.when = "workload.records>40", .set = "faults.random_start=false|true*5"},
     {.when = "$plan=absorb",
-     .set = "faults.cap_total=1..4 faults.outage_calls=-|2..4 absorbs=" REQUEST_FAULTS
+     .set = "faults.cap_total=1..4 faults.outage_calls=-|2..4 absorbs+=" REQUEST_FAULTS
             ",UNAVAILABLE,DEADLINE_EXCEEDED"},
     /* Without a deadline of its own, a lost request outlasts the checkpoint timeout. */
     {.when = "$plan=absorb has=request_timeout workload.records<13",
@@ -60,6 +63,7 @@ const struct wiring_rule general_rules_first[] = {
             "engine.clock_offset=-*3|1s..1m engine.clock_jump=-*5|1s..1m "
             "engine.restart.delay=-*3|1ms..5s engine.detection=-*5|1ms..5s "
             "engine.savepoint.at=-*9|middle|first|last $redeploy=no*4|yes $regions=no*9|yes"},
+    {.when = "engine.zombies=true", .set = "engine.zombie_input=-|true"},
     {.when = "engine.savepoint.at!=never", .set = "engine.savepoint.kind=-|stop*3"},
     {.when = "$plan=exhaust",
      .set = "faults.outage_calls=2..12*3|12..64 faults.terminal_errors=-|true"},
@@ -67,20 +71,34 @@ const struct wiring_rule general_rules_first[] = {
     /* A crash would replay the records that a give-up path has just lost. */
     {.when = "$plan=exhaust", .set = "faults.kinds-=crash,zombie,pause|pause"},
 
-    /* Which of a plugin's options are hard limits is not known. */
-    {.when = "origin=plugin $tuned=yes", .set = "stop_reasons+=capacity"},
-    {.when = "origin=plugin workload.records>16", .set = "stop_reasons+=capacity"},
-
     {.scope = "restarts",
      .condition = "the job is restarted as often as faults require",
-     .set = "engine.restart.attempts=500 engine.restart.strategy=fixed_delay*7|exponential"},
+     .set = "engine.restart.attempts=500 engine.restart.strategy=fixed_delay*7|exponential",
+     .without = "engine.restart.attempts=1..3"},
+    {.scope = "checkpointing",
+     .condition = "checkpointing is on",
+     .set = "engine.checkpoint.enabled=-",
+     .without = "engine.checkpoint.enabled=false"},
     {.scope = "latest-state",
      .condition =
-         "the job restores its latest checkpoint or savepoint, and the source can replay from it"},
+         "the job restores its latest checkpoint or savepoint, and the source can replay from it",
+     .set = "engine.older_restores=- engine.stateless_restores=- engine.allow_non_restored=- "
+            "engine.source.keeps=- engine.source.retention=- engine.source.renumbers=-",
+     .without = "engine.older_restores=true engine.checkpoint.retained=3"},
+    {.scope = "timely-requests",
+     .condition = "no request takes effect after its deadline",
+     .set = "link.late_effect_max=-",
+     .without = "link.late_effect_max=3s..12s*2|12s..2m option.request_timeout=2s"},
+    {.scope = "stable-serializer",
+     .condition = "the serializer gives the same result when a record is replayed",
+     .when = "$plan!=absorb",
+     .set = "workload.poison.serializer_again=-",
+     .without = "workload.poison.serializer_again=1/3"},
     {.scope = "split-state",
      .condition = "each piece of writer state is restored to one subtask, as in Flink's Sink API",
      .when = "committer!=none",
-     .set = "engine.pieces_to_all=false"},
+     .set = "engine.pieces_to_all=false",
+     .without = "engine.pieces_to_all=true"},
     {.scope = "savepoint-resumed",
      .condition = "a job that fails during stop-with-savepoint is resumed from that savepoint",
      .when = "committer!=none engine.savepoint.kind=stop",
@@ -88,7 +106,8 @@ const struct wiring_rule general_rules_first[] = {
     {.scope = "exactly-once-barriers",
      .condition = "checkpoints run in EXACTLY_ONCE mode",
      .when = "guarantee=exactly-once",
-     .set = "engine.barriers=exactly_once*7|unaligned"},
+     .set = "engine.barriers=exactly_once*7|unaligned",
+     .without = "engine.barriers=at_least_once"},
     {.when = "guarantee=at-least-once", .set = "engine.barriers=-*7|unaligned|at_least_once"},
     {0},
 };
@@ -98,27 +117,41 @@ const struct wiring_rule general_rules_last[] = {
     {.when = "$bad=yes sink.destination=by_split", .set = "workload.poison.resolver=-*11|1/9"},
     /* Under this policy the first poison record ends the run, so it should be rare and late. */
     {.when = "$bad=yes policy=fail", .set = "workload.poison.serializer=-*7|1/9"},
+    {.scope = "bad-records",
+     .condition = "a record that cannot be written stops the job under the policy fail, and one "
+                  "whose resolver fails does so under any policy",
+     .when = "$bad=yes"},
+    {.scope = "stopped-job",
+     .condition =
+         "after an allowed stop, records that are still in a checkpoint do not count as lost",
+     .set = "excuses=final_stop"},
     /* A plugin need not use the failure policy, and stopping loses nothing. */
     {.scope = "serializable",
-     .condition = "records can be serialized; one that cannot may stop the job under any policy",
+     .condition = "a record that cannot be serialized may stop the job under any policy",
      .when = "origin=plugin workload.poison.serializer>0",
      .set = "stop_reasons+=serializer"},
     {.when = "engine.checkpoint.enabled=false", .set = "engine.bounded=- engine.savepoint.at=-"},
     {.set = "budgets.arena_bytes=268435456"},
     {.when = "$plan=absorb", .set = "oracles+=no-needless-restart"},
 
+    {.when = "$redeploy=yes", .set = "engine.next_sink.type=@sink.type"},
     /* These two oracles know the limits of the first deployment only. */
-    {.when = "$redeploy=yes",
-     .set = "engine.next_sink.type=@sink.type oracles-=bounded-concurrency,retry-budget"},
+    {.scope = "redeployed-limits",
+     .condition =
+         "concurrency and retry limits are not judged in a run that may redeploy with others",
+     .when = "$redeploy=yes",
+     .set = "oracles-=bounded-concurrency,retry-budget"},
     {.when = "$regions=yes $redeploy=no committer!=global engine.runtime=streaming "
              "engine.routing=forward engine.sources=@engine.subtasks engine.savepoint.at=never "
              "engine.older_restores=false engine.pieces_to_all=false",
      /* The other regions keep running, and days of their timers would use up the events. */
-     .set = "engine.restart.region=subtask engine.rescale_to=- engine.downtimes=short,request"},
+     .set = "engine.restart.region=subtask engine.rescale_to==- engine.downtimes=short,request"},
     /* A sink that hardly retries would use up all restarts within one window of a rate limit. */
     {.when = "$plan=exhaust engine.restart.delay<100ms", .set = "engine.restart.delay=100ms"},
     /* When faults end, each region may still wait for a lost request, and restart over it. */
-    {.when = "engine.restart.region=subtask budgets.restarts_after_heal<@engine.subtasks",
+    {.scope = "region-restarts",
+     .condition = "with region failover, each region may restart once more after faults have ended",
+     .when = "engine.restart.region=subtask budgets.restarts_after_heal<@engine.subtasks",
      .set = "budgets.restarts_after_heal=@engine.subtasks"},
     /* Each call of an outage may cost a restart, and they must not run out. */
     {.when = "faults.outage_calls>24", .set = "faults.caps.outage=4"},

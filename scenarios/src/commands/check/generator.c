@@ -15,6 +15,7 @@
 #include <string.h>
 
 #define DRAWS_MAX       64u         /* for a scenario that the sink accepts */
+#define FOCUS_DRAWS_MAX 2048u       /* for one that is outside a condition */
 #define ARENA_HEADROOM  (64u << 20) /* the same for all scenarios, which share one arena */
 #define GENERATED_BYTES 400u        /* the largest ordinary record of the general rules */
 
@@ -47,14 +48,14 @@ static bool accepts(const struct job_config *job,
 
 static bool is_in_scope(const struct ruleset *rules, struct scenario_fault *fault)
 {
-    for (const struct rule *rule = rules->first; rule != NULL; rule = rule->next) {
-        if (rule->overridden && !rule->waived) {
-            (void)snprintf(
-                fault->message, sizeof fault->message, "outside the scope %s", rule->scope_or_null);
-            return false;
-        }
+    const struct rule *broken = conditions_broken_rule(rules);
+    if (broken != NULL) {
+        (void)snprintf(fault->message,
+                       sizeof fault->message,
+                       "no scenario goes with this value of %s",
+                       broken->contradicted_by_or_null->path);
     }
-    return true;
+    return broken == NULL;
 }
 
 static struct scenario *build(struct generator *generator,
@@ -96,6 +97,21 @@ struct scenario *generator_build(struct generator *generator,
     return build(generator, recipe, true, fault);
 }
 
+/* False if the recipe should be outside a condition and none was found. */
+static bool draw_recipe(struct generator *generator, uint64_t key, struct pick *recipe)
+{
+    struct ruleset *rules = &generator->rules;
+    for (uint32_t draw = 0; draw < FOCUS_DRAWS_MAX; draw++) {
+        ruleset_draw(rules, key + draw, recipe);
+        if (generator->focus_or_null == NULL ||
+            (conditions_left(rules, recipe) & condition_bit(rules, generator->focus_or_null)) !=
+                0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Each refusal takes more picks from the simplest recipe, and the last draw takes them all. So a sink
  * that accepts few combinations still gets varied scenarios. */
 static struct scenario *
@@ -105,7 +121,7 @@ derive(struct generator *generator, uint64_t seed, struct pick *recipe, bool kee
     struct scenario *scenario = NULL;
     for (uint32_t draw = 0; draw <= DRAWS_MAX && scenario == NULL; draw++) {
         const uint64_t key = digest_fold(digest_mix(seed / GENERATOR_SEEDS_PER_SCENARIO), draw);
-        ruleset_draw(&generator->rules, key, recipe);
+        (void)draw_recipe(generator, key, recipe);
         for (uint32_t i = 0; draw > 0 && i < generator->rules.pick_count; i++) {
             if (digest_mix(key + i) % DRAWS_MAX < draw) {
                 recipe[i] = generator->simplest_recipe[i];
@@ -129,18 +145,87 @@ static void destroy_if_any(struct scenario *scenario_or_null)
     }
 }
 
+static uint64_t oracles_that_judge(const struct run_config *config)
+{
+    uint64_t judged = 0;
+    for (uint32_t i = 0; i < config->oracle_count; i++) {
+        size_t k = 0;
+        while (oracle_types[k] != config->oracles[i]) {
+            k++;
+        }
+        const bool judges =
+            oracle_not_judged(oracle_types[k], &config->facts, config->job.log) == NULL;
+        judged |= (uint64_t)judges << k;
+    }
+    return judged;
+}
+
+/* The rules must still be in the state that the recipe left them in. */
+static void
+note_conditions(struct ruleset *rules, const struct pick *recipe, struct generated *made)
+{
+    bool may_have_left = false;
+    for (const struct rule *rule = rules->first; rule != NULL; rule = rule->next) {
+        if (!rule->applied || rule->condition_or_null == NULL) {
+            continue;
+        }
+        const condition_set bit = condition_bit(rules, rule->condition_or_null);
+        may_have_left = may_have_left || rule->lifted || rule->contradicted_by_or_null != NULL;
+        made->applied |= rule->lifted ? 0 : bit;
+        for (uint32_t reason = 0; reason < SINK_REASON_COUNT && !rule->lifted; reason++) {
+            made->allowing[reason] |= (rule->stop_reasons >> reason & 1) != 0 ? bit : 0;
+        }
+    }
+    made->left = may_have_left ? conditions_left(rules, recipe) : 0;
+}
+
+static void forget_current(struct generator *generator)
+{
+    destroy_if_any(generator->current.scenario_or_null);
+    generator->current = (struct generated){0};
+}
+
 const struct scenario *generator_scenario_of(void *context, uint64_t seed)
 {
     struct generator *generator = context;
+    struct generated *current = &generator->current;
     const uint64_t group = seed / GENERATOR_SEEDS_PER_SCENARIO;
-    if (generator->current_or_null == NULL || generator->current_group != group) {
+    if (current->scenario_or_null == NULL || current->group != group) {
         struct pick *recipe = memory_take(generator_recipe_size(generator));
-        destroy_if_any(generator->current_or_null);
-        generator->current_or_null = derive(generator, seed, recipe, false);
-        generator->current_group = group;
+        forget_current(generator);
+        current->scenario_or_null = derive(generator, seed, recipe, false);
+        current->group = group;
+        current->judged = oracles_that_judge(&current->scenario_or_null->config);
+        note_conditions(&generator->rules, recipe, current);
         free(recipe);
     }
-    return generator->current_or_null;
+    return current->scenario_or_null;
+}
+
+bool generator_lifts_each(const struct generator *generator)
+{
+    const char *without = generator->session->options->without;
+    return without != NULL && strcmp(without, "each") == 0;
+}
+
+bool generator_focus(struct generator *generator, struct condition *condition)
+{
+    struct pick *recipe = memory_take(generator_recipe_size(generator));
+    forget_current(generator);
+    condition->is_lifted = true;
+    generator->focus_or_null = condition;
+    const bool can_leave = draw_recipe(generator, 0, recipe);
+    free(recipe);
+    return can_leave;
+}
+
+void generator_unfocus(struct generator *generator)
+{
+    forget_current(generator);
+    if (generator->focus_or_null != NULL) {
+        generator->focus_or_null->is_lifted = false;
+        generator->focus_or_null = NULL;
+    }
 }
 
 /* --- opening ----------------------------------------------------------------------------------- */
@@ -152,7 +237,7 @@ static void add_rule(struct generator *generator, const char *set)
 
 static void add_default_oracles(struct generator *generator)
 {
-    const char *set = "oracles=";
+    const char *set = "oracles+=";
     for (size_t i = 0; i < oracle_type_count; i++) {
         if (scenario_is_judged_by(generator->settings.sink, oracle_types[i]->name)) {
             set = text_format(&generator->session->texts, "%s%s,", set, oracle_types[i]->name);
@@ -174,6 +259,7 @@ static void add_rules(struct generator *generator, const struct wiring *wiring)
         pins_add_pace(&generator->rules);
         option_rules_add(&generator->rules,
                          has_file ? 2 * generator->records.bytes_max : GENERATED_BYTES);
+        ruleset_add_table(&generator->rules, wiring->shared_rules);
         ruleset_add_table(&generator->rules, wiring->rules);
         option_rules_add_budget(&generator->rules);
         ruleset_add_table(&generator->rules, general_rules_last);
@@ -182,11 +268,36 @@ static void add_rules(struct generator *generator, const struct wiring *wiring)
         user_records_add_rules(&generator->records, &generator->rules);
     }
     if (without != NULL) {
-        add_rule(generator, text_format(&generator->session->texts, "oracles-=%s", without));
+        struct text_pool *texts = &generator->session->texts;
+        ruleset_add(
+            &generator->rules,
+            &(struct wiring_rule){.scope = "without-oracle",
+                                  .condition = text_format(texts, "%s is switched off", without),
+                                  .set = text_format(texts, "oracles-=%s", without)});
+    }
+    ruleset_finish(&generator->rules);
+}
+
+/* Move each pick to its simplest value, if the scenario stays valid. */
+static void simplify(struct generator *generator, struct pick *recipe)
+{
+    struct scenario_fault fault;
+    for (uint32_t i = 0; i < generator->rules.pick_count; i++) {
+        const struct pick before = recipe[i];
+        recipe[i] = (struct pick){0};
+        struct scenario *scenario = before.alternative == 0 && before.steps == 0
+                                        ? NULL
+                                        : generator_build(generator, recipe, &fault);
+        if (scenario == NULL) {
+            recipe[i] = before;
+        } else {
+            scenario_destroy(generator->simplest);
+            generator->simplest = scenario;
+        }
     }
 }
 
-/* The recipe of all zeros, or else any that the sink accepts. */
+/* The recipe of all zeros, or else one close to it that the sink accepts. */
 static enum status find_simplest(struct generator *generator)
 {
     struct scenario_fault first;
@@ -194,11 +305,6 @@ static enum status find_simplest(struct generator *generator)
     struct pick *recipe =
         text_memory(&generator->session->texts, 1, generator_recipe_size(generator));
     generator->simplest_recipe = recipe;
-    /* What even the simplest scenario breaks, the user has asked for. */
-    (void)ruleset_apply(&generator->rules, recipe, &generator->session->texts);
-    for (struct rule *rule = generator->rules.first; rule != NULL; rule = rule->next) {
-        rule->waived = rule->overridden;
-    }
     generator->simplest = generator_build(generator, recipe, &first);
     for (uint32_t seed = 0; seed < 16 * DRAWS_MAX && generator->simplest == NULL; seed++) {
         ruleset_draw(&generator->rules, seed, recipe);
@@ -208,6 +314,7 @@ static enum status find_simplest(struct generator *generator)
         complain("%s (options are given with --set OPTION=VALUE)", first.message);
         return STATUS_USAGE;
     }
+    simplify(generator, recipe);
     return STATUS_OK;
 }
 
@@ -233,16 +340,21 @@ generator_open(struct generator *generator, struct session *session, const struc
     }
     add_rules(generator, wiring);
     if (generator->rules.error != NULL) {
-        complain(
-            "check: the rules for %s have an invalid term: %s", sink->name, generator->rules.error);
+        complain("check: invalid rule for %s: %s", sink->name, generator->rules.error);
         return STATUS_INTERNAL;
     }
+    const char *without = session->options->without;
+    if (without != NULL && !generator_lifts_each(generator) &&
+        !conditions_lift(&generator->rules, without)) {
+        return STATUS_USAGE;
+    }
+    generator->remarks = conditions_weigh_pins(&generator->rules);
     return find_simplest(generator);
 }
 
 void generator_close(struct generator *generator)
 {
     destroy_if_any(generator->simplest);
-    destroy_if_any(generator->current_or_null);
+    forget_current(generator);
     user_records_fini(&generator->records);
 }

@@ -3,11 +3,22 @@
 #ifndef SCENARIOS_SRC_COMMANDS_CHECK_GENERATOR_H
 #define SCENARIOS_SRC_COMMANDS_CHECK_GENERATOR_H
 
+#include "scenarios/src/commands/check/conditions.h"
 #include "scenarios/src/commands/check/user_records.h"
 #include "scenarios/src/run/session.h"
 
 /* Consecutive seeds share a scenario, because building one costs about as much as a run. */
 #define GENERATOR_SEEDS_PER_SCENARIO 4u
+
+/* A scenario, and what the rules did to it. */
+struct generated {
+    struct scenario *scenario_or_null;
+    uint64_t group; /* of seeds */
+    condition_set applied;
+    condition_set left;
+    condition_set allowing[SINK_REASON_COUNT]; /* a stop for each reason */
+    uint64_t judged;                           /* bit per index into oracle_types */
+};
 
 struct generator {
     struct session *session;
@@ -16,16 +27,24 @@ struct generator {
     struct ruleset rules;
     struct user_records records;
     struct scenario *simplest; /* that the sink accepts */
-    /* private */
     struct pick *simplest_recipe;
-    struct scenario *current_or_null;
-    uint64_t current_group;
+    const char *remarks;      /* lines on what the user's settings rule out */
+    struct generated current; /* of the last generator_scenario_of */
+    struct condition *focus_or_null;
 };
 
 /* STATUS_OK, or another status with a line on standard error. Call generator_close in any case. */
 MUST_USE enum status
 generator_open(struct generator *generator, struct session *session, const struct sink_type *sink);
 void generator_close(struct generator *generator);
+
+/* Whether the user asked for --without each. */
+bool generator_lifts_each(const struct generator *generator);
+
+/* Lift a condition, and from now on derive only scenarios that are outside it. False if the rules
+ * give none. Call generator_unfocus in any case. */
+MUST_USE bool generator_focus(struct generator *generator, struct condition *condition);
+void generator_unfocus(struct generator *generator);
 
 /* Bytes of a recipe. */
 size_t generator_recipe_size(const struct generator *generator);

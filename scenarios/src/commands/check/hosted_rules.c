@@ -11,7 +11,7 @@
 static const struct wiring_rule first_rules[] = {
     /* recover: crashes, and a few failed requests. requests: only those, so that no replay hides what
      * they lost. large: rows that fill a client's batches between two checkpoints. */
-    {.set = "$plan=recover*13|requests*6|large profile=-|observed*2 oracles+=scope"},
+    {.set = "$plan=recover*13|requests*6|large oracles+=scope"},
 
     /* Workload and topology. */
     {.set = "workload.records=1..8*2|6..24*7|24..60 workload.padding_bytes=-*5|200..20000 "
@@ -50,17 +50,30 @@ static const struct wiring_rule first_rules[] = {
      .condition =
          "the job is restarted as often as faults require, and up to three times after they end",
      .set = "engine.restart.attempts=12 engine.restart.strategy=fixed_delay "
-            "budgets.restarts_after_heal=3"},
+            "budgets.restarts_after_heal=3",
+     .without = "engine.restart.attempts=1..3"},
     {.scope = "latest-state",
      .condition =
-         "the job restores its latest checkpoint or savepoint, and the source can replay from it"},
+         "the job restores its latest checkpoint or savepoint, and the source can replay from it",
+     .set = "engine.older_restores=- engine.stateless_restores=- engine.source.keeps=-",
+     .without = "engine.older_restores=true engine.checkpoint.retained=3"},
+    {.scope = "timely-requests",
+     .condition = "no request takes effect after its deadline",
+     .set = "link.late_effect_max=-",
+     .without = "link.late_effect_max=1m..20m"},
+    {.scope = "known-behaviour",
+     .condition = "services do only what is documented or has been observed",
+     .set = "profile=-|observed*2",
+     .without = "profile=adversary"},
     {.scope = "savepoint-resumed",
      .condition = "a job that fails during stop-with-savepoint is resumed from that savepoint",
      .when = "committer!=none engine.savepoint.kind=stop",
      .set = "engine.savepoint.always_resumed=true"},
     {.scope = "exactly-once-barriers",
      .condition = "checkpoints run in EXACTLY_ONCE mode",
-     .when = "guarantee=exactly-once"},
+     .when = "guarantee=exactly-once",
+     .set = "engine.barriers=exactly_once*9|unaligned",
+     .without = "engine.barriers=at_least_once"},
     {.when = "guarantee=at-least-once", .set = "engine.barriers=-*7|unaligned|at_least_once"},
     {.scope = "valid-rows",
      .condition = "every row has a key of its own, and the sink and the service accept it"},
@@ -73,7 +86,7 @@ static const struct wiring_rule first_rules[] = {
 static const struct wiring_rule last_rules[] = {
     {.when = "engine.zombies=true", .set = "engine.zombie_input=true"},
     {.when = "engine.runtime=batch",
-     .set = "engine.checkpoint.enabled=false engine.savepoint.at=- engine.rescale_to=- "
+     .set = "engine.checkpoint.enabled==false engine.savepoint.at==- engine.rescale_to==- "
             "engine.barriers=- $redeploy=no"},
     {.when = "$redeploy=yes", .set = "engine.next_sink.type=@sink.type"},
     {0},

@@ -129,10 +129,10 @@ void option_rules_add_budget(struct ruleset *rules)
 {
     struct text_pool *texts = rules->settings->texts;
     const struct sink_type *sink = rules->settings->sink;
-    /* A sink without such an option does not say that it retries. */
-    ruleset_add(rules,
-                &(struct wiring_rule){.when = "$plan=absorb budgets.attempts=0",
-                                      .set = "$budget=unknown budgets.attempts=1"});
+    bool has_budget = false;
+    ruleset_add(
+        rules,
+        &(struct wiring_rule){.when = "$plan=absorb budgets.attempts=0", .set = "$budget=unknown"});
     for (uint32_t i = 0; i < sink->option_count; i++) {
         const char *key = sink->options[i].key;
         const char *set = text_format(texts, "$budget=found budgets.attempts=@option.%s", key);
@@ -141,6 +141,15 @@ void option_rules_add_budget(struct ruleset *rules)
         if (is_retry_budget(&sink->options[i])) {
             ruleset_add(rules, &(struct wiring_rule){.when = "$budget=unknown", .set = set});
             ruleset_add(rules, &(struct wiring_rule){.when = is_smaller, .set = set});
+            has_budget = true;
         }
+    }
+    if (!has_budget) {
+        ruleset_add(rules,
+                    &(struct wiring_rule){.scope = "restart-on-error",
+                                          .condition = "any failed request may cost a restart",
+                                          .when = "$budget=unknown",
+                                          .set = "budgets.attempts=1",
+                                          .without = "budgets.attempts=2"});
     }
 }

@@ -57,6 +57,8 @@ add(struct settings *settings, enum setting_place place, const char *path, struc
         const bool has_text = !setting_is_list(setting) && field.fallback_text != NULL;
         setting->initial.text = has_text ? field.fallback_text : "";
     }
+    setting->fallback = setting->initial;
+    setting->names_or_null = field.type == FIELD_TYPE_ENUM ? field.names : NULL;
     return setting;
 }
 
@@ -116,19 +118,22 @@ static const struct model_type *add_model(struct settings *settings,
     return model;
 }
 
-static void add_trait(struct settings *settings, const char *path, const char *list)
+static struct setting *add_trait(struct settings *settings, const char *path, const char *list)
 {
-    add(settings, SETTING_TRAIT, path, (struct field){.type = FIELD_TYPE_NAMES})->initial =
-        (struct setting_value){.text = list, .given = true};
+    struct setting *trait =
+        add(settings, SETTING_TRAIT, path, (struct field){.type = FIELD_TYPE_NAMES});
+    trait->initial = (struct setting_value){.text = list, .given = true};
+    return trait;
 }
 
 void settings_init(struct settings *settings, struct text_pool *texts, const struct sink_type *sink)
 {
     static const char *const guarantees[] = {
-        "none", "at-least-once", "effectively-once", "exactly-once"};
-    static const char *const committers[] = {"none", "subtask", "global"};
-    CHECK(sink->guarantee < ARRAY_COUNT(guarantees));
-    CHECK(sink->committer_kind < ARRAY_COUNT(committers));
+        "none", "at-least-once", "effectively-once", "exactly-once", NULL};
+    static const char *const committers[] = {"none", "subtask", "global", NULL};
+    static const char *const origins[] = {"plugin", "built-in", NULL};
+    CHECK(sink->guarantee < ARRAY_COUNT(guarantees) - 1);
+    CHECK(sink->committer_kind < ARRAY_COUNT(committers) - 1);
     *settings = (struct settings){
         .texts = texts,
         .sink = sink,
@@ -150,9 +155,9 @@ void settings_init(struct settings *settings, struct text_pool *texts, const str
         calls = text_format(texts, "%s,%s", model->name, calls);
     }
     add_trait(settings, "sink.type", sink->name);
-    add_trait(settings, "guarantee", guarantees[sink->guarantee]);
-    add_trait(settings, "committer", committers[sink->committer_kind]);
-    add_trait(settings, "origin", settings->is_built_in ? "built-in" : "plugin");
+    add_trait(settings, "guarantee", guarantees[sink->guarantee])->names_or_null = guarantees;
+    add_trait(settings, "committer", committers[sink->committer_kind])->names_or_null = committers;
+    add_trait(settings, "origin", origins[settings->is_built_in])->names_or_null = origins;
     add_trait(settings, "has", keys);
     add_trait(settings, "calls", calls);
 }
@@ -290,7 +295,9 @@ const char *settings_pin(struct settings *settings, const char *assignment)
     if (!setting_parse(setting, text, &setting->initial)) {
         return allowed_text(setting);
     }
-    setting->pinned = true;
+    /* A stop that the user allows comes on top of those that the rules allow. */
+    setting->pinned = strcmp(setting->path, "stop_reasons") != 0;
+    setting->is_from_user = true;
     if (setting->place == SETTING_OPTION) {
         setting[1].initial = setting->initial;
         setting[1].pinned = true;

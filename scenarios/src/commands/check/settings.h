@@ -28,10 +28,13 @@ struct setting {
     const char *path;
     const char *json_path; /* from the root of the scenario, or of its model */
     enum setting_place place;
-    uint8_t type;   /* enum field_type */
-    uint32_t model; /* of a model option: index into models */
-    struct setting_value initial;
-    bool pinned; /* rules leave the initial value */
+    uint8_t type;                     /* enum field_type */
+    uint32_t model;                   /* of a model option: index into models */
+    const char *const *names_or_null; /* of an enum */
+    struct setting_value fallback;    /* the default */
+    struct setting_value initial;     /* the default, or the user's value */
+    bool pinned;                      /* rules leave the initial value */
+    bool is_from_user;                /* pinned, or a list to which rules still add */
 };
 
 struct settings {

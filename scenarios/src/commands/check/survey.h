@@ -1,15 +1,30 @@
-/* What a verdict of `check` covers: the guarantee, its scope, the records and the oracles. */
+/* What a check assumed and what it judged: the conditions of the guarantee, and in how many runs each
+ * condition and each oracle applied. */
 #ifndef SCENARIOS_SRC_COMMANDS_CHECK_SURVEY_H
 #define SCENARIOS_SRC_COMMANDS_CHECK_SURVEY_H
 
 #include "reports/records.h"
 #include "scenarios/src/commands/check/generator.h"
+#include "scenarios/src/run/sweep/summary.h"
+
+#include <stdio.h>
 
 void survey_print_scope(const struct generator *generator, FILE *file);
 
-/* Fill in the oracles that judged the scenarios of the first of these seeds. */
-void survey_oracles(struct generator *generator, struct seed_range seeds, struct report_run *run);
+/* The `tally` of a sweep whose context is the generator. */
+void survey_tally(void *context, const struct result *result, uint64_t *tallies);
 
-void survey_print_judged(const struct report_run *run, FILE *file);
+/* Runs of a sweep that were outside a condition. */
+uint64_t survey_runs_outside(const struct summary *summary, uint32_t condition_index);
+
+/* Fill the conditions and oracles of a record from the tallies. */
+void survey_fill(struct generator *generator,
+                 const struct summary *summary,
+                 struct report_run *run);
+
+void survey_print_counts(const struct generator *generator,
+                         const struct summary *summary,
+                         const struct report_run *run,
+                         FILE *file);
 
 #endif

@@ -73,6 +73,9 @@ const char *inputs_of(struct session *session, const struct scenario *scenario)
     for (size_t i = 0; i < options->set_count; i++) {
         settings += digest_bytes(bytes_of_text(options->sets[i]));
     }
+    if (options->without != NULL) {
+        settings = digest_fold(settings, digest_bytes(bytes_of_text(options->without)));
+    }
     const uint64_t records =
         digest_fold(records_digest(config->job.log), inputs_file_digest(options->records));
     uint64_t oracles = 0;

@@ -214,6 +214,9 @@ void summary_join(struct summary *summary, const struct summary *later)
     for (uint32_t kind = 0; kind < FAULT_KIND_COUNT; kind++) {
         summary->kind_runs[kind] += later->kind_runs[kind];
     }
+    for (uint32_t i = 0; i < SUMMARY_TALLY_MAX; i++) {
+        summary->tallies[i] += later->tallies[i];
+    }
     behaviour_join(&summary->behaviour, &later->behaviour);
     copy_message(summary->limit, later->limit);
     copy_message(summary->refusal, later->refusal);

@@ -19,6 +19,7 @@
 
 #define SUMMARY_FINDING_MAX 64
 #define SUMMARY_MARK_MAX    128
+#define SUMMARY_TALLY_MAX   256
 
 /* Below so many counted runs a sweep is a spot check: it asks for no kinds, crashes or marks. */
 #define SPOT_CHECK_BELOW 500
@@ -56,7 +57,8 @@ struct summary {
     uint64_t crash_points_hit;
     uint64_t crash_points_seen;
     uint64_t kind_runs[FAULT_KIND_COUNT];
-    struct behaviour behaviour; /* of counted runs */
+    uint64_t tallies[SUMMARY_TALLY_MAX]; /* whatever the caller of a sweep counts */
+    struct behaviour behaviour;          /* of counted runs */
     uint64_t limit_seed;
     char limit[ORACLE_MESSAGE_SIZE];
     char refusal[ORACLE_MESSAGE_SIZE];

@@ -79,6 +79,9 @@ static bool work(void *context, void *state, void *memory, uint64_t item)
     const struct result *result = reproducer_run(reproducer, &request);
     const uint64_t broken = summary_add(&slot->summary, seed, result);
     note_schedule(&slot->summary, reproducer_pct(reproducer));
+    if (options->tally != NULL) {
+        options->tally(options->context, result, slot->summary.tallies);
+    }
     slot->last_digest = result->digest;
     slot->alignment = result->alignment;
     return (broken & options->stop_oracles) == 0 && !interrupt_is_pending();

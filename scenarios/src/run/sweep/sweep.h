@@ -11,6 +11,8 @@ struct sweep_options {
     /* Gives each seed a scenario of its own, valid until the next call; `scenario` then only sizes
      * the memory of a run. NULL: all seeds run `scenario`. */
     const struct scenario *(*scenario_of)(void *context, uint64_t seed);
+    /* Called after each run, to add to the summary's tallies; or NULL. */
+    void (*tally)(void *context, const struct result *result, uint64_t *tallies);
     void *context;
     struct seed_range seeds;
     struct shard shard;

@@ -107,7 +107,8 @@ enum wiring_version {
 struct wiring {
     const struct port_service *service;
     const struct wiring_print *print; /* for traces and reports; NULL: from the field tables */
-    const struct wiring_rule *rules;  /* for `check`; NULL: the general rules alone */
+    const struct wiring_rule *shared_rules; /* of several services, before `rules`; may be NULL */
+    const struct wiring_rule *rules;        /* for `check`; NULL: the general rules alone */
     /* Write the request payload for a record, in canonical bytes. */
     void (*serialize)(const struct wiring_input *input,
                       const struct source_record *record,

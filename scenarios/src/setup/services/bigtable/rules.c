@@ -7,12 +7,14 @@
 #define STABLE_TIMES "option.timestamp=record model.record_timestamps=distinct|micros"
 
 const struct wiring_rule bigtable_rules[] = {
-    {.set = "option.table=" TABLE " option.app_profile=single option.marker_family=marker "
+    {.set = "option.table=" TABLE
+            " option.app_profile=single option.marker_family=marker model.tables=@option.table "
+            "model.marker_family=@option.marker_family "
             "sink.destination=-*2|by_split model.existing_rows=-|other_columns "
             "model.max_versions=-*3|1 model.max_age=-*2|300d model.replication_lag=-*3|1m "
             "model.record_timestamps=-*4|equal oracles+=scope"},
     {.when = "sink.destination=by_split",
-     .set = "model.tables=" TABLE "{2}*3|" TABLE "{12} workload.splits=2..12"},
+     .set = "model.tables=@option.table{2}*3|@option.table{12} workload.splits=2..12"},
     {.when = "has=timestamp", .set = "model.record_timestamps=-*4|equal|some|none"},
     {.when = "option.truncate_timestamps=true", .set = "model.record_timestamps=-|micros|some"},
     {.when = "option.write_mode=aggregate",
@@ -44,8 +46,6 @@ const struct wiring_rule bigtable_rules[] = {
      .set = "workload.repeats=- workload.equal_payloads=- workload.empty=- oracles+=order-per-key"},
     {.scope = "one-record-per-row",
      .condition = "insert-if-absent gets one record for each row, and the row is empty",
-     .when = "has=empty_branch_policy"},
-    {.scope = "one-record-per-row",
      .when = "option.write_mode=insert_if_absent",
      .set = "workload.keys=unique|none workload.repeats=0/1 model.existing_rows=none "
             "oracles+=effectively-once,no-overwrite"},
@@ -59,36 +59,54 @@ const struct wiring_rule bigtable_rules[] = {
      .set = "model.table_state=-|missing|incomplete"},
     {.when = "has=max_consecutive_rejections",
      .set = "option.max_consecutive_rejections=0*7|1..9 next.max_consecutive_rejections=0"},
-    {.when = "option.max_consecutive_rejections>0 workload.poison.service>0",
+    {.scope = "rejection-limit",
+     .condition = "more rejected records in a row than max_consecutive_rejections stop the job",
+     .when = "option.max_consecutive_rejections>0 workload.poison.service>0",
      .set = "stop_reasons+=rejected"},
 
-    /* Sinks that send each request once, and restart after any failure. */
-    {.when = "has!=retry_max_attempts",
-     .set = "absorbs=notice_lost budgets.attempts=1 budgets.restarts_after_heal=12"},
+    /* Sinks that send each request once. */
+    {.scope = "restart-on-error",
+     .condition = "any failed request costs a restart",
+     .when = "has!=retry_max_attempts",
+     .set = "absorbs=notice_lost budgets.attempts=1 budgets.restarts_after_heal=12",
+     .without = "budgets.attempts=2"},
     {.when = "has!=retry_max_attempts faults.outage_calls>12", .set = "faults.outage_calls=12"},
     {.when = "has=operator_timeout", .set = "policy=fail option.operator_timeout=-|2s..10s"},
-    {.when = "option.empty_branch_policy=fail", .set = "stop_reasons+=service"},
+    {.scope = "empty-branch",
+     .condition =
+         "with empty_branch_policy=fail, a condition that selects no mutation stops the job",
+     .when = "option.empty_branch_policy=fail",
+     .set = "stop_reasons+=service"},
 
     /* Sinks that write markers. */
     {.scope = "stable-ids",
      .condition = "each record has an event ID of its own that a replay does not change",
      .when = "has=event_id",
-     .set = "option.event_id=position|extractor"},
+     .set = "option.event_id=position|extractor",
+     .without = "option.event_id=random|extractor sink.extractor=true"},
     {.scope = "stable-ids",
      .when = "option.event_id=extractor",
      .set = "sink.extractor=true workload.keys=unique workload.repeats=0/1"},
     {.scope = "markers-kept",
      .condition = "markers are in the row that they guard, nobody deletes them, and the app "
                   "profile stays on one cluster",
-     .when = "guarantee!=at-least-once"},
+     .when = "guarantee!=at-least-once",
+     .set = "model.interference=- option.marker_table=-",
+     .without = "model.interference=deletes_markers|deletes_row|repoints_profile"},
     {.when = "has=max_staged_entries",
      .set =
          "policy=fail option.max_staged_entries=-*7|1..20 option.max_staged_bytes=-*7|1000..8000"},
-    {.when = "option.max_staged_entries<@workload.records", .set = "stop_reasons+=capacity"},
-    {.when = "option.max_staged_bytes<1000000", .set = "stop_reasons+=capacity"},
+    {.scope = "staging-limit",
+     .condition =
+         "more than max_staged_entries or max_staged_bytes between two commits stops the job",
+     .when = "option.max_staged_entries<@workload.records",
+     .set = "stop_reasons+=capacity"},
+    {.scope = "staging-limit",
+     .when = "option.max_staged_bytes<1000000",
+     .set = "stop_reasons+=capacity"},
 
     /* Unusable tables and mutations, which these sinks promise to refuse by name. */
-    {.set = "$unusable=no"},
+
     {.when = OWN_STAGED, .set = "$unusable=no*15|gc|routing|families|mutations"},
     {.when = "sink.type=bigtable-bulk option.create_disposition=if_needed",
      .set = "$unusable=no*15|undeclared"},
@@ -97,9 +115,16 @@ const struct wiring_rule bigtable_rules[] = {
     {.when = "$unusable=routing", .set = "model.routing=multi_cluster|not_transactional"},
     {.when = "$unusable=families", .set = "model.table_state=incomplete"},
     {.when = "$unusable=undeclared", .set = "model.record_shape=undeclared_family"},
-    {.when = "$unusable=gc|routing|families|undeclared", .set = "stop_reasons+=config"},
+    {.scope = "unusable-table",
+     .condition = "a table or app profile that cannot support the sink's writes stops the job",
+     .when = "$unusable=gc|routing|families|undeclared",
+     .set = "stop_reasons+=config"},
     {.when = "$unusable=mutations", .set = "model.record_shape=delete_row|delete_markers"},
     {.when = "$unusable=empty", .set = "model.record_shape=empty"},
-    {.when = "$unusable=mutations|empty", .set = "policy=fail stop_reasons+=serializer"},
+    {.when = "$unusable=mutations|empty", .set = "policy==fail"},
+    {.scope = "unusable-mutations",
+     .condition = "a record without mutations, or one that would delete markers, stops the job",
+     .when = "$unusable=mutations|empty",
+     .set = "stop_reasons+=serializer"},
     {0},
 };

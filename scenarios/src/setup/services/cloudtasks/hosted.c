@@ -7,7 +7,9 @@ static const struct wiring_rule rules[] = {
      .condition = "a task is repeated only while the queue remembers its name",
      .when = "guarantee!=at-least-once",
      .set = "model.tombstone_reading=fixed_ttl model.tombstone_ttl=9d "
-            "engine.downtimes-=after_release"},
+            "engine.downtimes-=after_release",
+     .without = "model.tombstone_reading=fixed_ttl model.tombstone_ttl=1h "
+                "engine.downtimes+=after_release"},
     {.scope = "queue-kept", .condition = "the queue exists, and nobody purges or recreates it"},
     {0},
 };

@@ -3,7 +3,10 @@
 
 const struct wiring_rule generic_rules[] = {
     /* This target is also where dead letters go, so it cannot be both. */
-    {.when = "policy=dead_letter", .set = "policy=drop"},
+    {.scope = "no-dead-letters",
+     .condition = "the failure policy is not dead_letter",
+     .when = "policy=dead_letter",
+     .set = "policy=drop"},
     {.set = "sink.destination=-*2|by_split"},
     {.when = "committer!=none", .set = "oracles+=ownership"},
     {.when = "sink.type=generic-staged", .set = "oracles+=staged-silence"},
@@ -24,7 +27,8 @@ const struct wiring_rule table_rules[] = {
      .set = "model.unit_ttl=30d model.history_retention=60d"},
     /* Beyond that the job may stop, but it must not lose rows silently. */
     {.when = "$plan=recover", .set = "$expires=no*3|yes"},
-    {.when = "$expires=yes", .set = "model.unit_ttl=1s..20s stop_reasons+=expired"},
+    {.when = "$expires=yes", .set = "model.unit_ttl=1s..20s"},
+    {.scope = "unit-ttl", .when = "$expires=yes", .set = "stop_reasons+=expired"},
     {0},
 };
 
@@ -37,7 +41,8 @@ const struct wiring_rule keyed_rules[] = {
     {.scope = "unique-ids",
      .condition = "the id extractor gives each record an id of its own",
      .when = "has!=distinct_keys",
-     .set = "sink.extractor=true workload.keys=unique workload.repeats=0/1"},
+     .set = "sink.extractor=true workload.keys=unique workload.repeats=0/1",
+     .without = "sink.extractor=true"},
     {.when = "has=distinct_keys", .set = "oracles+=order-per-key"},
     {.scope = "ordered-batches",
      .condition = "order per key needs distinct_keys, or a store that applies a batch in order",
@@ -50,6 +55,7 @@ const struct wiring_rule keyed_rules[] = {
     {.scope = "id-window",
      .condition = "the store remembers an id until its last replay",
      .when = "guarantee!=at-least-once",
-     .set = "model.id_window=0"},
+     .set = "model.id_window=0",
+     .without = "model.id_window=1ms..2s"},
     {0},
 };

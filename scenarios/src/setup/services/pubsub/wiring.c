@@ -131,13 +131,14 @@ static const struct wiring_print print = {
 #define TOPIC "projects/p/topics/events"
 
 static const struct wiring_rule rules[] = {
-    {.set = "option.topic=" TOPIC " sink.destination=-|by_split oracles+=scope "
+    {.set = "option.topic=" TOPIC
+            " model.topic=@option.topic sink.destination=-|by_split oracles+=scope "
             "option.create_topic=-*4|false option.max_consecutive_rejections=0 "
             "option.batch_delay=-*2|0|5ms..2s*4|20m option.max_batch_bytes=-|60..4000 "
             "option.retry_total_timeout=- option.progress_timeout=- "
             "option.max_active_publishers=-|1..3 option.publisher_idle_timeout=-|100ms..3s"},
     {.when = "sink.destination=by_split",
-     .set = "model.topic=" TOPIC "{2}*2|" TOPIC "{7} workload.splits=2..8"},
+     .set = "model.topic=@option.topic{2}*2|@option.topic{7} workload.splits=2..8"},
     {.when = "policy=dead_letter", .set = "dead_letter_queue.type=-|pubsub*3"},
     {.when = "$plan=absorb",
      .set = "absorbs+=RESOURCE_EXHAUSTED,ABORTED,INTERNAL,UNKNOWN,CANCELLED"},
@@ -147,16 +148,25 @@ static const struct wiring_rule rules[] = {
     /* Missing topics. */
     {.when = "option.create_topic=true",
      .set = "model.topics_exist=-|false model.topics_deleted=-|true"},
-    {.when = "option.create_topic=false $plan!=absorb",
-     .set = "model.topics_deleted=-|true stop_reasons+=service"},
+    {.when = "option.create_topic=false $plan!=absorb", .set = "model.topics_deleted=-|true"},
+    {.scope = "missing-topic",
+     .condition = "without create_topic, a missing topic stops the job",
+     .when = "option.create_topic=false model.topics_deleted=true",
+     .set = "stop_reasons+=service"},
+    {.scope = "missing-topic",
+     .when = "option.create_topic=false model.topics_exist=false",
+     .set = "stop_reasons+=service"},
 
     /* Messages that the service rejects. */
     {.when = "$bad=yes", .set = "workload.poison.service=-|1/6*3|1/2*2 workload.oversize=-*7|1/5"},
     /* Each restart of a long outage isolates them again. */
     {.when = "$bad=yes $plan=exhaust", .set = "budgets.choices=100000"},
     {.when = "workload.oversize>0", .set = "model.max_request_bytes=3000"},
-    {.when = "$bad=yes $plan=exhaust",
-     .set = "option.max_consecutive_rejections=0*3|1..5 stop_reasons+=rejected"},
+    {.when = "$bad=yes $plan=exhaust", .set = "option.max_consecutive_rejections=0*3|1..5"},
+    {.scope = "rejection-limit",
+     .condition = "more rejected records in a row than max_consecutive_rejections stop the job",
+     .when = "$bad=yes option.max_consecutive_rejections>0",
+     .set = "stop_reasons+=rejected"},
 
     /* Ordering. Equal values cannot be told apart, so their order cannot be judged. */
     {.when = "option.enable_message_ordering=true",
@@ -165,9 +175,13 @@ static const struct wiring_rule rules[] = {
     {.scope = "order-per-topic",
      .condition =
          "order is kept per topic, key, subtask and attempt; retries and replays repeat messages",
-     .when = "option.enable_message_ordering=true sink.destination=fixed",
-     .set = "oracles+=order-per-key workload.repeats=0/1 workload.empty=0/1 "
-            "workload.equal_payloads=false"},
+     .when = "has=enable_message_ordering"},
+    {.when = "option.enable_message_ordering=true sink.destination=fixed",
+     .set = "oracles+=order-per-key workload.repeats==0/1 workload.empty==0/1 "
+            "workload.equal_payloads==false"},
+    {.scope = "known-behaviour",
+     .when = "option.enable_message_ordering=true",
+     .hazard = "PS-13: a failed publish may store other messages than a prefix of its batch"},
 
     /* A consumer that deduplicates by event id. */
     {.when = "option.event_id=source_position $bad=no",

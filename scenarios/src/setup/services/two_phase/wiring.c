@@ -120,37 +120,41 @@ static const struct wiring_print print = {.labels = labels, .effect = print_effe
 /* With $lossy=yes the target may lose a checkpointed transaction. The sink must then fail the job
  * instead of hiding the loss. With $overlap=yes restarts are quick and checkpoints slow, so that
  * a recovery meets the requests and pending transactions of other attempts. */
-/* clang-format off */
-#define TWO_PHASE_RULES                                                                            \
-    {.when = "committer!=none", .set = "oracles+=handle-safe"},                                    \
-    {.when = "committer!=none $plan=recover", .set = "$lossy=no*4|yes"},                           \
-    {.when = "$lossy=yes", .set = "stop_reasons+=expired option.skip_lost_transactions=false"},    \
-    {.when = "$lossy=yes", .set = "oracles-=at-least-once,exactly-once-write"},                    \
-    {.when = "$lossy=no workload.records<41", .set = "$overlap=no*2|yes"},                         \
-    {.when = "$overlap=yes",                                                                       \
-     .set = "faults.kinds=order,latency,service,request_lost,applied_later,crash,restore,zombie "  \
-            "faults.cap_total=12 faults.caps.crash=4 faults.caps.zombie=3 "                        \
-            "engine.zombies=true engine.chained=false engine.restart.delay=1ms..50ms "             \
-            "engine.detection=- engine.checkpoint.duration=500ms..3s"},                            \
-    {.scope = "no-abandoned-savepoint",                                                            \
-     .condition = "a savepoint is not restored after the job has fallen back to an earlier "       \
-                  "checkpoint, because that recovery aborts the savepoint's transactions",         \
-     .when = "committer!=none engine.savepoint.at!=never",                                         \
-     .set = "oracles-=handle-safe"}
-/* clang-format on */
+static const struct wiring_rule shared_rules[] = {
+    {.when = "committer!=none", .set = "oracles+=handle-safe"},
+    {.when = "committer!=none $plan=recover", .set = "$lossy=no*4|yes"},
+    {.scope = "lost-transaction",
+     .condition = "a checkpointed transaction that the target has lost stops the job, unless "
+                  "skip_lost_transactions hides the loss",
+     .when = "$lossy=yes",
+     .set = "stop_reasons+=expired option.skip_lost_transactions=false "
+            "oracles-=at-least-once,exactly-once-write"},
+    {.when = "$lossy=no workload.records<41", .set = "$overlap=no*2|yes"},
+    {.when = "$overlap=yes",
+     .set = "faults.kinds=order,latency,service,request_lost,applied_later,crash,restore,zombie "
+            "faults.cap_total=12 faults.caps.crash=4 faults.caps.zombie=3 engine.zombies=true "
+            "engine.chained=false engine.restart.delay=1ms..50ms engine.detection=- "
+            "engine.checkpoint.duration=500ms..3s"},
+    {.scope = "no-abandoned-savepoint",
+     .condition = "falling back to an earlier checkpoint aborts a savepoint's transactions, so "
+                  "that savepoint is not restored afterwards",
+     .when = "committer!=none engine.savepoint.at!=never",
+     .set = "oracles-=handle-safe"},
+    {0},
+};
 
 static const struct wiring_rule broker_rules[] = {
-    TWO_PHASE_RULES,
     {.set = "option.partitions=1..4*7|64 model.marker_lag=-|1ms..1s oracles+=no-expiry"},
     {.scope = "transaction-timeout",
      .condition =
          "transaction_timeout outlasts a checkpoint and the longest recovery (see `timing`)",
      .set = "option.transaction_timeout=20d model.transaction_max_timeout=20d "
-            "model.transactional_id_expiration=60d"},
+            "model.transactional_id_expiration=60d",
+     .without = "option.transaction_timeout=1s..1m"},
     /* The whole job is down for those days; otherwise its checkpoint timer would use up the run. */
     {.when = "$lossy=yes",
-     .set =
-         "engine.downtimes=short,after_window faults.kinds-=pause $regions=no oracles-=no-expiry"},
+     .set = "engine.downtimes=short,after_window faults.kinds-=pause $regions=no"},
+    {.scope = "lost-transaction", .when = "$lossy=yes", .set = "oracles-=no-expiry"},
     {.scope = "ordered-splits",
      .condition = "offsets in the transaction need each split to reach one subtask, in order",
      .when = "sink.type=broker-consume-produce",
@@ -167,44 +171,50 @@ static const struct wiring_rule broker_rules[] = {
      .when = "sink.type=broker-consume-produce",
      .set = "$resubmit=no|yes"},
     {.scope = "one-submission",
-     .when = "$resubmit=no",
+     .when = "sink.type=broker-consume-produce $resubmit=no",
      .set = "$redeploy=no engine.savepoint.at=-"},
     {.scope = "one-submission", .when = "$resubmit=yes", .set = "faults.kinds-=zombie,pause"},
     {.when = "$resubmit=yes $plan!=absorb $bad=no", .set = "engine.stateless_restores=-|beginning"},
-    /* Discarded state no longer owns its transactions. */
-    {.when = "engine.stateless_restores=beginning", .set = "oracles-=handle-safe $regions=no"},
+    {.when = "engine.stateless_restores=beginning", .set = "$regions=no"},
+    {.scope = "discarded-state",
+     .condition = "a restart without state may abort the transactions of that state",
+     .when = "sink.type=broker-consume-produce engine.stateless_restores=beginning",
+     .set = "oracles-=handle-safe"},
     {0},
 };
 
 static const struct wiring_rule files_rules[] = {
-    TWO_PHASE_RULES,
     {.scope = "files-kept",
      .condition = "nobody else deletes or moves a file before the next checkpoint completes",
-     .when = "committer!=none"},
+     .when = "committer!=none",
+     .set = "model.cleaner=-",
+     .without = "model.cleaner=true"},
     {.when = "$lossy=yes", .set = "model.cleaner=true"},
     {.when = "sink.type=files-manifest", .set = "reader=manifest*3|-"},
     {0},
 };
 
 static const struct wiring_rule database_rules[] = {
-    TWO_PHASE_RULES,
     {.scope = "durable-prepare",
      .condition = "a prepared transaction survives a disconnect, and nobody else rolls it back",
      .when = "committer!=none",
-     .set = "model.prepared=-*2|heuristic_commit"},
+     .set = "model.prepared=-*2|heuristic_commit",
+     .without = "model.prepared=manual_rollback|heuristic_rollback|lost_on_disconnect"},
     {.when = "$lossy=yes",
      .set = "model.prepared=manual_rollback|heuristic_rollback|lost_on_disconnect"},
     {.set = "oracles+=value-stable"},
     {.scope = "deterministic-values",
      .condition = "without transactions, a replay must compute the same row",
      .when = "committer=none",
-     .set = "option.processing_time=false"},
+     .set = "option.processing_time=false",
+     .without = "option.processing_time=true"},
     {0},
 };
 
 const struct wiring wiring_broker = {
     .service = &broker_service,
     .print = &print,
+    .shared_rules = shared_rules,
     .rules = broker_rules,
     .serialize = serialize_record,
     .destinations = destinations,
@@ -214,6 +224,7 @@ const struct wiring wiring_broker = {
 const struct wiring wiring_files = {
     .service = &files_service,
     .print = &print,
+    .shared_rules = shared_rules,
     .rules = files_rules,
     .serialize = serialize_line,
     .destinations = destinations,
@@ -223,6 +234,7 @@ const struct wiring wiring_files = {
 const struct wiring wiring_database = {
     .service = &database_service,
     .print = &print,
+    .shared_rules = shared_rules,
     .rules = database_rules,
     .serialize = serialize_row,
     .destinations = destinations,

@@ -1,0 +1,88 @@
+#include "scenarios/src/commands/check/trial.h"
+
+#include "reports/text.h"
+#include "scenarios/src/base/interrupt.h"
+#include "scenarios/src/commands/check/hosted.h"
+#include "scenarios/src/commands/check/survey.h"
+#include "scenarios/src/run/output.h"
+#include "scenarios/src/run/sweep/inputs.h"
+
+#include <inttypes.h>
+
+#define SEEDS_DEFAULT 20000u
+
+struct seed_range trial_seeds(const struct generator *generator, uint32_t fraction)
+{
+    const struct session *session = generator->session;
+    const uint32_t count = session->hosted_or_null != NULL ? HOSTED_SEEDS_DEFAULT : SEEDS_DEFAULT;
+    return options_seeds(session->options, count / fraction);
+}
+
+/* Which faults and coverage points a sink can meet is not known, so they are counted but not required.
+ * The points are reported for a sink without a retry budget: they show its needless restarts. */
+static void judge(struct generator *generator, const struct sweep *sweep, struct report_run *run)
+{
+    struct summary_demand demand = summary_demand_of(generator->simplest, &sweep->marks);
+    demand.kinds = (UINT32_C(1) << FAULT_KIND_COUNT) - 2;
+    demand.optional_kinds = demand.kinds;
+    if (generator->simplest->config.facts.absorbed_attempts > 1) {
+        demand.scenario_or_null = NULL;
+    }
+    /* A sink that rejects every record, or always stops for a declared reason, breaks no oracle. */
+    if (sweep->summary.behaviour.runs[MARK_JUDGE_EFFECT] == 0) {
+        run->doubt_or_null = "a run in which a record reaches the destination";
+    }
+    summary_judge(&sweep->summary, &demand, &generator->session->texts, run);
+}
+
+enum status trial_run(struct generator *generator,
+                      struct seed_range seeds,
+                      uint64_t stop_oracles,
+                      struct sweep *sweep,
+                      struct report_run *run)
+{
+    const struct options *options = generator->session->options;
+    struct progress progress;
+    const struct sweep_options plan = {
+        .scenario = generator->simplest,
+        .scenario_of = generator_scenario_of,
+        .tally = survey_tally,
+        .context = generator,
+        .seeds = seeds,
+        .shard = options->shard,
+        .jobs = options->jobs,
+        .duration = options->duration,
+        .hang_after = options->hang_after,
+        .stop_oracles = stop_oracles,
+        .progress_or_null = &progress,
+    };
+    const uint64_t count = shard_seed_count(plan.shard, plan.seeds);
+    progress_start(&progress, generator->name, plan.duration > 0 ? 0 : count);
+    interrupt_catch();
+
+    const enum err error = sweep_run(&plan, sweep);
+    progress_end(&progress);
+    if (error != ERR_OK) {
+        complain("check: %s", error == ERR_LIMIT ? "no memory for a run" : "no processes");
+        return STATUS_INTERNAL;
+    }
+    const struct seed_range taken = {
+        plan.seeds.first, sweep->seeds_taken < count ? sweep->last_seed : plan.seeds.last};
+    *run = (struct report_run){
+        .scenario = generator->name,
+        .file = "",
+        .profile =
+            profile_name(options->given[OPTION_PROFILE] ? options->profile : PROFILE_OBSERVED),
+        .inputs_or_null = inputs_of(generator->session, generator->simplest),
+        .seeds = text_format(
+            &generator->session->texts, "%" PRIu64 "-%" PRIu64, taken.first, taken.last),
+        .elapsed_ms = sweep->elapsed_ms,
+        .runs_per_s = rate_per_second(sweep->summary.runs, sweep->elapsed_ms),
+        .events_per_s = rate_per_second(sweep->summary.events, sweep->elapsed_ms),
+        .shard_index = plan.shard.index,
+        .shard_count = plan.shard.count,
+    };
+    judge(generator, sweep, run);
+    survey_fill(generator, &sweep->summary, run);
+    return STATUS_OK;
+}

@@ -1,0 +1,19 @@
+/* One sweep over the scenarios of a generator. */
+#ifndef SCENARIOS_SRC_COMMANDS_CHECK_TRIAL_H
+#define SCENARIOS_SRC_COMMANDS_CHECK_TRIAL_H
+
+#include "scenarios/src/commands/check/generator.h"
+#include "scenarios/src/run/sweep/sweep.h"
+
+/* The seeds of --seeds, or else the default budget divided by `fraction`. */
+struct seed_range trial_seeds(const struct generator *generator, uint32_t fraction);
+
+/* Run the seeds until one breaks one of `stop_oracles`, and judge the result. The violations of the
+ * record are left to findings_collect. STATUS_OK, or STATUS_INTERNAL with a line on standard error. */
+MUST_USE enum status trial_run(struct generator *generator,
+                               struct seed_range seeds,
+                               uint64_t stop_oracles,
+                               struct sweep *sweep,
+                               struct report_run *run);
+
+#endif
