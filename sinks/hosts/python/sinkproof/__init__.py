@@ -1,0 +1,30 @@
+"""The interface between a Python sink and `sinkproof check`. It follows Flink's Sink V2."""
+
+from sinkproof.contract import Bytes, Choice, Contract, Count, Duration, Flag
+from sinkproof.sink import (
+    CommitRequest,
+    Committer,
+    Context,
+    Interrupted,
+    Row,
+    Sink,
+    Timer,
+    Writer,
+)
+
+__all__ = [
+    "Bytes",
+    "Choice",
+    "CommitRequest",
+    "Committer",
+    "Context",
+    "Contract",
+    "Count",
+    "Duration",
+    "Flag",
+    "Interrupted",
+    "Row",
+    "Sink",
+    "Timer",
+    "Writer",
+]

@@ -1,0 +1,77 @@
+"""Usage: python3 -m sinkproof.host FILE.py[:CLASS], with the parent's socket as descriptor 0."""
+
+import gc
+import json
+import os
+import socket
+import sys
+import threading
+import traceback
+
+from sinkproof.host import debugger, interrupts, loader, randomness
+from sinkproof.host.operator import Operator
+from sinkproof.host.roles import CommitterRole, Message, WriterRole
+from sinkproof.sink import Sink
+
+
+class Host:
+    def __init__(self) -> None:
+        # The sink and its child processes must not read the parent's lines as their input.
+        self._socket = socket.socket(fileno=os.dup(0))
+        with open(os.devnull, "rb") as nothing:
+            os.dup2(nothing.fileno(), 0)
+        self._sending = threading.Lock()
+        self._operators: dict[int, Operator] = {}
+
+    def send(self, message: Message) -> None:
+        # Exceptions may hold lone surrogates, which are not valid JSON text.
+        line = json.dumps(message, ensure_ascii=False).encode(errors="replace") + b"\n"
+        with self._sending:
+            if message["op"] == "closed":
+                del self._operators[message["operator"]]
+            self._socket.sendall(line)
+
+    def serve(self, sink_class: type[Sink]) -> None:
+        for line in self._socket.makefile("rb"):
+            command = json.loads(line)
+            if command["op"] == "run":
+                # Otherwise earlier runs would decide when this run's finalizers are called.
+                gc.collect()
+                randomness.seed(int(command["seed"]))
+            elif command["op"] == "open":
+                role = WriterRole if command["role"] == "writer" else CommitterRole
+                operator = Operator(command["operator"], role(sink_class), self.send)
+                self._operators[command["operator"]] = operator
+                operator.start(command)
+            elif command["op"] not in ("close", "kill"):
+                self._operators[command["operator"]].submit(command)
+            elif (stopping := self._operators.get(command["operator"])) is not None:
+                stopping.stop(is_crash=command["op"] == "kill")
+
+
+def main(name: str) -> int:
+    host = Host()
+    try:
+        debugger.wait_if_asked()
+        interrupts.install()
+        randomness.install()
+        sink_class = loader.load(name)
+        host.send(loader.describe(sink_class))
+    except (loader.Refusal, debugger.Unavailable) as refusal:
+        host.send({"op": "refused", "message": str(refusal)})
+        return 1
+    gc.collect()
+    gc.freeze()  # the imported modules, so that each run's collection is quick
+    host.serve(sink_class)
+    return 0
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 2:
+        sys.exit(__doc__)
+    try:
+        status = main(sys.argv[1])
+    except Exception:
+        traceback.print_exc()
+        status = 1
+    os._exit(status)  # without waiting for the sink's threads

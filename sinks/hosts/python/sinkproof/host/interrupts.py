@@ -1,0 +1,98 @@
+"""Thread.interrupt for Python: a waiting thread wakes and raises Interrupted.
+
+Two waits are replaced: time.sleep, and Condition.wait, on which events, futures, queues and
+semaphores are built. Raising only there leaves the locks of libraries intact.
+"""
+
+import contextlib
+import ctypes
+import threading
+import time
+from _thread import LockType
+from collections.abc import Callable
+from typing import Any
+
+from sinkproof.sink import Interrupted
+
+
+class InterruptibleThread(threading.Thread):
+    def __init__(self, target: Callable[[], None], name: str) -> None:
+        super().__init__(target=target, name=name)
+        self._is_interrupted = False
+        self._waiter: LockType | None = None
+
+    def interrupt(self) -> None:
+        """End the thread's current or next wait."""
+        self._is_interrupted = True
+        if (waiter := self._waiter) is not None:
+            with contextlib.suppress(RuntimeError):  # it was released already
+                waiter.release()
+
+    def interrupt_anywhere(self) -> None:
+        """Raise at the thread's next instruction, for a loop that has no interruptible wait."""
+        self.interrupt()
+        self._raise_asynchronously(ctypes.py_object(Interrupted))
+
+    def clear_interrupt(self) -> None:
+        self._is_interrupted = False
+        self._raise_asynchronously(None)
+
+    def _raise_asynchronously(self, exception: object) -> None:
+        ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(self.ident or 0), exception)
+
+    def wait_for(self, waiter: LockType, timeout: float | None) -> bool:
+        """Acquire a lock that another thread releases. Only the thread itself calls this."""
+        self._waiter = waiter
+        try:
+            limit = -1 if timeout is None else max(timeout, 0)
+            is_released = self._is_interrupted or waiter.acquire(timeout=limit)
+        finally:
+            self._waiter = None
+        if self._is_interrupted:
+            self._is_interrupted = False
+            raise Interrupted
+        return is_released
+
+
+def _held_lock() -> LockType:
+    lock = threading.Lock()
+    lock.acquire()
+    return lock
+
+
+def _interruptible_thread() -> InterruptibleThread | None:
+    # threading.current_thread would register a foreign thread, which itself takes a Condition.
+    thread = vars(threading)["_active"].get(threading.get_ident())
+    return thread if isinstance(thread, InterruptibleThread) else None
+
+
+def install() -> None:
+    """Call before the sink is imported, since modules bind `time.sleep` when they load."""
+    plain_sleep, plain_wait = time.sleep, threading.Condition.wait
+
+    def sleep(seconds: Any, /) -> None:
+        thread = _interruptible_thread()
+        if thread is None or seconds < 0:
+            plain_sleep(seconds)
+        elif seconds > 0:
+            thread.wait_for(_held_lock(), seconds)
+        else:
+            thread.wait_for(_held_lock(), 0)
+            plain_sleep(0)
+
+    def wait(self: Any, timeout: float | None = None) -> bool:
+        thread = _interruptible_thread()
+        if thread is None or not self._is_owned():
+            return plain_wait(self, timeout)
+        waiter = _held_lock()
+        self._waiters.append(waiter)
+        state = self._release_save()
+        try:
+            return thread.wait_for(waiter, timeout)
+        finally:
+            self._acquire_restore(state)
+            with contextlib.suppress(ValueError):  # notify has removed it
+                self._waiters.remove(waiter)
+
+    time.sleep = sleep
+    setattr(threading.Condition, "wait", wait)  # noqa: B010

@@ -1,0 +1,111 @@
+"""Finds the user's sink in a file and describes it."""
+
+import importlib.util
+import inspect
+import json
+import sys
+from pathlib import Path
+from types import ModuleType
+
+from sinkproof.contract import Bytes, Choice, Contract, Duration, Flag, Option
+from sinkproof.host import failures
+from sinkproof.host.roles import Message, has_committer
+from sinkproof.sink import Sink
+
+PROTOCOL = 1
+
+
+class Refusal(Exception):
+    """The sink cannot be tested. The text is for the user."""
+
+
+def _import(path: Path) -> ModuleType:
+    # A file named like a module that is already in use must not replace it.
+    name = f"{path.stem}_under_test" if path.stem in sys.modules else path.stem
+    spec = importlib.util.spec_from_file_location(name, path)
+    if spec is None or spec.loader is None or not path.is_file():
+        raise Refusal(f"{path}: there is no such Python file")
+    module = sys.modules[name] = importlib.util.module_from_spec(spec)
+    sys.path.insert(0, str(path.resolve().parent))
+    try:
+        spec.loader.exec_module(module)
+    except BaseException as error:
+        hint = ""
+        if isinstance(error, ModuleNotFoundError):
+            hint = f"The interpreter is {sys.executable}; SINKPROOF_PYTHON names another."
+        raise Refusal(f"importing {path} failed:\n{failures.stack(error)}{hint}".strip()) from error
+    return module
+
+
+def _choose(path: Path, module: ModuleType, name: str) -> type[Sink]:
+    sinks = {
+        key: value
+        for key, value in vars(module).items()
+        if inspect.isclass(value) and issubclass(value, Sink) and value is not Sink
+    }
+    if name in sinks:
+        return sinks[name]
+    own = [key for key, sink in sinks.items() if sink.__module__ == module.__name__]
+    names = [key for key in own if hasattr(sinks[key], "contract")] or own
+    if not names:
+        raise Refusal(f"{path} defines no subclass of sinkproof.Sink")
+    if name:
+        raise Refusal(f"{path} has no sink {name}; it has {', '.join(names)}")
+    if len(names) > 1:
+        raise Refusal(f"{path} has the sinks {', '.join(names)}; name one, as in {path}:{names[0]}")
+    return sinks[names[0]]
+
+
+def load(argument: str) -> type[Sink]:
+    """Load FILE.py or FILE.py:CLASS."""
+    file, _, name = (argument, "", "") if argument.endswith(".py") else argument.rpartition(":")
+    path = Path(file or argument)
+    sink_class = _choose(path, _import(path), name)
+    if not isinstance(getattr(sink_class, "contract", None), Contract):
+        raise Refusal(f"{sink_class.__name__} needs a class attribute `contract = Contract(...)`")
+    if sink_class.contract.global_committer and not has_committer(sink_class):
+        raise Refusal(f"{sink_class.__name__} has global_committer, but no create_committer")
+    try:
+        sink_class()
+    except BaseException as error:
+        raise Refusal(
+            f"{sink_class.__name__}() failed:\n{failures.stack(error)}".strip()
+        ) from error
+    return sink_class
+
+
+def _describe_option(option: Option) -> Message:
+    if isinstance(option, Flag):
+        return {"type": "bool", "default": option.default}
+    if isinstance(option, Choice):
+        return {"type": "enum", "default": option.default, "values": list(option.values)}
+    if isinstance(option, Duration):
+        return {"type": "duration", **{key: round(1000 * s) for key, s in vars(option).items()}}
+    return {"type": "bytes" if isinstance(option, Bytes) else "count", **vars(option)}
+
+
+def describe(sink_class: type[Sink]) -> Message:
+    contract = sink_class.contract
+    committer = "global" if contract.global_committer else "subtask"
+    try:
+        rows = [json.dumps(dict(row), allow_nan=False) for row in contract.rows or ()]
+    except (TypeError, ValueError) as error:
+        raise Refusal(f"the contract's rows must be JSON objects: {error}") from error
+    hello = {
+        "op": "hello",
+        "protocol": PROTOCOL,
+        "name": sink_class.__name__,
+        "service": contract.service,
+        "guarantee": contract.guarantee,
+        "destination": contract.destination,
+        "key": contract.key,
+        "committer": committer if has_committer(sink_class) else "none",
+        "fields": contract.fields and list(contract.fields),
+        "schema": contract.schema,
+        "rows": rows or None,
+        "padding": contract.padding,
+        "options": [
+            {"name": name, **_describe_option(option)} for name, option in contract.options.items()
+        ],
+    }
+    return {key: value for key, value in hello.items() if value is not None}
