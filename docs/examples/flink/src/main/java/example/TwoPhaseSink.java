@@ -1,7 +1,6 @@
 package example;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -62,21 +61,6 @@ record TwoPhaseSink(Target.Factory<Target.TwoPhase> factory)
 
   @Override
   public SimpleVersionedSerializer<String> getCommittableSerializer() {
-    return new SimpleVersionedSerializer<>() {
-      @Override
-      public int getVersion() {
-        return 1;
-      }
-
-      @Override
-      public byte[] serialize(String committable) {
-        return committable.getBytes(StandardCharsets.UTF_8);
-      }
-
-      @Override
-      public String deserialize(int version, byte[] bytes) {
-        return new String(bytes, StandardCharsets.UTF_8);
-      }
-    };
+    return new TextSerializer();
   }
 }

@@ -54,8 +54,10 @@ final class Logging {
       try (JarFile file = new JarFile(copy.toFile())) {
         Agent.instrumentation().appendToSystemClassLoaderSearch(file);
       }
-      // The class loader and the URL handler keep the file open from here on, so it can be deleted.
-      ClassLoader.getSystemResource(marker).openStream().close();
+      // Once SLF4J has started, the class loader has the file open and no longer needs its name.
+      Class.forName("org.slf4j.LoggerFactory").getMethod("getILoggerFactory").invoke(null);
+    } catch (ReflectiveOperationException e) {
+      throw new IOException("cannot start SLF4J", e);
     } finally {
       Files.delete(copy);
     }

@@ -1,0 +1,83 @@
+package io.sinkproof.junit;
+
+import io.sinkproof.SinkUnderTest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Runs sinkproof from a test. The program is named by the system property {@code sinkproof} or the
+ * variable {@code SINKPROOF}, or else found in PATH.
+ */
+public final class Sinkproof {
+  private static final int VIOLATION = 1;
+
+  private Sinkproof() {}
+
+  /**
+   * Runs {@code sinkproof check} with the test's own class path and JVM, and returns its report.
+   *
+   * @param flags further arguments, such as {@code "--seeds", "1-200"}
+   * @throws AssertionError with the report, if the sink breaks its guarantee
+   * @throws IllegalStateException if sinkproof reaches no verdict
+   */
+  public static String check(Class<? extends SinkUnderTest<?>> sink, String... flags)
+      throws InterruptedException {
+    // Surefire hides the real class path behind a jar that has only a manifest.
+    String classPath =
+        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+    ProcessBuilder command = command(List.of("check", sink.getName(), "--classpath", classPath));
+    command.command().addAll(List.of(flags));
+    command.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    try {
+      Path output = Files.createTempFile("sinkproof-", ".log");
+      try {
+        int status = waitFor(start(command.redirectOutput(output.toFile())));
+        return verdict(status, new String(Files.readAllBytes(output), StandardCharsets.UTF_8));
+      } finally {
+        Files.delete(output);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  static ProcessBuilder command(List<String> arguments) {
+    String program = System.getProperty("sinkproof", System.getenv("SINKPROOF"));
+    List<String> words = new ArrayList<>();
+    words.add(program == null || program.isEmpty() ? "sinkproof" : program);
+    words.addAll(arguments);
+    return new ProcessBuilder(words).redirectErrorStream(true);
+  }
+
+  static Process start(ProcessBuilder command) {
+    try {
+      return command.start();
+    } catch (IOException e) {
+      throw new IllegalStateException(
+          "cannot run " + command.command().get(0) + "; put sinkproof in PATH or set SINKPROOF", e);
+    }
+  }
+
+  private static int waitFor(Process process) throws InterruptedException {
+    try {
+      return process.waitFor();
+    } finally {
+      process.destroy();
+    }
+  }
+
+  private static String verdict(int status, String report) {
+    if (status == VIOLATION) {
+      throw new AssertionError("sinkproof found a violation\n" + report);
+    }
+    if (status != 0) {
+      throw new IllegalStateException("sinkproof ended with status " + status + "\n" + report);
+    }
+    return report;
+  }
+}
