@@ -2,6 +2,10 @@
  * has the others. */
 #include "models/two_phase/broker_log.h"
 
+#include "models/clause_probe.h"
+
+#define PRODUCER_EXPIRATION DAYS(1) /* producer.id.expiration.ms */
+
 struct pending_offset {
     struct pending_offset *next;
     struct broker_position *position;
@@ -55,6 +59,33 @@ broker_position_of(struct broker_logs *logs, struct bytes group, uint32_t partit
                           sizeof(struct broker_position));
 }
 
+struct broker_slot *
+broker_log_add_slot(struct broker_logs *logs, struct broker_log *log, uint64_t producer_id)
+{
+    struct broker_slot *slot = target_take(&logs->target, sizeof(*slot));
+    *slot = (struct broker_slot){.next_of_log = log->slots, .log = log, .producer_id = producer_id};
+    log->slots = slot;
+    return slot;
+}
+
+/* KT-21. */
+void broker_log_forget_if_idle(const struct broker_logs *logs, struct broker_slot *slot)
+{
+    const nanos idle = nanos_sub(world_now(logs->target.env.world), slot->written_at);
+    if (slot->known && slot->open_or_null == NULL && idle >= PRODUCER_EXPIRATION) {
+        CLAUSE_APPLIES("KT-21");
+        slot->known = false;
+        slot->epoch = 0;
+        slot->next_sequence = 0;
+        slot->batch_count = 0;
+    }
+}
+
+uint64_t broker_log_stable_offset(const struct broker_log *log)
+{
+    return log->unstable == NULL ? log->end_offset : log->unstable->offset;
+}
+
 static void note(const struct broker_logs *logs,
                  const struct broker_log *log,
                  const struct broker_entry *entry,
@@ -86,6 +117,7 @@ static void advance(struct broker_logs *logs, struct broker_log *log)
             note(logs, log, entry, WORLD_CREATED, BROKER_READ_COMMITTED, &span->commit);
             logs->withheld--;
         } else if (span->outcome == SPAN_OPEN) {
+            CLAUSE_APPLIES("KT-16");
             return;
         }
         log->unstable = entry->next;
@@ -106,7 +138,7 @@ static void hold(struct broker_logs *logs, struct broker_log *log, const struct 
 }
 
 /* Sequence numbers start again with each epoch. */
-static void set_epoch(struct broker_slot *slot, uint32_t epoch)
+static void set_epoch(const struct broker_logs *logs, struct broker_slot *slot, uint32_t epoch)
 {
     if (epoch > slot->epoch) {
         slot->epoch = epoch;
@@ -114,14 +146,16 @@ static void set_epoch(struct broker_slot *slot, uint32_t epoch)
         slot->batch_count = 0;
     }
     slot->known = true;
+    slot->written_at = world_now(logs->target.env.world);
 }
 
 static struct broker_span *
 open_span(struct broker_logs *logs, struct broker_slot *slot, uint32_t epoch)
 {
-    set_epoch(slot, epoch);
+    set_epoch(logs, slot, epoch);
     if (slot->open_or_null == NULL) {
         slot->open_or_null = target_take(&logs->target, sizeof(struct broker_span));
+        slot->first_offset = slot->log->end_offset;
     }
     return slot->open_or_null;
 }
@@ -159,22 +193,28 @@ static struct broker_span *span_of_batch(struct broker_logs *logs,
                                          struct broker_slot *slot_or_null,
                                          const struct broker_produce_request *produce)
 {
-    if (slot_or_null == NULL) {
+    if (produce->transactional_id.size == 0) {
         struct broker_span *span = target_take(&logs->target, sizeof(*span));
         span->outcome = SPAN_COMMITTED;
         span->commit = *logs->target.request_or_null;
         return span;
     }
-    struct broker_slot *slot = slot_or_null;
-    struct broker_span *span = open_span(logs, slot, produce->epoch);
+    CHECK(slot_or_null != NULL);
+    return open_span(logs, slot_or_null, produce->epoch);
+}
+
+static void remember_batch(const struct broker_logs *logs,
+                           struct broker_slot *slot,
+                           const struct broker_produce_request *produce)
+{
+    set_epoch(logs, slot, produce->epoch);
     const uint32_t place = slot->batch_count % BROKER_BATCHES_KEPT;
     slot->batches[place].sequence = produce->sequence;
     slot->batches[place].count = produce->records.count;
     slot->batches[place].offset = slot->log->end_offset;
     slot->batch_count++;
     slot->has_earliest = false;
-    slot->next_sequence = produce->sequence + produce->records.count;
-    return span;
+    slot->next_sequence = (produce->sequence + produce->records.count) & BROKER_SEQUENCE_MAX;
 }
 
 void broker_log_append(struct broker_logs *logs,
@@ -182,8 +222,12 @@ void broker_log_append(struct broker_logs *logs,
                        struct broker_slot *slot_or_null,
                        const struct broker_produce_request *produce)
 {
-    const bool notifies = bytes_equal(produce->topic, BYTES_LITERAL(BROKER_NOTIFICATION_TOPIC));
+    const bool notifies = logs->has_notifications &&
+                          bytes_equal(produce->topic, BYTES_LITERAL(BROKER_NOTIFICATION_TOPIC));
     struct broker_span *span = span_of_batch(logs, slot_or_null, produce);
+    if (slot_or_null != NULL) {
+        remember_batch(logs, slot_or_null, produce);
+    }
     for (uint32_t i = 0; i < produce->records.count; i++) {
         const struct broker_record *record = produce->records.items[i];
         const struct broker_entry entry = {
@@ -245,6 +289,9 @@ void broker_log_mark(struct broker_logs *logs,
                      const struct model_request *commit_or_null)
 {
     struct broker_span *span = open_span(logs, slot, epoch);
+    if (logs->on_marker != NULL) {
+        logs->on_marker(logs, slot, commit_or_null != NULL);
+    }
     slot->open_or_null = NULL;
     slot->enrolled = false;
     slot->has_earliest = false;
@@ -256,6 +303,7 @@ void broker_log_mark(struct broker_logs *logs,
         logs->withheld += span->records;
     }
     for (const struct pending_offset *item = span->offsets; item != NULL; item = item->next) {
+        CLAUSE_APPLIES("KT-06");
         item->position->pending--;
         if (commit_or_null != NULL && item->written_at > item->position->written_at) {
             item->position->offset = item->offset;

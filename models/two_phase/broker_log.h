@@ -1,5 +1,5 @@
 /* The broker's partitions: appends, duplicate detection, markers and the last stable offset. The
- * transaction coordinator (broker.c) decides what may be appended and when a marker is written. */
+ * transaction coordinator (cluster.c) decides what may be appended and when a marker is written. */
 #ifndef MODELS_TWO_PHASE_BROKER_LOG_H
 #define MODELS_TWO_PHASE_BROKER_LOG_H
 
@@ -13,7 +13,9 @@ enum broker_reader {
     BROKER_DEDUPLICATING_SUBSCRIBER,
 };
 
-#define BROKER_BATCHES_KEPT 5u /* KT-07 */
+#define BROKER_BATCHES_KEPT  5u                   /* KT-07 */
+#define BROKER_SEQUENCE_MAX  UINT32_C(0x7fffffff) /* 0 follows it */
+#define BROKER_OFFSETS_TOPIC "__consumer_offsets"
 
 struct broker_entry;
 struct broker_span;
@@ -23,12 +25,17 @@ struct broker_log {
     uint64_t end_offset;
     struct broker_entry *unstable; /* records from the last stable offset on, in order */
     struct broker_entry *last;
+    struct broker_slot *slots; /* newest first */
 };
 
 /* What one partition knows of one producer. */
 struct broker_slot {
     struct broker_slot *next; /* of the same producer */
+    struct broker_slot *next_of_log;
     struct broker_log *log;
+    uint64_t producer_id;
+    uint64_t first_offset; /* of the open span */
+    nanos written_at;
     struct broker_span *open_or_null; /* its writes since the last marker */
     bool enrolled;                    /* in the producer's transaction, and awaiting its marker */
     bool known;                       /* a write or marker has set the epoch */
@@ -55,6 +62,9 @@ struct broker_position {
 
 struct broker_logs {
     struct target target;
+    bool has_notifications; /* BROKER_NOTIFICATION_TOPIC is special */
+    /* Called before a marker is written at the end of the slot's log. May be NULL. */
+    void (*on_marker)(struct broker_logs *logs, const struct broker_slot *slot, bool commits);
     struct arena_array logs;      /* by resource */
     struct arena_array positions; /* by resource */
     struct arena_array notified;  /* by record: bool */
@@ -65,12 +75,21 @@ struct broker_log *broker_log_of(struct broker_logs *logs, struct bytes topic, u
 struct broker_position *
 broker_position_of(struct broker_logs *logs, struct bytes group, uint32_t partition);
 
+struct broker_slot *
+broker_log_add_slot(struct broker_logs *logs, struct broker_log *log, uint64_t producer_id);
+
+/* Forget the epoch and sequence of a producer that has not written for a day. */
+void broker_log_forget_if_idle(const struct broker_logs *logs, struct broker_slot *slot);
+
+/* The last stable offset: read_committed consumers stop before it. */
+uint64_t broker_log_stable_offset(const struct broker_log *log);
+
 /* Find the offset at which the same batch was appended before. */
 bool broker_log_find_duplicate(const struct broker_slot *slot,
                                const struct broker_produce_request *produce,
                                uint64_t *offset);
 
-/* Append a batch, in a producer's transaction or outside any. */
+/* Append a batch. It has a slot if its producer has an id. */
 void broker_log_append(struct broker_logs *logs,
                        struct broker_log *log,
                        struct broker_slot *slot_or_null,

@@ -8,7 +8,7 @@
  *
  *   state     | Upsert           | Prepare     | Commit                 | Rollback | Forget
  *   active    | active or failed | prepared    | one-phase: gone        | gone     | NOT_FOUND
- *   failed    | ABORTED          | rolled back | one-phase: rolled back | gone     | NOT_FOUND
+ *   failed    | ABORTED          | OK, gone    | one-phase: OK, gone    | gone     | NOT_FOUND
  *   prepared  | NOT_FOUND        | NOT_FOUND   | two-phase: gone        | gone     | NOT_FOUND
  *   heuristic | NOT_FOUND        | NOT_FOUND   | XA_HEUR*               | XA_HEUR* | gone
  *
@@ -16,6 +16,7 @@
  * it is committed. */
 #include "sinks/port/database.h"
 
+#include "models/clause_probe.h"
 #include "models/two_phase/target.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/list.h"
@@ -159,11 +160,12 @@ static void notice_disconnect(struct database *database, struct branch *branch)
     const bool survives =
         branch->state >= BRANCH_PREPARED && prepared_of(database) != PREPARED_LOST_ON_DISCONNECT;
     if (!survives && branch->session < database->target.request_or_null->attempt) {
+        CLAUSE_APPLIES(branch->state == BRANCH_GONE ? "" : "XA-05");
         finish(database, branch, false, TARGET_DISCONNECTED);
     }
 }
 
-/* XA-06, XA-08. False if another branch holds the row's lock. */
+/* XA-06, XA-08, XA-09. False if another branch holds the row's lock. */
 static bool write_row(struct database *database,
                       struct branch *branch,
                       struct bytes table,
@@ -175,6 +177,9 @@ static bool write_row(struct database *database,
         (!is_output || database->target.env.options[OPTION_UNIQUE_KEY].number != 0);
     const uint32_t resource = target_child(&database->target, table, values->key);
     struct named *named = named_at(database, resource);
+    CLAUSE_APPLIES(named->row == NULL || values->key.size == 0 ? ""
+                   : is_unique                                 ? "XA-08"
+                                                               : "XA-09");
     if (named->row == NULL || !is_unique) {
         named->row = target_take(&database->target, sizeof(*named->row));
         *named->row = (struct row){.resource = resource, .is_output = is_output};
@@ -190,6 +195,7 @@ static bool write_row(struct database *database,
         branch->last = row;
     }
     if (row->locked_by != branch) {
+        CLAUSE_APPLIES("XA-06");
         return false;
     }
     row->pending = model_content_of(&database->target.env, values->value);
@@ -226,12 +232,15 @@ static enum port_code enter_session(struct database *database, struct branch *br
     return PORT_OK;
 }
 
-/* The same for the statement that ends the session's transaction, even a failed one (XA-01). */
+/* The same for the statement that ends the session's transaction, even a failed one. PostgreSQL
+ * rolls that back and reports no error (XA-10). */
 static enum port_code leave_session(struct database *database, struct branch *branch)
 {
     const enum port_code code = enter_session(database, branch);
     if (code == PORT_ABORTED) {
+        CLAUSE_APPLIES("XA-10");
         branch->state = BRANCH_GONE;
+        return PORT_OK;
     }
     return code;
 }
@@ -278,7 +287,7 @@ static enum port_code prepare(struct database *database, const void *payload)
     const struct database_xid_request *request = payload;
     struct branch *branch = branch_named(database, request->xid);
     const enum port_code code = leave_session(database, branch);
-    if (code == PORT_OK) {
+    if (code == PORT_OK && branch->state == BRANCH_ACTIVE) {
         branch->state = BRANCH_PREPARED;
         list_push_back(&database->in_doubt, &branch->link);
         target_note(&database->target, WORLD_CREATED, branch->resource, TARGET_CAUSE_NONE);
@@ -322,6 +331,7 @@ static enum port_code commit(struct database *database, const void *payload)
         code = leave_session(database, branch);
     }
     SOMETIMES(database->target.env.world, DATABASE_UNKNOWN_COMMIT, code == PORT_NOT_FOUND);
+    CLAUSE_APPLIES(code == PORT_OK ? "XA-01" : "XA-03");
     if (code == PORT_OK) {
         finish(database, branch, true, TARGET_COMMITTED);
     }
@@ -364,6 +374,7 @@ static enum port_code recover(struct database *database, const void *payload)
         link = list_next(&database->in_doubt, link);
         notice_disconnect(database, branch);
         if (branch->state != BRANCH_GONE) {
+            CLAUSE_APPLIES("XA-02");
             target_list(target, branch->resource, request->prefix);
         }
     }
@@ -430,7 +441,7 @@ static const struct sink_option options[] = {
          .type = SINK_OPTION_BOOL,
          .fallback = 1,
          .max = 1,
-         .sentence = "Whether output tables have a unique key; otherwise they only append."},
+         .sentence = "Whether output tables have a unique key; otherwise Upsert is an INSERT."},
 };
 
 static const char *const readers[] = {"read_committed", NULL};

@@ -4,12 +4,13 @@
  * Freedom: lines that were never synced may be gone when their file is moved (FS-05). Faults: a
  * copy may stop halfway (FS-08), by option a cleaner deletes a temporary file (FS-10), and those of
  * any call (FS-09). Not modelled: directories, permissions, holes, multipart uploads, and
- * the loss of a directory entry that was not synced.
+ * the loss of a directory entry that was not synced (FS-12).
  *
  * A line is WORLD_CREATED when it is in a file with a final name, and WORLD_HIDDEN when it is
  * overwritten or that name goes away. */
 #include "sinks/port/files.h"
 
+#include "models/clause_probe.h"
 #include "models/two_phase/target.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/list.h"
@@ -154,6 +155,7 @@ static void show_file(struct files *files, const struct file *file, bool visible
     for (uint32_t i = 0; file->initial != FILES_TEMPORARY_MARK && i < file->contents.listed_count;
          i++) {
         struct file *listed = file_at(files, file->contents.listed[i]);
+        CLAUSE_APPLIES("FS-07");
         listed->manifests = visible ? listed->manifests + 1 : listed->manifests - 1;
         for (uint32_t line = 0; line < listed->contents.count; line++) {
             show_to(files, listed, line, READER_MANIFEST, visible);
@@ -204,6 +206,7 @@ static enum port_code create_file(struct files *files, const void *payload)
     const struct files_create_request *request = payload;
     struct file *file = file_named(files, request->path);
     if (file->exists) {
+        CLAUSE_APPLIES("FS-01");
         return PORT_ALREADY_EXISTS;
     }
     const struct contents contents = {
@@ -222,6 +225,7 @@ static void write_line(struct files *files, struct file *file, uint32_t line, st
     struct contents *contents = &file->contents;
     const struct model_content content = model_content_of(&files->target.env, value);
     if (line < contents->count) {
+        CLAUSE_APPLIES("FS-11");
         COVER(files->target.env.world, FILES_REWRITTEN);
         if (contents->lines[line].digest == content.digest) {
             return;
@@ -285,7 +289,7 @@ static void risk_cleaner(struct files *files, struct file *file)
     }
 }
 
-/* Rename (FS-02 to FS-04) and Copy (FS-08). */
+/* Rename (FS-02 to FS-04, FS-09) and Copy (FS-08). */
 static enum port_code move_file(struct files *files, const void *payload)
 {
     const struct files_move_request *request = payload;
@@ -293,10 +297,12 @@ static enum port_code move_file(struct files *files, const void *payload)
     struct file *to = file_named(files, request->to);
     risk_cleaner(files, from);
     if (!from->exists) {
+        CLAUSE_APPLIES("FS-04");
         COVER(files->target.env.world, FILES_SOURCE_GONE);
         return PORT_NOT_FOUND;
     }
     if (to->exists && !request->replace) {
+        CLAUSE_APPLIES("FS-03");
         return PORT_ALREADY_EXISTS;
     }
     if (from == to) {
@@ -309,7 +315,13 @@ static enum port_code move_file(struct files *files, const void *payload)
     struct contents contents = from->contents;
     enum port_code code = PORT_OK;
     if (files->target.request_or_null->method == &files_rename_method) {
+        CLAUSE_APPLIES("FS-02");
         unlink_file(files, from, TARGET_COMMITTED);
+        if (target_pick(&files->target, &sites[SITE_RETRANSMIT], CHOICE_ALL) == RETRANSMIT_FAILS) {
+            model_note_partial_fault(
+                &files->target.env, files->target.request_or_null, FAULT_AMBIGUOUS, PORT_NOT_FOUND);
+            code = PORT_NOT_FOUND;
+        }
     } else {
         if (contents.count > 1 &&
             target_pick(&files->target, &sites[SITE_COPY], CHOICE_ALL) == COPY_HALF) {
@@ -345,6 +357,7 @@ static void list_from(struct files *files, const struct list *list, struct bytes
 static enum port_code list_files(struct files *files, const void *payload)
 {
     const struct files_list_request *request = payload;
+    CLAUSE_APPLIES("FS-06");
     list_from(files, &files->temporary, request->prefix);
     if (initial_of(request->prefix) != FILES_TEMPORARY_MARK) {
         list_from(files, &files->lasting, request->prefix);

@@ -9,6 +9,7 @@
 #include "sim/model.h"
 
 extern const struct model_type broker_model;
+extern const struct model_type kafka_model;
 extern const struct model_type files_model;
 extern const struct model_type database_model;
 

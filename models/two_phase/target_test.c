@@ -1,7 +1,8 @@
 /* The broker, file system and database models, clause by clause. A line without "->" expects "OK".
  *
- * link: product models/model_testkit models/two_phase/script_testkit
+ * link: product models/clause_testkit models/model_testkit models/two_phase/script_testkit
  */
+#include "models/clause_testkit.h"
 #include "models/two_phase/script_testkit.h"
 #include "sinks/base/test.h"
 #include "sinks/port/broker.h"
@@ -96,6 +97,7 @@ static void a_commit_is_decided_before_it_is_visible(void **state)
          "read read_committed",
          "EndTxn a 1 0 1 -> CONCURRENT_TRANSACTIONS",
          "InitProducerId a 1 -> CONCURRENT_TRANSACTIONS",
+         "Produce a 1 0 t 1 0 k:3 -> NOT_ENOUGH_REPLICAS",
          "EndTxn a 1 0 0 -> INVALID_TXN_STATE",
          "wait 201",
          "EndTxn a 1 0 1",
@@ -309,7 +311,7 @@ static void an_orphan_keeps_its_locks(void **state)
          "Begin x -> ALREADY_EXISTS",
          "Begin y",
          "Upsert y t c:3,a:4 -> ABORTED",
-         "Prepare y -> ABORTED",
+         "Rollback y",
          "Rollback x",
          "Upsert - t a:5",
          "read read_committed -> OK 5");
@@ -332,7 +334,8 @@ static void an_exhausted_epoch_gets_a_new_producer_id(void **state)
     (void)state;
     struct script script;
     script_open(&script, &broker_model);
-    const struct broker_init_request request = {BYTES_LITERAL("a"), 1};
+    const struct broker_init_request request = {.transactional_id = BYTES_LITERAL("a"),
+                                                .timeout_ms = 1};
     for (uint32_t i = 0; i < 32766; i++) {
         assert_int_equal(testkit_call(script.kit, &broker_init_method, &request), PORT_OK);
     }
@@ -341,59 +344,117 @@ static void an_exhausted_epoch_gets_a_new_producer_id(void **state)
     testkit_close(script.kit);
 }
 
-#define BROKER_TESTS(X)                                                                            \
-    X("KT-01 KT-02 KT-05", a_new_producer_aborts_and_fences_the_old_one)                           \
-    X("KT-03", bad_requests_are_refused)                                                           \
-    X("KT-06", offsets_commit_with_their_transaction)                                              \
-    X("KT-07", a_retried_batch_is_appended_once)                                                   \
-    X("KT-08 KT-09 KT-14", a_commit_is_decided_before_it_is_visible)                               \
-    X("KT-10 KT-11 KT-12", a_flushed_transaction_times_out)                                        \
-    X("KT-18", a_rejected_batch_must_not_be_overtaken)                                             \
-    X("KT-15", an_idle_id_is_forgotten)                                                            \
-    X("KT-16", an_open_transaction_withholds_what_follows)                                         \
-    X("KT-04", an_exhausted_epoch_gets_a_new_producer_id)
-
-#define FILES_TESTS(X)                                                                             \
-    X("FS-01", a_write_replaces_what_is_at_its_offset)                                             \
-    X("FS-02 FS-03 FS-04 FS-06", a_rename_publishes_one_file)                                      \
-    X("FS-05", only_synced_lines_survive_a_power_loss)                                             \
-    X("FS-07", a_manifest_decides_what_its_readers_see)                                            \
-    X("FS-10", a_cleaner_deletes_temporary_files)                                                  \
-    X("FS-08", a_copy_is_not_atomic)
-
-#define DATABASE_TESTS(X)                                                                          \
-    X("XA-01 XA-02 XA-03", a_prepared_branch_outlives_its_session)                                 \
-    X("XA-04", a_heuristic_outcome_is_reported_until_forgotten)                                    \
-    X("XA-04", a_heuristic_commit_publishes_the_rows)                                              \
-    X("XA-05", a_disconnect_rolls_back)                                                            \
-    X("XA-06", an_orphan_keeps_its_locks)                                                          \
-    X("XA-08", an_upsert_needs_a_unique_key)
-
-static void check_model(const struct model_type *type,
-                        uint16_t first_key,
-                        const struct testkit_clause_test *tests,
-                        size_t count)
+static void a_producer_bumps_its_own_epoch_once(void **state)
 {
-    testkit_check_tables(type, first_key, first_key | 0xff);
-    testkit_check_profiles(type);
-    testkit_check_clause_tests(type, tests, count);
-    assert_int_equal(type->fate_count, type->service->method_count);
+    (void)state;
+    PLAY(broker_model,
+         "InitProducerId a 60000 -> OK 1 0",
+         "InitProducerId a 60000 0 1 0 -> OK 1 1",
+         "InitProducerId a 60000 0 1 0 -> OK 1 1",
+         "InitProducerId a 60000 0 2 1 -> PRODUCER_FENCED",
+         "InitProducerId a 60000 -> OK 1 2",
+         "InitProducerId a 60000 0 1 1 -> PRODUCER_FENCED");
 }
 
-/* Every clause has a test, and every method can fail with an unknown outcome. */
+static void idempotence_needs_no_transaction(void **state)
+{
+    (void)state;
+    PLAY(broker_model,
+         "InitProducerId - 0 1 -> OK 1 0",
+         "Produce - 1 0 t 0 2147483646 k:1,k:2 -> OK 0",
+         "Produce - 1 0 t 0 2147483646 k:1,k:2 -> OK 0",
+         "Produce - 1 0 t 0 1 k:3 -> OUT_OF_ORDER_SEQUENCE_NUMBER",
+         "Produce - 1 0 t 0 0 k:3 -> OK 2",
+         "Produce - 1 1 t 0 1 k:4 -> OUT_OF_ORDER_SEQUENCE_NUMBER",
+         "Produce - 1 1 t 0 0 k:4 -> OK 3",
+         "Produce - 1 0 t 0 1 k:5 -> INVALID_PRODUCER_EPOCH",
+         "wait 86399999",
+         "Produce - 1 1 t 0 0 k:4 -> OK 3",
+         "wait 1",
+         "Produce - 1 1 t 0 0 k:4 -> OK 4",
+         "read read_committed -> OK 1 2 3 4 4");
+}
+
+static void a_rename_that_failed_may_have_been_done(void **state)
+{
+    (void)state;
+    PLAY(files_model,
+         TEMPORARY_FILE,
+         "pin files.retransmit not_found",
+         "Rename d/.a d/a -> NOT_FOUND",
+         "read final_names -> OK 1 2");
+}
+
+static void a_failed_branch_is_rolled_back_in_silence(void **state)
+{
+    (void)state;
+    PLAY(database_model,
+         PREPARED_BRANCH,
+         "Begin y",
+         "Upsert y t c:3,a:4 -> ABORTED",
+         "Prepare y",
+         "Recover -> OK x",
+         "Commit y -> NOT_FOUND",
+         "Begin y",
+         "Upsert y t c:3,a:4 -> ABORTED",
+         "Commit y 1",
+         "read read_committed");
+}
+
 static void tables_agree(void **state)
 {
     (void)state;
-#define X(ids, test) {ids, #test},
-    static const struct testkit_clause_test broker[] = {{"KT-13", "tables_agree"}, BROKER_TESTS(X)};
-    static const struct testkit_clause_test files[] = {{"FS-09", "tables_agree"}, FILES_TESTS(X)};
-    static const struct testkit_clause_test database[] = {{"XA-07", "tables_agree"},
-                                                          DATABASE_TESTS(X)};
-#undef X
-    check_model(&broker_model, 0x1b00, broker, ARRAY_COUNT(broker));
-    check_model(&files_model, 0x1c00, files, ARRAY_COUNT(files));
-    check_model(&database_model, 0x1d00, database, ARRAY_COUNT(database));
+    const struct model_type *const types[] = {&broker_model, &files_model, &database_model};
+    for (uint32_t i = 0; i < ARRAY_COUNT(types); i++) {
+        testkit_check_tables(
+            types[i], (uint16_t)(0x1b00 + 0x100 * i), (uint16_t)(0x1bff + 0x100 * i));
+        testkit_check_profiles(types[i]);
+    }
 }
 
-#define X(ids, test) TEST(test),
-TEST_MAIN(targets, BROKER_TESTS(X) FILES_TESTS(X) DATABASE_TESTS(X) TEST(tables_agree))
+static void check_fates(const struct model_type *type)
+{
+    for (uint16_t i = 0; i < type->service->method_count; i++) {
+        const struct port_method *method = type->service->methods[i];
+        clause_check_fate(type, method, "request_lost", FATE_REQUEST_LOST, PORT_OK);
+        clause_check_fate(type, method, "answer_lost", FATE_ANSWER_LOST, PORT_OK);
+    }
+}
+
+static void every_method_can_end_with_an_unknown_outcome(void **state)
+{
+    (void)state;
+    check_fates(&broker_model);
+    check_fates(&files_model);
+    check_fates(&database_model);
+}
+
+TEST_MAIN(targets,
+          TEST(tables_agree),
+          TEST_CLAUSES("KT-01 KT-02 KT-05", a_new_producer_aborts_and_fences_the_old_one),
+          TEST_CLAUSES("KT-03", bad_requests_are_refused),
+          TEST_CLAUSES("KT-06", offsets_commit_with_their_transaction),
+          TEST_CLAUSES("KT-07", a_retried_batch_is_appended_once),
+          TEST_CLAUSES("KT-08 KT-09 KT-14 KT-22", a_commit_is_decided_before_it_is_visible),
+          TEST_CLAUSES("KT-10 KT-11 KT-12", a_flushed_transaction_times_out),
+          TEST_CLAUSES("KT-18", a_rejected_batch_must_not_be_overtaken),
+          TEST_CLAUSES("KT-15", an_idle_id_is_forgotten),
+          TEST_CLAUSES("KT-16", an_open_transaction_withholds_what_follows),
+          TEST_CLAUSES("KT-04", an_exhausted_epoch_gets_a_new_producer_id),
+          TEST_CLAUSES("KT-19", a_producer_bumps_its_own_epoch_once),
+          TEST_CLAUSES("KT-20 KT-21", idempotence_needs_no_transaction),
+          TEST_CLAUSES("FS-01 FS-11", a_write_replaces_what_is_at_its_offset),
+          TEST_CLAUSES("FS-02 FS-03 FS-04 FS-06", a_rename_publishes_one_file),
+          TEST_CLAUSES("FS-05", only_synced_lines_survive_a_power_loss),
+          TEST_CLAUSES("FS-07", a_manifest_decides_what_its_readers_see),
+          TEST_CLAUSES("FS-10", a_cleaner_deletes_temporary_files),
+          TEST_CLAUSES("FS-08", a_copy_is_not_atomic),
+          TEST_CLAUSES("FS-09", a_rename_that_failed_may_have_been_done),
+          TEST_CLAUSES("XA-01 XA-02 XA-03", a_prepared_branch_outlives_its_session),
+          TEST_CLAUSES("XA-04", a_heuristic_outcome_is_reported_until_forgotten),
+          TEST_CLAUSES("XA-04", a_heuristic_commit_publishes_the_rows),
+          TEST_CLAUSES("XA-05", a_disconnect_rolls_back),
+          TEST_CLAUSES("XA-06", an_orphan_keeps_its_locks),
+          TEST_CLAUSES("XA-08 XA-09", an_upsert_needs_a_unique_key),
+          TEST_CLAUSES("XA-10", a_failed_branch_is_rolled_back_in_silence),
+          TEST_CLAUSES("KT-13 FS-09 XA-07", every_method_can_end_with_an_unknown_outcome))

@@ -14,7 +14,7 @@
 #include "sinks/port/as_end.def"
 /* clang-format on */
 
-/* Kafka's error codes, in port_cause.reason. The two retriable ones come with ABORTED. */
+/* Kafka's error codes, in port_cause.reason. The retriable ones come with ABORTED. */
 enum broker_error {
     BROKER_NONE = 0,
 #define BROKER_ERROR(name, number, code) BROKER_##name = (number),

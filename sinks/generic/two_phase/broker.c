@@ -41,6 +41,7 @@ static enum two_phase_result classify(struct two_phase_session *session,
 {
     switch (two_phase_reason(answer)) {
     case BROKER_CONCURRENT_TRANSACTIONS:
+    case BROKER_NOT_ENOUGH_REPLICAS:
     case BROKER_UNSTABLE_OFFSET_COMMIT:
         return TWO_PHASE_RETRY;
     case BROKER_PRODUCER_FENCED:
@@ -86,7 +87,8 @@ static const void *init_request_for(struct two_phase_session *session, struct by
 {
     struct producer *producer = session->own;
     producer->request.init = (struct broker_init_request){
-        name, two_phase_option(session, BROKER_SINK_TRANSACTION_TIMEOUT) / NANOS_PER_MS};
+        .transactional_id = name,
+        .timeout_ms = two_phase_option(session, BROKER_SINK_TRANSACTION_TIMEOUT) / NANOS_PER_MS};
     return &producer->request;
 }
 

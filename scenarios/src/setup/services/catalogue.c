@@ -84,6 +84,7 @@ const struct model_type *const catalogue_models[] = {
     &pubsub_model,
     &pubsub_dead_letter_model,
     &spanner_model,
+    &kafka_model,
 };
 const size_t catalogue_model_count = ARRAY_COUNT(catalogue_models);
 

@@ -1,0 +1,394 @@
+/* The model of a one-broker Kafka cluster, for real clients (kafka_clauses.def, cluster.h).
+ *
+ * Guarantees: those of the broker model, for requests that name several topics and partitions, and a
+ * log that consumers can fetch. Faults: a closed connection (KP-01), errors of a partition's leader
+ * before and after the append (KP-02 to KP-04), and errors of the coordinator (KP-05). Not modelled:
+ * the loss of acknowledged batches that acks=0 and acks=1 allow, retention, compaction, consumer
+ * groups, and transactions version 2 (KIP-890). */
+#include "models/clause_probe.h"
+#include "models/two_phase/kafka_reads.h"
+#include "sinks/base/digest.h"
+
+#include <string.h>
+
+/* The constants of the sites and of their outcomes, then the tables. The order matters. */
+/* clang-format off */
+#define SITE(constant, ...) constant,
+#define FATE_SITE SITE
+enum {
+#include "models/two_phase/kafka_sites.def"
+};
+#include "models/as_end.def"
+#define OUTCOME(constant, name, weight, kind, clause) constant
+#define FATE_SITE(...)
+#define SITE(constant, id, key, name, sentence, ...) enum { __VA_ARGS__ };
+#include "models/two_phase/kafka_sites.def"
+#include "models/as_end.def"
+#include "models/as_outcomes.def"
+#include "models/two_phase/kafka_sites.def"
+#include "models/as_fates.def"
+#include "models/two_phase/kafka_sites.def"
+static const struct choice_site sites[] = {
+#include "models/as_sites.def"
+#include "models/two_phase/kafka_sites.def"
+#include "models/as_end.def"
+};
+/* clang-format on */
+
+enum option {
+    OPTION_MESSAGE_MAX = CLUSTER_OPTION_COUNT,
+    OPTION_REJECTS,
+};
+
+/* --- faults ----------------------------------------------------------------------------------- */
+
+/* An error in place of the work, or in place of its result. */
+struct injected {
+    enum broker_error before;
+    enum broker_error after;
+};
+
+static struct injected inject(struct kafka *kafka,
+                              const struct choice_site *site,
+                              uint32_t wanted,
+                              const enum broker_error *errors)
+{
+    struct target *target = &kafka->cluster.logs.target;
+    const uint32_t outcome = target_pick(target, site, wanted);
+    const enum fault_kind kind = (enum fault_kind)site->outcomes[outcome].kind;
+    if (outcome != 0) {
+        model_note_partial_fault(&target->env,
+                                 target->request_or_null,
+                                 kind,
+                                 errors[outcome] == BROKER_INVALID_RECORD ? PORT_INVALID_ARGUMENT
+                                                                          : PORT_UNAVAILABLE);
+    }
+    return kind == FAULT_AMBIGUOUS ? ((struct injected){.after = errors[outcome]})
+                                   : ((struct injected){.before = errors[outcome]});
+}
+
+/* KP-02 to KP-04. */
+static struct injected inject_at_leader(struct kafka *kafka)
+{
+    static const enum broker_error errors[] = {
+        [LEADER_MOVED] = BROKER_NOT_LEADER_OR_FOLLOWER,
+        [LEADER_LACKS_REPLICAS] = BROKER_NOT_ENOUGH_REPLICAS,
+        [LEADER_TIMES_OUT] = BROKER_REQUEST_TIMED_OUT,
+        [LEADER_MOVES] = BROKER_NOT_LEADER_OR_FOLLOWER,
+        [LEADER_LOSES_REPLICAS] = BROKER_NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+        [LEADER_REJECTS] = BROKER_INVALID_RECORD,
+    };
+    const bool rejects = cluster_option(&kafka->cluster, OPTION_REJECTS) != 0;
+    return inject(kafka,
+                  &sites[SITE_LEADER],
+                  rejects ? CHOICE_ALL : ~(UINT32_C(1) << LEADER_REJECTS),
+                  errors);
+}
+
+/* KP-05. */
+static enum broker_error at_coordinator(struct kafka *kafka,
+                                        const void *payload,
+                                        enum broker_error (*work)(struct kafka *, const void *))
+{
+    static const enum broker_error errors[] = {
+        [ANSWER_LOADING] = BROKER_COORDINATOR_LOAD_IN_PROGRESS,
+        [ANSWER_MOVED] = BROKER_NOT_COORDINATOR,
+        [ANSWER_MOVES] = BROKER_NOT_COORDINATOR,
+        [ANSWER_UNAVAILABLE] = BROKER_COORDINATOR_NOT_AVAILABLE,
+    };
+    const struct injected injected = inject(kafka, &sites[SITE_COORDINATOR], CHOICE_ALL, errors);
+    const enum broker_error error =
+        injected.before != BROKER_NONE ? injected.before : work(kafka, payload);
+    return error != BROKER_NONE ? error : injected.after;
+}
+
+/* --- transactions ----------------------------------------------------------------------------- */
+
+static enum broker_error give_epoch(struct kafka *kafka, const void *payload)
+{
+    return cluster_init_producer(&kafka->cluster, payload, &kafka->response.init);
+}
+
+/* Any broker gives an id to a producer without transactions. */
+static enum broker_error init_producer(struct kafka *kafka, const void *payload)
+{
+    const struct broker_init_request *request = payload;
+    return request->without_transactions ? give_epoch(kafka, payload)
+                                         : at_coordinator(kafka, payload, give_epoch);
+}
+
+static enum broker_error enrol_all(struct kafka *kafka, const void *payload)
+{
+    const struct kafka_add_partitions_request *request = payload;
+    enum broker_error error = BROKER_NONE;
+    for (uint32_t i = 0; error == BROKER_NONE && i < request->partitions.count; i++) {
+        const struct kafka_partition *partition = request->partitions.items[i];
+        error = cluster_enrol(
+            &kafka->cluster, BROKER_CLAIM_OF(request), partition->topic, partition->index);
+    }
+    return error;
+}
+
+/* KP-08. */
+static enum broker_error add_partitions(struct kafka *kafka, const void *payload)
+{
+    const struct kafka_add_partitions_request *request = payload;
+    struct kafka_result *results = kafka_start_results(kafka, request->partitions.count);
+    bool all_exist = true;
+    for (uint32_t i = 0; i < request->partitions.count; i++) {
+        const struct kafka_partition *partition = request->partitions.items[i];
+        results[i].topic = partition->topic;
+        results[i].index = partition->index;
+        results[i].error = kafka_find_partition(kafka, partition->topic, partition->index);
+        all_exist &= results[i].error == BROKER_NONE;
+    }
+    if (all_exist) {
+        return at_coordinator(kafka, payload, enrol_all);
+    }
+    for (uint32_t i = 0; i < request->partitions.count; i++) {
+        if (results[i].error == BROKER_NONE) {
+            CLAUSE_APPLIES("KP-08");
+            results[i].error = BROKER_OPERATION_NOT_ATTEMPTED;
+        }
+    }
+    return BROKER_NONE;
+}
+
+static enum broker_error decide(struct kafka *kafka, const void *payload)
+{
+    return cluster_end(&kafka->cluster, payload);
+}
+
+static enum broker_error end_transaction(struct kafka *kafka, const void *payload)
+{
+    return at_coordinator(kafka, payload, decide);
+}
+
+/* --- Produce ---------------------------------------------------------------------------------- */
+
+static struct kafka_stored_batch *copy_batch(const struct target *target,
+                                             const struct kafka_batch *batch)
+{
+    const uint32_t count = batch->records.count;
+    struct bytes *values = target_take(target, count * sizeof(*values));
+    int64_t *timestamps = target_take(target, count * sizeof(*timestamps));
+    memcpy(timestamps, batch->timestamps.items, count * sizeof(*timestamps));
+    for (uint32_t i = 0; i < count; i++) {
+        const size_t size = port_encoded_size(&kafka_record_message, batch->records.items[i]);
+        struct byte_writer writer;
+        byte_writer_init(&writer, target_take(target, size + 1), size);
+        port_encode(&kafka_record_message, batch->records.items[i], &writer);
+        values[i] = byte_writer_view(&writer);
+    }
+    struct kafka_stored_batch *stored = target_take(target, sizeof(*stored));
+    *stored = (struct kafka_stored_batch){
+        .producer_id = batch->producer_id,
+        .epoch = batch->epoch,
+        .sequence = batch->sequence,
+        .kind = batch->is_transactional ? KAFKA_BATCH_TRANSACTIONAL : KAFKA_BATCH_PLAIN,
+        .records = {values, count},
+        .timestamps = {timestamps, count},
+    };
+    return stored;
+}
+
+static struct port_list as_broker_records(const struct target *target, struct port_texts values)
+{
+    struct broker_record *records = target_take(target, values.count * sizeof(*records));
+    const void **items = target_take(target, values.count * sizeof(*items));
+    for (uint32_t i = 0; i < values.count; i++) {
+        records[i].value = values.items[i];
+        items[i] = &records[i];
+    }
+    return (struct port_list){items, values.count};
+}
+
+static enum broker_error append(struct kafka *kafka,
+                                struct bytes transactional_id,
+                                const struct kafka_batch *batch,
+                                struct kafka_result *result)
+{
+    const struct target *target = &kafka->cluster.logs.target;
+    struct kafka_stored_batch *stored = copy_batch(target, batch);
+    const struct broker_produce_request request = {
+        .transactional_id = batch->is_transactional ? transactional_id : BYTES_LITERAL(""),
+        .producer_id = batch->producer_id,
+        .epoch = batch->epoch,
+        .topic = batch->topic,
+        .partition = batch->partition,
+        .sequence = batch->sequence,
+        .records = as_broker_records(target, stored->records),
+    };
+    struct broker_append appended = {0};
+    const enum broker_error error = cluster_produce(&kafka->cluster, &request, &appended);
+    if (error == BROKER_NONE && !appended.is_retry) {
+        stored->base_offset = appended.base_offset;
+        kafka_store(kafka, appended.log, stored);
+    }
+    result->offset = (int64_t)appended.base_offset;
+    return error;
+}
+
+/* KP-04. */
+static enum broker_error validate(struct kafka *kafka,
+                                  const struct kafka_produce_request *request,
+                                  const struct kafka_batch *batch)
+{
+    if (batch->is_transactional && request->transactional_id.size == 0) {
+        return BROKER_TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+    }
+    if (kafka_find_partition(kafka, batch->topic, batch->partition) != BROKER_NONE) {
+        return BROKER_UNKNOWN_TOPIC_OR_PARTITION;
+    }
+    if (request->acks < -1 || request->acks > 1) {
+        return BROKER_INVALID_REQUIRED_ACKS;
+    }
+    if (batch->wire_bytes > cluster_option(&kafka->cluster, OPTION_MESSAGE_MAX)) {
+        CLAUSE_APPLIES("KP-04");
+        return BROKER_MESSAGE_TOO_LARGE;
+    }
+    if (batch->error != BROKER_NONE) {
+        return (enum broker_error)batch->error;
+    }
+    const bool is_whole =
+        batch->records.count > 0 && batch->records.count == batch->timestamps.count;
+    return is_whole ? BROKER_NONE : BROKER_INVALID_RECORD;
+}
+
+static enum broker_error produce_batch(struct kafka *kafka,
+                                       const struct kafka_produce_request *request,
+                                       const struct kafka_batch *batch,
+                                       struct kafka_result *result)
+{
+    enum broker_error error = validate(kafka, request, batch);
+    if (error != BROKER_NONE) {
+        return error;
+    }
+    const struct injected injected = inject_at_leader(kafka);
+    error = injected.before != BROKER_NONE
+                ? injected.before
+                : append(kafka, request->transactional_id, batch, result);
+    return error != BROKER_NONE ? error : injected.after;
+}
+
+static enum broker_error produce(struct kafka *kafka, const void *payload)
+{
+    const struct kafka_produce_request *request = payload;
+    struct kafka_result *results = kafka_start_results(kafka, request->batches.count);
+    for (uint32_t i = 0; i < request->batches.count; i++) {
+        const struct kafka_batch *batch = request->batches.items[i];
+        results[i].topic = batch->topic;
+        results[i].index = batch->partition;
+        results[i].error = produce_batch(kafka, request, batch, &results[i]);
+    }
+    return BROKER_NONE;
+}
+
+/* --- the model -------------------------------------------------------------------------------- */
+
+static void model_init(void *state, const struct model_env *env)
+{
+    struct cluster *cluster = state;
+    cluster->marker_site = &sites[SITE_MARKER];
+    cluster->expiry_site = &sites[SITE_EXPIRY];
+    cluster->logs.on_marker = kafka_store_marker;
+    cluster_init(cluster, env);
+}
+
+static void
+model_handle(void *state, const struct model_request *request, struct model_replies *replies)
+{
+    /* In the order of the method ids. */
+    static enum broker_error (*const handlers[])(struct kafka *,
+                                                 const void *) = {init_producer,
+                                                                  add_partitions,
+                                                                  produce,
+                                                                  end_transaction,
+                                                                  kafka_metadata,
+                                                                  kafka_fetch,
+                                                                  kafka_list_offsets,
+                                                                  kafka_describe_producers,
+                                                                  kafka_list_transactions};
+    struct kafka *kafka = state;
+    struct target *target = &kafka->cluster.logs.target;
+    target_enter(target, request);
+    kafka->wait = 0;
+    const enum broker_error error = handlers[request->method->id - 1](kafka, request->payload);
+    if (error == BROKER_NONE) {
+        target_reply(target, replies, PORT_OK, &kafka->response);
+        replies->items[0].after = kafka->wait;
+        return;
+    }
+    cluster_fail(replies, error);
+    if (error == BROKER_NOT_COORDINATOR || error == BROKER_COORDINATOR_NOT_AVAILABLE) {
+        replies->items[0].outcome = PORT_OUTCOME_UNKNOWN;
+    }
+}
+
+static uint64_t model_identity(const struct port_method *method, const void *payload)
+{
+    const struct broker_end_request *end = payload;
+    return method == &kafka_end_method && end->commit ? digest_bytes(end->transactional_id) : 0;
+}
+
+static const struct sink_option options[] = {
+    CLUSTER_OPTIONS(3),
+    [OPTION_MESSAGE_MAX] = {.key = "message_max",
+                            .type = SINK_OPTION_BYTES,
+                            .fallback = 1048588,
+                            .min = 1,
+                            .max = INT32_MAX,
+                            .sentence = "The largest batch, after compression."},
+    [OPTION_REJECTS] =
+        {.key = "rejects_batches",
+         .type = SINK_OPTION_BOOL,
+         .max = 1,
+         .sentence =
+             "Whether a batch may get INVALID_RECORD, as after a change of the topic's settings."},
+};
+
+static const char *const readers[] = {"read_committed", "read_uncommitted", NULL};
+
+static const struct fate_menu fates[] = {
+    {&kafka_init_method, &sites[SITE_INIT], init_fates},
+    {&kafka_add_partitions_method, &sites[SITE_ADD], add_fates},
+    {&kafka_produce_method, &sites[SITE_PRODUCE], produce_fates},
+    {&kafka_end_method, &sites[SITE_END], end_fates},
+    {&kafka_fetch_method, &sites[SITE_READ], read_fates},
+    {&kafka_list_offsets_method, &sites[SITE_READ], read_fates},
+    {&kafka_describe_producers_method, &sites[SITE_READ], read_fates},
+    {&kafka_list_method, &sites[SITE_READ], read_fates},
+};
+
+static const struct clause clauses[] = {
+#define CLAUSE(id, class, sentence, source, not_modelled)                                          \
+    {id, class, sentence, source, not_modelled},
+#include "models/two_phase/kafka_clauses.def"
+#undef CLAUSE
+};
+
+const struct model_type kafka_model = {
+    .name = "kafka",
+    .sentence = "one Kafka broker as its clients see it, with leader and coordinator errors",
+    .service = &kafka_service,
+    .sites = sites,
+    .site_count = ARRAY_COUNT(sites),
+    .fates = fates,
+    .fate_count = ARRAY_COUNT(fates),
+    .clauses = clauses,
+    .clause_count = ARRAY_COUNT(clauses),
+    .readers = readers,
+    .causes = target_causes,
+    .state_size = sizeof(struct kafka),
+    .init = model_init,
+    .handle = model_handle,
+    .heal = cluster_write_late_markers,
+    .identity = model_identity,
+    .digest = target_digest,
+    .options = options,
+    .option_count = ARRAY_COUNT(options),
+    .timings = cluster_timings,
+    .timing_count = CLUSTER_TIMING_COUNT,
+    .event = cluster_event,
+    .pending = cluster_pending,
+};
