@@ -76,7 +76,8 @@ static void play(struct backend *backend, struct bytes script, FILE *history)
         expand(byte_reader_bytes(&reader, byte_reader_left(&reader)), &data);
         input.data = buffer_bytes(&data);
         struct client *client = &clients[input.call];
-        if (input.kind == INPUT_OPEN || input.kind == INPUT_HTTP || input.kind == INPUT_CANCEL) {
+        if (input.kind == INPUT_OPEN || input.kind == INPUT_HTTP || input.kind == INPUT_KAFKA ||
+            input.kind == INPUT_CANCEL) {
             *client =
                 (struct client){{.message = on_message, .end = on_end}, input.kind != INPUT_CANCEL};
             input.peer_or_null = &client->peer;

@@ -57,6 +57,8 @@ static const struct permission library_permissions[] = {
     {"scenarios/src/run/edge/net/", "zlib.h"},
     {"scenarios/src/commands/serve/net/server_test.c", "nghttp2/"},
     {"scenarios/src/commands/serve/net/server_test.c", "zlib.h"},
+    {"scenarios/src/run/edge/kafka/", "zlib.h"},
+    {"scenarios/src/run/edge/kafka/", "zstd.h"},
     {"scenarios/src/setup/flink/", "yaml.h"},
     {"sinks/base/test.", "cmocka.h"},
 };

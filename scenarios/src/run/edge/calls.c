@@ -1,6 +1,7 @@
 #include "scenarios/src/run/edge/calls.h"
 
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/run/edge/kafka/exchange.h"
 #include "sinks/base/digest.h"
 
 #include <stdlib.h>
@@ -15,6 +16,9 @@ struct call {
     nanos timeout;
     const char *resource; /* of the last request that named one */
     uint64_t rest_context;
+    struct buffer kafka_request; /* the layout of its response depends on it */
+    uint64_t kafka_address;
+    bool is_kafka;
     bool is_rest;
     bool has_deadline;
     bool is_on_link;
@@ -30,6 +34,11 @@ void calls_init(struct calls *calls, const struct allocator *allocator)
 
 void calls_fini(struct calls *calls)
 {
+    struct bytes key = {0};
+    pool_handle handle = POOL_NONE;
+    for (uint32_t cursor = 0; map_next(&calls->handles, &cursor, &key, &handle);) {
+        buffer_fini(&((struct call *)pool_get(&calls->pool, handle))->kafka_request);
+    }
     map_fini(&calls->handles);
     map_fini(&calls->name_indexes);
     pool_fini(&calls->pool);
@@ -55,15 +64,17 @@ static struct call *create_call(struct calls *calls, const struct input *input)
         return NULL;
     }
     struct call *call = pool_get(&calls->pool, handle);
+    const bool is_kafka = input->kind == INPUT_KAFKA;
+    const nanos timeout = is_kafka ? 0 : input->number;
     *call = (struct call){
         .id = input->call,
         .handle = handle,
         .peer_or_null = input->peer_or_null,
-        .timeout = input->number == 0 || input->number > CALLS_TIMEOUT_MAX ? calls->timeout_default
-                                                                           : input->number,
+        .timeout = timeout == 0 || timeout > CALLS_TIMEOUT_MAX ? calls->timeout_default : timeout,
         .resource = "",
         .is_rest = input->kind == INPUT_HTTP,
-        .has_deadline = input->number != 0,
+        .is_kafka = is_kafka,
+        .has_deadline = timeout != 0,
     };
     return call;
 }
@@ -74,6 +85,7 @@ static void destroy_call(struct calls *calls, struct call *call)
         calls->driver->cancel(calls->context, call->handle);
     }
     (void)map_remove(&calls->handles, key_of(&call->id));
+    buffer_fini(&call->kafka_request);
     pool_give(&calls->pool, call->handle);
 }
 
@@ -210,6 +222,15 @@ static void end_rest(struct calls *calls,
     end_http(calls, call, http_status, body);
 }
 
+static void end_kafka(struct calls *calls, struct call *call, const struct kafka_step *step)
+{
+    if (step->problem_or_null != NULL) {
+        note(calls, step->problem_or_null);
+    }
+    const uint32_t code = step->action == KAFKA_RESPOND ? PORT_OK : PORT_UNAVAILABLE;
+    end_call(calls, call, code, step->response, (struct bytes){0});
+}
+
 static pool_handle handle_of(const struct port_answer *answer)
 {
     return answer->stream != 0 ? answer->stream : answer->request;
@@ -223,6 +244,13 @@ bool calls_awaits(const struct calls *calls, const struct port_answer *answer)
 void calls_answer(struct calls *calls, const struct port_answer *answer)
 {
     struct call *call = pool_get(&calls->pool, handle_of(answer));
+    if (call->is_kafka) {
+        const struct kafka_step step = kafka_exchange_finish(
+            calls->scratch, buffer_bytes(&call->kafka_request), call->kafka_address, answer);
+        call->is_on_link = false;
+        end_kafka(calls, call, &step);
+        return;
+    }
     const struct rpc_status status = status_of(calls, call, &answer->status);
     if (answer->kind == PORT_STREAM_MESSAGE) {
         send_message(calls, call, answer->payload, &status);
@@ -295,6 +323,7 @@ send_request(struct calls *calls, struct call *call, const void *payload, struct
         .resource = call->resource,
         .destination = intern(calls, service_destination(service, bytes_of_text(call->resource))),
         .is_rest = call->is_rest,
+        .is_kafka = call->is_kafka,
         .has_deadline = call->has_deadline,
     };
     if (method->kind == PORT_BIDI && !call->is_on_link) {
@@ -419,6 +448,19 @@ static void take_http(struct calls *calls, struct call *call, struct bytes data)
     }
 }
 
+static void take_kafka(struct calls *calls, struct call *call, const struct input *input)
+{
+    const struct kafka_step step = kafka_exchange_start(calls->scratch, input->data, input->number);
+    if (step.action != KAFKA_CALL) {
+        end_kafka(calls, call, &step);
+        return;
+    }
+    call->route = (struct route){.service = SERVED_INDEX_kafka, .method = step.method};
+    call->kafka_address = input->number;
+    buffer_append(&call->kafka_request, input->data);
+    send_request(calls, call, step.payload, step.topic);
+}
+
 static void start_call(struct calls *calls, const struct input *input)
 {
     struct call *call = create_call(calls, input);
@@ -427,6 +469,10 @@ static void start_call(struct calls *calls, const struct input *input)
     }
     if (call->is_rest) {
         take_http(calls, call, input->data);
+        return;
+    }
+    if (call->is_kafka) {
+        take_kafka(calls, call, input);
         return;
     }
     call->route = service_route(input->data);
@@ -439,7 +485,7 @@ void calls_input(struct calls *calls, const struct input *input)
 {
     pool_handle handle = POOL_NONE;
     if (!map_get(&calls->handles, key_of(&input->call), &handle)) {
-        if (input->kind == INPUT_OPEN || input->kind == INPUT_HTTP) {
+        if (input->kind == INPUT_OPEN || input->kind == INPUT_HTTP || input->kind == INPUT_KAFKA) {
             start_call(calls, input);
         }
         return;

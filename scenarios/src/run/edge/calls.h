@@ -1,4 +1,4 @@
-/* Turns gRPC and REST calls into envelopes for the link, and the link's answers into responses.
+/* Turns gRPC, REST and Kafka calls into envelopes for the link, and the link's answers into responses.
  * `serve` has one of these for all its clients; a hosted sink has one per writer and committer. */
 #ifndef SCENARIOS_SRC_RUN_EDGE_CALLS_H
 #define SCENARIOS_SRC_RUN_EDGE_CALLS_H
@@ -17,6 +17,7 @@ struct call_target {
     const char *resource;
     const char *destination; /* the queue, table or topic of the resource */
     bool is_rest;
+    bool is_kafka;
     bool has_deadline; /* of the client's own */
 };
 

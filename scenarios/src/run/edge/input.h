@@ -17,6 +17,9 @@ enum input_kind {
     INPUT_HTTP,
     INPUT_REFUSED, /* data: why the transport refused something, for the report */
     INPUT_END,     /* data: why the client did not finish; empty if it did */
+    /* data: one Kafka request. number: the IPv4 address that it came in on, shifted left by 16, and
+     * the port. */
+    INPUT_KAFKA,
     INPUT_KIND_COUNT,
 };
 
@@ -34,7 +37,8 @@ enum peer_failure {
 struct peer {
     void (*message)(struct peer *peer, struct bytes message);
     /* gRPC: code, message and the encoded google.rpc.Status, if it has details. HTTP: status, body
-     * and further headers, each as "Name: value\n". */
+     * and further headers, each as "Name: value\n". Kafka: 0 and the response, if there is one; any
+     * other code closes the connection. */
     void (*end)(struct peer *peer, uint32_t code, struct bytes text, struct bytes details);
     uint8_t failure; /* enum peer_failure; set before `end` is called */
 };
@@ -45,7 +49,7 @@ struct input {
     uint64_t call;
     uint64_t number;
     struct bytes data;
-    struct peer *peer_or_null; /* OPEN, HTTP; not recorded */
+    struct peer *peer_or_null; /* OPEN, HTTP, KAFKA; not recorded */
 };
 
 #endif

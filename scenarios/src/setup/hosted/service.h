@@ -59,6 +59,7 @@ void hosted_model_set(struct hosted_model *model, const char *key, struct bytes 
 extern const struct hosted_service hosted_bigquery;
 extern const struct hosted_service hosted_bigtable;
 extern const struct hosted_service hosted_cloudtasks;
+extern const struct hosted_service hosted_kafka;
 extern const struct hosted_service hosted_pubsub;
 extern const struct hosted_service hosted_spanner;
 

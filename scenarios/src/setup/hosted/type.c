@@ -16,6 +16,7 @@ static const struct hosted_service *const services[] = {
     &hosted_bigquery,
     &hosted_bigtable,
     &hosted_cloudtasks,
+    &hosted_kafka,
     &hosted_pubsub,
     &hosted_spanner,
 };

@@ -1,14 +1,16 @@
-/* An accepted socket. Its first bytes decide whether it stays here as gRPC or goes to the HTTP/1.1
- * server. */
+/* An accepted socket. Its first bytes decide whether it stays here as gRPC or Kafka, or goes to the
+ * HTTP/1.1 server. */
 #ifndef SCENARIOS_SRC_RUN_EDGE_NET_CONNECTION_H
 #define SCENARIOS_SRC_RUN_EDGE_NET_CONNECTION_H
 
+#include "scenarios/src/run/edge/kafka/net/stream.h"
 #include "scenarios/src/run/edge/net/grpc.h"
 #include "scenarios/src/run/edge/net/http.h"
 
 struct connection {
     int socket; /* -1: closed or handed over */
     struct grpc *grpc_or_null;
+    struct kafka_stream *kafka_or_null;
     struct buffer output;
     size_t output_sent;
     nanos active_at;
@@ -20,7 +22,8 @@ void connection_close(struct connection *connection);
 /* The poll events to wait for. */
 short connection_events(const struct connection *connection);
 
-/* Either may close the connection. `chunk` is scratch space of CONNECTION_CHUNK_SIZE bytes. */
+/* Either may close the connection, and either may produce inputs.
+ * `chunk` is scratch space of CONNECTION_CHUNK_SIZE bytes. */
 #define CONNECTION_CHUNK_SIZE ((size_t)256 << 10)
 void connection_read(struct connection *connection,
                      struct edge *edge,

@@ -1,0 +1,34 @@
+/* Kafka as the destination of a hosted sink. Topics exist from their first use. */
+#include "scenarios/src/setup/hosted/service.h"
+
+static const struct wiring_rule rules[] = {
+    /* Flink's KafkaSink asks for a timeout of one hour, which a default broker refuses. */
+    {.set = "model.partitions=1..4 model.marker_lag=-|1ms..1s model.transaction_max_timeout=1h "
+            "model.message_max=33554432"},
+    {.when = "$plan=requests", .set = "model.rejects_batches=-|true"},
+    {.scope = "transaction-timeout",
+     .condition = "the job commits each transaction before its transaction.timeout.ms has passed",
+     .when = "committer!=none",
+     .set = "engine.downtimes-=after_release",
+     .without = "engine.downtimes=short,after_release"},
+    {.scope = "acknowledged-kept",
+     .condition = "the cluster keeps every batch that it has acknowledged, which takes acks=all"},
+    {0},
+};
+
+/* By then the coordinator has aborted every transaction. */
+static enum err prepare(struct reader *reader, struct hosted_model *model)
+{
+    (void)reader;
+    model->release_max = nanos_add(hosted_model_option(model, "transaction_max_timeout")->number,
+                                   hosted_model_option(model, "timeout_scan_interval")->number);
+    return ERR_OK;
+}
+
+const struct hosted_service hosted_kafka = {
+    .served = &served_kafka,
+    .destination_form = "TOPIC",
+    .rules = rules,
+    .effects_name_destination = true,
+    .prepare = prepare,
+};

@@ -1,0 +1,61 @@
+/* Serves Kafka. Its requests are read by run/edge/kafka; this file finds the fields of a record. */
+#include "scenarios/src/setup/services/served.h"
+
+#include "models/two_phase/target.h"
+#include "scenarios/src/base/words.h"
+#include "sinks/port/kafka.h"
+
+/* "@key", "@value", or the last header of that name. */
+static const struct bytes *part_of(const struct kafka_record *record, const char *name)
+{
+    if (strcmp(name, "@key") == 0) {
+        return &record->key;
+    }
+    if (strcmp(name, "@value") == 0) {
+        return &record->value;
+    }
+    for (uint32_t i = record->headers.count; i > 0; i--) {
+        const struct kafka_header *header = record->headers.items[i - 1];
+        if (words_equal(header->key, name)) {
+            return &header->value;
+        }
+    }
+    return NULL;
+}
+
+/* A field that is no such part is one of the JSON value. */
+static struct bytes
+record_key(struct text_pool *scratch, struct bytes value, const char *field_or_null)
+{
+    const struct kafka_record *record = service_parse(scratch, &kafka_record_message, value);
+    if (record == NULL) {
+        return (struct bytes){0};
+    }
+    const struct bytes *part = field_or_null == NULL ? NULL : part_of(record, field_or_null);
+    return part != NULL ? *part : service_json_key(scratch, record->value, field_or_null);
+}
+
+static struct stored_field
+record_field(struct text_pool *scratch, struct bytes value, const char *field)
+{
+    const struct kafka_record *record = service_parse(scratch, &kafka_record_message, value);
+    CHECK(record != NULL);
+    const struct bytes *part = part_of(record, field);
+    return part != NULL ? (struct stored_field){.data = *part, .is_raw = true}
+                        : service_json_field(scratch, record->value, field);
+}
+
+static const struct served_api no_grpc[] = {{0}};
+
+/* Flink's KafkaSink asks for a transaction timeout of one hour, which a default broker refuses. */
+const struct served_service served_kafka = {
+    .model = &kafka_model,
+    .apis = no_grpc,
+    .host_variable = "KAFKA_BOOTSTRAP_SERVERS",
+    .host_prefix = "",
+    .default_options = "{\"transaction_max_timeout_ms\": 3600000}",
+    .write_methods = "Produce EndTxn InitProducerId AddPartitionsToTxn",
+    .destination_segments = 1,
+    .record_key = record_key,
+    .record_field = record_field,
+};
