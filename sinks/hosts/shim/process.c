@@ -109,7 +109,7 @@ int shim_execvp(const char *file, char *const *arguments)
 /* vfork cannot be wrapped, but whoever waits for a child's output makes a pipe first. */
 int shim_pipe2(int *fds, int flags)
 {
-    if (self != NULL) {
+    if (self != NULL && self->role == ROLE_APPLICATION && !self->is_at_breakpoint) {
         scheduler_expect_child();
     }
     return REAL(pipe2)(fds, flags);

@@ -56,7 +56,10 @@ int shim_pthread_create(pthread_t *id,
     thread->start = start;
     thread->argument = argument;
     thread->is_unnamed = hotspot_starts_thread(start);
-    thread->role = thread->is_unnamed ? ROLE_RUNTIME : self->role;
+    thread->role = self->is_at_breakpoint ? ROLE_DEBUGGER : self->role;
+    if (thread->is_unnamed) {
+        thread->role = ROLE_RUNTIME;
+    }
     const int error = REAL(pthread_create)(id, attributes, run_thread, thread);
     if (error != 0) {
         free(thread);
@@ -119,13 +122,6 @@ int shim_sched_yield(void)
 int shim_sched_getcpu(void)
 {
     return self != NULL ? 0 : REAL(sched_getcpu)();
-}
-
-void sinkproof_shim_debugger_thread(void)
-{
-    if (self != NULL) {
-        scheduler_set_role(ROLE_DEBUGGER);
-    }
 }
 
 void sinkproof_shim_breakpoint(int is_stopped)

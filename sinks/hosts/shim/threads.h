@@ -10,11 +10,9 @@ void threads_init(void);
 /* Give a new thread of HotSpot the role that its name implies. It may then wait for its turn. */
 void threads_note_name(const char *name);
 
-/* For hosts whose debugger runs inside the process; they find these two with dlsym. */
-
-/* Take the calling thread, and those that it starts, out of virtual time. */
-EXPORTED void sinkproof_shim_debugger_thread(void);
-/* While `is_stopped`, the calling thread waits in real time and no other application thread runs. */
+/* For a host whose debugger runs inside the process, which finds this with dlsym. While
+ * `is_stopped`, the calling thread waits in real time and no other application thread runs. Threads
+ * that it starts meanwhile are the debugger's. */
 EXPORTED void sinkproof_shim_breakpoint(int is_stopped);
 
 #endif

@@ -19,6 +19,7 @@ class InterruptibleThread(threading.Thread):
     def __init__(self, target: Callable[[], None], name: str) -> None:
         super().__init__(target=target, name=name)
         self._is_interrupted = False
+        self._may_raise_anywhere = False
         self._waiter: LockType | None = None
 
     def interrupt(self) -> None:
@@ -31,14 +32,19 @@ class InterruptibleThread(threading.Thread):
     def interrupt_anywhere(self) -> None:
         """Raise at the thread's next instruction, for a loop that has no interruptible wait."""
         self.interrupt()
-        self._raise_asynchronously(ctypes.py_object(Interrupted))
+        self._may_raise_anywhere = True
+        ident = ctypes.c_ulong(self.ident or 0)
+        ctypes.pythonapi.PyThreadState_SetAsyncExc(ident, ctypes.py_object(Interrupted))
 
     def clear_interrupt(self) -> None:
-        self._is_interrupted = False
-        self._raise_asynchronously(None)
-
-    def _raise_asynchronously(self, exception: object) -> None:
-        ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(self.ident or 0), exception)
+        """Discard a pending interrupt. Only the thread itself calls this."""
+        if self._may_raise_anywhere:
+            # Withdrawing the exception instead would make CPython 3.11 loop under a debugger.
+            with contextlib.suppress(Interrupted):
+                self.interrupt_anywhere()
+                while True:
+                    pass
+        self._is_interrupted = self._may_raise_anywhere = False
 
     def wait_for(self, waiter: LockType, timeout: float | None) -> bool:
         """Acquire a lock that another thread releases. Only the thread itself calls this."""
