@@ -14,7 +14,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TAPE_ENTRIES_MAX 65536u
+#define CLASSPATH_SHOWN_MAX 100u
+#define TAPE_ENTRIES_MAX    65536u
 
 void complain(const char *format, ...)
 {
@@ -313,6 +314,21 @@ enum status session_fuzz_input(struct session *session, const char *path, struct
     return STATUS_OK;
 }
 
+/* Maven's class paths fill a screen, so a long one is saved beside the failures. */
+static const char *short_classpath(struct session *session)
+{
+    const struct options *options = session->options;
+    if (strlen(options->classpath) <= CLASSPATH_SHOWN_MAX || options->out == NULL) {
+        return options->classpath;
+    }
+    const char *word =
+        text_format(&session->texts, "@%s/%s.classpath", options->out, options->sink);
+    return folder_make(options->out) == ERR_OK &&
+                   file_write(word + 1, bytes_of_text(options->classpath)) == ERR_OK
+               ? word
+               : options->classpath;
+}
+
 const char *session_selection(struct session *session)
 {
     const struct options *options = session->options;
@@ -330,7 +346,8 @@ const char *session_selection(struct session *session)
         options->sink != NULL ? " --sink " : "",
         options->sink != NULL ? text_shell_word(&session->texts, options->sink) : "",
         options->classpath != NULL ? " --classpath " : "",
-        options->classpath != NULL ? text_shell_word(&session->texts, options->classpath) : "");
+        options->classpath != NULL ? text_shell_word(&session->texts, short_classpath(session))
+                                   : "");
 }
 
 const char *session_policy(struct session *session)

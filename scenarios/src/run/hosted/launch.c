@@ -136,6 +136,11 @@ prepare_java(struct text_pool *pool, const struct options *options, struct list 
     if (jar == NULL) {
         return "the Java host (" JAR_FILE ") is missing; in a checkout, run make java-host";
     }
+    struct bytes classpath = bytes_of_text(options->classpath);
+    if (words_skip(&classpath, "@") &&
+        file_read_text(pool, options->classpath + 1, &classpath) != ERR_OK) {
+        return text_format(pool, "--classpath %s: the file cannot be read", options->classpath);
+    }
     add(words, java);
     for (size_t i = 0; i < ARRAY_COUNT(java_flags); i++) {
         add(words, java_flags[i]);
@@ -150,7 +155,7 @@ prepare_java(struct text_pool *pool, const struct options *options, struct list 
     add(words, text_format(pool, "-agentpath:%s", launch_shim(pool)));
     add(words, text_format(pool, "-javaagent:%s", jar));
     add(words, "-cp");
-    add(words, text_format(pool, "%s:%s", jar, options->classpath));
+    add(words, text_format(pool, "%s:%s", jar, text_copy(pool, words_split(&classpath, '\n'))));
     add(words, "io.sinkproof.host.Main");
     add(words, options->sink);
     return NULL;
@@ -194,13 +199,14 @@ launch_prepare(struct text_pool *pool, const struct options *options, struct lau
 {
     struct list words = {text_memory(pool, WORDS_MAX, sizeof(char *)), 0};
     struct list variables = {text_memory(pool, WORDS_MAX, sizeof(char *)), 0};
-    *launch = (struct launch){launch_shim(pool), words.items, variables.items};
+    *launch = (struct launch){
+        is_python_file(options->sink), launch_shim(pool), words.items, variables.items};
     if (launch->shim == NULL) {
         return "the shim (" SHIM_FILE ") is missing; in a checkout, run make";
     }
     for (size_t i = 0; i < ARRAY_COUNT(quiet_clients); i++) {
         add(&variables, quiet_clients[i]);
     }
-    return is_python_file(options->sink) ? prepare_python(pool, options, &words, &variables)
-                                         : prepare_java(pool, options, &words);
+    return launch->is_python ? prepare_python(pool, options, &words, &variables)
+                             : prepare_java(pool, options, &words);
 }

@@ -6,6 +6,7 @@
 #include "scenarios/src/run/options.h"
 
 struct launch {
+    bool is_python;
     const char *shim;
     const char *const *words;     /* the program's path and its arguments; ends with NULL */
     const char *const *variables; /* NAME=VALUE, or NAME to remove it; ends with NULL */

@@ -9,12 +9,13 @@
 #include "sinks/base/base64.h"
 #include "sinks/base/digest.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
 #define LOG_LINES 6u
-#define TIMEOUT_DEFAULT                                                                            \
-    MINUTES(2) /* of a call without a deadline, after which the link gives it up */
+/* The link gives a call up after this, as a server may, even if the client would wait for an hour. */
+#define TIMEOUT_MAX     MINUTES(2)
 #define MESSAGE_NUMBERS (UINT64_C(1) << 62) /* apart from those of calls */
 
 struct operator_item {
@@ -58,6 +59,18 @@ remember_open(struct hosted_operator *op, const struct port_envelope *envelope, 
     };
 }
 
+static void note_call(void *context, const char *text)
+{
+    struct hosted *hosted = ((struct hosted_operator *)context)->hosted;
+    hosted_note(hosted, text);
+    hosted->run.unserved_or_null = text_copy(&hosted->run.texts, bytes_of_text(text));
+}
+
+static bool is_unmodelled(const struct port_answer *open)
+{
+    return port_status_first(&open->status) == PORT_UNIMPLEMENTED;
+}
+
 /* A reset would be retried for minutes. Nobody retries these codes, so the operator's threads end. */
 void operator_refuse_open_calls(struct hosted_operator *op)
 {
@@ -67,7 +80,7 @@ void operator_refuse_open_calls(struct hosted_operator *op)
         if (!calls_awaits(&op->run.calls, &answer)) {
             continue;
         }
-        if (op->run.is_cut_off || port_status_first(&answer.status) == PORT_UNIMPLEMENTED) {
+        if (op->run.is_cut_off || is_unmodelled(&answer)) {
             calls_answer(&op->run.calls, &answer);
             op->hosted->run.has_news = true;
         } else {
@@ -87,6 +100,12 @@ static void send_call(void *context,
     if (envelope->kind == PORT_CALL || envelope->kind == PORT_OPEN) {
         remember_open(op, envelope, is_modelled ? PORT_PERMISSION_DENIED : PORT_UNIMPLEMENTED);
     }
+    if (!is_modelled) {
+        note_call(op,
+                  text_format(&op->hosted->scratch,
+                              "UNIMPLEMENTED: %s is not of the sink's service",
+                              envelope->method->name));
+    }
     op->hosted->run.uses_closed_endpoint |= !op->run.is_in_child && envelope->payload != NULL;
     if (op->run.is_cut_off || !is_modelled) {
         return;
@@ -97,6 +116,9 @@ static void send_call(void *context,
         void *memory = text_memory(&op->run.queue_memory, 1, size);
         copy.payload = port_clone_into(copy.method->request, copy.payload, memory, size, NULL);
     }
+    if (copy.kind == PORT_CALL && copy.deadline > TIMEOUT_MAX) {
+        copy.deadline = TIMEOUT_MAX;
+    }
     if (copy.kind == PORT_STREAM_SEND) {
         copy.request = MESSAGE_NUMBERS | ++op->run.message_count;
     }
@@ -105,16 +127,15 @@ static void send_call(void *context,
 
 static void cancel_call(void *context, uint64_t number)
 {
-    (void)add_effect(
-        context,
-        (struct sink_effect){SINK_EFFECT_SEND, .u.send = {.request = number, .kind = PORT_CANCEL}});
-}
-
-static void note_call(void *context, const char *text)
-{
-    struct hosted *hosted = ((struct hosted_operator *)context)->hosted;
-    hosted_note(hosted, text);
-    hosted->run.unserved_or_null = text_copy(&hosted->run.texts, bytes_of_text(text));
+    struct hosted_operator *op = context;
+    for (uint32_t i = 0; i < BUFFER_COUNT(&op->run.open, struct port_answer); i++) {
+        const struct port_answer *open = BUFFER_AT(&op->run.open, struct port_answer, i);
+        const struct port_envelope cancel = {
+            .request = number, .kind = PORT_CANCEL, .method = open->method};
+        if (open->request == number && !op->run.is_cut_off && !is_unmodelled(open)) {
+            (void)add_effect(op, (struct sink_effect){SINK_EFFECT_SEND, .u.send = cancel});
+        }
+    }
 }
 
 static void take_input(void *context, const struct input *input)
@@ -137,6 +158,16 @@ static json_t *encoded(struct bytes data)
     return json;
 }
 
+/* "prepareCommit()" as Python has it. The arguments stay. */
+static const char *in_snake_case(struct text_pool *pool, const char *call)
+{
+    const int lower = (int)strspn(call, "abcdefghijklmnopqrstuvwxyz");
+    return call[lower] == '('
+               ? call
+               : text_format(
+                     pool, "%.*s_%c%s", lower, call, tolower(call[lower]), call + lower + 1);
+}
+
 /* Takes over the arguments. `shown` is the call as traces name it, or NULL. */
 static void command(struct hosted_operator *op,
                     enum operator_call call,
@@ -152,7 +183,10 @@ static void command(struct hosted_operator *op,
     (void)json_object_set_new(arguments, "op", json_string(names[call]));
     (void)json_object_set_new(arguments, "operator", json_integer(op->number));
     if (shown_or_null != NULL) {
-        host_note_call(op->run.env_or_null, shown_or_null);
+        host_note_call(op->run.env_or_null,
+                       op->hosted->launch.is_python
+                           ? in_snake_case(&op->hosted->scratch, shown_or_null)
+                           : shown_or_null);
     }
     op->run.call = call;
     hosted_say(op->hosted, arguments);
@@ -518,7 +552,7 @@ static enum err init(void *state, const struct sink_env *env, bool is_writer)
     op->run.calls = (struct calls){.driver = &driver,
                                    .context = op,
                                    .scratch = &hosted->scratch,
-                                   .timeout_default = TIMEOUT_DEFAULT};
+                                   .timeout_default = TIMEOUT_MAX};
     calls_init(&op->run.calls, &hosted->allocator);
     *(struct hosted_operator **)state = op;
     return ERR_OK;
