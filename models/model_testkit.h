@@ -5,7 +5,7 @@
 
 #include "sim/model.h"
 
-#define TESTKIT_OPTION_MAX 64
+#define TESTKIT_OPTION_MAX 80
 #define TESTKIT_PIN_MAX    8
 #define TESTKIT_SITE_MAX   64
 

@@ -1,22 +1,11 @@
 #include "models/bigquery/avro.h"
 
+#include "models/bigquery/formats/codec.h"
 #include "models/bigquery/values/cell.h"
 #include "models/values/json_span.h"
 
-#define ZLIB_CONST
-#include <zlib.h>
-#include <zstd.h>
-#include <zstd_errors.h>
-
-/* Bytes of a block after decompression. */
-#define INFLATED_MIN ((size_t)1 << 8)
-#define INFLATED_MAX ((size_t)1 << 24)
-
-enum codec {
-    CODEC_NULL = 0,
-    CODEC_DEFLATE,
-    CODEC_ZSTANDARD,
-};
+#define INFLATED_MAX ((size_t)1 << 24) /* bytes of a block after decompression */
+#define CRC_SIZE     4u
 
 /* --- binary -------------------------------------------------------------------------------------- */
 
@@ -53,7 +42,10 @@ static uint64_t take_count(struct byte_reader *reader)
 /* One entry of the metadata. */
 static bool take_entry(struct avro_file *file)
 {
-    static const char *const codecs[] = {"null", "deflate", "zstandard"};
+    static const char *const codecs[] = {[CODEC_NONE] = "null",
+                                         [CODEC_DEFLATE] = "deflate",
+                                         [CODEC_ZSTANDARD] = "zstandard",
+                                         [CODEC_SNAPPY] = "snappy"};
     const struct bytes key = take_sized(&file->reader);
     const struct bytes value = take_sized(&file->reader);
     if (file->reader.failed) {
@@ -196,28 +188,6 @@ take_record(struct avro_file *file, struct port_list columns, struct byte_writer
 
 /* --- blocks -------------------------------------------------------------------------------------- */
 
-/* ERR_OK, ERR_INVALID; ERR_LIMIT: the output needs more room. */
-static enum err decompress(enum codec codec, struct bytes data, struct byte_writer *output)
-{
-    if (codec == CODEC_ZSTANDARD) {
-        output->size = ZSTD_decompress(output->data, output->capacity, data.data, data.size);
-        const ZSTD_ErrorCode code = ZSTD_getErrorCode(output->size);
-        return code == ZSTD_error_no_error           ? ERR_OK
-               : code == ZSTD_error_dstSize_tooSmall ? ERR_LIMIT
-                                                     : ERR_INVALID;
-    }
-    z_stream stream = {.next_in = data.data,
-                       .avail_in = (uInt)data.size,
-                       .next_out = output->data,
-                       .avail_out = (uInt)output->capacity};
-    const int opened = inflateInit2(&stream, -MAX_WBITS); /* negative: without zlib's header */
-    CHECK(opened == Z_OK);
-    const int result = inflate(&stream, Z_FINISH);
-    output->size = stream.total_out;
-    (void)inflateEnd(&stream);
-    return result == Z_STREAM_END ? ERR_OK : stream.avail_out == 0 ? ERR_LIMIT : ERR_INVALID;
-}
-
 static void grow(struct avro_file *file, struct byte_writer *writer, size_t capacity)
 {
     byte_writer_init(writer, scratch_take(file->scratch, capacity), capacity);
@@ -225,14 +195,16 @@ static void grow(struct avro_file *file, struct byte_writer *writer, size_t capa
 
 static bool inflate_block(struct avro_file *file, struct bytes *data)
 {
-    struct byte_writer *output = &file->inflated;
-    enum err err = output->capacity == 0 ? ERR_LIMIT : decompress(file->codec, *data, output);
-    while (err == ERR_LIMIT && output->capacity < INFLATED_MAX) {
-        grow(file, output, output->capacity == 0 ? INFLATED_MIN : 4 * output->capacity);
-        err = decompress(file->codec, *data, output);
+    const size_t trailer = file->codec == CODEC_SNAPPY ? CRC_SIZE : 0;
+    if (data->size <= trailer) {
+        return false;
     }
-    *data = byte_writer_view(output);
-    return err == ERR_OK;
+    const struct bytes block = {data->data, data->size - trailer};
+    const enum err err =
+        codec_expand((enum codec)file->codec, block, file->scratch, INFLATED_MAX, &file->inflated);
+    *data = byte_writer_view(&file->inflated);
+    return err == ERR_OK &&
+           (trailer == 0 || codec_crc32(*data) == bytes_u32_be(block.data + block.size));
 }
 
 /* ERR_OK, ERR_TRUNCATED, ERR_INVALID. Blocks may be empty. */
@@ -245,7 +217,7 @@ static enum err begin_block(struct avro_file *file)
         return ERR_TRUNCATED;
     }
     if (rows < 0 || !bytes_equal(marker, file->marker) ||
-        (file->codec != CODEC_NULL && !inflate_block(file, &data))) {
+        (file->codec != CODEC_NONE && !inflate_block(file, &data))) {
         return ERR_INVALID;
     }
     file->rows_left = (uint64_t)rows;

@@ -1,7 +1,7 @@
 /* Reads object containers of Avro 1.11 as a load job does (BQJ-34): the schema becomes columns, and
  * each record a row that is stored by them (values/cell.h). Bytes may be hostile.
  *
- * Codecs: null, deflate and zstandard. Not read: unions other than one type with null. */
+ * Codecs: null, deflate, snappy and zstandard. Not read: unions other than one type with null. */
 #ifndef MODELS_BIGQUERY_AVRO_H
 #define MODELS_BIGQUERY_AVRO_H
 

@@ -21,9 +21,8 @@
  * call: lost, answer lost, applied later, refused, an outage. By option: mishaps that were measured, and an
  * owner who changes a table under the job (owner.c).
  *
- * Not modelled. Defaults that are expressions; quotas of bytes per second; a query that lags behind; queries
- * but of all rows of a table; the bytes of Parquet (load.c). Rows that changes by key keep are not among those
- * that a job copies or replaces; statements but those about staleness (statements.c).
+ * Not modelled. Defaults that are expressions; quotas of bytes per second; a query that lags behind;
+ * statements other than a SELECT from one table (select.h) and those about staleness (statements.c).
  *
  * Entries. Each row that becomes readable is WORLD_CREATED: resource the table, generation the row's
  * number in it. A stream whose time is over is WORLD_EXPIRED when it is next asked for. A row that changes
@@ -32,6 +31,7 @@
  * are WORLD_CREATED, WORLD_REMOVED or WORLD_EXPIRED; nobody reads them, and their rows are no entries. What an
  * owner does is WORLD_CHANGED. */
 #include "models/bigquery/state.h"
+#include "models/bigquery/values/row_json.h"
 #include "sinks/base/digest.h"
 
 extern const struct choice_site bigquery_model_sites[];
@@ -146,11 +146,7 @@ void bigquery_explain(struct model_replies *replies, const char *before, struct 
 
 struct bytes bigquery_error_text(struct bigquery *state, const struct field_error *error)
 {
-    struct byte_writer writer = {0};
-    field_error_write(error, &writer);
-    byte_writer_init(&writer, scratch_take(&state->scratch, writer.size), writer.size);
-    field_error_write(error, &writer);
-    return byte_writer_view(&writer);
+    return field_error_text(&state->scratch, error);
 }
 
 /* --- the model --------------------------------------------------------------------------------- */
@@ -165,6 +161,16 @@ static void fill(struct bigquery *state, struct table *table)
     }
 }
 
+static void *allocate(void *arena, size_t size)
+{
+    return size > ARENA_RECYCLED_MAX ? NULL : arena_take_recycled(arena, size);
+}
+
+static void release(void *arena, void *memory, size_t size)
+{
+    arena_give_recycled(arena, memory, size);
+}
+
 static void model_init(void *memory, const struct model_env *env)
 {
     struct bigquery *state = memory;
@@ -172,6 +178,8 @@ static void model_init(void *memory, const struct model_env *env)
     state->lane = env->world->nodes[env->node].lane;
     state->scratch.arena = env->world->arena;
     state->converter.scratch.arena = env->world->arena;
+    state->allocator = (struct allocator){env->world->arena, allocate, release};
+    map_init(&state->insert_ids, &state->allocator);
     list_init(&state->connections);
     struct bytes rest = env->options[OPTION_TABLE].text;
     for (struct bytes names = rest; bytes_next_word(&names).size > 0;) {
@@ -217,6 +225,13 @@ static const struct {
     {&bigquery_cancel_job_method, bigquery_cancel_job},
     {&bigquery_insert_dataset_method, bigquery_insert_dataset},
     {&bigquery_list_table_data_method, bigquery_list_table_data},
+    {&bigquery_insert_all_method, bigquery_insert_all},
+    {&bigquery_start_upload_method, bigquery_start_upload},
+    {&bigquery_upload_method, bigquery_upload},
+    {&bigquery_list_datasets_method, bigquery_list},
+    {&bigquery_list_tables_method, bigquery_list},
+    {&bigquery_delete_dataset_method, bigquery_delete_dataset},
+    {&bigquery_get_query_results_method, bigquery_get_query_results},
 };
 
 static void begin_step(struct bigquery *state)
@@ -349,6 +364,9 @@ static const struct fate_menu fates[] = {
     {&bigquery_query_method, &bigquery_model_sites[SITE_QUERY], query_fates},
     {&bigquery_get_write_stream_method, &bigquery_model_sites[SITE_GET_STREAM], get_stream_fates},
     {&bigquery_cancel_job_method, &bigquery_model_sites[SITE_CANCEL_JOB], cancel_job_fates},
+    {&bigquery_insert_all_method, &bigquery_model_sites[SITE_INSERT_ALL], insert_all_fates},
+    {&bigquery_start_upload_method, &bigquery_model_sites[SITE_START_UPLOAD], start_upload_fates},
+    {&bigquery_upload_method, &bigquery_model_sites[SITE_UPLOAD_DATA], upload_data_fates},
 };
 
 static const char *const reflush_names[] = {
@@ -358,6 +376,7 @@ static const char *const late_append_names[] = {"any", "fenced", "accepted", NUL
 static const char *const call_error_names[] = {"any", "in_response", "ends_call", NULL};
 static const char *const details_names[] = {"any", "attached", "omitted", NULL};
 static const char *const wider_copy_names[] = {"any", "accepted", "refused", NULL};
+static const char *const insert_id_names[] = {"any", "removes_duplicates", "ignored", NULL};
 static const char *const past_end_names[] = {"any", "out_of_range", "invalid_argument", NULL};
 static const char *const finalized_names[] = {"any", "ok", "invalid_argument", NULL};
 static const char *const missing_names[] = {"any", "permission_denied", "not_found", NULL};

@@ -753,6 +753,9 @@ static void tables_agree(void **state)
             {"BQC-01 BQC-02 BQC-03 BQC-04 BQC-05", "changes_test.c"},
         {"BQW-09 BQW-29 BQW-37 BQW-54 BQT-08", "clients_test.c"},
         {"BQW-28", "values/values_test.c"},
+        {"BQW-53 BQI-01 BQI-02 BQI-03 BQI-04 BQI-05 BQI-06 BQJ-12 BQJ-39 BQJ-40 BQJ-41 BQJ-42 "
+         "BQJ-43 BQJ-44 BQT-09",
+         "rest_test.c"},
         {"BQJ-23", "statements_test.c"},
         {"BQJ-36 BQJ-38", "load_test.c"},
         {"BQJ-37", "scenarios/src/setup/tables/tables_test.c"},

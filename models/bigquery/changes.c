@@ -147,6 +147,10 @@ void bigquery_remove_keys(struct bigquery *state,
                           const struct model_request *request_or_null)
 {
     for (const struct keyed_row *row = table->keys; row != NULL; row = row->next) {
+        if (row->present && state->env.world->served) {
+            /* Unlike a DELETE in the changelog, this loses the record. */
+            note(state, row, WORLD_OVERWRITTEN, row->row.content, request_or_null);
+        }
         if (row->present) {
             note(state, row, WORLD_REMOVED, (struct model_content){0}, request_or_null);
         }

@@ -198,7 +198,9 @@ static void a_run_can_draw_whatever_a_clause_permits(void **state)
             }
         }
     }
-    assert_int_equal(bigquery_model.fate_count, bigquery_cancel_job_method.id);
+    assert_int_equal(bigquery_model.fate_count,
+                     bigquery_cancel_job_method.id +
+                         3); /* and insertAll, and the two calls of an upload */
 }
 
 TEST_MAIN(bigquery_clients,

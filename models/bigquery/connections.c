@@ -3,6 +3,8 @@
 #include "models/bigquery/state.h"
 #include "sim/link/link.h"
 
+#include <inttypes.h>
+
 static struct connection **place_of(struct bigquery *state, uint64_t number)
 {
     return arena_array_at(&state->connections_by_number,
@@ -52,8 +54,14 @@ static void watch_idle(struct bigquery *state, struct connection *connection)
 void bigquery_idle_event(struct bigquery *state, uint64_t number)
 {
     struct connection *connection = connection_of(state, number);
-    const struct model_reply end = {.kind = PORT_STREAM_END,
-                                    .status = port_status_grpc(PORT_ABORTED)};
+    /* Clients reconnect when they see this text. */
+    struct model_replies replies = {.count = 0};
+    (void)model_fail(&replies,
+                     PORT_ABORTED,
+                     "Closing the stream because it has been inactive for %" PRIu64 " seconds",
+                     bigquery_option(state, OPTION_CONNECTION_IDLE) / SECONDS(1));
+    struct model_reply end = replies.items[0];
+    end.kind = PORT_STREAM_END;
     connection->idle_event = SCHED_NONE;
     if (world_now(state->env.world) < idle_at(state, connection)) {
         watch_idle(state, connection);

@@ -75,3 +75,26 @@ void bigquery_remove_rows(struct bigquery *state,
     state->digest = digest_fold(state->digest, (uint64_t)table->resource << 32 | table->rows.count);
     bigquery_contents_release(state, &table->rows);
 }
+
+uint64_t bigquery_row_count(const struct table *table)
+{
+    uint64_t count = table->rows.count;
+    for (const struct keyed_row *keyed = table->keys; keyed != NULL; keyed = keyed->next) {
+        count += keyed->present;
+    }
+    return count;
+}
+
+void bigquery_copy_rows(struct bigquery *state,
+                        const struct table *table,
+                        struct contents *contents)
+{
+    for (uint32_t i = 0; i < table->rows.count; i++) {
+        bigquery_contents_add(state, contents, table->rows.items[i]);
+    }
+    for (const struct keyed_row *keyed = table->keys; keyed != NULL; keyed = keyed->next) {
+        if (keyed->present) {
+            bigquery_contents_add(state, contents, keyed->row);
+        }
+    }
+}

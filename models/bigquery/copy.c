@@ -1,9 +1,6 @@
 /* Copies of tables, and queries that read all of one (BQJ-14, BQJ-21, BQJ-35). */
 #include "models/bigquery/state.h"
 
-#define QUERY_START "SELECT * FROM `"
-#define QUERY_END   "`"
-
 enum bigquery_reason bigquery_copy_error(struct bigquery *state,
                                          const struct bigquery_job_configuration_copy *copy)
 {
@@ -34,9 +31,7 @@ static enum bigquery_reason take_rows(struct bigquery *state,
         COVER(state->env.world, BIGQUERY_SOURCES_DIFFER);
         return BIGQUERY_REASON_INVALID;
     }
-    for (uint32_t i = 0; i < source->rows.count; i++) {
-        bigquery_contents_add(state, &job->rows, source->rows.items[i]);
-    }
+    bigquery_copy_rows(state, source, &job->rows);
     return BIGQUERY_REASON_NONE;
 }
 
@@ -64,52 +59,18 @@ enum bigquery_reason bigquery_copy_end(struct bigquery *state, struct job *job)
     return takes_copy(state, job) ? bigquery_write(state, job) : BIGQUERY_REASON_INVALID;
 }
 
-/* "p.d.t", of which no part has a point of its own. */
-static bool split_name(struct bytes name, struct bigquery_table_reference *reference)
-{
-    struct bytes parts[3] = {{0}};
-    size_t start = 0;
-    uint32_t count = 0;
-    for (size_t i = 0; i <= name.size; i++) {
-        if (i < name.size && name.data[i] != '.') {
-            continue;
-        }
-        if (count == ARRAY_COUNT(parts) || i == start) {
-            return false;
-        }
-        parts[count] = (struct bytes){name.data + start, i - start};
-        count++;
-        start = i + 1;
-    }
-    *reference = (struct bigquery_table_reference){parts[0], parts[1], parts[2]};
-    return count == ARRAY_COUNT(parts);
-}
-
-/* The one kind of query that is understood: all rows of a table. */
-static bool source_of(struct bytes query, struct bigquery_table_reference *reference)
-{
-    const struct bytes start = BYTES_LITERAL(QUERY_START);
-    const struct bytes end = BYTES_LITERAL(QUERY_END);
-    if (query.size <= start.size + end.size ||
-        !bytes_equal((struct bytes){query.data, start.size}, start) ||
-        !bytes_equal((struct bytes){query.data + query.size - end.size, end.size}, end)) {
-        return false;
-    }
-    return split_name((struct bytes){query.data + start.size, query.size - start.size - end.size},
-                      reference);
-}
-
 enum bigquery_reason bigquery_query_end(struct bigquery *state, struct job *job)
 {
     const struct bigquery_job_configuration_query *query = job->configuration->query;
     const bool is_legacy = query->has_use_legacy_sql
                                ? query->use_legacy_sql
                                : !bigquery_is_from_first_release(&job->request);
-    struct bigquery_table_reference reference;
-    if (is_legacy || !source_of(query->query, &reference)) {
+    struct select select;
+    if (is_legacy || !bigquery_parse_select(state, job->project, query, &select) ||
+        !select_is_whole(&select)) {
         return BIGQUERY_REASON_INVALID;
     }
-    const enum bigquery_reason reason = take_rows(state, job, &reference, true);
+    const enum bigquery_reason reason = take_rows(state, job, &select.table, true);
     if (reason != BIGQUERY_REASON_NONE) {
         return reason;
     }

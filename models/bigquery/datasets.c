@@ -15,6 +15,21 @@ bool bigquery_put_name(const struct bigquery_table_reference *reference, struct 
     return !writer->overflowed;
 }
 
+struct bytes bigquery_rest_name(struct bigquery *state,
+                                const struct bigquery_table_reference *reference)
+{
+    const struct bytes parts[] = {reference->project_id,
+                                  BYTES_LITERAL(":"),
+                                  reference->dataset_id,
+                                  bytes_of_text(reference->table_id.size > 0 ? "." : ""),
+                                  reference->table_id};
+    struct bytes name = {0};
+    for (size_t i = 0; i < ARRAY_COUNT(parts); i++) {
+        name = scratch_join(&state->scratch, name, parts[i]);
+    }
+    return name;
+}
+
 struct bigquery_table_reference bigquery_reference_of(struct bytes name)
 {
     struct bytes parts[6] = {{0}};
@@ -72,7 +87,8 @@ void bigquery_init_datasets(struct bigquery *state)
     }
 }
 
-/* Connectors create tables but no datasets, so for real clients any dataset takes a table. */
+/* Connectors create tables but no datasets, so for real clients any dataset takes a table, unless it
+ * was deleted. */
 const struct dataset *bigquery_dataset_of(struct bigquery *state,
                                           const struct bigquery_table_reference *reference)
 {
@@ -83,7 +99,8 @@ const struct dataset *bigquery_dataset_of(struct bigquery *state,
         reference->dataset_id.size == 0) {
         return NULL;
     }
-    dataset->exists = dataset->exists || (state->env.world->served && reference->table_id.size > 0);
+    dataset->exists = dataset->exists || (state->env.world->served &&
+                                          reference->table_id.size > 0 && !dataset->was_deleted);
     return dataset->exists ? dataset : NULL;
 }
 
@@ -101,21 +118,35 @@ static void reply_dataset(struct bigquery *state,
     model_reply(replies, PORT_OK, &state->dataset_answer);
 }
 
+struct dataset *bigquery_find_dataset(struct bigquery *state,
+                                      struct bigquery_dataset_reference reference,
+                                      const struct model_request *request,
+                                      struct model_replies *replies)
+{
+    struct dataset *dataset = dataset_at(state, reference.project_id, reference.dataset_id);
+    if (dataset == NULL || !dataset->exists) {
+        bigquery_refuse(state, request, PORT_NOT_FOUND, BIGQUERY_REASON_NOT_FOUND, replies);
+        bigquery_explain(replies,
+                         "Not found: Dataset ",
+                         bigquery_rest_name(state,
+                                            &(struct bigquery_table_reference){
+                                                .project_id = reference.project_id,
+                                                .dataset_id = reference.dataset_id}));
+        return NULL;
+    }
+    return dataset;
+}
+
 void bigquery_get_dataset(struct bigquery *state,
                           const struct model_request *request,
                           struct model_replies *replies)
 {
     const struct bigquery_get_dataset_request *get = request->payload;
-    const struct dataset *dataset = dataset_at(state, get->project_id, get->dataset_id);
-    if (dataset == NULL || !dataset->exists) {
-        bigquery_refuse(state, request, PORT_NOT_FOUND, BIGQUERY_REASON_NOT_FOUND, replies);
-        bigquery_explain(replies, "Not found: Dataset ", get->dataset_id);
-        return;
+    const struct bigquery_dataset_reference reference = {get->dataset_id, get->project_id};
+    const struct dataset *dataset = bigquery_find_dataset(state, reference, request, replies);
+    if (dataset != NULL) {
+        reply_dataset(state, dataset, reference, replies);
     }
-    reply_dataset(state,
-                  dataset,
-                  (struct bigquery_dataset_reference){get->dataset_id, get->project_id},
-                  replies);
 }
 
 void bigquery_insert_dataset(struct bigquery *state,
@@ -137,7 +168,12 @@ void bigquery_insert_dataset(struct bigquery *state,
     const struct bytes id = given->dataset_reference->dataset_id;
     if (dataset->exists) {
         bigquery_refuse(state, request, PORT_ALREADY_EXISTS, BIGQUERY_REASON_DUPLICATE, replies);
-        bigquery_explain(replies, "Already Exists: Dataset ", id);
+        bigquery_explain(
+            replies,
+            "Already Exists: Dataset ",
+            bigquery_rest_name(state,
+                               &(struct bigquery_table_reference){.project_id = insert->project_id,
+                                                                  .dataset_id = id}));
         return;
     }
     dataset->exists = true;
@@ -228,6 +264,16 @@ struct table *bigquery_make_table(struct bigquery *state,
     return table;
 }
 
+void bigquery_drop_table(struct bigquery *state,
+                         struct table *table,
+                         const struct model_request *request)
+{
+    remove_table(state, table, BIGQUERY_CAUSE_DELETED, request);
+    if (table->is_read) {
+        bigquery_note_table(state, table, CONFIGURED_REMOVED, request);
+    }
+}
+
 /* BQT-05. */
 void bigquery_delete_table(struct bigquery *state,
                            const struct model_request *request,
@@ -240,11 +286,9 @@ void bigquery_delete_table(struct bigquery *state,
         reference.table_id.size == 0 ? NULL : bigquery_table_named(state, &reference);
     if (table == NULL || !table->exists) {
         bigquery_refuse(state, request, PORT_NOT_FOUND, BIGQUERY_REASON_NOT_FOUND, replies);
+        bigquery_explain(replies, "Not found: Table ", bigquery_rest_name(state, &reference));
         return;
     }
-    remove_table(state, table, BIGQUERY_CAUSE_DELETED, request);
-    if (table->is_read) {
-        bigquery_note_table(state, table, CONFIGURED_REMOVED, request);
-    }
+    bigquery_drop_table(state, table, request);
     model_reply(replies, PORT_OK, NULL);
 }

@@ -31,7 +31,12 @@ resource_of(struct bigquery *state, struct bytes project, struct bytes location,
     byte_writer_text(&writer, "projects/");
     byte_writer_bytes(&writer, project);
     byte_writer_text(&writer, "/locations/");
-    byte_writer_bytes(&writer, location);
+    for (size_t i = 0; i < location.size; i++) { /* "US" and "us" are one place */
+        const uint8_t byte = location.data[i];
+        byte_writer_u8(
+            &writer,
+            location.size == 2 && byte >= 'a' && byte <= 'z' ? (uint8_t)(byte - 'a' + 'A') : byte);
+    }
     byte_writer_text(&writer, "/jobs/");
     byte_writer_bytes(&writer, id);
     return writer.overflowed ? 0 : world_resource(state->env.world, byte_writer_view(&writer));
@@ -67,10 +72,38 @@ static enum bigquery_reason reported(const struct job *job)
                                                                     : BIGQUERY_REASON_NONE;
 }
 
-static void reply_job(struct bigquery *state,
-                      const struct job *job,
-                      bool has_status,
-                      struct model_replies *replies)
+static uint64_t wall_ms(const struct bigquery *state, nanos at)
+{
+    return bigquery_wall(state, at) / MS(1);
+}
+
+/* Client libraries tell a job's kind by its configuration. */
+static void add_details(struct bigquery *state, const struct job *job, struct bigquery_job *answer)
+{
+    struct bigquery_job_statistics *statistics = scratch_take(&state->scratch, sizeof(*statistics));
+    struct bigquery_job_configuration *configuration =
+        scratch_take(&state->scratch, sizeof(*configuration));
+    *statistics = (struct bigquery_job_statistics){
+        .creation_time = wall_ms(state, job->created),
+        .start_time = job->state == BIGQUERY_JOB_PENDING ? 0 : wall_ms(state, job->created),
+        .end_time = job->state == BIGQUERY_JOB_DONE ? wall_ms(state, job->ended) : 0,
+        .output_rows = job->row_count,
+        .bad_records = job->bad_record_count,
+    };
+    configuration->as_sent = job->as_sent;
+    if (job->result_or_null != NULL) {
+        struct bigquery_job_configuration_query *query =
+            scratch_take(&state->scratch, sizeof(*query));
+        state->reference_answer = bigquery_reference_of(job->result_or_null->name);
+        query->destination_table = &state->reference_answer;
+        configuration->query = query;
+    }
+    state->job_error.message = job->message;
+    answer->statistics = statistics;
+    answer->configuration = configuration;
+}
+
+struct bigquery_job *bigquery_job_answer(struct bigquery *state, const struct job *job)
 {
     const enum bigquery_reason reason = reported(job);
     const bool has_error = reason != BIGQUERY_REASON_NONE;
@@ -86,9 +119,12 @@ static void reply_job(struct bigquery *state,
     state->job_reference = (struct bigquery_job_reference){job->project, job->id, job->location};
     state->job_answer = (struct bigquery_job){
         .job_reference = &state->job_reference,
-        .status = has_status ? &state->job_status : NULL,
+        .status = &state->job_status,
     };
-    model_reply(replies, PORT_OK, &state->job_answer);
+    if (state->env.world->served) {
+        add_details(state, job, &state->job_answer);
+    }
+    return &state->job_answer;
 }
 
 /* --- a new job ----------------------------------------------------------------------------------- */
@@ -106,11 +142,10 @@ static bool is_id(struct bytes id)
 }
 
 /* A configuration is of one kind, and writes to a table of a dataset that is there. */
-static enum bigquery_reason
-configuration_error(struct bigquery *state,
-                    const struct bigquery_job_configuration *configuration_or_null)
+static enum bigquery_reason configuration_error(struct bigquery *state,
+                                                const struct bigquery_insert_job_request *insert)
 {
-    const struct bigquery_job_configuration *configuration = configuration_or_null;
+    const struct bigquery_job_configuration *configuration = insert->job->configuration;
     if (configuration == NULL || (configuration->load != NULL) + (configuration->copy != NULL) +
                                          (configuration->query != NULL) !=
                                      1) {
@@ -126,7 +161,7 @@ configuration_error(struct bigquery *state,
         return BIGQUERY_REASON_NOT_FOUND;
     }
     if (configuration->load != NULL) {
-        return bigquery_load_error(state, configuration->load);
+        return bigquery_load_error(state, configuration->load, insert->has_media);
     }
     return configuration->copy != NULL ? bigquery_copy_error(state, configuration->copy)
                                        : BIGQUERY_REASON_NONE;
@@ -170,6 +205,10 @@ static void draw_course(struct bigquery *state, struct job *job)
     }
     if (!state->healed && bigquery_option(state, OPTION_JOBS_FAIL) != 0) {
         job->end = (uint8_t)bigquery_draw(state, SITE_JOB_END);
+        if (state->env.world->served && bigquery_draw(state, SITE_JOB_FAULT) == JOB_FAULT_FAILS) {
+            model_note_partial_fault(&state->env, &job->request, FAULT_REFUSED, PORT_UNAVAILABLE);
+            job->end = JOB_END_BACKEND_ERROR;
+        }
     }
     job->reports_early = bigquery_draw(state, SITE_JOB_ERRORS) == JOB_ERRORS_EARLY;
     if (job->configuration->load != NULL) {
@@ -205,11 +244,11 @@ static bool fails_at_once(struct bigquery *state,
 
 static void start_job(struct bigquery *state,
                       struct job *job,
-                      const struct bigquery_job_configuration *configuration,
+                      const struct bigquery_insert_job_request *insert,
                       const struct model_request *request)
 {
+    const struct bigquery_job_configuration *configuration = insert->job->configuration;
     job->state = BIGQUERY_JOB_PENDING;
-    job->created = world_now(state->env.world);
     job->request = (struct model_request){.request = request->request,
                                           .attempt = request->attempt,
                                           .sender_method_or_null = request->sender_method_or_null};
@@ -221,6 +260,8 @@ static void start_job(struct bigquery *state,
         return;
     }
     keep_configuration(state, job, configuration);
+    job->has_media = insert->has_media;
+    job->media = scratch_join(&job->scratch, insert->media, (struct bytes){0});
     draw_course(state, job);
     job->event = model_at(&state->env,
                           nanos_add(job->created, job->length / 2),
@@ -247,20 +288,42 @@ static void refuse(struct bigquery *state,
     bigquery_refuse(state, request, code, (uint32_t)reason, replies);
 }
 
-/* An id is used, whatever became of its job (BQJ-02, BQJ-06). */
+/* Google's Java client and flink-connector-gcp match on this text. */
+static void explain_job(struct bigquery *state,
+                        const char *before,
+                        const struct bigquery_get_job_request *job,
+                        struct model_replies *replies)
+{
+    const struct bytes location = job->location.size > 0 ? job->location : BYTES_LITERAL("US");
+    bigquery_explain(
+        replies,
+        before,
+        bigquery_rest_name(
+            state, &(struct bigquery_table_reference){job->project_id, location, job->job_id}));
+}
+
+/* An id is used, whatever became of its job (BQJ-02, BQJ-06). It is a client library that hides this
+ * (BQJ-30), and real clients bring their own. */
 static void answer_second(struct bigquery *state,
                           const struct job *job,
                           const struct model_request *request,
                           struct model_replies *replies)
 {
     COVER(state->env.world, BIGQUERY_JOB_EXISTS);
-    if (age_of(state, job) < ABSORBED_FOR &&
+    if (request->method == &bigquery_insert_job_method && !state->env.world->served &&
+        age_of(state, job) < ABSORBED_FOR &&
         bigquery_draw(state, SITE_DUPLICATE) == DUPLICATE_ABSORBED) {
         COVER(state->env.world, BIGQUERY_JOB_ABSORBED);
-        reply_job(state, job, false, replies);
+        struct bigquery_job *answer = bigquery_job_answer(state, job);
+        answer->status = NULL;
+        model_reply(replies, PORT_OK, answer);
         return;
     }
     refuse(state, request, BIGQUERY_REASON_DUPLICATE, replies);
+    explain_job(state,
+                "Already Exists: Job ",
+                &(struct bigquery_get_job_request){job->project, job->id, job->location},
+                replies);
 }
 
 /* A job's id; one that comes without is named by the service. The bytes are the caller's. */
@@ -285,68 +348,162 @@ static bool is_taken(const struct bigquery *state, const struct job *job_or_null
 
 /* What keeps a job of a free id from beginning. */
 static enum bigquery_reason refusal_of(struct bigquery *state,
-                                       const struct bigquery_job_configuration *configuration)
+                                       const struct bigquery_insert_job_request *insert)
 {
-    const enum bigquery_reason reason = configuration_error(state, configuration);
-    if (reason == BIGQUERY_REASON_NONE && is_too_many(state, configuration)) {
+    const enum bigquery_reason reason = configuration_error(state, insert);
+    if (reason == BIGQUERY_REASON_NONE && is_too_many(state, insert->job->configuration)) {
         COVER(state->env.world, BIGQUERY_JOB_LIMIT);
         return BIGQUERY_REASON_QUOTA_EXCEEDED;
     }
     return reason;
 }
 
-static void insert_named(struct bigquery *state,
-                         const struct bigquery_insert_job_request *insert,
-                         struct bytes id,
-                         const struct model_request *request,
-                         struct model_replies *replies)
+/* A job runs where its dataset is (BQJ-01). */
+static struct bytes location_of(struct bigquery *state,
+                                const struct bigquery_table_reference *table_or_null)
 {
-    const struct bytes location = state->env.options[OPTION_LOCATION].text;
+    const struct dataset *dataset =
+        table_or_null == NULL ? NULL : bigquery_dataset_of(state, table_or_null);
+    return dataset == NULL ? state->env.options[OPTION_LOCATION].text : dataset->location;
+}
+
+/* A job of a free id, which is not entered yet. NULL: the call was answered. */
+static struct job *name_job(struct bigquery *state,
+                            const struct bigquery_insert_job_request *insert,
+                            const struct bigquery_table_reference *table_or_null,
+                            const struct model_request *request,
+                            struct model_replies *replies)
+{
+    const struct bigquery_job_reference *reference = insert->job->job_reference;
+    const struct bytes location = location_of(state, table_or_null);
+    if (reference != NULL && reference->location.size > 0 &&
+        !bigquery_names_equal(reference->location, location)) {
+        refuse(state, request, BIGQUERY_REASON_NOT_FOUND, replies); /* BQJ-08 */
+        bigquery_explain(
+            replies, "Not found: Dataset was not found in location ", reference->location);
+        return NULL;
+    }
+    uint8_t text[32];
+    struct byte_writer writer;
+    byte_writer_init(&writer, text, sizeof(text));
+    const struct bytes id = id_of(state, reference, &writer);
     const uint32_t resource = is_id(id) ? resource_of(state, insert->project_id, location, id) : 0;
     if (resource == 0) {
         refuse(state, request, BIGQUERY_REASON_INVALID, replies);
-        return;
+        bigquery_explain(replies, "Invalid job ID: ", id);
+        return NULL;
     }
-    struct job **place = place_of(state, resource);
-    if (is_taken(state, *place)) {
-        answer_second(state, *place, request, replies);
-        return;
+    if (is_taken(state, *place_of(state, resource))) {
+        answer_second(state, *place_of(state, resource), request, replies);
+        return NULL;
     }
-    const enum bigquery_reason reason = refusal_of(state, insert->job->configuration);
+    struct job *job = scratch_take(&state->scratch, sizeof(*job));
+    job->resource = resource;
+    job->location = location;
+    job->id = scratch_join(&state->scratch, id, (struct bytes){0});
+    return job;
+}
+
+static struct job *enter(struct bigquery *state,
+                         const struct job *named,
+                         const struct bigquery_insert_job_request *insert)
+{
+    struct job *job = bigquery_take(state, sizeof(*job));
+    *job = *named;
+    job->project = bigquery_keep(state, insert->project_id);
+    job->id = bigquery_keep(state, named->id);
+    job->as_sent = bigquery_keep(state, insert->job->configuration->as_sent);
+    job->created = world_now(state->env.world);
+    job->ended = job->created;
+    *place_of(state, job->resource) = job;
+    return job;
+}
+
+/* A real client is told at once of a statement that the model lacks. False: the call was refused. */
+static bool understands(struct bigquery *state,
+                        const struct bigquery_insert_job_request *insert,
+                        struct select *select,
+                        const struct model_request *request,
+                        struct model_replies *replies)
+{
+    const struct bigquery_job_configuration_query *query = insert->job->configuration->query;
+    if (query->has_use_legacy_sql && !query->use_legacy_sql &&
+        bigquery_parse_select(state, insert->project_id, query, select) &&
+        (query->destination_table == NULL || select_is_whole(select))) {
+        return true;
+    }
+    bigquery_refuse(state, request, PORT_UNIMPLEMENTED, BIGQUERY_REASON_INVALID, replies);
+    bigquery_explain(replies,
+                     "the model understands only a GoogleSQL SELECT of columns or COUNT(*) from "
+                     "one table, not: ",
+                     query->query);
+    return false;
+}
+
+/* A query without a destination is done at once. */
+static const struct job *submit_select(struct bigquery *state,
+                                       const struct bigquery_insert_job_request *insert,
+                                       const struct select *select,
+                                       const struct model_request *request,
+                                       struct model_replies *replies)
+{
+    struct job *named = bigquery_find_table(state, &select->table, request, replies) == NULL
+                            ? NULL
+                            : name_job(state, insert, &select->table, request, replies);
+    if (named == NULL) {
+        return NULL;
+    }
+    named->state = BIGQUERY_JOB_DONE;
+    named->result_or_null = bigquery_select(state, select, request, replies);
+    return named->result_or_null == NULL ? NULL : enter(state, named, insert);
+}
+
+const struct job *bigquery_submit_job(struct bigquery *state,
+                                      const struct bigquery_insert_job_request *insert,
+                                      const struct model_request *request,
+                                      struct model_replies *replies)
+{
+    const struct bigquery_job_configuration *configuration =
+        insert->job == NULL ? NULL : insert->job->configuration;
+    if (configuration == NULL || insert->project_id.size == 0 ||
+        (configuration->load == NULL && configuration->copy == NULL &&
+         configuration->query == NULL)) {
+        refuse(state, request, BIGQUERY_REASON_INVALID, replies);
+        bigquery_explain(replies, "A job must be a load, a copy or a query", (struct bytes){0});
+        return NULL;
+    }
+    const struct bigquery_table_reference *target = bigquery_target_of(configuration).reference;
+    if (configuration->query != NULL && state->env.world->served) {
+        struct select select;
+        if (!understands(state, insert, &select, request, replies)) {
+            return NULL;
+        }
+        if (target == NULL) {
+            return submit_select(state, insert, &select, request, replies);
+        }
+    }
+    const struct job *named = name_job(state, insert, target, request, replies);
+    if (named == NULL) {
+        return NULL;
+    }
+    const enum bigquery_reason reason = refusal_of(state, insert);
     if (reason != BIGQUERY_REASON_NONE) {
         refuse(state, request, reason, replies);
-        return;
+        return NULL;
     }
-    struct job *job = bigquery_take(state, sizeof(*job));
-    *place = job;
-    job->resource = resource;
-    job->project = bigquery_keep(state, insert->project_id);
-    job->location = location;
-    job->id = bigquery_keep(state, id);
-    start_job(state, job, insert->job->configuration, request);
-    reply_job(state, job, true, replies);
+    struct job *job = enter(state, named, insert);
+    start_job(state, job, insert, request);
+    return job;
 }
 
 void bigquery_insert_job(struct bigquery *state,
                          const struct model_request *request,
                          struct model_replies *replies)
 {
-    const struct bigquery_insert_job_request *insert = request->payload;
-    if (insert->job == NULL || insert->project_id.size == 0) {
-        refuse(state, request, BIGQUERY_REASON_INVALID, replies);
-        return;
+    const struct job *job = bigquery_submit_job(state, request->payload, request, replies);
+    if (job != NULL) {
+        model_reply(replies, PORT_OK, bigquery_job_answer(state, job));
     }
-    const struct bigquery_job_reference *reference = insert->job->job_reference;
-    /* Elsewhere there is no such dataset (BQJ-08). */
-    if (reference != NULL && reference->location.size > 0 &&
-        !bytes_equal(reference->location, state->env.options[OPTION_LOCATION].text)) {
-        refuse(state, request, BIGQUERY_REASON_NOT_FOUND, replies);
-        return;
-    }
-    uint8_t text[32];
-    struct byte_writer writer;
-    byte_writer_init(&writer, text, sizeof(text));
-    insert_named(state, insert, id_of(state, reference, &writer), request, replies);
 }
 
 /* --- get ----------------------------------------------------------------------------------------- */
@@ -362,11 +519,11 @@ static struct job *find_anywhere(struct bigquery *state, const struct bigquery_g
     return job;
 }
 
-/* The job that a call names. NULL: it was refused. */
-static struct job *
-look_up(struct bigquery *state, const struct model_request *request, struct model_replies *replies)
+struct job *bigquery_find_job(struct bigquery *state,
+                              const struct bigquery_get_job_request *get,
+                              const struct model_request *request,
+                              struct model_replies *replies)
 {
-    const struct bigquery_get_job_request *get = request->payload;
     const struct bytes location = state->env.options[OPTION_LOCATION].text;
     struct job *job = get->location.size == 0
                           ? find_anywhere(state, get)
@@ -378,6 +535,7 @@ look_up(struct bigquery *state, const struct model_request *request, struct mode
               BIGQUERY_JOB_UNSEEN,
               job == NULL && find(state, get->project_id, location, get->job_id) != NULL);
     refuse(state, request, BIGQUERY_REASON_NOT_FOUND, replies);
+    explain_job(state, "Not found: Job ", get, replies);
     return NULL;
 }
 
@@ -385,9 +543,9 @@ void bigquery_get_job(struct bigquery *state,
                       const struct model_request *request,
                       struct model_replies *replies)
 {
-    const struct job *job = look_up(state, request, replies);
+    const struct job *job = bigquery_find_job(state, request->payload, request, replies);
     if (job != NULL) {
-        reply_job(state, job, true, replies);
+        model_reply(replies, PORT_OK, bigquery_job_answer(state, job));
     }
 }
 
@@ -396,7 +554,7 @@ void bigquery_cancel_job(struct bigquery *state,
                          const struct model_request *request,
                          struct model_replies *replies)
 {
-    struct job *job = look_up(state, request, replies);
+    struct job *job = bigquery_find_job(state, request->payload, request, replies);
     if (job == NULL) {
         return;
     }
@@ -404,7 +562,8 @@ void bigquery_cancel_job(struct bigquery *state,
         job->is_stopped = bigquery_draw(state, SITE_CANCEL) == CANCEL_STOPS;
         state->digest = digest_fold(state->digest, (uint64_t)job->resource << 1 | job->is_stopped);
     }
-    model_reply(replies, PORT_OK, NULL);
+    model_reply(
+        replies, PORT_OK, state->env.world->served ? bigquery_job_answer(state, job) : NULL);
 }
 
 /* --- its course ---------------------------------------------------------------------------------- */
@@ -472,6 +631,8 @@ static void end_job(struct bigquery *state, struct job *job)
     struct job **place = &state->unfinished;
     job->reason = (uint8_t)do_work(state, job);
     job->state = BIGQUERY_JOB_DONE;
+    job->ended = world_now(state->env.world);
+    job->row_count = job->reason == BIGQUERY_REASON_NONE ? job->rows.count : 0;
     SOMETIMES(state->env.world, BIGQUERY_JOB_FAILED, job->reason != BIGQUERY_REASON_NONE);
     release(state, job);
     while (*place != job) {
@@ -503,13 +664,19 @@ void bigquery_job_event(struct bigquery *state, enum bigquery_event what, uint32
 }
 
 /* A drawn length is cut to the usual one, and a failure that was drawn does not come any more; nor are there
- * others for what begins later. */
+ * others for what begins later. A real client may have exited without waiting, so its jobs end at once, and
+ * as they were drawn. */
 void bigquery_jobs_heal(struct bigquery *state)
 {
     state->healed = true;
     const nanos now = world_now(state->env.world);
     const nanos usual = bigquery_option(state, OPTION_JOB_TIME);
     for (struct job *job = state->unfinished; job != NULL; job = job->next) {
+        if (state->env.world->served) {
+            job->length = 0;
+            sched_move(state->env.world->sched, job->event, now);
+            continue;
+        }
         job->end = JOB_END_SUCCEEDS;
         if (job->length > usual) {
             job->length = usual;

@@ -547,7 +547,8 @@ static uint64_t identity_of(const char *id, const char *location, const char *ur
     const struct bigquery_job_reference reference = {
         BYTES_LITERAL("p"), bytes_of_text(id), bytes_of_text(location)};
     const struct bigquery_job job = {.configuration = &configuration, .job_reference = &reference};
-    const struct bigquery_insert_job_request request = {BYTES_LITERAL("p"), &job};
+    const struct bigquery_insert_job_request request = {.project_id = BYTES_LITERAL("p"),
+                                                        .job = &job};
     return bigquery_model.identity(&bigquery_insert_job_method, &request);
 }
 
@@ -561,7 +562,7 @@ static void a_job_is_known_by_its_name(void **state)
     assert_true(identity != identity_of("k", "US", "gs://staging/a"));
     assert_true(identity != identity_of("j", "EU", "gs://staging/a"));
     assert_true(identity_of("", "US", "gs://staging/a") == 0);
-    const struct bigquery_insert_job_request none = {BYTES_LITERAL("p"), NULL};
+    const struct bigquery_insert_job_request none = {.project_id = BYTES_LITERAL("p"), .job = NULL};
     assert_true(bigquery_model.identity(&bigquery_insert_job_method, &none) == 0);
 }
 

@@ -87,8 +87,8 @@ void jobs_put_bytes(struct jobs_kit *jobs, const char *name, struct bytes conten
 
 void jobs_delete_object(struct jobs_kit *jobs, const char *name)
 {
-    const struct storage_delete_object_request request = {BYTES_LITERAL("staging"),
-                                                          bytes_of_text(name)};
+    const struct storage_delete_object_request request = {.bucket = BYTES_LITERAL("staging"),
+                                                          .object = bytes_of_text(name)};
     call_storage(jobs, &storage_delete_object_method, &request);
 }
 
@@ -185,7 +185,8 @@ enum port_code jobs_insert(struct jobs_kit *jobs,
     const struct bigquery_job_reference reference = {
         BYTES_LITERAL("p"), bytes_of_text(id), bytes_of_text(location)};
     const struct bigquery_job job = {.configuration = configuration, .job_reference = &reference};
-    const struct bigquery_insert_job_request request = {BYTES_LITERAL("p"), &job};
+    const struct bigquery_insert_job_request request = {.project_id = BYTES_LITERAL("p"),
+                                                        .job = &job};
     return testkit_call(jobs->kit, &bigquery_insert_job_method, &request);
 }
 

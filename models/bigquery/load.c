@@ -1,22 +1,28 @@
-/* Loads: objects of another service become rows of a table (BQJ-13, BQJ-31 to BQJ-34).
+/* Loads: an uploaded file, or objects of Cloud Storage, become rows of a table (BQJ-13, BQJ-31 to
+ * BQJ-34, BQJ-41).
  *
- * An object of Parquet is stood in for: the container that Avro would have, behind Parquet's own four
- * letters. What matters of the format is what a load of it refuses and leaves out. */
+ * The built-in sink writes no real Parquet. In a simulated run its stand-in is read as well: an Avro
+ * container behind Parquet's own four letters. */
 #include "models/bigquery/avro.h"
-#include "models/bigquery/state.h"
+#include "models/bigquery/formats/parquet.h"
+#include "models/bigquery/loading.h"
+#include "models/clause_probe.h"
 #include "models/storage/storage.h"
-#include "sinks/base/digest.h"
+#include "models/values/scan.h"
 #include "sinks/port/storage.h"
 
 #define PARQUET "PAR1"
+#define AVRO    "Obj"
 
-/* One load, while it reads. */
-struct loading {
-    struct bigquery *state;
-    struct job *job;
-    const struct bigquery_job_configuration_load *load;
-    struct port_list asked; /* the schema of the load, or of its first file */
-};
+bool loading_fail(struct loading *loading, const char *before, struct bytes text)
+{
+    struct bigquery *state = loading->state;
+    if (loading->job->message.size == 0) {
+        loading->job->message =
+            bigquery_keep(state, scratch_join(&state->scratch, bytes_of_text(before), text));
+    }
+    return false;
+}
 
 /* --- schemas ------------------------------------------------------------------------------------- */
 
@@ -36,7 +42,8 @@ static bool adds_required(struct bigquery *state, struct port_list columns, stru
 }
 
 enum bigquery_reason bigquery_load_error(struct bigquery *state,
-                                         const struct bigquery_job_configuration_load *load)
+                                         const struct bigquery_job_configuration_load *load,
+                                         bool has_media)
 {
     const struct table *table =
         bigquery_table_kept(state, &(struct bigquery_job_configuration){.load = load});
@@ -45,8 +52,9 @@ enum bigquery_reason bigquery_load_error(struct bigquery *state,
         COVER(state->env.world, BIGQUERY_JOB_LIMIT);
         return BIGQUERY_REASON_INVALID;
     }
-    if (load->source_uris.count == 0 || load->source_format == BIGQUERY_FORMAT_NONE ||
-        load->source_format >= BIGQUERY_SOURCE_FORMAT_END ||
+    if ((load->source_uris.count == 0 && !has_media) ||
+        load->source_format == BIGQUERY_FORMAT_NONE ||
+        load->source_format == BIGQUERY_SOURCE_FORMAT_END || load->source_format > BIGQUERY_CSV ||
         load->write_disposition >= BIGQUERY_WRITE_DISPOSITION_END ||
         (load->schema != NULL && !bigquery_check_columns(load->schema->fields, &error)) ||
         (load->schema_update_options != 0 && !takes_updates(load))) {
@@ -67,18 +75,63 @@ static bool ask_for(struct loading *loading, struct port_list asked)
                           .rules = bigquery_update_rules(loading->load->schema_update_options)};
     loading->asked = asked;
     job->columns = table == NULL ? asked : table->columns;
-    return !(loading->load->source_format == BIGQUERY_PARQUET && bigquery_has_json(asked)) &&
-           (table == NULL || bigquery_merge_columns(&merge, asked, &job->columns));
+    if (loading->load->source_format == BIGQUERY_PARQUET && bigquery_has_json(asked)) {
+        return loading_fail(loading, "Unsupported field type: JSON", (struct bytes){0});
+    }
+    return table == NULL || bigquery_merge_columns(&merge, asked, &job->columns) ||
+           loading_fail(loading,
+                        "Provided Schema does not match Table: ",
+                        bigquery_error_text(loading->state, &merge.error));
 }
 
-/* A file's own schema is the load's that has none. The object may go before the job ends, so it is kept. */
-static bool ask_by_file(struct loading *loading, struct port_list columns)
+/* The object may go before the job ends, so the columns are kept. */
+bool loading_adopt(struct loading *loading, struct port_list columns)
 {
     const struct bigquery_table_schema *kept =
         scratch_keep_message(&loading->job->scratch,
                              &bigquery_table_schema_message,
                              &(struct bigquery_table_schema){columns});
     return ask_for(loading, kept->fields);
+}
+
+struct binding *loading_bind(struct loading *loading, struct port_list columns)
+{
+    if (loading->asked.count == 0 && !loading_adopt(loading, columns)) {
+        return NULL;
+    }
+    struct binding *binding =
+        binding_of_file(&loading->state->scratch,
+                        (struct file_columns){loading->job->columns,
+                                              loading->asked,
+                                              columns,
+                                              loading->load->source_format == BIGQUERY_PARQUET});
+    if (binding == NULL) {
+        (void)loading_fail(
+            loading,
+            "Provided Schema does not match the file: a field has changed type or mode",
+            (struct bytes){0});
+    }
+    return binding;
+}
+
+bool loading_add(struct loading *loading, struct binding *binding, struct bytes row)
+{
+    struct bigquery *state = loading->state;
+    struct job *job = loading->job;
+    if (!binding_convert(binding, &state->converter, row, &row)) {
+        return loading_fail(loading,
+                            "Error while reading data, error message: ",
+                            bigquery_error_text(state, &state->converter.error));
+    }
+    const struct table_row added = bigquery_row_of(state, job->columns, row);
+    loading->byte_count += added.json_or_null == NULL ? row.size : added.json_or_null->size;
+    if (loading->byte_count > LOAD_BYTES_MAX || job->rows.count == LOAD_ROWS_MAX) {
+        return loading_fail(loading,
+                            "sinkproof loads at most 2,000,000 rows and 128 MiB in one job",
+                            (struct bytes){0});
+    }
+    bigquery_contents_add(state, &job->rows, added);
+    return true;
 }
 
 /* Without list inference an array of Parquet's is no list, and comes to nothing (BQJ-33). */
@@ -91,51 +144,73 @@ static bool reads_lists(const struct loading *loading)
 
 /* --- objects ------------------------------------------------------------------------------------- */
 
-/* What Parquet's letters stand before; false: they do not. */
-static bool unwrap(struct bytes *content)
+static bool read_avro(struct loading *loading, struct bytes content)
 {
-    const struct bytes letters = BYTES_LITERAL(PARQUET);
-    if (content->size < letters.size ||
-        !bytes_equal((struct bytes){content->data, letters.size}, letters)) {
-        return false;
-    }
-    content->data += letters.size;
-    content->size -= letters.size;
-    return true;
-}
-
-/* False: the object is none of the load's format, or a row is none of its columns. */
-static bool read_rows(struct loading *loading, struct bytes content)
-{
-    struct bigquery *state = loading->state;
-    struct job *job = loading->job;
     const bool is_parquet = loading->load->source_format == BIGQUERY_PARQUET;
     struct avro_file file = {
-        .scratch = &state->scratch,
+        .scratch = &loading->state->scratch,
         .ignores_logical_types = !is_parquet && !loading->load->use_avro_logical_types,
         .ignores_lists = !reads_lists(loading),
     };
-    scratch_reset(&state->scratch);
-    if ((is_parquet && !unwrap(&content)) || avro_open(&file, content) != ERR_OK ||
-        (loading->asked.count == 0 && !ask_by_file(loading, file.columns))) {
-        return false;
-    }
-    struct binding *binding = binding_of_file(
-        &state->scratch, (struct file_columns){job->columns, loading->asked, file.columns});
+    struct binding *binding =
+        avro_open(&file, content) == ERR_OK ? loading_bind(loading, file.columns) : NULL;
     struct bytes row = {0};
     bool found = false;
     while (binding != NULL && avro_next(&file, &row, &found) == ERR_OK) {
-        if (!found || !binding_convert(binding, &state->converter, row, &row)) {
+        if (!found || !loading_add(loading, binding, row)) {
             return !found;
         }
-        bigquery_contents_add(state, &job->rows, bigquery_row_of(state, job->columns, row));
     }
-    return false;
+    return loading_fail(loading,
+                        "Error while reading data: the Avro file is cut off or malformed, or has a "
+                        "block above sinkproof's limit of 16 MiB",
+                        (struct bytes){0});
+}
+
+static bool read_parquet(struct loading *loading, struct bytes content)
+{
+    struct parquet_file file = {
+        .scratch = &loading->state->scratch,
+        .lists = reads_lists(loading)            ? PARQUET_LISTS_INFERRED
+                 : loading->load->schema != NULL ? PARQUET_LISTS_EMPTY
+                                                 : PARQUET_LISTS_AS_RECORDS,
+    };
+    CLAUSE_APPLIES("BQJ-41");
+    struct binding *binding =
+        parquet_open(&file, content) == ERR_OK ? loading_bind(loading, file.columns) : NULL;
+    struct bytes row = {0};
+    bool found = true;
+    bool ok = binding != NULL;
+    while (ok && found) {
+        ok = parquet_next(&file, &row, &found) == ERR_OK &&
+             (!found || loading_add(loading, binding, row));
+    }
+    parquet_close(&file);
+    return ok || loading_fail(loading,
+                              "Error while reading data, error message: ",
+                              bytes_of_text(file.problem == NULL ? "" : file.problem));
+}
+
+static bool read_file(struct loading *loading, struct bytes content)
+{
+    struct bytes rest = content;
+    scratch_reset(&loading->state->scratch);
+    if (loading->load->source_format == BIGQUERY_AVRO) {
+        return read_avro(loading, content);
+    }
+    if (loading->load->source_format != BIGQUERY_PARQUET) {
+        return loading_read_text(loading, content);
+    }
+    if (!loading->state->env.world->served && scan_text(&rest, PARQUET AVRO)) {
+        (void)scan_text(&content, PARQUET);
+        return read_avro(loading, content);
+    }
+    return read_parquet(loading, content);
 }
 
 static enum bigquery_reason read_object(struct loading *loading, struct bytes content)
 {
-    if (!read_rows(loading, content)) {
+    if (!read_file(loading, content)) {
         COVER(loading->state->env.world, BIGQUERY_LOAD_UNREADABLE);
         return BIGQUERY_REASON_INVALID;
     }
@@ -174,6 +249,9 @@ read_source(struct loading *loading, const struct service *storage, struct bytes
         reason = read_object(loading, content);
     }
     SOMETIMES(loading->state->env.world, BIGQUERY_LOAD_OBJECT_GONE, !found);
+    if (!found) {
+        (void)loading_fail(loading, "Not found: URI ", uri);
+    }
     return found ? reason : BIGQUERY_REASON_NOT_FOUND;
 }
 
@@ -186,13 +264,16 @@ enum bigquery_reason bigquery_load_read(struct bigquery *state, struct job *job)
     job->has_read = true;
     job->layout =
         (struct layout){load->time_partitioning, load->range_partitioning, load->clustering};
+    if (load->schema != NULL && !ask_for(&loading, load->schema->fields)) {
+        return BIGQUERY_REASON_INVALID;
+    }
+    if (job->has_media) {
+        return read_object(&loading, job->media);
+    }
     if (storage == NULL) {
         return BIGQUERY_REASON_NOT_FOUND;
     }
     CHECK(storage->type == &storage_model);
-    if (load->schema != NULL && !ask_for(&loading, load->schema->fields)) {
-        return BIGQUERY_REASON_INVALID;
-    }
     enum bigquery_reason reason = BIGQUERY_REASON_NONE;
     for (uint32_t i = 0; reason == BIGQUERY_REASON_NONE && i < load->source_uris.count; i++) {
         reason = read_source(&loading, storage, load->source_uris.items[i]);

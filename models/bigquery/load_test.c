@@ -553,7 +553,7 @@ static void bqj_21_a_query_writes_as_other_jobs_do(void **state)
 {
     (void)state;
     static const char *const wrong[] = {"SELECT 1",
-                                        "SELECT * FROM `p.tmp`",
+                                        "SELECT * FROM `p.tmp` WHERE id",
                                         "SELECT * FROM `a.b.c.d`",
                                         "SELECT * FROM `p..p0`",
                                         "SELECT * FROM ``"};

@@ -40,6 +40,10 @@ void bigquery_reply_table(struct bigquery *state,
         .range_partitioning = table->layout.range,
         .clustering = table->layout.clustering,
         .max_staleness = table->told,
+        .description = table->description,
+        .num_rows = bigquery_option(state, OPTION_TABLE_DETAILS) != 0 && state->env.world->served
+                        ? bigquery_row_count(table)
+                        : 0,
         .table_constraints = constraints_of(state, table),
     };
     model_reply(replies, PORT_OK, &state->table_answer);
@@ -53,7 +57,7 @@ struct table *bigquery_find_table(struct bigquery *state,
     struct table *table = bigquery_table_named(state, reference);
     if (table == NULL || !table->exists) {
         bigquery_refuse(state, request, PORT_NOT_FOUND, BIGQUERY_REASON_NONE, replies);
-        bigquery_explain(replies, "Not found: Table ", reference->table_id);
+        bigquery_explain(replies, "Not found: Table ", bigquery_rest_name(state, reference));
         return NULL;
     }
     return table;
@@ -138,6 +142,15 @@ void bigquery_set_labels(struct bigquery *state,
         scratch_keep_message(&state->scratch, &bigquery_table_message, &merged);
     table->labels = kept->labels;
     state->digest = digest_fold(state->digest, port_digest(&bigquery_table_message, kept));
+}
+
+void bigquery_describe(struct bigquery *state,
+                       struct table *table,
+                       const struct bigquery_table *given)
+{
+    if (given->description.size > 0 && bigquery_option(state, OPTION_TABLE_DETAILS) != 0) {
+        table->description = bigquery_keep(state, given->description);
+    }
 }
 
 /* The columns of the primary key, separated by spaces. */
@@ -248,6 +261,7 @@ void bigquery_patch_table(struct bigquery *state,
     if (patch->table->max_staleness.size > 0) {
         table->told = bigquery_keep(state, patch->table->max_staleness); /* and no more (BQC-06) */
     }
+    bigquery_describe(state, table, patch->table);
     if (patch->table->labels.count > 0) {
         bigquery_set_labels(state, table, &patch->table->labels);
     }

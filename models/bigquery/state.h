@@ -3,8 +3,10 @@
 #define MODELS_BIGQUERY_STATE_H
 
 #include "models/bigquery/bigquery.h"
+#include "models/bigquery/select.h"
 #include "models/bigquery/values/binding.h"
 #include "sinks/base/list.h"
+#include "sinks/base/map.h"
 #include "sinks/port/bigquery.h"
 
 enum bigquery_mark {
@@ -86,6 +88,7 @@ struct table_row {
 
 struct dataset {
     bool exists;
+    bool was_deleted;
     nanos table_lifetime; /* 0: for ever (BQT-04) */
     struct bytes location;
 };
@@ -122,6 +125,7 @@ struct table {
     struct port_list columns;             /* of the newest */
     struct layout layout;
     struct port_list labels;
+    struct bytes description;
     uint64_t version; /* of the metadata: the etag */
     nanos updates[BIGQUERY_UPDATE_MAX];
     uint64_t update_count;
@@ -228,6 +232,14 @@ struct job {
     struct port_list columns;     /* by which these are stored */
     struct layout layout;         /* that they come with */
     struct model_scratch scratch; /* until it is done */
+    bool has_media;
+    struct bytes media;   /* the file that was uploaded; until it is done */
+    struct bytes as_sent; /* the JSON of its configuration */
+    struct bytes message; /* of its failure; may be empty */
+    nanos ended;
+    uint64_t row_count; /* that it wrote */
+    uint64_t bad_record_count;
+    const struct table *result_or_null; /* of a query without a destination */
 };
 
 /* What a resource name stands for. */
@@ -254,6 +266,11 @@ struct bigquery {
     struct quota copies;
     struct quota creations; /* of streams */
     bool owner_acted;
+    struct allocator allocator;
+    struct map insert_ids;      /* when each was inserted, by table and id */
+    struct arena_array uploads; /* by number, from 1 */
+    uint32_t upload_count;
+    uint32_t result_count;
     struct stream *streams; /* newest first */
     uint32_t stream_count;
     struct list connections;
@@ -367,6 +384,9 @@ void bigquery_owner_offer(struct bigquery *state, const struct port_method *meth
 void bigquery_init_datasets(struct bigquery *state);
 /* The parts of "projects/p/datasets/d/tables/t". */
 struct bigquery_table_reference bigquery_reference_of(struct bytes name);
+/* "p:d.t" or "p:d", as the REST API's errors have it; until the next request. */
+struct bytes bigquery_rest_name(struct bigquery *state,
+                                const struct bigquery_table_reference *reference);
 /* Delete a table whose lifetime is over. */
 void bigquery_expire_table(struct bigquery *state, struct table *table);
 /* Make a table that is not there, in a dataset that is: one of the scenario's, or one of a job's own. */
@@ -379,6 +399,15 @@ bool bigquery_put_name(const struct bigquery_table_reference *reference,
 /* The dataset in which a table can be made; NULL: there is none, or the name is too long. */
 const struct dataset *bigquery_dataset_of(struct bigquery *state,
                                           const struct bigquery_table_reference *reference);
+/* NULL: it is not there, and the call was refused. */
+struct dataset *bigquery_find_dataset(struct bigquery *state,
+                                      struct bigquery_dataset_reference reference,
+                                      const struct model_request *request,
+                                      struct model_replies *replies);
+/* Delete a table that exists, with its rows. */
+void bigquery_drop_table(struct bigquery *state,
+                         struct table *table,
+                         const struct model_request *request);
 void bigquery_insert_dataset(struct bigquery *state,
                              const struct model_request *request,
                              struct model_replies *replies);
@@ -389,7 +418,52 @@ void bigquery_delete_table(struct bigquery *state,
                            const struct model_request *request,
                            struct model_replies *replies);
 
+/* listings.c */
+void bigquery_list(struct bigquery *state,
+                   const struct model_request *request,
+                   struct model_replies *replies);
+void bigquery_delete_dataset(struct bigquery *state,
+                             const struct model_request *request,
+                             struct model_replies *replies);
+
+/* inserts.c */
+void bigquery_insert_all(struct bigquery *state,
+                         const struct model_request *request,
+                         struct model_replies *replies);
+
+/* uploads.c */
+void bigquery_start_upload(struct bigquery *state,
+                           const struct model_request *request,
+                           struct model_replies *replies);
+void bigquery_upload(struct bigquery *state,
+                     const struct model_request *request,
+                     struct model_replies *replies);
+
+/* results.c */
+/* Parse a SELECT and complete the name of its table. False: it is any other statement. */
+bool bigquery_parse_select(struct bigquery *state,
+                           struct bytes project,
+                           const struct bigquery_job_configuration_query *query,
+                           struct select *select);
+/* Make the table of its result. NULL: the call was refused. */
+const struct table *bigquery_select(struct bigquery *state,
+                                    const struct select *select,
+                                    const struct model_request *request,
+                                    struct model_replies *replies);
+/* Answer a jobs.query call if it is a SELECT. */
+bool bigquery_answer_select(struct bigquery *state,
+                            const struct model_request *request,
+                            struct model_replies *replies);
+void bigquery_get_query_results(struct bigquery *state,
+                                const struct model_request *request,
+                                struct model_replies *replies);
+
 /* table_data.c */
+/* A page of rows, until the next request. A count_max of 0 leaves its size to the service. */
+struct bigquery_table_data bigquery_page_of(struct bigquery *state,
+                                            const struct table *table,
+                                            uint64_t start,
+                                            uint32_t count_max);
 struct table_row
 bigquery_row_of(struct bigquery *state, struct port_list columns, struct bytes stored);
 void bigquery_list_table_data(struct bigquery *state,
@@ -399,6 +473,11 @@ void bigquery_list_table_data(struct bigquery *state,
 /* contents.c */
 void bigquery_contents_add(struct bigquery *state, struct contents *contents, struct table_row row);
 void bigquery_contents_release(struct bigquery *state, struct contents *contents);
+/* Both include the rows that have a primary key. */
+uint64_t bigquery_row_count(const struct table *table);
+void bigquery_copy_rows(struct bigquery *state,
+                        const struct table *table,
+                        struct contents *contents);
 /* A row becomes readable; all rows are no longer. */
 void bigquery_add_row(struct bigquery *state,
                       struct table *table,
@@ -409,6 +488,18 @@ void bigquery_remove_rows(struct bigquery *state,
                           const struct model_request *request);
 
 /* jobs.c */
+/* Start a job for a call that is answered with something else. NULL: the call was refused. */
+const struct job *bigquery_submit_job(struct bigquery *state,
+                                      const struct bigquery_insert_job_request *insert,
+                                      const struct model_request *request,
+                                      struct model_replies *replies);
+/* NULL: there is none, and the call was refused. */
+struct job *bigquery_find_job(struct bigquery *state,
+                              const struct bigquery_get_job_request *get,
+                              const struct model_request *request,
+                              struct model_replies *replies);
+/* What clients are told of a job, until the next request. */
+struct bigquery_job *bigquery_job_answer(struct bigquery *state, const struct job *job);
 void bigquery_insert_job(struct bigquery *state,
                          const struct model_request *request,
                          struct model_replies *replies);
@@ -446,7 +537,8 @@ struct merge_rules bigquery_update_rules(uint32_t options);
 /* load.c */
 /* What forbids a load from the start. */
 enum bigquery_reason bigquery_load_error(struct bigquery *state,
-                                         const struct bigquery_job_configuration_load *load);
+                                         const struct bigquery_job_configuration_load *load,
+                                         bool has_media);
 /* Read the objects into the job's rows. */
 enum bigquery_reason bigquery_load_read(struct bigquery *state, struct job *job);
 enum bigquery_reason bigquery_load_end(struct bigquery *state, struct job *job);
@@ -487,6 +579,10 @@ void bigquery_patch_table(struct bigquery *state,
 void bigquery_reply_table(struct bigquery *state,
                           const struct table *table,
                           struct model_replies *replies);
+/* Keep the description that a request gives. */
+void bigquery_describe(struct bigquery *state,
+                       struct table *table,
+                       const struct bigquery_table *given);
 void bigquery_set_labels(struct bigquery *state,
                          struct table *table,
                          const struct port_list *labels);

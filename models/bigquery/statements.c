@@ -217,6 +217,9 @@ void bigquery_query(struct bigquery *state,
     const bool alters = read_alter(query->query, &reference, &clears, &seconds);
     const bool compares = !alters && read_comparison(query, &reference, &seconds);
     if (!alters && !compares && !read_look(query->query, &reference)) {
+        if (state->env.world->served && bigquery_answer_select(state, request, replies)) {
+            return;
+        }
         const enum port_code code =
             state->env.world->served ? PORT_UNIMPLEMENTED : PORT_INVALID_ARGUMENT;
         bigquery_refuse(state, request, code, BIGQUERY_REASON_INVALID, replies);

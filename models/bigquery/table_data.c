@@ -58,6 +58,28 @@ static bool add_to_page(struct page *page, const struct table_row *row)
 }
 
 /* Appended rows come first, then those that have a primary key. */
+struct bigquery_table_data bigquery_page_of(struct bigquery *state,
+                                            const struct table *table,
+                                            uint64_t start,
+                                            uint32_t count_max)
+{
+    const bool is_limited = count_max > 0 && count_max < PAGE_ROWS_MAX;
+    struct page page = {.capacity = is_limited ? count_max : PAGE_ROWS_MAX};
+    page.rows = SCRATCH_NEW(&state->scratch, struct bytes, page.capacity);
+    uint64_t total = table->rows.count;
+    uint64_t next = start;
+    while (next < total && add_to_page(&page, &table->rows.items[next])) {
+        next++;
+    }
+    for (const struct keyed_row *keyed = table->keys; keyed != NULL; keyed = keyed->next) {
+        if (keyed->present && total++ >= start) {
+            (void)add_to_page(&page, &keyed->row);
+        }
+    }
+    return (struct bigquery_table_data){
+        .total_rows = total, .rows = {page.rows, page.count}, .schema = &table->schemas->schema};
+}
+
 void bigquery_list_table_data(struct bigquery *state,
                               const struct model_request *request,
                               struct model_replies *replies)
@@ -73,21 +95,7 @@ void bigquery_list_table_data(struct bigquery *state,
     if (table == NULL) {
         return;
     }
-    const bool is_limited = list->max_results > 0 && list->max_results < PAGE_ROWS_MAX;
-    struct page page = {.capacity = is_limited ? list->max_results : PAGE_ROWS_MAX};
-    page.rows = SCRATCH_NEW(&state->scratch, struct bytes, page.capacity);
-    uint64_t total = table->rows.count;
-    uint64_t next = list->start_index;
-    while (next < total && add_to_page(&page, &table->rows.items[next])) {
-        next++;
-    }
-    for (const struct keyed_row *keyed = table->keys; keyed != NULL; keyed = keyed->next) {
-        if (keyed->present && total++ >= list->start_index) {
-            (void)add_to_page(&page, &keyed->row);
-        }
-    }
     struct bigquery_table_data *data = scratch_take(&state->scratch, sizeof(*data));
-    *data = (struct bigquery_table_data){
-        .total_rows = total, .rows = {page.rows, page.count}, .schema = &table->schemas->schema};
+    *data = bigquery_page_of(state, table, list->start_index, list->max_results);
     model_reply(replies, PORT_OK, data);
 }

@@ -34,8 +34,6 @@ bool bigquery_table_answers(struct bigquery *state,
     if (table_or_null == NULL || !table_or_null->exists) {
         COVER(state->env.world, BIGQUERY_TABLE_MISSING);
         bigquery_refuse(state, request, missing_code(state), BIGQUERY_STORAGE_ERROR_NONE, replies);
-        bigquery_explain(
-            replies, "Access to the table is denied (or it may not exist)", (struct bytes){0});
         return false;
     }
     if (propagates && !state->healed && world_now(state->env.world) < table_or_null->denied_until &&
@@ -137,6 +135,7 @@ void bigquery_end_table(struct bigquery *state, struct table *table)
         nanos_add(world_now(state->env.world), bigquery_option(state, OPTION_PROPAGATION));
     bigquery_drop_columns(table);
     table->labels.count = 0;
+    table->description = (struct bytes){0};
     table->has_staleness = false;
     table->staleness = 0;
     table->is_declared = false;
@@ -181,6 +180,8 @@ static void refuse_second(struct bigquery *state,
         is_race ? bigquery_draw(state, SITE_CREATION_RACE) : (uint32_t)CREATION_RACE_EXISTS;
     if (how == CREATION_RACE_EXISTS) {
         bigquery_refuse(state, request, PORT_ALREADY_EXISTS, BIGQUERY_REASON_NONE, replies);
+        const struct bigquery_table_reference reference = bigquery_reference_of(table->name);
+        bigquery_explain(replies, "Already Exists: Table ", bigquery_rest_name(state, &reference));
         return;
     }
     COVER(state->env.world, BIGQUERY_CREATION_RACE);
@@ -231,7 +232,7 @@ void bigquery_insert_table(struct bigquery *state,
     const struct bigquery_table_reference *reference =
         insert->table == NULL ? NULL : insert->table->table_reference;
     struct table *table = bigquery_table_named(state, reference);
-    if (table == NULL && !may_be_made(state, reference)) {
+    if ((table == NULL || !table->exists) && !may_be_made(state, reference)) {
         bigquery_refuse(state, request, PORT_NOT_FOUND, BIGQUERY_REASON_NONE, replies);
         return;
     }
@@ -257,6 +258,7 @@ void bigquery_insert_table(struct bigquery *state,
         (struct layout){given->time_partitioning, given->range_partitioning, given->clustering});
     bigquery_set_labels(state, table, &insert->table->labels);
     set_key(state, table, key_of(given));
+    bigquery_describe(state, table, given);
     table->told = bigquery_keep(state, insert->table->max_staleness); /* and no more (BQC-06) */
     bigquery_note_labels(state, table, &insert->table->labels, request);
     bigquery_reply_table(state, table, replies);

@@ -113,6 +113,11 @@ static void replace_rows(struct bigquery *state, struct table *table, const stru
 {
     SOMETIMES(state->env.world, BIGQUERY_TABLE_REPLACED, table->rows.count > 0);
     bigquery_remove_rows(state, table, &job->request);
+    bigquery_remove_keys(state, table, &job->request);
+    for (struct keyed_row *keyed = table->keys; keyed != NULL; keyed = keyed->next) {
+        keyed->present = false;
+        keyed->has_latest = false;
+    }
     if (bigquery_target_of(job->configuration).write == BIGQUERY_WRITE_TRUNCATE &&
         bigquery_match_columns(job->columns, table->columns) != COLUMNS_EQUAL) {
         bigquery_drop_columns(table);
@@ -124,13 +129,14 @@ enum bigquery_reason bigquery_write(struct bigquery *state, const struct job *jo
     const struct write_target target = bigquery_target_of(job->configuration);
     struct table *table = bigquery_table_named(state, target.reference);
     const bool is_there = table != NULL && table->exists;
-    if (!is_there && target.create == BIGQUERY_CREATE_NEVER) {
+    if (!is_there && (target.create == BIGQUERY_CREATE_NEVER ||
+                      bigquery_dataset_of(state, target.reference) == NULL)) {
         return BIGQUERY_REASON_NOT_FOUND;
     }
     if (is_there && table->denies_writes) {
         return BIGQUERY_REASON_ACCESS_DENIED;
     }
-    if (is_there && target.write == BIGQUERY_WRITE_EMPTY && table->rows.count > 0) {
+    if (is_there && target.write == BIGQUERY_WRITE_EMPTY && bigquery_row_count(table) > 0) {
         COVER(state->env.world, BIGQUERY_TABLE_NOT_EMPTY);
         return BIGQUERY_REASON_DUPLICATE;
     }

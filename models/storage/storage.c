@@ -5,40 +5,16 @@
  * (GCS-04, GCS-05); what was deleted is gone (GCS-09). Freedoms taken. Per call: whether a change that
  * follows another one of the same object too soon is refused (GCS-11). Faults offered. Per call: lost,
  * answer lost, applied later, refused, applied and answered UNAVAILABLE, an outage. Not modelled.
- * Listing by call, moves, older generations, checksums; uploads that are given up after a week; a lifecycle that is
+ * Moves, older generations, MD5 hashes; uploads that are given up after a week; a lifecycle that is
  * late: what is too old is gone at once.
  *
  * Entries. An object that appears is WORLD_CREATED, or WORLD_REPLACED where one lay: resource
  * "gs://bucket/object", value the digest of its bytes. WORLD_REMOVED when it is deleted, WORLD_EXPIRED when
- * it is first missed after the lifecycle took it. */
-#include "models/storage/storage.h"
-
+ * it is first missed after the lifecycle took it. For real clients there are no such entries: what they
+ * stage is not a record until a load job has stored it. */
+#include "models/clause_probe.h"
+#include "models/storage/state.h"
 #include "sinks/base/digest.h"
-#include "sinks/port/storage.h"
-
-#define OUTCOME(constant, name, weight, kind, clause) constant
-#define FATE_SITE(constant, id, key, name, sentence, ...)
-#define SITE(constant, id, key, name, sentence, ...) enum id##_outcome{__VA_ARGS__};
-#include "models/storage/sites.def"
-#undef SITE
-#undef FATE_SITE
-#undef OUTCOME
-
-enum storage_site {
-#define SITE(constant, id, key, name, sentence, ...) constant,
-#define FATE_SITE                                    SITE
-#include "models/storage/sites.def"
-#undef SITE
-#undef FATE_SITE
-    SITE_COUNT,
-};
-
-enum storage_option {
-#define OPTION(constant, key, type, fallback, text, min, max, names, sentence) constant,
-#include "models/storage/options.def"
-#undef OPTION
-    OPTION_COUNT,
-};
 
 extern const struct choice_site storage_model_sites[];
 
@@ -59,51 +35,19 @@ const struct choice_site storage_model_sites[] = {
 #define OBJECT_NAME_MAX   1024u
 #define GRPC_BUCKET       "projects/_/buckets/"
 #define GRPC_DATA_MAX     ((size_t)2 << 20)
-#define UPLOAD_NAME_SIZE  24u
 #define CAUSE_DELETED     0u /* of WORLD_REMOVED */
 #define CAUSE_LIFECYCLE   1u /* of WORLD_EXPIRED */
 #define UPLOAD_NAME       "upload-"
 #define UPLOAD_NUMBER_MAX (UINT32_C(1) << 24)
-
-/* Bytes in a recycled block. */
-struct content {
-    uint8_t *data;
-    size_t size;
-    size_t capacity;
-};
-
-struct object {
-    bool is_there;
-    bool was_changed;
-    int64_t generation; /* of what is there */
-    nanos created;
-    nanos changed;
-    struct content content;
-};
 
 struct upload {
     uint32_t resource; /* that it becomes; 0: no such upload */
     bool is_finished;
     bool is_grpc;
     bool has_condition;
-    int64_t condition;  /* a generation */
-    int64_t generation; /* what it became */
+    int64_t condition;    /* a generation */
+    struct object became; /* without its bytes */
     struct content content;
-};
-
-struct storage {
-    struct model_env env;
-    lane lane;
-    struct arena_array objects; /* struct object by resource */
-    struct arena_array uploads; /* struct upload by number, from 1 */
-    uint32_t upload_count;
-    int64_t generations; /* given so far */
-    uint64_t digest;
-    /* answers, borrowed until the link has cloned them */
-    struct storage_object object_answer;
-    struct storage_write_object_response write_answer;
-    struct storage_start_resumable_write_response start_answer;
-    uint8_t upload_name[UPLOAD_NAME_SIZE];
 };
 
 static uint64_t option(const struct storage *state, enum storage_option option)
@@ -111,10 +55,10 @@ static uint64_t option(const struct storage *state, enum storage_option option)
     return state->env.options[option].number;
 }
 
-static void refuse(struct storage *state,
-                   const struct model_request *request,
-                   enum port_code code,
-                   struct model_replies *replies)
+void storage_refuse(struct storage *state,
+                    const struct model_request *request,
+                    enum port_code code,
+                    struct model_replies *replies)
 {
     const struct model_effect effect = {
         .kind = WORLD_REFUSED, .code = (uint8_t)code, .request_or_null = request};
@@ -122,39 +66,11 @@ static void refuse(struct storage *state,
     model_reply(replies, code, NULL);
 }
 
-/* --- content ------------------------------------------------------------------------------------- */
-
-static struct bytes content_view(const struct content *content)
+static void note(const struct storage *state, const struct model_effect *effect)
 {
-    return (struct bytes){content->data, content->size};
-}
-
-static void content_release(struct storage *state, struct content *content)
-{
-    if (content->capacity > 0) {
-        arena_give_recycled(state->env.world->arena, content->data, content->capacity);
+    if (!state->env.world->served) {
+        model_note(&state->env, effect);
     }
-    *content = (struct content){0};
-}
-
-/* Add to the end. Doubles, so that all of an upload is copied a few times at most. */
-static void content_add(struct storage *state, struct content *content, struct bytes more)
-{
-    const size_t needed = content->size + more.size;
-    if (needed > content->capacity) {
-        struct content grown = {.size = content->size, .capacity = 2 * content->capacity};
-        grown.capacity = grown.capacity < needed ? needed : grown.capacity;
-        grown.data = arena_take_recycled(state->env.world->arena, grown.capacity);
-        if (content->size > 0) {
-            memcpy(grown.data, content->data, content->size);
-        }
-        content_release(state, content);
-        *content = grown;
-    }
-    if (more.size > 0) {
-        memcpy(content->data + content->size, more.data, more.size);
-    }
-    content->size = needed;
 }
 
 /* --- objects ------------------------------------------------------------------------------------- */
@@ -167,17 +83,6 @@ static bool is_grpc(struct bytes bucket)
            bytes_equal((struct bytes){bucket.data, prefix.size}, prefix);
 }
 
-static bool bucket_is_there(const struct storage *state, struct bytes bucket)
-{
-    struct bytes rest = state->env.options[OPTION_BUCKET].text;
-    for (struct bytes name = bytes_next_word(&rest); name.size > 0; name = bytes_next_word(&rest)) {
-        if (bytes_equal(name, bucket)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* The resource of an object; 0: it can have no such name, or its bucket is not there (GCS-13). */
 static uint32_t resource_of(struct storage *state, struct bytes bucket, struct bytes object)
 {
@@ -187,7 +92,7 @@ static uint32_t resource_of(struct storage *state, struct bytes bucket, struct b
         bucket =
             (struct bytes){bucket.data + strlen(GRPC_BUCKET), bucket.size - strlen(GRPC_BUCKET)};
     }
-    if (object.size == 0 || !bucket_is_there(state, bucket)) {
+    if (object.size == 0 || !storage_has_bucket(state, bucket)) {
         return 0;
     }
     byte_writer_init(&writer, text, sizeof(text));
@@ -217,14 +122,13 @@ static void remove_object(struct storage *state,
         .generation = (uint32_t)object->generation,
         .request_or_null = request_or_null,
     };
-    model_note(&state->env, &effect);
+    note(state, &effect);
     object->is_there = false;
-    content_release(state, &object->content);
+    content_release(state->env.world->arena, &object->content);
     state->digest = digest_fold(state->digest, (uint64_t)resource << 8 | kind);
 }
 
-/* The object, or NULL when there is none (any more, GCS-12). */
-static struct object *find(struct storage *state, uint32_t resource)
+struct object *storage_find(struct storage *state, uint32_t resource)
 {
     struct object *object = resource == 0 ? NULL : object_at(state, resource);
     const nanos lifetime = option(state, OPTION_LIFECYCLE);
@@ -242,7 +146,7 @@ static struct object *find(struct storage *state, uint32_t resource)
 bool storage_read(void *memory, struct bytes uri, struct bytes *content)
 {
     struct storage *state = memory;
-    const struct object *object = find(state, world_resource(state->env.world, uri));
+    const struct object *object = storage_find(state, world_resource(state->env.world, uri));
     if (object == NULL) {
         return false;
     }
@@ -274,7 +178,7 @@ bool storage_match(void *memory, struct bytes pattern, uint32_t *cursor, struct 
             arena_array_find(&state->objects, resource, sizeof(struct object)) == NULL) {
             continue;
         }
-        const struct object *object = find(state, resource);
+        const struct object *object = storage_find(state, resource);
         if (object != NULL) {
             *content = content_view(&object->content);
             return true;
@@ -283,11 +187,8 @@ bool storage_match(void *memory, struct bytes pattern, uint32_t *cursor, struct 
     return false;
 }
 
-/* Whether an object that was changed just now may not be changed again (GCS-11): the call was refused. */
-static bool is_too_often(struct storage *state,
-                         const struct object *object,
-                         const struct model_request *request,
-                         struct model_replies *replies)
+/* Whether an object that was changed just now may not be changed again (GCS-11). */
+static bool is_too_often(struct storage *state, const struct object *object)
 {
     const nanos age = nanos_sub(world_now(state->env.world), object->changed);
     if (!object->was_changed || age >= option(state, OPTION_MUTATION_PAUSE) ||
@@ -297,11 +198,11 @@ static bool is_too_often(struct storage *state,
         return false;
     }
     COVER(state->env.world, STORAGE_TOO_OFTEN);
-    refuse(state, request, PORT_RESOURCE_EXHAUSTED, replies);
     return true;
 }
 
-static void reply_object(struct storage *state, uint32_t resource, const struct object *object)
+struct storage_object *
+storage_describe(struct storage *state, uint32_t resource, const struct object *object)
 {
     const struct bytes uri = world_resource_name(state->env.world, resource);
     const size_t bucket = BYTES_LITERAL("gs://").size;
@@ -309,12 +210,20 @@ static void reply_object(struct storage *state, uint32_t resource, const struct 
     while (uri.data[slash] != '/') {
         slash++;
     }
-    state->object_answer = (struct storage_object){
+    struct storage_object *described = scratch_take(&state->scratch, sizeof(*described));
+    *described = (struct storage_object){
         .name = {uri.data + slash + 1, uri.size - slash - 1},
         .bucket = {uri.data + bucket, slash - bucket},
         .generation = object->generation,
         .size = (int64_t)object->content.size,
+        .crc32c = object->crc32c,
+        .create_time_ms =
+            state->env.world->served
+                ? clock_wall(&state->env.world->nodes[state->env.node].clock, object->created) /
+                      MS(1)
+                : 0,
     };
+    return described;
 }
 
 /* --- writing ------------------------------------------------------------------------------------- */
@@ -326,7 +235,7 @@ static void publish(struct storage *state,
                     const struct model_request *request)
 {
     struct object *object = object_at(state, resource);
-    const struct object *before = find(state, resource);
+    const struct object *before = storage_find(state, resource);
     state->generations++;
     const struct model_effect effect = {
         .kind = before == NULL ? WORLD_CREATED : WORLD_REPLACED,
@@ -336,14 +245,15 @@ static void publish(struct storage *state,
         .request_or_null = request,
     };
     SOMETIMES(state->env.world, STORAGE_REPLACED, before != NULL);
-    model_note(&state->env, &effect);
-    content_release(state, &object->content);
+    note(state, &effect);
+    content_release(state->env.world->arena, &object->content);
     object->is_there = true;
     object->was_changed = true;
     object->generation = state->generations;
     object->created = world_now(state->env.world);
     object->changed = object->created;
     object->content = *content;
+    object->crc32c = state->env.world->served ? content_crc32c(content_view(content)) : 0;
     *content = (struct content){0};
     state->digest = digest_fold(state->digest, (uint64_t)resource << 8 | effect.kind);
     state->digest = digest_fold(state->digest, digest_bytes(effect.value));
@@ -356,20 +266,24 @@ static bool may_finish(struct storage *state,
                        const struct model_request *request,
                        struct model_replies *replies)
 {
-    const struct object *object = find(state, resource);
+    const struct object *object = storage_find(state, resource);
     const int64_t live = object == NULL ? 0 : object->generation;
     if (condition_or_null != NULL && *condition_or_null != live) {
         COVER(state->env.world, STORAGE_CONDITION);
-        refuse(state, request, PORT_FAILED_PRECONDITION, replies);
+        storage_refuse(state, request, PORT_FAILED_PRECONDITION, replies);
         return false;
     }
-    return !is_too_often(state, object_at(state, resource), request, replies);
+    if (is_too_often(state, object_at(state, resource))) {
+        storage_refuse(state, request, PORT_RESOURCE_EXHAUSTED, replies);
+        return false;
+    }
+    return true;
 }
 
 static void reply_written(struct storage *state, uint32_t resource, struct model_replies *replies)
 {
-    reply_object(state, resource, object_at(state, resource));
-    state->write_answer = (struct storage_write_object_response){.resource = &state->object_answer};
+    state->write_answer = (struct storage_write_object_response){
+        .resource = storage_describe(state, resource, object_at(state, resource))};
     model_reply(replies, PORT_OK, &state->write_answer);
 }
 
@@ -377,6 +291,21 @@ static struct bytes data_of(const struct storage_write_object_request *write)
 {
     const struct bytes none = {0};
     return write->checksummed_data == NULL ? none : write->checksummed_data->content;
+}
+
+/* GCS-16. False: the call was refused. */
+static bool is_intact(struct storage *state,
+                      struct bytes content,
+                      const struct model_request *request,
+                      struct model_replies *replies)
+{
+    const struct storage_write_object_request *write = request->payload;
+    if (write->has_crc32c && write->crc32c != content_crc32c(content)) {
+        CLAUSE_APPLIES("GCS-16");
+        storage_refuse(state, request, PORT_INVALID_ARGUMENT, replies);
+        return false;
+    }
+    return true;
 }
 
 /* The resource that a spec names; 0: the call was refused. */
@@ -387,12 +316,12 @@ static uint32_t target_of(struct storage *state,
 {
     const struct storage_object *named = spec_or_null == NULL ? NULL : spec_or_null->resource;
     if (named == NULL || named->name.size == 0 || named->name.size > OBJECT_NAME_MAX) {
-        refuse(state, request, PORT_INVALID_ARGUMENT, replies);
+        storage_refuse(state, request, PORT_INVALID_ARGUMENT, replies);
         return 0;
     }
     const uint32_t resource = resource_of(state, named->bucket, named->name);
     if (resource == 0) {
-        refuse(state, request, PORT_NOT_FOUND, replies);
+        storage_refuse(state, request, PORT_NOT_FOUND, replies);
     }
     return resource;
 }
@@ -404,7 +333,7 @@ static void write_whole(struct storage *state,
                         struct model_replies *replies)
 {
     if (!write->finish_write || write->write_offset != 0) {
-        refuse(state, request, PORT_INVALID_ARGUMENT, replies);
+        storage_refuse(state, request, PORT_INVALID_ARGUMENT, replies);
         return;
     }
     const uint32_t resource = target_of(state, write->write_object_spec, request, replies);
@@ -413,16 +342,17 @@ static void write_whole(struct storage *state,
     }
     if (is_grpc(write->write_object_spec->resource->bucket) &&
         data_of(write).size > GRPC_DATA_MAX) {
-        refuse(state, request, PORT_INVALID_ARGUMENT, replies);
+        storage_refuse(state, request, PORT_INVALID_ARGUMENT, replies);
         return;
     }
     const struct storage_int64 *condition = write->write_object_spec->if_generation_match;
-    if (!may_finish(
+    if (!is_intact(state, data_of(write), request, replies) ||
+        !may_finish(
             state, resource, condition == NULL ? NULL : &condition->value, request, replies)) {
         return;
     }
     struct content content = {0};
-    content_add(state, &content, data_of(write));
+    content_add(state->env.world->arena, &content, data_of(write));
     publish(state, resource, &content, request);
     reply_written(state, resource, replies);
 }
@@ -488,20 +418,22 @@ reply_persisted(struct storage *state, const struct upload *upload, struct model
     model_reply(replies, PORT_OK, &state->write_answer);
 }
 
-/* Take a chunk in, but for what is stored already; of one that is not the last, whole chunks only. */
-static void add_chunk(struct storage *state,
+/* Take a chunk in, but for what is stored already; of one that is not the last, whole chunks only.
+ * False: it was cut off. Only real clients meet that. */
+static bool add_chunk(struct storage *state,
                       struct upload *upload,
                       const struct storage_write_object_request *write)
 {
-    struct bytes data = data_of(write);
-    const size_t stored = upload->content.size - (size_t)write->write_offset;
-    const size_t skipped = stored < data.size ? stored : data.size;
-    data.data += skipped;
-    data.size -= skipped;
-    if (!write->finish_write) {
-        const size_t end = upload->content.size + data.size;
-        const size_t rest = end % (size_t)option(state, OPTION_CHUNK);
-        data.size -= rest < data.size ? rest : data.size;
+    struct bytes data =
+        content_news(&upload->content, (uint64_t)write->write_offset, data_of(write));
+    const bool is_cut = data.size > 0 && state->env.world->served &&
+                        fault_pick(state->env.world->fault,
+                                   &storage_model_sites[SITE_UPLOAD],
+                                   state->lane,
+                                   CHOICE_ALL) == UPLOAD_CUT;
+    data.size = is_cut ? data.size / 2 : data.size;
+    if (is_cut || !write->finish_write) {
+        data = content_whole_units(&upload->content, data, (size_t)option(state, OPTION_CHUNK));
         if (data.size > option(state, OPTION_CHUNK) &&
             fault_pick(state->env.world->fault,
                        &storage_model_sites[SITE_PERSISTED],
@@ -510,17 +442,17 @@ static void add_chunk(struct storage *state,
             data.size -= (size_t)option(state, OPTION_CHUNK);
         }
     }
-    content_add(state, &upload->content, data);
+    content_add(state->env.world->arena, &upload->content, data);
     state->digest = digest_fold(state->digest, digest_bytes(data));
+    return !is_cut;
 }
 
 /* What a finished upload became may have been replaced or deleted since: it is told what it was. */
 static void
 reply_finished(struct storage *state, const struct upload *upload, struct model_replies *replies)
 {
-    reply_object(state, upload->resource, object_at(state, upload->resource));
-    state->object_answer.generation = upload->generation;
-    state->write_answer = (struct storage_write_object_response){.resource = &state->object_answer};
+    state->write_answer = (struct storage_write_object_response){
+        .resource = storage_describe(state, upload->resource, &upload->became)};
     model_reply(replies, PORT_OK, &state->write_answer);
 }
 
@@ -531,28 +463,43 @@ static void go_on_writing(struct storage *state,
 {
     struct upload *upload = upload_of(state, write->upload_id);
     if (upload == NULL) {
-        refuse(state, request, PORT_NOT_FOUND, replies);
+        storage_refuse(state, request, PORT_NOT_FOUND, replies);
         return;
     }
     if (upload->is_finished) {
         reply_finished(state, upload, replies);
         return;
     }
+    /* The JSON API asks how much has arrived with the object's size and no bytes. */
+    if (!upload->is_grpc && write->finish_write && data_of(write).size == 0 &&
+        write->write_offset > (int64_t)upload->content.size) {
+        reply_persisted(state, upload, replies);
+        return;
+    }
     if (write->write_offset < 0 || (uint64_t)write->write_offset > upload->content.size) {
-        refuse(state, request, PORT_OUT_OF_RANGE, replies);
+        storage_refuse(state, request, PORT_OUT_OF_RANGE, replies);
         return;
     }
     if (upload->is_grpc && data_of(write).size > GRPC_DATA_MAX) {
-        refuse(state, request, PORT_INVALID_ARGUMENT, replies);
+        storage_refuse(state, request, PORT_INVALID_ARGUMENT, replies);
         return;
     }
-    add_chunk(state, upload, write);
+    if ((uint64_t)write->write_offset + data_of(write).size > CONTENT_SIZE_MAX) {
+        (void)model_fail(replies, PORT_UNIMPLEMENTED, CONTENT_TOO_LARGE);
+        return;
+    }
+    if (!add_chunk(state, upload, write)) {
+        model_note_partial_fault(&state->env, request, FAULT_STREAM_CUT, PORT_UNAVAILABLE);
+        model_reply(replies, PORT_UNAVAILABLE, NULL);
+        return;
+    }
     if (!write->finish_write) {
         COVER(state->env.world, STORAGE_UNFINISHED);
         reply_persisted(state, upload, replies);
         return;
     }
-    if (!may_finish(state,
+    if (!is_intact(state, content_view(&upload->content), request, replies) ||
+        !may_finish(state,
                     upload->resource,
                     upload->has_condition ? &upload->condition : NULL,
                     request,
@@ -561,7 +508,8 @@ static void go_on_writing(struct storage *state,
     }
     publish(state, upload->resource, &upload->content, request);
     upload->is_finished = true;
-    upload->generation = state->generations;
+    upload->became = *object_at(state, upload->resource);
+    upload->became.content.data = NULL;
     reply_written(state, upload->resource, replies);
 }
 
@@ -579,40 +527,94 @@ static void write_object(struct storage *state,
 
 /* --- looking and deleting ------------------------------------------------------------------------ */
 
+/* The object that a request names, if its conditions hold (GCS-05); or why not. */
+static enum port_code
+look_up(struct storage *state, const struct storage_get_object_request *get, uint32_t *resource)
+{
+    *resource = resource_of(state, get->bucket, get->object);
+    const struct object *object = storage_find(state, *resource);
+    if (object == NULL || (get->generation != 0 && get->generation != object->generation)) {
+        COVER(state->env.world, STORAGE_MISSING);
+        return PORT_NOT_FOUND;
+    }
+    const struct storage_int64 *condition = get->if_generation_match;
+    return condition != NULL && condition->value != object->generation ? PORT_FAILED_PRECONDITION
+                                                                       : PORT_OK;
+}
+
+/* Its metadata, or its content too. */
 static void get_object(struct storage *state,
                        const struct model_request *request,
                        struct model_replies *replies)
 {
-    const struct storage_get_object_request *get = request->payload;
-    const uint32_t resource = resource_of(state, get->bucket, get->object);
-    const struct object *object = find(state, resource);
-    if (object == NULL) {
-        COVER(state->env.world, STORAGE_MISSING);
-        refuse(state, request, PORT_NOT_FOUND, replies);
+    uint32_t resource = 0;
+    const enum port_code code = look_up(state, request->payload, &resource);
+    if (code != PORT_OK) {
+        storage_refuse(state, request, code, replies);
         return;
     }
-    reply_object(state, resource, object);
-    model_reply(replies, PORT_OK, &state->object_answer);
+    const struct object *object = object_at(state, resource);
+    const struct storage_object *metadata = storage_describe(state, resource, object);
+    if (request->method == &storage_get_object_method) {
+        model_reply(replies, PORT_OK, metadata);
+        return;
+    }
+    struct storage_checksummed_data *data = scratch_take(&state->scratch, sizeof(*data));
+    struct storage_read_object_response *read = scratch_take(&state->scratch, sizeof(*read));
+    data->content = content_view(&object->content);
+    *read = (struct storage_read_object_response){data, metadata};
+    model_reply(replies, PORT_OK, read);
+}
+
+static enum port_code delete_one(struct storage *state,
+                                 const struct storage_delete_object_request *delete,
+                                 const struct model_request *request)
+{
+    const struct storage_get_object_request named = {
+        delete->bucket, delete->object, delete->generation, delete->if_generation_match};
+    uint32_t resource = 0;
+    const enum port_code code = look_up(state, &named, &resource);
+    if (code != PORT_OK) {
+        return code;
+    }
+    struct object *object = object_at(state, resource);
+    if (is_too_often(state, object)) {
+        return PORT_RESOURCE_EXHAUSTED;
+    }
+    object->changed = world_now(state->env.world);
+    remove_object(state, object, resource, WORLD_REMOVED, request);
+    return PORT_OK;
 }
 
 static void delete_object(struct storage *state,
                           const struct model_request *request,
                           struct model_replies *replies)
 {
-    const struct storage_delete_object_request *delete = request->payload;
-    const uint32_t resource = resource_of(state, delete->bucket, delete->object);
-    struct object *object = find(state, resource);
-    if (object == NULL) {
-        COVER(state->env.world, STORAGE_MISSING);
-        refuse(state, request, PORT_NOT_FOUND, replies);
-        return;
+    const enum port_code code = delete_one(state, request->payload, request);
+    if (code == PORT_OK) {
+        model_reply(replies, PORT_OK, NULL);
+    } else {
+        storage_refuse(state, request, code, replies);
     }
-    if (is_too_often(state, object, request, replies)) {
-        return;
+}
+
+static void delete_objects(struct storage *state,
+                           const struct model_request *request,
+                           struct model_replies *replies)
+{
+    const struct port_list requests =
+        ((const struct storage_delete_objects_request *)request->payload)->requests;
+    struct storage_delete_result *results =
+        SCRATCH_NEW(&state->scratch, struct storage_delete_result, requests.count);
+    const void **items = SCRATCH_NEW(&state->scratch, const void *, requests.count);
+    struct storage_delete_objects_response *response =
+        scratch_take(&state->scratch, sizeof(*response));
+    for (uint32_t i = 0; i < requests.count; i++) {
+        results[i].code = delete_one(state, requests.items[i], request);
+        items[i] = &results[i];
     }
-    object->changed = world_now(state->env.world);
-    remove_object(state, object, resource, WORLD_REMOVED, request);
-    model_reply(replies, PORT_OK, NULL);
+    response->results = (struct port_list){items, requests.count};
+    model_reply(replies, PORT_OK, response);
 }
 
 /* --- the model ----------------------------------------------------------------------------------- */
@@ -621,23 +623,38 @@ static void model_init(void *memory, const struct model_env *env)
 {
     struct storage *state = memory;
     state->env = *env;
+    state->scratch.arena = env->world->arena;
     state->lane = env->world->nodes[env->node].lane;
 }
+
+static const struct {
+    const struct port_method *method;
+    void (*handle)(struct storage *, const struct model_request *, struct model_replies *);
+} handlers[] = {
+    {&storage_write_object_method, write_object},
+    {&storage_start_resumable_write_method, start_resumable_write},
+    {&storage_get_object_method, get_object},
+    {&storage_read_object_method, get_object},
+    {&storage_delete_object_method, delete_object},
+    {&storage_delete_objects_method, delete_objects},
+    {&storage_list_objects_method, storage_list_objects},
+    {&storage_create_bucket_method, storage_manage_bucket},
+    {&storage_get_bucket_method, storage_manage_bucket},
+    {&storage_delete_bucket_method, storage_manage_bucket},
+};
 
 static void
 model_handle(void *memory, const struct model_request *request, struct model_replies *replies)
 {
     struct storage *state = memory;
-    if (request->method == &storage_write_object_method) {
-        write_object(state, request, replies);
-    } else if (request->method == &storage_start_resumable_write_method) {
-        start_resumable_write(state, request, replies);
-    } else if (request->method == &storage_get_object_method) {
-        get_object(state, request, replies);
-    } else {
-        CHECK(request->method == &storage_delete_object_method);
-        delete_object(state, request, replies);
+    scratch_reset(&state->scratch);
+    for (size_t i = 0; i < ARRAY_COUNT(handlers); i++) {
+        if (handlers[i].method == request->method) {
+            handlers[i].handle(state, request, replies);
+            return;
+        }
     }
+    UNREACHABLE();
 }
 
 /* Nothing is scheduled: an object is found to be too old when it is asked for. */

@@ -87,14 +87,15 @@ go_on(struct testkit *kit, const char *upload, int64_t offset, const char *text,
 
 static enum port_code get(struct testkit *kit, const char *bucket, const char *name)
 {
-    const struct storage_get_object_request request = {bytes_of_text(bucket), bytes_of_text(name)};
+    const struct storage_get_object_request request = {.bucket = bytes_of_text(bucket),
+                                                       .object = bytes_of_text(name)};
     return testkit_call(kit, &storage_get_object_method, &request);
 }
 
 static enum port_code delete_named(struct testkit *kit, const char *name)
 {
-    const struct storage_delete_object_request request = {BYTES_LITERAL("staging"),
-                                                          bytes_of_text(name)};
+    const struct storage_delete_object_request request = {.bucket = BYTES_LITERAL("staging"),
+                                                          .object = bytes_of_text(name)};
     return testkit_call(kit, &storage_delete_object_method, &request);
 }
 
@@ -441,6 +442,7 @@ static void tables_agree(void **state)
 #define X(ids, test) {ids, #test},
         CLAUSE_TESTS(X)
 #undef X
+            {"GCS-16 GCS-17", "rest_test.c"},
     };
     (void)state;
     testkit_check_tables(&storage_model, 0x1a00, 0x1aff);

@@ -36,6 +36,16 @@ static inline void scan_spaces(struct bytes *rest)
     }
 }
 
+/* Take a line and its newline, which the last one may lack. */
+static inline struct bytes scan_line(struct bytes *rest)
+{
+    const uint8_t *end = rest->size == 0 ? NULL : memchr(rest->data, '\n', rest->size);
+    const struct bytes line =
+        scan_bytes(rest, end == NULL ? rest->size : (size_t)(end - rest->data));
+    (void)scan_text(rest, "\n");
+    return line;
+}
+
 static inline struct bytes scan_digits(struct bytes *rest)
 {
     size_t size = 0;

@@ -135,6 +135,13 @@ enum bigquery_source_format {
     BIGQUERY_SOURCE_FORMAT_END,
 };
 
+/* Further source formats. They stand apart so that a switch over those above stays complete. */
+enum bigquery_text_format {
+    BIGQUERY_TEXT_FORMAT_NONE = 0,
+    BIGQUERY_JSON_LINES = BIGQUERY_SOURCE_FORMAT_END + 1,
+    BIGQUERY_CSV,
+};
+
 /* Bits of schema_update_options. */
 enum bigquery_schema_update {
     BIGQUERY_ALLOW_FIELD_ADDITION = 1,
@@ -162,6 +169,13 @@ enum bigquery_reason {
     BIGQUERY_REASON_INTERNAL_ERROR,
     BIGQUERY_REASON_STOPPED,
     BIGQUERY_REASON_CONDITION_NOT_MET,
+};
+
+/* Further reasons, of calls that only real clients make. */
+enum bigquery_client_reason {
+    BIGQUERY_CLIENT_REASON_NONE = 0,
+    BIGQUERY_REASON_RESOURCE_IN_USE = BIGQUERY_REASON_CONDITION_NOT_MET + 1,
+    BIGQUERY_REASON_TIMEOUT,
 };
 
 /* The order matters. */

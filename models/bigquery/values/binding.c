@@ -297,6 +297,13 @@ static bool loads_as(uint32_t file, uint32_t table)
            (cell_scale(file) > 0 && cell_scale(table) > 0);
 }
 
+/* Parquet's timestamps become a DATETIME, and its bytes a text, where the load's schema says so. */
+static bool parquet_loads_as(uint32_t file, uint32_t table)
+{
+    return (file == BIGQUERY_FIELD_TIMESTAMP && table == BIGQUERY_FIELD_DATETIME) ||
+           (file == BIGQUERY_FIELD_BYTES && table == BIGQUERY_FIELD_STRING);
+}
+
 struct binding *binding_of_file(struct model_scratch *scratch, struct file_columns columns)
 {
     struct binding *binding = make_binding(scratch, columns.table);
@@ -309,16 +316,19 @@ struct binding *binding_of_file(struct model_scratch *scratch, struct file_colum
         const uint32_t index = bigquery_find_column(columns.table, from->name, asked);
         CHECK(index < columns.table.count);
         const struct bigquery_table_field_schema *to = bigquery_column(columns.table, index);
-        if (!loads_as(from->type, to->type) || !assign(binding, index, i + 1) ||
+        const bool fits = loads_as(from->type, to->type) ||
+                          (columns.is_parquet && parquet_loads_as(from->type, to->type));
+        if (!fits || !assign(binding, index, i + 1) ||
             (from->mode == BIGQUERY_FIELD_REPEATED) != (to->mode == BIGQUERY_FIELD_REPEATED)) {
             return NULL;
         }
         binding->bound[index].file_type = (uint8_t)from->type;
-        if (from->type == BIGQUERY_FIELD_RECORD) {
+        if (bigquery_children(from).count > 0) {
             const struct file_columns nested = {
                 bigquery_children(to),
                 bigquery_children(bigquery_column(columns.load, asked)),
-                from->fields};
+                bigquery_children(from),
+                columns.is_parquet};
             binding->bound[index].record_or_null = binding_of_file(scratch, nested);
             if (binding->bound[index].record_or_null == NULL) {
                 return NULL;

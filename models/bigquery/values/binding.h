@@ -63,6 +63,7 @@ struct file_columns {
     struct port_list table;
     struct port_list load; /* other columns of the file are left out (BQJ-32) */
     struct port_list file;
+    bool is_parquet;
 };
 
 /* Bind rows that are stored by a file's columns. NULL: a column has another type there. */

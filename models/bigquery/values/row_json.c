@@ -2,6 +2,7 @@
 #include "models/bigquery/values/row_json.h"
 
 #include "models/bigquery/values/cell.h"
+#include "models/clause_probe.h"
 #include "models/values/json_span.h"
 #include "models/values/scan.h"
 
@@ -97,8 +98,12 @@ static bool sort_members(struct row_parser *parser,
     while (span_next_member(&object, &key, &value)) {
         const struct bytes name = text_of(parser->scratch, key);
         const uint16_t number = *slot_of(&index, name);
+        if (number == 0 && parser->ignores_unknown) {
+            CLAUSE_APPLIES("BQI-03");
+            continue;
+        }
         if (number == 0 || values[number - 1].size > 0) {
-            const char *problem = number == 0 ? "no such column" : "given twice";
+            const char *problem = number == 0 ? ROW_JSON_UNKNOWN : "given twice";
             return field_error_set(&parser->error, problem) ||
                    field_error_within(&parser->error, name);
         }
@@ -116,7 +121,8 @@ static bool put_object(struct row_parser *parser,
 static bool put_value(struct row_parser *parser, const struct cell *cell, struct bytes value)
 {
     const uint32_t type = cell->column->type;
-    if (type == BIGQUERY_FIELD_JSON || (type == BIGQUERY_FIELD_GEOGRAPHY && span_is(value, '{'))) {
+    if ((type == BIGQUERY_FIELD_JSON && !parser->takes_json_as_text) ||
+        (type == BIGQUERY_FIELD_GEOGRAPHY && span_is(value, '{'))) {
         return cell_put_text(cell, value);
     }
     if (span_is(value, 'n')) {
@@ -146,7 +152,7 @@ static bool put_column(struct row_parser *parser, const struct cell *cell, struc
     }
     if (value.size == 0 || span_is(value, 'n')) {
         return cell->column->mode != BIGQUERY_FIELD_REQUIRED ||
-               field_error_set(cell->error, "a REQUIRED column has no value");
+               field_error_set(cell->error, ROW_JSON_MISSING);
     }
     if (cell->column->mode != BIGQUERY_FIELD_REPEATED) {
         return put_value(parser, cell, value);
@@ -215,4 +221,29 @@ bool row_json_parse(struct row_parser *parser,
                     struct byte_writer *writer)
 {
     return put_object(parser, columns, span_parse(line), writer);
+}
+
+bool row_json_store(struct row_parser *parser,
+                    struct port_list columns,
+                    struct bytes line,
+                    struct bytes *stored)
+{
+    struct byte_writer writer = {.size = line.size};
+    do {
+        byte_writer_init(&writer, scratch_take(parser->scratch, writer.size), writer.size);
+        if (!row_json_parse(parser, columns, line, &writer)) {
+            return false;
+        }
+    } while (writer.overflowed);
+    *stored = byte_writer_view(&writer);
+    return true;
+}
+
+struct bytes field_error_text(struct model_scratch *scratch, const struct field_error *error)
+{
+    struct byte_writer writer = {0};
+    field_error_write(error, &writer);
+    byte_writer_init(&writer, scratch_take(scratch, writer.size), writer.size);
+    field_error_write(error, &writer);
+    return byte_writer_view(&writer);
 }

@@ -8,8 +8,17 @@
 struct row_parser {
     struct model_scratch *scratch; /* for working memory, and for names in the error */
     int64_t now;                   /* microseconds since 1970, for the defaults of missing keys */
+    bool ignores_unknown;          /* keys that name no column */
+    bool takes_json_as_text;       /* the value of a JSON column is a string that holds the JSON */
     struct field_error error;
 };
+
+/* Two of the problems in that error. */
+#define ROW_JSON_UNKNOWN "no such column"
+#define ROW_JSON_MISSING "a REQUIRED column has no value"
+
+/* The text of any error about a field, in the scratch. */
+struct bytes field_error_text(struct model_scratch *scratch, const struct field_error *error);
 
 /* Store one line of newline-delimited JSON as a load job would. False: the row does not fit. If the
  * writer overflows, call again with more room: not every check has run yet. */
@@ -17,6 +26,12 @@ bool row_json_parse(struct row_parser *parser,
                     struct port_list columns,
                     struct bytes line,
                     struct byte_writer *writer);
+
+/* The same, into the parser's scratch. */
+bool row_json_store(struct row_parser *parser,
+                    struct port_list columns,
+                    struct bytes line,
+                    struct bytes *stored);
 
 /* Write a stored row as an object. Scalars are strings (cell_print), a RANGE is an object with
  * "start" and "end", and NULLs and empty lists are left out. */

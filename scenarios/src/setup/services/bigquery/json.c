@@ -2,7 +2,9 @@
 #include "scenarios/src/setup/services/bigquery/json.h"
 
 #include "scenarios/src/base/seeds.h"
+#include "scenarios/src/base/words.h"
 #include "scenarios/src/setup/load/scenario_reader.h"
+#include "scenarios/src/setup/services/http_route.h"
 #include "sinks/port/fields.h"
 
 #include <ctype.h>
@@ -38,12 +40,46 @@ const struct bigquery_name bigquery_mode_names[BIGQUERY_FIELD_MODE_END] = {
     [BIGQUERY_FIELD_REPEATED] = {"REPEATED", "", 3},
 };
 
-/* The only enums of tables and datasets are a column's type and mode. */
+static const struct bigquery_name create_names[] = {
+    [BIGQUERY_CREATE_IF_NEEDED] = {"CREATE_IF_NEEDED", "", 0},
+    [BIGQUERY_CREATE_NEVER] = {"CREATE_NEVER", "", 0},
+};
+
+static const struct bigquery_name write_names[] = {
+    [BIGQUERY_WRITE_APPEND] = {"WRITE_APPEND", "", 0},
+    [BIGQUERY_WRITE_EMPTY] = {"WRITE_EMPTY", "", 0},
+    [BIGQUERY_WRITE_TRUNCATE] = {"WRITE_TRUNCATE", "", 0},
+    [BIGQUERY_WRITE_TRUNCATE_DATA] = {"WRITE_TRUNCATE_DATA", "", 0},
+};
+
+static const struct bigquery_name format_names[] = {
+    [BIGQUERY_AVRO] = {"AVRO", "", 0},
+    [BIGQUERY_PARQUET] = {"PARQUET", "", 0},
+    [BIGQUERY_JSON_LINES] = {"NEWLINE_DELIMITED_JSON", "", 0},
+    [BIGQUERY_CSV] = {"CSV", "", 0},
+};
+
+/* Some numbers have no name. */
 static const struct bigquery_name *names_of(const struct port_field *field, uint32_t *count)
 {
-    const bool is_mode = strcmp(field->name, "mode") == 0;
-    *count = is_mode ? (uint32_t)BIGQUERY_FIELD_MODE_END : (uint32_t)BIGQUERY_FIELD_TYPE_END;
-    return is_mode ? bigquery_mode_names : bigquery_type_names;
+    static const struct {
+        const char *field;
+        const struct bigquery_name *names;
+        uint32_t count;
+    } enums[] = {
+        {"type", bigquery_type_names, BIGQUERY_FIELD_TYPE_END},
+        {"mode", bigquery_mode_names, BIGQUERY_FIELD_MODE_END},
+        {"create_disposition", create_names, ARRAY_COUNT(create_names)},
+        {"write_disposition", write_names, ARRAY_COUNT(write_names)},
+        {"source_format", format_names, ARRAY_COUNT(format_names)},
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(enums); i++) {
+        if (strcmp(field->name, enums[i].field) == 0) {
+            *count = enums[i].count;
+            return enums[i].names;
+        }
+    }
+    UNREACHABLE();
 }
 
 static const char *camel_case(const char *name, char result[NAME_SIZE])
@@ -68,9 +104,32 @@ struct bytes bigquery_json_text(struct text_pool *scratch, json_t *json)
     return bytes_of_text(text_copy(scratch, json_string_bytes(json)));
 }
 
+/* The port has bits where the API has a list of words. */
+static bool read_update_options(json_t *list, uint64_t *bits)
+{
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const struct bytes word = json_string_bytes(json_array_get(list, i));
+        if (words_equal(word, "ALLOW_FIELD_ADDITION")) {
+            *bits |= BIGQUERY_ALLOW_FIELD_ADDITION;
+        } else if (words_equal(word, "ALLOW_FIELD_RELAXATION")) {
+            *bits |= BIGQUERY_ALLOW_FIELD_RELAXATION;
+        } else {
+            return false;
+        }
+    }
+    return json_is_array(list);
+}
+
 static bool read_number(const struct port_field *field, json_t *json, uint64_t *number)
 {
     const char *text = json_string_value(json);
+    if (strcmp(field->name, "schema_update_options") == 0) {
+        return read_update_options(json, number);
+    }
+    if (field->type == PORT_BOOL) {
+        *number = json_is_true(json);
+        return json_is_boolean(json);
+    }
     if (field->type != PORT_ENUM) {
         *number = (uint64_t)json_integer_value(json);
         return json_is_integer(json) || (text != NULL && number_parse(text, number) == ERR_OK);
@@ -78,8 +137,9 @@ static bool read_number(const struct port_field *field, json_t *json, uint64_t *
     uint32_t count = 0;
     const struct bigquery_name *names = names_of(field, &count);
     for (*number = 0; text != NULL && *number < count; ++*number) {
-        if (strcasecmp(text, names[*number].text) == 0 ||
-            strcasecmp(text, names[*number].alias) == 0) {
+        const struct bigquery_name *name = &names[*number];
+        if (name->text != NULL &&
+            (strcasecmp(text, name->text) == 0 || strcasecmp(text, name->alias) == 0)) {
             return true;
         }
     }
@@ -176,11 +236,6 @@ void *bigquery_from_json(struct bigquery_reading *reading,
 
 /* --- writing ----------------------------------------------------------------------------------- */
 
-static json_t *text_json(struct bytes text)
-{
-    return json_stringn(text.size == 0 ? "" : (const char *)text.data, text.size);
-}
-
 static json_t *item_json(const struct port_field *field, const uint8_t *item)
 {
     uint32_t count = 0;
@@ -191,7 +246,7 @@ static json_t *item_json(const struct port_field *field, const uint8_t *item)
         return json_string(names_of(field, &count)[item_scalar(field, item)].text);
     }
     return field_is_scalar(field) ? json_sprintf("%" PRId64, (int64_t)item_scalar(field, item))
-                                  : text_json(item_bytes(item));
+                                  : http_text(item_bytes(item));
 }
 
 static json_t *list_json(const struct port_field *field, struct field_items items)
@@ -204,7 +259,7 @@ static json_t *list_json(const struct port_field *field, struct field_items item
         } else {
             const struct bigquery_label *label = (const void *)item_message(item);
             (void)json_object_setn_new(
-                list, (const char *)label->key.data, label->key.size, text_json(label->value));
+                list, (const char *)label->key.data, label->key.size, http_text(label->value));
         }
     }
     return list;

@@ -1,4 +1,4 @@
-/* BigQuery's table and dataset messages as the JSON of its REST API, by their field tables. */
+/* BigQuery's tables, datasets and job configurations as the JSON of its REST API, by their field tables. */
 #ifndef SCENARIOS_SRC_SETUP_SERVICES_BIGQUERY_JSON_H
 #define SCENARIOS_SRC_SETUP_SERVICES_BIGQUERY_JSON_H
 

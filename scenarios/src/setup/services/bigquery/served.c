@@ -1,6 +1,7 @@
 /* Serves BigQuery. This file translates the Storage Write API: the port wraps each row, has its own
  * numbers for column types and modes, and carries an append's error as a status. */
 #include "models/bigquery/bigquery.h"
+#include "scenarios/src/base/words.h"
 #include "scenarios/src/setup/services/bigquery/json.h"
 #include "scenarios/src/setup/services/bigquery/rest.h"
 
@@ -115,11 +116,45 @@ stream_response(struct text_pool *scratch, const void *payload, const struct rpc
     return stream;
 }
 
+/* BigQuery's own text for an error that the model gives none, or NULL. Clients match on these. */
+static const char *text_of(struct text_pool *scratch,
+                           uint16_t reason,
+                           struct bytes resource,
+                           const struct rpc_status *status)
+{
+    const char *name = port_code_name((uint32_t)status->code);
+    const char *entity = text_copy(scratch, resource);
+    const size_t size = strlen(name);
+    struct bytes message = status->message;
+    if (message.size < size || memcmp(message.data + message.size - size, name, size) != 0) {
+        return NULL;
+    }
+    if (status->code == PORT_RESOURCE_EXHAUSTED && words_skip(&message, "AppendRows ")) {
+        return text_format(scratch, "Exceeds 'AppendRows throughput' quota. Entity: %s", entity);
+    }
+    if (status->code == PORT_PERMISSION_DENIED) {
+        return text_format(
+            scratch,
+            "Permission 'TABLES_UPDATE_DATA' denied on resource '%s' (or it may not exist).",
+            text_copy(scratch, service_destination(&served_bigquery, resource)));
+    }
+    if (status->code == PORT_NOT_FOUND) {
+        return text_format(scratch,
+                           "%s. Entity: %s",
+                           reason == BIGQUERY_STREAM_NOT_FOUND ? "Stream is not found"
+                                                               : "Requested entity was not found",
+                           entity);
+    }
+    return NULL;
+}
+
 static void add_storage_error(struct text_pool *scratch,
                               uint16_t reason,
                               struct bytes resource,
                               struct rpc_status *status)
 {
+    const char *text = text_of(scratch, reason, resource, status);
+    status->message = text == NULL ? status->message : bytes_of_text(text);
     if (reason == BIGQUERY_STORAGE_ERROR_NONE || reason >= BIGQUERY_REASON_INVALID) {
         return;
     }
@@ -153,14 +188,16 @@ const struct served_service served_bigquery = {
     .apis = apis,
     .host_variable = "BIGQUERY_EMULATOR_HOST",
     .host_prefix = "http://",
-    .default_options = "{\"table\": \"\", \"flush_finalized\": \"invalid_argument\"}",
-    .write_methods = WRITE_METHODS,
+    .default_options =
+        "{\"table\": \"\", \"flush_finalized\": \"invalid_argument\", "
+        "\"job_time_ms\": 2000, \"job_time_long_ms\": 8000, \"job_time_max_ms\": 20000}",
+    .write_methods = WRITE_METHODS " InsertAll InsertJob StartJobUpload UploadJobData",
     .destination_segments = 6,
     .record_key = service_json_key,
     .record_field = service_json_field,
     .updates = UPDATES_ROWS,
-    .options_of_0_2 = "{\"flush_finalized\": \"any\"}",
+    .options_of_0_2 = "{\"flush_finalized\": \"any\", \"table_details\": false}",
     .add_details = add_storage_error,
     .rest_request = bigquery_rest_request,
-    .rest_response = bigquery_rest_response,
+    .rest_reply = bigquery_rest_reply,
 };

@@ -1,0 +1,84 @@
+/* What the files of the Cloud Storage model share. */
+#ifndef MODELS_STORAGE_STATE_H
+#define MODELS_STORAGE_STATE_H
+
+#include "models/scratch.h"
+#include "models/storage/content.h"
+#include "models/storage/storage.h"
+#include "sinks/port/storage.h"
+
+#define OUTCOME(constant, name, weight, kind, clause) constant
+#define FATE_SITE(constant, id, key, name, sentence, ...)
+#define SITE(constant, id, key, name, sentence, ...) enum id##_outcome{__VA_ARGS__};
+#include "models/storage/sites.def"
+#undef SITE
+#undef FATE_SITE
+#undef OUTCOME
+
+enum storage_site {
+#define SITE(constant, id, key, name, sentence, ...) constant,
+#define FATE_SITE                                    SITE
+#include "models/storage/sites.def"
+#undef SITE
+#undef FATE_SITE
+    SITE_COUNT,
+};
+
+enum storage_option {
+#define OPTION(constant, key, type, fallback, text, min, max, names, sentence) constant,
+#include "models/storage/options.def"
+#undef OPTION
+    OPTION_COUNT,
+};
+
+#define UPLOAD_NAME_SIZE 24u
+
+struct object {
+    bool is_there;
+    bool was_changed;
+    int64_t generation; /* of what is there */
+    nanos created;
+    nanos changed;
+    uint32_t crc32c; /* for real clients */
+    struct content content;
+};
+
+struct storage {
+    struct model_env env;
+    lane lane;
+    struct arena_array objects; /* struct object by resource */
+    struct arena_array uploads; /* struct upload by number, from 1 */
+    struct arena_array buckets; /* a byte by resource */
+    bool has_bucket_states;
+    uint32_t upload_count;
+    int64_t generations; /* given so far */
+    uint64_t digest;
+    /* answers, borrowed until the link has cloned them */
+    struct storage_write_object_response write_answer;
+    struct storage_start_resumable_write_response start_answer;
+    struct model_scratch scratch;
+    uint8_t upload_name[UPLOAD_NAME_SIZE];
+};
+
+/* storage.c */
+void storage_refuse(struct storage *state,
+                    const struct model_request *request,
+                    enum port_code code,
+                    struct model_replies *replies);
+/* The object, or NULL when there is none (any more, GCS-12). */
+struct object *storage_find(struct storage *state, uint32_t resource);
+/* Its metadata, until the next request. */
+struct storage_object *
+storage_describe(struct storage *state, uint32_t resource, const struct object *object);
+
+/* catalog.c */
+bool storage_has_bucket(struct storage *state, struct bytes bucket);
+void storage_list_objects(struct storage *state,
+                          const struct model_request *request,
+                          struct model_replies *replies);
+/* Create, get or delete one. */
+void storage_manage_bucket(struct storage *state,
+                           const struct model_request *request,
+                           struct model_replies *replies);
+
+#endif

@@ -1,0 +1,19 @@
+/* Serves Cloud Storage, where files wait for load jobs. Objects are not records. */
+#include "models/storage/storage.h"
+#include "scenarios/src/setup/services/storage/rest.h"
+
+static const struct served_api no_apis[] = {{0}};
+
+const struct served_service served_storage = {
+    .model = &storage_model,
+    .apis = no_apis,
+    .host_variable = "STORAGE_EMULATOR_HOST",
+    .host_prefix = "http://",
+    .default_options = "{}",
+    .write_methods = "",
+    .destination_segments = 2,
+    .record_key = service_json_key,
+    .record_field = service_json_field,
+    .rest_request = storage_rest_request,
+    .rest_reply = storage_rest_reply,
+};
