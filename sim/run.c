@@ -2,6 +2,7 @@
 
 #include "sim/engine/job.h"
 #include "sim/judge/oracle_ledger.h"
+#include "sim/livelock.h"
 #include "sinks/base/digest.h"
 
 #include <assert.h>
@@ -10,6 +11,7 @@
 #define ARENA_SOFT_CAP_DEFAULT ((size_t)8 << 20)
 #define EVENTS_MAX_DEFAULT     (UINT64_C(1) << 20)
 #define TRACE_RING_COUNT       64u
+#define PATIENCE_LEAST         1000u /* requests */
 
 enum run_event {
     RUN_EVENT_NONE = 0,
@@ -32,6 +34,9 @@ struct run {
     struct job *job;
     struct link *link;
     struct service services[RUN_SERVICE_MAX];
+    struct livelock livelock;
+    uint64_t next_look; /* at the livelock, in events */
+    bool is_fruitless;  /* at the last look, and faults had ended before */
     uint64_t events_max;
     uint64_t until_event; /* of the request; UINT64_MAX when it names none */
     uint8_t end;          /* enum run_end, as far as it is known */
@@ -106,6 +111,11 @@ static void create_run(struct runner *runner,
     run->healed = false;
     run->deadline_passed = false;
     run->crash_points_seen = 0;
+    run->livelock = (struct livelock){.patience = PATIENCE_LEAST +
+                                                  16 * (uint64_t)config->job.log->record_count +
+                                                  4 * (uint64_t)config->link.outage_calls};
+    run->next_look = LIVELOCK_LOOK_EVERY;
+    run->is_fruitless = false;
     run->config = config;
     run->request = request;
     run->events_max = config->events_max == 0 ? EVENTS_MAX_DEFAULT : config->events_max;
@@ -249,11 +259,37 @@ static bool is_drained(const struct run *run)
     return true;
 }
 
+/* The end of faults counts as progress, so the job gets its whole patience again afterwards. */
+NOINLINE static void look_for_livelock(struct run *run)
+{
+    const uint32_t *counts = run->world.kind_counts;
+    const struct livelock_sample sample = {
+        .progress = (uint64_t)counts[HOST_RECORD] + counts[HOST_FINALISED] + counts[HOST_INJECTED] +
+                    counts[HOST_HEAL] + run->judge.ledger->covered_count,
+        .requests = counts[WIRE_ISSUED],
+        .events = run->sched.stepped,
+        .now = run->sched.now,
+        .faults_until = run->fault.last_at,
+    };
+    const bool is_fruitless = livelock_look(&run->livelock, &sample);
+    run->next_look = run->sched.stepped + LIVELOCK_LOOK_EVERY;
+    run->is_fruitless = is_fruitless && run->healed;
+    if (is_fruitless) {
+        heal(run);
+    }
+}
+
 /* Whether the run ends here, and how. */
 static enum run_end ending(struct run *run)
 {
     if (is_over_limit(run)) {
-        return RUN_END_LIMIT;
+        return run->is_fruitless && !run->world.arena->starved ? RUN_END_STUCK : RUN_END_LIMIT;
+    }
+    if (UNLIKELY(run->sched.stepped >= run->next_look)) {
+        look_for_livelock(run);
+        if (run->is_fruitless && run->config->is_impatient) {
+            return RUN_END_STUCK;
+        }
     }
     enum job_state state = job_state(run->job);
     if (state != JOB_COMPLETE && state != JOB_FAILED) {
@@ -435,6 +471,7 @@ static void fill_result(struct run *run, enum run_end end, struct result *result
     result->end = (uint8_t)end;
     result->failed_reason =
         end == RUN_END_FAILED ? run->judge.ledger->failed_reason : SINK_REASON_NONE;
+    result->is_livelocked = end == RUN_END_STUCK && run->is_fruitless;
     result->events = run->sched.stepped;
     result->ended_at = run->sched.now;
     result->draws = run->choice.draws;
@@ -480,6 +517,7 @@ static bool is_refused(const struct run_config *config, struct result *result)
     size_t size = writer.size < sizeof(text) - 1 ? writer.size : sizeof(text) - 1;
     memset(result, 0, offsetof(struct result, findings));
     result->tape_cut = false;
+    result->is_livelocked = false;
     result->marks = (struct marks){0};
     result->alignment = (struct choice_alignment){0};
     memcpy(result->message, text, size);

@@ -38,6 +38,9 @@ struct run_config {
     void *identify_context;
     const struct choice_registry *registry;
     bool oracles_off; /* for benches */
+    /* Call a job stuck as soon as it looks livelocked, without waiting for a limit. Quick, but no proof:
+  * for searches whose result is run again without it. */
+    bool is_impatient;
 };
 
 /* What to vary and what to keep from a run. */

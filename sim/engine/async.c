@@ -122,7 +122,7 @@ void async_snapshot(struct task *task, uint32_t checkpoint)
         const struct sink_record *record = &job->config->log->records[id - 1].record;
         /* What passed an at-least-once barrier is replayed by the source. */
         if (job->config->barriers != JOB_BARRIERS_AT_LEAST_ONCE ||
-            record->position < cut->positions[record->split]) {
+            source_log_index(job->config->log, record) < cut->positions[record->split]) {
             const struct stored_in_flight input = {.subtask = task->index,
                                                    .source = record->split % job->config->sources,
                                                    .record = id};

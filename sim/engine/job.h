@@ -177,9 +177,13 @@ struct job_config {
     bool source_renumbers;  /* a restore may find covered records behind the restored position */
     nanos source_retention; /* what was emitted that long ago cannot be read again; 0: it can */
     bool fixed_job_id;
-    bool repeats_numbers;     /* of checkpoints and attempts, after a new submission */
-    bool older_restores;      /* an older retained checkpoint may be restored */
-    nanos cpu_per_event;      /* virtual CPU time per event of a task */
+    uint32_t
+        checkpoints_before; /* that the job had completed before the run: sinks see ids above it */
+    bool
+        reversed_restores; /* a subtask gets the state of several former ones in descending order */
+    bool repeats_numbers;  /* of checkpoints and attempts, after a new submission */
+    bool older_restores;   /* an older retained checkpoint may be restored */
+    nanos cpu_per_event;   /* virtual CPU time per event of a task */
     int64_t clock_offset_max; /* FAULT_CLOCK: size of the skew classes, ns */
     int64_t clock_jump;       /* FAULT_CLOCK: how far a clock jumps while the job runs; 0 never */
 };

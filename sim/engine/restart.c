@@ -63,6 +63,7 @@ void restart_init(struct job *job)
     const struct source_log *log = job->config->log;
     const size_t size = (log->split_count + 1) * sizeof(uint64_t);
     restart_submit(job);
+    job->numbering.restored = job->config->checkpoints_before;
     job->own_positions = arena_take_zeroed(arena, size);
     job->kept_from = arena_take_zeroed(arena, size);
     job->emitted_left = log->record_count;

@@ -109,7 +109,9 @@ static void restore_committers(struct job *job,
                                uint32_t end)
 {
     for (uint32_t i = 0; i < stored->collection_count; i++) {
-        const struct stored_collection *collection = &stored->collections[i];
+        const uint32_t index =
+            job->config->reversed_restores ? stored->collection_count - 1 - i : i;
+        const struct stored_collection *collection = &stored->collections[index];
         CHECK(job->committer_count > 0);
         const uint32_t subtask = committer_for(job, stored, collection->subtask);
         if (subtask >= first && subtask < end) {
@@ -137,6 +139,23 @@ order_pieces(struct job *job, const struct stored_checkpoint *stored, uint32_t *
     return pieces;
 }
 
+/* Flink promises no order among the state of different subtasks. That of each keeps its own. */
+static struct sink_piece *reverse_subtasks(struct job *job,
+                                           const struct stored_checkpoint *stored,
+                                           const struct sink_piece *pieces,
+                                           const uint32_t *starts)
+{
+    struct sink_piece *reversed =
+        arena_take(job->world->arena, stored->piece_count * sizeof *reversed);
+    uint32_t count = 0;
+    for (uint32_t subtask = stored->subtasks; subtask > 0; subtask--) {
+        for (uint32_t i = starts[subtask - 1]; i < starts[subtask]; i++) {
+            reversed[count++] = pieces[i];
+        }
+    }
+    return reversed;
+}
+
 /* FW5: writer state returns to its subtask, unless the job is rescaled or it is union state. */
 static void restore_writers(struct job *job,
                             const struct stored_checkpoint *stored,
@@ -150,6 +169,9 @@ static void restore_writers(struct job *job,
         arena_take_zeroed(job->world->arena, (stored->subtasks + 1) * sizeof *starts);
     struct sink_piece *pieces = order_pieces(job, stored, starts);
     const bool same = stored->subtasks == job->subtasks;
+    if (!same && job->config->reversed_restores) {
+        pieces = reverse_subtasks(job, stored, pieces, starts);
+    }
     for (uint32_t i = first; i < end; i++) {
         const uint32_t from = same ? starts[i] : share_start(stored->piece_count, job->subtasks, i);
         const uint32_t to =

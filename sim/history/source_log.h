@@ -29,11 +29,19 @@ struct source_log {
     uint32_t record_count;
     const uint32_t *split_starts; /* split_count + 1 indexes */
     uint32_t split_count;
-    uint32_t flawed_count; /* records with a flaw */
-    bool equal_payloads;   /* the scenario asked for records with equal values */
+    uint64_t first_position; /* of the first record of each split */
+    uint32_t flawed_count;   /* records with a flaw */
+    bool equal_payloads;     /* the scenario asked for records with equal values */
     bool
         by_key; /* the sink encodes the values in its own way, and only their keys are recognised */
     bool json_rows; /* every value is a JSON object from the user's file */
 };
+
+/* How many records of its split come before a record. */
+static inline uint64_t source_log_index(const struct source_log *log,
+                                        const struct sink_record *record)
+{
+    return record->position - log->first_position;
+}
 
 #endif

@@ -285,12 +285,13 @@ static enum status check_steadiness(const struct replay *replay)
         .tape_or_null = replay->has_tape ? &replay->tape : NULL,
         .tape_path_or_null = options->tape,
     };
-    if (session_sink(replay->session) == NULL ||
-        steady_check(replay->session, &subject, &why, &seed)) {
-        return STATUS_OK;
+    const enum status status = session_sink(replay->session) == NULL
+                                   ? STATUS_OK
+                                   : steady_check(replay->session, &subject, &why, &seed);
+    if (status != STATUS_OK) {
+        (void)printf("  nondeterminism: %s\n", why);
     }
-    (void)printf("  nondeterminism: %s\n", why);
-    return STATUS_NONDETERMINISM;
+    return status;
 }
 
 static enum status replay_twice(const struct replay *replay)

@@ -111,8 +111,11 @@ static enum status check_steadiness(const struct job *job)
         .seeds = job->sweep_options.seeds,
     };
     if (session_sink(job->session) == NULL || job->sweep_options.tape ||
-        summary_breaks(&job->sweep.summary, UINT64_C(1) << SUMMARY_ORACLE_HANG) ||
-        steady_check(job->session, &subject, &why, &seed)) {
+        summary_breaks(&job->sweep.summary, UINT64_C(1) << SUMMARY_ORACLE_HANG)) {
+        return STATUS_OK;
+    }
+    const enum status status = steady_check(job->session, &subject, &why, &seed);
+    if (status == STATUS_OK) {
         return STATUS_OK;
     }
     const char *doubt = text_format(
@@ -124,7 +127,7 @@ static enum status check_steadiness(const struct job *job)
         seed,
         text_format(texts, "%s%s", session_selection(job->session), session_policy(job->session)));
     summary_doubt(run, texts, doubt);
-    return STATUS_NONDETERMINISM;
+    return status;
 }
 
 static enum status sweep(struct job *job)

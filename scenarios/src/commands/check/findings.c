@@ -225,10 +225,10 @@ enum status findings_check_determinism(struct generator *generator, struct repor
     }
     const char *why = NULL;
     uint64_t seed = 0;
-    const bool is_steady = steady_check(generator->session, &subject, &why, &seed);
+    const enum status status = steady_check(generator->session, &subject, &why, &seed);
     (void)unlink(path);
     scenario_destroy(scenario);
-    if (is_steady) {
+    if (status == STATUS_OK) {
         return STATUS_OK;
     }
     const char *saved = findings_save_seed(generator, busy);
@@ -237,5 +237,5 @@ enum status findings_check_determinism(struct generator *generator, struct repor
         texts,
         text_format(
             texts, "determinism: %s; scenario: %s", why, saved != NULL ? saved : "not saved"));
-    return STATUS_NONDETERMINISM;
+    return status;
 }

@@ -34,6 +34,15 @@ const struct wiring_rule general_rules_first[] = {
      .set = "engine.burst=1..20|20..400 engine.record_interval=1ms..100ms "
             "engine.channel_capacity=-|400"},
     {.when = "workload.records<41", .set = "engine.idle=-*3|1s..5s"},
+    /* Numbers that gain a digit or a byte during the run, as those of a job that has been up for long. */
+    {.set = "workload.first_position=-*8|5..9|90..99|245..255|65525..65535|2147483640|4294967290 "
+            "engine.checkpoint.first_id=-*10|7..9*2|97..99|253..255|65534|2147483646"},
+    {.when = "workload.records>24", .set = "$wide_job=no*3|splits*2|subtasks"},
+    {.when = "$wide_job=splits",
+     .set = "workload.splits=11..24 workload.split_skew=- "
+            "workload.first_position=-*2|5..9*2|@workload.first_position"},
+    {.when = "$wide_job=subtasks",
+     .set = "engine.subtasks=11..12|17 workload.splits=@engine.subtasks workload.split_skew=-"},
     /* Only the end of input obliges a writer to send what it keeps in its state. */
     {.when = "committer!=none", .set = "engine.bounded=-*3|false"},
     {.when = "engine.idle>0", .set = "engine.idle_every=-|1..8"},
@@ -63,6 +72,16 @@ const struct wiring_rule general_rules_first[] = {
             "engine.clock_offset=-*3|1s..1m engine.clock_jump=-*5|1s..1m "
             "engine.restart.delay=-*3|1ms..5s engine.detection=-*5|1ms..5s "
             "engine.savepoint.at=-*9|middle|first|last $redeploy=no*4|yes $regions=no*9|yes"},
+    {.when = "$plan!=absorb",
+     .set = "engine.reversed_restores=-|true engine.fixed_job_id=-*2|true "
+            "engine.repeats_numbers=-|true*3"},
+    /* Few other faults use up the cap, so that most runs rescale, with work pending in every subtask. */
+    {.when = "$plan=recover workload.records>7", .set = "$rescaling=no*3|yes"},
+    {.when = "$rescaling=yes",
+     .set = "faults.kinds=order,latency,service,crash,restore,notice_lost faults.caps.crash=1..3 "
+            "faults.cap_total=8 engine.subtasks=2..4 engine.rescale_to=1*2|1,2|1,3,5 "
+            "workload.splits=3..6 workload.skipped=-|1/4|1/2 engine.sources=1..3 "
+            "engine.routing=-|round_robin|hash engine.savepoint.at=- $regions=no"},
     {.when = "engine.zombies=true", .set = "engine.zombie_input=-|true"},
     {.when = "engine.savepoint.at!=never", .set = "engine.savepoint.kind=-|stop*3"},
     {.when = "$plan=exhaust",
@@ -130,6 +149,8 @@ const struct wiring_rule general_rules_last[] = {
      .condition = "a record that cannot be serialized may stop the job under any policy",
      .when = "origin=plugin workload.poison.serializer>0",
      .set = "stop_reasons+=serializer"},
+    {.when = "engine.runtime=batch",
+     .set = "engine.checkpoint.enabled=false engine.bounded=true engine.rescale_to=- $redeploy=no"},
     {.when = "engine.checkpoint.enabled=false", .set = "engine.bounded=- engine.savepoint.at=-"},
     {.set = "budgets.arena_bytes=268435456"},
     {.when = "$plan=absorb", .set = "oracles+=no-needless-restart"},

@@ -122,6 +122,9 @@ derive(struct generator *generator, uint64_t seed, struct pick *recipe, bool kee
     for (uint32_t draw = 0; draw <= DRAWS_MAX && scenario == NULL; draw++) {
         const uint64_t key = digest_fold(digest_mix(seed / GENERATOR_SEEDS_PER_SCENARIO), draw);
         (void)draw_recipe(generator, key, recipe);
+        if (seed > STEERING_PILOT_SEEDS && generator->focus_or_null == NULL) {
+            steering_apply(&generator->steering, &generator->rules, key, recipe);
+        }
         for (uint32_t i = 0; draw > 0 && i < generator->rules.pick_count; i++) {
             if (digest_mix(key + i) % DRAWS_MAX < draw) {
                 recipe[i] = generator->simplest_recipe[i];
@@ -202,6 +205,18 @@ const struct scenario *generator_scenario_of(void *context, uint64_t seed)
     return current->scenario_or_null;
 }
 
+void generator_steer(struct generator *generator, const struct behaviour *pilot)
+{
+    struct text_pool *texts = &generator->session->texts;
+    steering_learn(&generator->steering, pilot, texts);
+    for (uint32_t i = 0; i < generator->steering.parent_count; i++) {
+        struct steering_parent *parent = &generator->steering.parents[i];
+        parent->recipe = text_memory(texts, 1, generator_recipe_size(generator));
+        scenario_destroy(derive(generator, parent->seed, parent->recipe, false));
+    }
+    forget_current(generator);
+}
+
 bool generator_lifts_each(const struct generator *generator)
 {
     const char *without = generator->session->options->without;
@@ -261,6 +276,7 @@ static void add_rules(struct generator *generator, const struct wiring *wiring)
                          has_file ? 2 * generator->records.bytes_max : GENERATED_BYTES);
         ruleset_add_table(&generator->rules, wiring->shared_rules);
         ruleset_add_table(&generator->rules, wiring->rules);
+        option_rules_add_names(&generator->rules);
         option_rules_add_budget(&generator->rules);
         ruleset_add_table(&generator->rules, general_rules_last);
     }

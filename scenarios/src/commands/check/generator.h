@@ -4,6 +4,7 @@
 #define SCENARIOS_SRC_COMMANDS_CHECK_GENERATOR_H
 
 #include "scenarios/src/commands/check/conditions.h"
+#include "scenarios/src/commands/check/steering.h"
 #include "scenarios/src/commands/check/user_records.h"
 #include "scenarios/src/run/session.h"
 
@@ -31,6 +32,7 @@ struct generator {
     const char *remarks;      /* lines on what the user's settings rule out */
     struct generated current; /* of the last generator_scenario_of */
     struct condition *focus_or_null;
+    struct steering steering;
 };
 
 /* STATUS_OK, or another status with a line on standard error. Call generator_close in any case. */
@@ -45,6 +47,9 @@ bool generator_lifts_each(const struct generator *generator);
  * give none. Call generator_unfocus in any case. */
 MUST_USE bool generator_focus(struct generator *generator, struct condition *condition);
 void generator_unfocus(struct generator *generator);
+
+/* Steer the seeds behind the pilot by what the pilot reached. */
+void generator_steer(struct generator *generator, const struct behaviour *pilot);
 
 /* Bytes of a recipe. */
 size_t generator_recipe_size(const struct generator *generator);

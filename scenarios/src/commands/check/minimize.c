@@ -37,6 +37,7 @@ struct search {
     struct scenario *scenario; /* of the best recipe */
     uint64_t events;
     uint64_t best_events; /* of one run of the best */
+    bool is_impatient;    /* see run_config */
 };
 
 static bool ends_process(const struct search *search)
@@ -123,6 +124,7 @@ static bool try_pick(struct search *search, uint32_t index, struct pick pick, ui
     if (scenario == NULL) {
         return false;
     }
+    scenario->config.is_impatient = search->is_impatient;
     if (!bytes_equal(scenario->json, search->scenario->json) &&
         !fails_under(search, scenario, seeds)) {
         scenario_destroy(scenario);
@@ -166,6 +168,29 @@ static void simplify(struct search *search)
     }
 }
 
+/* A livelock takes a run's whole budget to prove, so the search goes by its first signs. What it finds
+ * is then proved, or else the failure is reported as it was found. */
+static void simplify_livelock(struct search *search)
+{
+    struct best *best = search->best;
+    const struct run_request found = reproducer_seed_request(search->scenario, best->finding.seed);
+    search->is_impatient = true;
+    search->scenario->config.is_impatient = true;
+    search->events = 0;
+    if (fails(search, found)) {
+        simplify(search);
+    }
+    search->scenario->config.is_impatient = false;
+    reproducer_use(search->reproducer, search->scenario);
+    if (!fails(search, reproducer_tape_request(&best->tape))) {
+        scenario_destroy(search->scenario);
+        search->scenario = generator_derive(search->generator, best->finding.seed, best->recipe);
+        reproducer_use(search->reproducer, search->scenario);
+        best->is_reproduced =
+            fails(search, reproducer_seed_request(search->scenario, best->finding.seed));
+    }
+}
+
 static void *start(void *context)
 {
     const struct search *search = context;
@@ -184,7 +209,10 @@ static bool work(void *context, void *state, void *slot, uint64_t item)
     best->is_reproduced =
         fails(search, reproducer_seed_request(search->scenario, best->finding.seed));
     best->deviations_found = best->tape.count;
-    if (best->is_reproduced && search->culprit.oracle != SUMMARY_ORACLE_HANG) {
+    if (best->is_reproduced && !ends_process(search) &&
+        reproducer_result(search->reproducer)->is_livelocked) {
+        simplify_livelock(search);
+    } else if (best->is_reproduced && search->culprit.oracle != SUMMARY_ORACLE_HANG) {
         simplify(search);
     }
     scenario_destroy(search->scenario);

@@ -47,7 +47,10 @@ static const char *durations(struct text_pool *texts, const struct sink_option *
     }
     if (has_word(option, "idle") || has_word(option, "linger") || has_word(option, "interval") ||
         has_word(option, "delay")) {
-        return range(texts, option, MS(20), SECONDS(3));
+        /* Equal periods make two timers due at one instant. */
+        return text_format(texts,
+                           "%s|@engine.record_interval|@engine.checkpoint.interval",
+                           range(texts, option, MS(20), SECONDS(3)));
     }
     if (strcmp(option->key, "request_timeout") == 0) {
         return range(texts, option, SECONDS(2), option->fallback);
@@ -121,6 +124,25 @@ void option_rules_add(struct ruleset *rules, uint64_t record_bytes_max)
             draw(rules, "$tuned=yes", option, option->fallback != 0 ? "-|false" : "-|true");
         } else if (option->type == SINK_OPTION_ENUM) {
             draw(rules, "$tuned=yes", option, names(texts, option));
+        }
+    }
+}
+
+void option_rules_add_names(struct ruleset *rules)
+{
+    struct text_pool *texts = rules->settings->texts;
+    const struct sink_type *sink = rules->settings->sink;
+    for (uint32_t i = 0; i < sink->option_count; i++) {
+        const char *key = sink->options[i].key;
+        if (sink->options[i].type == SINK_OPTION_TEXT) {
+            ruleset_add(
+                rules,
+                &(struct wiring_rule){
+                    .scope = "same-names",
+                    .condition = "a redeployment keeps the names of destinations, ids and ledgers",
+                    .when = text_format(texts, "$redeploy=yes option.%s!=''", key),
+                    .without =
+                        text_format(texts, "next.%s=@next.%s|@option.%s{1}", key, key, key)});
         }
     }
 }

@@ -11,4 +11,7 @@ void option_rules_add(struct ruleset *rules, uint64_t record_bytes_max);
  * budget among the options. */
 void option_rules_add_budget(struct ruleset *rules);
 
+/* After the service's rules: the condition that text options stay as those rules left them. */
+void option_rules_add_names(struct ruleset *rules);
+
 #endif

@@ -8,6 +8,7 @@
 #include "scenarios/src/run/sweep/inputs.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 #define SEEDS_DEFAULT 20000u
 
@@ -35,6 +36,49 @@ static void judge(struct generator *generator, const struct sweep *sweep, struct
     summary_judge(&sweep->summary, &demand, &generator->session->texts, run);
 }
 
+/* The pilot counts as part of the sweep if the sweep begins with just those seeds. */
+static enum err
+run_steered(struct generator *generator, const struct sweep_options *plan, struct sweep *sweep)
+{
+    const bool is_part = plan->seeds.first == 1 && plan->shard.count == 1;
+    struct sweep_options part = *plan;
+    part.seeds = (struct seed_range){1, STEERING_PILOT_SEEDS};
+    if (!is_part) {
+        part.shard = (struct shard){.index = 1, .count = 1};
+        part.duration = 0;
+        part.stop_oracles = UINT64_C(1) << SUMMARY_ORACLE_HANG;
+        part.progress_or_null = NULL;
+    }
+    struct sweep *pilot = memory_take(sizeof *pilot);
+    enum err error = sweep_run(&part, pilot);
+    const nanos spent = MS(pilot->elapsed_ms);
+    const bool is_over = pilot->seeds_taken < STEERING_PILOT_SEEDS ||
+                         summary_breaks(&pilot->summary, plan->stop_oracles) ||
+                         (plan->duration > 0 && spent >= plan->duration);
+    if (error != ERR_OK || (is_part && is_over)) {
+        *sweep = *pilot;
+        free(pilot);
+        return error;
+    }
+    generator_steer(generator, &pilot->summary.behaviour);
+    part = *plan;
+    if (is_part) {
+        part.seeds.first = STEERING_PILOT_SEEDS + 1;
+        part.duration -= plan->duration > 0 ? spent : 0;
+        part.done_before = STEERING_PILOT_SEEDS;
+    }
+    error = sweep_run(&part, sweep);
+    if (is_part) {
+        summary_join(&pilot->summary, &sweep->summary);
+        sweep->summary = pilot->summary;
+        sweep->last_seed = sweep->seeds_taken > 0 ? sweep->last_seed : pilot->last_seed;
+        sweep->seeds_taken += pilot->seeds_taken;
+        sweep->elapsed_ms += pilot->elapsed_ms;
+    }
+    free(pilot);
+    return error;
+}
+
 enum status trial_run(struct generator *generator,
                       struct seed_range seeds,
                       uint64_t stop_oracles,
@@ -60,7 +104,10 @@ enum status trial_run(struct generator *generator,
     progress_start(&progress, generator->name, plan.duration > 0 ? 0 : count);
     interrupt_catch();
 
-    const enum err error = sweep_run(&plan, sweep);
+    /* A hosted sink has fewer runs in all than a pilot takes. */
+    const bool steers = seeds.last > STEERING_PILOT_SEEDS && generator->focus_or_null == NULL &&
+                        generator->session->hosted_or_null == NULL;
+    const enum err error = steers ? run_steered(generator, &plan, sweep) : sweep_run(&plan, sweep);
     progress_end(&progress);
     if (error != ERR_OK) {
         complain("check: %s", error == ERR_LIMIT ? "no memory for a run" : "no processes");

@@ -118,9 +118,10 @@ void user_records_add_rules(const struct user_records *records, struct ruleset *
 {
     struct text_pool *texts = rules->settings->texts;
     const uint64_t last = records->file.count - 1;
-    const char *window = "workload.limit=@workload.records workload.records=- workload.empty=- "
-                         "workload.oversize=- workload.repeats=- workload.equal_payloads=- "
-                         "workload.payload_bytes_max=- workload.first=-*2";
+    const char *window =
+        "workload.limit=@workload.records workload.records=- workload.empty=- "
+        "workload.oversize=- workload.repeats=- workload.equal_payloads=- "
+        "workload.payload_bytes_max=- workload.first_position=- workload.first=-*2";
     for (uint64_t i = 0; i < STRETCHES; i++) {
         window = text_format(texts,
                              "%s|%" PRIu64 "..%" PRIu64,

@@ -159,11 +159,11 @@ static enum status check_steadiness(struct trial *trial)
         .word = trial->claim->scenario,
         .seeds = {seed, seed + trial_budget(trial->session->options) - 1},
     };
-    if (!steady_check(trial->session, &subject, &why, &seed)) {
+    status = steady_check(trial->session, &subject, &why, &seed);
+    if (status != STATUS_OK) {
         trial->why = "";
         trial_explain(trial, "nondeterminism: %s", why);
         trial->record->verdict = REPORT_INCONCLUSIVE;
-        status = STATUS_NONDETERMINISM;
     }
     scenario_destroy(scenario);
     return status;

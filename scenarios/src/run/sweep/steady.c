@@ -7,6 +7,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define RUNS_MAX       32u
@@ -48,7 +49,14 @@ differs(const struct check *check, const struct twice *run, const char *where, u
                               other);
 }
 
-static bool run_twice(const struct check *check, struct reproducer *reproducer, struct twice *run)
+static enum status not_made(const struct check *check, const char *cause)
+{
+    *check->why = text_format(&check->session->texts, "the runs could not be compared: %s", cause);
+    return STATUS_INTERNAL;
+}
+
+static enum reproducer_end
+run_twice(const struct check *check, struct reproducer *reproducer, struct twice *run)
 {
     const struct steady_subject *subject = check->subject;
     struct run_request requests[2];
@@ -62,36 +70,39 @@ static bool run_twice(const struct check *check, struct reproducer *reproducer, 
     const enum reproducer_end end = reproducer_run_twice_guarded(
         reproducer, requests, check->session->options->hang_after, run->digests);
     run->done = end == REPRODUCER_DONE;
-    return end != REPRODUCER_HUNG;
+    return end;
 }
 
-/* The first and the second run of each; false when they differ. */
-static bool first_and_second(struct check *check)
+/* The first and the second run of each. */
+static enum status first_and_second(struct check *check)
 {
     const uint64_t count =
         check->subject->tape_or_null != NULL ? 1 : seed_range_count(check->subject->seeds);
     const uint64_t started = wall_milliseconds();
     struct reproducer *reproducer = reproducer_create(check->subject->scenario);
-    bool same = true;
-    for (uint64_t i = 0; reproducer != NULL && same && i < count && i < RUNS_MAX; i++) {
+    if (reproducer == NULL) {
+        return not_made(check, "no memory for a run");
+    }
+    enum status status = STATUS_OK;
+    for (uint64_t i = 0; status == STATUS_OK && i < count && i < RUNS_MAX; i++) {
         struct twice *run = &check->runs[check->count];
         run->seed = check->subject->seeds.first + i;
-        if (!run_twice(check, reproducer, run)) {
+        const enum reproducer_end end = run_twice(check, reproducer, run);
+        if (end == REPRODUCER_HUNG || end == REPRODUCER_NO_PROCESS) {
+            status = end == REPRODUCER_HUNG ? STATUS_OK : not_made(check, "no process for a run");
             break;
         }
         check->count++;
         if (run->done && run->digests[0] != run->digests[1]) {
             differs(check, run, "run again in the same process", run->digests[1]);
-            same = false;
+            status = STATUS_NONDETERMINISM;
         }
         if (check->count >= RUNS_LEAST && wall_milliseconds() - started > MILLISECONDS) {
             break;
         }
     }
-    if (reproducer != NULL) {
-        reproducer_destroy(reproducer);
-    }
-    return same;
+    reproducer_destroy(reproducer);
+    return status;
 }
 
 static uint32_t elsewhere_count(const struct check *check)
@@ -99,16 +110,15 @@ static uint32_t elsewhere_count(const struct check *check)
     return check->count < RUNS_ELSEWHERE ? check->count : RUNS_ELSEWHERE;
 }
 
-/* What another process says of all runs, as command_digests.c writes it. */
-static struct bytes ask(const struct check *check)
+/* Have another process make the runs, with freed memory overwritten. Returns its exit status. */
+static int ask(const struct check *check, struct bytes *output)
 {
     const struct options *options = check->session->options;
     struct text_pool *texts = &check->session->texts;
     const struct steady_subject *subject = check->subject;
     const char *program = program_path(texts);
     const char *words[32] = {
-        "env",
-        "MALLOC_PERTURB_=165",
+
         program != NULL ? program : options->program,
         "digests",
         subject->word,
@@ -117,8 +127,7 @@ static struct bytes ask(const struct check *check)
         "--hang-after",
         text_format(texts, "%" PRIu64 "ms", options->hang_after / NANOS_PER_MS),
     };
-    size_t count = 9;
-    struct bytes output = {0};
+    size_t count = 7;
     if (subject->tape_or_null == NULL) {
         words[count++] = "--seeds";
         words[count++] = text_format(texts,
@@ -151,44 +160,57 @@ static struct bytes ask(const struct check *check)
         words[count++] = "--without-oracle";
         words[count++] = options->without_oracle;
     }
-    if (process_read(words, texts, &output) != 0) {
-        output = (struct bytes){0};
+    /* NOLINTBEGIN(concurrency-mt-unsafe): one thread */
+    const bool was_set = getenv("MALLOC_PERTURB_") != NULL;
+    (void)setenv("MALLOC_PERTURB_", "165", 0);
+    const int exit_status = process_read(words, texts, output);
+    if (!was_set) {
+        (void)unsetenv("MALLOC_PERTURB_");
     }
-    return output;
+    /* NOLINTEND(concurrency-mt-unsafe) */
+    return exit_status;
 }
 
-/* The third run of some; false when one differs. */
-static bool third(const struct check *check)
+/* The third run of some. A run that ended here must end there too. */
+static enum status third(const struct check *check)
 {
-    const char *text = (const char *)ask(check).data;
-    for (uint32_t i = 0; text != NULL && i < elsewhere_count(check); i++) {
+    struct bytes output = {0};
+    const int exit_status = ask(check, &output);
+    if (exit_status != 0) {
+        return not_made(check,
+                        exit_status < 0 ? "sinkproof could not be started again"
+                                        : "sinkproof failed when it was started again");
+    }
+    const char *text = (const char *)output.data;
+    for (uint32_t i = 0; i < elsewhere_count(check); i++) {
         const struct twice *run = &check->runs[i];
         const char *digest = strstr(text, " digest ");
         const char *end = strchr(text, '\n');
         uint64_t value = 0;
         if (end == NULL) {
-            break;
+            return not_made(check, "another process did not report all its runs");
         }
         const bool told =
             digest != NULL && digest < end && sscanf(digest, " digest 0x%" SCNx64, &value) == 1;
-        if (run->done && told && value != run->digests[0]) {
-            differs(check, run, "in another process", value);
-            return false;
+        if (run->done && (!told || value != run->digests[0])) {
+            differs(check, run, told ? "in another process" : "crashing in another process", value);
+            return STATUS_NONDETERMINISM;
         }
         text = end + 1;
     }
-    return true;
+    return STATUS_OK;
 }
 
-bool steady_check(struct session *session,
-                  const struct steady_subject *subject,
-                  const char **why,
-                  uint64_t *seed)
+enum status steady_check(struct session *session,
+                         const struct steady_subject *subject,
+                         const char **why,
+                         uint64_t *seed)
 {
     struct check check = {.session = session, .subject = subject, .why = why, .seed = seed};
-    bool same = first_and_second(&check);
-    for (uint32_t i = 0; i < PROCESSES && same && check.count > 0; i++) {
-        same = third(&check);
+    *seed = subject->seeds.first;
+    enum status status = first_and_second(&check);
+    for (uint32_t i = 0; i < PROCESSES && status == STATUS_OK && check.count > 0; i++) {
+        status = third(&check);
     }
-    return same;
+    return status;
 }

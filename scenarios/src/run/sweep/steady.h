@@ -19,12 +19,12 @@ struct steady_subject {
     const char *tape_path_or_null; /* of the tape; NULL: the scenario's own */
 };
 
-/* Compare the first runs of the subject, as many as a second or two allow. True when all came out
- * the same, as far as they came to an end: a run that crashes or hangs is told by the sweep. Else
- * *why is one line that names the seed, and *seed that seed. */
-bool steady_check(struct session *session,
-                  const struct steady_subject *subject,
-                  const char **why,
-                  uint64_t *seed);
+/* Compare the first runs of the subject, as many as a second or two allow. STATUS_OK if all that came
+ * to an end agree; the sweep reports those that crash or hang. STATUS_NONDETERMINISM if two differ, and
+ * STATUS_INTERNAL if the comparison could not be made: *why is then one line, and *seed its seed. */
+MUST_USE enum status steady_check(struct session *session,
+                                  const struct steady_subject *subject,
+                                  const char **why,
+                                  uint64_t *seed);
 
 #endif

@@ -131,7 +131,7 @@ static void tick(void *context, uint64_t done)
 {
     const struct sweeper *sweeper = context;
     if (sweeper->options->progress_or_null != NULL) {
-        progress_show(sweeper->options->progress_or_null, done);
+        progress_show(sweeper->options->progress_or_null, sweeper->options->done_before + done);
     }
 }
 

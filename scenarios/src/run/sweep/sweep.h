@@ -22,6 +22,7 @@ struct sweep_options {
     uint64_t stop_oracles; /* end behind the first seed that breaks one of these; 0: never */
     bool tape;             /* the scenario's own tape, once, instead of seeds */
     struct progress *progress_or_null;
+    uint64_t done_before; /* runs of earlier sweeps that the progress includes */
 };
 
 struct sweep {

@@ -280,6 +280,7 @@ static struct workload_options workload_of(const struct build *build)
     return (struct workload_options){
         .record_count = (uint32_t)build_number(build, FIELD_WORKLOAD_RECORDS),
         .split_count = (uint32_t)(splits == 0 ? build_number(build, FIELD_ENGINE_SOURCES) : splits),
+        .first_position = build_number(build, FIELD_WORKLOAD_FIRST_POSITION),
         .split_skew = ratio_of(build, FIELD_WORKLOAD_SPLIT_SKEW),
         .payload_size_max = (uint32_t)build_number(build, FIELD_WORKLOAD_PAYLOAD_MAX),
         .empty = ratio_of(build, FIELD_WORKLOAD_EMPTY),
@@ -516,6 +517,10 @@ static void build_checkpoints(struct build *build)
 {
     struct job_config *job = &build->config->job;
     job->barriers = (uint8_t)build_number(build, FIELD_ENGINE_BARRIERS);
+    /* Flink ignores unaligned checkpoints in batch mode, where the only barrier is the end of input. */
+    if (job->facts.batch && job->barriers == JOB_BARRIERS_UNALIGNED) {
+        job->barriers = JOB_BARRIERS_ALIGNED;
+    }
     job->checkpointing = build_flag(build, FIELD_CHECKPOINT_ENABLED);
     job->checkpoint_interval = build_number(build, FIELD_CHECKPOINT_INTERVAL);
     job->checkpoint_timeout = build_number(build, FIELD_CHECKPOINT_TIMEOUT);
@@ -524,6 +529,7 @@ static void build_checkpoints(struct build *build)
     job->checkpoint_concurrent = (uint32_t)build_number(build, FIELD_CHECKPOINT_CONCURRENT);
     job->checkpoint_retained = (uint32_t)build_number(build, FIELD_CHECKPOINT_RETAINED);
     job->checkpoint_failures_tolerated = (uint32_t)build_number(build, FIELD_CHECKPOINT_TOLERATED);
+    job->checkpoints_before = (uint32_t)build_number(build, FIELD_CHECKPOINT_FIRST_ID) - 1;
     job->commit_retries = (uint32_t)build_number(build, FIELD_ENGINE_COMMIT_RETRIES);
 }
 
@@ -617,6 +623,7 @@ static enum err build_engine(struct build *build)
     job->zombie_input = build_flag(build, FIELD_ENGINE_ZOMBIE_INPUT);
     job->fixed_job_id = build_flag(build, FIELD_ENGINE_FIXED_JOB_ID);
     job->repeats_numbers = build_flag(build, FIELD_ENGINE_REPEATS_NUMBERS);
+    job->reversed_restores = build_flag(build, FIELD_ENGINE_REVERSED_RESTORES);
     job->older_restores = build_flag(build, FIELD_ENGINE_OLDER_RESTORES);
     job->cpu_per_event = build_number(build, FIELD_ENGINE_CPU_PER_EVENT);
     job->checkpoint_aborts_count = build_flag(build, FIELD_CHECKPOINT_ABORTS_COUNT);

@@ -286,8 +286,8 @@ enum err workload_generate(struct reader *reader,
         }
         struct source_record *record = &records[i];
         record->record.split = split;
-        record->record.position = i - log->split_starts[split];
-        record->record.event_time = record->record.position * options->interval;
+        record->record.position = options->first_position + i - log->split_starts[split];
+        record->record.event_time = (i - log->split_starts[split]) * options->interval;
         if (is_repeat(options, i, log->split_starts[split])) {
             repeat(record - 1, record);
             continue;
@@ -300,6 +300,7 @@ enum err workload_generate(struct reader *reader,
     }
     log->records = records;
     log->record_count = count;
+    log->first_position = options->first_position;
     log->equal_payloads =
         options->equal_payloads || options->repeats.numerator > 0 || options->empty.numerator > 0;
     return ERR_OK;

@@ -35,8 +35,9 @@ enum workload_changes {
 struct workload_options {
     uint32_t record_count;
     uint32_t split_count; /* 1..WORKLOAD_SPLIT_MAX */
-    uint8_t keys;         /* enum workload_keys */
-    uint32_t key_count;   /* of shared keys, at least 1 */
+    uint64_t first_position;
+    uint8_t keys;       /* enum workload_keys */
+    uint32_t key_count; /* of shared keys, at least 1 */
     struct ratio key_skew;
     uint8_t changes;           /* enum workload_changes */
     uint32_t payload_size;     /* at least WORKLOAD_PAYLOAD_MIN */

@@ -134,7 +134,8 @@ static record_id record_of(const struct wiring_context *context, const struct si
     }
     const uint32_t start = log->split_starts[record->split];
     const uint32_t count = log->split_starts[record->split + 1] - start;
-    return record->position < count ? start + (uint32_t)record->position + 1 : 0;
+    const uint64_t index = source_log_index(log, record);
+    return index < count ? start + (uint32_t)index + 1 : 0;
 }
 
 static enum sink_user_result
@@ -208,8 +209,9 @@ extract_id(void *user, const struct sink_record *record, struct bytes *key)
 enum wiring_version wiring_version_of(const struct wiring_input *input,
                                       const struct sink_record *record)
 {
-    return input->grows_at > 0 && record->position >= input->grows_at ? WIRING_VERSION_GROWN
-                                                                      : WIRING_VERSION_FIRST;
+    return input->grows_at > 0 && source_log_index(input->log, record) >= input->grows_at
+               ? WIRING_VERSION_GROWN
+               : WIRING_VERSION_FIRST;
 }
 
 /* What has grown stays so: records of other splits that are older come with what is missing left out. */

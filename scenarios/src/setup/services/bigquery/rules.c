@@ -10,6 +10,9 @@ const struct wiring_rule bigquery_rules[] = {
     {.when = "sink.destination=by_split",
      .set = "model.table=@option.table{2}*4|@option.table{4}*2|@option.table{16} "
             "workload.splits=2..6*6|16"},
+    {.when = "sink.destination=by_split option.table=projects/p/datasets/d/tables/t",
+     .set = "model.table=@model.table*3|'projects/p/datasets/d/tables/t "
+            "projects/q/datasets/d/tables/t projects/p/datasets/e/tables/t'"},
     /* With hardly any retries, one of 150 new tables would fail every attempt and fill the tape. */
     {.when = "sink.destination=by_split workload.records>150 option.recovery_max_attempts!=1|2|3",
      .set = "$wide=no|yes"},
@@ -93,7 +96,9 @@ const struct wiring_rule bigquery_rules[] = {
      .when = "calls!=storage has!=change_data_capture",
      .set = "engine.zombies=false",
      .without =
-         "engine.zombies=true engine.zombie_input=true engine.rescale_to=- "
+         "engine.zombies=true engine.zombie_input=true engine.rescale_to=- engine.sources=2..3 "
+         "engine.subtasks=1|2 engine.routing=round_robin workload.splits=2..4 "
+         "workload.records=12..40 option.max_append_bytes=1 "
          "faults.kinds=order,latency,zombie faults.caps.zombie=2 oracles-=no-needless-restart",
      .hazard = "R7: a replaced writer appends at its replacement's offset"},
     {.scope = "known-behaviour",
@@ -137,11 +142,12 @@ const struct wiring_rule bigquery_rules[] = {
             "option.table_contract=-|reconcile*2 option.max_staleness=-|10m "
             "model.max_staleness=@option.max_staleness model.contract_label=flink_gcp_cdc "
             "workload.key_count=1..6"},
-    {.scope = "upsert-changelog",
-     .condition = "with change_data_capture, no record is an UPDATE_BEFORE",
-     .when = "option.change_data_capture=true",
-     .set = "workload.changes=upserts*2|updates|inserts",
-     .without = "workload.changes=retractions"},
+    {.when = "option.change_data_capture=true",
+     .set = "workload.changes=upserts*2|updates|retractions"},
+    {.scope = "update-before",
+     .condition = "with change_data_capture, an UPDATE_BEFORE record goes to the failure policy",
+     .when = "option.change_data_capture=true workload.changes=retractions",
+     .set = "oracles-=accounting,dead-letter-complete stop_reasons+=serializer,policy"},
     {.when = "option.change_data_capture=true workload.schema!=''",
      .set = "option.primary_key=@workload.key model.key_columns=@workload.key"},
     /* A deletion or a superseded change leaves no row, so only the final state is judged. */
@@ -187,7 +193,9 @@ const struct wiring_rule bigquery_rules[] = {
             "option.temp_dataset=-*2|projects/p/datasets/scratch "
             "model.dataset=@option.temp_dataset option.poll_max_backoff=-"},
     {.when = "has=location option.location!=''", .set = "model.location=@option.location"},
-    {.when = "$redeploy=yes", .set = "next.staging_format=avro|parquet"},
+    {.when = "$redeploy=yes",
+     .set = "next.staging_format=avro|parquet "
+            "next.staging_path=@option.staging_path|@option.staging_path{1}"},
     /* Parquet has no JSON, so such a column changes the staging format and the commit's plan. */
     {.when = "option.staging_format=parquet workload.schema=''", .set = "$json=no|yes"},
     {.when = "$json=yes", .set = "option.allow_new_fields=true"},

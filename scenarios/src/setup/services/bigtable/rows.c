@@ -80,8 +80,9 @@ static int64_t timestamp_of(const struct row *row)
 {
     const struct sink_record *record = &row->source->record;
     const int64_t base = (int64_t)(CLOCK_BASE / NANOS_PER_US);
+    const struct source_log *log = row->input->log;
     const int64_t own =
-        base + 1000 * (int64_t)(row->input->log->split_starts[record->split] + record->position);
+        base + 1000 * (int64_t)(log->split_starts[record->split] + source_log_index(log, record));
     switch ((enum bt_timestamps)row->input->model_options[BT_OPTION_RECORD_TIMESTAMPS].number) {
     case BT_TIMES_DISTINCT:
         return own;
@@ -182,7 +183,8 @@ static void add_mutations(struct row *row)
     if (row->shape == BT_SHAPE_DELETE_ROW) {
         add_deletion(row, (struct bytes){0});
     } else if (row->shape == BT_SHAPE_DELETE_MARKERS) {
-        add_deletion(row, row->input->model_options[BT_OPTION_MARKER_FAMILY].text);
+        struct bytes families = row->input->model_options[BT_OPTION_MARKER_FAMILY].text;
+        add_deletion(row, bytes_next_word(&families));
     }
     if (row->mode == BIGTABLE_AGGREGATE) {
         add_aggregate(row);

@@ -15,6 +15,10 @@ const struct wiring_rule bigtable_rules[] = {
             "model.record_timestamps=-*4|equal oracles+=scope"},
     {.when = "sink.destination=by_split",
      .set = "model.tables=@option.table{2}*3|@option.table{12} workload.splits=2..12"},
+    {.when = "sink.destination=by_split option.table=" TABLE,
+     .set = "model.tables=@model.tables*2|'" TABLE
+            " projects/p/instances/j/tables/t projects/q/instances/i/tables/t'"},
+    {.when = "$redeploy=yes", .set = "next.app_profile=@option.app_profile|@option.app_profile{1}"},
     {.when = "has=timestamp", .set = "model.record_timestamps=-*4|equal|some|none"},
     {.when = "option.truncate_timestamps=true", .set = "model.record_timestamps=-|micros|some"},
     {.when = "option.write_mode=aggregate",

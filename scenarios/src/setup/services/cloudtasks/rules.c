@@ -18,6 +18,9 @@ const struct wiring_rule cloudtasks_rules[] = {
     {.when = "committer=none", .set = "sink.destination=-*2|by_split"},
     {.when = "sink.destination=by_split",
      .set = "model.queue=@option.queue{2}*3|@option.queue{12} workload.splits=2..12"},
+    {.when = "sink.destination=by_split option.queue=" QUEUE,
+     .set = "model.queue=@model.queue*2|'" QUEUE
+            " projects/p/locations/m/queues/q projects/q/locations/l/queues/q'"},
     {.when = "committer=none $bad=yes", .set = "workload.poison.service=-|1/6*2|1/2"},
     {.when = "$bad=yes workload.records<13", .set = "workload.oversize=-*15|1/5"},
     {.when = "workload.oversize>0", .set = "workload.oversize_bytes=110000"},

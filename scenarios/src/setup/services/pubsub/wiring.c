@@ -139,6 +139,8 @@ static const struct wiring_rule rules[] = {
             "option.max_active_publishers=-|1..3 option.publisher_idle_timeout=-|100ms..3s"},
     {.when = "sink.destination=by_split",
      .set = "model.topic=@option.topic{2}*2|@option.topic{7} workload.splits=2..8"},
+    {.when = "sink.destination=by_split option.topic=" TOPIC,
+     .set = "model.topic=@model.topic*3|'" TOPIC " projects/q/topics/events'"},
     {.when = "policy=dead_letter", .set = "dead_letter_queue.type=-|pubsub*3"},
     {.when = "$plan=absorb",
      .set = "absorbs+=RESOURCE_EXHAUSTED,ABORTED,INTERNAL,UNKNOWN,CANCELLED"},

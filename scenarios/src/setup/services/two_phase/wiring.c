@@ -122,6 +122,13 @@ static const struct wiring_print print = {.labels = labels, .effect = print_effe
  * a recovery meets the requests and pending transactions of other attempts. */
 static const struct wiring_rule shared_rules[] = {
     {.when = "committer!=none", .set = "oracles+=handle-safe"},
+    {.scope = "new-job-id",
+     .condition = "each submission of the job has an id of its own",
+     .when = "committer!=none",
+     .set = "engine.fixed_job_id=false",
+     .without = "engine.fixed_job_id=true engine.repeats_numbers=true",
+     .hazard =
+         "of a fixed job id: a new submission repeats the transaction names of the one before"},
     {.when = "committer!=none $plan=recover", .set = "$lossy=no*4|yes"},
     {.scope = "lost-transaction",
      .condition = "a checkpointed transaction that the target has lost stops the job, unless "

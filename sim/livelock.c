@@ -1,0 +1,17 @@
+#include "sim/livelock.h"
+
+#define EVENTS_PER_REQUEST 64u /* generous */
+
+bool livelock_look(struct livelock *livelock, const struct livelock_sample *sample)
+{
+    struct livelock_sample *since = &livelock->since;
+    if (sample->progress != since->progress || sample->now < sample->faults_until) {
+        *since = *sample;
+    }
+    if (sample->now != since->now) {
+        since->now = sample->now;
+        since->events = sample->events;
+    }
+    return sample->requests - since->requests > livelock->patience ||
+           sample->events - since->events > livelock->patience * EVENTS_PER_REQUEST;
+}
