@@ -274,6 +274,17 @@ static void land_delayed(struct link *link)
     }
 }
 
+void link_land(struct link *link, uint32_t request)
+{
+    for (struct list_link *at = list_first(&link->delayed); at != NULL;
+         at = list_next(&link->delayed, at)) {
+        const struct link_call *call = LIST_ITEM(at, struct link_call, of_delayed);
+        if (call->request == request && call->effect_event != SCHED_NONE) {
+            sched_move(link->world->sched, call->effect_event, world_now(link->world));
+        }
+    }
+}
+
 void link_end_pause(struct link *link, uint32_t node)
 {
     const nanos now = world_now(link->world);

@@ -14,6 +14,14 @@ struct link_answer {
 };
 typedef void link_receiver(void *context, const struct link_answer *answer);
 
+/* What befalls a call where the receiver decides instead of the tape. Zeroed, it is delivered. */
+struct link_fate {
+    struct fate fate; /* without a burst; a late effect waits for link_land or late_effect_max */
+    bool is_delayed;  /* by ten delay units */
+    bool is_silent;   /* resets_lost_calls does not apply */
+};
+typedef struct link_fate link_chooser(void *context, uint32_t request, uint64_t payload_digest);
+
 #define LINK_SERVICE_TIMES_MAX 16u
 
 struct link_options {
@@ -36,6 +44,8 @@ struct link_options {
     uint32_t outage_calls;    /* length of an outage; 0: none */
     uint32_t outage_messages; /* the same on streams */
     bool terminal_errors;
+    /* Called with the receiver's context for every call and message, in place of the link's draws. */
+    link_chooser *choose_or_null;
 };
 
 struct link;
@@ -93,6 +103,9 @@ uint32_t link_open_streams(const struct link *link, uint32_t sender_handle);
 
 /* Effects that may still happen: drained before the end checks. */
 uint32_t link_effects_pending(const struct link *link);
+
+/* Let a request whose effect is late or delayed take effect now, if it has not yet. */
+void link_land(struct link *link, uint32_t request);
 
 /* Handle an event of the link's. */
 void link_event(struct link *link, const struct sched_event *event);

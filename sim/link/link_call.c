@@ -552,9 +552,29 @@ static void reset_if_lost(const struct link *link, struct link_call *call)
     }
 }
 
+NOINLINE static void take_chosen_fate(struct link *link, struct link_call *call)
+{
+    const struct link_fate chosen =
+        link->options.choose_or_null(link->receiver_context, call->request, call->payload_digest);
+    call->fate = chosen.fate;
+    call->latency = chosen.is_delayed ? LATENCY_TEN_TIMES : LATENCY_LEAST;
+    call->late = LATE_BEFORE_BOUND;
+    call->leaves = world_now(link->world);
+    if (!call->deadline_is_absolute) {
+        call->deadline = nanos_add(call->leaves, call->deadline);
+    }
+    if (link->options.resets_lost_calls && !chosen.is_silent) {
+        reset_if_lost(link, call);
+    }
+}
+
 /* Everything that befalls the call is drawn as it is sent, in one span. */
 void link_call_draw(struct link *link, struct link_call *call)
 {
+    if (UNLIKELY(link->options.choose_or_null != NULL)) {
+        take_chosen_fate(link, call);
+        return;
+    }
     struct choice *choice = link->world->choice;
     const enum span_kind span_kind = (enum span_kind)choice->span_kind;
     const uint32_t span = choice->span;

@@ -86,8 +86,7 @@ static bool starts_with(const char *text, const char *prefix)
     return text[0] == prefix[0] && strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
-/* The narrowest profile that licenses an outcome. */
-static enum profile outcome_profile(const struct choice_outcome *outcome)
+enum profile fault_outcome_profile(const struct choice_outcome *outcome)
 {
     if (outcome->clause == NULL) {
         return PROFILE_DOCUMENTED;
@@ -108,7 +107,7 @@ make_mask(const struct fault *fault, const struct choice_site *site, struct faul
     for (uint32_t i = 1; i < site->outcome_count; i++) {
         const struct choice_outcome *outcome = &site->outcomes[i];
         const bool open = (fault->kinds_open & KIND_BIT(outcome->kind)) != 0;
-        if (open && outcome_profile(outcome) <= fault->profile) {
+        if (fault->offers_all || (open && fault_outcome_profile(outcome) <= fault->profile)) {
             mask |= UINT32_C(1) << i;
         }
     }

@@ -38,7 +38,8 @@ struct fault {
     const struct fault_menu *menu; /* of the scenario */
     struct choice *choice;
     enum profile profile;
-    bool healed;                               /* after heal no kind with is_fault fires */
+    bool offers_all; /* set after init: the choice's policy applies menu, caps and profile itself */
+    bool healed;     /* after heal no kind with is_fault fires */
     uint8_t fired[FAULT_KIND_COUNT];           /* stays at 255 */
     uint8_t fired_total;                       /* over kinds with is_fault; stays at 255 */
     nanos last_at;                             /* virtual time of the last fault's end, as known */
@@ -61,6 +62,9 @@ void fault_init(struct fault *fault,
  * offered. Kinds without is_fault count to no total, and a cap of 0 leaves them unbounded. Counts
  * what fired. It is a draw even when only 0 can come, so that caps move no other draw. O(1). */
 uint32_t fault_pick(struct fault *fault, const struct choice_site *site, lane who, uint32_t wanted);
+
+/* The narrowest profile that licenses an outcome. */
+enum profile fault_outcome_profile(const struct choice_outcome *outcome);
 
 /* Note the moment in which a fault shows that was drawn before: fault_pick notes that of the draw. */
 void fault_meets(struct fault *fault, enum fault_kind kind, lane who);

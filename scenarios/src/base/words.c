@@ -28,6 +28,17 @@ bool words_skip(struct bytes *text, const char *prefix)
     return true;
 }
 
+struct bytes words_trim(struct bytes text)
+{
+    while (text.size > 0 && text.data[0] <= ' ') {
+        text = (struct bytes){text.data + 1, text.size - 1};
+    }
+    while (text.size > 0 && text.data[text.size - 1] <= ' ') {
+        text.size--;
+    }
+    return text;
+}
+
 bool words_contain(const char *list, struct bytes word)
 {
     for (struct bytes rest = bytes_of_text(list); rest.size > 0;) {

@@ -10,6 +10,9 @@ struct bytes words_split(struct bytes *rest, char separator);
 /* Take a prefix off *text if it is there. */
 bool words_skip(struct bytes *text, const char *prefix);
 
+/* Without the white space around it. */
+struct bytes words_trim(struct bytes text);
+
 /* Whether a list separated by spaces has the word. */
 bool words_contain(const char *list, struct bytes word);
 

@@ -64,14 +64,13 @@ static void play(struct backend *backend, struct bytes script, FILE *history)
         struct byte_reader reader;
         struct buffer data = {0};
         byte_reader_init(&reader, words_split(&script, NEXT));
-        struct input input = {.kind = byte_reader_u8(&reader) % INPUT_KIND_COUNT};
+        struct input input = {.kind = byte_reader_u8(&reader) % INPUT_FAULTS};
         input.call = byte_reader_u8(&reader) % CALLS;
         now += input.kind == INPUT_TICK ? MS(100) << 2 * input.call : 1000;
         input.time = now;
         /* Calls that time ends must end before their number is used again. */
         const struct input tick = {.time = now};
-        history_write(history, &tick, backend->calls.response_digest);
-        backend_input(backend, &tick);
+        history_record(history, backend, &tick);
         (void)buffer_extend(&data, 0);
         expand(byte_reader_bytes(&reader, byte_reader_left(&reader)), &data);
         input.data = buffer_bytes(&data);
@@ -82,8 +81,7 @@ static void play(struct backend *backend, struct bytes script, FILE *history)
                 (struct client){{.message = on_message, .end = on_end}, input.kind != INPUT_CANCEL};
             input.peer_or_null = &client->peer;
         }
-        history_write(history, &input, backend->calls.response_digest);
-        backend_input(backend, &input);
+        history_record(history, backend, &input);
         buffer_fini(&data);
     }
 }
@@ -128,6 +126,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const uint64_t served = outcome_of(backend);
 
     struct history_reader reader = {.file = fmemopen(recorded, recorded_size, "rb")};
+    served_settings_mark_replay(settings, false);
     backend = backend_create(settings, "fuzz", "expected", EXPECTED);
     CHECK(reader.file != NULL && backend != NULL);
     const enum err err = history_replay(&reader, backend);

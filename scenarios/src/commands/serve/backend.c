@@ -6,6 +6,7 @@
 
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
 
 /* One request may be copied several times before the limit is looked at again. */
 #define HEADROOM           (SIZE_MAX > UINT32_MAX ? SERVICE_DECODED_MAX * 128 : SERVICE_DECODED_MAX)
@@ -16,26 +17,24 @@
 /* A leg of the link takes 1 ns. Looking this far ahead answers a call within the input that sent it. */
 #define LOOK_AHEAD 8u
 
-static const struct link_options link_options = {
-    .latency_least = 1,
-    .delay_unit = MS(10),
-    .deadline_default = MS(100),
-    .resets_lost_calls = true,
-    .late_effect_max = SECONDS(1),
-};
+/* Under `ulimit -v` the headroom takes an eighth of the limit, as judging needs an arena too. */
+static size_t headroom(void)
+{
+    struct rlimit limit;
+    return getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur / 8 < HEADROOM
+               ? (size_t)(limit.rlim_cur / 8)
+               : HEADROOM;
+}
 
 bool backend_map_arena(struct arena *arena, size_t soft_cap)
 {
-    void *memory = mmap(NULL,
-                        soft_cap + HEADROOM,
-                        PROT_READ | PROT_WRITE,
-                        MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE,
-                        -1,
-                        0);
+    const size_t size = soft_cap + headroom();
+    void *memory = mmap(
+        NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     if (memory == MAP_FAILED) { /* NOLINT(performance-no-int-to-ptr): POSIX defines it so */
         return false;
     }
-    arena_init(arena, memory, soft_cap + HEADROOM, soft_cap);
+    arena_init(arena, memory, size, soft_cap);
     return true;
 }
 
@@ -54,32 +53,6 @@ static void release(void *arena, void *memory, size_t size)
     if (size <= ARENA_RECYCLED_MAX) {
         arena_give_recycled(arena, memory, size);
     }
-}
-
-const struct served_request *backend_request(const struct backend *backend, uint32_t number)
-{
-    static const struct served_request none = {0};
-    const struct served_request *request =
-        arena_array_find(&backend->requests, number, sizeof(*request));
-    return request == NULL ? &none : request;
-}
-
-static uint32_t current_request(const struct backend *backend)
-{
-    return backend->choice.span_kind == SPAN_REQUEST ? backend->choice.span : 0;
-}
-
-static uint32_t
-pick(void *context, const struct choice_site *site, lane who, uint32_t ordinal, uint32_t mask)
-{
-    (void)who;
-    (void)ordinal;
-    struct backend *backend = context;
-    const uint32_t number = current_request(backend);
-    const struct served_request *request = backend->sending_or_null != NULL
-                                               ? backend->sending_or_null
-                                               : backend_request(backend, number);
-    return fault_plan_pick(&backend->plan, request, number, site, mask);
 }
 
 static void keep_value(struct backend *backend, struct bytes value, uint64_t digest)
@@ -113,76 +86,13 @@ identify(void *context, struct bytes value, uint64_t digest, struct world_guesse
     const record_id id = key.size == 0 ? 0 : records_intern(&backend->records, key);
     backend->is_over_limit |= key.size > 0 && id == 0;
     if (id != 0) {
-        records_at(&backend->records, id)->last_request = current_request(backend);
+        records_arrive(&backend->records, id, backend_current_request(backend));
         if (backend->settings->compared_count > 0) {
             keep_value(backend, value, digest);
         }
     }
     text_pool_fini(&scratch);
     return id;
-}
-
-/* A socket names no subtask, so all clients are one sender. */
-#define SENDER 1u
-
-static uint32_t put_on_link(struct backend *backend, const struct port_envelope *envelope)
-{
-    return link_send(
-        backend->world.link, backend->client_node, SENDER, lane_make(LANE_WRITER, 0), 1, envelope);
-}
-
-static void send_call(void *context,
-                      const struct port_envelope *envelope,
-                      const struct call_target *target_or_null)
-{
-    struct backend *backend = context;
-    const struct port_method *method = envelope->method;
-    if (target_or_null == NULL) {
-        (void)put_on_link(backend, envelope);
-        return;
-    }
-    struct served_request request = {
-        .method = method,
-        .resource = target_or_null->resource,
-        .offset = service_offset(method->request, envelope->payload),
-        .destination = target_or_null->destination,
-        .service = (uint8_t)target_or_null->service,
-        .is_write = words_contain(served_services[target_or_null->service]->write_methods,
-                                  bytes_of_text(method->name)),
-    };
-    request.occurrence = fault_plan_reach(&backend->plan, method->name, request.destination);
-    backend->sending_or_null = &request;
-    const uint32_t number = put_on_link(backend, envelope);
-    backend->sending_or_null = NULL;
-    memcpy(arena_array_at(&backend->requests, &backend->arena, number, sizeof(request)),
-           &request,
-           sizeof(request));
-    backend->request_count++;
-    backend->has_seen_write |= request.is_write;
-}
-
-static void cancel_call(void *context, uint64_t number)
-{
-    struct backend *backend = context;
-    (void)link_cancel(backend->world.link, SENDER, number);
-}
-
-static void note_call(void *context, const char *text)
-{
-    backend_note(context, text);
-}
-
-static json_t *control_call(void *context, const struct http_request *request, const char **problem)
-{
-    return control_handle(context, request, problem);
-}
-
-static const struct calls_driver driver = {send_call, cancel_call, note_call, control_call};
-
-static void answer_call(void *context, const struct link_answer *received)
-{
-    struct backend *backend = context;
-    calls_answer(&backend->calls, &received->answer);
 }
 
 static void take_input(struct backend *backend, const struct input *input)
@@ -216,7 +126,7 @@ static void create_world(struct backend *backend)
     struct world *world = &backend->world;
     const struct choice_options choices = {.mode = CHOICE_POLICY,
                                            .identity = settings->seed,
-                                           .policy = pick,
+                                           .policy = traffic_pick,
                                            .policy_context = backend,
                                            .tape_cap = UINT32_MAX};
     choice_init(&backend->choice, arena, &choices);
@@ -227,6 +137,7 @@ static void create_world(struct backend *backend)
     journal_init(&backend->journal, arena);
     trace_init(&backend->trace, arena, TRACE_RING_COUNT);
     fault_init(&backend->fault, &settings->menu, &backend->choice, settings->profile);
+    backend->fault.offers_all = !settings->is_of_0_2;
     world_init(world,
                arena,
                &backend->choice,
@@ -241,24 +152,64 @@ static void create_world(struct backend *backend)
     for (uint32_t i = 0; i < SERVED_COUNT; i++) {
         add_service(backend, i);
     }
-    backend->client_node = world_add_node(world, lane_make(LANE_TASK, 0));
-    (void)link_create(world, &link_options, answer_call, backend);
+    traffic_init(backend);
 }
 
-static bool prepare(struct backend *backend, struct scenario_fault *fault)
+static const char *prepare(struct backend *backend, const char *name)
 {
-    const struct served_settings *settings = backend->settings;
+    struct served_settings *settings = backend->settings;
+    struct scenario_fault fault;
+    if (served_settings_init(settings, backend->json, name, &fault) != ERR_OK) {
+        return text_format(&backend->texts, "%s", fault.message);
+    }
     if (!backend_map_arena(&backend->arena, settings->memory_max)) {
-        (void)snprintf(fault->message,
-                       sizeof(fault->message),
-                       "cannot reserve %zu MiB of address space",
-                       (settings->memory_max + HEADROOM) >> 20);
-        return false;
+        return text_format(&backend->texts,
+                           "cannot reserve %zu MiB of address space; lower --max-memory",
+                           (settings->memory_max + headroom()) >> 20);
     }
     backend->records.keeps_rows = settings->compared_count > 0;
-    backend->plan.seed = settings->seed;
     backend->plan.draws = settings->draws_faults;
-    return true;
+    backend->expects_faults = settings->draws_faults;
+    const char *problem =
+        fault_plan_script(&backend->plan, &backend->texts, bytes_of_text(settings->faults));
+    if (problem != NULL) {
+        return text_format(&backend->texts, "--faults %s", problem);
+    }
+    create_world(backend);
+    problem = creation_of_settings(backend);
+    return problem == NULL ? NULL : text_format(&backend->texts, "--create %s", problem);
+}
+
+/* NULL, or what is wrong. Call finish in either case. */
+static const char *start(struct backend *backend, json_t *json, const char *name)
+{
+    *backend = (struct backend){.json = json_incref(json)};
+    backend->settings = text_memory(&backend->texts, 1, sizeof(*backend->settings));
+    backend->unfinished_or_null = "the history ends before the client finished";
+    backend->allocator = (struct allocator){&backend->arena, allocate, release};
+    map_init(&backend->notes, &backend->allocator);
+    map_init(&backend->value_indexes, &backend->allocator);
+    records_init(&backend->records, &backend->allocator);
+    fault_plan_init(&backend->plan, backend->settings, &backend->allocator);
+    calls_init(&backend->calls, &backend->allocator);
+    return prepare(backend, name);
+}
+
+static void finish(struct backend *backend)
+{
+    served_settings_fini(backend->settings);
+    fault_plan_fini(&backend->plan);
+    late_writes_fini(&backend->late_writes);
+    records_fini(&backend->records);
+    calls_fini(&backend->calls);
+    buffer_fini(&backend->values);
+    buffer_fini(&backend->failing_calls);
+    text_pool_fini(&backend->scratch);
+    text_pool_fini(&backend->texts);
+    backend_unmap_arena(&backend->arena);
+    json_decref(backend->json);
+    json_decref(backend->first_json);
+    json_decref(backend->next_json_or_null);
 }
 
 struct backend *backend_create(json_t *json,
@@ -267,52 +218,62 @@ struct backend *backend_create(json_t *json,
                                struct bytes expected)
 {
     struct backend *backend = memory_take(sizeof(*backend));
-    struct served_settings *settings = text_memory(&backend->texts, 1, sizeof(*settings));
-    backend->settings = settings;
-    backend->unfinished_or_null = "the history ends before the client finished";
-    backend->allocator = (struct allocator){&backend->arena, allocate, release};
-    map_init(&backend->notes, &backend->allocator);
-    map_init(&backend->value_indexes, &backend->allocator);
-    records_init(&backend->records, &backend->allocator);
-    fault_plan_init(&backend->plan, &backend->allocator);
-    backend->calls = (struct calls){.driver = &driver,
-                                    .context = backend,
-                                    .scratch = &backend->scratch,
-                                    .timeout_default = SECONDS(30),
-                                    .digests_wording = true};
-    calls_init(&backend->calls, &backend->allocator);
-
     struct scenario_fault fault;
-    const bool is_ready =
-        served_settings_init(settings, json, name, &fault) == ERR_OK && prepare(backend, &fault) &&
-        (expected_name_or_null == NULL ||
-         records_expect(
-             &backend->records, expected, expected_name_or_null, settings->key_or_null, &fault) ==
-             ERR_OK);
-    const char *problem =
-        is_ready
-            ? fault_plan_script(&backend->plan, &backend->scratch, bytes_of_text(settings->faults))
-            : fault.message;
+    const char *problem = start(backend, json, name);
+    backend->first_json = json_incref(json);
+    if (problem == NULL && expected_name_or_null != NULL &&
+        records_expect(&backend->records,
+                       expected,
+                       expected_name_or_null,
+                       backend->settings->key_or_null,
+                       &fault) != ERR_OK) {
+        problem = fault.message;
+    }
     if (problem != NULL) {
-        (void)fprintf(stderr, "sinkproof: %s%s\n", is_ready ? "--faults " : "", problem);
+        (void)fprintf(stderr, "sinkproof: %s\n", problem);
         backend_destroy(backend);
         return NULL;
     }
-    create_world(backend);
     return backend;
 }
 
 void backend_destroy(struct backend *backend)
 {
-    served_settings_fini(backend->settings);
-    fault_plan_fini(&backend->plan);
-    records_fini(&backend->records);
-    calls_fini(&backend->calls);
-    buffer_fini(&backend->values);
-    text_pool_fini(&backend->scratch);
-    text_pool_fini(&backend->texts);
-    backend_unmap_arena(&backend->arena);
+    finish(backend);
     free(backend);
+}
+
+const char *backend_request_reset(struct backend *backend, json_t *json)
+{
+    /* The trial's arena is small, as both must fit under a limit on address space. */
+    json_t *small = json_deep_copy(json);
+    served_settings_override(small, &(struct options){.max_memory = "64"});
+    struct backend *trial = memory_take(sizeof(*trial));
+    const char *problem = start(trial, small, "body");
+    problem = problem == NULL ? NULL : words_printable(&backend->scratch, bytes_of_text(problem));
+    backend_destroy(trial);
+    json_decref(small);
+    if (problem == NULL) {
+        json_decref(backend->next_json_or_null);
+        backend->next_json_or_null = json_incref(json);
+    }
+    return problem;
+}
+
+static void reset(struct backend *backend)
+{
+    calls_end_all(&backend->calls, "sinkproof was reset");
+    json_t *json = json_incref(backend->next_json_or_null);
+    json_t *first_json = json_incref(backend->first_json);
+    const uint64_t digest = backend->calls.response_digest;
+    finish(backend);
+    backend->is_over_limit = start(backend, json, "body") != NULL;
+    backend->first_json = first_json;
+    backend->calls.response_digest = digest;
+    if (!backend->is_over_limit) {
+        backend_note(backend, "only what came after the last reset was judged");
+    }
+    json_decref(json);
 }
 
 void backend_note(struct backend *backend, const char *text)
@@ -329,6 +290,7 @@ void backend_note(struct backend *backend, const char *text)
 static void dispatch(struct backend *backend, const struct sched_event *event)
 {
     const lane who = backend->world.nodes[event->node].lane;
+    const uint32_t position = backend->journal.count;
     if (lane_kind_of(who) == LANE_SERVICE) {
         backend->active_service = lane_index_of(who);
     }
@@ -338,6 +300,7 @@ static void dispatch(struct backend *backend, const struct sched_event *event)
         const struct service *service = &backend->services[backend->active_service];
         service->type->event(service->state, (uint8_t)event->kind, event->a, event->b);
     }
+    traffic_see_effects(backend, position);
     backend->is_over_limit |= arena_is_over(&backend->arena) || sched_is_over(&backend->sched);
 }
 
@@ -361,7 +324,7 @@ void backend_run_until(struct backend *backend, nanos until)
 
 void backend_heal(struct backend *backend)
 {
-    backend->plan.draws = false;
+    fault_plan_heal(&backend->plan);
     for (uint32_t i = 0; i < SERVED_COUNT; i++) {
         const struct service *service = &backend->services[i];
         backend->active_service = i;
@@ -395,13 +358,17 @@ void backend_input(struct backend *backend, const struct input *input)
     }
     if (input->kind == INPUT_END) {
         backend_heal(backend);
+        backend->client_end = input->number < CLIENT_END_COUNT ? (uint8_t)input->number : 0;
         backend->unfinished_or_null =
             input->data.size == 0 ? NULL : words_printable(&backend->texts, input->data);
     } else if (input->kind == INPUT_REFUSED) {
         backend_note(backend, words_printable(&backend->scratch, input->data));
-    } else if (input->kind != INPUT_TICK) {
+    } else if (input->kind != INPUT_TICK && input->kind != INPUT_FAULTS) {
         take_input(backend, input);
     }
     run_due(backend, backend->sched.now + LOOK_AHEAD);
     text_pool_fini(&backend->scratch);
+    if (backend->next_json_or_null != NULL) {
+        reset(backend);
+    }
 }

@@ -3,11 +3,14 @@
  * the same responses and journal, which is all that a history needs.
  *
  *   backend.c   the world and its time
- *   control.c   the control endpoint */
+ *   traffic.c   requests and their faults
+ *   control.c   the control endpoint
+ *   creation.c  destinations that the user declares */
 #ifndef SCENARIOS_SRC_COMMANDS_SERVE_BACKEND_H
 #define SCENARIOS_SRC_COMMANDS_SERVE_BACKEND_H
 
-#include "scenarios/src/commands/serve/fault_plan.h"
+#include "scenarios/src/commands/serve/faults/late_writes.h"
+#include "scenarios/src/commands/serve/faults/plan.h"
 #include "scenarios/src/commands/serve/records.h"
 #include "scenarios/src/commands/serve/settings.h"
 #include "scenarios/src/run/edge/calls.h"
@@ -15,6 +18,15 @@
 
 #define BACKEND_TIME_MAX                                                                           \
     CALLS_TIMEOUT_MAX /* of a run, and of all that the control endpoint skips */
+
+/* How the client ended. The numbers are stored in histories, with INPUT_END. */
+enum client_end {
+    CLIENT_END_OTHER = 0, /* it finished, or was interrupted */
+    CLIENT_END_FAILED,    /* it reported an error */
+    CLIENT_END_HUNG,
+    CLIENT_END_LINGERED, /* it finished, but processes that it left behind had to be ended */
+    CLIENT_END_COUNT,
+};
 
 struct backend {
     /* read */
@@ -25,12 +37,17 @@ struct backend {
     struct map notes; /* text to count: unimplemented and refused requests */
     uint32_t request_count;
     struct calls calls;
+    bool expects_faults; /* a run without any does not count */
     bool has_seen_write;
     bool has_refused_control;
     bool finish_requested;
     bool is_over_limit;             /* it takes no more input */
     const char *unfinished_or_null; /* why the client's work is not known to be complete */
+    uint8_t client_end;             /* enum client_end */
     /* private */
+    json_t *json;       /* of the settings */
+    json_t *first_json; /* the same before any reset */
+    json_t *next_json_or_null;
     struct arena arena;
     struct allocator allocator; /* over the arena */
     struct choice choice;
@@ -46,7 +63,10 @@ struct backend {
     struct map value_indexes;    /* digest to an index of values */
     struct buffer values;        /* struct bytes in the arena */
     struct arena_array requests; /* struct served_request by the link's number */
-    const struct served_request *sending_or_null;
+    struct served_request *sending_or_null;
+    uint64_t sending_call;
+    struct buffer failing_calls;
+    struct late_writes late_writes;
     struct text_pool scratch; /* emptied after each input */
     struct text_pool texts;
 };
@@ -79,6 +99,16 @@ void backend_unmap_arena(struct arena *arena);
 void backend_note(struct backend *backend, const char *text);
 void backend_run_until(struct backend *backend, nanos until);
 void backend_heal(struct backend *backend);
+uint32_t backend_current_request(const struct backend *backend);
+/* Start afresh with these settings when the current input is done. NULL, or what is wrong. */
+const char *backend_request_reset(struct backend *backend, json_t *json);
+void traffic_init(struct backend *backend);
+choice_policy traffic_pick;
+/* Land the late writes that waited for an entry of the journal from this position on. */
+void traffic_see_effects(struct backend *backend, uint32_t position);
+/* Each returns NULL, or what is wrong. */
+const char *creation_of_one(struct backend *backend, struct bytes name, struct bytes schema);
+const char *creation_of_settings(struct backend *backend);
 /* The body of the response, or NULL with *problem set, or not set if there is no such path. */
 json_t *
 control_handle(struct backend *backend, const struct http_request *request, const char **problem);

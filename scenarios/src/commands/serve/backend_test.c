@@ -51,8 +51,7 @@ static void feed(struct client *client, enum input_kind kind, struct bytes data)
     }
     client->now += MS(1);
     const struct input input = {(uint8_t)kind, client->now, client->call, 0, data, &client->peer};
-    history_write(client->history, &input, client->backend->calls.response_digest);
-    backend_input(client->backend, &input);
+    history_record(client->history, client->backend, &input);
 }
 
 static uint32_t call(struct client *client, const struct port_method *method, const void *request)
@@ -290,13 +289,13 @@ static uint64_t failures(const char *seed, bool beside_other_traffic)
 {
     struct client client;
     uint64_t failed = 0;
-    start(&client, "seed", seed, EXPECTED);
+    start(&client, "seed", seed, "");
     create_queue(&client, QUEUE "2");
     for (uint32_t i = 0; i < 64; i++) {
         if (beside_other_traffic && i % 3 == 0) {
             (void)create_task(&client, QUEUE "2", "", 'b');
         }
-        failed = failed << 1 | (create_task(&client, QUEUE, "", 'a') != PORT_OK);
+        failed = failed << 1 | (create_task(&client, QUEUE, "", (char)('a' + i % 26)) != PORT_OK);
     }
     stop(&client);
     return failed;
@@ -305,10 +304,10 @@ static uint64_t failures(const char *seed, bool beside_other_traffic)
 static void other_destinations_do_not_move_seeded_faults(void **state)
 {
     (void)state;
-    const uint64_t alone = failures("1", false);
+    const uint64_t alone = failures("5", false);
     assert_int_not_equal(alone, 0);
-    assert_int_equal(failures("1", true), alone);
-    assert_int_not_equal(failures("2", false), alone);
+    assert_int_equal(failures("5", true), alone);
+    assert_int_not_equal(failures("25", false), alone);
 }
 
 static void a_cut_history_is_inconclusive_and_a_damaged_one_refused(void **state)

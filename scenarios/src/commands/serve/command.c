@@ -2,10 +2,13 @@
 #include "scenarios/src/run/command.h"
 
 #include "scenarios/src/base/files.h"
+#include "scenarios/src/commands/serve/explore.h"
 #include "scenarios/src/commands/serve/report.h"
 #include "scenarios/src/commands/serve/server.h"
+#include "scenarios/src/run/hosted/launch.h"
 #include "scenarios/src/run/sweep/run_reports.h"
 #include "scenarios/src/setup/load/scenario_file.h"
+#include "sinks/hosts/shim/clock_protocol.h"
 
 #include <inttypes.h>
 #include <sys/stat.h>
@@ -13,13 +16,18 @@
 
 #define COMMAND_TIMEOUT_DEFAULT MINUTES(10)
 #define STALL_TIMEOUT_DEFAULT   SECONDS(60)
+#define LINGER_TIMEOUT_DEFAULT  SECONDS(10)
 #define REDUCTION_RUNS_DEFAULT  20u
 
 struct serving {
     struct session session;
     struct served_report report;
     struct server_options server;
+    struct server *listening;
+    struct coverage coverage;
     json_t *settings;
+    uint8_t positions_hit; /* by the last run */
+    enum status status;    /* of --explore */
     bool has_seeds;
     bool is_interrupted;
 };
@@ -49,6 +57,17 @@ static enum status check_options(const struct options *options)
     }
     if (has_range && options->trailing_count == 0) {
         return usage("--seeds needs a command after --, which is run once per seed");
+    }
+    if (options->trailing_count == 0 &&
+        (option_is_given(options, OPTION_EXPLORE) || option_is_given(options, OPTION_OFFLINE) ||
+         option_is_given(options, OPTION_VIRTUAL_TIME))) {
+        return usage("--explore, --offline and --virtual-time need a command after --");
+    }
+    if (option_is_given(options, OPTION_EXPLORE) && (has_range || options->faults != NULL)) {
+        return usage("--explore chooses its own faults; give it without --seeds and --faults");
+    }
+    if (options->max_runs != 0 && !option_is_given(options, OPTION_EXPLORE)) {
+        return usage("--max-runs needs --explore");
     }
     if (options->history != NULL && options->out != NULL) {
         return usage("give --history for one history or --out for all of them, not both");
@@ -85,22 +104,40 @@ static enum status prepare(struct serving *serving)
     serving->server = (struct server_options){
         .address = options->host == NULL ? "127.0.0.1" : options->host,
         .port = (uint16_t)options->port,
+        .is_offline = option_is_given(options, OPTION_OFFLINE),
+        .shim_or_null = option_is_given(options, OPTION_VIRTUAL_TIME) ? launch_shim(texts) : NULL,
+        .linger_timeout = options->stall_after == 0 ? LINGER_TIMEOUT_DEFAULT : options->stall_after,
         .command_or_null = options->trailing_count > 0 ? command : NULL,
         .command_timeout = option_is_given(options, OPTION_HANG_AFTER) ? options->hang_after
                                                                        : COMMAND_TIMEOUT_DEFAULT,
         .stall_timeout = options->stall_after == 0 ? STALL_TIMEOUT_DEFAULT : options->stall_after,
     };
-    return records_read_file(texts, options->expect, &serving->server.expected) ? STATUS_OK
-                                                                                : STATUS_USAGE;
+    if (option_is_given(options, OPTION_VIRTUAL_TIME) && serving->server.shim_or_null == NULL) {
+        return usage("--virtual-time: the shim is not built or installed");
+    }
+    if (records_read_file(texts, options->expect, &serving->server.expected) &&
+        served_settings_declare(serving->settings, options->create)) {
+        serving->listening = server_open(&serving->server);
+    }
+    return serving->listening == NULL ? STATUS_USAGE : STATUS_OK;
 }
 
-static enum status run_once(struct serving *serving, uint64_t seed, struct served_verdict *verdict)
+static nanos start_time(const struct serving *serving)
 {
     struct timespec now;
     (void)clock_gettime(CLOCK_REALTIME, &now);
-    served_settings_stamp(serving->settings,
-                          serving->has_seeds ? &seed : NULL,
-                          SECONDS((uint64_t)now.tv_sec) + (uint64_t)now.tv_nsec);
+    return serving->server.shim_or_null != NULL
+               ? (nanos)SHIM_WALL_START
+               : SECONDS((uint64_t)now.tv_sec) + (uint64_t)now.tv_nsec;
+}
+
+static enum status run_once(struct serving *serving,
+                            uint64_t seed,
+                            const struct fault_trial *trial_or_null,
+                            struct served_verdict *verdict)
+{
+    served_settings_stamp(
+        serving->settings, serving->has_seeds ? &seed : NULL, start_time(serving));
     struct backend *backend = backend_create(serving->settings,
                                              serving->report.name,
                                              serving->session.options->expect,
@@ -108,51 +145,98 @@ static enum status run_once(struct serving *serving, uint64_t seed, struct serve
     if (backend == NULL) {
         return STATUS_USAGE;
     }
-    const enum status status = server_run(&serving->server, backend, &serving->is_interrupted);
+    if (trial_or_null != NULL) {
+        backend->plan.trial_or_null = trial_or_null;
+        backend->expects_faults = trial_or_null->point != NULL;
+    }
+    const enum status status = server_run(serving->listening, backend, &serving->is_interrupted);
     *verdict = verdict_judge(backend, backend->unfinished_or_null, &serving->session.texts);
+    serving->positions_hit = backend->plan.positions_hit;
+    coverage_add(&serving->coverage, backend);
     backend_destroy(backend);
     return status;
 }
 
-/* --history ends up holding the first failing run, or else the last one. */
-static const char *history_path(struct serving *serving, uint64_t seed)
+/* --history ends up holding the first failing run, or else the last one. `name` is for --out. */
+static void choose_history(struct serving *serving, const char *name)
 {
     const struct options *options = serving->session.options;
-    if (options->out != NULL) {
-        return text_format(
-            &serving->session.texts, "%s/seed-%" PRIu64 ".history", options->out, seed);
-    }
-    return serving->report.failed == 0 ? options->history : NULL;
+    serving->server.history_or_null =
+        options->out != NULL
+            ? text_format(&serving->session.texts, "%s/%s.history", options->out, name)
+        : served_report_has_failure(&serving->report) ? NULL
+                                                      : options->history;
 }
 
-static enum status sweep(struct serving *serving)
+static void
+count_run(struct serving *serving, const char *label, const struct served_verdict *verdict)
 {
-    const struct options *options = serving->session.options;
+    if (served_report_add(&serving->report, label, verdict)) {
+        serving->report.history_or_null = serving->server.history_or_null;
+    }
+    if (serving->is_interrupted) {
+        serving->report.doubt_or_null = "interrupted";
+    }
+}
+
+static enum status sweep(struct serving *serving, struct seed_range seeds)
+{
     struct text_pool *texts = &serving->session.texts;
-    struct served_report *report = &serving->report;
-    const struct seed_range seeds = option_is_given(options, OPTION_SEEDS)
-                                        ? options->seeds
-                                        : (struct seed_range){options->seed, options->seed};
-    report->seeds = text_format(texts, "%" PRIu64 "-%" PRIu64, seeds.first, seeds.last);
     for (uint64_t i = 0; i < seed_range_count(seeds) && !serving->is_interrupted; i++) {
+        const uint64_t seed = seeds.first + i;
         struct served_verdict verdict;
-        serving->server.history_or_null = history_path(serving, seeds.first + i);
-        const enum status status = run_once(serving, seeds.first + i, &verdict);
+        choose_history(serving, text_format(texts, "seed-%" PRIu64, seed));
+        const enum status status = run_once(serving, seed, NULL, &verdict);
         if (status != STATUS_OK) {
             return status;
         }
-        if (report->failed == 0) {
-            report->history_or_null = serving->server.history_or_null;
-        }
-        served_report_add(report,
-                          serving->has_seeds ? text_format(texts, "seed %" PRIu64, verdict.seed)
-                                             : "run",
-                          &verdict);
-    }
-    if (serving->is_interrupted) {
-        report->doubt_or_null = "interrupted";
+        count_run(serving,
+                  serving->has_seeds ? text_format(texts, "seed %" PRIu64, seed) : "run",
+                  &verdict);
     }
     return STATUS_OK;
+}
+
+static struct trial_result run_trial(void *context, const struct fault_trial *trial)
+{
+    struct serving *serving = context;
+    const struct options *options = serving->session.options;
+    struct served_report *report = &serving->report;
+    struct text_pool *texts = &serving->session.texts;
+    struct served_verdict verdict;
+    choose_history(serving, text_format(texts, "run-%" PRIu64, report->runs + 1));
+    serving->status = run_once(serving, options->seed, trial, &verdict);
+    if (serving->status != STATUS_OK) {
+        return (struct trial_result){.ends_search = true};
+    }
+    count_run(serving,
+              trial->point == NULL ? "without faults"
+                                   : text_format(texts, "%s=%s", trial->point, trial->name),
+              &verdict);
+    return (struct trial_result){
+        .ends_search = report->failed > 0 || serving->is_interrupted ||
+                       report->runs == options->max_runs ||
+                       (trial->point == NULL && verdict.verdict != REPORT_NO_VIOLATION),
+        .has_stopped = verdict.may_stop,
+        .positions_hit = serving->positions_hit,
+    };
+}
+
+static enum status search(struct serving *serving)
+{
+    const struct options *options = serving->session.options;
+    struct text_pool *texts = &serving->session.texts;
+    const struct seed_range seeds = option_is_given(options, OPTION_SEEDS)
+                                        ? options->seeds
+                                        : (struct seed_range){options->seed, options->seed};
+    serving->report.seeds = text_format(texts, "%" PRIu64 "-%" PRIu64, seeds.first, seeds.last);
+    if (option_is_given(options, OPTION_EXPLORE)) {
+        explore(&serving->coverage, serving, run_trial);
+    } else {
+        serving->status = sweep(serving, seeds);
+    }
+    serving->report.coverage = coverage_describe(&serving->coverage, texts);
+    return serving->status;
 }
 
 static const char *script_of(struct text_pool *texts, struct lines faults)
@@ -167,8 +251,13 @@ static enum rerun_result rerun(void *context, struct lines faults)
     struct served_verdict verdict;
     served_settings_override(
         serving->settings, &(struct options){.faults = script_of(&serving->session.texts, faults)});
-    if (run_once(serving, failure->seed, &verdict) != STATUS_OK || serving->is_interrupted) {
+    if (run_once(serving, failure->seed, NULL, &verdict) != STATUS_OK || serving->is_interrupted) {
         return RERUN_ABORTED;
+    }
+    if (failure->has_given_up) {
+        return verdict.has_given_up || (faults.count == 0 && verdict.verdict == REPORT_INCONCLUSIVE)
+                   ? RERUN_FAILS
+                   : RERUN_PASSES;
     }
     return verdict.broken.count > 0 &&
                    strcmp(verdict.broken.items[0], failure->broken.items[0]) == 0
@@ -190,9 +279,13 @@ static const char *repeat_command(struct serving *serving)
         {"--host ", options->host},
         {"--port ", options->port == 0 ? NULL : text_format(texts, "%" PRIu64, options->port)},
         {"--max-memory ", options->max_memory},
+        {"", serving->server.is_offline ? "--offline" : NULL},
+        {"", serving->server.shim_or_null != NULL ? "--virtual-time" : NULL},
+        {"--create ", options->create},
         {"--expect ", options->expect},
         {"--key ", options->key},
         {"--compare ", options->compare},
+        {"--order-by ", options->order_by},
         {"", option_is_given(options, OPTION_ALLOW_UNJUDGED) ? "--allow-unjudged" : NULL},
         {"--guarantee ", options->guarantee},
         {"--destination ", options->destination},
@@ -240,11 +333,13 @@ enum status command_serve(const struct options *options)
     enum status status = session_open(&serving.session, options);
     status = status == STATUS_OK ? check_options(options) : status;
     status = status == STATUS_OK ? prepare(&serving) : status;
-    status = status == STATUS_OK ? sweep(&serving) : status;
-    if (status == STATUS_OK && serving.report.failed > 0) {
+    status = status == STATUS_OK ? search(&serving) : status;
+    if (status == STATUS_OK && served_report_has_failure(&serving.report)) {
         investigate(&serving);
     }
     status = status == STATUS_OK ? served_report_finish(&serving.report) : status;
+    server_close(serving.listening);
+    coverage_fini(&serving.coverage);
     json_decref(serving.settings);
     session_close(&serving.session);
     return status;

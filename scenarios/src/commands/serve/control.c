@@ -5,6 +5,7 @@
 #include "scenarios/src/commands/serve/verdict.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 
 typedef const char *control_action(struct backend *backend, json_t *body);
 
@@ -105,13 +106,92 @@ static const char *dropped(struct backend *backend, json_t *body)
     return apply_to_keys(backend, body, allow_drop);
 }
 
-static json_t *finish(struct backend *backend)
+static const char *create(struct backend *backend, json_t *body)
 {
+    json_t *name = json_object_get(body, "name");
+    json_t *schema = json_object_get(body, "schema");
+    if (!json_is_string(name) || json_object_size(body) != (schema == NULL ? 1 : 2)) {
+        return "expected {\"name\": \"projects/...\"}, with a \"schema\" for a table or database";
+    }
+    char *dumped = json_is_array(schema) || json_is_object(schema) ? json_dumps(schema, 0) : NULL;
+    const char *problem =
+        creation_of_one(backend,
+                        json_string_bytes(name),
+                        dumped != NULL ? bytes_of_text(dumped) : json_string_bytes(schema));
+    free(dumped);
+    return problem;
+}
+
+/* Settings are texts, as on the command line. */
+static bool put_setting(json_t *settings, const char *name, json_t *value)
+{
+    if (json_is_null(value) || json_is_false(value)) {
+        (void)json_object_del(settings, name);
+        return true;
+    }
+    json_t *text = json_is_integer(value)
+                       ? json_sprintf("%" JSON_INTEGER_FORMAT, json_integer_value(value))
+                   : json_is_true(value)   ? json_string("yes")
+                   : json_is_string(value) ? json_incref(value)
+                                           : NULL;
+    return json_object_set_new(settings, name, text) == 0;
+}
+
+static const char *reset(struct backend *backend, json_t *body)
+{
+    static const char names[] =
+        "seed faults guarantee key compare destination order-by allow-unjudged";
+    json_t *settings = json_deep_copy(backend->first_json);
+    const char *problem = json_is_object(body) ? NULL : "expected an object of settings";
+    for (void *at = json_object_iter(body); at != NULL; at = json_object_iter_next(body, at)) {
+        const struct bytes name = bytes_of_text(json_object_iter_key(at));
+        if (!words_contain(names, name) ||
+            !put_setting(settings, json_object_iter_key(at), json_object_iter_value(at))) {
+            problem = text_format(&backend->scratch,
+                                  "\"%s\": allowed: a text, number or boolean for any of %s",
+                                  words_printable(&backend->scratch, name),
+                                  names);
+        }
+    }
+    problem = problem != NULL ? problem : backend_request_reset(backend, settings);
+    json_decref(settings);
+    return problem;
+}
+
+static json_t *array_of(struct lines lines)
+{
+    json_t *array = json_array();
+    for (size_t i = 0; i < lines.count; i++) {
+        (void)json_array_append_new(array, json_string(lines.items[i]));
+    }
+    return array;
+}
+
+/* The body may say with which error the client stopped. */
+static json_t *judge(struct backend *backend, struct bytes content)
+{
+    json_t *body = json_loadb((const char *)content.data, content.size, 0, NULL);
+    const struct bytes error = json_string_bytes(json_object_get(body, "error"));
+    const char *unfinished = error.size == 0
+                                 ? NULL
+                                 : text_format(&backend->scratch,
+                                               "the client failed: %s",
+                                               words_printable(&backend->scratch, error));
+    json_decref(body);
     backend_heal(backend);
-    backend->finish_requested = true;
-    const struct served_verdict verdict = verdict_judge(backend, NULL, &backend->scratch);
-    return json_pack(
-        "{s:s,s:s}", "verdict", report_verdict_name(verdict.verdict), "message", verdict.message);
+    backend->client_end = unfinished == NULL ? CLIENT_END_OTHER : CLIENT_END_FAILED;
+    const struct served_verdict verdict = verdict_judge(backend, unfinished, &backend->scratch);
+    return json_pack("{s:s,s:s,s:s,s:o,s:b}",
+                     "verdict",
+                     report_verdict_name(verdict.verdict),
+                     "message",
+                     verdict.message,
+                     "report",
+                     verdict_text(&verdict, &backend->scratch),
+                     "faults",
+                     array_of(verdict.faults),
+                     "acceptable",
+                     verdict.verdict == REPORT_NO_VIOLATION || verdict_is_void(&verdict));
 }
 
 static json_t *status(const struct backend *backend)
@@ -139,12 +219,15 @@ static const char *post(struct backend *backend, struct bytes name, struct bytes
     static const struct {
         const char *name;
         control_action *action;
+        bool has_one_field;
     } actions[] = {
-        {"advance", advance},
-        {"checkpoint", checkpoint},
-        {"dropped", dropped},
-        {"faults", script_faults},
-        {"heal", heal},
+        {"advance", advance, true},
+        {"checkpoint", checkpoint, true},
+        {"create", create, false},
+        {"dropped", dropped, true},
+        {"faults", script_faults, true},
+        {"heal", heal, true},
+        {"reset", reset, false},
     };
     if (words_equal(name, "expect")) {
         return expect(backend, content);
@@ -152,15 +235,19 @@ static const char *post(struct backend *backend, struct bytes name, struct bytes
     for (size_t i = 0; i < ARRAY_COUNT(actions); i++) {
         if (words_equal(name, actions[i].name)) {
             json_t *body =
-                json_loadb((const char *)content.data, content.size, JSON_REJECT_DUPLICATES, NULL);
-            const char *problem = json_object_size(body) > 1 ? "the body has more than one field"
-                                                             : actions[i].action(backend, body);
+                content.size == 0
+                    ? json_object()
+                    : json_loadb(
+                          (const char *)content.data, content.size, JSON_REJECT_DUPLICATES, NULL);
+            const char *problem = actions[i].has_one_field && json_object_size(body) > 1
+                                      ? "the body has more than one field"
+                                      : actions[i].action(backend, body);
             json_decref(body);
             return problem;
         }
     }
-    return "no such action; allowed: advance, checkpoint, dropped, expect, faults, finish, heal, "
-           "status";
+    return "no such action; allowed: advance, checkpoint, create, dropped, expect, faults, finish, "
+           "heal, reset, status, verdict";
 }
 
 json_t *
@@ -174,8 +261,9 @@ control_handle(struct backend *backend, const struct http_request *request, cons
     if (words_equal(name, "status")) {
         return status(backend);
     }
-    if (is_post && words_equal(name, "finish")) {
-        return finish(backend);
+    if (is_post && (words_equal(name, "finish") || words_equal(name, "verdict"))) {
+        backend->finish_requested |= words_equal(name, "finish");
+        return judge(backend, request->body);
     }
     const char *cause = is_post ? post(backend, name, request->body) : "use POST";
     if (cause == NULL) {

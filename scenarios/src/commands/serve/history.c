@@ -3,7 +3,8 @@
 
 #include <stdlib.h>
 
-#define MAGIC       "sinkproof history 1\n"
+#define MAGIC       "sinkproof history 2\n"
+#define MAGIC_0_2   "sinkproof history 1\n"
 #define HEADER_SIZE 45u
 
 void history_write(FILE *file, const struct input *input, uint64_t response_digest)
@@ -34,6 +35,20 @@ void history_write_start(FILE *file, const json_t *settings, struct bytes expect
     history_write(file, &(struct input){.data = bytes_of_text(text)}, 0);
     history_write(file, &(struct input){.data = expected}, 0);
     free(text);
+}
+
+void history_record(FILE *file, struct backend *backend, const struct input *input)
+{
+    const uint64_t digest = backend->calls.response_digest;
+    backend_input(backend, input);
+    if (backend->plan.chosen.size > 0) {
+        history_write(
+            file,
+            &(struct input){.kind = INPUT_FAULTS, .data = buffer_bytes(&backend->plan.chosen)},
+            digest);
+        backend->plan.chosen.size = 0;
+    }
+    history_write(file, input, digest);
 }
 
 static enum err read_exactly(struct history_reader *reader, void *data, size_t size)
@@ -83,31 +98,52 @@ history_read_start(struct history_reader *reader, json_t **settings, struct byte
     uint64_t unused = 0;
     *settings = NULL;
     enum err err = read_exactly(reader, magic, strlen(MAGIC));
-    if (strcmp(magic, MAGIC) != 0) {
+    const bool is_of_0_2 = strcmp(magic, MAGIC_0_2) == 0;
+    if (strcmp(magic, MAGIC) != 0 && !is_of_0_2) {
         return err == ERR_SYSTEM ? err : ERR_VERSION;
     }
     err = read_frame(reader, &frame, &unused);
     if (err == ERR_OK) {
         *settings = json_loadb((const char *)frame.data.data, frame.data.size, 0, NULL);
+        served_settings_mark_replay(*settings, is_of_0_2);
         err = json_is_object(*settings) ? read_frame(reader, &frame, &unused) : ERR_CORRUPT;
     }
     *expected = frame.data;
     return err;
 }
 
+/* The digests of 0.2.0 cover the wording of errors, which has been corrected since. */
+static bool agrees(struct backend *backend, uint64_t recorded, uint32_t error_count_before)
+{
+    if (recorded != backend->calls.response_digest && backend->settings->is_of_0_2 &&
+        backend->calls.error_count != error_count_before) {
+        backend_note(backend, "some errors differ from those that 0.2.0 gave the client");
+        backend->calls.response_digest = recorded;
+    }
+    return recorded == backend->calls.response_digest;
+}
+
 enum err history_replay(struct history_reader *reader, struct backend *backend)
 {
-    while (!backend->is_over_limit) {
+    struct buffer faults = {0};
+    uint32_t error_count = 0;
+    enum err err = ERR_OK;
+    while (err == ERR_OK && !backend->is_over_limit) {
         struct input input;
         uint64_t response_digest = 0;
-        const enum err err = read_frame(reader, &input, &response_digest);
-        if (err != ERR_OK) {
-            return err == ERR_TRUNCATED ? ERR_OK : err;
+        err = read_frame(reader, &input, &response_digest);
+        if (err == ERR_OK && !agrees(backend, response_digest, error_count)) {
+            err = ERR_CONFLICT;
+        } else if (err == ERR_OK && input.kind == INPUT_FAULTS) {
+            buffer_append(&faults, input.data);
+        } else if (err == ERR_OK) {
+            error_count = backend->calls.error_count;
+            backend->plan.dictated = buffer_bytes(&faults);
+            backend_input(backend, &input);
+            backend->plan.dictated = (struct bytes){0};
+            faults.size = 0;
         }
-        if (response_digest != backend->calls.response_digest) {
-            return ERR_CONFLICT;
-        }
-        backend_input(backend, &input);
     }
-    return ERR_OK;
+    buffer_fini(&faults);
+    return err == ERR_TRUNCATED ? ERR_OK : err;
 }

@@ -1,11 +1,13 @@
 /* The history of a served run: its settings, its expected records and every input.
  *
- * After the line "sinkproof history 1" come frames. All numbers are little-endian:
+ * After the line "sinkproof history 2" come frames. All numbers are little-endian:
  *
  *   u32 size of the data, u8 kind, u64 time, u64 call, u64 number,
  *   u64 digest of the responses so far, u32 checksum of the data, u32 checksum of all these; data
  *
- * The first frame holds the settings as JSON, the second the file of expected records. The server
+ * The first frame holds the settings as JSON, the second the file of expected records. An
+ * input during which a seed or --explore chose faults comes after a frame that lists them; version 1,
+ * of 0.2.0, has no such frames. The server
  * flushes an input before it sends any response to it. A killed server therefore leaves a history
  * that explains all that its clients saw, with at most one incomplete frame at the end. */
 #ifndef SCENARIOS_SRC_COMMANDS_SERVE_HISTORY_H
@@ -20,6 +22,9 @@
 /* Write errors show in the stream. */
 void history_write_start(FILE *file, const json_t *settings, struct bytes expected);
 void history_write(FILE *file, const struct input *input, uint64_t response_digest);
+
+/* Give the backend an input, and write it with the faults that were chosen for it. */
+void history_record(FILE *file, struct backend *backend, const struct input *input);
 
 struct history_reader {
     FILE *file;         /* set before the first call; the rest zeroed */

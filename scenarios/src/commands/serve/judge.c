@@ -43,7 +43,7 @@ static enum status report(struct session *session, const struct backend *backend
         .session = session,
         .name = path,
         .seeds = text_format(&session->texts, "%" PRIu64 "-%" PRIu64, verdict.seed, verdict.seed)};
-    served_report_add(&summary, path, &verdict);
+    (void)served_report_add(&summary, path, &verdict);
     return served_report_finish(&summary);
 }
 

@@ -38,6 +38,21 @@ record_id records_intern(struct records *records, struct bytes key)
     return records->ids.count;
 }
 
+void records_arrive(struct records *records, record_id id, uint32_t request)
+{
+    struct served_record *record = records_at(records, id);
+    if (record->last_request == 0) {
+        records->arrived_count++;
+        records->last_request_size =
+            request == records->last_request ? records->last_request_size + 1 : 1;
+        records->last_request = request;
+        if (records->last_request_size > records->largest_request) {
+            records->largest_request = records->last_request_size;
+        }
+    }
+    record->last_request = request;
+}
+
 record_id records_find_expected(const struct records *records, struct bytes key)
 {
     uint64_t id = 0;

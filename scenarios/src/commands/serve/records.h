@@ -27,7 +27,11 @@ struct records {
     struct buffer expected;    /* record_id, in the user's order */
     struct buffer checkpoints; /* struct served_checkpoint */
     uint32_t covered_count;
-    bool keeps_rows; /* set before records_expect */
+    uint32_t arrived_count;     /* records that a model has accepted */
+    uint32_t largest_request;   /* the most of them that came in one request */
+    uint32_t last_request;      /* private */
+    uint32_t last_request_size; /* private */
+    bool keeps_rows;            /* set before records_expect */
     struct text_pool rows;
 };
 
@@ -36,6 +40,9 @@ void records_fini(struct records *records);
 
 /* 0 when there is no room for another key. */
 record_id records_intern(struct records *records, struct bytes key);
+
+/* Note that a model accepted the record from a request. */
+void records_arrive(struct records *records, record_id id, uint32_t request);
 
 /* 0 unless the key is expected. */
 record_id records_find_expected(const struct records *records, struct bytes key);

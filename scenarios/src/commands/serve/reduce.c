@@ -1,7 +1,8 @@
-/* Tries no faults, then the suspects alone, then removes ever smaller chunks. */
+/* Tries no faults, then single suspects, then all of them, then removes ever smaller chunks. */
 #include "scenarios/src/commands/serve/reduce.h"
 
 #define CONFIRMATIONS 3u
+#define SINGLES_MAX   3u
 
 struct search {
     struct lines best;
@@ -55,8 +56,13 @@ struct reduction reduce(const struct served_verdict *failure,
 {
     struct search search = {
         .best = failure->faults, .runs_left = runs_max, .context = context, .rerun = rerun};
-    if (!improves(&search, (struct lines){0}) && failure->suspects.count > 0) {
-        (void)improves(&search, failure->suspects);
+    const struct lines suspects = failure->suspects;
+    (void)improves(&search, (struct lines){0});
+    for (size_t i = 0; i < suspects.count && i < SINGLES_MAX; i++) {
+        (void)improves(&search, (struct lines){&suspects.items[suspects.count - 1 - i], 1});
+    }
+    if (suspects.count > 1) {
+        (void)improves(&search, suspects);
     }
     for (size_t chunk = search.best.count; chunk > 1;) {
         chunk = (chunk + 1) / 2;

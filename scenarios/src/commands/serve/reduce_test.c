@@ -65,7 +65,7 @@ static void exactly_the_needed_faults_remain(void **state)
             }
         }
         (void)reduces_to(
-            (struct client){.needs = needs}, "bcg", 20, text_format(&pool, "%s 3/3", needs));
+            (struct client){.needs = needs}, "bcg", 24, text_format(&pool, "%s 3/3", needs));
     }
     text_pool_fini(&pool);
 }

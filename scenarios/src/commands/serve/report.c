@@ -1,5 +1,5 @@
-/* Sums up served runs. A seed that injected nothing does not count, but only makes the whole
- * inconclusive if no other seed counts. */
+/* Sums up served runs. A run that injected nothing, or whose client stopped as it may, does not count,
+ * but only makes the whole inconclusive if no other run counts. */
 #include "scenarios/src/commands/serve/report.h"
 
 #include "scenarios/src/run/sweep/run_reports.h"
@@ -13,26 +13,42 @@ static const char *verdict_words(enum report_verdict verdict)
     return verdict == REPORT_NO_VIOLATION ? "no violation observed" : report_verdict_name(verdict);
 }
 
-void served_report_add(struct served_report *report,
+static bool is_better_example(const struct served_report *report,
+                              const struct served_verdict *verdict)
+{
+    const struct served_verdict *example = &report->example;
+    if (report->runs == 0 || (verdict->verdict == REPORT_FAILS && report->failed == 0)) {
+        return true;
+    }
+    if (served_report_has_failure(report)) {
+        return false;
+    }
+    return verdict->has_given_up ||
+           (!verdict->may_stop &&
+            (example->may_stop || verdict->judged.count < example->judged.count));
+}
+
+bool served_report_add(struct served_report *report,
                        const char *label,
                        const struct served_verdict *verdict)
 {
     struct text_pool *pool = &report->session->texts;
     const bool fails = verdict->verdict == REPORT_FAILS;
-    if (report->failed == 0 &&
-        (fails || report->runs == 0 || verdict->judged.count < report->example.judged.count)) {
+    const bool is_example = is_better_example(report, verdict);
+    if (is_example) {
         report->example = *verdict;
         report->reduction.faults = verdict->faults;
     }
     report->runs++;
     report->passed += verdict->verdict == REPORT_NO_VIOLATION;
     report->failed += fails;
+    report->stopped += verdict->may_stop;
     report->limited += verdict->is_limit;
     report->with_faults += verdict->faults.count > 0;
     report->requests += verdict->requests;
     report->digest = digest_fold(report->digest, verdict->digest);
-    if (verdict->verdict == REPORT_INCONCLUSIVE && !verdict->only_lacks_faults &&
-        report->doubt_or_null == NULL) {
+    if (verdict->verdict == REPORT_INCONCLUSIVE && !verdict_is_void(verdict) &&
+        (report->doubt_or_null == NULL || (is_example && verdict->has_given_up))) {
         report->doubt_or_null = verdict->message;
     }
     for (size_t i = 0; i < verdict->notes.count; i++) {
@@ -43,10 +59,11 @@ void served_report_add(struct served_report *report,
     const bool explains = verdict->verdict == REPORT_INCONCLUSIVE;
     (void)printf("%s: %s%s%s (%s)\n",
                  label,
-                 verdict_words(verdict->verdict),
+                 verdict->may_stop ? "stopped" : verdict_words(verdict->verdict),
                  explains ? ": " : "",
                  explains ? verdict->message : "",
                  verdict->counts);
+    return is_example;
 }
 
 static struct lines failure_lines(const struct served_report *report)
@@ -119,9 +136,13 @@ print_summary(const struct served_report *report, enum report_verdict verdict, c
     const struct served_verdict *example = &report->example;
     (void)printf("\n");
     print_oracles(example, &report->session->texts);
+    print_lines("", report->coverage);
     print_lines("note: ", report->notes);
-    if (verdict == REPORT_FAILS) {
-        (void)printf("\n%s: %s\n", example->broken.items[0], example->message);
+    if (served_report_has_failure(report) ||
+        (example->may_stop && verdict != REPORT_NO_VIOLATION)) {
+        (void)printf("\n%s: %s\n",
+                     verdict == REPORT_FAILS ? example->broken.items[0] : "the client gave up",
+                     example->message);
         print_lines("  ", example->story);
         print_lines("  ", failure_lines(report));
         if (report->command_or_null != NULL) {
@@ -134,11 +155,16 @@ print_summary(const struct served_report *report, enum report_verdict verdict, c
         (void)printf(": %s\n", doubt);
         return;
     }
-    (void)printf(" in %" PRIu64 " of %" PRIu64 " run%s%s\n",
+    (void)printf(" in %" PRIu64 " of %" PRIu64 " run%s%s",
                  verdict == REPORT_FAILS ? report->failed : report->passed,
                  report->runs,
                  report->runs == 1 ? "" : "s",
                  report->with_faults == 0 ? ", without faults" : "");
+    if (report->stopped > 0) {
+        (void)printf("; in %" PRIu64 " the client stopped with an error, as it may",
+                     report->stopped);
+    }
+    (void)printf("\n");
 }
 
 static struct report_violation violation_of(const struct served_report *report)
@@ -176,6 +202,16 @@ write_files(const struct served_report *report, enum report_verdict verdict, con
             pool,
             text_format(pool, "%s: %s", example->not_judged.items[i], example->reasons.items[i]));
     }
+    struct lines notes = {0};
+    const struct lines parts[] = {report->notes,
+                                  report->coverage,
+                                  example->has_given_up ? example->story : notes,
+                                  example->has_given_up ? failure_lines(report) : notes};
+    for (size_t i = 0; i < ARRAY_COUNT(parts); i++) {
+        for (size_t k = 0; k < parts[i].count; k++) {
+            lines_add(&notes, pool, parts[i].items[k]);
+        }
+    }
     const struct report_run run = {
         .scenario = report->name,
         .profile = profile_name(example->profile),
@@ -204,16 +240,17 @@ write_files(const struct served_report *report, enum report_verdict verdict, con
         .not_judged_count = not_judged.count,
         .shortfalls = &doubt,
         .shortfall_count = verdict == REPORT_INCONCLUSIVE,
-        .notes = report->notes.items,
-        .note_count = report->notes.count,
+        .notes = notes.items,
+        .note_count = notes.count,
     };
     return run_reports_write(report->session, &run, 1, NULL);
 }
 
 enum status served_report_finish(const struct served_report *report)
 {
-    const char *doubt =
-        report->doubt_or_null == NULL ? "no fault fired; try more seeds" : report->doubt_or_null;
+    const char *doubt = report->doubt_or_null != NULL ? report->doubt_or_null
+                        : report->stopped > 0         ? "the client finished no run that had faults"
+                                                      : "no fault fired; try more seeds";
     const bool passes = report->doubt_or_null == NULL && report->passed > 0;
     const enum report_verdict verdict = report->failed > 0 ? REPORT_FAILS
                                         : passes           ? REPORT_NO_VIOLATION

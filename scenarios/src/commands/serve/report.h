@@ -13,20 +13,29 @@ struct served_report {
     uint64_t runs;
     uint64_t passed;
     uint64_t failed;
+    uint64_t stopped; /* the client, with an error that it was entitled to */
     uint64_t limited;
     uint64_t with_faults;
     uint64_t requests;
     uint64_t digest;
-    const char *doubt_or_null;     /* the first inconclusive run that had faults to offer */
-    struct served_verdict example; /* the first failure, or else the run that judged least */
-    struct reduction reduction;    /* of that failure */
-    const char *command_or_null;   /* that repeats it */
-    const char *history_or_null;   /* that holds it */
+    const char *doubt_or_null; /* the first inconclusive run that had faults to offer */
+    struct served_verdict
+        example; /* the first failure, else the first give-up, else what judged least */
+    struct reduction reduction;  /* of that failure */
+    const char *command_or_null; /* that repeats it */
+    const char *history_or_null; /* that holds it */
     struct lines notes;
+    struct lines coverage;
 };
 
-/* Count a run and print its line. */
-void served_report_add(struct served_report *report,
+/* Whether the example is a run that deserves a reduction. */
+static inline bool served_report_has_failure(const struct served_report *report)
+{
+    return report->failed > 0 || report->example.has_given_up;
+}
+
+/* Count a run and print its line. True if it has become the example. */
+bool served_report_add(struct served_report *report,
                        const char *label,
                        const struct served_verdict *verdict);
 

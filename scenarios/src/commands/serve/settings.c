@@ -2,6 +2,7 @@
  * sink. The client takes the place of everything else. */
 #include "scenarios/src/commands/serve/settings.h"
 
+#include "scenarios/src/base/text_file.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/setup/load/scenario_build.h"
 #include "scenarios/src/setup/services/catalogue.h"
@@ -11,6 +12,7 @@
 
 #define MEMORY_MIB_DEFAULT 2048u
 #define MEMORY_MIB_MAX     (SIZE_MAX > UINT32_MAX ? 65536u : 2048u)
+#define SCHEMA_SIZE_MAX    ((size_t)16 << 20)
 #define CLIENT_SINK        "client"
 #define EPOCH_MAX          (CLOCK_BASE * 4)
 
@@ -38,11 +40,60 @@ void served_settings_override(json_t *json, const struct options *options)
         json, "allow-unjudged", option_is_given(options, OPTION_ALLOW_UNJUDGED) ? "yes" : NULL);
     put_text(json, "guarantee", options->guarantee);
     put_text(json, "destination", options->destination);
+    put_text(json, "order-by", options->order_by);
     put_text(json, "faults", options->faults);
     put_text(json, "max-memory", options->max_memory);
+    put_text(json, "virtual-time", option_is_given(options, OPTION_VIRTUAL_TIME) ? "yes" : NULL);
     if (option_is_given(options, OPTION_PROFILE)) {
         put_text(json_object_get(json, "scenario"), "profile", profile_name(options->profile));
     }
+}
+
+static bool declare_one(json_t *list, struct bytes schema)
+{
+    struct text_pool texts = {0};
+    struct text_file file = {0};
+    const char *name = text_copy(&texts, words_split(&schema, '='));
+    const char *problem = NULL;
+    if (words_skip(&schema, "@")) {
+        const char *path = text_copy(&texts, schema);
+        problem = text_file_read(path, SCHEMA_SIZE_MAX, &file) == ERR_OK
+                      ? NULL
+                      : text_format(&texts, "%s: %s", path, file.problem);
+        schema = problem == NULL ? text_file_bytes(&file) : schema;
+    }
+    if (problem == NULL &&
+        json_array_append_new(
+            list, json_pack("{s:s,s:s}", "name", name, "schema", text_copy(&texts, schema))) != 0) {
+        problem = "not valid UTF-8";
+    }
+    if (problem != NULL) {
+        (void)fprintf(stderr, "sinkproof: --create %s\n", problem);
+    }
+    text_file_fini(&file);
+    text_pool_fini(&texts);
+    return problem == NULL;
+}
+
+/* A schema may have commas, so only one that is followed by a name ends an item. */
+bool served_settings_declare(json_t *json, const char *list_or_null)
+{
+    json_t *list = json_array();
+    bool is_valid = true;
+    for (const char *at = list_or_null; is_valid && at != NULL;) {
+        const char *end = strstr(at, ",projects/");
+        is_valid = declare_one(
+            list,
+            (struct bytes){(const uint8_t *)at, end == NULL ? strlen(at) : (size_t)(end - at)});
+        at = end == NULL ? NULL : end + 1;
+    }
+    (void)json_object_set_new(json, "create", list);
+    return is_valid;
+}
+
+void served_settings_mark_replay(json_t *json, bool is_of_0_2)
+{
+    put_text(json, "history", is_of_0_2 ? "1" : "2");
 }
 
 void served_settings_stamp(json_t *json, const uint64_t *seed_or_null, nanos epoch)
@@ -137,6 +188,7 @@ static enum err read_flags(struct reader *reader, struct served_settings *settin
     settings->faults = faults == NULL || strcmp(faults, "none") == 0 ? "" : faults;
     settings->key_or_null = text_of(json, "key");
     settings->destination_or_null = text_of(json, "destination");
+    settings->has_virtual_time = text_of(json, "virtual-time") != NULL;
     settings->allows_unjudged = text_of(json, "allow-unjudged") != NULL;
     const enum err err = read_compared(reader, settings);
     return err == ERR_OK ? read_guarantee(reader, settings) : err;
@@ -149,6 +201,10 @@ read_model(struct reader *reader, json_t *models, uint32_t index, struct served_
     const struct option_table table = {model->name, model->options, model->option_count};
     json_t *options = json_loads(served_services[index]->default_options, 0, NULL);
     char path[READER_PATH_SIZE] = "";
+    if (settings->is_of_0_2 && served_services[index]->options_of_0_2 != NULL) {
+        (void)json_object_update_new(options,
+                                     json_loads(served_services[index]->options_of_0_2, 0, NULL));
+    }
     for (size_t i = 0; i < json_array_size(models); i++) {
         const json_t *item = json_array_get(models, i);
         if (strcmp(text_of(item, "type"), model->name) == 0) {
@@ -231,6 +287,9 @@ enum err served_settings_init(struct served_settings *settings,
 {
     *settings = (struct served_settings){
         .json = json, .epoch = CLOCK_BASE, .guarantee = SINK_AT_LEAST_ONCE};
+    const char *history = text_of(json, "history");
+    settings->is_replay = history != NULL;
+    settings->is_of_0_2 = history != NULL && strcmp(history, "1") == 0;
     struct reader reader = {.name = name, .fault = fault, .memory = &settings->memory};
     if (!json_is_object(json_object_get(json, "scenario"))) {
         return reader_say(&reader, ERR_INVALID, "", "the settings are missing");

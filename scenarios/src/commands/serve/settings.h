@@ -23,6 +23,9 @@ struct served_settings {
     const struct compared_field *compared;
     size_t compared_count;
     bool allows_unjudged;
+    bool has_virtual_time;
+    bool is_replay; /* of a history, which holds the faults that its seed chose */
+    bool is_of_0_2; /* the history was written by 0.2.0 */
     enum sink_guarantee guarantee;
     enum profile profile;
     struct fault_menu menu;
@@ -34,6 +37,13 @@ struct served_settings {
 
 /* Put what the command line says into the object, over what is there. */
 void served_settings_override(json_t *json, const struct options *options);
+
+/* Add the destinations of --create, reading the files that it names. False after a line on standard
+ * error. */
+MUST_USE bool served_settings_declare(json_t *json, const char *list_or_null);
+
+/* Say that the object comes from a history. */
+void served_settings_mark_replay(json_t *json, bool is_of_0_2);
 
 /* Set the seed and the wall time at which the run starts. */
 void served_settings_stamp(json_t *json, const uint64_t *seed_or_null, nanos epoch);

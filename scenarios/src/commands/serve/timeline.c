@@ -6,7 +6,8 @@
 
 #include <inttypes.h>
 
-#define STORY_MAX 16u
+#define STORY_MAX  16u
+#define LAST_CALLS 6u
 
 struct step {
     uint32_t write_count;
@@ -124,6 +125,44 @@ line_of(const struct timeline *timeline, const struct journal_entry *issued, str
     return line;
 }
 
+static void add_step(const struct timeline *timeline,
+                     const struct journal_entry *issued,
+                     struct text_pool *pool,
+                     struct served_verdict *verdict)
+{
+    const struct buffer *fired = &timeline->backend->plan.fired;
+    lines_add(&verdict->story, pool, line_of(timeline, issued, pool));
+    for (uint32_t i = 0; i < BUFFER_COUNT(fired, struct fired_fault); i++) {
+        const struct fired_fault *fault = BUFFER_AT(fired, struct fired_fault, i);
+        if (fault->request == issued->request) {
+            lines_add(&verdict->suspects, pool, text_format(pool, "%s", fault->alone));
+        }
+    }
+}
+
+static bool is_request(const struct backend *backend, const struct journal_entry *entry)
+{
+    return entry->kind == WIRE_ISSUED && backend_request(backend, entry->request)->method != NULL;
+}
+
+void timeline_of_end(const struct backend *backend,
+                     struct text_pool *pool,
+                     struct served_verdict *verdict)
+{
+    const struct journal *journal = backend->world.journal;
+    struct timeline timeline = summarise(backend, 0);
+    uint32_t start = journal->count;
+    for (uint32_t found = 0; start > 0 && found < LAST_CALLS; start--) {
+        found += is_request(backend, journal_at(journal, start - 1));
+    }
+    for (uint32_t i = start; i < journal->count; i++) {
+        if (is_request(backend, journal_at(journal, i))) {
+            add_step(&timeline, journal_at(journal, i), pool, verdict);
+        }
+    }
+    text_pool_fini(&timeline.memory);
+}
+
 void timeline_of_record(const struct backend *backend,
                         record_id record,
                         struct text_pool *pool,
@@ -153,10 +192,7 @@ void timeline_of_record(const struct backend *backend,
             lines_add(&verdict->story, pool, "... (judge --trace shows every request)");
             break;
         }
-        lines_add(&verdict->story, pool, line_of(&timeline, entry, pool));
-        for (size_t k = 0; k < faults.count; k++) {
-            lines_add(&verdict->suspects, pool, faults.items[k]);
-        }
+        add_step(&timeline, entry, pool, verdict);
     }
     text_pool_fini(&timeline.memory);
 }
@@ -183,8 +219,7 @@ void timeline_print(const struct backend *backend, FILE *file)
     struct timeline timeline = summarise(backend, 0);
     for (uint32_t i = 0; i < journal->count; i++) {
         const struct journal_entry *entry = journal_at(journal, i);
-        if (entry->kind == WIRE_ISSUED &&
-            backend_request(backend, entry->request)->method != NULL) {
+        if (is_request(backend, entry)) {
             struct text_pool pool = {0};
             print_checkpoints(&timeline, i, file);
             (void)fprintf(file, "%s\n", line_of(&timeline, entry, &pool));

@@ -13,6 +13,11 @@ void timeline_of_record(const struct backend *backend,
                         struct text_pool *pool,
                         struct served_verdict *verdict);
 
+/* The same for a client that failed: its last requests. */
+void timeline_of_end(const struct backend *backend,
+                     struct text_pool *pool,
+                     struct served_verdict *verdict);
+
 /* Every request and checkpoint. */
 void timeline_print(const struct backend *backend, FILE *file);
 

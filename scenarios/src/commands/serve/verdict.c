@@ -4,11 +4,13 @@
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/commands/serve/comparison.h"
 #include "scenarios/src/commands/serve/evidence.h"
+#include "scenarios/src/commands/serve/stopping.h"
 #include "scenarios/src/commands/serve/timeline.h"
 
 #include <inttypes.h>
 
-#define VALUE_ORACLE "value-intact" /* which a wrong field breaks */
+#define PROGRESS_ORACLE "progress"
+#define VALUE_ORACLE    "value-intact" /* which a wrong field breaks */
 
 void lines_add(struct lines *lines, struct text_pool *pool, const char *text)
 {
@@ -238,6 +240,65 @@ static void describe_run(const struct backend *backend,
     }
 }
 
+static void judge_unfinished(const struct backend *backend,
+                             const char *unfinished,
+                             struct text_pool *pool,
+                             struct served_verdict *verdict)
+{
+    verdict->message = text_format(pool, "%s", unfinished);
+    if (backend->client_end != CLIENT_END_FAILED && backend->client_end != CLIENT_END_HUNG) {
+        return;
+    }
+    const struct stuck_write stuck = stopping_find_stuck_write(backend);
+    const struct fired_fault *excuse =
+        backend->client_end == CLIENT_END_FAILED ? stopping_excuse(backend) : NULL;
+    timeline_of_end(backend, pool, verdict);
+    if (stuck.request != 0) {
+        const struct served_request *request = backend_request(backend, stuck.request);
+        verdict->verdict = REPORT_FAILS;
+        verdict->subject = "job";
+        lines_add(&verdict->broken, pool, PROGRESS_ORACLE);
+        verdict->message = text_format(pool,
+                                       "stuck: the service refused the same %s on %s %" PRIu32
+                                       " times with %s, and then %s",
+                                       request->method->name,
+                                       request->resource,
+                                       stuck.count,
+                                       port_code_name(stuck.code),
+                                       unfinished);
+    } else if (excuse != NULL) {
+        verdict->may_stop = true;
+        verdict->message = text_format(pool,
+                                       "%s after %s=%s, which clients need not overcome",
+                                       unfinished,
+                                       excuse->point,
+                                       excuse->name);
+    } else {
+        verdict->has_given_up = fault_plan_injected(&backend->plan) > 0;
+    }
+}
+
+const char *verdict_text(const struct served_verdict *verdict, struct text_pool *pool)
+{
+    struct lines lines = {0};
+    lines_add(&lines,
+              pool,
+              text_format(pool,
+                          "%s%s%s (%s)",
+                          verdict->broken.count > 0 ? verdict->broken.items[0]
+                                                    : report_verdict_name(verdict->verdict),
+                          verdict->message[0] == '\0' ? "" : ": ",
+                          verdict->message,
+                          verdict->counts));
+    for (size_t i = 0; i < verdict->story.count; i++) {
+        lines_add(&lines, pool, verdict->story.items[i]);
+    }
+    for (size_t i = 0; i < verdict->notes.count; i++) {
+        lines_add(&lines, pool, text_format(pool, "note: %s", verdict->notes.items[i]));
+    }
+    return lines_join(lines, pool, "\n  ");
+}
+
 struct served_verdict
 verdict_judge(const struct backend *backend, const char *unfinished_or_null, struct text_pool *pool)
 {
@@ -253,6 +314,13 @@ verdict_judge(const struct backend *backend, const char *unfinished_or_null, str
     struct judgement *judgement = text_memory(pool, 1, sizeof(*judgement));
     verdict.is_limit =
         backend->is_over_limit || !evidence_judge(backend, unfinished_or_null == NULL, judgement);
+    if (!verdict.is_limit && backend->client_end == CLIENT_END_LINGERED &&
+        judgement->missing_count > 0) {
+        unfinished_or_null =
+            "the command left a process behind, which was ended while records were "
+            "missing; see --stall-after";
+        verdict.is_limit = !evidence_judge(backend, false, judgement);
+    }
     describe_run(backend, judgement, pool, &verdict);
     if (verdict.is_limit) {
         verdict.message = text_format(pool,
@@ -270,14 +338,14 @@ verdict_judge(const struct backend *backend, const char *unfinished_or_null, str
         }
     }
     if (unfinished_or_null != NULL && verdict.verdict != REPORT_FAILS) {
-        verdict.message = text_format(pool, "%s", unfinished_or_null);
+        judge_unfinished(backend, unfinished_or_null, pool, &verdict);
     }
     if (verdict.message == NULL) {
         verdict.message = why_incomplete(backend, judgement, pool);
     }
     if (verdict.message == NULL) {
         verdict.only_lacks_faults =
-            settings->draws_faults && fault_plan_injected(&backend->plan) == 0;
+            backend->expects_faults && fault_plan_injected(&backend->plan) == 0;
         verdict.verdict = verdict.only_lacks_faults ? REPORT_INCONCLUSIVE : REPORT_NO_VIOLATION;
         verdict.message = verdict.only_lacks_faults ? "no fault fired" : "";
     }

@@ -23,6 +23,8 @@ struct served_verdict {
     const char *counts;  /* of requests, writes and faults, as one line */
     bool is_limit;
     bool only_lacks_faults; /* inconclusive because its seed injected nothing */
+    bool may_stop;          /* or because the client reported an error that it need not overcome */
+    bool has_given_up;      /* or because it failed or hung under faults that it should overcome */
     uint64_t seed;
     uint64_t digest; /* of the responses */
     uint32_t requests;
@@ -37,6 +39,15 @@ struct served_verdict {
     struct lines story;
     struct lines notes;
 };
+
+/* Whether an inconclusive run says nothing against the client, and so just does not count. */
+static inline bool verdict_is_void(const struct served_verdict *verdict)
+{
+    return verdict->only_lacks_faults || verdict->may_stop;
+}
+
+/* The message with its evidence, in several lines. */
+const char *verdict_text(const struct served_verdict *verdict, struct text_pool *pool);
 
 struct served_verdict verdict_judge(const struct backend *backend,
                                     const char *unfinished_or_null,

@@ -111,7 +111,7 @@ static void fold_response(
         const uint64_t content = is_error && !calls->digests_wording ? 0 : digest_bytes(data);
         const uint64_t digest = digest_fold(digest_fold(call->id, code), content);
         calls->response_digest = digest_fold(calls->response_digest, digest);
-        calls->success_count += !is_error;
+        calls->error_count += is_error;
     }
 }
 

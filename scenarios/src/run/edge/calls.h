@@ -45,8 +45,8 @@ struct calls {
     bool digests_wording;      /* as 0.2.0 did; otherwise only the code of an error counts */
     /* read */
     uint64_t response_digest;
-    uint32_t success_count; /* of the responses in that digest; wraps around */
-    bool is_over_limit;     /* the allocator refused */
+    uint32_t error_count; /* of the responses in that digest; wraps around */
+    bool is_over_limit;   /* the allocator refused */
     /* private */
     struct map handles; /* by the id of the call */
     struct pool pool;

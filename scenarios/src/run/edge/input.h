@@ -20,6 +20,7 @@ enum input_kind {
     /* data: one Kafka request. number: the IPv4 address that it came in on, shifted left by 16, and
      * the port. */
     INPUT_KAFKA,
+    INPUT_FAULTS, /* only in histories: the faults that were chosen during the next input */
     INPUT_KIND_COUNT,
 };
 

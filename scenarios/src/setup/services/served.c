@@ -68,6 +68,28 @@ struct bytes service_destination(const struct served_service *service, struct by
     return resource;
 }
 
+bool service_match(struct bytes name, const char *pattern, struct bytes *ids)
+{
+    for (struct bytes rest = bytes_of_text(pattern); rest.size > 0;) {
+        const struct bytes wanted = words_split(&rest, '/');
+        const struct bytes found = words_split(&name, '/');
+        if (words_equal(wanted, "*") && found.size > 0) {
+            *ids++ = found;
+        } else if (!bytes_equal(wanted, found)) {
+            return false;
+        }
+    }
+    return name.size == 0;
+}
+
+struct bytes service_parent(struct bytes name)
+{
+    for (uint32_t slashes = 0; name.size > 0 && slashes < 2; name.size--) {
+        slashes += name.data[name.size - 1] == '/';
+    }
+    return name;
+}
+
 int64_t service_offset(const struct port_message *message, const void *payload)
 {
     for (uint16_t i = 0; i < message->field_count; i++) {

@@ -57,6 +57,19 @@ enum served_updates {
     UPDATES_FIELDS, /* a resource is a row, and a write changes the fields that it has */
 };
 
+/* The calls that create a destination, its parents first. */
+struct creation {
+    struct {
+        const struct port_method *method;
+        const void *payload;
+    } steps[2];
+    uint32_t step_count;       /* 0: the name is not of this service */
+    const char *error_or_null; /* what is wrong with the schema */
+};
+
+typedef struct creation
+service_creator(struct text_pool *scratch, struct bytes name, struct bytes schema);
+
 struct served_service {
     const struct model_type *model;
     const struct served_api *apis; /* ends with a zeroed one */
@@ -81,6 +94,7 @@ struct served_service {
     /* Further options of the model, as JSON, under which it answers as it did in 0.2.0. They apply
      * to the histories of that release. */
     const char *options_of_0_2;
+    service_creator *create;
     /* Where requests name only a database: the table of a resource in the journal. */
     struct bytes (*table_of)(struct bytes resource);
     /* What to report when a request has fields that the method's tables lack; NULL: nothing. */
@@ -127,6 +141,13 @@ struct route service_route(struct bytes path);
 /* The first resource name among the top-level fields of a request; may be empty. */
 struct bytes service_resource(const struct port_message *message, const void *payload);
 struct bytes service_destination(const struct served_service *service, struct bytes resource);
+
+/* Whether a name has the form of a pattern in which "*" stands for one segment. `ids` gets these
+ * segments, and needs room for them. */
+bool service_match(struct bytes name, const char *pattern, struct bytes *ids);
+
+/* The name without its last collection and id. */
+struct bytes service_parent(struct bytes name);
 
 /* The Int64Value named "offset" of a request, or -1. */
 int64_t service_offset(const struct port_message *message, const void *payload);

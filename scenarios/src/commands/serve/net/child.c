@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <spawn.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -45,11 +46,14 @@ static char *const *as_spawn_list(const char *const *list)
     return result;
 }
 
-int child_start(const struct server_options *options,
+int child_start(struct child *child,
+                const struct server_options *options,
                 struct lines variables,
-                struct text_pool *pool,
-                pid_t *child)
+                int clock,
+                struct text_pool *pool)
 {
+    /* Orphans then become children of the server, which can wait for them. */
+    (void)prctl(PR_SET_CHILD_SUBREAPER, 1UL);
     for (char **inherited = environ; *inherited != NULL; inherited++) {
         if (!is_overridden(variables, *inherited)) {
             lines_add(&variables, pool, *inherited);
@@ -64,6 +68,9 @@ int child_start(const struct server_options *options,
         (void)posix_spawn_file_actions_adddup2(&files, STDIN_FILENO, STDOUT_FILENO);
         (void)posix_spawn_file_actions_adddup2(&files, STDIN_FILENO, STDERR_FILENO);
     }
+    if (clock >= 0) {
+        (void)posix_spawn_file_actions_adddup2(&files, clock, CHILD_CLOCK);
+    }
     posix_spawnattr_t attributes;
     sigset_t none;
     (void)sigemptyset(&none);
@@ -71,7 +78,7 @@ int child_start(const struct server_options *options,
     (void)posix_spawnattr_setsigmask(&attributes, &none);
     (void)posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK);
     const char *const *command = options->command_or_null;
-    const int error = posix_spawnp(child,
+    const int error = posix_spawnp(&child->group,
                                    command[0],
                                    &files,
                                    &attributes,
@@ -82,25 +89,62 @@ int child_start(const struct server_options *options,
     return error;
 }
 
-/* It is not reaped yet, so that the id of its group cannot be reused before child_finish. */
-bool child_has_ended(pid_t child)
+/* The id of the group cannot be reused while one of its processes is not collected. */
+static void reap(struct child *child, int flags)
 {
-    siginfo_t info = {0};
-    return waitid(P_PID, (id_t)child, &info, WEXITED | WNOHANG | WNOWAIT) != 0 || info.si_pid != 0;
+    while (child->group > 0 && !child->is_gone) {
+        int status = 0;
+        const pid_t ended = waitpid(-child->group, &status, flags);
+        if (ended == 0) {
+            return;
+        }
+        child->is_gone = ended < 0;
+        if (ended == child->group) {
+            child->has_exited = true;
+            child->status = status;
+        }
+    }
 }
 
-const char *child_finish(pid_t child, struct text_pool *pool)
+void child_reap(struct child *child)
 {
-    int status = 0;
-    CHECK(child > 1);
-    (void)kill(-child, SIGKILL);
-    if (waitpid(child, &status, 0) != child) {
+    reap(child, WNOHANG);
+}
+
+bool child_has_children(const struct child *child)
+{
+    char path[64];
+    (void)snprintf(path, sizeof(path), "/proc/%d/task/%d/children", child->group, child->group);
+    FILE *file = fopen(path, "re");
+    const bool has_children = file != NULL && fgetc(file) != EOF;
+    if (file != NULL) {
+        (void)fclose(file);
+    }
+    return has_children;
+}
+
+void child_signal(const struct child *child, int signal_number)
+{
+    if (child->group > 1 && !child->is_gone) {
+        (void)kill(-child->group, signal_number);
+    }
+}
+
+void child_kill(struct child *child)
+{
+    child_signal(child, SIGKILL);
+    reap(child, 0);
+}
+
+const char *child_failure(const struct child *child, struct text_pool *pool)
+{
+    if (!child->has_exited) {
         return "the command's exit status is unknown";
     }
-    if (WIFSIGNALED(status)) {
-        return text_format(pool, "the command was killed by signal %d", WTERMSIG(status));
+    if (WIFSIGNALED(child->status)) {
+        return text_format(pool, "the command was killed by signal %d", WTERMSIG(child->status));
     }
-    return WEXITSTATUS(status) == 0
+    return WEXITSTATUS(child->status) == 0
                ? ""
-               : text_format(pool, "the command exited with status %d", WEXITSTATUS(status));
+               : text_format(pool, "the command exited with status %d", WEXITSTATUS(child->status));
 }

@@ -8,18 +8,36 @@
 
 #include <sys/types.h>
 
+/* Zeroed, there is none. */
+struct child {
+    pid_t group;
+    bool has_exited; /* the command itself */
+    bool is_gone;    /* and all that it started in its group */
+    int status;      /* private */
+};
+
 /* NAME=VALUE for each variable that points a client at the server. */
 struct lines child_variables(struct text_pool *pool, const char *endpoint);
 
-/* 0 or an errno. */
-int child_start(const struct server_options *options,
+/* 0 or an errno. `clock` is a descriptor that the command inherits as CHILD_CLOCK, or -1. */
+#define CHILD_CLOCK 200
+int child_start(struct child *child,
+                const struct server_options *options,
                 struct lines variables,
-                struct text_pool *pool,
-                pid_t *child);
+                int clock,
+                struct text_pool *pool);
 
-bool child_has_ended(pid_t child);
+/* Collect the processes that have ended. */
+void child_reap(struct child *child);
 
-/* Kill what is left of the group. Returns how the command failed; empty if it succeeded. */
-const char *child_finish(pid_t child, struct text_pool *pool);
+bool child_has_children(const struct child *child);
+
+void child_signal(const struct child *child, int signal_number);
+
+/* Kill what is left of the group. */
+void child_kill(struct child *child);
+
+/* How the command failed; empty if it succeeded. */
+const char *child_failure(const struct child *child, struct text_pool *pool);
 
 #endif

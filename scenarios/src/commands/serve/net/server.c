@@ -3,6 +3,8 @@
 
 #include "scenarios/src/commands/serve/history.h"
 #include "scenarios/src/commands/serve/net/child.h"
+#include "scenarios/src/commands/serve/net/offline.h"
+#include "scenarios/src/commands/serve/net/virtual_clock.h"
 #include "scenarios/src/run/edge/net/connection.h"
 
 #include <errno.h>
@@ -16,14 +18,30 @@
 #include <time.h>
 #include <unistd.h>
 
-#define POLL_MAX  MS(250) /* how often stalls and timeouts are looked for */
-#define DRAIN_MAX SECONDS(2)
+#define POLL_MAX           MS(250) /* how often stalls and timeouts are looked for */
+#define DRAIN_MAX          SECONDS(2)
+#define CLEAN_UP_MAX       SECONDS(10) /* between a signal and SIGKILL */
+#define OUTSIDER_TURNS_MAX 12u
+#define VIRTUAL_RUN_MAX    HOURS(24)
 
 enum {
     POLL_LISTENER = 0,
     POLL_SIGNALS,
     POLL_HTTP,
     POLL_CONNECTIONS
+};
+
+/* Instants are real ones, from monotonic_now, unless they are the edge's. */
+struct run {
+    struct child child;
+    struct virtual_clock clock;
+    nanos started;
+    nanos accepts_from; /* the edge's: after running out of descriptors */
+    nanos active_at;    /* the edge's: of the last request */
+    nanos kill_at;      /* 0 until the command is asked to stop */
+    uint32_t outsider_turns;
+    uint8_t end; /* enum client_end: why it was asked */
+    struct text_pool texts;
 };
 
 struct server {
@@ -34,11 +52,9 @@ struct server {
     struct http *http;
     int listener;
     int signals;
-    nanos started;
-    nanos accepts_from; /* after running out of descriptors */
-    pid_t child;        /* 0: none */
-    bool child_has_ended;
+    sigset_t blocked_before;
     bool is_signalled;
+    struct run run;
     const char *endpoint;
     struct text_pool texts;
     uint8_t *chunk;
@@ -99,10 +115,14 @@ static enum status start_listening(struct server *server)
 static void take_input(void *context, const struct input *input)
 {
     struct server *server = context;
-    if (server->history_or_null != NULL) {
-        history_write(server->history_or_null, input, server->backend->calls.response_digest);
+    if (input->kind != INPUT_TICK) {
+        server->run.active_at = server->edge.now;
     }
-    backend_input(server->backend, input);
+    if (server->history_or_null != NULL) {
+        history_record(server->history_or_null, server->backend, input);
+    } else {
+        backend_input(server->backend, input);
+    }
 }
 
 /* False if the history cannot be written. */
@@ -130,7 +150,7 @@ static enum status start_history(struct server *server)
 
 static enum status start_client(struct server *server)
 {
-    struct text_pool *texts = &server->texts;
+    struct text_pool *texts = &server->run.texts;
     struct lines variables = child_variables(texts, server->endpoint);
     if (server->options->command_or_null == NULL) {
         (void)printf("export %s\n", lines_join(variables, texts, "\nexport "));
@@ -143,7 +163,18 @@ static enum status start_client(struct server *server)
               texts,
               text_format(texts, "SINKPROOF_SEED=%" PRIu64, server->backend->settings->seed));
     (void)fflush(stdout);
-    const int error = child_start(server->options, variables, texts, &server->child);
+    int clock = -1;
+    if (server->options->shim_or_null != NULL) {
+        virtual_clock_add_variables(server->options->shim_or_null, texts, &variables);
+        clock = virtual_clock_open(&server->run.clock, server->backend->settings->seed);
+        if (clock < 0) {
+            return fail("create", "a socket", errno);
+        }
+    }
+    const int error = child_start(&server->run.child, server->options, variables, clock, texts);
+    if (clock >= 0) {
+        (void)close(clock);
+    }
     return error == 0 ? STATUS_OK : fail("run", server->options->command_or_null[0], error);
 }
 
@@ -172,17 +203,35 @@ static void accept_connection(struct server *server)
     if (socket >= 0) {
         connection_open(free_connection(server), &server->edge, socket);
     } else if (errno != EAGAIN && errno != ECONNABORTED) {
-        server->accepts_from = server->edge.now + POLL_MAX;
+        server->run.accepts_from = server->edge.now + POLL_MAX;
     }
 }
 
+static void ask_to_stop(struct server *server, int signal_number, enum client_end end)
+{
+    if (server->run.kill_at == 0) {
+        server->run.kill_at = monotonic_now() + CLEAN_UP_MAX;
+        server->run.end = (uint8_t)end;
+        child_signal(&server->run.child, signal_number);
+    }
+}
+
+/* The command is in a group of its own, which the terminal's signals do not reach. */
 static void read_signals(struct server *server)
 {
     struct signalfd_siginfo info;
+    const bool had_exited = server->run.child.has_exited;
     while (read(server->signals, &info, sizeof(info)) == sizeof(info)) {
-        server->is_signalled |= info.ssi_signo != SIGCHLD;
+        if (info.ssi_signo != SIGCHLD) {
+            ask_to_stop(server, (int)info.ssi_signo, CLIENT_END_OTHER);
+            server->run.kill_at = server->is_signalled ? monotonic_now() : server->run.kill_at;
+            server->is_signalled = true;
+        }
     }
-    server->child_has_ended = server->child != 0 && child_has_ended(server->child);
+    child_reap(&server->run.child);
+    if (server->run.child.has_exited && !had_exited) {
+        server->run.active_at = server->edge.now;
+    }
 }
 
 static bool wait_for_events(struct server *server, nanos delay)
@@ -192,8 +241,8 @@ static bool wait_for_events(struct server *server, nanos delay)
     delay = backend_delay < delay ? backend_delay : delay;
     delay = rest_delay < delay ? rest_delay : delay;
     struct pollfd *polled = server->polled;
-    polled[POLL_LISTENER] =
-        (struct pollfd){server->edge.now < server->accepts_from ? -1 : server->listener, POLLIN, 0};
+    polled[POLL_LISTENER] = (struct pollfd){
+        server->edge.now < server->run.accepts_from ? -1 : server->listener, POLLIN, 0};
     polled[POLL_SIGNALS] = (struct pollfd){server->signals, POLLIN, 0};
     polled[POLL_HTTP] = (struct pollfd){http_descriptor(server->http), POLLIN, 0};
     for (size_t i = 0; i < server->connection_count; i++) {
@@ -203,7 +252,9 @@ static bool wait_for_events(struct server *server, nanos delay)
     }
     const int ready = poll(
         polled, POLL_CONNECTIONS + server->connection_count, (int)((delay + MS(1) - 1) / MS(1)));
-    server->edge.now = monotonic_now() - server->started;
+    if (server->options->shim_or_null == NULL) {
+        server->edge.now = monotonic_now() - server->run.started;
+    }
     return ready > 0;
 }
 
@@ -247,90 +298,211 @@ static bool turn(struct server *server, nanos delay)
     return is_busy;
 }
 
+/* A script that waits for its client never stands still, and the client would wait for ever. */
+static void watch_for_outsiders(struct server *server)
+{
+    struct run *run = &server->run;
+    struct pollfd listener = {server->listener, POLLIN, 0};
+    run->outsider_turns += poll(&listener, 1, 0) > 0 && child_has_children(&run->child);
+    if (run->outsider_turns == OUTSIDER_TURNS_MAX) {
+        ask_to_stop(server, SIGTERM, CLIENT_END_OTHER);
+    }
+}
+
+/* Wait for the command to stand still, serve all that it has sent, and let it go on. */
+static void take_virtual_turn(struct server *server)
+{
+    struct virtual_clock *clock = &server->run.clock;
+    struct pollfd polled[] = {{server->signals, POLLIN, 0}, {clock->socket, POLLIN, 0}};
+    (void)poll(polled, ARRAY_COUNT(polled), (int)(POLL_MAX / MS(1)));
+    if (polled[0].revents != 0) {
+        read_signals(server);
+    }
+    if (polled[1].revents != 0) {
+        virtual_clock_read(clock);
+    }
+    if (!clock->is_idle) {
+        watch_for_outsiders(server);
+        return;
+    }
+    server->run.outsider_turns = 0;
+    bool has_traffic = false;
+    while (turn(server, 0) || http_delay(server->http) == 0) {
+        has_traffic = true;
+    }
+    const nanos due = backend_next_due(server->backend);
+    const nanos deadline = virtual_clock_deadline(clock);
+    const nanos next = due < deadline ? due : deadline;
+    if (!has_traffic && next == TIME_NEVER) {
+        (void)turn(server, MS(10)); /* it waits for a process or a signal */
+    } else if (!has_traffic && next > server->edge.now) {
+        server->edge.now = next;
+        (void)turn(server, 0);
+    }
+    virtual_clock_resume(clock, server->edge.now);
+}
+
+static void watch_command(struct server *server)
+{
+    const struct server_options *options = server->options;
+    const struct run *run = &server->run;
+    if (monotonic_now() - run->started >= options->command_timeout ||
+        (options->shim_or_null != NULL && server->edge.now >= VIRTUAL_RUN_MAX)) {
+        ask_to_stop(server, SIGTERM, CLIENT_END_HUNG);
+    } else if (run->child.has_exited && child_failure(&run->child, &server->run.texts)[0] != '\0') {
+        ask_to_stop(server, SIGTERM, CLIENT_END_FAILED);
+    } else if (run->child.has_exited &&
+               (options->shim_or_null != NULL ||
+                server->edge.now - run->active_at >= options->linger_timeout)) {
+        ask_to_stop(server, SIGTERM, CLIENT_END_LINGERED);
+    }
+}
+
 static bool goes_on(struct server *server)
 {
     const struct backend *backend = server->backend;
-    if (server->is_signalled || backend->is_over_limit || !flush_history(server)) {
+    const struct run *run = &server->run;
+    if (backend->is_over_limit || !flush_history(server)) {
         return false;
     }
-    return server->child == 0
-               ? !backend->finish_requested
-               : !server->child_has_ended && server->edge.now < server->options->command_timeout;
+    if (run->child.group == 0) {
+        return !server->is_signalled && !backend->finish_requested;
+    }
+    if (run->child.is_gone) {
+        return false;
+    }
+    watch_command(server);
+    return run->kill_at == 0 || monotonic_now() < run->kill_at;
 }
 
-/* Returns why the client did not finish; empty if it did. */
-static const char *serve(struct server *server)
+/* The input that says how the client ended. */
+static struct input end_of(struct server *server)
 {
-    server->started = monotonic_now();
+    struct run *run = &server->run;
+    const char *why = run->child.group == 0 ? "" : child_failure(&run->child, &run->texts);
+    if (run->child.group != 0 && server->is_signalled) {
+        run->end = CLIENT_END_OTHER;
+        why = "interrupted";
+    } else if (run->outsider_turns >= OUTSIDER_TURNS_MAX) {
+        why = "--virtual-time covers only the command's own process; start the client with exec";
+    } else if (run->end == CLIENT_END_HUNG) {
+        why = "the command ran for longer than --hang-after";
+    } else if (why[0] != '\0') {
+        run->end = CLIENT_END_FAILED;
+    }
+    return (struct input){.kind = INPUT_END, .number = run->end, .data = bytes_of_text(why)};
+}
+
+static void serve(struct server *server)
+{
+    struct run *run = &server->run;
     while (goes_on(server)) {
-        (void)turn(server, POLL_MAX);
+        if (run->clock.socket >= 0) {
+            take_virtual_turn(server);
+        } else {
+            (void)turn(server, POLL_MAX);
+        }
     }
-    const char *outcome = server->child == 0 ? "" : child_finish(server->child, &server->texts);
-    if (server->child != 0 && !server->child_has_ended) {
-        outcome =
-            server->is_signalled ? "interrupted" : "the command ran for longer than --hang-after";
-    }
+    child_kill(&run->child);
     /* What the client sent just before it ended would reach a real service too. */
-    const nanos until = server->edge.now + DRAIN_MAX;
+    const nanos until = monotonic_now() + DRAIN_MAX;
     for (bool is_busy = true;
-         is_busy && server->edge.now < until && !server->backend->is_over_limit;) {
+         is_busy && monotonic_now() < until && !server->backend->is_over_limit;) {
         is_busy = turn(server, MS(1)) || http_is_sending(server->http);
     }
-    return outcome;
+    if (virtual_clock_caveat(&run->clock) != NULL) {
+        edge_refused(&server->edge, virtual_clock_caveat(&run->clock));
+    }
 }
 
-static enum status run_listening(struct server *server)
+static enum status run_client(struct server *server)
 {
     server->http = http_create(&server->edge);
     const enum status status = start_client(server);
-    const char *outcome = status == STATUS_OK ? serve(server) : "the command could not be started";
-    for (size_t i = 0; i < server->connection_count; i++) {
-        connection_close(&server->connections[i]);
+    struct input end = {.kind = INPUT_END,
+                        .data = BYTES_LITERAL("the command could not be started")};
+    if (status == STATUS_OK) {
+        serve(server);
+        end = end_of(server);
+    }
+    for (; server->connection_count > 0; server->connection_count--) {
+        connection_close(&server->connections[server->connection_count - 1]);
     }
     http_destroy(server->http);
-    edge_input(&server->edge, (struct input){.kind = INPUT_END, .data = bytes_of_text(outcome)});
+    edge_input(&server->edge, end);
     return flush_history(server) ? status : fail("write", server->options->history_or_null, errno);
 }
 
-enum status
-server_run(const struct server_options *options, struct backend *backend, bool *interrupted)
+enum status server_run(struct server *server, struct backend *backend, bool *interrupted)
 {
+    server->backend = backend;
+    server->run = (struct run){.clock.socket = -1, .started = monotonic_now()};
+    server->edge.now = 0;
+    server->edge.call_count = 0;
+    enum status status = start_history(server);
+    if (status == STATUS_OK) {
+        status = run_client(server);
+    }
+    *interrupted = server->is_signalled && server->run.child.group != 0;
+    if (server->history_or_null != NULL) {
+        (void)fclose(server->history_or_null);
+        server->history_or_null = NULL;
+    }
+    virtual_clock_close(&server->run.clock);
+    text_pool_fini(&server->run.texts);
+    return status;
+}
+
+static enum status watch_signals(struct server *server)
+{
+    struct sigaction hangup = {0};
     sigset_t handled;
-    sigset_t before;
     (void)sigemptyset(&handled);
     (void)sigaddset(&handled, SIGCHLD);
     (void)sigaddset(&handled, SIGINT);
     (void)sigaddset(&handled, SIGTERM);
+    (void)sigaction(SIGHUP, NULL, &hangup);
+    if (hangup.sa_handler != SIG_IGN) { /* as it is under nohup */
+        (void)sigaddset(&handled, SIGHUP);
+    }
     (void)signal(SIGCHLD, SIG_DFL); /* an inherited SIG_IGN would discard the exit status */
-    (void)sigprocmask(SIG_BLOCK, &handled, &before);
+    (void)sigprocmask(SIG_BLOCK, &handled, &server->blocked_before);
+    server->signals = signalfd(-1, &handled, SFD_NONBLOCK | SFD_CLOEXEC);
+    return server->signals < 0 ? fail("watch", "signals", errno) : STATUS_OK;
+}
 
+struct server *server_open(const struct server_options *options)
+{
+    const char *step = options->is_offline ? offline_enter() : NULL;
+    if (step != NULL) {
+        (void)fail(step, "for --offline", errno);
+        return NULL;
+    }
     struct server *server = memory_take(sizeof(*server));
     server->options = options;
-    server->backend = backend;
     server->edge = (struct edge){.take = take_input,
                                  .flush = flush_history,
                                  .context = server,
                                  .stall_timeout = options->stall_timeout};
     server->chunk = memory_resize(NULL, CONNECTION_CHUNK_SIZE);
     server->listener = -1;
-    server->signals = signalfd(-1, &handled, SFD_NONBLOCK | SFD_CLOEXEC);
-    enum status status =
-        server->signals < 0 ? fail("watch", "signals", errno) : start_listening(server);
-    if (status == STATUS_OK) {
-        status = start_history(server);
+    if (watch_signals(server) != STATUS_OK || start_listening(server) != STATUS_OK) {
+        server_close(server);
+        return NULL;
     }
-    if (status == STATUS_OK) {
-        status = run_listening(server);
-    }
-    *interrupted = server->is_signalled && server->child != 0;
-    if (server->history_or_null != NULL) {
-        (void)fclose(server->history_or_null);
+    return server;
+}
+
+void server_close(struct server *server_or_null)
+{
+    struct server *server = server_or_null;
+    if (server == NULL) {
+        return;
     }
     (void)close(server->listener);
     (void)close(server->signals);
+    (void)sigprocmask(SIG_SETMASK, &server->blocked_before, NULL);
     text_pool_fini(&server->texts);
     free(server->chunk);
     free(server);
-    (void)sigprocmask(SIG_SETMASK, &before, NULL);
-    return status;
 }

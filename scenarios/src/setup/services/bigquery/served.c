@@ -4,6 +4,7 @@
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/setup/services/bigquery/json.h"
 #include "scenarios/src/setup/services/bigquery/rest.h"
+#include "scenarios/src/setup/services/creations.h"
 
 static const struct port_service write_v1_service = {.name = "bigquery"};
 
@@ -193,6 +194,7 @@ const struct served_service served_bigquery = {
         "\"job_time_ms\": 2000, \"job_time_long_ms\": 8000, \"job_time_max_ms\": 20000}",
     .write_methods = WRITE_METHODS " InsertAll InsertJob StartJobUpload UploadJobData",
     .destination_segments = 6,
+    .create = bigquery_creation,
     .record_key = service_json_key,
     .record_field = service_json_field,
     .updates = UPDATES_ROWS,

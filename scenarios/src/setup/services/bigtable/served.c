@@ -3,6 +3,7 @@
 
 #include "models/bigtable/bigtable.h"
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/setup/services/creations.h"
 #include "scenarios/src/setup/services/injected_status.h"
 #include "sinks/port/bigtable.h"
 
@@ -68,6 +69,7 @@ const struct served_service served_bigtable = {
     .default_options = "{}",
     .write_methods = "MutateRow MutateRows CheckAndMutateRow ReadModifyWriteRow",
     .destination_segments = 6,
+    .create = bigtable_creation,
     .record_key = record_key,
     .record_field = record_field,
     .updates = UPDATES_FIELDS,

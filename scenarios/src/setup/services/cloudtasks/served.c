@@ -2,6 +2,7 @@
 #include "scenarios/src/setup/services/served.h"
 
 #include "models/cloudtasks/cloudtasks.h"
+#include "scenarios/src/setup/services/creations.h"
 #include "sinks/port/cloudtasks.h"
 
 static const struct port_service tasks_v2_service = {.name = "cloudtasks"};
@@ -71,6 +72,7 @@ const struct served_service served_cloudtasks = {
     .default_options = "{\"queue\": \"\", \"tasks_readable\": true}",
     .write_methods = "CreateTask",
     .destination_segments = 6,
+    .create = cloudtasks_creation,
     .record_key = service_json_key,
     .record_field = service_json_field,
     .ignored_fields_note = ignored_fields_note,

@@ -1,6 +1,7 @@
 /* Serves Pub/Sub's publisher API, and enough of the subscriber API to read back with Pull. */
 #include "models/pubsub/pubsub.h"
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/setup/services/creations.h"
 #include "scenarios/src/setup/services/pubsub/rest.h"
 #include "sinks/port/pubsub.h"
 
@@ -54,6 +55,7 @@ const struct served_service served_pubsub = {
     .default_options = "{\"topic\": \"\"}",
     .write_methods = "Publish",
     .destination_segments = 4,
+    .create = pubsub_creation,
     .record_key = record_key,
     .record_field = record_field,
     .retried_codes = PORT_CODE_BIT(PORT_ABORTED) | PORT_CODE_BIT(PORT_CANCELLED) |

@@ -5,6 +5,7 @@
 #include "models/spanner/spanner.h"
 #include "models/values/json_span.h"
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/setup/services/creations.h"
 #include "scenarios/src/setup/services/injected_status.h"
 #include "sinks/port/spanner.h"
 
@@ -126,6 +127,7 @@ const struct served_service served_spanner = {
     .default_options = "{\"sessions_deleted\": true}",
     .write_methods = "BatchWrite Commit",
     .destination_segments = 6,
+    .create = spanner_creation,
     .record_key = record_key,
     .record_field = record_field,
     .updates = UPDATES_FIELDS,

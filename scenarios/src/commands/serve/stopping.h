@@ -1,0 +1,20 @@
+/* What it means that a client ended with an error or hung. */
+#ifndef SCENARIOS_SRC_COMMANDS_SERVE_STOPPING_H
+#define SCENARIOS_SRC_COMMANDS_SERVE_STOPPING_H
+
+#include "scenarios/src/commands/serve/backend.h"
+
+/* The last fault that a correct client may answer by reporting an error, or NULL: one with a code that
+ * Google's clients do not retry, a repeated one, or one on a call that is not a write. */
+const struct fired_fault *stopping_excuse(const struct backend *backend);
+
+struct stuck_write {
+    uint32_t request; /* the last such; 0: none */
+    uint32_t count;
+    uint8_t code;
+};
+
+/* A write that the service itself refused again and again since the last record was stored. */
+struct stuck_write stopping_find_stuck_write(const struct backend *backend);
+
+#endif
