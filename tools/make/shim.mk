@@ -1,18 +1,28 @@
 # The library that gives a hosted sink virtual time.
 
 SHIM := build/hosts/libsinkproof_shim.so
-SHIM_SOURCES := $(wildcard sinks/hosts/shim/*.c)
-SHIM_HEADERS := $(wildcard sinks/hosts/shim/*.h sinks/hosts/shim/*.def)
+SHIM_SOURCES := $(filter-out %_test.c,$(wildcard sinks/hosts/shim/*.c))
 # The shim defines functions that _FORTIFY_SOURCE would redirect, and exceptions pass through it.
-SHIM_FLAGS := -D_GNU_SOURCE -U_FORTIFY_SOURCE -fPIC -fvisibility=hidden -ftls-model=initial-exec \
-    -fexceptions -pthread
+file_flags += $(if $(filter sinks/hosts/shim/%,$2),-D_GNU_SOURCE -U_FORTIFY_SOURCE -pthread \
+    -fexceptions -ftls-model=initial-exec)
 
-.PHONY: shim
+.PHONY: shim shim-test
+TEST_STEPS += shim-test
+CHECK_STEPS += shim-test
 shim: $(SHIM) ## the library that hosted sinks run under
 release: $(SHIM)
 
-$(SHIM): $(SHIM_SOURCES) $(SHIM_HEADERS) build/release/flags | build/hosts/.
+$(SHIM): $(SHIM_SOURCES) $(wildcard sinks/hosts/shim/*.h sinks/hosts/shim/*.def) \
+    build/release/flags | build/hosts/.
 	$(say) LINK $@
-	$(quiet)$(call compiler,release) $(call cflags,release) $(SHIM_FLAGS) -shared -Wl,-z,now,-z,defs \
-	    $(LDFLAGS) $(SHIM_SOURCES) -ldl -o $@.new
+	$(quiet)$(call compile,release,$<) -shared -Wl,-z,now,-z,defs $(LDFLAGS) $(SHIM_SOURCES) -ldl -o $@.new
 	$(quiet)mv $@.new $@
+
+build/debug/shim_test: build/debug/sinks/hosts/shim/shim_test.o
+	$(say) LINK $@
+	$(quiet)$(call compiler,debug) $(call ldflags,debug) -pthread $< -lcmocka -o $@
+
+# Status 77: no network namespace can be made here, which the script has said.
+shim-test: $(SHIM) build/debug/shim_test ## the shim's clocks, waits, thread order and isolation
+	tools/setup packages iproute2
+	tools/interop/offline build/debug/shim_test $(abspath $(SHIM)) || [ $$? -eq 77 ]

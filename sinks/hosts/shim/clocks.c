@@ -69,7 +69,8 @@ int shim_clock_gettime(clockid_t clock, struct timespec *time)
         scheduler_spin(SPIN_CLOCK_READ);
     } else if (self != NULL) {
         /* HotSpot's handshakes spin until the clock has moved. */
-        drift = MICROSECOND * self->clock_reads++;
+        self->drift += MICROSECOND;
+        drift = self->drift;
     }
     *time = clocks_timespec(read_clock(clock) + drift);
     return 0;
@@ -121,8 +122,10 @@ int shim_nanosleep(const struct timespec *span, struct timespec *rest)
 {
     /* HotSpot's spin loops back off with short sleeps, which must end while the clock stands
      * still. Thread.sleep does not come here. */
-    if (self != NULL && hotspot_is_running() && clocks_nanoseconds(*span) <= MILLISECOND) {
+    if (self != NULL && hotspot_is_running() &&
+        (self->role == ROLE_RUNTIME || clocks_nanoseconds(*span) <= MILLISECOND)) {
         scheduler_yield(true);
+        self->drift += clocks_nanoseconds(*span);
         const struct timespec pause = {.tv_nsec = 10 * MICROSECOND};
         return self->role == ROLE_APPLICATION ? 0 : REAL(nanosleep)(&pause, NULL);
     }

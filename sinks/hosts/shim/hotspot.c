@@ -16,6 +16,7 @@ struct library {
 
 static struct library jvm = {.name = "/libjvm.so"};
 static struct library debug_agent = {.name = "/libjdwp.so"};
+static _Thread_local bool is_vm_thread;
 
 static int locate(struct dl_phdr_info *info, size_t size, void *context)
 {
@@ -79,12 +80,19 @@ enum role hotspot_role_of(const char *thread_name)
                                                 "Monitor Deflati",
                                                 "Common-Cleaner",
                                                 "ArchiveWorker"};
+    is_vm_thread = strcmp(thread_name, "VM Thread") == 0;
     for (size_t i = 0; i < sizeof runtime_names / sizeof *runtime_names; i++) {
         if (starts_with(thread_name, runtime_names[i])) {
             return ROLE_RUNTIME;
         }
     }
     return starts_with(thread_name, "JDWP ") ? ROLE_DEBUGGER : ROLE_APPLICATION;
+}
+
+/* The pauses take 10 ms. The thread's only other timed wait is for a second. */
+bool hotspot_is_exit_pause(int64_t deadline)
+{
+    return is_vm_thread && deadline - scheduler_now() < 100 * MILLISECOND;
 }
 
 bool hotspot_is_in_debug_agent(void)

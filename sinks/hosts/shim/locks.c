@@ -2,6 +2,7 @@
  * scheduler if that would block. Condition variables exist only in the scheduler. */
 #include "sinks/hosts/shim/calls.h"
 #include "sinks/hosts/shim/clocks.h"
+#include "sinks/hosts/shim/hotspot.h"
 #include "sinks/hosts/shim/scheduler.h"
 
 #include <errno.h>
@@ -102,6 +103,10 @@ int shim_pthread_rwlock_unlock(pthread_rwlock_t *lock)
 
 static int await_signal(pthread_cond_t *condition, pthread_mutex_t *mutex, int64_t deadline)
 {
+    if (hotspot_is_exit_pause(deadline)) {
+        REAL(nanosleep)(&(struct timespec){.tv_nsec = MILLISECOND}, NULL);
+        return ETIMEDOUT;
+    }
     scheduler_lock();
     const int error = REAL(pthread_mutex_unlock)(mutex);
     if (error != 0) {

@@ -27,7 +27,8 @@ void randomness_seed(uint64_t seed)
 /* SplitMix64. */
 static uint64_t next_word(void)
 {
-    uint64_t word = state += UINT64_C(0x9e3779b97f4a7c15);
+    const uint64_t step = UINT64_C(0x9e3779b97f4a7c15);
+    uint64_t word = atomic_fetch_add(&state, step) + step;
     word = (word ^ (word >> 30)) * UINT64_C(0xbf58476d1ce4e5b9);
     word = (word ^ (word >> 27)) * UINT64_C(0x94d049bb133111eb);
     return word ^ (word >> 31);

@@ -39,6 +39,7 @@ static struct {
     struct thread *to_wake;
     uint32_t thread_count;
     uint32_t running_count;
+    uint32_t stopped_count; /* by a debugger; the turn does not pass meanwhile */
     uint64_t last_ticket;
 
     struct pollfd *fds;
@@ -122,6 +123,8 @@ static void run(struct thread *thread)
 {
     thread->state = THREAD_RUNNING;
     all.running_count++;
+    all.stopped_count -= thread->is_stopped;
+    thread->is_stopped = false;
     if (thread->role == ROLE_APPLICATION) {
         all.holder = thread;
     }
@@ -133,7 +136,7 @@ static void make_ready(struct thread *thread)
 {
     thread->state = THREAD_READY;
     thread->ticket = ++all.last_ticket;
-    if (thread->role != ROLE_APPLICATION || thread == all.holder) {
+    if (thread->role != ROLE_APPLICATION || thread == all.holder || thread->is_stopped) {
         run(thread);
     }
 }
@@ -313,7 +316,7 @@ static void pass_turn(void)
 {
     all.running_count--;
     if (all.running_count > 0 || scheduler_wake_locked(&runtime_is_quiet, 1) > 0 ||
-        (all.holder != NULL && all.holder->keeps_turn)) {
+        all.stopped_count > 0) {
         return;
     }
     all.holder = NULL;
@@ -380,8 +383,10 @@ bool scheduler_wait(struct wait wait)
 {
     const int saved_errno = errno;
     const bool is_application = self->role == ROLE_APPLICATION;
-    self->keeps_turn = is_application && (self->is_at_breakpoint || hotspot_is_in_debug_agent());
-    if (self->role == ROLE_DEBUGGER || self->keeps_turn) {
+    self->is_stopped =
+        self->role != ROLE_DEBUGGER && (self->is_at_breakpoint || hotspot_is_in_debug_agent());
+    all.stopped_count += self->is_stopped;
+    if (self->role == ROLE_DEBUGGER || self->is_stopped) {
         wait_in_real_time(wait);
     } else {
         if (wait.deadline > all.now) {
@@ -392,8 +397,7 @@ bool scheduler_wait(struct wait wait)
         block(wait);
     }
     await_turn();
-    self->keeps_turn = false;
-    self->clock_reads = 0;
+    self->drift = 0;
     errno = saved_errno;
     return !self->has_timed_out;
 }

@@ -54,7 +54,7 @@ struct thread {
     /* The thread's own. */
     bool is_at_breakpoint; /* it keeps the turn when it blocks, and waits in real time */
     uint32_t exit_round;
-    uint32_t clock_reads; /* since it last blocked */
+    int64_t drift; /* of a runtime thread's clock, since it last blocked */
 
     /* Private. */
     struct thread *next; /* in order of creation */
@@ -66,7 +66,7 @@ struct thread {
     uint32_t spin_cost; /* of what it did since it last waited for something in the future */
     uint32_t yields;
     bool has_timed_out;
-    bool keeps_turn;
+    bool is_stopped;    /* it waits for a debugger */
     atomic_int may_run; /* a futex */
 };
 
