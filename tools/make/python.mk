@@ -3,8 +3,9 @@
 PYTHON_HOST := sinks/hosts/python
 PYTHON_TOOLS := build/linters/bin
 
-.PHONY: python-host
-TEST_STEPS += python-host
+.PHONY: python-host python-clients python-quick python-examples python-bugs
+TEST_STEPS += python-host python-quick
+CHECK_STEPS += python-host python-quick
 
 build/linters/pytest-installed: build/linters/installed
 	$(PYTHON_TOOLS)/pip install -q --disable-pip-version-check pytest==9.2.0 debugpy==1.8.23
@@ -15,3 +16,23 @@ python-host: shim build/linters/pytest-installed ## the Python host: ruff, mypy 
 	$(PYTHON_TOOLS)/ruff format --quiet --no-cache --diff $(PYTHON_HOST)
 	$(PYTHON_TOOLS)/mypy --strict --cache-dir build/linters/cache $(PYTHON_HOST)/sinkproof
 	PYTHONPATH=$(PYTHON_HOST) $(PYTHON_TOOLS)/pytest -q -p no:cacheprovider $(PYTHON_HOST)/tests
+
+# Google's clients are those that the examples of `serve` use.
+PYTHON_WITH_CLIENTS := SINKPROOF_PYTHON=$${SINKPROOF_VENV:-build/interop/venv}/bin/python
+PYTHON_SEEDS ?= 1-3000
+check_python = $(PYTHON_WITH_CLIENTS) tools/interop/offline build/sinkproof check
+
+python-clients: release
+	tools/setup packages iproute2
+	tools/interop/clients/python -c ''
+
+# Status 77: no network namespace can be made here, which the script has said.
+python-quick: python-clients ## a short check of a Python sink, and of a bug planted in it
+	$(check_python) docs/examples/python/cloudtasks_sink.py --seeds 1-30 || [ $$? -eq 77 ]
+	! tools/interop/offline true || $(PYTHON_WITH_CLIENTS) $(PYTHON_HOST)/bugs/score name-drawn
+
+python-examples: python-clients ## the Python example sinks hold; PYTHON_SEEDS=1-3000
+	for sink in docs/examples/python/*_sink.py; do $(check_python) $$sink --seeds $(PYTHON_SEEDS) || exit; done
+
+python-bugs: python-clients ## how many bugs planted in Python sinks `check` finds; ONLY=pubsub
+	$(PYTHON_WITH_CLIENTS) $(PYTHON_HOST)/bugs/score '$(ONLY)'
