@@ -8,6 +8,12 @@ static struct half *half_of(const struct sink_env *env)
     return (struct half *)((uintptr_t)env - offsetof(struct half, env));
 }
 
+uint32_t host_record_count(const struct world *world)
+{
+    const struct job *job = world->fault->moment_context;
+    return job->config->log->record_count;
+}
+
 void *host_context(const struct sink_env *env)
 {
     return half_of(env)->job->config->host_or_null->context;

@@ -26,6 +26,9 @@ struct job_host {
 /* Restarts that a hosted sink may cause before faults end. A run is too dear to wait for more. */
 #define HOST_RESTARTS_BEFORE_HEAL 6u
 
+/* The size of the input of a world's job. */
+uint32_t host_record_count(const struct world *world);
+
 /* An operator is named by the sink_env that its init was given. */
 
 /* The context of the job's hooks. */

@@ -12,7 +12,6 @@
 #define OFFER_COUNT_MIN    256
 #define INDEX_COUNT_MIN    16
 #define TAPE_CAP_DEFAULT   4096
-#define SCALE_AS_LISTED    256
 #define SCALE_LEAST        16
 #define SCALE_DOUBLINGS    6
 #define SWARM_CALM_ONE_IN  16
@@ -211,7 +210,7 @@ void choice_init(struct choice *choice, struct arena *arena, const struct choice
         arena_take_recycled(arena, RECORDED_COUNT_MIN * sizeof(*choice->recorded.entries));
 
     for (uint32_t kind = FAULT_NONE; kind < FAULT_KIND_COUNT; kind++) {
-        choice->swarm_scale[kind] = SCALE_AS_LISTED;
+        choice->swarm_scale[kind] = CHOICE_SCALE_LISTED;
     }
     if (options->mode == CHOICE_SEEDED && options->swarm) {
         swarm_derive(choice);
@@ -300,7 +299,7 @@ static void slot_weigh(const struct choice *choice,
                        uint32_t mask,
                        struct choice_slot *slot)
 {
-    uint32_t zero = (uint32_t)site->outcomes[0].weight * SCALE_AS_LISTED;
+    uint32_t zero = (uint32_t)site->outcomes[0].weight * CHOICE_SCALE_LISTED;
     uint32_t rest = 0;
 
     for (uint32_t i = 1; (uint64_t)mask >> i != 0; i++) {
@@ -311,13 +310,26 @@ static void slot_weigh(const struct choice *choice,
             continue;
         }
         rest += outcome->weight * scale;
-        if (scale < SCALE_AS_LISTED) {
-            zero += outcome->weight * (SCALE_AS_LISTED - scale);
+        if (scale < CHOICE_SCALE_LISTED) {
+            zero += outcome->weight * (CHOICE_SCALE_LISTED - scale);
         }
     }
     slot->mask = mask;
     slot->zero = zero;
     slot->total = zero + rest;
+}
+
+void choice_set_scale(struct choice *choice, uint32_t kind, uint16_t scale)
+{
+    CHECK(kind < FAULT_KIND_COUNT);
+    if (choice->swarm_scale[kind] == scale) {
+        return;
+    }
+    choice->swarm_scale[kind] = scale;
+    for (uint32_t i = 0; choice->slots != NULL && i < UINT32_C(1) << (32 - choice->slot_shift);
+         i++) {
+        choice->slots[i].mask = 0; /* its sums are out of date */
+    }
 }
 
 /* A pure function of (seed, site, lane, ordinal): the counter times an odd constant, keyed and

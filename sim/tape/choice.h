@@ -202,6 +202,15 @@ static inline void choice_span(struct choice *choice, enum span_kind kind, uint3
     choice->span = kind == SPAN_NONE ? 0 : id;
 }
 
+/* How strongly a seed favours a kind from now on: 0 never, CHOICE_SCALE_LISTED by the listed weights.
+ * Beyond 1024, the weights of that kind at any one site must sum to less than 32768. O(sites drawn). */
+#define CHOICE_SCALE_LISTED 256u
+void choice_set_scale(struct choice *choice, uint32_t kind, uint16_t scale);
+static inline uint16_t choice_scale(const struct choice *choice, uint32_t kind)
+{
+    return choice->swarm_scale[kind];
+}
+
 /* Pin the n-th draw of a site, which must not be past, to a value, for tests. It wins over every
  * mode and is recorded like any value. At most CHOICE_OVERRIDE_MAX. */
 void choice_override(struct choice *choice,

@@ -2,6 +2,7 @@
  * folder new_sink with their placeholders filled in. */
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/run/command.h"
+#include "scenarios/src/run/hosted/launch.h"
 #include "scenarios/src/run/session.h"
 
 #include <stdio.h>
@@ -16,7 +17,16 @@ struct placeholder {
     const char *word;
 };
 
+/* Each has its templates in a folder of its own, whose name ends in the suffix. */
+struct language {
+    const char *name;
+    const char *suffix;
+};
+
+static const struct language languages[] = {{"c", ""}, {"java", "_java"}, {"python", "_python"}};
+
 struct new_sink {
+    const struct language *language;
     struct text_pool *texts;
     const char *folder;
     const char *templates; /* the folder that they lie in */
@@ -66,9 +76,24 @@ static const char *library_of(struct text_pool *texts, const char *name)
     return library;
 }
 
+static const struct language *language_of(const char *name_or_null)
+{
+    for (size_t i = 0; i < ARRAY_COUNT(languages); i++) {
+        if (name_or_null == NULL || strcmp(name_or_null, languages[i].name) == 0) {
+            return &languages[i];
+        }
+    }
+    return NULL;
+}
+
 static enum status choose(struct new_sink *made, const struct options *options)
 {
     const char *const *names = NULL;
+    made->language = language_of(options->language);
+    if (made->language == NULL) {
+        complain("new-sink: --language \"%s\": allowed: c, java, python", options->language);
+        return STATUS_USAGE;
+    }
     made->folder = options->arguments[0];
     made->name = options->name != NULL ? options->name : last_part(made->texts, made->folder);
     if (!name_is_valid(made->name)) {
@@ -86,6 +111,7 @@ static enum status choose(struct new_sink *made, const struct options *options)
                  "source tree");
         return STATUS_USAGE;
     }
+    made->templates = text_format(made->texts, "%s%s", made->templates, made->language->suffix);
     if (file_exists(made->folder) && (!folder_is_readable(made->folder) ||
                                       folder_names(made->texts, made->folder, &names) > 0)) {
         complain("new-sink \"%s\": there is something already; allowed: a new or an empty folder",
@@ -116,7 +142,11 @@ static size_t find_mark(struct bytes text,
 
 static bool write_filled(FILE *stream, const struct new_sink *made, struct bytes text)
 {
+    const char *hosts = launch_hosts_folder(made->texts);
+    const char *package = launch_python_package(made->texts);
     const struct placeholder placeholders[] = {
+        {"@HOSTS@", hosts != NULL ? hosts : ""},
+        {"@PYTHON_PACKAGE@", package != NULL ? package : ""},
         {"@NAME@", made->name},
         {"@LIBRARY@", made->library},
     };
@@ -136,14 +166,27 @@ static bool write_filled(FILE *stream, const struct new_sink *made, struct bytes
     return complete;
 }
 
+/* In the name of a template, "__" stands for a slash. Makes the folders on the way. */
+static const char *target_of(const struct new_sink *made, const char *template)
+{
+    const char *folder = made->folder;
+    for (const char *end = strstr(template, "__"); end != NULL; end = strstr(template, "__")) {
+        folder = text_format(made->texts, "%s/%.*s", folder, (int)(end - template), template);
+        template = end + strlen("__");
+    }
+    const enum err error = folder_make(folder);
+    (void)error; /* writing the file then fails */
+    return text_format(
+        made->texts, "%s/%.*s", folder, (int)(strlen(template) - strlen(ENDING)), template);
+}
+
 /* Make one file from its template. */
 static enum status make_file(const struct new_sink *made, const char *template)
 {
     struct bytes text = {0};
     struct file_writer writer;
     const char *source = text_format(made->texts, "%s/%s", made->templates, template);
-    const char *target = text_format(
-        made->texts, "%s/%.*s", made->folder, (int)(strlen(template) - strlen(ENDING)), template);
+    const char *target = target_of(made, template);
     const enum err error = file_read(made->texts, source, &text);
     if (error != ERR_OK) {
         complain("%s: %s", source, err_name(error));
@@ -188,10 +231,14 @@ static void say_what_is_next(const struct new_sink *made, const char *program)
     const char *sinkproof = text_shell_word(made->texts, program);
     const char *folder = text_shell_word(made->texts, made->folder);
     const bool is_in_path = strchr(program, '/') == NULL;
-    (void)printf("next:\n  make -C %s%s%s\n",
+    (void)printf("next:\n  make -C %s%s%s%s\n",
                  folder,
+                 made->language == languages ? "" : " check",
                  is_in_path ? "" : " SINKPROOF=",
                  is_in_path ? "" : text_shell_word(made->texts, path_whole(made->texts, program)));
+    if (made->language != languages) {
+        return;
+    }
     (void)printf("  %s check %s/%s\n", sinkproof, folder, made->library);
     (void)printf("  %s run %s/scenario.json --sink %s/%s\n"
                  "  %s matrix %s/claims.json --sink %s/%s --quick\n",

@@ -11,7 +11,7 @@
 static const struct wiring_rule first_rules[] = {
     /* recover: crashes, and a few failed requests. requests: only those, so that no replay hides what
      * they lost. large: rows that fill a client's batches between two checkpoints. */
-    {.set = "$plan=recover*13|requests*6|large oracles+=scope"},
+    {.set = "$plan=recover*20|requests*4|large oracles+=scope"},
 
     /* Workload and topology. */
     {.set = "workload.records=1..8*2|6..24*7|24..60 workload.padding_bytes=-*5|200..20000 "
@@ -23,25 +23,28 @@ static const struct wiring_rule first_rules[] = {
             "engine.barriers=-*9|unaligned"},
     {.when = "workload.records>24", .set = "engine.burst=4..30"},
     {.when = "$plan=large",
-     .set =
-         "workload.records=8..14 workload.padding_bytes=100000..400000|2000000*2 engine.sources=- "
-         "engine.subtasks=- engine.burst=6..7 engine.record_interval=- "
-         "engine.checkpoint.interval=500ms"},
+     .set = "workload.records=7..9 workload.padding_bytes=20000..200000*4|1700000 engine.sources=- "
+            "engine.subtasks=- engine.burst=7 engine.record_interval=- "
+            "engine.checkpoint.interval=500ms"},
 
-    /* Faults. */
-    {.set = "faults.kinds=order,latency,service,reading," REQUEST_FAULTS
-            " faults.cap_total=1..3|3..6*2 "
-            "faults.caps.latency=4 faults.caps.outage=2 faults.random_start=false|true*3 "
-            "faults.outage_calls=-*2|2..12 engine.downtimes=short,request engine.close_bound=10m "
-            "budgets.choices=60000 budgets.arena_bytes=268435456"},
-    {.when = "$plan=requests", .set = "faults.terminal_errors=-|true"},
+    /* Faults. Each kind has a small cap, so that failed requests cannot use up the crashes. */
+    {.set =
+         "faults.kinds=order,latency,service,reading," REQUEST_FAULTS " faults.cap_total=16 "
+         "faults.caps.request_lost=1..2 faults.caps.answer_lost=1..2 faults.caps.applied_later=1 "
+         "faults.caps.refused=1..3 faults.caps.ambiguous=1..2 faults.caps.stream_cut=1..2 "
+         "faults.caps.latency=2 faults.caps.outage=1 faults.outage_calls=-*2|2..12 "
+         "engine.downtimes=short,request engine.close_bound=10m "
+         "budgets.choices=60000 budgets.arena_bytes=268435456"},
+    {.when = "$plan=requests",
+     .set = "faults.terminal_errors=-|true faults.random_start=false|true*2"},
     {.when = "$plan!=requests",
      .set = "faults.kinds+=" ENGINE_FAULTS
-            " faults.caps.crash=1..3 faults.caps.restore=2 faults.caps.zombie=1 "
+            " faults.caps.crash=1*2|2..3 faults.caps.restore=2 faults.caps.zombie=1 "
+            "faults.caps.checkpoint_aborted=1..2 faults.caps.notice_lost=1..2 "
+            "faults.caps.notice_late=1 "
             "engine.rescale_to=-|1,3|1,2 engine.zombies=-|true engine.restart.delay=-*2|100ms..5s "
             "engine.detection=-*2|1ms..2s engine.savepoint.at=-*9|middle|first|last "
-            "$redeploy=no*5|yes "
-            "$calm=no|yes"},
+            "$redeploy=no*5|yes $calm=no|yes"},
     {.when = "$calm=yes", .set = "faults.kinds-=" REQUEST_FAULTS},
     {.when = "engine.savepoint.at!=never", .set = "engine.savepoint.kind=-|stop*3"},
     {.when = "$plan=recover committer!=none", .set = "engine.runtime=-*11|batch"},
@@ -84,7 +87,10 @@ static const struct wiring_rule first_rules[] = {
 };
 
 static const struct wiring_rule last_rules[] = {
-    {.when = "engine.zombies=true", .set = "engine.zombie_input=true"},
+    /* A zombie harms most where it sees other records next than its replacement does. */
+    {.when = "engine.zombies=true",
+     .set = "engine.zombie_input=true engine.sources=@engine.sources|2*2 workload.splits=2..4 "
+            "engine.routing=@engine.routing|hash"},
     {.when = "engine.runtime=batch",
      .set = "engine.checkpoint.enabled==false engine.savepoint.at==- engine.rescale_to==- "
             "engine.barriers=- $redeploy=no"},

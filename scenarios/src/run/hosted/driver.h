@@ -7,6 +7,7 @@
 #include "scenarios/src/run/hosted/guest.h"
 #include "scenarios/src/run/hosted/hosted.h"
 #include "scenarios/src/setup/hosted/type.h"
+#include "sim/engine/pressure.h"
 
 /* The calls of docs/host-protocol.md. */
 enum operator_call {
@@ -33,6 +34,7 @@ struct hosted_operator {
         bool is_cut_off;  /* its requests are refused */
         bool has_ended_input;
         bool has_failed;
+        bool had_finished;       /* in an earlier attempt of a batch job */
         enum operator_call call; /* in progress */
         uint64_t token;
         uint64_t barrier;    /* or SINK_END_OF_INPUT */
@@ -57,6 +59,7 @@ struct hosted {
     nanos hang_after;
     struct board *board;
     struct guest child;
+    pid_t process; /* of sinkproof, which started the last child */
     uint32_t threads_at_start;
     struct buffer operators; /* struct hosted_operator *, by number - 1 */
     struct buffer endpoints; /* struct endpoint *, likewise */
@@ -65,6 +68,7 @@ struct hosted {
     /* The rest is of one run. */
     struct {
         struct world *world;
+        struct pressure pressure;
         uint32_t operator_count;
         int64_t base;    /* the child's monotonic clock when the run began */
         nanos now;       /* of the child, in the run's time */

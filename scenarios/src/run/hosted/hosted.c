@@ -1,3 +1,4 @@
+#define _DEFAULT_SOURCE /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming): on_exit */
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/run/hosted/driver.h"
 #include "scenarios/src/run/session.h"
@@ -7,6 +8,7 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #define START_LOG_LINES    20u
 #define ROUNDS_MAX         100000u /* at one instant */
@@ -177,11 +179,22 @@ static void stop(struct hosted *hosted)
     buffer_fini(&hosted->endpoints);
 }
 
+/* A worker leaves through exit. Its child would die with it, but not what that has started. */
+static void stop_at_exit(int status, void *hosted)
+{
+    (void)status;
+    guest_stop(&((struct hosted *)hosted)->child);
+}
+
 /* Its first line, which may take virtual time; or NULL after hosted_fail. */
 static json_t *start(struct hosted *hosted)
 {
     struct guest *child = &hosted->child;
     struct bytes line = {0};
+    if (hosted->process != 0 && hosted->process != getpid()) {
+        (void)on_exit(stop_at_exit, hosted);
+    }
+    hosted->process = getpid();
     stop(hosted);
     const char *problem = guest_start(child, &hosted->launch, hosted->hang_after);
     for (;;) {
@@ -224,6 +237,7 @@ static void begin(void *context, struct world *world)
     struct shim_time *time = &hosted->child.time;
     const uint64_t seed = digest_mix(world->choice->identity) >> 1 | 1;
     hosted->run.world = world;
+    pressure_init(&hosted->run.pressure, world, host_record_count(world));
     /* The monotonic clock goes on, by whole seconds. The wall clock starts again, with the models'. */
     hosted->run.base = (time->monotonic / (int64_t)NANOS_PER_S + 1) * (int64_t)NANOS_PER_S;
     hosted->run.refused_connections = hosted->child.idle.refused_connections;
@@ -252,6 +266,7 @@ static bool run_until(void *context, nanos due)
 {
     struct hosted *hosted = context;
     sample_event(hosted);
+    pressure_update(&hosted->run.pressure, hosted->run.world);
     const nanos now = world_now(hosted->run.world);
     hosted->run.now = now > hosted->run.now ? now : hosted->run.now;
     if (hosted->run.has_news) {

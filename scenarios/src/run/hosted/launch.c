@@ -105,6 +105,15 @@ const char *launch_shim(struct text_pool *pool)
     return artifact(pool, SHIM_FILE);
 }
 
+const char *launch_python_package(struct text_pool *pool)
+{
+    const char *installed = artifact(pool, "python/pyproject.toml");
+    const char *source = source_folder(pool);
+    return installed != NULL ? artifact(pool, "python")
+           : source == NULL  ? NULL
+                             : text_format(pool, "%s/sinks/hosts/python", source);
+}
+
 /* NULL if there is no such program. */
 static const char *on_path(struct text_pool *pool, const char *name)
 {
@@ -168,17 +177,15 @@ static const char *prepare_python(struct text_pool *pool,
 {
     const char *named = variable("SINKPROOF_PYTHON");
     const char *python = on_path(pool, named[0] == '\0' ? "python3" : named);
-    const char *source = source_folder(pool);
-    const char *package = artifact(pool, "python");
+    const char *package = launch_python_package(pool);
     if (python == NULL) {
         return named[0] == '\0'
                    ? "there is no python3 on PATH; SINKPROOF_PYTHON names another interpreter"
                    : text_format(pool, "SINKPROOF_PYTHON (%s) is no program", named);
     }
-    if (package == NULL && source == NULL) {
+    if (package == NULL) {
         return "the Python host is missing from this installation";
     }
-    package = package != NULL ? package : text_format(pool, "%s/sinks/hosts/python", source);
     const char *others = variable("PYTHONPATH");
     add(variables,
         text_format(pool, "PYTHONPATH=%s%s%s", package, others[0] == '\0' ? "" : ":", others));

@@ -19,6 +19,9 @@ launch_prepare(struct text_pool *pool, const struct options *options, struct lau
 /* The path of the shim, or NULL. */
 const char *launch_shim(struct text_pool *pool);
 
+/* The folder that pip installs the Python package from, or NULL. */
+const char *launch_python_package(struct text_pool *pool);
+
 /* The folder of the hosts' artifacts, or NULL. */
 const char *launch_hosts_folder(struct text_pool *pool);
 

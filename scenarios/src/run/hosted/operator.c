@@ -211,7 +211,7 @@ static void open_operator(struct hosted_operator *op, const struct sink_event *e
 {
     struct text_pool *scratch = &op->hosted->scratch;
     const struct sink_env *env = op->run.env_or_null;
-    const uint64_t restored = event->u.open.restored ? host_restored(env) : 0;
+    const uint64_t restored = event->u.open.restored && !env->job->batch ? host_restored(env) : 0;
     const uint64_t job = digest_bytes(env->job_id);
     json_t *states = json_array();
     for (uint32_t i = 0; i < event->u.open.piece_count; i++) {
@@ -236,7 +236,7 @@ static void open_operator(struct hosted_operator *op, const struct sink_event *e
         CALL_OPEN,
         arguments,
         !op->run.is_writer ? "createCommitter()"
-        : event->u.open.piece_count == 0
+        : restored == 0
             ? "createWriter()"
             : text_format(scratch, "restoreWriter(%" PRIu32 " states)", event->u.open.piece_count));
 }
@@ -297,10 +297,28 @@ static void make_call(struct hosted_operator *op, enum operator_call call)
     }
 }
 
+/* In batch mode Flink does not run a writer again once it has finished; only its committer restarts. */
+static void stand_in(struct hosted_operator *op, const struct sink_event *event)
+{
+    CHECK(event->kind != SINK_EVENT_RECORD);
+    if (event->kind == SINK_EVENT_OPEN) {
+        (void)add_effect(op, (struct sink_effect){.kind = SINK_EFFECT_OPENED});
+    } else if (event->kind == SINK_EVENT_END_OF_INPUT) {
+        (void)add_effect(
+            op, (struct sink_effect){SINK_EFFECT_BARRIER_DONE, .u.checkpoint = SINK_END_OF_INPUT});
+    } else if (event->kind == SINK_EVENT_CLOSE) {
+        (void)add_effect(op, (struct sink_effect){.kind = SINK_EFFECT_CLOSED});
+    }
+}
+
 static void tell(struct hosted_operator *op, const struct sink_event *event)
 {
     const uint8_t kind = event->kind;
-    if (kind == SINK_EVENT_OPEN) {
+    op->run.had_finished |= kind == SINK_EVENT_OPEN && op->run.is_writer &&
+                            op->run.env_or_null->job->batch && event->u.open.restored;
+    if (op->run.had_finished) {
+        stand_in(op, event);
+    } else if (kind == SINK_EVENT_OPEN) {
         open_operator(op, event);
     } else if (kind == SINK_EVENT_RECORD) {
         write_record(op, &event->u.record);

@@ -1,0 +1,30 @@
+/* Makes the seeds of a hosted sink count.
+ *
+ * The swarm leaves each kind of fault out of half the runs, and a crash is rare at any one point. That
+ * suits a sink that gets 20,000 runs. Here the seed picks a point for each crash that the scenario allows,
+ * and the crash is all but certain there. Only the weights of seeded draws change: the tape records the
+ * result as usual, and a replay needs none of this. */
+#ifndef SIM_ENGINE_PRESSURE_H
+#define SIM_ENGINE_PRESSURE_H
+
+#include "sim/world.h"
+
+struct pressure {
+    /* private */
+    uint32_t record_count;
+    uint32_t crashes;       /* that had fired when the next was planned */
+    uint32_t after_records; /* first, until the journal has this many records handed to a writer */
+    uint32_t
+        after_barriers; /* then, until it has more barriers than this; UINT32_MAX: not yet known */
+    uint32_t after_events; /* and then for this many events */
+    bool awaits_barrier;
+    bool prefers_zombie;
+};
+
+/* Call before the first event. */
+void pressure_init(struct pressure *pressure, struct world *world, uint32_t record_count);
+
+/* Call before each event. */
+void pressure_update(struct pressure *pressure, struct world *world);
+
+#endif
