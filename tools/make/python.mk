@@ -11,11 +11,12 @@ build/linters/pytest-installed: build/linters/installed
 	$(PYTHON_TOOLS)/pip install -q --disable-pip-version-check pytest==9.2.0 debugpy==1.8.23
 	touch $@
 
-python-host: shim build/linters/pytest-installed ## the Python host: ruff, mypy --strict and its unit tests
+python-host: release build/linters/pytest-installed ## the Python host: ruff, mypy --strict and its unit tests
 	$(PYTHON_TOOLS)/ruff check --quiet --no-cache $(PYTHON_HOST)
 	$(PYTHON_TOOLS)/ruff format --quiet --no-cache --diff $(PYTHON_HOST)
 	$(PYTHON_TOOLS)/mypy --strict --cache-dir build/linters/cache $(PYTHON_HOST)/sinkproof
-	PYTHONPATH=$(PYTHON_HOST) $(PYTHON_TOOLS)/pytest -q -p no:cacheprovider $(PYTHON_HOST)/tests
+	PYTHONPATH=$(abspath $(PYTHON_HOST)) SINKPROOF=$(abspath build/sinkproof) \
+	    $(PYTHON_TOOLS)/pytest -q -p no:cacheprovider $(PYTHON_HOST)/tests
 
 # Google's clients are those that the examples of `serve` use.
 PYTHON_WITH_CLIENTS := SINKPROOF_PYTHON=$${SINKPROOF_VENV:-build/interop/venv}/bin/python

@@ -1,0 +1,73 @@
+"""The adapter against the real `check`, with a sink that publishes over REST."""
+
+import base64
+import http.client
+import json
+import time
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+
+import sinkproof
+from sinkproof.testing import check
+
+TOPIC = "projects/p/topics/orders"
+
+
+class RestWriter(sinkproof.Writer):
+    def __init__(self, endpoint: str) -> None:
+        self.endpoint = endpoint
+        self.messages: list[dict[str, str]] = []
+
+    def write(self, row: sinkproof.Row) -> None:
+        self.messages.append({"data": base64.b64encode(json.dumps(row).encode()).decode()})
+
+    def publish(self) -> bool:
+        with closing(http.client.HTTPConnection(self.endpoint, timeout=10)) as connection:
+            connection.request(
+                "POST", f"/v1/{TOPIC}:publish", json.dumps({"messages": self.messages})
+            )
+            return connection.getresponse().status == 200
+
+    def flush(self, end_of_input: bool) -> None:
+        while self.messages and not self.publish():
+            time.sleep(1)
+        self.messages = []
+
+
+class CarelessWriter(RestWriter):
+    def publish(self) -> bool:
+        super().publish()
+        return True
+
+
+class RestSink(sinkproof.Sink):
+    contract = sinkproof.Contract(
+        service="pubsub", guarantee="at-least-once", destination=TOPIC, key="id"
+    )
+
+    def create_writer(self, context: sinkproof.Context) -> RestWriter:
+        return RestWriter(context.endpoint)
+
+
+class CarelessSink(RestSink):
+    def create_writer(self, context: sinkproof.Context) -> RestWriter:
+        return CarelessWriter(context.endpoint)
+
+
+def test_a_correct_sink_returns_the_report() -> None:
+    assert "check/RestSink: holds" in check(RestSink, "--seeds", "1-40", "--jobs", "1")
+
+
+def test_a_violation_is_an_assertion_with_the_report(tmp_path: Path) -> None:
+    with pytest.raises(AssertionError, match="broken: .*\n(.*\n)*.*replay: "):
+        check(CarelessSink, "--stop-at", "any", "--jobs", "1", "--out", tmp_path)
+
+
+def test_a_check_that_cannot_run_is_an_error(monkeypatch: pytest.MonkeyPatch) -> None:
+    with pytest.raises(RuntimeError, match="no such Python file"):
+        check("missing.py")
+    monkeypatch.setenv("SINKPROOF", "missing-program")
+    with pytest.raises(FileNotFoundError, match="set SINKPROOF"):
+        check(RestSink)
