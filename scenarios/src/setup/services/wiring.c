@@ -19,6 +19,7 @@ const struct wiring *wiring_of(const struct port_service *service)
                                                &wiring_table,
                                                &wiring_keyed,
                                                &wiring_broker,
+                                               &wiring_kafka,
                                                &wiring_files,
                                                &wiring_database,
                                                &wiring_bigquery};

@@ -146,6 +146,7 @@ extern const struct wiring wiring_generic;
 extern const struct wiring wiring_table;
 extern const struct wiring wiring_keyed;
 extern const struct wiring wiring_broker;
+extern const struct wiring wiring_kafka;
 extern const struct wiring wiring_files;
 extern const struct wiring wiring_database;
 extern const struct wiring wiring_bigquery;

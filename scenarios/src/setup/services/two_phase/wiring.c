@@ -7,6 +7,7 @@
 #include "sinks/port/broker.h"
 #include "sinks/port/database.h"
 #include "sinks/port/files.h"
+#include "sinks/port/kafka.h"
 
 #include <inttypes.h>
 
@@ -17,6 +18,18 @@ static void serialize_record(const struct wiring_input *input,
     (void)input;
     const struct broker_record record = {.key = source->record.key, .value = source->record.value};
     port_encode(&broker_record_message, &record, writer);
+}
+
+static void serialize_kafka_record(const struct wiring_input *input,
+                                   const struct source_record *source,
+                                   struct byte_writer *writer)
+{
+    (void)input;
+    const struct kafka_record record = {.key = source->record.key,
+                                        .has_key = source->record.key.size > 0,
+                                        .value = source->record.value,
+                                        .has_value = true};
+    port_encode(&kafka_record_message, &record, writer);
 }
 
 static void serialize_line(const struct wiring_input *input,
@@ -52,9 +65,9 @@ static struct sink_option_table options_of(const struct wiring_input *input)
 static struct bytes destinations(const struct wiring_input *input)
 {
     const struct port_service *service = input->model->service;
-    const char *key = service == &broker_service  ? "topic"
-                      : service == &files_service ? "directory"
-                                                  : "table";
+    const char *key = service == &database_service ? "table"
+                      : service == &files_service  ? "directory"
+                                                   : "topic";
     const struct sink_option_table table = options_of(input);
     const struct bytes name = wiring_option_text(&table, key);
     return name.size > 0 ? name : BYTES_LITERAL("out");
@@ -116,6 +129,35 @@ print_effect(const struct journal_entry *entry, const char *resource, struct byt
 static const struct print_label labels[] = {
     {"transactional_id", "id"}, {"transactional_ids", "ids"}, {"producer_id", NULL}, {NULL, NULL}};
 static const struct wiring_print print = {.labels = labels, .effect = print_effect};
+
+/* Each partition of a response, as "orders/2: NOT_LEADER_OR_FOLLOWER". */
+static void
+summarize_kafka(const struct port_message *message, const void *value, struct byte_writer *writer)
+{
+    const struct kafka_results *results = value;
+    for (uint32_t i = 0; message == &kafka_results_message && i < results->partitions.count; i++) {
+        const struct kafka_result *result = results->partitions.items[i];
+        const char *error = broker_error_name(result->error);
+        format_append(writer,
+                      "%s%.*s/%" PRIu32 ": %s",
+                      i == 0 ? "" : ", ",
+                      FORMAT_BYTES(result->topic),
+                      result->index,
+                      error == NULL ? "NONE" : error);
+    }
+}
+
+static const struct print_label kafka_labels[] = {{"transactional_id", "id"},
+                                                  {"timestamps", NULL},
+                                                  {"wire_bytes", NULL},
+                                                  {"is_transactional", NULL},
+                                                  {"acks", NULL},
+                                                  {NULL, NULL}};
+static const char *const kafka_record_fields[] = {"records", NULL};
+static const struct wiring_print kafka_print = {.labels = kafka_labels,
+                                                .record_fields = kafka_record_fields,
+                                                .effect = print_effect,
+                                                .summary = summarize_kafka};
 
 /* With $lossy=yes the target may lose a checkpointed transaction. The sink must then fail the job
  * instead of hiding the loss. With $overlap=yes restarts are quick and checkpoints slow, so that
@@ -226,6 +268,14 @@ const struct wiring wiring_broker = {
     .serialize = serialize_record,
     .destinations = destinations,
     .windows = windows_of_broker,
+};
+
+const struct wiring wiring_kafka = {
+    .service = &kafka_service,
+    .print = &kafka_print,
+    .serialize = serialize_kafka_record,
+    .destinations = destinations,
+    .windows = windows_of,
 };
 
 const struct wiring wiring_files = {

@@ -8,6 +8,8 @@ public enum Service {
   BIGTABLE,
   /** {@code projects/P/locations/L/queues/Q} */
   CLOUDTASKS,
+  /** {@code TOPIC} */
+  KAFKA,
   /** {@code projects/P/topics/T} */
   PUBSUB,
   /** {@code projects/P/instances/I/databases/D/tables/T} */

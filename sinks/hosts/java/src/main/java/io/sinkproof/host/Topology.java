@@ -63,6 +63,8 @@ record Topology(List<MapFunction<Object, Object>> maps, boolean isGlobal) {
     SupportsCommitter<C> committing = (SupportsCommitter<C>) sink;
     var input =
         placeholder(CommittableMessageTypeInfo.of(committing::getCommittableSerializer), batch);
+    // KafkaSink walks upstream until it meets a co-location group. Here one process has them all.
+    input.getTransformation().setCoLocationGroupKey("sinkproof");
     sink.addPostCommitTopology(input);
     List<Transformation<?>> added = input.getExecutionEnvironment().getTransformations();
     if (!added.isEmpty()) {
