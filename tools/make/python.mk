@@ -18,8 +18,10 @@ python-host: release build/linters/pytest-installed ## the Python host: ruff, my
 	PYTHONPATH=$(abspath $(PYTHON_HOST)) SINKPROOF=$(abspath build/sinkproof) \
 	    $(PYTHON_TOOLS)/pytest -q -p no:cacheprovider $(PYTHON_HOST)/tests
 
-# Google's clients are those that the examples of `serve` use.
-PYTHON_WITH_CLIENTS := SINKPROOF_PYTHON=$${SINKPROOF_VENV:-build/interop/venv}/bin/python
+# Google's clients are those of the examples of `serve`. Without a cache, each start compiles them.
+PYTHON_VENV := $${SINKPROOF_VENV:-build/interop/venv}
+PYTHON_WITH_CLIENTS := SINKPROOF_PYTHON=$(PYTHON_VENV)/bin/python \
+    PYTHONPYCACHEPREFIX=$(PYTHON_VENV)/cache PYTHONDONTWRITEBYTECODE=
 PYTHON_SEEDS ?= 1-3000
 check_python = $(PYTHON_WITH_CLIENTS) tools/interop/offline build/sinkproof check
 

@@ -14,10 +14,8 @@
 #include <sys/wait.h>
 
 enum {
-    SPIN_COST_MAX = 1000000,
-    SPIN_COST_BETWEEN_SLEEPS = 1000, /* once a thread is known to spin */
-    YIELDS_PER_SWITCH = 16,          /* of an application thread in HotSpot */
-    YIELDS_WHEN_STUCK = 200,         /* of a runtime thread that is the only one running */
+    YIELDS_PER_SWITCH = 16,  /* of an application thread in HotSpot */
+    YIELDS_WHEN_STUCK = 200, /* of a runtime thread that is the only one running */
     CHILD_PATIENCE_MS = 5000,
     RUNTIME_TIMER_PERIOD_MS = 20, /* real time */
 };
@@ -369,13 +367,17 @@ static void wait_in_real_time(struct wait wait)
     scheduler_unlock();
 }
 
+/* The kinds are counted apart, because the runtime itself reads the clock a varying number of times. */
 static bool has_spun_too_long(enum spin spin)
 {
-    self->spin_cost += (uint32_t)spin;
-    if (self->spin_cost <= SPIN_COST_MAX) {
+    static const struct {
+        uint32_t at_first;
+        uint32_t between_sleeps;
+    } limits[SPIN_KIND_COUNT] = {[SPIN_CLOCK_READ] = {1000000, 1000}, [SPIN_POLL] = {200, 2}};
+    if (++self->spins[spin] < limits[spin].at_first) {
         return false;
     }
-    self->spin_cost = SPIN_COST_MAX - SPIN_COST_BETWEEN_SLEEPS;
+    self->spins[spin] -= limits[spin].between_sleeps;
     return true;
 }
 
@@ -390,7 +392,7 @@ bool scheduler_wait(struct wait wait)
         wait_in_real_time(wait);
     } else {
         if (wait.deadline > all.now) {
-            self->spin_cost = self->yields = 0;
+            self->spins[SPIN_CLOCK_READ] = self->spins[SPIN_POLL] = self->yields = 0;
         } else if (is_application && has_spun_too_long(SPIN_POLL)) {
             wait.deadline = all.now + MILLISECOND;
         }
@@ -425,9 +427,9 @@ void scheduler_sleep(int64_t deadline)
 void scheduler_spin(enum spin spin)
 {
     if (self->role == ROLE_APPLICATION && !has_lock && has_spun_too_long(spin)) {
-        const uint32_t spin_cost = self->spin_cost;
+        const uint32_t count = self->spins[spin];
         scheduler_sleep(all.now + MILLISECOND);
-        self->spin_cost = spin_cost;
+        self->spins[spin] = count;
     }
 }
 

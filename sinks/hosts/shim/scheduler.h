@@ -29,6 +29,12 @@ enum role {
     ROLE_DEBUGGER, /* runs freely, and waits in real time */
 };
 
+enum spin {
+    SPIN_CLOCK_READ = 0,
+    SPIN_POLL,
+    SPIN_KIND_COUNT
+};
+
 enum thread_state {
     THREAD_RUNNING = 0,
     THREAD_WAITING,
@@ -63,7 +69,7 @@ struct thread {
     struct wait wait;
     uint64_t ticket; /* the lowest goes first */
     uint64_t first_ticket;
-    uint32_t spin_cost; /* of what it did since it last waited for something in the future */
+    uint32_t spins[SPIN_KIND_COUNT]; /* since it last waited for something in the future */
     uint32_t yields;
     bool has_timed_out;
     bool is_stopped;    /* it waits for a debugger */
@@ -97,11 +103,6 @@ void scheduler_sleep(int64_t deadline);
 
 /* Note a call that a busy wait would repeat. A thread that makes very many without blocking is put
  * to sleep for a millisecond, or it would wait for ever. */
-enum spin {
-    SPIN_NONE = 0,
-    SPIN_CLOCK_READ = 1,
-    SPIN_POLL = 100
-};
 void scheduler_spin(enum spin spin);
 
 /* Let the thread run that the caller spins for. In HotSpot that is usually a runtime thread. */

@@ -223,9 +223,11 @@ static void child_busy_waits_end(void)
     }
     flag = false;
     start(set_later, &flag);
-    while (!flag) {
+    int polls = 0;
+    for (; !flag; polls++) {
         poll(NULL, 0, 0);
     }
+    EXPECT(polls < 3000);
 }
 
 static void *write_large(void *fd)
