@@ -16,30 +16,45 @@ static uint32_t crashes_fired(const struct world *world)
     return (uint32_t)world->fault->fired[FAULT_CRASH] + world->fault->fired[FAULT_ZOMBIE];
 }
 
-static uint32_t barriers_seen(const struct world *world)
+static uint32_t milestones_seen(const struct pressure *pressure, const struct world *world)
 {
-    return world->kind_counts[HOST_BARRIER] + world->kind_counts[HOST_INPUT_ENDED];
+    const uint32_t *counts = world->kind_counts;
+    return pressure->awaits == AWAITS_CHECKPOINT ? counts[HOST_CHECKPOINT_COMPLETED]
+                                                 : counts[HOST_BARRIER] + counts[HOST_INPUT_ENDED];
 }
 
-/* Two crashes in three fall between a barrier and the end of its commit. Half of those that follow
- * another fall into its recovery. */
+/* A crash falls anywhere, or between a barrier and the end of its commit, or just after a checkpoint
+ * that leaves input to read. Half of those that follow another fall into its recovery. */
 static void plan(struct pressure *pressure, const struct world *world)
 {
-    static const uint32_t spans[] = {4, 12, 12, 30};
+    static const uint32_t spans[] = {4, 10, 10, 24};
+    static const enum pressure_awaits milestones[] = {
+        AWAITS_NOTHING, AWAITS_BARRIER, AWAITS_BARRIER, AWAITS_CHECKPOINT};
     const uint32_t crashes = crashes_fired(world);
     const uint32_t first = FAULT_KIND_COUNT + 8 * crashes;
     const bool is_in_recovery = crashes > 0 && random_below(world, first, 2) == 0;
+    const bool may_be_zombie =
+        fault_is_open(world->fault, FAULT_ZOMBIE) && !fault_is_open(world->fault, FAULT_CRASH);
+    pressure->crashes = crashes;
+    pressure->prefers_zombie = random_below(world, first + 1, 2) == 0;
+    pressure->awaits = is_in_recovery
+                           ? AWAITS_NOTHING
+                           : milestones[random_below(world, first + 2, ARRAY_COUNT(milestones))];
+    if (!is_in_recovery && (may_be_zombie || pressure->prefers_zombie) &&
+        random_below(world, first + 3, 3) == 0) {
+        pressure->awaits = AWAITS_CHECKPOINT;
+    }
+    const bool is_early = crashes > 0 || pressure->awaits == AWAITS_CHECKPOINT;
     const uint32_t records =
         1 + random_below(world,
-                         first + 1,
-                         crashes > 0 ? pressure->record_count / 2 + 1 : pressure->record_count);
-    const uint32_t span = spans[random_below(world, first + 2, ARRAY_COUNT(spans))];
-    pressure->crashes = crashes;
+                         first + 4,
+                         is_early ? pressure->record_count / 3 + 1 : pressure->record_count);
+    const uint32_t span = pressure->awaits == AWAITS_CHECKPOINT
+                              ? 3
+                              : spans[random_below(world, first + 5, ARRAY_COUNT(spans))];
     pressure->after_records = world->kind_counts[HOST_RECORD] + (is_in_recovery ? 0 : records);
-    pressure->after_barriers = UINT32_MAX;
-    pressure->after_events = random_below(world, first + 3, is_in_recovery ? 2 * span : span);
-    pressure->awaits_barrier = !is_in_recovery && random_below(world, first + 4, 3) != 0;
-    pressure->prefers_zombie = random_below(world, first + 5, 2) == 0;
+    pressure->after_milestones = UINT32_MAX;
+    pressure->after_events = random_below(world, first + 6, is_in_recovery ? 2 * span : span);
 }
 
 void pressure_init(struct pressure *pressure, struct world *world, uint32_t record_count)
@@ -60,10 +75,11 @@ static bool is_due(struct pressure *pressure, const struct world *world)
     if (world->kind_counts[HOST_RECORD] < pressure->after_records) {
         return false;
     }
-    if (pressure->after_barriers == UINT32_MAX) {
-        pressure->after_barriers = barriers_seen(world);
+    if (pressure->after_milestones == UINT32_MAX) {
+        pressure->after_milestones = milestones_seen(pressure, world);
     }
-    if (pressure->awaits_barrier && barriers_seen(world) == pressure->after_barriers) {
+    if (pressure->awaits != AWAITS_NOTHING &&
+        milestones_seen(pressure, world) == pressure->after_milestones) {
         return false;
     }
     if (pressure->after_events > 0) {

@@ -9,15 +9,21 @@
 
 #include "sim/world.h"
 
+enum pressure_awaits {
+    AWAITS_NOTHING = 0,
+    AWAITS_BARRIER,
+    AWAITS_CHECKPOINT,
+};
+
 struct pressure {
     /* private */
     uint32_t record_count;
     uint32_t crashes;       /* that had fired when the next was planned */
     uint32_t after_records; /* first, until the journal has this many records handed to a writer */
     uint32_t
-        after_barriers; /* then, until it has more barriers than this; UINT32_MAX: not yet known */
+        after_milestones; /* then, until it has more of what is awaited; UINT32_MAX: not yet known */
     uint32_t after_events; /* and then for this many events */
-    bool awaits_barrier;
+    enum pressure_awaits awaits;
     bool prefers_zombie;
 };
 

@@ -272,7 +272,7 @@ static enum status run_guarded(const struct replay *replay, uint64_t *digest)
 }
 
 /* A sink that was brought is looked at more closely than those of the product, which other gates
- * compare on other builds. */
+ * compare on other builds. A hosted one has just been run twice, and another process costs seconds. */
 static enum status check_steadiness(const struct replay *replay)
 {
     const char *why = NULL;
@@ -285,9 +285,10 @@ static enum status check_steadiness(const struct replay *replay)
         .tape_or_null = replay->has_tape ? &replay->tape : NULL,
         .tape_path_or_null = options->tape,
     };
-    const enum status status = session_sink(replay->session) == NULL
-                                   ? STATUS_OK
-                                   : steady_check(replay->session, &subject, &why, &seed);
+    const enum status status =
+        session_sink(replay->session) == NULL || replay->session->hosted_or_null != NULL
+            ? STATUS_OK
+            : steady_check(replay->session, &subject, &why, &seed);
     if (status != STATUS_OK) {
         (void)printf("  nondeterminism: %s\n", why);
     }

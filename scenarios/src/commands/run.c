@@ -3,6 +3,7 @@
 #include "scenarios/src/base/interrupt.h"
 #include "scenarios/src/commands/plots/run_plots.h"
 #include "scenarios/src/run/command.h"
+#include "scenarios/src/run/hosted/review.h"
 #include "scenarios/src/run/output.h"
 #include "scenarios/src/run/policy.h"
 #include "scenarios/src/run/session.h"
@@ -99,7 +100,7 @@ static void check_regression(const struct job *job)
 }
 
 /* What was found does not count when runs of a sink that was brought do not come out the same. */
-static enum status check_steadiness(const struct job *job)
+static enum status check_steadiness(const struct job *job, const char **notes)
 {
     const char *why = NULL;
     uint64_t seed = 0;
@@ -110,6 +111,10 @@ static enum status check_steadiness(const struct job *job)
         .word = job->word,
         .seeds = job->sweep_options.seeds,
     };
+    if (job->session->hosted_or_null != NULL) {
+        return review_finish(
+            &(struct review){.session = job->session, .scenario = job->scenario}, run, notes);
+    }
     if (session_sink(job->session) == NULL || job->sweep_options.tape ||
         summary_breaks(&job->sweep.summary, UINT64_C(1) << SUMMARY_ORACLE_HANG)) {
         return STATUS_OK;
@@ -139,6 +144,9 @@ static enum status sweep(struct job *job)
                        ? 0
                        : shard_seed_count(job->sweep_options.shard, job->sweep_options.seeds));
     job->sweep_options.progress_or_null = &progress;
+    if (!job->sweep_options.tape) {
+        review_begin(job->session, seed_range_count(job->sweep_options.seeds));
+    }
     const enum err error = sweep_run(&job->sweep_options, &job->sweep);
     progress_end(&progress);
     if (error != ERR_OK) {
@@ -163,8 +171,9 @@ static enum status run_one(struct job *job)
         .oracles = SUMMARY_ORACLES_ALL,
         .last_seed = UINT64_MAX,
     };
+    const char *notes = "";
+    const enum status steadiness = check_steadiness(job, &notes);
     status = failures_collect(job->session, &failures, &job->sweep.summary, job->run);
-    const enum status steadiness = check_steadiness(job);
     status = status_worse(status, steadiness);
     if (job->session->options->out != NULL && !job->sweep_options.tape) {
         const enum status kept = exemplars_keep(job->session, job->scenario, &job->sweep.summary);
@@ -174,6 +183,7 @@ static enum status run_one(struct job *job)
         baseline_compare(job->baseline_or_null, job->scenario, job->run);
     }
     report_text_run(stdout, job->run, output_style());
+    (void)fputs(notes, stdout);
     if (job->sweep_options.tape && job->sweep.summary.runs == 0) {
         return status; /* the first shard runs it */
     }

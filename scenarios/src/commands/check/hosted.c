@@ -1,17 +1,10 @@
 #include "scenarios/src/commands/check/hosted.h"
 
-#include "scenarios/src/base/interrupt.h"
-#include "scenarios/src/base/words.h"
-#include "scenarios/src/run/story/trace_text.h"
-#include "scenarios/src/run/sweep/reproducer.h"
-#include "scenarios/src/run/sweep/summary.h"
+#include "scenarios/src/run/hosted/review.h"
 #include "scenarios/src/setup/hosted/rows.h"
 #include "scenarios/src/setup/hosted/wire.h"
 
 #include <inttypes.h>
-
-#define SAMPLE_EVERY_MIN 8u
-#define DIFFERING_SHARE  10u /* more than one in this many is nondeterminism */
 
 /* Every row needs a key of its own. A scenario sees only a window, so the whole file is checked here. */
 static bool has_unique_keys(struct text_pool *texts,
@@ -79,130 +72,15 @@ bool hosted_pin_schema(struct generator *generator)
 
 void hosted_before_sweep(struct generator *generator, uint64_t seed_count)
 {
-    if (generator->session->hosted_or_null != NULL) {
-        struct board *board = hosted_board(generator->session->hosted_or_null);
-        const uint64_t every =
-            (seed_count < HOSTED_SEEDS_DEFAULT ? seed_count : HOSTED_SEEDS_DEFAULT) /
-            BOARD_SAMPLES_MAX;
-        board->sample_every = every < SAMPLE_EVERY_MIN ? SAMPLE_EVERY_MIN : every;
-        board->is_open = true;
-    }
-}
-
-/* Where a repetition, whose journal the reproducer still has, left the first run. */
-static const char *where_it_differs(struct text_pool *texts,
-                                    struct reproducer *reproducer,
-                                    const struct board_sample *first,
-                                    const struct board_sample *second)
-{
-    uint32_t event = 0;
-    while (event < first->event_count && event < second->event_count &&
-           first->events[event].digest == second->events[event].digest) {
-        event++;
-    }
-    const struct traced_run traced = reproducer_traced(reproducer, texts);
-    const uint32_t position = second->events[event == 0 ? 0 : event - 1].position;
-    return text_format(texts,
-                       "seed %" PRIu64 " differs from event %" PRIu32 " on, at or after: %s",
-                       first->seed,
-                       event,
-                       position < traced.world->journal->count ? trace_line(&traced, position)
-                                                               : "the end of the run");
-}
-
-/* Returns how many differ; *where is about the one with the lowest seed. */
-static uint32_t
-repeat(struct generator *generator, struct reproducer *reproducer, const char **where)
-{
-    struct session *session = generator->session;
-    const struct board *board = hosted_board(session->hosted_or_null);
-    uint32_t differing = 0;
-    uint64_t lowest = UINT64_MAX;
-    reproducer_keep_details(reproducer);
-    for (uint32_t i = board->sample_count; i > 0; i--) { /* in another order than at first */
-        const struct board_sample *first = &board->samples[i - 1];
-        reproducer_use(reproducer, generator_scenario_of(generator, first->seed));
-        struct run_request request =
-            reproducer_seed_request(reproducer_scenario(reproducer), first->seed);
-        request.keep_trace = true;
-        if (reproducer_run(reproducer, &request)->digest == first->digest) {
-            continue;
-        }
-        differing++;
-        if (first->seed < lowest) {
-            lowest = first->seed;
-            *where = where_it_differs(
-                &session->texts, reproducer, first, hosted_last_run(session->hosted_or_null));
-        }
-    }
-    return differing;
-}
-
-static const char *notes_of(struct text_pool *texts, const struct board *board)
-{
-    const char *notes = "";
-    const char *last = "";
-    for (uint32_t count = 0; count < board->note_count; count++) { /* in alphabetical order */
-        uint32_t next = UINT32_MAX;
-        for (uint32_t i = 0; i < board->note_count; i++) {
-            const char *text = board->notes[i].text;
-            next = strcmp(text, last) > 0 &&
-                           (next == UINT32_MAX || strcmp(text, board->notes[next].text) < 0)
-                       ? i
-                       : next;
-        }
-        if (next != UINT32_MAX) {
-            last = board->notes[next].text;
-            notes = text_format(texts,
-                                "%s  note: %s (%" PRIu64 " run%s)\n",
-                                notes,
-                                last,
-                                board->notes[next].runs,
-                                board->notes[next].runs == 1 ? "" : "s");
-        }
-    }
-    return notes;
+    review_begin(generator->session, seed_count);
 }
 
 enum status
 hosted_after_sweep(struct generator *generator, struct report_run *run, const char **notes)
 {
-    struct session *session = generator->session;
-    if (session->hosted_or_null == NULL) {
-        return STATUS_OK;
-    }
-    struct board *board = hosted_board(session->hosted_or_null);
-    board->is_open = false;
-    *notes = notes_of(&session->texts, board);
-    if (interrupt_is_pending() || board->failure[0] != '\0' || board->sample_count == 0) {
-        return STATUS_OK;
-    }
-    struct reproducer *reproducer = reproducer_create(generator->simplest);
-    if (reproducer == NULL) {
-        complain("no memory to repeat runs with");
-        return STATUS_INTERNAL;
-    }
-    const char *where = "";
-    const uint32_t differing = repeat(generator, reproducer, &where);
-    reproducer_destroy(reproducer);
-    if (board->failure[0] != '\0') {
-        summary_doubt(run, &session->texts, "a repetition of the sampled runs");
-        return STATUS_INTERNAL;
-    }
-    *notes =
-        text_format(&session->texts,
-                    "%s  repeated %" PRIu32 " runs in another process: %" PRIu32 " agreed%s%s\n",
-                    *notes,
-                    board->sample_count,
-                    board->sample_count - differing,
-                    differing > 0 ? "\n    " : "",
-                    where);
-    if (differing * DIFFERING_SHARE <= board->sample_count) {
-        return STATUS_OK;
-    }
-    summary_doubt(
-        run, &session->texts, "determinism: more than a tenth of the repeated runs differ");
-    return STATUS_NONDETERMINISM;
+    const struct review review = {
+        generator->session, generator->simplest, generator_scenario_of, generator};
+    return review_finish(&review, run, notes);
 }
 
 void hosted_print_unrepeated(const struct generator *generator, FILE *file)

@@ -16,11 +16,8 @@ void hosted_add_rules(struct generator *generator);
  * one. False after a line on standard error. */
 MUST_USE bool hosted_pin_schema(struct generator *generator);
 
-/* Have the runs of a sweep over this many seeds leave their notes and samples. */
+/* review_begin and review_finish, for generated scenarios. */
 void hosted_before_sweep(struct generator *generator, uint64_t seed_count);
-
-/* Repeat the sampled runs in another process. *notes gets the lines to print below the verdict.
- * STATUS_NONDETERMINISM, and the verdict is in doubt, if more than a tenth of them differ. */
 enum status
 hosted_after_sweep(struct generator *generator, struct report_run *run, const char **notes);
 

@@ -32,14 +32,14 @@ static const struct wiring_rule first_rules[] = {
          "faults.kinds=order,latency,service,reading," REQUEST_FAULTS " faults.cap_total=16 "
          "faults.caps.request_lost=1..2 faults.caps.answer_lost=1..2 faults.caps.applied_later=1 "
          "faults.caps.refused=1..3 faults.caps.ambiguous=1..2 faults.caps.stream_cut=1..2 "
-         "faults.caps.latency=2 faults.caps.outage=1 faults.outage_calls=-*2|2..12 "
+         "faults.caps.latency=2 faults.caps.zombie=1 faults.caps.outage=1 "
+         "faults.outage_calls=-*2|2..12 "
          "engine.downtimes=short,request engine.close_bound=10m "
          "budgets.choices=60000 budgets.arena_bytes=268435456"},
     {.when = "$plan=requests",
      .set = "faults.terminal_errors=-|true faults.random_start=false|true*2"},
     {.when = "$plan!=requests",
-     .set = "faults.kinds+=" ENGINE_FAULTS
-            " faults.caps.crash=1*2|2..3 faults.caps.restore=2 faults.caps.zombie=1 "
+     .set = "faults.kinds+=" ENGINE_FAULTS " faults.caps.crash=1*2|2..3 faults.caps.restore=2 "
             "faults.caps.checkpoint_aborted=1..2 faults.caps.notice_lost=1..2 "
             "faults.caps.notice_late=1 "
             "engine.rescale_to=-|1,3|1,2 engine.zombies=-|true engine.restart.delay=-*2|100ms..5s "
@@ -87,10 +87,12 @@ static const struct wiring_rule first_rules[] = {
 };
 
 static const struct wiring_rule last_rules[] = {
-    /* A zombie harms most where it sees other records next than its replacement does. */
-    {.when = "engine.zombies=true",
-     .set = "engine.zombie_input=true engine.sources=@engine.sources|2*2 workload.splits=2..4 "
-            "engine.routing=@engine.routing|hash"},
+    /* A zombie harms most if input is left after a checkpoint, and comes in another order than its
+     * replacement sees. */
+    {.when = "engine.zombies=true $plan=recover",
+     .set = "engine.zombie_input=true workload.records=8..20 engine.burst=-|2 "
+            "engine.record_interval=- "
+            "engine.checkpoint.interval=300ms..1s workload.splits=2..4"},
     {.when = "engine.runtime=batch",
      .set = "engine.checkpoint.enabled==false engine.savepoint.at==- engine.rescale_to==- "
             "engine.barriers=- $redeploy=no"},

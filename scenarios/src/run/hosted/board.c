@@ -39,6 +39,16 @@ void board_destroy(struct board *board)
     workers_memory_free(board, sizeof(*board));
 }
 
+void board_open(struct board *board, uint64_t sample_every)
+{
+    memset(board->notes, 0, sizeof(board->notes));
+    board->note_count = 0;
+    board->sample_count = 0;
+    board->violation_trace[0] = '\0';
+    board->sample_every = sample_every;
+    board->is_open = true;
+}
+
 void board_note(struct board *board, const char *text)
 {
     char kept[BOARD_NOTE_SIZE];

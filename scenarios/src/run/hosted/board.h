@@ -47,6 +47,9 @@ struct board {
 struct board *board_create(void);
 void board_destroy(struct board *board);
 
+/* Forget the last sweep, and have the runs of the next leave their notes, samples and violations. */
+void board_open(struct board *board, uint64_t sample_every);
+
 /* Count one more run for a note. */
 void board_note(struct board *board, const char *text);
 

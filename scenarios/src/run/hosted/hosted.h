@@ -3,6 +3,7 @@
  *   hosted.c       opening and closing, and the hooks of a run
  *   launch.c       the child's command line
  *   operator.c     a writer or committer: events to commands, replies and requests to effects
+ *   review.c       notes and repeated runs after a sweep
  *   board.c        what the runs of all worker processes have to tell the user
  *   guest.c        the process, its clock and its lines
  *   net/endpoint.c the port of one operator

@@ -10,7 +10,8 @@ static const struct wiring_rule rules[] = {
      .condition = "a replaced attempt stops appending before its replacement starts",
      .when = "guarantee!=at-least-once",
      .set = "engine.zombies=false",
-     .without = "engine.zombies=true faults.kinds=order,latency,zombie|@faults.kinds",
+     .without = "engine.zombies=true faults.kinds=order,latency,zombie|@faults.kinds "
+                "engine.subtasks=-*2|2",
      .hazard = "R7: a replaced writer appends at its replacement's offset"},
     {.scope = "stream-ttl",
      .condition = "the job recovers before its write streams expire",
