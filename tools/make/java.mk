@@ -1,5 +1,7 @@
 # The Java host. No other target needs a JVM unless it depends on one of these.
-.PHONY: java-host
+.PHONY: java-host java-test java-quick java-examples java-template java-bugs java-bench
+TEST_STEPS += java-test java-quick
+CHECK_STEPS += java-test java-examples java-template
 
 MAVEN := MAVEN_OPTS='-XX:+UseSerialGC -XX:TieredStopAtLevel=1' mvn -B -q
 JAVA_HOST := build/hosts/sinkproof-flink.jar
@@ -15,3 +17,51 @@ $(JAVA_HOST): sinks/hosts/java/pom.xml sinks/hosts/java/sinkproof-flink.pom \
 	cp build/java/host/sinkproof-flink.jar $@.new && mv $@.new $@
 
 build/flink/classpath: $(JAVA_HOST)
+
+# One jar serves both, so the tests are compiled once and run on each.
+FLINK_VERSIONS := 2.2.0 1.20.5
+JAVA_TEST_PATHS := $(FLINK_VERSIONS:%=build/java/flink-%.classpath)
+
+$(JAVA_TEST_PATHS): build/java/flink-%.classpath: sinks/hosts/java/pom.xml | $(JAVA_HOST)
+	$(MAVEN) -f $< -Ptests -Dflink.version=$* dependency:build-classpath \
+	    -DexcludeArtifactIds=asm,jackson-core -Dmdep.outputFile=$(abspath $@)
+	@touch $@
+
+build/java/tests.ok: $(JAVA_HOST) sinks/hosts/java/checkstyle.xml \
+    $(shell find sinks/hosts/java/src/test -type f)
+	$(MAVEN) -f sinks/hosts/java/pom.xml -Ptests test-compile checkstyle:check
+	@touch $@
+
+CONFORMANCE_SEEDS ?= 1-30
+
+java-test: build/sinkproof shim build/java/tests.ok $(JAVA_TEST_PATHS) ## the Java host: lint, unit tests, conformance
+	tools/interop/offline tools/java-test $(CONFORMANCE_SEEDS) $(JAVA_TEST_PATHS)
+
+JAVA_EXAMPLES := BigQueryAtLeastOnce BigQueryExactlyOnce BigQueryBuffered BigtableAtLeastOnce \
+    BigtableExactlyOnce CloudTasksAtLeastOnce CloudTasksExactlyOnce PubSubAtLeastOnce PubSubAsync \
+    SpannerEffectivelyOnce
+BUGS ?=
+JAVA_SEEDS ?= 1-100
+EXAMPLES_BUILT := build/sinkproof shim build/flink/classpath
+CHECK_EXAMPLE = tools/interop/offline build/sinkproof check --out build/java/failures \
+    --classpath "build/flink/target/classes:$$(cat build/flink/classpath)"
+
+java-quick: $(EXAMPLES_BUILT) ## a short check of one example sink in Java, and of a bug planted in it
+	$(CHECK_EXAMPLE) example.PubSubAsync --seeds 1-40 --jobs 1
+	CHECK_FLAGS='--jobs 1' tools/interop/offline tools/java-bugs buffer-not-in-state
+
+java-examples: $(EXAMPLES_BUILT) ## check every example sink in Java; JAVA_SEEDS=1-3000
+	for name in $(JAVA_EXAMPLES); do $(CHECK_EXAMPLE) example.$$name --seeds $(JAVA_SEEDS) || exit; done
+
+# The first Maven run fetches what the second one needs.
+java-template: build/sinkproof shim $(JAVA_HOST) ## a new Java sink builds and passes its check and its JUnit test
+	rm -rf build/java/new && build/sinkproof new-sink --language java build/java/new
+	cd build/java/new && $(MAVEN) test -Dgroups=none && $(MAKE) target/classpath
+	tools/interop/offline $(MAKE) -C build/java/new check test \
+	    SINKPROOF=$(abspath build/sinkproof) FLAGS='--seeds $(JAVA_SEEDS)'
+
+java-bugs: $(EXAMPLES_BUILT) ## how many bugs planted in the Java examples `check` finds; BUGS=NAME
+	tools/interop/offline tools/java-bugs $(BUGS)
+
+java-bench: $(EXAMPLES_BUILT) ## runs per CPU second of a Java sink, beside a warm MiniCluster
+	tools/interop/offline tools/java-bench

@@ -19,11 +19,12 @@ public final class OrdersJob {
   /** Run as {@code sinkproof serve ... -- java example.OrdersJob MODE}. */
   public static void main(String[] args) throws Exception {
     Endpoint endpoint = Endpoint.parse(System.getenv("SINKPROOF_ENDPOINT"));
-    run(args[0], endpoint, Long.parseLong(System.getenv("SINKPROOF_SEED")));
+    build(args[0], endpoint, Long.parseLong(System.getenv("SINKPROOF_SEED"))).execute(args[0]);
     System.exit(0); // Client libraries leave threads behind.
   }
 
-  static void run(String mode, Endpoint endpoint, long seed) throws Exception {
+  static StreamExecutionEnvironment build(String mode, Endpoint endpoint, long seed)
+      throws Exception {
     Map<String, String> settings =
         Map.of(
             "execution.checkpointing.interval", "100 ms",
@@ -42,7 +43,7 @@ public final class OrdersJob {
     env.fromSource(orders, WatermarkStrategy.noWatermarks(), "orders")
         .map(new FailTwice(seed))
         .sinkTo(Sinks.create(mode, endpoint));
-    env.execute(mode);
+    return env;
   }
 
   /** Fails the first two attempts of subtask 0 after a seeded number of records. */

@@ -3,8 +3,8 @@ package io.sinkproof;
 import org.apache.flink.api.connector.sink2.Sink;
 
 /**
- * Tells {@code sinkproof check} how to run a sink. An implementation is a public class with a public
- * constructor that takes no arguments.
+ * Tells {@code sinkproof check} how to run a sink. An implementation is a public class with a
+ * public constructor that takes no arguments.
  *
  * @param <T> the sink's record type
  */

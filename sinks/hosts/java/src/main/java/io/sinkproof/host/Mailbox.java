@@ -17,8 +17,8 @@ import org.apache.flink.util.function.ThrowingRunnable;
 
 /**
  * An operator's mails, timers and commands. It follows Flink's MailboxExecutorImpl and
- * ProcessingTimeServiceImpl, but needs no timer thread: every method first turns the timers that are
- * due into mails.
+ * ProcessingTimeServiceImpl, but needs no timer thread: every method first turns the timers that
+ * are due into mails.
  */
 final class Mailbox implements MailboxExecutor, ProcessingTimeService {
   private static final MailOptions URGENT = urgentOptions();

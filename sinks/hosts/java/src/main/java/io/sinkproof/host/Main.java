@@ -38,7 +38,8 @@ public final class Main {
   private static void serve(String className) throws IOException {
     Host host = start(className);
     InputStream socket = new FileInputStream(FileDescriptor.in);
-    BufferedReader lines = new BufferedReader(new InputStreamReader(socket, StandardCharsets.UTF_8));
+    BufferedReader lines =
+        new BufferedReader(new InputStreamReader(socket, StandardCharsets.UTF_8));
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       if (host != null) {
         host.accept(new Command(Json.parseObject(line)));

@@ -129,10 +129,14 @@ final class Operator {
     }
     replies.accept(
         Map.of(
-            "op", "failed",
-            "call", call,
-            "exception", Failures.summary(failure),
-            "stack", Failures.stack(failure)));
+            "op",
+            "failed",
+            "call",
+            call,
+            "exception",
+            Failures.summary(failure),
+            "stack",
+            Failures.stack(failure)));
   }
 
   /** Flink fails the task from outside, so a call that yielded to the timer cannot catch this. */

@@ -64,7 +64,8 @@ final class Seeds {
 
     synchronized long next(String caller) {
       return byCaller
-          .computeIfAbsent(caller, name -> new SplittableRandom(seed * MULTIPLIER + name.hashCode()))
+          .computeIfAbsent(
+              caller, name -> new SplittableRandom(seed * MULTIPLIER + name.hashCode()))
           .nextLong();
     }
   }

@@ -43,7 +43,7 @@ final class TaskContext implements WriterInitContext {
     this.userCode = userCode;
     setup = new Setup(open.text("endpoint"), open.options());
     batch = open.flag("batch");
-    restored = open.optionalNumber("restored");
+    restored = batch ? OptionalLong.empty() : open.optionalNumber("restored");
     job = new JobInfoImpl(JobID.fromHexString(open.text("job_id")), "sinkproof");
     int parallelism = open.count("parallelism");
     task =

@@ -1,0 +1,50 @@
+package io.sinkproof.junit;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.sinkproof.Contract;
+import io.sinkproof.Guarantee;
+import io.sinkproof.Row;
+import io.sinkproof.Service;
+import io.sinkproof.Setup;
+import io.sinkproof.SinkUnderTest;
+import java.nio.file.Path;
+import org.apache.flink.api.connector.sink2.Sink;
+import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SinkproofTest {
+  /** Loses every record. */
+  public static final class Discarding implements SinkUnderTest<String> {
+    @Override
+    public Contract contract() {
+      return new Contract(Service.PUBSUB, Guarantee.AT_LEAST_ONCE, "projects/p/topics/t", "id");
+    }
+
+    @Override
+    public Sink<String> sink(Setup setup) {
+      return new DiscardingSink<>();
+    }
+
+    @Override
+    public String record(Row row) {
+      return row.json();
+    }
+  }
+
+  @Test
+  void aViolationFailsWithTheReport(@TempDir Path out) {
+    String[] flags = {"--jobs", "1", "--out", out.toString()};
+    String message =
+        assertThrows(AssertionError.class, () -> Sinkproof.check(Discarding.class, flags))
+            .getMessage();
+    assertTrue(message.contains("sinkproof replay"), message);
+  }
+
+  @Test
+  void aUsageErrorIsNoVerdict() {
+    assertThrows(IllegalStateException.class, () -> Sinkproof.check(Discarding.class, "--unknown"));
+  }
+}
