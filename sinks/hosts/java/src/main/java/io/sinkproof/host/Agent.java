@@ -71,7 +71,7 @@ public final class Agent {
   /** Called by the JVM. If a patch does not apply to this JDK, the JVM does not start. */
   public static void premain(String arguments, Instrumentation jvm) throws Exception {
     instrumentation = jvm;
-    Seeds.next(); // Loads the classes that a draw needs while drawing cannot yet recurse.
+    Seeds.nextOnThread(); // Loads the classes that a draw needs before drawing can recurse.
     defineBridge(jvm);
     Patcher patcher =
         new Patcher(
@@ -102,6 +102,7 @@ public final class Agent {
     ClassWriter writer = new ClassWriter(0);
     writer.visit(V17, ACC_PUBLIC, BRIDGE, null, "java/lang/Object", null);
     writer.visitField(ACC_PUBLIC | ACC_STATIC, "next", "L" + SUPPLIER + ";", null, null);
+    writer.visitField(ACC_PUBLIC | ACC_STATIC, "nextOnThread", "L" + SUPPLIER + ";", null, null);
     writer.visitField(ACC_PUBLIC | ACC_STATIC, "fill", "L" + CONSUMER + ";", null, null);
     Map<String, Set<Module>> opens = Map.of("java.util", Set.of(Agent.class.getModule()));
     jvm.redefineModule(Random.class.getModule(), Set.of(), Map.of(), opens, Set.of(), Map.of());
@@ -109,11 +110,12 @@ public final class Agent {
         MethodHandles.privateLookupIn(Random.class, MethodHandles.lookup())
             .defineClass(writer.toByteArray());
     bridge.getField("next").set(null, (LongSupplier) Seeds::next);
+    bridge.getField("nextOnThread").set(null, (LongSupplier) Seeds::nextOnThread);
     bridge.getField("fill").set(null, (Consumer<byte[]>) Seeds::fill);
   }
 
-  private static void draw(MethodVisitor code) {
-    code.visitFieldInsn(GETSTATIC, BRIDGE, "next", "L" + SUPPLIER + ";");
+  private static void draw(MethodVisitor code, String source) {
+    code.visitFieldInsn(GETSTATIC, BRIDGE, source, "L" + SUPPLIER + ";");
     code.visitMethodInsn(INVOKEINTERFACE, SUPPLIER, "getAsLong", "()J", true);
   }
 
@@ -137,7 +139,7 @@ public final class Agent {
     code.visitLdcInsn(UNSEEDED);
     code.visitInsn(LCMP);
     code.visitJumpInsn(IFNE, seeded);
-    draw(code);
+    draw(code, "next");
     code.visitVarInsn(ILOAD, 1);
     code.visitInsn(INEG);
     code.visitInsn(LUSHR);
@@ -149,13 +151,13 @@ public final class Agent {
 
   private static void replaceResult(MethodVisitor code) {
     code.visitInsn(POP2);
-    draw(code);
+    draw(code, "nextOnThread");
   }
 
   /** Inserts {@code seed = Seeds.next(); gamma = ODD_GAMMA}. */
   private static void seedSplittable(MethodVisitor code) {
     code.visitVarInsn(ALOAD, 0);
-    draw(code);
+    draw(code, "next");
     code.visitFieldInsn(PUTFIELD, "java/util/SplittableRandom", "seed", "J");
     code.visitVarInsn(ALOAD, 0);
     code.visitLdcInsn(ODD_GAMMA);

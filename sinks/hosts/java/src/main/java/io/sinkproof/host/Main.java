@@ -26,6 +26,10 @@ public final class Main {
       }
       System.setIn(InputStream.nullInputStream());
       Logging.install();
+      // Netty's leak detector samples buffers at random, which would disturb the sink's draws.
+      System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
+      System.getProperties()
+          .putIfAbsent("io.grpc.netty.shaded.io.netty.leakDetection.level", "disabled");
       serve(args[0]);
     } catch (Throwable e) {
       e.printStackTrace();

@@ -15,6 +15,8 @@ final class Seeds {
       StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
   private static final long MULTIPLIER = 0xD1342543DE82EF95L;
   private static final ThreadLocal<Sequences> REPEATED = new ThreadLocal<>();
+  private static final ThreadLocal<ThreadDraws> THREAD_DRAWS = new ThreadLocal<>();
+  private static final int OFTEN = 16;
   private static volatile Sequences current = new Sequences(0);
 
   private Seeds() {}
@@ -26,6 +28,22 @@ final class Seeds {
   static long next() {
     Sequences repeated = REPEATED.get();
     return (repeated == null ? current : repeated).next(caller());
+  }
+
+  /**
+   * For ThreadLocalRandom, which some clients call in every turn of their I/O loop. Finding the
+   * caller is slow, so a thread that has drawn often for one class gets a sequence of its own.
+   */
+  static long nextOnThread() {
+    if (REPEATED.get() != null) {
+      return next();
+    }
+    ThreadDraws draws = THREAD_DRAWS.get();
+    if (draws == null || draws.run != current) {
+      draws = new ThreadDraws(current);
+      THREAD_DRAWS.set(draws);
+    }
+    return draws.next();
   }
 
   static void fill(byte[] bytes) {
@@ -48,10 +66,31 @@ final class Seeds {
         frames ->
             frames
                 .map(StackWalker.StackFrame::getDeclaringClass)
-                .filter(type -> type != Seeds.class && type.getClassLoader() != null)
+                .filter(type -> type.getNestHost() != Seeds.class && type.getClassLoader() != null)
                 .findFirst()
                 .map(Class::getName)
                 .orElse(""));
+  }
+
+  private static final class ThreadDraws {
+    private final Sequences run;
+    private final Map<String, Integer> counts = new HashMap<>();
+    private SplittableRandom own;
+
+    ThreadDraws(Sequences run) {
+      this.run = run;
+    }
+
+    long next() {
+      if (own != null) {
+        return own.nextLong();
+      }
+      String caller = caller();
+      if (counts.merge(caller, 1, Integer::sum) == OFTEN) {
+        own = new SplittableRandom(run.next(caller));
+      }
+      return run.next(caller);
+    }
   }
 
   private static final class Sequences {

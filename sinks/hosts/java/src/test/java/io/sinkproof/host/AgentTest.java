@@ -15,6 +15,7 @@ import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,7 @@ class AgentTest {
             () -> Math.random(),
             () -> ThreadLocalRandom.current().nextLong(),
             () -> ThreadLocalRandom.current().nextInt(),
+            () -> Stream.generate(ThreadLocalRandom.current()::nextLong).limit(99).toList().get(98),
             () -> new SplittableRandom().nextLong(),
             () -> new SecureRandom().nextLong(),
             () -> UUID.randomUUID());

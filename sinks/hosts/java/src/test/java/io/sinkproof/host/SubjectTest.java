@@ -67,10 +67,11 @@ class SubjectTest {
     }
 
     @Override
+    @SuppressWarnings({"deprecation", "removal"}) // Its successor differs in Flink 1.20.
     public CommittableMessage<String> map(CommittableMessage<String> message) {
       if (message instanceof CommittableWithLineage<String> result) {
         int subtask = getRuntimeContext().getTaskInfo().getIndexOfThisSubtask();
-        return result.map(text -> text + mark + subtask + "@" + result.getCheckpointId());
+        return result.map(text -> text + mark + subtask + "@" + result.getCheckpointIdOrEOI());
       }
       return message;
     }
