@@ -32,6 +32,15 @@ void *scratch_take(struct model_scratch *scratch, size_t size)
     return memset(memory, 0, size);
 }
 
+void *scratch_grow(struct model_scratch *scratch, void *pointers, uint32_t count)
+{
+    if ((count & (count - 1)) != 0) { /* it is full at each power of two */
+        return pointers;
+    }
+    void *grown = SCRATCH_NEW(scratch, void *, 2 * (size_t)count + 1);
+    return count == 0 ? grown : memcpy(grown, pointers, count * sizeof(void *));
+}
+
 struct bytes scratch_join(struct model_scratch *scratch, struct bytes first, struct bytes second)
 {
     const size_t size = first.size + second.size;

@@ -17,6 +17,10 @@ struct model_scratch {
 void *scratch_take(struct model_scratch *scratch, size_t size);
 #define SCRATCH_NEW(scratch, type, count) ((type *)scratch_take(scratch, sizeof(type) * (count)))
 
+/* An array of pointers with room for one more than count: the same one, or a longer copy. It must
+ * have grown only through this function, from a count of 0. */
+void *scratch_grow(struct model_scratch *scratch, void *pointers, uint32_t count);
+
 /* Concatenate. */
 struct bytes scratch_join(struct model_scratch *scratch, struct bytes first, struct bytes second);
 

@@ -125,12 +125,15 @@ static struct bt_error resolve_delete(const struct bt_call *call,
     const int64_t start =
         source->time_range != NULL ? source->time_range->start_timestamp_micros : 0;
     const int64_t end = source->time_range != NULL ? source->time_range->end_timestamp_micros : 0;
-    if (start < 0 || (end != 0 && end <= start)) {
+    const bool is_strict = !bt_option(call->state, BT_OPTION_AS_IN_0_2);
+    if (start < 0 || (end != 0 && (end < start || (is_strict && end == start)))) {
         return BT_INVALID("Invalid timestamp range");
     }
-    if (!call->table->has_micros && (start % 1000 != 0 || end % 1000 != 0)) { /* BT-34 */
+    if (is_strict && !call->table->has_micros && (start % 1000 != 0 || end % 1000 != 0)) {
+        CLAUSE_APPLIES("BT-34");
         return BT_INVALID(GRANULARITY_MISMATCH);
     }
+    CLAUSE_APPLIES("BT-10");
     edit->kind = BT_EDIT_DELETE_COLUMN;
     edit->cell.at.qualifier = source->column_qualifier;
     edit->cell.at.timestamp = start;
@@ -155,8 +158,7 @@ static struct bt_error resolve_one(const struct bt_call *call, struct bt_edit *e
                                        "found."}
                    : BT_INVALID("A mutation needs a kind and a valid column family name");
     }
-    edit->cell.is_data =
-        !bytes_equal(family, call->state->env.options[BT_OPTION_MARKER_FAMILY].text);
+    edit->cell.is_data = !edit->cell.at.family->holds_markers;
     if (mutation->set_cell != NULL) {
         return resolve_set(call, mutation->set_cell, edit);
     }

@@ -42,7 +42,7 @@ const struct sink_option bt_options[BT_OPTION_COUNT] = {
     [BT_OPTION_MAX_AGE] = {.key = "max_age", DURATION(0),
         .sentence = "GC rule of the data families: the age at which a cell expires; 0 is never."},
     [BT_OPTION_MARKER_FAMILY] = {.key = "marker_family", TEXT("marker"),
-        .sentence = "The family for a sink's own cells, which are not judged as data."},
+        .sentence = "Families for a sink's own cells, separated by spaces; they are not judged as data."},
     [BT_OPTION_MARKER_MAX_AGE] = {.key = "marker_max_age", DURATION(0),
         .sentence = "GC rule of the last table's marker family; 0 is none."},
     [BT_OPTION_GC_DELAY] = {.key = "gc_delay", DURATION(DAYS(7)),
@@ -65,5 +65,7 @@ const struct sink_option bt_options[BT_OPTION_COUNT] = {
         .sentence = "A variation of the mutations that the serializer writes."},
     [BT_OPTION_FAMILIES] = {.key = "families", TEXT(""),
         .sentence = "More column families for the destination tables, separated by spaces."},
+    [BT_OPTION_AS_IN_0_2] = {.key = "as_in_0_2", .type = SINK_OPTION_BOOL, .max = 1,
+        .sentence = "Answer as sinkproof 0.2 did; set when a history of that release is replayed."},
 };
 /* clang-format on */

@@ -143,13 +143,16 @@ static void interfere(struct bt_call *call, struct bt_row *row)
     struct bt_state *state = call->state;
     const uint32_t offered = 1u | 1u << bt_option(state, BT_OPTION_INTERFERENCE);
     const uint32_t drawn = bt_draw(state, SITE_INTERFERENCE, offered);
-    const struct bt_family *markers =
-        bt_family_find(call->table, state->env.options[BT_OPTION_MARKER_FAMILY].text);
     if (drawn == INTERFERENCE_ROW) {
         bt_row_erase(state, row, &(struct bt_edit){.kind = BT_EDIT_DELETE_ROW}, BT_CAUSE_DELETED);
-    } else if (drawn == INTERFERENCE_MARKERS && markers != NULL) {
-        const struct bt_edit edit = {.kind = BT_EDIT_DELETE_FAMILY, .cell.at.family = markers};
-        bt_row_erase(state, row, &edit, BT_CAUSE_MARKERS_DELETED);
+    } else if (drawn == INTERFERENCE_MARKERS) {
+        for (uint32_t i = 0; i < call->table->family_count; i++) {
+            const struct bt_edit edit = {.kind = BT_EDIT_DELETE_FAMILY,
+                                         .cell.at.family = call->table->families[i]};
+            if (edit.cell.at.family->holds_markers) {
+                bt_row_erase(state, row, &edit, BT_CAUSE_MARKERS_DELETED);
+            }
+        }
     } else if (drawn == INTERFERENCE_PROFILE) {
         const struct model_effect effect = {.kind = WORLD_CHANGED,
                                             .code = BT_CAUSE_PROFILE_REPOINTED,

@@ -3,6 +3,7 @@
 #define MODELS_BIGTABLE_STATE_H
 
 #include "models/bigtable/cells.h"
+#include "models/clause_probe.h"
 #include "models/scratch.h"
 #include "sinks/base/map.h"
 

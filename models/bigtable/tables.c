@@ -55,6 +55,9 @@ add_family(struct bt_state *state, struct bt_table *table, struct bytes name)
     }
     table->families[count] = arena_take_zeroed(state->arena, sizeof(struct bt_family));
     table->families[count]->name = bt_keep_bytes(state, name);
+    for (struct bytes rest = state->env.options[BT_OPTION_MARKER_FAMILY].text; rest.size > 0;) {
+        table->families[count]->holds_markers |= bytes_equal(bytes_next_word(&rest), name);
+    }
     return table->families[count];
 }
 
@@ -110,6 +113,17 @@ struct schemas {
     struct bigtable_column_family data[BIGTABLE_HLL + 1];
 };
 
+static void set_families(struct bt_state *state,
+                         struct bt_table *table,
+                         enum bt_option names,
+                         const struct bigtable_column_family *schema)
+{
+    struct bytes rest = state->env.options[names].text;
+    for (struct bytes name = bytes_next_word(&rest); name.size > 0; name = bytes_next_word(&rest)) {
+        bt_family_set(state, table, name, schema);
+    }
+}
+
 static struct bt_table *
 add_initial_table(struct bt_state *state, struct bytes name, const struct schemas *schemas)
 {
@@ -125,12 +139,8 @@ add_initial_table(struct bt_state *state, struct bytes name, const struct schema
         }
     }
     bt_family_set(state, table, BYTES_LITERAL(BT_FAMILY_OTHER), &schemas->plain);
-    bt_family_set(state, table, state->env.options[BT_OPTION_MARKER_FAMILY].text, &schemas->plain);
-    struct bytes rest = state->env.options[BT_OPTION_FAMILIES].text;
-    for (struct bytes family = bytes_next_word(&rest); family.size > 0;
-         family = bytes_next_word(&rest)) {
-        bt_family_set(state, table, family, &schemas->data[BIGTABLE_RAW]);
-    }
+    set_families(state, table, BT_OPTION_MARKER_FAMILY, &schemas->plain);
+    set_families(state, table, BT_OPTION_FAMILIES, &schemas->data[BIGTABLE_RAW]);
     return table;
 }
 
@@ -160,6 +170,6 @@ void bt_tables_init(struct bt_state *state)
         last = add_initial_table(state, name, schemas);
     }
     if (last != NULL) {
-        bt_family_set(state, last, options[BT_OPTION_MARKER_FAMILY].text, &schemas->last_marker);
+        set_families(state, last, BT_OPTION_MARKER_FAMILY, &schemas->last_marker);
     }
 }

@@ -102,6 +102,7 @@ void sp_expire_ledger(struct spanner *model)
         if (oldest->due > world_now(model->env.world)) {
             return;
         }
+        sp_unstage(model);
         list_remove(&model->expiring, &oldest->link);
         struct table *table = oldest->table;
         struct row *row = tree_find(&table->rows, oldest->key);
@@ -145,6 +146,7 @@ void sp_relay(struct spanner *model)
 {
     struct table *outbox = model->outbox;
     model->outbox = NULL;
+    sp_unstage(model);
     for (struct row *row; (row = tree_from(&outbox->rows, (struct bytes){0})) != NULL;) {
         scratch_reset(&model->scratch);
         const uint32_t outcome = sp_pick(model, SITE_RELAY, CHOICE_ALL);

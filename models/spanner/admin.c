@@ -6,14 +6,15 @@
 
 #define STATE_READY       2u
 #define DIALECT_GOOGLESQL 1u
+#define DATABASE_ID_MAX   30u
 #define SESSION_IDLE_MAX  HOURS(1)
 #define SESSION_BATCH_MAX 100u /* a client asks again for the rest */
 
 /* Without a response, the operation has failed with model->error. */
-static bool respond_with_operation(struct spanner *model,
-                                   struct bytes resource,
-                                   const char *metadata_type,
-                                   const struct proto_any *response_or_null)
+static struct spanner_operation *respond_with_operation(struct spanner *model,
+                                                        struct bytes resource,
+                                                        const char *metadata_type,
+                                                        const struct proto_any *response_or_null)
 {
     struct spanner_operation *operation = SP_NEW(model, struct spanner_operation, 1);
     model->last_id++;
@@ -24,15 +25,72 @@ static bool respond_with_operation(struct spanner *model,
     operation->response = response_or_null;
     operation->error = response_or_null == NULL ? &model->error : NULL;
     model->response = operation;
-    return true;
+    return operation;
 }
 
 /* --- instances --------------------------------------------------------------------------------- */
 
+struct instance {
+    struct tree_node node;
+    const struct spanner_instance *settings;
+};
+
+/* The first node below a parent, or the one after another; NULL at the end. */
+static void *next_below(struct spanner *model,
+                        const struct tree *tree,
+                        struct bytes parent,
+                        const struct tree_node *node_or_null)
+{
+    const struct key_span span =
+        sp_span_of_prefix(model, scratch_join(&model->scratch, parent, BYTES_LITERAL("/")));
+    struct tree_node *node =
+        node_or_null == NULL ? tree_from(tree, span.start) : tree_after(tree, node_or_null->key);
+    return node != NULL && bytes_compare(node->key, span.end) < 0 ? node : NULL;
+}
+
+/* The one that Google's emulator has. */
 bool sp_handle_list_instance_configs(struct spanner *model, const void *payload)
 {
-    (void)payload;
-    model->response = SP_NEW(model, struct spanner_list_instance_configs_response, 1);
+    const struct spanner_list_instance_configs_request *request = payload;
+    struct spanner_instance_config *config = SP_NEW(model, struct spanner_instance_config, 1);
+    config->name = scratch_join(
+        &model->scratch, request->parent, BYTES_LITERAL("/instanceConfigs/emulator-config"));
+    config->display_name = BYTES_LITERAL("Emulator Instance Config");
+    const void **items = SP_NEW(model, const void *, 1);
+    items[0] = config;
+    struct spanner_list_instance_configs_response *response =
+        scratch_take(&model->scratch, sizeof(*response));
+    response->instance_configs = (struct port_list){items, !sp_option(model, OPTION_AS_IN_0_2)};
+    model->response = response;
+    return true;
+}
+
+bool sp_handle_get_instance(struct spanner *model, const void *payload)
+{
+    const struct spanner_instance_request *request = payload;
+    const struct instance *instance = tree_find(&model->instances, request->name);
+    if (instance == NULL) {
+        return SP_FAIL(
+            model, PORT_NOT_FOUND, "Instance not found: %.*s", FORMAT_BYTES(request->name));
+    }
+    model->response = instance->settings;
+    return true;
+}
+
+/* Lists have one page. */
+bool sp_handle_list_instances(struct spanner *model, const void *payload)
+{
+    const struct spanner_list_request *request = payload;
+    struct spanner_list_instances_response *response =
+        scratch_take(&model->scratch, sizeof(*response));
+    const void **items = NULL;
+    for (const struct tree_node *node = NULL;
+         (node = next_below(model, &model->instances, request->parent, node)) != NULL;) {
+        items = scratch_grow(&model->scratch, items, response->instances.count);
+        items[response->instances.count++] = ((const struct instance *)node)->settings;
+    }
+    response->instances.items = items;
+    model->response = response;
     return true;
 }
 
@@ -54,16 +112,18 @@ bool sp_handle_create_instance(struct spanner *model, const void *payload)
                        "Instance already exists: %.*s",
                        FORMAT_BYTES(instance.name));
     }
-    struct tree_node *node = SP_KEEP(model, struct tree_node);
-    node->key = scratch_keep(&model->scratch, instance.name);
-    tree_insert(&model->instances, node);
+    struct instance *made = SP_KEEP(model, struct instance);
+    made->settings = scratch_keep_message(&model->scratch, &spanner_instance_message, &instance);
+    made->node.key = made->settings->name;
+    tree_insert(&model->instances, &made->node);
     const struct bytes encoded =
         scratch_encode(&model->scratch, &spanner_instance_message, &instance);
-    return respond_with_operation(
+    (void)respond_with_operation(
         model,
         instance.name,
         "google.spanner.admin.instance.v1.CreateInstanceMetadata",
         details_any(&model->scratch, "google.spanner.admin.instance.v1.Instance", encoded));
+    return true;
 }
 
 /* --- databases --------------------------------------------------------------------------------- */
@@ -71,6 +131,7 @@ bool sp_handle_create_instance(struct spanner *model, const void *payload)
 struct database *sp_add_database(struct spanner *model, struct bytes name)
 {
     struct database *database = SP_KEEP(model, struct database);
+    database->memory.arena = model->scratch.arena;
     database->node.key = scratch_keep(&model->scratch, name);
     tree_insert(&model->databases, &database->node);
     return database;
@@ -105,6 +166,19 @@ run_statements(struct spanner *model, struct database *database, struct port_tex
     return true;
 }
 
+/* A lower-case letter, then lower-case letters, digits and some other characters. */
+static bool is_id(struct bytes id, const char *others)
+{
+    for (size_t i = 0; i < id.size; i++) {
+        const uint8_t c = id.data[i];
+        if ((c < 'a' || c > 'z') &&
+            (i == 0 || c == 0 || ((c < '0' || c > '9') && strchr(others, c) == NULL))) {
+            return false;
+        }
+    }
+    return id.size > 0;
+}
+
 /* The instance need not have been created. */
 bool sp_handle_create_database(struct spanner *model, const void *payload)
 {
@@ -119,6 +193,14 @@ bool sp_handle_create_database(struct spanner *model, const void *payload)
         return SP_FAIL(
             model, PORT_INVALID_ARGUMENT, "create_statement must be CREATE DATABASE name");
     }
+    if (!sp_option(model, OPTION_AS_IN_0_2) &&
+        (!is_id(id, "_-") || id.size < 2 || id.size > DATABASE_ID_MAX ||
+         id.data[id.size - 1] == '_' || id.data[id.size - 1] == '-')) {
+        return SP_FAIL(model,
+                       PORT_INVALID_ARGUMENT,
+                       "A database name must match [a-z][a-z0-9_-]{0,28}[a-z0-9]: %.*s",
+                       FORMAT_BYTES(id));
+    }
     const struct bytes name = scratch_format(
         &model->scratch, "%.*s/databases/%.*s", FORMAT_BYTES(request->parent), FORMAT_BYTES(id));
     if (tree_find(&model->databases, name) != NULL) {
@@ -132,11 +214,35 @@ bool sp_handle_create_database(struct spanner *model, const void *payload)
     }
     const struct bytes encoded =
         scratch_encode(&model->scratch, &spanner_database_message, describe_database(model, name));
-    return respond_with_operation(
+    (void)respond_with_operation(
         model,
         name,
         "google.spanner.admin.database.v1.CreateDatabaseMetadata",
         details_any(&model->scratch, "google.spanner.admin.database.v1.Database", encoded));
+    return true;
+}
+
+/* SP-42. */
+static struct bytes claim_operation(struct spanner *model,
+                                    const struct spanner_update_database_ddl_request *request)
+{
+    const struct bytes name = scratch_format(&model->scratch,
+                                             "%.*s/operations/%.*s",
+                                             FORMAT_BYTES(request->database),
+                                             FORMAT_BYTES(request->operation_id));
+    if (!is_id(request->operation_id, "_")) {
+        SP_FAIL(model, PORT_INVALID_ARGUMENT, "operation_id must match [a-z][a-z0-9_]*");
+        return (struct bytes){0};
+    }
+    if (tree_find(&model->operations, name) != NULL) {
+        CLAUSE_APPLIES("SP-42");
+        SP_FAIL(model, PORT_ALREADY_EXISTS, "Operation already exists: %.*s", FORMAT_BYTES(name));
+        return (struct bytes){0};
+    }
+    struct tree_node *node = SP_KEEP(model, struct tree_node);
+    node->key = scratch_keep(&model->scratch, name);
+    tree_insert(&model->operations, node);
+    return name;
 }
 
 bool sp_handle_update_database_ddl(struct spanner *model, const void *payload)
@@ -146,15 +252,22 @@ bool sp_handle_update_database_ddl(struct spanner *model, const void *payload)
     if (database == NULL) {
         return false;
     }
+    const bool is_named = request->operation_id.size > 0 && !sp_option(model, OPTION_AS_IN_0_2);
+    const struct bytes name = is_named ? claim_operation(model, request) : (struct bytes){0};
+    if (is_named && name.size == 0) {
+        return false;
+    }
     const bool applied = run_statements(model, database, request->statements);
     if (!applied && model->error.code == PORT_UNIMPLEMENTED) {
         return false;
     }
-    return respond_with_operation(
+    struct spanner_operation *operation = respond_with_operation(
         model,
         request->database,
         "google.spanner.admin.database.v1.UpdateDatabaseDdlMetadata",
         applied ? details_any(&model->scratch, "google.protobuf.Empty", (struct bytes){0}) : NULL);
+    operation->name = is_named ? name : operation->name;
+    return true;
 }
 
 bool sp_handle_get_database(struct spanner *model, const void *payload)
@@ -164,25 +277,77 @@ bool sp_handle_get_database(struct spanner *model, const void *payload)
     return find_database(model, request->name) != NULL;
 }
 
+bool sp_handle_get_database_ddl(struct spanner *model, const void *payload)
+{
+    const struct spanner_drop_database_request *request = payload;
+    const struct database *database = find_database(model, request->database);
+    if (database == NULL) {
+        return false;
+    }
+    struct bytes *statements = SP_NEW(model, struct bytes, database->statement_count);
+    for (uint32_t i = 0; i < database->statement_count; i++) {
+        statements[i] = *(const struct bytes *)database->statements[i];
+    }
+    struct spanner_get_database_ddl_response *response =
+        scratch_take(&model->scratch, sizeof(*response));
+    response->statements = (struct port_texts){statements, database->statement_count};
+    model->response = response;
+    return true;
+}
+
+bool sp_handle_list_databases(struct spanner *model, const void *payload)
+{
+    const struct spanner_list_request *request = payload;
+    struct spanner_list_databases_response *response =
+        scratch_take(&model->scratch, sizeof(*response));
+    const void **items = NULL;
+    for (const struct tree_node *node = NULL;
+         (node = next_below(model, &model->databases, request->parent, node)) != NULL;) {
+        items = scratch_grow(&model->scratch, items, response->databases.count);
+        items[response->databases.count++] = describe_database(model, node->key);
+    }
+    response->databases.items = items;
+    model->response = response;
+    return true;
+}
+
+static void drop_database(struct spanner *model, struct database *database)
+{
+    for (const struct table *table = tree_from(&database->tables, (struct bytes){0}); table != NULL;
+         table = tree_after(&database->tables, table->node.key)) {
+        sp_journal_drop(model, table);
+    }
+    database->dropped = true;
+    tree_remove(&model->databases, &database->node);
+    const struct model_effect effect = {
+        .kind = WORLD_CONFIGURED,
+        .code = CONFIGURED_REMOVED,
+        .resource = world_resource(model->env.world, database->node.key),
+        .request_or_null = model->request,
+    };
+    model_note(&model->env, &effect);
+}
+
 bool sp_handle_drop_database(struct spanner *model, const void *payload)
 {
     const struct spanner_drop_database_request *request = payload;
     struct database *database = tree_find(&model->databases, request->database);
     if (database != NULL) {
-        for (const struct table *table = tree_from(&database->tables, (struct bytes){0});
-             table != NULL;
-             table = tree_after(&database->tables, table->node.key)) {
-            sp_journal_drop(model, table);
-        }
-        database->dropped = true;
-        tree_remove(&model->databases, &database->node);
-        const struct model_effect effect = {
-            .kind = WORLD_CONFIGURED,
-            .code = CONFIGURED_REMOVED,
-            .resource = world_resource(model->env.world, request->database),
-            .request_or_null = model->request,
-        };
-        model_note(&model->env, &effect);
+        drop_database(model, database);
+    }
+    return true;
+}
+
+bool sp_handle_delete_instance(struct spanner *model, const void *payload)
+{
+    const struct spanner_instance_request *request = payload;
+    for (struct database *database;
+         (database = next_below(model, &model->databases, request->name, NULL)) != NULL;) {
+        drop_database(model, database);
+    }
+    struct tree_node *instance = tree_find(&model->instances, request->name);
+    if (instance != NULL) {
+        tree_remove(&model->instances, instance);
     }
     return true;
 }
@@ -237,6 +402,7 @@ struct session *sp_session(struct spanner *model, struct bytes name)
     if (session == NULL || session->database->dropped ||
         now - session->created_at > sp_option(model, OPTION_SESSION_LIFETIME) ||
         (!session->multiplexed && now - session->used_at > SESSION_IDLE_MAX)) {
+        CLAUSE_APPLIES("SP-25");
         SOMETIMES(model->env.world, SPANNER_SESSION_EXPIRED, session != NULL);
         SP_FAIL(model, PORT_NOT_FOUND, "Session not found: %.*s", FORMAT_BYTES(name));
         model->error.details =
@@ -268,7 +434,8 @@ bool sp_handle_batch_create_sessions(struct spanner *model, const void *payload)
     if (request->session_count <= 0) {
         return SP_FAIL(model, PORT_INVALID_ARGUMENT, "session_count must be positive");
     }
-    if (request->session_template != NULL && request->session_template->multiplexed) {
+    if (!sp_option(model, OPTION_AS_IN_0_2) && request->session_template != NULL &&
+        request->session_template->multiplexed) {
         return SP_FAIL(
             model, PORT_INVALID_ARGUMENT, "Multiplexed sessions cannot be created in a batch.");
     }

@@ -10,6 +10,9 @@ static struct port_list mutations_at(struct port_list groups, uint32_t index)
 static void report(struct spanner *model, struct port_i32s indexes, bool committed)
 {
     static const struct rpc_status ok = {0};
+    if (sp_option(model, OPTION_AS_IN_0_2)) {
+        model->error.details.count = 0;
+    }
     const struct spanner_batch_write_response response = {
         .indexes = indexes,
         .status = committed ? &ok : &model->error,
@@ -34,6 +37,7 @@ commit_together(struct spanner *model, const struct database *database, struct p
     sp_write_begin(model);
     for (uint32_t i = 0; succeeded && i < groups.count; i++) {
         indexes[i] = (int32_t)i;
+        model->cells = 0; /* the limit is for each group */
         succeeded = sp_write(model, database, mutations_at(groups, i));
     }
     if (sp_write_end(model, succeeded)) {

@@ -1,179 +1,161 @@
-/* The schema, and the GoogleSQL DDL that builds it: CREATE TABLE, CREATE INDEX and ALTER TABLE ADD
- * COLUMN. Anything else is UNIMPLEMENTED, because this parser cannot tell valid DDL that it does
- * not know from a syntax error. A statement that fails changes nothing. */
-#include "models/spanner/state.h"
-#include "models/spanner/tokens.h"
+/* The GoogleSQL DDL that builds a schema: CREATE and DROP of tables and indexes, and ALTER TABLE that
+ * adds a column or adds or drops a constraint. What has no bearing on a writer's rows is accepted and
+ * ignored; spanner_ignored_ddl tells which. A statement that fails changes nothing. */
+#include "models/spanner/sql.h"
 
-struct parser {
-    struct spanner *model;
-    struct database *database;
-    struct sql_tokens tokens;
-};
+#define LENGTH_MAX (10 << 20)
 
-static const char *const type_names[] = {
-    [SPANNER_BOOL] = "BOOL",
-    [SPANNER_INT64] = "INT64",
-    [SPANNER_FLOAT64] = "FLOAT64",
-    [SPANNER_TIMESTAMP] = "TIMESTAMP",
-    [SPANNER_DATE] = "DATE",
-    [SPANNER_STRING] = "STRING",
-    [SPANNER_BYTES] = "BYTES",
-    [SPANNER_NUMERIC] = "NUMERIC",
-    [SPANNER_JSON] = "JSON",
-    [SPANNER_FLOAT32] = "FLOAT32",
-};
+static const char *const ignored_statements[] = {"create change stream",
+                                                 "alter change stream",
+                                                 "drop change stream",
+                                                 "create view",
+                                                 "create or replace view",
+                                                 "drop view",
+                                                 "create search index",
+                                                 "drop search index",
+                                                 "create role",
+                                                 "drop role",
+                                                 "grant",
+                                                 "revoke",
+                                                 "alter database",
+                                                 "analyze",
+                                                 "create sequence",
+                                                 "alter sequence",
+                                                 "drop sequence"};
 
-const char *sp_type_name(uint32_t type)
+static const char *ignored_statement(struct sql_tokens tokens)
 {
-    return type_names[type];
-}
-
-/* --- lookup ------------------------------------------------------------------------------------ */
-
-static struct bytes lower_case(struct spanner *model, struct bytes name)
-{
-    uint8_t *folded = scratch_take(&model->scratch, name.size);
-    for (size_t i = 0; i < name.size; i++) {
-        folded[i] = spanner_fold_case(name.data[i]);
+    for (size_t i = 0; i < ARRAY_COUNT(ignored_statements); i++) {
+        if (sql_is_at(tokens, ignored_statements[i])) {
+            return ignored_statements[i];
+        }
     }
-    return (struct bytes){folded, name.size};
+    return NULL;
 }
 
-struct table *sp_table(struct spanner *model, const struct database *database, struct bytes name)
+const char *spanner_ignored_ddl(struct bytes statement)
 {
-    struct table *table = tree_find(&database->tables, lower_case(model, name));
-    if (table == NULL) {
-        SP_FAIL(model, PORT_NOT_FOUND, "Table not found: %.*s", FORMAT_BYTES(name));
+    struct sql_tokens tokens = sql_tokens_of(statement);
+    const char *ignored = ignored_statement(tokens);
+    for (; ignored == NULL && tokens.current.size > 0; (void)sql_take(&tokens)) {
+        struct sql_tokens ahead = tokens;
+        if (sql_is_at(tokens, "row deletion policy")) {
+            ignored = "row deletion policy";
+        } else if (sql_accept(&ahead, "check") && sql_is_at(ahead, "(") &&
+                   !sql_knows_functions(ahead)) {
+            ignored = "check constraint with a function that the model lacks";
+        }
     }
-    return table;
+    return ignored;
 }
 
-static struct column *find_column(const struct table *table, struct bytes name)
-{
-    struct column *column = table->columns;
-    while (column != NULL && !spanner_names_equal(column->name, name)) {
-        column = column->next;
-    }
-    return column;
-}
-
-struct column *sp_column(struct spanner *model, const struct table *table, struct bytes name)
-{
-    struct column *column = find_column(table, name);
-    if (column == NULL) {
-        SP_FAIL(model,
-                PORT_NOT_FOUND,
-                "Column not found in table %.*s: %.*s",
-                FORMAT_BYTES(table->name),
-                FORMAT_BYTES(name));
-    }
-    return column;
-}
-
-/* --- tokens ------------------------------------------------------------------------------------ */
-
-static bool unexpected(struct parser *parser, const char *expected)
-{
-    return SP_FAIL(parser->model,
-                   PORT_UNIMPLEMENTED,
-                   "DDL is invalid or not modelled at \"%.*s\"; expected %s",
-                   FORMAT_BYTES(parser->tokens.current),
-                   expected);
-}
-
-static bool refuse(struct parser *parser, const char *problem, struct bytes name)
+static bool refuse(struct sql_parser *parser, const char *problem, struct bytes name)
 {
     return SP_FAIL(
         parser->model, PORT_FAILED_PRECONDITION, "%s: %.*s.", problem, FORMAT_BYTES(name));
 }
 
-static bool accept(struct parser *parser, const char *tokens)
+static bool skip_parentheses(struct sql_parser *parser)
 {
-    return sql_accept(&parser->tokens, tokens);
-}
-
-static bool expect(struct parser *parser, const char *tokens)
-{
-    return accept(parser, tokens) || unexpected(parser, tokens);
-}
-
-static bool expect_end(struct parser *parser)
-{
-    return parser->tokens.current.size == 0 || accept(parser, ";") ||
-           unexpected(parser, "the end of the statement");
-}
-
-static bool expect_name(struct parser *parser, struct bytes *name)
-{
-    *name = sql_take_name(&parser->tokens);
-    return name->size > 0 || unexpected(parser, "a name");
-}
-
-static bool expect_integer(struct parser *parser, int64_t least, int64_t greatest, int64_t *value)
-{
-    if (!sp_parse_int64(parser->tokens.current, value) || *value < least || *value > greatest) {
-        return unexpected(parser, "an integer in range");
+    if (!sql_is_at(parser->tokens, "(")) {
+        return sql_unexpected(parser, "(");
     }
-    (void)sql_take(&parser->tokens);
+    parser->tokens = sql_after_parentheses(parser->tokens);
     return true;
-}
-
-static struct table *expect_table(struct parser *parser)
-{
-    struct bytes name;
-    return expect_name(parser, &name) ? sp_table(parser->model, parser->database, name) : NULL;
-}
-
-static struct column *expect_column(struct parser *parser, const struct table *table)
-{
-    struct bytes name;
-    return expect_name(parser, &name) ? sp_column(parser->model, table, name) : NULL;
 }
 
 /* --- columns and keys -------------------------------------------------------------------------- */
 
-static bool parse_type(struct parser *parser, struct column *column)
+static bool parse_type(struct sql_parser *parser, struct column *column)
 {
-    column->is_array = accept(parser, "array <");
-    for (uint8_t type = 0; column->type == 0 && type < (uint8_t)ARRAY_COUNT(type_names); type++) {
-        if (type_names[type] != NULL &&
-            spanner_names_equal(parser->tokens.current, bytes_of_text(type_names[type]))) {
-            column->type = type;
-        }
+    column->is_array = sql_next_is(parser, "array <");
+    if (!sql_expect_type(parser, &column->type)) {
+        return false;
     }
-    if (column->type == SPANNER_TYPE_NONE) {
-        return unexpected(parser, "a type");
-    }
-    (void)sql_take(&parser->tokens);
     if ((column->type == SPANNER_STRING || column->type == SPANNER_BYTES) &&
-        !accept(parser, "( max )")) {
+        !sql_next_is(parser, "( max )")) {
         int64_t length = 0;
-        if (!expect(parser, "(") || !expect_integer(parser, 1, 10 << 20, &length) ||
-            !expect(parser, ")")) {
+        if (!sql_next_is(parser, "(") || !sp_parse_int64(parser->tokens.current, &length) ||
+            length < 1 || length > LENGTH_MAX) {
+            return sql_unexpected(parser, "a length in parentheses");
+        }
+        (void)sql_take(&parser->tokens);
+        column->length_max = (uint32_t)length;
+        if (!sql_expect(parser, ")")) {
             return false;
         }
-        column->length_max = (uint32_t)length;
     }
-    return !column->is_array || expect(parser, ">");
+    return !column->is_array || sql_expect(parser, ">");
 }
 
-static struct column *parse_column(struct parser *parser)
+/* A generated column may use columns that come later, so the first pass skips its expression. */
+static bool parse_computation(struct sql_parser *parser, struct column *column)
 {
-    struct column *column = SP_KEEP(parser->model, struct column);
-    if (!expect_name(parser, &column->name) || !parse_type(parser, column)) {
-        return NULL;
+    struct spanner *model = parser->model;
+    if (sql_next_is(parser, "auto_increment") ||
+        sql_next_is(parser, "generated by default as identity")) {
+        (void)(sql_is_at(parser->tokens, "(") && skip_parentheses(parser));
+        column->computed = sql_coerce(
+            model,
+            sql_node(model, SQL_NEXT_VALUE, (struct sql_type){.code = SPANNER_INT64}, NULL, 0),
+            sql_type_of(column));
+        return column->computed != NULL;
     }
-    column->least = INT64_MIN;
-    column->greatest = INT64_MAX;
-    column->not_null = accept(parser, "not null");
+    if (sql_next_is(parser, "default ( pending_commit_timestamp ( ) )")) {
+        column->computed = sql_constant(
+            model, SPANNER_TIMESTAMP, sp_string(model, BYTES_LITERAL(SPANNER_COMMIT_TIMESTAMP)));
+        return true;
+    }
+    column->is_generated = sql_next_is(parser, "as");
+    if (!column->is_generated && !sql_next_is(parser, "default")) {
+        return true;
+    }
+    const struct table *scope = parser->table_or_null;
+    bool succeeded = false;
+    if (scope == NULL) {
+        succeeded = skip_parentheses(parser);
+    } else if (sql_expect(parser, "(")) {
+        parser->table_or_null = column->is_generated ? scope : NULL;
+        column->computed = sql_parse_as(parser, sql_type_of(column));
+        parser->table_or_null = scope;
+        succeeded = column->computed != NULL && sql_expect(parser, ")");
+    }
+    (void)(succeeded && sql_next_is(parser, "stored"));
+    return succeeded;
+}
+
+static bool parse_column_options(struct sql_parser *parser, struct column *column)
+{
+    if (!sql_next_is(parser, "options")) {
+        return true;
+    }
     column->allows_commit_timestamp = column->type == SPANNER_TIMESTAMP && !column->is_array &&
-                                      accept(parser, "options ( allow_commit_timestamp = true )");
-    return column;
+                                      sql_is_at(parser->tokens, "( allow_commit_timestamp = true");
+    return skip_parentheses(parser);
 }
 
-static bool add_column(struct parser *parser, struct table *table, struct column *column)
+/* What follows the name. */
+static bool parse_column(struct sql_parser *parser, struct column *column, bool *is_key)
 {
-    if (find_column(table, column->name) != NULL) {
+    if (!parse_type(parser, column)) {
+        return false;
+    }
+    column->not_null = sql_next_is(parser, "not null");
+    if (!parse_computation(parser, column)) {
+        return false;
+    }
+    column->is_hidden = sql_next_is(parser, "hidden");
+    *is_key = sql_next_is(parser, "primary key");
+    if (!parse_column_options(parser, column)) {
+        return false;
+    }
+    *is_key = *is_key || sql_next_is(parser, "primary key");
+    return true;
+}
+
+static bool add_column(struct sql_parser *parser, struct table *table, struct column *column)
+{
+    if (sp_find_column(table, column->name) != NULL) {
         return refuse(parser, "Duplicate column name", column->name);
     }
     if (table->column_count == COLUMNS_MAX) {
@@ -185,85 +167,200 @@ static bool add_column(struct parser *parser, struct table *table, struct column
     return true;
 }
 
-static bool add_key_part(struct parser *parser, struct key_shape *key, struct column *column)
+static bool add_key_part(struct sql_parser *parser, struct key_shape *key, struct column *column)
 {
     if (key->count == KEY_PARTS_MAX || column->is_array || column->type == SPANNER_JSON ||
         column->type == SPANNER_FLOAT32) {
         return refuse(parser, "Column cannot be part of this key", column->name);
     }
-    key->descending[key->count] = !accept(parser, "asc") && accept(parser, "desc");
+    key->descending[key->count] = !sql_next_is(parser, "asc") && sql_next_is(parser, "desc");
     key->columns[key->count++] = column;
     return true;
 }
 
-static bool parse_key(struct parser *parser, const struct table *table, struct key_shape *key)
+static bool parse_key(struct sql_parser *parser, const struct table *table, struct key_shape *key)
 {
-    if (!expect(parser, "(")) {
+    if (!sql_expect(parser, "(")) {
         return false;
     }
-    if (accept(parser, ")")) {
+    if (sql_next_is(parser, ")")) {
         return true;
     }
     do {
-        struct column *column = expect_column(parser, table);
+        struct column *column = sql_expect_column(parser, table);
         if (column == NULL || !add_key_part(parser, key, column)) {
             return false;
         }
-    } while (accept(parser, ","));
-    return expect(parser, ")");
+    } while (sql_next_is(parser, ","));
+    return sql_expect(parser, ")");
 }
 
-/* Comparisons of INT64 columns with constants, joined by AND. */
-static bool parse_check(struct parser *parser, const struct table *table)
+/* --- constraints ------------------------------------------------------------------------------- */
+
+static bool is_at_constraint(struct sql_tokens tokens)
 {
-    do {
-        struct column *column = find_column(table, sql_take_name(&parser->tokens));
-        const bool is_lower_bound = accept(parser, ">");
-        if (column == NULL || column->type != SPANNER_INT64 || column->is_array ||
-            (!is_lower_bound && !accept(parser, "<"))) {
-            return unexpected(parser, "a comparison of an INT64 column with a constant");
+    return sql_is_at(tokens, "constraint") || sql_is_at(tokens, "check (") ||
+           sql_is_at(tokens, "foreign key");
+}
+
+static bool parse_foreign_key(struct sql_parser *parser, struct constraint *key)
+{
+    if (!sql_expect(parser, "foreign key") || !parse_key(parser, key->table, &key->columns) ||
+        !sql_expect(parser, "references")) {
+        return false;
+    }
+    struct sql_tokens ahead = parser->tokens;
+    const bool is_to_itself = spanner_names_equal(sql_take_name(&ahead), key->table->name);
+    key->target = is_to_itself ? key->table : sql_expect_table(parser);
+    parser->tokens = key->target != NULL ? ahead : parser->tokens;
+    if (key->target == NULL || !parse_key(parser, key->target, &key->target_columns)) {
+        return false;
+    }
+    bool fits = key->columns.count == key->target_columns.count && key->columns.count > 0;
+    for (uint32_t i = 0; fits && i < key->columns.count; i++) {
+        fits = key->columns.columns[i]->type == key->target_columns.columns[i]->type;
+    }
+    key->cascades =
+        !sql_next_is(parser, "on delete no action") && sql_next_is(parser, "on delete cascade");
+    if (!sql_next_is(parser, "enforced") && sql_next_is(parser, "not enforced")) {
+        key->target = NULL;
+    }
+    return fits || refuse(parser,
+                          "The columns of a foreign key differ in number or type",
+                          key->table->name);
+}
+
+static struct constraint *parse_constraint(struct sql_parser *parser, struct table *table)
+{
+    struct constraint *constraint = SP_NEW(parser->model, struct constraint, 1);
+    constraint->table = table;
+    if (sql_next_is(parser, "constraint") && !sql_expect_name(parser, &constraint->name)) {
+        return NULL;
+    }
+    if (!sql_next_is(parser, "check")) {
+        return parse_foreign_key(parser, constraint) ? constraint : NULL;
+    }
+    if (!sql_knows_functions(parser->tokens)) {
+        return skip_parentheses(parser) ? constraint : NULL;
+    }
+    if (sql_expect(parser, "(")) {
+        constraint->condition = sql_parse_as(parser, (struct sql_type){.code = SPANNER_BOOL});
+    }
+    return constraint->condition != NULL && sql_expect(parser, ")") ? constraint : NULL;
+}
+
+static void link_to_target(struct constraint *constraint)
+{
+    if (constraint->target != NULL) {
+        constraint->next_referrer = constraint->target->referrers;
+        constraint->target->referrers = constraint;
+    }
+}
+
+static void unlink_from_target(const struct constraint *constraint)
+{
+    if (constraint->target != NULL) {
+        struct constraint **link = &constraint->target->referrers;
+        while (*link != constraint) {
+            link = &(*link)->next_referrer;
         }
-        const int64_t margin = accept(parser, "=") ? 0 : 1;
-        int64_t bound = 0;
-        if (!expect_integer(parser, INT64_MIN + margin, INT64_MAX - margin, &bound)) {
-            return false;
+        *link = constraint->next_referrer;
+    }
+}
+
+static bool add_constraint(struct sql_parser *parser, struct table *table)
+{
+    struct constraint *constraint = parse_constraint(parser, table);
+    if (constraint == NULL || !sql_expect_end(parser) ||
+        !sp_check_stored_rows(parser->model, constraint)) {
+        return false;
+    }
+    constraint->next = table->constraints;
+    table->constraints = constraint;
+    link_to_target(constraint);
+    return true;
+}
+
+static bool drop_constraint(struct sql_parser *parser, struct table *table)
+{
+    struct bytes name;
+    if (!sql_expect_name(parser, &name) || !sql_expect_end(parser)) {
+        return false;
+    }
+    for (struct constraint **link = &table->constraints; *link != NULL; link = &(*link)->next) {
+        if (spanner_names_equal((*link)->name, name)) {
+            unlink_from_target(*link);
+            *link = (*link)->next;
+            return true;
         }
-        if (is_lower_bound && bound + margin > column->least) {
-            column->least = bound + margin;
-        } else if (!is_lower_bound && bound - margin < column->greatest) {
-            column->greatest = bound - margin;
-        }
-    } while (accept(parser, "and"));
-    return expect(parser, ")");
+    }
+    return SP_FAIL(
+        parser->model, PORT_NOT_FOUND, "Constraint not found: %.*s.", FORMAT_BYTES(name));
 }
 
 /* --- tables ------------------------------------------------------------------------------------ */
 
-static bool parse_table_element(struct parser *parser, struct table *table)
+/* The first pass declares the columns. The second, with the table in scope, reads the expressions and
+ * constraints. */
+static bool parse_table_element(struct sql_parser *parser, struct table *table)
 {
-    if (accept(parser, "constraint")) {
-        struct bytes name;
-        return expect_name(parser, &name) && expect(parser, "check (") &&
-               parse_check(parser, table);
+    const bool is_first_pass = parser->table_or_null == NULL;
+    if (is_at_constraint(parser->tokens) && is_first_pass) {
+        while (parser->tokens.current.size > 0 && !sql_is_at(parser->tokens, ",") &&
+               !sql_is_at(parser->tokens, ")")) {
+            parser->tokens = sql_after_parentheses(parser->tokens);
+        }
+        return true;
     }
-    if (accept(parser, "check (")) {
-        return parse_check(parser, table);
+    if (is_at_constraint(parser->tokens)) {
+        struct constraint *constraint = parse_constraint(parser, table);
+        if (constraint != NULL) {
+            constraint->next = table->constraints;
+            table->constraints = constraint;
+        }
+        return constraint != NULL;
     }
-    struct column *column = parse_column(parser);
-    if (column == NULL || !add_column(parser, table, column)) {
+    struct bytes name;
+    if (!sql_expect_name(parser, &name)) {
         return false;
     }
-    return table->key.count > 0 || !accept(parser, "primary key") ||
-           add_key_part(parser, &table->key, column);
+    struct column *column = is_first_pass ? SP_NEW(parser->model, struct column, 1)
+                                          : sp_column(parser->model, table, name);
+    bool is_key = false;
+    if (column == NULL || !parse_column(parser, column, &is_key)) {
+        return false;
+    }
+    column->name = name;
+    table->has_computed_columns = table->has_computed_columns || column->computed != NULL;
+    if (!is_first_pass) {
+        (void)(is_key && (sql_next_is(parser, "asc") || sql_next_is(parser, "desc")));
+        return true;
+    }
+    if (is_key && table->key.count > 0) {
+        return refuse(parser, "Table has two primary keys", table->name);
+    }
+    return add_column(parser, table, column) &&
+           (!is_key || add_key_part(parser, &table->key, column));
 }
 
-static bool parse_interleave(struct parser *parser, struct table *table)
+static bool parse_table_elements(struct sql_parser *parser, struct table *table)
 {
-    table->parent = expect_table(parser);
+    for (bool more = true; !sql_next_is(parser, ")"); more = sql_next_is(parser, ",")) {
+        if (!(more ? parse_table_element(parser, table) : sql_unexpected(parser, ", or )"))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool parse_interleave(struct sql_parser *parser, struct table *table)
+{
+    table->parent = sql_expect_table(parser);
     if (table->parent == NULL) {
         return false;
     }
-    table->cascades = !accept(parser, "on delete no action") && accept(parser, "on delete cascade");
+    table->cascades =
+        !sql_next_is(parser, "on delete no action") && sql_next_is(parser, "on delete cascade");
     const struct key_shape *prefix = &table->parent->key;
     for (uint32_t i = 0; i < prefix->count; i++) {
         if (i >= table->key.count || table->key.descending[i] != prefix->descending[i] ||
@@ -286,31 +383,50 @@ static void add_table(struct spanner *model, struct database *database, struct t
         table->sibling = table->parent->children;
         table->parent->children = table;
     }
+    for (struct constraint *constraint = table->constraints; constraint != NULL;
+         constraint = constraint->next) {
+        link_to_target(constraint);
+    }
     tree_insert(&database->tables, &table->node);
 }
 
-static bool create_table(struct parser *parser)
+/* INTERLEAVE IN without PARENT only places the rows. */
+static bool parse_table_clause(struct sql_parser *parser, struct table *table)
+{
+    if (sql_next_is(parser, "interleave in parent")) {
+        return parse_interleave(parser, table);
+    }
+    if (sql_next_is(parser, "interleave in")) {
+        return sql_expect_table(parser) != NULL;
+    }
+    return (sql_next_is(parser, "row deletion policy") || sql_expect(parser, "options")) &&
+           skip_parentheses(parser);
+}
+
+static bool create_table(struct sql_parser *parser)
 {
     struct spanner *model = parser->model;
-    struct table *table = SP_KEEP(model, struct table);
-    const bool may_exist = accept(parser, "if not exists");
-    if (!expect_name(parser, &table->name) || !expect(parser, "(")) {
+    struct table *table = SP_NEW(model, struct table, 1);
+    const bool may_exist = sql_next_is(parser, "if not exists");
+    if (!sql_expect_name(parser, &table->name) || !sql_expect(parser, "(")) {
         return false;
     }
-    for (bool more = true; !accept(parser, ")"); more = accept(parser, ",")) {
-        if (!(more ? parse_table_element(parser, table) : unexpected(parser, ", or )"))) {
-            return false;
-        }
-    }
-    if (table->key.count == 0 &&
-        !(expect(parser, "primary key") && parse_key(parser, table, &table->key))) {
+    const struct sql_tokens elements = parser->tokens;
+    if (!parse_table_elements(parser, table)) {
         return false;
     }
-    if ((accept(parser, ", interleave in parent") && !parse_interleave(parser, table)) ||
-        !expect_end(parser)) {
+    parser->tokens = elements;
+    parser->table_or_null = table;
+    bool succeeded = parse_table_elements(parser, table) &&
+                     (table->key.count > 0 ||
+                      (sql_expect(parser, "primary key") && parse_key(parser, table, &table->key)));
+    while (succeeded && sql_next_is(parser, ",")) {
+        succeeded = parse_table_clause(parser, table);
+    }
+    if (!succeeded || !sql_expect_end(parser)) {
         return false;
     }
-    table->node.key = scratch_keep(&model->scratch, lower_case(model, table->name));
+    table->node.key = sp_lower_case(model, table->name);
     if (tree_find(&parser->database->tables, table->node.key) != NULL) {
         return may_exist || refuse(parser, "Duplicate name in schema", table->name);
     }
@@ -318,24 +434,123 @@ static bool create_table(struct parser *parser)
     return true;
 }
 
-static bool alter_table(struct parser *parser)
+/* Give each stored row its value in a new column. A dry run finds out whether all have one. */
+static bool
+backfill(struct spanner *model, struct table *table, const struct column *column, bool is_dry_run)
 {
-    struct table *table = expect_table(parser);
-    if (table == NULL || !expect(parser, "add column")) {
+    struct row *row = tree_from(&table->rows, (struct bytes){0});
+    for (; row != NULL; row = tree_after(&table->rows, row->node.key)) {
+        const void **cells = SP_NEW(model, const void *, column->position + 1);
+        for (uint32_t i = 0; i <= column->position; i++) {
+            cells[i] = sp_cell(row->cells, &(struct column){.position = i});
+        }
+        if (!sp_compute(model, column, cells, column->position + 1)) {
+            return false;
+        }
+        if (!is_dry_run) {
+            struct row *filled =
+                sp_make_row(model, row->node.key, sp_list(model, cells, column->position + 1));
+            filled->content = row->content;
+            sp_swap_row(model, table, row, filled);
+            sp_free_row(model, row);
+            row = filled;
+        }
+    }
+    return true;
+}
+
+static bool alter_table_add_column(struct sql_parser *parser, struct table *table)
+{
+    struct spanner *model = parser->model;
+    struct column *column = SP_NEW(model, struct column, 1);
+    bool is_key = false;
+    (void)sql_next_is(parser, "column");
+    const bool may_exist = sql_next_is(parser, "if not exists");
+    if (!sql_expect_name(parser, &column->name) || !parse_column(parser, column, &is_key) ||
+        !sql_expect_end(parser)) {
         return false;
     }
-    struct column *column = parse_column(parser);
-    if (column == NULL || !expect_end(parser)) {
+    if (may_exist && sp_find_column(table, column->name) != NULL) {
+        return true;
+    }
+    if (is_key || (column->not_null && column->computed == NULL)) {
+        return refuse(parser,
+                      "Cannot add a key column, or a NOT NULL column without a default",
+                      column->name);
+    }
+    if (column->computed == NULL) {
+        return add_column(parser, table, column);
+    }
+    column->position = table->column_count;
+    model->last_commit = sp_clock(model);
+    model->commit_time = NULL;
+    table->has_computed_columns = true;
+    return backfill(model, table, column, true) && add_column(parser, table, column) &&
+           backfill(model, table, column, false);
+}
+
+static bool alter_table(struct sql_parser *parser)
+{
+    struct table *table = sql_expect_table(parser);
+    if (table == NULL) {
         return false;
     }
-    return column->not_null ? refuse(parser, "Cannot add a NOT NULL column", column->name)
-                            : add_column(parser, table, column);
+    parser->table_or_null = table;
+    if (sql_next_is(parser, "add row deletion policy") ||
+        sql_next_is(parser, "replace row deletion policy")) {
+        return skip_parentheses(parser) && sql_expect_end(parser);
+    }
+    if (sql_next_is(parser, "drop row deletion policy")) {
+        return sql_expect_end(parser);
+    }
+    if (sql_next_is(parser, "drop constraint")) {
+        return drop_constraint(parser, table);
+    }
+    if (!sql_next_is(parser, "add")) {
+        return sql_unexpected(parser, "ADD or DROP CONSTRAINT");
+    }
+    return is_at_constraint(parser->tokens) ? add_constraint(parser, table)
+                                            : alter_table_add_column(parser, table);
+}
+
+static bool drop_table(struct sql_parser *parser)
+{
+    const bool may_be_missing = sql_next_is(parser, "if exists");
+    struct table *table = sql_expect_table(parser);
+    if (table == NULL) {
+        return may_be_missing && parser->model->error.code == PORT_NOT_FOUND;
+    }
+    bool is_needed = table->children != NULL || table->indexes != NULL;
+    for (const struct constraint *key = table->referrers; key != NULL; key = key->next_referrer) {
+        is_needed = is_needed || key->table != table;
+    }
+    if (!sql_expect_end(parser)) {
+        return false;
+    }
+    if (is_needed) {
+        return refuse(parser,
+                      "Cannot drop a table that has indexes, child tables or foreign keys to it",
+                      table->name);
+    }
+    for (const struct constraint *key = table->constraints; key != NULL; key = key->next) {
+        unlink_from_target(key);
+    }
+    if (table->parent != NULL) {
+        struct table **link = &table->parent->children;
+        while (*link != table) {
+            link = &(*link)->sibling;
+        }
+        *link = table->sibling;
+    }
+    sp_journal_drop(parser->model, table);
+    tree_remove(&parser->database->tables, &table->node);
+    return true;
 }
 
 /* --- indexes ----------------------------------------------------------------------------------- */
 
 static bool
-parse_index_columns(struct parser *parser, const struct table *table, struct index *index)
+parse_index_columns(struct sql_parser *parser, const struct table *table, struct index *index)
 {
     if (!parse_key(parser, table, &index->key)) {
         return false;
@@ -346,19 +561,19 @@ parse_index_columns(struct parser *parser, const struct table *table, struct ind
     for (; index->column_count < index->key.count; index->column_count++) {
         index->columns[index->column_count] = index->key.columns[index->column_count];
     }
-    if (!accept(parser, "storing (")) {
+    if (!sql_next_is(parser, "storing (")) {
         return true;
     }
     do {
-        index->columns[index->column_count] = expect_column(parser, table);
+        index->columns[index->column_count] = sql_expect_column(parser, table);
         if (index->columns[index->column_count++] == NULL) {
             return false;
         }
-    } while (index->column_count < capacity && accept(parser, ","));
-    return expect(parser, ")");
+    } while (index->column_count < capacity && sql_next_is(parser, ","));
+    return sql_expect(parser, ")");
 }
 
-static bool add_index(struct parser *parser, struct table *table, struct index *index)
+static bool add_index(struct sql_parser *parser, struct table *table, struct index *index)
 {
     struct spanner *model = parser->model;
     for (const struct row *row = tree_from(&table->rows, (struct bytes){0}); row != NULL;
@@ -378,50 +593,105 @@ static bool add_index(struct parser *parser, struct table *table, struct index *
     return true;
 }
 
-static bool create_index(struct parser *parser)
+static bool create_index(struct sql_parser *parser)
 {
     struct index *index = SP_KEEP(parser->model, struct index);
-    index->unique = accept(parser, "unique");
-    index->null_filtered = accept(parser, "null_filtered");
-    if (!accept(parser, "index")) {
-        return unexpected(parser, "TABLE or INDEX");
+    index->unique = sql_next_is(parser, "unique");
+    index->null_filtered = sql_next_is(parser, "null_filtered");
+    if (!sql_next_is(parser, "index")) {
+        return sql_unexpected(parser, "TABLE or INDEX");
     }
-    const bool may_exist = accept(parser, "if not exists");
-    if (!expect_name(parser, &index->name) || !expect(parser, "on")) {
+    const bool may_exist = sql_next_is(parser, "if not exists");
+    if (!sql_expect_name(parser, &index->name) || !sql_expect(parser, "on")) {
         return false;
     }
-    struct table *table = expect_table(parser);
+    struct table *table = sql_expect_table(parser);
     if (table == NULL || !parse_index_columns(parser, table, index) ||
-        (accept(parser, ", interleave in") && expect_table(parser) == NULL) ||
-        !expect_end(parser)) {
+        (sql_next_is(parser, ", interleave in") && sql_expect_table(parser) == NULL) ||
+        !sql_expect_end(parser)) {
         return false;
     }
-    for (const struct index *other = table->indexes; other != NULL; other = other->next) {
-        if (spanner_names_equal(other->name, index->name)) {
-            return may_exist || refuse(parser, "Duplicate name in schema", index->name);
-        }
+    if (*sp_find_index(table, index->name) != NULL) {
+        return may_exist || refuse(parser, "Duplicate name in schema", index->name);
     }
     return add_index(parser, table, index);
 }
 
-static bool run_statement(struct parser *parser)
+static bool drop_index(struct sql_parser *parser)
 {
-    if (accept(parser, "create")) {
-        return accept(parser, "table") ? create_table(parser) : create_index(parser);
+    const struct tree *tables = &parser->database->tables;
+    const bool may_be_missing = sql_next_is(parser, "if exists");
+    struct bytes name;
+    if (!sql_expect_name(parser, &name) || !sql_expect_end(parser)) {
+        return false;
     }
-    return accept(parser, "alter table") ? alter_table(parser)
-                                         : unexpected(parser, "CREATE or ALTER TABLE");
-}
-
-bool sp_run_ddl(struct spanner *model, struct database *database, struct bytes statements)
-{
-    /* Names in the schema point into this copy. */
-    struct parser parser = {
-        model, database, sql_tokens_of(scratch_keep(&model->scratch, statements))};
-    while (parser.tokens.current.size > 0) {
-        if (!run_statement(&parser)) {
-            return false;
+    for (struct table *table = tree_from(tables, (struct bytes){0}); table != NULL;
+         table = tree_after(tables, table->node.key)) {
+        struct index **link = sp_find_index(table, name);
+        if (*link != NULL) {
+            for (uint32_t i = 0; i < (*link)->column_count; i++) {
+                (*link)->columns[i]->index_count--;
+            }
+            *link = (*link)->next;
+            table->index_count--;
+            return true;
         }
     }
+    return may_be_missing ||
+           SP_FAIL(parser->model, PORT_NOT_FOUND, "Index not found: %.*s.", FORMAT_BYTES(name));
+}
+
+/* --- statements -------------------------------------------------------------------------------- */
+
+static bool run_statement(struct sql_parser *parser)
+{
+    if (ignored_statement(parser->tokens) != NULL) {
+        return true;
+    }
+    if (sql_next_is(parser, "create")) {
+        return sql_next_is(parser, "table") ? create_table(parser) : create_index(parser);
+    }
+    if (sql_next_is(parser, "drop table")) {
+        return drop_table(parser);
+    }
+    if (sql_next_is(parser, "drop index")) {
+        return drop_index(parser);
+    }
+    return sql_next_is(parser, "alter table")
+               ? alter_table(parser)
+               : sql_unexpected(parser, "CREATE, ALTER or DROP of a table or index");
+}
+
+static bool
+run_statements(struct spanner *model, struct database *database, struct bytes statements)
+{
+    struct sql_tokens tokens =
+        sql_tokens_of(scratch_join(&model->scratch, statements, (struct bytes){0}));
+    while (tokens.current.size > 0) {
+        struct bytes *text = SP_NEW(model, struct bytes, 1);
+        text->data = tokens.current.data;
+        while (tokens.current.size > 0 && !sql_accept(&tokens, ";")) {
+            const struct bytes token = sql_take(&tokens);
+            text->size = (size_t)(token.data + token.size - text->data);
+        }
+        if (!run_statement(&(struct sql_parser){
+                .model = model, .database = database, .tokens = sql_tokens_of(*text)})) {
+            return sql_name_statement(model, *text);
+        }
+        database->statements =
+            scratch_grow(&model->scratch, database->statements, database->statement_count);
+        database->statements[database->statement_count++] = text;
+    }
     return true;
+}
+
+/* The schema is made of what the parsers allocate, so they are lent memory that is never reset. */
+bool sp_run_ddl(struct spanner *model, struct database *database, struct bytes statements)
+{
+    const struct model_scratch of_request = model->scratch;
+    model->scratch = database->memory;
+    const bool succeeded = run_statements(model, database, statements);
+    database->memory = model->scratch;
+    model->scratch = of_request;
+    return succeeded;
 }

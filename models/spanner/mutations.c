@@ -35,6 +35,22 @@ static void remove_span(struct spanner *model, struct table *table, struct key_s
     }
 }
 
+static void remove_referrers(struct spanner *model, const struct change *change)
+{
+    for (const struct constraint *key = change->table->referrers; key != NULL;
+         key = key->next_referrer) {
+        for (struct row *row = NULL;
+             key->cascades && (row = sp_next_referrer(model, key, change->before, row)) != NULL;) {
+            model->cells += 1 + key->table->index_count;
+            (void)apply_change(
+                model,
+                (struct change){.table = key->table,
+                                .before = row,
+                                .key = sp_key_of(model, &key->table->key, row->cells)});
+        }
+    }
+}
+
 /* Delete the children of every row that was removed from this change on. Those deletions join the
  * log, so the loop reaches the grandchildren too. */
 static bool cascade(struct spanner *model, struct change *first)
@@ -42,6 +58,9 @@ static bool cascade(struct spanner *model, struct change *first)
     for (struct list_link *link = &first->link; link != NULL;
          link = list_next(&model->changes, link)) {
         const struct change *change = LIST_ITEM(link, struct change, link);
+        if (change->before != NULL) {
+            remove_referrers(model, change);
+        }
         for (struct table *child = change->table->children; child != NULL && change->before != NULL;
              child = child->sibling) {
             const struct key_span span = sp_span_of_prefix(model, change->before->node.key);
@@ -148,6 +167,13 @@ static const uint32_t *bind_columns(struct spanner *model,
                     FORMAT_BYTES(column->name));
             return NULL;
         }
+        if (column->is_generated && !model->is_in_dml) {
+            SP_FAIL(model,
+                    PORT_FAILED_PRECONDITION,
+                    "Cannot write into generated column %.*s.",
+                    FORMAT_BYTES(column->name));
+            return NULL;
+        }
         given[column->position] = i + 1;
     }
     for (const struct column *column = table->columns; column != NULL; column = column->next) {
@@ -155,7 +181,7 @@ static const uint32_t *bind_columns(struct spanner *model,
         for (uint32_t i = 0; i < table->key.count; i++) {
             is_needed = is_needed || (table->key.columns[i] == column && column->not_null);
         }
-        if (is_needed && given[column->position] == 0) {
+        if (is_needed && given[column->position] == 0 && column->computed == NULL) {
             SP_FAIL(model,
                     PORT_FAILED_PRECONDITION,
                     "A row of table %.*s has no value for NOT NULL column %.*s.",
@@ -236,7 +262,7 @@ static bool write_row(struct spanner *model,
                       const uint32_t *given)
 {
     const void **items = accept_cells(model, table, spanner_write_of(mutation), given);
-    if (items == NULL) {
+    if (items == NULL || !sp_compute_row(model, table, given, items, COMPUTE_KEY)) {
         return false;
     }
     const struct spanner_list_value cells = {{items, table->column_count}};
@@ -250,24 +276,31 @@ static bool write_row(struct spanner *model,
                        FORMAT_BYTES(table->name));
     }
     sp_provide_row(model, table, change.key);
+    model->written_key = key;
     change.before = tree_find(&table->rows, key);
     if (!check_existence(model, &change)) {
         return false;
     }
-    if (change.before != NULL && mutation->replace == NULL) {
+    const bool is_update = change.before != NULL && mutation->replace == NULL;
+    if (is_update) {
         const struct port_list old = change.before->cells->values;
         for (uint32_t i = 0; i < old.count; i++) {
             items[i] = given[i] == 0 ? old.items[i] : items[i];
         }
+    }
+    if (!sp_compute_row(
+            model, table, given, items, is_update ? COMPUTE_UPDATED_ROW : COMPUTE_NEW_ROW) ||
+        !sp_check_row(model, table, &cells)) {
+        return false;
     }
     change.after = sp_make_row(model, key, &cells);
     struct change *logged = apply_change(model, change);
     return mutation->replace == NULL || cascade(model, logged);
 }
 
-static bool apply_mutation(struct spanner *model,
-                           const struct database *database,
-                           const struct spanner_mutation *mutation)
+bool sp_apply(struct spanner *model,
+              const struct database *database,
+              const struct spanner_mutation *mutation)
 {
     const struct spanner_mutation_write *write = spanner_write_of(mutation);
     if (write == NULL && mutation->delete == NULL) {
@@ -281,6 +314,7 @@ static bool apply_mutation(struct spanner *model,
     if (table == NULL) {
         return false;
     }
+    CLAUSE_APPLIES("SP-12");
     if (write == NULL) {
         return apply_delete(model, table, mutation);
     }
@@ -300,6 +334,7 @@ bool sp_check_request_size(struct spanner *model)
 {
     const size_t size = port_encoded_size(model->request->method->request, model->request->payload);
     const size_t size_max = (size_t)sp_option(model, OPTION_BYTES_MAX);
+    CLAUSE_APPLIES("SP-19");
     return size <= size_max || SP_FAIL(model,
                                        PORT_RESOURCE_EXHAUSTED,
                                        "Received message larger than max (%zu vs. %zu)",
@@ -312,30 +347,62 @@ void sp_write_begin(struct spanner *model)
     list_init(&model->changes);
     model->last_commit = sp_clock(model) + 1;
     model->commit_time = NULL;
+    model->cells = 0;
+}
+
+bool sp_check_changes(struct spanner *model, struct list_link *after_or_null)
+{
+    if (model->cells > sp_option(model, OPTION_CELLS_MAX)) {
+        CLAUSE_APPLIES("SP-27");
+        return SP_FAIL(
+            model, PORT_INVALID_ARGUMENT, "The transaction contains too many mutations.");
+    }
+    if (model->collisions > 0) {
+        return SP_FAIL(model, PORT_ALREADY_EXISTS, "Unique index violation.");
+    }
+    for (struct list_link *link = after_or_null == NULL ? list_first(&model->changes)
+                                                        : list_next(&model->changes, after_or_null);
+         link != NULL;
+         link = list_next(&model->changes, link)) {
+        if (!sp_check_references(model, LIST_ITEM(link, struct change, link))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool
+apply_all(struct spanner *model, const struct database *database, struct port_list mutations)
+{
+    for (uint32_t i = 0; i < mutations.count; i++) {
+        if (!sp_apply(model, database, mutations.items[i])) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool sp_write_dml(struct spanner *model,
+                  const struct database *database,
+                  struct port_list mutations)
+{
+    model->is_in_dml = true;
+    const bool succeeded = apply_all(model, database, mutations);
+    model->is_in_dml = false;
+    return succeeded;
 }
 
 bool sp_write(struct spanner *model, const struct database *database, struct port_list mutations)
 {
-    const uint32_t collisions = model->collisions;
-    model->cells = 0;
-    for (uint32_t i = 0; i < mutations.count; i++) {
-        if (!apply_mutation(model, database, mutations.items[i])) {
-            return false;
-        }
-    }
-    if (model->cells > sp_option(model, OPTION_CELLS_MAX)) {
-        return SP_FAIL(
-            model, PORT_INVALID_ARGUMENT, "The transaction contains too many mutations.");
-    }
-    return model->collisions <= collisions ||
-           SP_FAIL(model, PORT_ALREADY_EXISTS, "Unique index violation.");
+    struct list_link *last = list_is_empty(&model->changes) ? NULL : list_last(&model->changes);
+    return apply_all(model, database, mutations) && sp_check_changes(model, last);
 }
 
-static void undo(struct spanner *model)
+void sp_undo(struct spanner *model, struct list *changes)
 {
-    while (!list_is_empty(&model->changes)) {
-        struct change *change = LIST_ITEM(list_last(&model->changes), struct change, link);
-        list_remove(&model->changes, &change->link);
+    while (!list_is_empty(changes)) {
+        struct change *change = LIST_ITEM(list_last(changes), struct change, link);
+        list_remove(changes, &change->link);
         sp_swap_row(model, change->table, change->after, change->before);
         sp_free_row(model, change->after);
     }
@@ -362,7 +429,8 @@ bool sp_write_end(struct spanner *model, bool succeeded)
         for_each_change(model, sp_actors_observe);
         for_each_change(model, free_replaced);
     } else {
-        undo(model);
+        CLAUSE_APPLIES("SP-01");
+        sp_undo(model, &model->changes);
     }
     return succeeded;
 }

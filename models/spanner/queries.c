@@ -1,14 +1,12 @@
-/* The few queries that clients and sinks send before they write. There is no SQL engine: a query is
- * recognised by its view and by one condition that it must contain. Of its other conditions only
- * the parameter @table_name is applied. Any other query is UNIMPLEMENTED. */
-#include "models/spanner/state.h"
-#include "models/spanner/tokens.h"
+/* The INFORMATION_SCHEMA queries that clients and sinks send before they write. They have joins, so they
+ * are not run: one is recognised by its view and by one condition that it must contain. Of its other
+ * conditions only the parameter @table_name is applied. */
+#include "models/spanner/sql.h"
 
 #include <inttypes.h>
 
 enum field {
-    FIELD_ONE = 0,
-    FIELD_OPTION_VALUE,
+    FIELD_OPTION_VALUE = 0,
     FIELD_TABLE_SCHEMA,
     FIELD_TABLE_NAME,
     FIELD_COLUMN_NAME,
@@ -22,8 +20,7 @@ enum field {
 
 #define COLUMN_FIELDS (1u << FIELD_TABLE_SCHEMA | 1u << FIELD_TABLE_NAME | 1u << FIELD_COLUMN_NAME)
 
-static const char *const field_names[FIELD_COUNT] = {"1",
-                                                     "option_value",
+static const char *const field_names[FIELD_COUNT] = {"option_value",
                                                      "table_schema",
                                                      "table_name",
                                                      "column_name",
@@ -87,11 +84,7 @@ static struct bytes spell_type(struct model_scratch *scratch, const struct colum
 static void list_columns(struct query *query, const struct table *table)
 {
     struct model_scratch *scratch = &query->model->scratch;
-    const struct column **columns =
-        SP_NEW(query->model, const struct column *, table->column_count);
-    for (const struct column *column = table->columns; column != NULL; column = column->next) {
-        columns[column->position] = column;
-    }
+    struct column *const *columns = sp_columns_of(query->model, table);
     for (uint32_t i = 0; i < table->column_count; i++) {
         const struct column *column = columns[i];
         const struct bytes type = spell_type(scratch, column);
@@ -130,8 +123,6 @@ static void list_tables(struct query *query, const struct table *table)
     }
 }
 
-static const struct view select_one = {.fields = 1u << FIELD_ONE};
-
 static const struct view views[] = {
     {"database_options",
      {"= 'database_dialect'", "= \"database_dialect\""},
@@ -162,10 +153,9 @@ static bool select_field(struct query *query, struct sql_tokens *tokens)
     name = sql_accept(tokens, ".") ? sql_take(tokens) : name;
     for (uint32_t field = 0; field < FIELD_COUNT && query->count < FIELD_COUNT; field++) {
         if (spanner_names_equal(name, bytes_of_text(field_names[field]))) {
-            const bool is_number = field == FIELD_ONE || field == FIELD_ORDINAL_POSITION ||
-                                   field == FIELD_CELLS_MUTATED;
+            const bool is_number = field == FIELD_ORDINAL_POSITION || field == FIELD_CELLS_MUTATED;
             query->selected[query->count++] = (struct column){
-                .name = field == FIELD_ONE ? ((struct bytes){0}) : name,
+                .name = name,
                 .position = field,
                 .type = is_number ? SPANNER_INT64 : SPANNER_STRING,
             };
@@ -204,7 +194,7 @@ static const struct view *recognise(struct query *query, struct bytes sql)
             }
         }
     } else if (!sql_accept(&tokens, "from information_schema .")) {
-        return tokens.current.size == 0 ? &select_one : NULL;
+        return NULL;
     }
     for (size_t i = 0; i < ARRAY_COUNT(views); i++) {
         struct sql_tokens rest = tokens;
@@ -232,7 +222,6 @@ static void run(struct query *query,
                 const struct spanner_struct *params_or_null)
 {
     if (view->list == NULL) {
-        set(query, FIELD_ONE, BYTES_LITERAL("1"));
         set(query, FIELD_OPTION_VALUE, BYTES_LITERAL("GOOGLE_STANDARD_SQL"));
         emit(query);
         return;
@@ -247,34 +236,19 @@ static void run(struct query *query,
     }
 }
 
-bool sp_handle_execute_sql(struct spanner *model, const void *payload)
+bool sql_run_known_query(struct sql_parser *parser, struct spanner_result_set *result)
 {
-    const struct spanner_execute_sql_request *request = payload;
-    struct query query = {.model = model};
-    const struct view *view = recognise(&query, request->sql);
-    if (view == NULL || (query.fields & ~view->fields) != 0) {
-        return SP_FAIL(model,
-                       PORT_UNIMPLEMENTED,
-                       "the model has no SQL engine; use mutations and reads instead of: %.*s",
-                       FORMAT_BYTES(request->sql));
-    }
-    struct session *session = sp_session(model, request->session);
-    struct spanner_result_set result;
-    struct transaction *transaction = NULL;
-    if (session == NULL ||
-        !sp_select(model, session, request->transaction, &result, &transaction)) {
+    struct query *query = SP_NEW(parser->model, struct query, 1);
+    query->model = parser->model;
+    const struct view *view = recognise(query, parser->statement.text);
+    if (view == NULL || (query->fields & ~view->fields) != 0) {
         return false;
     }
-    run(&query, view, &session->database->tables, request->params);
+    run(query, view, &parser->database->tables, parser->statement.params_or_null);
     const struct column *columns[FIELD_COUNT];
     for (uint32_t i = 0; i < FIELD_COUNT; i++) {
-        columns[i] = &query.selected[i];
+        columns[i] = &query->selected[i];
     }
-    result.rows = (struct port_list){query.rows.items, query.rows.count};
-    return sp_respond_with(model, result, columns, query.count);
-}
-
-bool sp_handle_execute_streaming_sql(struct spanner *model, const void *payload)
-{
-    return sp_handle_execute_sql(model, payload);
+    sp_set_rows(parser->model, result, query->rows, columns, query->count);
+    return true;
 }

@@ -1,4 +1,4 @@
-/* Read and StreamingRead by primary key, and the result sets that queries return too. */
+/* Read and StreamingRead by primary key or index, and the result sets that queries return too. */
 #include "models/spanner/state.h"
 
 #define ROWS_PER_MESSAGE 64u
@@ -9,14 +9,7 @@ void sp_append_row(struct spanner *model,
                    const void *const *cells,
                    uint32_t count)
 {
-    if (rows->count == rows->capacity) {
-        rows->capacity = 2 * rows->capacity + 8;
-        const void **grown = SP_NEW(model, const void *, rows->capacity);
-        for (uint32_t i = 0; i < rows->count; i++) {
-            grown[i] = rows->items[i];
-        }
-        rows->items = grown;
-    }
+    rows->items = scratch_grow(&model->scratch, rows->items, rows->count);
     rows->items[rows->count++] = sp_list(model, cells, count);
 }
 
@@ -57,11 +50,12 @@ static void flush(struct result_stream *stream, bool is_chunked)
 /* A string that is too long for one message is cut between characters. An array is never cut. */
 static void put_value(struct result_stream *stream, const struct spanner_value *value)
 {
+    const size_t size_max = sp_option(stream->model, OPTION_AS_IN_0_2) ? SIZE_MAX : MESSAGE_BYTES;
     if (stream->size > 0 &&
-        stream->size + port_encoded_size(&spanner_value_message, value) > MESSAGE_BYTES) {
+        stream->size + port_encoded_size(&spanner_value_message, value) > size_max) {
         flush(stream, false);
     }
-    while (value->string_value.size > MESSAGE_BYTES) {
+    while (value->string_value.size > size_max) {
         const struct bytes text = value->string_value;
         size_t cut = MESSAGE_BYTES;
         while ((text.data[cut] & 0xc0) == 0x80) {
@@ -69,6 +63,7 @@ static void put_value(struct result_stream *stream, const struct spanner_value *
         }
         stream->values[stream->part.values.count++] =
             sp_string(stream->model, (struct bytes){text.data, cut});
+        CLAUSE_APPLIES("SP-35");
         flush(stream, true);
         value = sp_string(stream->model, (struct bytes){text.data + cut, text.size - cut});
     }
@@ -96,20 +91,27 @@ static void stream(struct spanner *model, const struct spanner_result_set *resul
             put_value(&out, row->values.items[k]);
         }
     }
+    out.part.stats = result->stats;
     flush(&out, false);
 }
 
-bool sp_respond_with(struct spanner *model,
-                     struct spanner_result_set result,
-                     const struct column *const *columns,
-                     uint32_t count)
+void sp_set_rows(struct spanner *model,
+                 struct spanner_result_set *result,
+                 struct result_rows rows,
+                 const struct column *const *columns,
+                 uint32_t count)
 {
     struct spanner_result_set_metadata *metadata = scratch_take(&model->scratch, sizeof(*metadata));
     metadata->row_type = row_type(model, columns, count);
-    metadata->transaction = result.metadata->transaction;
-    result.metadata = metadata;
+    metadata->transaction = result->metadata->transaction;
+    result->metadata = metadata;
+    result->rows = (struct port_list){rows.items, rows.count};
+}
+
+bool sp_respond(struct spanner *model, struct spanner_result_set result)
+{
     if (model->request->method->kind == PORT_SERVER_STREAM) {
-        stream(model, &result, count);
+        stream(model, &result, result.metadata->row_type->fields.count);
     } else {
         model->response =
             memcpy(SP_NEW(model, struct spanner_result_set, 1), &result, sizeof(result));
@@ -123,12 +125,12 @@ static int compare_starts(const void *a, const void *b)
 }
 
 /* Rows come in key order and once each, however the spans overlap. */
-static struct port_list scan(struct spanner *model,
-                             const struct table *table,
-                             const struct spanner_read_request *request,
-                             const struct column *const *columns,
-                             struct key_span *spans,
-                             uint32_t span_count)
+static struct result_rows scan(struct spanner *model,
+                               const struct table *table,
+                               const struct spanner_read_request *request,
+                               const struct column *const *columns,
+                               struct key_span *spans,
+                               uint32_t span_count)
 {
     void **sorted = SP_NEW(model, void *, span_count);
     for (uint32_t i = 0; i < span_count; i++) {
@@ -151,7 +153,7 @@ static struct port_list scan(struct spanner *model,
             last = row;
         }
     }
-    return (struct port_list){rows.items, rows.count};
+    return rows;
 }
 
 static const struct column **
@@ -167,12 +169,95 @@ find_columns(struct spanner *model, const struct table *table, struct port_texts
     return columns;
 }
 
+/* A table in scratch memory with the same cells, keyed by an index and then by the primary key. */
+static const struct table *
+index_view(struct spanner *model, const struct table *table, const struct index *index)
+{
+    struct table *view = SP_NEW(model, struct table, 1);
+    view->name = index->name;
+    view->key = index->key;
+    for (const struct row *row = tree_from(&table->rows, (struct bytes){0}); row != NULL;
+         row = tree_after(&table->rows, row->node.key)) {
+        if (sp_is_indexed(row, index)) {
+            struct row *entry = SP_NEW(model, struct row, 1);
+            entry->cells = row->cells;
+            entry->node.key = scratch_join(
+                &model->scratch,
+                sp_encode_key(model, &index->key, sp_key_of(model, &index->key, row->cells)),
+                row->node.key);
+            tree_insert(&view->rows, &entry->node);
+        }
+    }
+    return view;
+}
+
+static const struct index *find_index(struct spanner *model,
+                                      struct table *table,
+                                      const struct spanner_read_request *request,
+                                      const struct column *const *columns)
+{
+    const struct index *index = *sp_find_index(table, request->index);
+    if (index == NULL) {
+        SP_FAIL(model, PORT_NOT_FOUND, "Index not found: %.*s", FORMAT_BYTES(request->index));
+    }
+    for (uint32_t i = 0; index != NULL && i < request->columns.count; i++) {
+        bool is_covered = sp_is_key(table, columns[i]);
+        for (uint32_t k = 0; k < index->column_count; k++) {
+            is_covered = is_covered || index->columns[k] == columns[i];
+        }
+        if (!is_covered) {
+            SP_FAIL(model,
+                    PORT_NOT_FOUND,
+                    "Column not found in index: %.*s",
+                    FORMAT_BYTES(columns[i]->name));
+            return NULL;
+        }
+    }
+    return index;
+}
+
+/* A read through an index counts as a read of the whole table. */
+static bool read_rows(struct spanner *model,
+                      struct transaction *transaction_or_null,
+                      struct table *table,
+                      const struct spanner_read_request *request,
+                      struct spanner_result_set *result)
+{
+    const struct column **columns = find_columns(model, table, request->columns);
+    const struct table *source = table;
+    if (columns == NULL) {
+        return false;
+    }
+    if (request->index.size > 0) {
+        const struct index *index = find_index(model, table, request, columns);
+        if (index == NULL ||
+            !sp_note_read(
+                model, transaction_or_null, table, sp_span_of_prefix(model, (struct bytes){0}))) {
+            return false;
+        }
+        source = index_view(model, table, index);
+    }
+    uint32_t span_count = 0;
+    struct key_span *spans = sp_spans_of(model, source, request->key_set, &span_count);
+    if (spans == NULL) {
+        return false;
+    }
+    for (uint32_t i = 0; source == table && i < span_count; i++) {
+        if (!sp_note_read(model, transaction_or_null, table, spans[i])) {
+            return false;
+        }
+    }
+    sp_set_rows(model,
+                result,
+                scan(model, source, request, columns, spans, span_count),
+                columns,
+                request->columns.count);
+    return true;
+}
+
 bool sp_handle_read(struct spanner *model, const void *payload)
 {
     const struct spanner_read_request *request = payload;
-    if (request->index.size > 0) {
-        return SP_FAIL(model, PORT_UNIMPLEMENTED, "reads through an index are not modelled");
-    }
     if (request->key_set == NULL || request->columns.count == 0 ||
         request->columns.count > COLUMNS_MAX || request->limit < 0) {
         return SP_FAIL(model,
@@ -180,25 +265,13 @@ bool sp_handle_read(struct spanner *model, const void *payload)
                        "A read needs a key set, 1 to 1024 columns and no negative limit.");
     }
     struct session *session = sp_session(model, request->session);
-    const struct table *table =
+    struct table *table =
         session == NULL ? NULL : sp_table(model, session->database, request->table);
-    const struct column **columns =
-        table == NULL ? NULL : find_columns(model, table, request->columns);
-    uint32_t span_count = 0;
-    struct key_span *spans =
-        columns == NULL ? NULL : sp_spans_of(model, table, request->key_set, &span_count);
     struct spanner_result_set result;
     struct transaction *transaction = NULL;
-    if (spans == NULL || !sp_select(model, session, request->transaction, &result, &transaction)) {
-        return false;
-    }
-    for (uint32_t i = 0; transaction != NULL && i < span_count; i++) {
-        if (!sp_note_read(model, transaction, table, spans[i])) {
-            return false;
-        }
-    }
-    result.rows = scan(model, table, request, columns, spans, span_count);
-    return sp_respond_with(model, result, columns, request->columns.count);
+    return table != NULL &&
+           sp_select(model, session, request->transaction, &result, &transaction) &&
+           read_rows(model, transaction, table, request, &result) && sp_respond(model, result);
 }
 
 bool sp_handle_streaming_read(struct spanner *model, const void *payload)

@@ -143,6 +143,11 @@ sp_make_row(struct spanner *model, struct bytes key, const struct spanner_list_v
     return row;
 }
 
+int sp_compare_rows(const void *a, const void *b)
+{
+    return bytes_compare(((const struct row *)a)->node.key, ((const struct row *)b)->node.key);
+}
+
 void sp_free_row(struct spanner *model, struct row *row_or_null)
 {
     if (row_or_null != NULL) {
@@ -150,19 +155,19 @@ void sp_free_row(struct spanner *model, struct row *row_or_null)
     }
 }
 
-static bool is_constrained_by(const struct row *row, const struct index *index)
+bool sp_is_indexed(const struct row *row, const struct index *index)
 {
     for (uint32_t i = 0; index->null_filtered && i < index->key.count; i++) {
         if (sp_cell(row->cells, index->key.columns[i])->has_null_value) {
             return false;
         }
     }
-    return index->unique;
+    return true;
 }
 
 void sp_count_in_index(struct spanner *model, struct index *index, const struct row *row, bool adds)
 {
-    if (!is_constrained_by(row, index)) {
+    if (!index->unique || !sp_is_indexed(row, index)) {
         return;
     }
     struct arena *arena = model->env.world->arena;

@@ -3,15 +3,15 @@
  * Guarantees: typed tables with composite keys, interleaving and constraints; atomic commits with
  * increasing timestamps; serializable read-write transactions; sessions; limits. Freedoms: the
  * order, grouping and repetition of mutation groups; aborts; commits that must be resent. Faults:
- * those of any call, broken response streams, key outages, other writers. Not modelled: SQL beyond
- * a few fixed queries, lock waits, old versions, foreign keys, defaults, the PostgreSQL dialect. */
+ * those of any call, broken response streams, key outages, other writers. Not modelled: SQL over
+ * more than one table, lock waits, old versions, the PostgreSQL dialect. */
 #include "models/spanner/state.h"
 #include "sinks/base/digest.h"
 
 #define MICROS_PER_S 1000000
 
 /* The tables that scenarios write to. In log, a repeated insert makes another row. */
-static const char scenario_schema[] =
+static const char data_schema[] =
     "CREATE TABLE events (id STRING(MAX), size INT64 NOT NULL, value BYTES(MAX), CHECK (size >= 0))"
     " PRIMARY KEY (id);"
     "CREATE TABLE notes (id STRING(MAX), n INT64) PRIMARY KEY (id, n),"
@@ -19,10 +19,7 @@ static const char scenario_schema[] =
     "CREATE TABLE log (id STRING(MAX), size INT64 NOT NULL, value BYTES(MAX),"
     " committed TIMESTAMP OPTIONS (allow_commit_timestamp = true), CHECK (size >= 0))"
     " PRIMARY KEY (id, committed);"
-    "CREATE INDEX log_by_size ON log (size);"
-    "CREATE TABLE sink_ledger (event_id STRING(MAX),"
-    " committed TIMESTAMP OPTIONS (allow_commit_timestamp = true)) PRIMARY KEY (event_id);"
-    "CREATE TABLE sink_outbox (event_id STRING(MAX), payload BYTES(MAX)) PRIMARY KEY (event_id)";
+    "CREATE INDEX log_by_size ON log (size)";
 
 /* The order matters. */
 /* clang-format off */
@@ -70,19 +67,39 @@ const struct proto_timestamp *sp_timestamp(struct spanner *model, int64_t micros
     return time;
 }
 
+static struct bytes table_name(const struct spanner *model, enum spanner_model_option option)
+{
+    const struct bytes name = model->env.options[option].text;
+    return name.size > 0 ? name : bytes_of_text(spanner_model.options[option].fallback_text);
+}
+
+static struct bytes scenario_schema(struct spanner *model)
+{
+    return scratch_format(
+        &model->scratch,
+        "%s; CREATE TABLE `%.*s` (event_id STRING(MAX),"
+        " committed TIMESTAMP OPTIONS (allow_commit_timestamp = true)) PRIMARY KEY (event_id);"
+        "CREATE TABLE `%.*s` (event_id STRING(MAX), payload BYTES(MAX)) PRIMARY KEY (event_id)",
+        data_schema,
+        FORMAT_BYTES(table_name(model, OPTION_LEDGER_TABLE)),
+        FORMAT_BYTES(table_name(model, OPTION_OUTBOX_TABLE)));
+}
+
 /* A served model starts empty unless its scenario has a schema. */
 static void init(void *state, const struct model_env *env)
 {
     struct spanner *model = state;
     model->env = *env;
     model->scratch.arena = env->world->arena;
+    model->staging_memory.arena = env->world->arena;
     list_init(&model->expiring);
+    list_init(&model->staged_changes);
     const struct bytes ddl = env->options[OPTION_DDL].text;
     if (env->world->served && ddl.size == 0) {
         return;
     }
     struct database *database = sp_add_database(model, env->options[OPTION_DATABASE].text);
-    if (!sp_run_ddl(model, database, ddl.size > 0 ? ddl : BYTES_LITERAL(scenario_schema))) {
+    if (!sp_run_ddl(model, database, ddl.size > 0 ? ddl : scenario_schema(model))) {
         model->setup_error = model->error;
         model->setup_error.message = scratch_keep(&model->scratch, model->error.message);
     }
@@ -92,10 +109,19 @@ static void init(void *state, const struct model_env *env)
 bool sp_fail(struct spanner *model, enum port_code code, struct bytes message)
 {
     model->error = (struct rpc_status){.code = (int32_t)code, .message = message};
+    model->is_unknown_name = false;
     if (code == PORT_ABORTED) {
         model->error.details = details_retry_info(&model->scratch, SPANNER_RETRY_DELAY);
     }
     return false;
+}
+
+/* These go through sp_select, which leaves a transaction staged for its next call. */
+static bool selects_transaction(const struct port_method *method)
+{
+    return method->request == &spanner_read_request_message ||
+           method->request == &spanner_execute_sql_request_message ||
+           method == &spanner_execute_batch_dml_method;
 }
 
 static void handle(void *state, const struct model_request *request, struct model_replies *replies)
@@ -114,6 +140,9 @@ static void handle(void *state, const struct model_request *request, struct mode
     model->response = NULL;
     model->digest =
         digest_fold(digest_fold(model->digest, request->request), world_now(model->env.world));
+    if (!selects_transaction(request->method)) {
+        sp_unstage(model);
+    }
     sp_expire_ledger(model);
     if (handlers[request->method->id](model, request->payload)) {
         model_reply(replies, PORT_OK, model->response);
@@ -165,6 +194,8 @@ static const struct fate_menu fates[] = {
     {&spanner_streaming_read_method, &sites[SITE_CALL], call_fates},
     {&spanner_execute_sql_method, &sites[SITE_CALL], call_fates},
     {&spanner_create_session_method, &sites[SITE_CALL], call_fates},
+    {&spanner_execute_streaming_sql_method, &sites[SITE_CALL], call_fates},
+    {&spanner_execute_batch_dml_method, &sites[SITE_CALL], call_fates},
 };
 
 static const char *const other_writer_names[] = {"none", "adds_children", "deletes_rows", NULL};

@@ -10,6 +10,9 @@
 /* The reason of a RESOURCE_EXHAUSTED that no retry can cure. */
 #define SPANNER_REASON_TOO_LARGE 1u
 
+/* What the model accepts but ignores in a DDL statement, such as "row deletion policy"; or NULL. */
+const char *spanner_ignored_ddl(struct bytes statement);
+
 extern const struct model_type spanner_model;
 
 #endif

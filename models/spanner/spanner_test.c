@@ -1,6 +1,7 @@
 /* The Spanner model against its clauses. `make emulator-spanner` covers more types and key ranges.
- * link: models/model_testkit sinks/port/spanner_testkit
+ * link: models/model_testkit models/clause_testkit sinks/port/spanner_testkit
  */
+#include "models/clause_testkit.h"
 #include "models/model_testkit.h"
 #include "models/spanner/state.h"
 #include "sinks/base/digest.h"
@@ -47,7 +48,7 @@ static enum port_code ddl(struct fixture *f, struct bytes statement)
                                                        : (enum port_code)operation->error->code;
 }
 
-static int set_up(void **state)
+static struct fixture *set_up(void)
 {
     struct fixture *f = calloc(1, sizeof(*f));
     CHECK(f != NULL);
@@ -55,15 +56,13 @@ static int set_up(void **state)
     f->kit->options[OPTION_DDL].text = BYTES_LITERAL(schema);
     testkit_init(f->kit);
     new_session(f, true);
-    *state = f;
-    return 0;
+    return f;
 }
 
-static int tear_down(void **state)
+static void tear_down(struct fixture *f)
 {
-    testkit_close(((struct fixture *)*state)->kit);
-    free(*state);
-    return 0;
+    testkit_close(f->kit);
+    free(f);
 }
 
 /* With an empty id, in a single-use transaction. The model's precommit token is the id. */
@@ -164,7 +163,8 @@ static void assert_batch_write(struct fixture *f, const char *text, const char *
 
 static void operations_apply_in_order_or_not_at_all(void **state)
 {
-    struct fixture *f = *state;
+    (void)state;
+    struct fixture *f = set_up();
     assert_int_equal(commit(f, "insert t k,v 10,a -2,b 9,c; update t k,v 09,d; delete t 7"),
                      PORT_OK);
     assert_int_equal(commit(f, "upsert t k,n 10,1; replace t k -2"), PORT_OK);
@@ -175,17 +175,20 @@ static void operations_apply_in_order_or_not_at_all(void **state)
     assert_int_equal(f->kit->world->journal->count, entries);
     assert_table(f, "T", "-2,NULL 9,d 10,a");
     assert_rows(f, read_keys(f, "t", "10 9 10 5", true)->rows, "9,d 10,a");
+    tear_down(f);
 }
 
 static void children_need_their_parent_and_go_with_it(void **state)
 {
-    struct fixture *f = *state;
+    (void)state;
+    struct fixture *f = set_up();
     assert_int_equal(commit(f, "insert c k,v 1,a"), PORT_NOT_FOUND);
     assert_int_equal(commit(f, "insert t k 1 2 3; insert c k,v 1,a 1,ab 2,a 3,a; insert g k,v 1,a"),
                      PORT_OK);
     assert_int_equal(commit(f, "delete t 1"), PORT_FAILED_PRECONDITION);
     assert_int_equal(commit(f, "upsert t k 1; replace t k 2; delete t 3"), PORT_OK);
     assert_table(f, "c", "1,ab 1,a");
+    tear_down(f);
 }
 
 static void each_violation_has_its_code(void **state)
@@ -208,14 +211,18 @@ static void each_violation_has_its_code(void **state)
         {"insert t k,v 1", PORT_INVALID_ARGUMENT},
         {"insert t k,n 1,5 2,5; update t k,v,n 1,\xc3\xa9\xc3\xa9\xc3\xa9,9", PORT_OK},
     };
+    (void)state;
+    struct fixture *f = set_up();
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
-        assert_int_equal(commit(*state, cases[i].mutations), cases[i].code);
+        assert_int_equal(commit(f, cases[i].mutations), cases[i].code);
     }
+    tear_down(f);
 }
 
 static void commit_timestamps_increase_and_limits_hold(void **state)
 {
-    struct fixture *f = *state;
+    (void)state;
+    struct fixture *f = set_up();
     assert_int_equal(commit(f, "insert s k,v 1.50," SPANNER_COMMIT_TIMESTAMP), PORT_OK);
     assert_int_equal(commit(f, "insert s k,v -2e1," SPANNER_COMMIT_TIMESTAMP), PORT_OK);
     assert_table(f, "s", "-20,2026-01-01T00:00:00.000002Z 1.5,2026-01-01T00:00:00.000001Z");
@@ -224,11 +231,13 @@ static void commit_timestamps_increase_and_limits_hold(void **state)
     assert_batch_write(f, "insert t k,n 1,1; insert t k,n 2,2", "0=OK 1=OK OK");
     f->kit->options[OPTION_BYTES_MAX].number = 50;
     assert_batch_write(f, "insert t k 3", "RESOURCE_EXHAUSTED");
+    tear_down(f);
 }
 
 static void groups_commit_independently_and_in_any_order(void **state)
 {
-    struct fixture *f = *state;
+    (void)state;
+    struct fixture *f = set_up();
     struct testkit_pin *order = testkit_pin(f->kit, "spanner.groups", "reversed");
     assert_batch_write(
         f, "upsert t k,v 1,a; update t k 5; upsert t k,v 1,b", "2=OK 1=NOT_FOUND 0=OK OK");
@@ -247,11 +256,13 @@ static void groups_commit_independently_and_in_any_order(void **state)
     f->kit->options[OPTION_KEY_OUTAGES].number = 1;
     assert_batch_write(f, "delete t", "0=FAILED_PRECONDITION OK");
     assert_table(f, "t", "1,a 2,b 3,c 4,d");
+    tear_down(f);
 }
 
 static void the_first_commit_wins_and_is_applied_once(void **state)
 {
-    struct fixture *f = *state;
+    (void)state;
+    struct fixture *f = set_up();
     const struct bytes first = begin_reading(f, "1");
     const struct bytes second = begin_reading(f, "1");
     const struct bytes unrelated = begin_reading(f, "2");
@@ -271,11 +282,13 @@ static void the_first_commit_wins_and_is_applied_once(void **state)
         assert_int_not_equal(commit_in(f, ids[i], "delete t"), PORT_OK);
     }
     assert_table(f, "t", "1,a 2,c");
+    tear_down(f);
 }
 
 static void a_commit_needs_its_token_and_may_have_to_be_resent(void **state)
 {
-    struct fixture *f = *state;
+    (void)state;
+    struct fixture *f = set_up();
     const struct bytes id = begin_reading(f, "1");
     const struct spanner_commit_request bare = {
         .session = f->session, .transaction_id = id, .has_transaction_id = true};
@@ -286,11 +299,13 @@ static void a_commit_needs_its_token_and_may_have_to_be_resent(void **state)
     assert_table(f, "t", "");
     assert_int_equal(commit_with_token(f, id, 2, ""), PORT_OK);
     assert_table(f, "t", "1,a");
+    tear_down(f);
 }
 
 static void idle_transactions_and_sessions_end(void **state)
 {
-    struct fixture *f = *state;
+    (void)state;
+    struct fixture *f = set_up();
     (void)testkit_pin(f->kit, "spanner.idle", "aborted");
     const struct bytes prompt = begin_reading(f, "1");
     const struct bytes idle = begin_reading(f, "2");
@@ -306,16 +321,18 @@ static void idle_transactions_and_sessions_end(void **state)
     assert_int_equal(commit_in(f, replaced, ""), PORT_FAILED_PRECONDITION);
     testkit_run_for(f->kit, HOURS(1) + 1);
     assert_int_equal(commit(f, ""), PORT_NOT_FOUND);
+    tear_down(f);
 }
 
 static void schema_changes_respect_stored_rows(void **state)
 {
-    struct fixture *f = *state;
+    (void)state;
+    struct fixture *f = set_up();
     assert_int_equal(ddl(f, BYTES_LITERAL("create table u (k bytes(2),) primary key (k)")),
                      PORT_OK);
     assert_int_equal(commit(f, "insert u k /w AAA= AA=="), PORT_OK);
     assert_int_equal(ddl(f, BYTES_LITERAL("ALTER TABLE u ADD COLUMN v DATE DEFAULT (1)")),
-                     PORT_UNIMPLEMENTED);
+                     PORT_INVALID_ARGUMENT);
     assert_int_equal(ddl(f, BYTES_LITERAL("ALTER TABLE u ADD COLUMN v DATE")), PORT_OK);
     assert_int_equal(ddl(f, BYTES_LITERAL("CREATE UNIQUE INDEX i ON u (v)")),
                      PORT_FAILED_PRECONDITION);
@@ -341,14 +358,16 @@ static void schema_changes_respect_stored_rows(void **state)
     assert_rows(f,
                 ((const struct spanner_result_set *)f->kit->payload)->rows,
                 "k,1 v,1 k,1 v,1 k,1 v,1 k,1 v,1 n,2 k,1 v,1");
-    query.sql = BYTES_LITERAL("SELECT 1 FROM t");
+    query.sql = BYTES_LITERAL("SELECT 1 FROM t, c");
     assert_int_equal(testkit_call(f->kit, &spanner_execute_sql_method, &query), PORT_UNIMPLEMENTED);
+    tear_down(f);
 }
 
 static void damaged_ddl_is_accepted_or_leaves_no_database(void **state)
 {
-    struct fixture *f = *state;
-    const struct spanner_get_database_request get = {BYTES_LITERAL("i/databases/x")};
+    (void)state;
+    struct fixture *f = set_up();
+    const struct spanner_get_database_request get = {BYTES_LITERAL("i/databases/db")};
     for (uint64_t seed = 0; seed < 400; seed++) {
         uint8_t text[sizeof(schema) - 1];
         memcpy(text, schema, sizeof(text));
@@ -356,7 +375,7 @@ static void damaged_ddl_is_accepted_or_leaves_no_database(void **state)
         const struct bytes statement = {
             text, seed % 2 == 0 ? sizeof(text) : digest_fold(seed, 3) % sizeof(text)};
         const struct spanner_create_database_request create = {
-            BYTES_LITERAL("i"), BYTES_LITERAL("CREATE DATABASE x"), {&statement, 1}, 0};
+            BYTES_LITERAL("i"), BYTES_LITERAL("CREATE DATABASE db"), {&statement, 1}, 0};
         const bool created =
             testkit_call(f->kit, &spanner_create_database_method, &create) == PORT_OK;
         assert_int_equal(testkit_call(f->kit, &spanner_get_database_method, &get),
@@ -366,11 +385,13 @@ static void damaged_ddl_is_accepted_or_leaves_no_database(void **state)
                                       &(struct spanner_drop_database_request){get.name}),
                          PORT_OK);
     }
+    tear_down(f);
 }
 
 static void a_blind_write_commits_only_with_the_newest_token(void **state)
 {
-    struct fixture *f = *state;
+    (void)state;
+    struct fixture *f = set_up();
     const struct spanner_begin_transaction_request begin = {f->session, &read_write, NULL};
     assert_int_equal(testkit_call(f->kit, &spanner_begin_transaction_method, &begin), PORT_OK);
     const struct bytes id = ((const struct spanner_transaction *)f->kit->payload)->id;
@@ -391,11 +412,13 @@ static void a_blind_write_commits_only_with_the_newest_token(void **state)
     assert_int_equal(testkit_call(f->kit, &spanner_read_method, &read), PORT_OK);
     assert_int_equal(commit_with_token(f, second, 1, ""), PORT_FAILED_PRECONDITION);
     assert_int_equal(commit_with_token(f, second, 2, ""), PORT_OK);
+    tear_down(f);
 }
 
 static void a_deleted_session_is_not_found_and_named(void **state)
 {
-    struct fixture *f = *state;
+    (void)state;
+    struct fixture *f = set_up();
     f->kit->options[OPTION_SESSIONS_DELETED].number = 1;
     struct testkit_pin *pin = testkit_pin(f->kit, "spanner.session", "deleted");
     assert_int_equal(commit(f, ""), PORT_OK);
@@ -403,14 +426,17 @@ static void a_deleted_session_is_not_found_and_named(void **state)
     assert_int_equal(commit(f, ""), PORT_NOT_FOUND);
     pin->value = SESSION_KEPT;
     assert_int_equal(commit(f, ""), PORT_NOT_FOUND);
-    const struct proto_any *detail = port_status_detail(&f->kit->status)->details.items[0];
+    const struct proto_any *detail =
+        ((const struct spanner *)f->kit->state)->error.details.items[0];
     assert_bytes_equal(detail->type_url,
                        BYTES_LITERAL("type.googleapis.com/google.rpc.ResourceInfo"));
+    tear_down(f);
 }
 
 static void large_values_are_streamed_in_chunks(void **state)
 {
-    struct fixture *f = *state;
+    (void)state;
+    struct fixture *f = set_up();
     const size_t size = ((size_t)1 << 20) + 101;
     uint8_t *text = malloc(size);
     CHECK(text != NULL);
@@ -444,11 +470,13 @@ static void large_values_are_streamed_in_chunks(void **state)
     }
     assert_int_equal(at, size);
     free(text);
+    tear_down(f);
 }
 
 static void json_numbers_must_survive_a_double(void **state)
 {
-    struct fixture *f = *state;
+    (void)state;
+    struct fixture *f = set_up();
     assert_int_equal(ddl(f, BYTES_LITERAL("CREATE TABLE u (k INT64, v JSON) PRIMARY KEY (k)")),
                      PORT_OK);
     assert_int_equal(commit(f,
@@ -458,17 +486,33 @@ static void json_numbers_must_survive_a_double(void **state)
     assert_int_equal(commit(f, "upsert u k,v 1,[18446744073709551617]"), PORT_FAILED_PRECONDITION);
     assert_int_equal(commit(f, "upsert u k,v 1,{\"a\":0.12345678901234567891}"),
                      PORT_FAILED_PRECONDITION);
+    tear_down(f);
 }
 
 static void dropping_a_database_journals_each_row(void **state)
 {
-    struct fixture *f = *state;
+    (void)state;
+    struct fixture *f = set_up();
     assert_int_equal(commit(f, "insert t k 1 2; insert c k,v 1,a"), PORT_OK);
     assert_int_equal(testkit_call(f->kit,
                                   &spanner_drop_database_method,
                                   &(struct spanner_drop_database_request){DATABASE}),
                      PORT_OK);
     assert_int_equal(testkit_count(f->kit, WORLD_OVERWRITTEN, TESTKIT_ANY_CODE), 3);
+    tear_down(f);
+}
+
+static void a_commit_may_abort_or_end_unknown(void **state)
+{
+    (void)state;
+    struct fixture *f = set_up();
+    (void)testkit_pin(f->kit, "spanner.transaction", "aborted");
+    assert_int_equal(commit(f, "insert t k 1"), PORT_ABORTED);
+    assert_int_equal(((const struct spanner *)f->kit->state)->error.details.count, 1);
+    assert_table(f, "t", "");
+    clause_check_fate(
+        &spanner_model, &spanner_commit_method, "unknown_committed", FATE_AMBIGUOUS, PORT_UNKNOWN);
+    tear_down(f);
 }
 
 static void tables_are_consistent(void **state)
@@ -478,22 +522,22 @@ static void tables_are_consistent(void **state)
     testkit_check_profiles(&spanner_model);
 }
 
-#define WITH_FIXTURE(test) cmocka_unit_test_setup_teardown(test, set_up, tear_down)
-
 TEST_MAIN(spanner,
-          WITH_FIXTURE(operations_apply_in_order_or_not_at_all),
-          WITH_FIXTURE(children_need_their_parent_and_go_with_it),
-          WITH_FIXTURE(each_violation_has_its_code),
-          WITH_FIXTURE(commit_timestamps_increase_and_limits_hold),
-          WITH_FIXTURE(groups_commit_independently_and_in_any_order),
-          WITH_FIXTURE(the_first_commit_wins_and_is_applied_once),
-          WITH_FIXTURE(a_commit_needs_its_token_and_may_have_to_be_resent),
-          WITH_FIXTURE(idle_transactions_and_sessions_end),
-          WITH_FIXTURE(schema_changes_respect_stored_rows),
-          WITH_FIXTURE(damaged_ddl_is_accepted_or_leaves_no_database),
-          WITH_FIXTURE(a_blind_write_commits_only_with_the_newest_token),
-          WITH_FIXTURE(a_deleted_session_is_not_found_and_named),
-          WITH_FIXTURE(large_values_are_streamed_in_chunks),
-          WITH_FIXTURE(json_numbers_must_survive_a_double),
-          WITH_FIXTURE(dropping_a_database_journals_each_row),
+          TEST_CLAUSES("SP-01 SP-04 SP-12", operations_apply_in_order_or_not_at_all),
+          TEST(children_need_their_parent_and_go_with_it),
+          TEST_CLAUSES("SP-14", each_violation_has_its_code),
+          TEST_CLAUSES("SP-19 SP-26 SP-27", commit_timestamps_increase_and_limits_hold),
+          TEST_CLAUSES("SP-07 SP-15 SP-16 SP-17 SP-18 SP-32",
+                       groups_commit_independently_and_in_any_order),
+          TEST_CLAUSES("SP-03 SP-09", the_first_commit_wins_and_is_applied_once),
+          TEST_CLAUSES("SP-10", a_commit_needs_its_token_and_may_have_to_be_resent),
+          TEST_CLAUSES("SP-23 SP-25", idle_transactions_and_sessions_end),
+          TEST(schema_changes_respect_stored_rows),
+          TEST(damaged_ddl_is_accepted_or_leaves_no_database),
+          TEST_CLAUSES("SP-34", a_blind_write_commits_only_with_the_newest_token),
+          TEST_CLAUSES("SP-33", a_deleted_session_is_not_found_and_named),
+          TEST_CLAUSES("SP-35", large_values_are_streamed_in_chunks),
+          TEST_CLAUSES("SP-36", json_numbers_must_survive_a_double),
+          TEST(dropping_a_database_journals_each_row),
+          TEST_CLAUSES("SP-05 SP-06 SP-24", a_commit_may_abort_or_end_unknown),
           TEST(tables_are_consistent))

@@ -3,6 +3,7 @@
 #ifndef MODELS_SPANNER_STATE_H
 #define MODELS_SPANNER_STATE_H
 
+#include "models/clause_probe.h"
 #include "models/details.h"
 #include "models/scratch.h"
 #include "models/spanner/spanner.h"
@@ -57,10 +58,11 @@ struct column {
     bool is_array;
     bool not_null;
     bool allows_commit_timestamp;
-    uint32_t length_max;  /* of a STRING or BYTES; 0 is MAX */
-    uint32_t index_count; /* secondary indexes that contain it */
-    int64_t least;        /* of an INT64, by CHECK constraints */
-    int64_t greatest;
+    uint32_t length_max;               /* of a STRING or BYTES; 0 is MAX */
+    uint32_t index_count;              /* secondary indexes that contain it */
+    const struct expression *computed; /* its default, or how it is generated; or NULL */
+    bool is_generated;
+    bool is_hidden; /* from SELECT * */
 };
 
 struct key_shape {
@@ -80,6 +82,19 @@ struct index {
     struct tree uses; /* of a unique index: how many rows have each key */
 };
 
+/* A CHECK or a foreign key; neither if it is not enforced. */
+struct constraint {
+    struct constraint *next;
+    struct bytes name;
+    struct table *table;
+    const struct expression *condition;
+    struct table *target;
+    struct key_shape columns;
+    struct key_shape target_columns;
+    bool cascades;
+    struct constraint *next_referrer; /* of the target */
+};
+
 enum table_role {
     TABLE_DATA = 0,
     TABLE_LEDGER,
@@ -97,6 +112,9 @@ struct table {
     uint32_t index_count;
     struct table *parent; /* its key is a prefix of this one's */
     bool cascades;
+    bool has_computed_columns;
+    struct constraint *constraints;
+    struct constraint *referrers; /* foreign keys to this table */
     struct table *children;
     struct table *sibling;
     struct tree rows;
@@ -117,6 +135,9 @@ struct database {
     struct tree_node node;
     struct tree tables;
     bool dropped;
+    struct model_scratch memory; /* of its schema; never reset */
+    void **statements;           /* of struct bytes: the DDL so far */
+    uint32_t statement_count;
 };
 
 /* Encoded keys from start up to, but not including, end. */
@@ -158,6 +179,11 @@ struct spanner {
     struct table *outbox;          /* that the relay is about to read, or NULL */
     struct rpc_status setup_error; /* of option ddl */
     uint64_t digest;
+    uint64_t generated_count;   /* of UUIDs and sequence values */
+    struct tree operations;     /* whose names clients chose */
+    struct transaction *staged; /* see staging.c; or NULL */
+    struct list staged_changes;
+    struct model_scratch staging_memory;
     /* Of the request at hand. */
     const struct model_request *request;
     struct model_replies *replies;
@@ -166,7 +192,11 @@ struct spanner {
     struct list changes;
     const struct spanner_value *commit_time; /* last_commit as a cell; NULL until it is needed */
     uint64_t cells;                          /* that the changes count as (SP-27) */
-    uint32_t collisions;                     /* in unique indexes */
+    int64_t read_timestamp;                  /* of a read-only transaction */
+    struct bytes written_key; /* encoded, of the last row that a mutation tried to write */
+    bool is_in_dml;           /* the mutation at hand comes from a statement */
+    bool is_unknown_name;     /* the error is about a table or column */
+    uint32_t collisions;      /* in unique indexes */
 };
 
 static inline uint64_t sp_option(const struct spanner *model, enum spanner_model_option option)
@@ -199,6 +229,7 @@ bool sp_fail(struct spanner *model, enum port_code code, struct bytes message);
 extern const struct spanner_value sp_null;
 struct spanner_list_value *sp_list(struct spanner *model, const void *const *items, uint32_t count);
 const struct spanner_value *sp_string(struct spanner *model, struct bytes text);
+const struct spanner_value *sp_time(struct spanner *model, int64_t micros);
 /* Check a value against a column's type and return it as Spanner would. */
 const struct spanner_value *
 sp_convert(struct spanner *model, const struct column *column, const struct spanner_value *value);
@@ -212,11 +243,47 @@ struct bytes sp_encode_key(struct spanner *model,
 struct bytes sp_decode_base64(struct spanner *model, struct bytes text);
 bool sp_parse_int64(struct bytes text, int64_t *value);
 
-/* ddl.c */
-const char *sp_type_name(uint32_t type);
+/* schema.c */
+const char *sp_type_name(uint32_t type); /* NULL for a type that is not modelled */
+uint8_t sp_type_named(struct bytes name);
+struct bytes sp_lower_case(struct spanner *model, struct bytes name);
+struct column **sp_columns_of(struct spanner *model, const struct table *table); /* by position */
+struct column *sp_find_column(const struct table *table, struct bytes name);     /* sets no error */
+/* The link that points to an index; or, if there is none of that name, to NULL. */
+struct index **sp_find_index(struct table *table, struct bytes name);
 struct table *sp_table(struct spanner *model, const struct database *database, struct bytes name);
 struct column *sp_column(struct spanner *model, const struct table *table, struct bytes name);
+
+/* ddl.c */
 bool sp_run_ddl(struct spanner *model, struct database *database, struct bytes statements);
+
+/* constraints.c. given says, by position, which columns a write has. */
+enum computed_part {
+    COMPUTE_KEY = 0,
+    COMPUTE_NEW_ROW,
+    COMPUTE_UPDATED_ROW,
+};
+
+bool sp_is_key(const struct table *table, const struct column *column);
+bool sp_compute(struct spanner *model,
+                const struct column *column,
+                const void **cells,
+                uint32_t count);
+bool sp_compute_row(struct spanner *model,
+                    const struct table *table,
+                    const uint32_t *given,
+                    const void **cells,
+                    enum computed_part part);
+bool sp_check_row(struct spanner *model,
+                  const struct table *table,
+                  const struct spanner_list_value *cells);
+bool sp_check_references(struct spanner *model, const struct change *change);
+bool sp_check_stored_rows(struct spanner *model, const struct constraint *constraint);
+/* The first row that refers to a target row by a foreign key, or the one after such a row. */
+struct row *sp_next_referrer(struct spanner *model,
+                             const struct constraint *key,
+                             const struct row *target,
+                             const struct row *row_or_null);
 
 /* admin.c */
 struct database *sp_add_database(struct spanner *model, struct bytes name);
@@ -242,12 +309,14 @@ struct row *
 sp_next_row(const struct table *table, struct key_span span, const struct row *row_or_null);
 struct row *
 sp_make_row(struct spanner *model, struct bytes key, const struct spanner_list_value *cells);
+int sp_compare_rows(const void *a, const void *b);
 void sp_free_row(struct spanner *model, struct row *row_or_null);
 /* Replace a row in a table and its unique indexes. */
 void sp_swap_row(struct spanner *model,
                  struct table *table,
                  struct row *before_or_null,
                  struct row *after_or_null);
+bool sp_is_indexed(const struct row *row, const struct index *index);
 void sp_count_in_index(struct spanner *model,
                        struct index *index,
                        const struct row *row,
@@ -258,6 +327,16 @@ void sp_count_in_index(struct spanner *model,
 void sp_write_begin(struct spanner *model);
 bool sp_write(struct spanner *model, const struct database *database, struct port_list mutations);
 bool sp_write_end(struct spanner *model, bool succeeded);
+/* The steps of sp_write. sp_check_changes checks those after a link, or all. */
+bool sp_apply(struct spanner *model,
+              const struct database *database,
+              const struct spanner_mutation *mutation);
+bool sp_check_changes(struct spanner *model, struct list_link *after_or_null);
+/* Apply the mutations that DML statements have made, without sp_check_changes. */
+bool sp_write_dml(struct spanner *model,
+                  const struct database *database,
+                  struct port_list mutations);
+void sp_undo(struct spanner *model, struct list *changes);
 bool sp_check_request_size(struct spanner *model);
 
 /* effects.c */
@@ -283,8 +362,16 @@ bool sp_select(struct spanner *model,
                const struct spanner_transaction_selector *selector_or_null,
                struct spanner_result_set *result,
                struct transaction **transaction);
+
+/* staging.c */
+void sp_unstage(struct spanner *model);
+/* Leave the write at hand in the tables, as part of the staged transaction. */
+void sp_keep_staged(struct spanner *model,
+                    struct transaction *transaction,
+                    struct port_list mutations);
+void *sp_clone(struct model_scratch *memory, const struct port_message *message, const void *value);
 bool sp_note_read(struct spanner *model,
-                  struct transaction *transaction,
+                  struct transaction *transaction_or_null,
                   const struct table *table,
                   struct key_span span);
 
@@ -292,17 +379,18 @@ bool sp_note_read(struct spanner *model,
 struct result_rows {
     const void **items;
     uint32_t count;
-    uint32_t capacity;
 };
 
 void sp_append_row(struct spanner *model,
                    struct result_rows *rows,
                    const void *const *cells,
                    uint32_t count);
-/* Respond with a result of these columns, whole or as a stream. */
-bool sp_respond_with(struct spanner *model,
-                     struct spanner_result_set result,
-                     const struct column *const *columns,
-                     uint32_t count);
+void sp_set_rows(struct spanner *model,
+                 struct spanner_result_set *result,
+                 struct result_rows rows,
+                 const struct column *const *columns,
+                 uint32_t count);
+/* Respond with a result, whole or as a stream. */
+bool sp_respond(struct spanner *model, struct spanner_result_set result);
 
 #endif

@@ -1,4 +1,4 @@
-/* The tokenizer for DDL and for the queries that the model recognises. */
+/* The tokenizer for DDL, DML and queries. */
 #include "models/spanner/tokens.h"
 
 #include "sinks/port/spanner.h"
@@ -43,21 +43,67 @@ static size_t skip_blanks(struct bytes text)
     return at;
 }
 
+static bool is_digit_at(struct bytes text, size_t at)
+{
+    return at < text.size && text.data[at] >= '0' && text.data[at] <= '9';
+}
+
+bool sql_is_number(struct bytes token)
+{
+    return is_digit_at(token, 0) || (is_digit_at(token, 1) && token.data[0] == '.');
+}
+
+bool sql_is_string(struct bytes token)
+{
+    const size_t at =
+        token.size > 1 && ((token.data[0] | 0x20) == 'b' || (token.data[0] | 0x20) == 'r');
+    return at < token.size && (token.data[at] == '\'' || token.data[at] == '"');
+}
+
+size_t sql_quote_size(struct bytes text)
+{
+    return text.size >= 3 && text.data[1] == text.data[0] && text.data[2] == text.data[0] ? 3 : 1;
+}
+
+static size_t quoted_size(struct bytes text)
+{
+    const size_t start = is_letter(text.data[0]);
+    const struct bytes quote = {
+        text.data + start, sql_quote_size((struct bytes){text.data + start, text.size - start})};
+    for (size_t at = start + quote.size; at + quote.size <= text.size;
+         at += text.data[at] == '\\' ? 2 : 1) {
+        if (memcmp(text.data + at, quote.data, quote.size) == 0) {
+            return at + quote.size;
+        }
+    }
+    return text.size;
+}
+
+static size_t token_size(struct bytes text)
+{
+    if (sql_is_string(text) || text.data[0] == '`') {
+        return quoted_size(text);
+    }
+    const bool is_number = sql_is_number(text);
+    size_t size = 0;
+    for (; size < text.size; size++) {
+        const uint8_t c = text.data[size];
+        const bool is_exponent_sign =
+            (c == '-' || c == '+') && size > 0 && (text.data[size - 1] | 0x20) == 'e';
+        if (!is_word_character(c) && c < 0x80 && !(is_number && (c == '.' || is_exponent_sign))) {
+            break;
+        }
+    }
+    return size > 0 ? size : 1;
+}
+
 struct sql_tokens sql_tokens_of(struct bytes text)
 {
     const size_t start = skip_blanks(text);
     if (start == text.size) {
         return (struct sql_tokens){0};
     }
-    const uint8_t first = text.data[start];
-    size_t end = start + 1;
-    if (first == '`' || first == '\'' || first == '"') {
-        end = past(text, end, (struct bytes){text.data + start, 1});
-    } else if (is_word_character(first) || first == '-' || first >= 0x80) {
-        while (end < text.size && (is_word_character(text.data[end]) || text.data[end] >= 0x80)) {
-            end++;
-        }
-    }
+    const size_t end = start + token_size((struct bytes){text.data + start, text.size - start});
     return (struct sql_tokens){{text.data + start, end - start},
                                {text.data + end, text.size - end}};
 }
@@ -96,4 +142,29 @@ struct bytes sql_take_name(struct sql_tokens *tokens)
         return (struct bytes){token.data + 1, token.size - 2};
     }
     return token.size > 0 && is_letter(token.data[0]) ? sql_take(tokens) : (struct bytes){0};
+}
+
+bool sql_is_at(struct sql_tokens tokens, const char *expected)
+{
+    return sql_accept(&tokens, expected);
+}
+
+struct sql_tokens sql_after_parentheses(struct sql_tokens tokens)
+{
+    size_t depth = 0;
+    do {
+        const struct bytes token = sql_take(&tokens);
+        depth += bytes_equal(token, BYTES_LITERAL("("));
+        depth -= depth > 0 && bytes_equal(token, BYTES_LITERAL(")"));
+    } while (depth > 0 && tokens.current.size > 0);
+    return tokens;
+}
+
+void sql_skip_hint(struct sql_tokens *tokens)
+{
+    if (sql_accept(tokens, "@ {")) {
+        while (tokens->current.size > 0 && !sql_accept(tokens, "}")) {
+            (void)sql_take(tokens);
+        }
+    }
 }

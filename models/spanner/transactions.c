@@ -1,44 +1,11 @@
 /* Transactions. Spanner locks what a transaction reads, and a conflicting one waits or aborts it.
  * The model never waits: the first to commit wins, and a transaction whose reads have changed is
  * aborted at its next call. Every such history is serializable and one that SP-05 allows. */
-#include "models/spanner/state.h"
-#include "sinks/base/digest.h"
+#include "models/spanner/transaction.h"
 
 #define IDLE_MAX                  SECONDS(10)
 #define ISOLATION_REPEATABLE_READ 2u
 #define COMMIT_DELAY_MAX          MS(500)
-#define ID_SIZE                   24u
-
-struct read_span {
-    struct read_span *next;
-    const struct table *table;
-    struct key_span span;
-    uint64_t versions; /* a digest of the rows that it held */
-};
-
-struct transaction {
-    struct tree_node node;
-    uint8_t id[ID_SIZE];
-    const struct session *session;
-    bool read_only;
-    int64_t timestamp; /* at which its reads were last valid; then, of its commit */
-    bool committed;
-    struct rpc_status failure; /* what every further call gets; code 0 none */
-    nanos used_at;
-    struct read_span *reads;
-    int32_t tokens;                                /* precommit tokens issued */
-    uint8_t faults_before;                         /* injected in the run when it began */
-    const struct spanner_commit_request *prepared; /* of a commit that must be resent */
-};
-
-static uint64_t versions_in(const struct table *table, struct key_span span)
-{
-    uint64_t digest = 0;
-    for (const struct row *row = NULL; (row = sp_next_row(table, span, row)) != NULL;) {
-        digest = digest_fold(digest, row->version);
-    }
-    return digest;
-}
 
 static void end_with(struct transaction *transaction, enum port_code code, const char *message)
 {
@@ -53,15 +20,37 @@ static void end_with(struct transaction *transaction, enum port_code code, const
 static bool check_options(struct spanner *model, const struct spanner_transaction_options *options)
 {
     const struct spanner_transaction_options_read_only *read_only = options->read_only;
-    if (options->partitioned_dml != NULL || options->isolation_level == ISOLATION_REPEATABLE_READ ||
-        (read_only != NULL &&
-         (read_only->read_timestamp != NULL || read_only->exact_staleness != NULL))) {
-        return SP_FAIL(model,
-                       PORT_UNIMPLEMENTED,
-                       "partitioned DML, repeatable read and reads in the past are not modelled");
+    if (options->partitioned_dml != NULL || options->isolation_level == ISOLATION_REPEATABLE_READ) {
+        return SP_FAIL(
+            model, PORT_UNIMPLEMENTED, "partitioned DML and repeatable read are not modelled");
     }
     return read_only != NULL || options->read_write != NULL ||
            SP_FAIL(model, PORT_INVALID_ARGUMENT, "The transaction has no mode.");
+}
+
+/* A time far from the present is cut to one that is still far from it. */
+static int64_t micros_of(int64_t seconds, int32_t nanoseconds)
+{
+    const int64_t limit = INT64_C(1) << 40;
+    return (seconds > limit    ? limit
+            : seconds < -limit ? -limit
+                               : seconds) *
+               1000000 +
+           nanoseconds / 1000;
+}
+
+static int64_t
+read_timestamp_of(const struct spanner *model,
+                  const struct spanner_transaction_options_read_only *options_or_null)
+{
+    const struct spanner_transaction_options_read_only *options = options_or_null;
+    if (options != NULL && options->read_timestamp != NULL) {
+        return micros_of(options->read_timestamp->seconds, options->read_timestamp->nanos);
+    }
+    const bool is_stale = options != NULL && options->exact_staleness != NULL;
+    return sp_clock(model) -
+           (is_stale ? micros_of(options->exact_staleness->seconds, options->exact_staleness->nanos)
+                     : 0);
 }
 
 /* SP-25. */
@@ -93,7 +82,8 @@ static struct transaction *begin(struct spanner *model,
     transaction->session = session;
     transaction->faults_before = model->env.world->fault->fired_total;
     transaction->read_only = options->read_only != NULL;
-    transaction->timestamp = sp_clock(model);
+    transaction->timestamp = read_timestamp_of(model, options->read_only);
+    transaction->memory.arena = model->scratch.arena;
     transaction->used_at = world_now(model->env.world);
     tree_insert(&model->transactions, &transaction->node);
     replace_latest(session, transaction);
@@ -106,7 +96,8 @@ describe(struct spanner *model, struct bytes id, const struct spanner_transactio
     struct spanner_transaction *description = SP_NEW(model, struct spanner_transaction, 1);
     description->id = id;
     if (options->read_only != NULL && options->read_only->return_read_timestamp) {
-        description->read_timestamp = sp_timestamp(model, sp_clock(model));
+        description->read_timestamp =
+            sp_timestamp(model, read_timestamp_of(model, options->read_only));
     }
     return description;
 }
@@ -166,24 +157,18 @@ static bool aborts_when_idle(struct spanner *model)
     return model->idle_reading == 1 + IDLE_ABORTED;
 }
 
-static bool has_conflict(const struct transaction *transaction)
-{
-    for (const struct read_span *read = transaction->reads; read != NULL; read = read->next) {
-        if (read->table->changed_at > transaction->timestamp &&
-            versions_in(read->table, read->span) != read->versions) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Decide what a call of an uncommitted read-write transaction meets. ATTEMPT_ABORTED stands for any
  * failure, and sets the error. */
 static uint32_t attempt(struct spanner *model, struct transaction *transaction, uint32_t wanted)
 {
     const nanos now = world_now(model->env.world);
     uint32_t outcome = ATTEMPT_ABORTED;
-    if (has_conflict(transaction)) {
+    if (model->staged != transaction) {
+        sp_unstage(model);
+    }
+    if (model->staged == NULL && transaction->failure.code == PORT_OK &&
+        (sp_has_conflict(transaction) || !sp_stage(model, transaction))) {
+        CLAUSE_APPLIES("SP-22");
         COVER(model->env.world, SPANNER_CONFLICT);
         end_with(transaction, PORT_ABORTED, "Transaction was aborted due to a conflict.");
     } else if (now - transaction->used_at > IDLE_MAX && aborts_when_idle(model)) {
@@ -194,6 +179,7 @@ static uint32_t attempt(struct spanner *model, struct transaction *transaction, 
     }
     if (outcome == ATTEMPT_ABORTED) {
         end_with(transaction, PORT_ABORTED, "Transaction was aborted.");
+        sp_release(model, transaction);
         sp_fail(model, (enum port_code)transaction->failure.code, transaction->failure.message);
     }
     transaction->used_at = now;
@@ -222,7 +208,12 @@ bool sp_select(struct spanner *model,
         selector_or_null != NULL ? *selector_or_null : (struct spanner_transaction_selector){0};
     struct spanner_result_set_metadata *metadata = scratch_take(&model->scratch, sizeof(*metadata));
     *result = (struct spanner_result_set){.metadata = metadata};
-    *transaction = NULL;
+    *transaction = selector.has_id ? tree_find(&model->transactions, selector.id) : NULL;
+    if (*transaction != model->staged) {
+        sp_unstage(model);
+    }
+    model->read_timestamp = read_timestamp_of(
+        model, selector.single_use != NULL ? selector.single_use->read_only : NULL);
     if (selector.single_use != NULL) {
         metadata->transaction = describe(model, (struct bytes){0}, selector.single_use);
         return selector.single_use->read_only != NULL
@@ -242,40 +233,24 @@ bool sp_select(struct spanner *model,
     if (selector.begin != NULL) {
         metadata->transaction = describe(model, (*transaction)->node.key, selector.begin);
     }
+    model->read_timestamp = (*transaction)->timestamp;
     result->precommit_token = issue_token(model, *transaction);
-    return true;
-}
-
-bool sp_note_read(struct spanner *model,
-                  struct transaction *transaction,
-                  const struct table *table,
-                  struct key_span span)
-{
-    if (transaction->read_only) {
-        return table->changed_at <= transaction->timestamp ||
-               SP_FAIL(model,
-                       PORT_UNIMPLEMENTED,
-                       "a snapshot of a table that has changed since is not modelled");
-    }
-    struct read_span *read = SP_KEEP(model, struct read_span);
-    read->next = transaction->reads;
-    read->table = table;
-    read->span.start = scratch_keep(&model->scratch, span.start);
-    read->span.end = scratch_keep(&model->scratch, span.end);
-    read->versions = versions_in(table, span);
-    transaction->reads = read;
     return true;
 }
 
 /* --- ending ------------------------------------------------------------------------------------ */
 
 static bool apply(struct spanner *model,
-                  const struct session *session,
+                  const struct transaction *transaction,
                   const struct spanner_commit_request *request,
                   struct spanner_commit_response *response)
 {
+    const struct database *database = transaction->session->database;
+    const struct port_list earlier = {transaction->mutations, transaction->mutation_count};
     sp_write_begin(model);
-    if (!sp_write_end(model, sp_write(model, session->database, request->mutations))) {
+    if (!sp_write_end(model,
+                      sp_write_dml(model, database, earlier) &&
+                          sp_write(model, database, request->mutations))) {
         return false;
     }
     response->commit_timestamp = sp_timestamp(model, model->last_commit);
@@ -298,7 +273,8 @@ static bool check_commit(struct spanner *model,
         return SP_FAIL(model, PORT_FAILED_PRECONDITION, "Cannot commit a read-only transaction.");
     }
     const uint8_t faults = model->env.world->fault->fired_total;
-    const bool has_all_tokens = faults == transaction->faults_before && faults != UINT8_MAX;
+    const bool has_all_tokens = !sp_option(model, OPTION_AS_IN_0_2) &&
+                                faults == transaction->faults_before && faults != UINT8_MAX;
     const struct spanner_multiplexed_session_precommit_token *token = request->precommit_token;
     const bool is_valid = token != NULL &&
                           bytes_equal(token->precommit_token, transaction->node.key) &&
@@ -315,18 +291,23 @@ static bool commit(struct spanner *model,
                    const struct spanner_commit_request *request,
                    struct spanner_commit_response *response)
 {
-    if (transaction->committed) { /* SP-03 */
+    if (transaction->committed) {
+        CLAUSE_APPLIES("SP-03");
         response->commit_timestamp = sp_timestamp(model, transaction->timestamp);
         return true;
     }
     const bool may_resend = transaction->tokens > 0 && transaction->prepared == NULL;
     const uint32_t outcome =
         attempt(model, transaction, may_resend ? CHOICE_ALL : 1u << ATTEMPT_ABORTED);
+    sp_unstage(model);
     if (outcome == ATTEMPT_ABORTED) {
         return false;
     }
-    const bool lacks_token = request->has_transaction_id && transaction->session->multiplexed &&
-                             request->precommit_token == NULL; /* SP-34 */
+    const bool lacks_token = !sp_option(model, OPTION_AS_IN_0_2) && request->has_transaction_id &&
+                             transaction->session->multiplexed && request->precommit_token == NULL;
+    if (lacks_token) {
+        CLAUSE_APPLIES("SP-34");
+    }
     if (outcome == ATTEMPT_RESEND || lacks_token) {
         /* Some clients leave the mutations out when they resend. */
         COVER(model->env.world, SPANNER_COMMIT_RESENT);
@@ -338,10 +319,11 @@ static bool commit(struct spanner *model,
         return true;
     }
     transaction->committed = apply(model,
-                                   transaction->session,
+                                   transaction,
                                    transaction->prepared != NULL ? transaction->prepared : request,
                                    response);
     transaction->timestamp = model->last_commit;
+    sp_release(model, transaction);
     if (!transaction->committed) {
         transaction->failure = model->error;
         transaction->failure.message = scratch_keep(&model->scratch, model->error.message);
@@ -357,7 +339,7 @@ bool sp_handle_commit(struct spanner *model, const void *payload)
         return false;
     }
     const struct proto_duration *delay = request->max_commit_delay;
-    if (delay != NULL &&
+    if (delay != NULL && !sp_option(model, OPTION_AS_IN_0_2) &&
         (delay->seconds != 0 || delay->nanos < 0 || (nanos)delay->nanos > COMMIT_DELAY_MAX)) {
         return SP_FAIL(model, PORT_INVALID_ARGUMENT, "max_commit_delay must be 0 to 500 ms.");
     }
@@ -372,6 +354,7 @@ bool sp_handle_commit(struct spanner *model, const void *payload)
         request->single_use_transaction->read_write == NULL) {
         return SP_FAIL(model, PORT_INVALID_ARGUMENT, "Commit needs a read-write transaction.");
     }
+    CLAUSE_APPLIES("SP-04");
     replace_latest(session, NULL);
     struct transaction single_use = {.session = session, .used_at = world_now(model->env.world)};
     return commit(model, &single_use, request, response);
@@ -386,10 +369,12 @@ bool sp_handle_rollback(struct spanner *model, const void *payload)
         return false;
     }
     struct transaction *transaction = find(model, session, request->transaction_id);
+    CLAUSE_APPLIES("SP-09");
     if (transaction == NULL) {
         return true;
     }
     end_with(transaction, PORT_FAILED_PRECONDITION, "The transaction has been rolled back.");
+    sp_release(model, transaction);
     return !transaction->committed ||
            SP_FAIL(model, PORT_FAILED_PRECONDITION, "Cannot roll back a committed transaction.");
 }

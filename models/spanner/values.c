@@ -120,21 +120,26 @@ static bool convert_timestamp(struct spanner *model, struct bytes *text)
     return true;
 }
 
+const struct spanner_value *sp_time(struct spanner *model, int64_t micros)
+{
+    const struct civil_time time = civil_of_micros(micros);
+    const struct bytes text = scratch_format(&model->scratch,
+                                             "%04d-%02d-%02dT%02d:%02d:%02d.%06dZ",
+                                             (int)time.year,
+                                             (int)time.month,
+                                             (int)time.day,
+                                             (int)time.hour,
+                                             (int)time.minute,
+                                             (int)time.second,
+                                             (int)time.micro);
+    return sp_string(model, scratch_join(&model->scratch, sortable_time(text), BYTES_LITERAL("Z")));
+}
+
 static const struct spanner_value *commit_time(struct spanner *model)
 {
     if (model->commit_time == NULL) {
-        const struct civil_time time = civil_of_micros(model->last_commit);
-        const struct bytes text = scratch_format(&model->scratch,
-                                                 "%04d-%02d-%02dT%02d:%02d:%02d.%06dZ",
-                                                 (int)time.year,
-                                                 (int)time.month,
-                                                 (int)time.day,
-                                                 (int)time.hour,
-                                                 (int)time.minute,
-                                                 (int)time.second,
-                                                 (int)time.micro);
-        model->commit_time = sp_string(
-            model, scratch_join(&model->scratch, sortable_time(text), BYTES_LITERAL("Z")));
+        CLAUSE_APPLIES("SP-26");
+        model->commit_time = sp_time(model, model->last_commit);
     }
     return model->commit_time;
 }
@@ -265,7 +270,9 @@ static bool convert_text(struct spanner *model, uint8_t type, struct bytes *text
     case SPANNER_DATE:
         return text->size == sizeof("YYYY-MM-DD") - 1 && is_civil_time(*text);
     case SPANNER_JSON:
-        return is_storable_json(*text);
+        CLAUSE_APPLIES("SP-36");
+        return sp_option(model, OPTION_AS_IN_0_2) ? span_parse(*text).size > 0
+                                                  : is_storable_json(*text);
     case SPANNER_FLOAT32:
     case SPANNER_FLOAT64:
         return bytes_equal(*text, BYTES_LITERAL("NaN")) ||
@@ -355,6 +362,7 @@ static bool check_constraints(struct spanner *model,
                               const struct column *column,
                               const struct spanner_value *value)
 {
+    CLAUSE_APPLIES("SP-14");
     if (value->has_null_value) {
         return !column->not_null || SP_FAIL(model,
                                             PORT_FAILED_PRECONDITION,
@@ -378,14 +386,6 @@ static bool check_constraints(struct spanner *model,
         return SP_FAIL(model,
                        PORT_FAILED_PRECONDITION,
                        "Cannot write timestamps in the future to column %.*s.",
-                       FORMAT_BYTES(column->name));
-    }
-    int64_t number = 0;
-    if (column->type == SPANNER_INT64 && sp_parse_int64(value->string_value, &number) &&
-        (number < column->least || number > column->greatest)) {
-        return SP_FAIL(model,
-                       PORT_OUT_OF_RANGE,
-                       "Check constraint on column %.*s is violated.",
                        FORMAT_BYTES(column->name));
     }
     return true;

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 import grpc
+import spanner_statements
 from google.cloud import spanner_admin_database_v1 as databases
 from google.cloud import spanner_admin_instance_v1 as instances
 from google.cloud.spanner_v1 import types
@@ -317,3 +318,4 @@ def run(address: str, seed: int) -> Iterator[str]:
         yield from sequence.schema()
         for _ in range(STEPS):
             yield from sequence.step()
+        yield from spanner_statements.run(sequence, f"projects/sql{seed}")

@@ -315,6 +315,12 @@ send_request(struct calls *calls, struct call *call, const void *payload, struct
 {
     const struct served_service *service = served_services[call->route.service];
     const struct port_method *method = call->route.method;
+    const char *remark = service->request_note == NULL
+                             ? NULL
+                             : service->request_note(calls->scratch, method, payload);
+    if (remark != NULL) {
+        note(calls, remark);
+    }
     if (resource.size > 0) {
         call->resource = intern(calls, resource);
     }

@@ -99,6 +99,10 @@ struct served_service {
     struct bytes (*table_of)(struct bytes resource);
     /* What to report when a request has fields that the method's tables lack; NULL: nothing. */
     const char *(*ignored_fields_note)(const struct port_method *method);
+    /* What to report about a request that the model will accept but not honour; or NULL. */
+    const char *(*request_note)(struct text_pool *scratch,
+                                const struct port_method *method,
+                                const void *payload);
     void (*add_details)(struct text_pool *scratch,
                         uint16_t reason,
                         struct bytes resource,

@@ -11,6 +11,8 @@
 
 #include <strings.h>
 
+#define NOTED_STATEMENTS_MAX 1000u
+
 static const struct spanner_mutation_write *write_of(const struct spanner_mutation *mutation)
 {
     const struct spanner_mutation_write *const writes[] = {
@@ -112,6 +114,30 @@ static void add_details(struct text_pool *scratch,
     }
 }
 
+static const char *
+request_note(struct text_pool *scratch, const struct port_method *method, const void *payload)
+{
+    struct port_texts statements = {0};
+    if (method == &spanner_create_database_method) {
+        statements = ((const struct spanner_create_database_request *)payload)->extra_statements;
+    } else if (method == &spanner_update_database_ddl_method) {
+        statements = ((const struct spanner_update_database_ddl_request *)payload)->statements;
+    }
+    const char *note = NULL;
+    for (uint32_t i = 0; i < statements.count && i < NOTED_STATEMENTS_MAX; i++) {
+        const char *ignored = spanner_ignored_ddl(statements.items[i]);
+        if (ignored != NULL) {
+            note = text_format(scratch,
+                               "%s%s statement %u (%s)",
+                               note == NULL ? method->name : note,
+                               note == NULL ? ": accepted but not enforced:" : ",",
+                               (unsigned)i + 1,
+                               ignored);
+        }
+    }
+    return note;
+}
+
 static const struct served_api apis[] = {
     {.name = "google.spanner.v1.Spanner"},
     {.name = "google.spanner.admin.database.v1.DatabaseAdmin"},
@@ -132,7 +158,8 @@ const struct served_service served_spanner = {
     .record_field = record_field,
     .updates = UPDATES_FIELDS,
     .retried_codes = PORT_CODE_BIT(PORT_ABORTED),
-    .options_of_0_2 = "{\"sessions_deleted\": false}",
+    .options_of_0_2 = "{\"sessions_deleted\": false, \"as_in_0_2\": true}",
     .table_of = table_of,
+    .request_note = request_note,
     .add_details = add_details,
 };
