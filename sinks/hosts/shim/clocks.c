@@ -9,6 +9,9 @@
 #define MICROSECOND INT64_C(1000)
 /* Runtimes express "for ever" as a long timeout: HotSpot's is three years. */
 #define TIMEOUT_MAX (SECOND * 365 * 24 * 3600)
+/* Python holds times as floats. From here on their precision stays the same for 34 years, so a timeout
+ * is rounded alike in a process's first run and in its last. */
+#define MONOTONIC_OFFSET (SECOND << 30)
 
 int64_t clocks_nanoseconds(struct timespec time)
 {
@@ -32,7 +35,7 @@ static int64_t read_clock(clockid_t clock)
 {
     const bool is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE ||
                          clock == CLOCK_REALTIME_ALARM || clock == CLOCK_TAI;
-    return scheduler_now() + (is_wall ? scheduler_wall_offset() : 0);
+    return scheduler_now() + (is_wall ? scheduler_wall_offset() : MONOTONIC_OFFSET);
 }
 
 int64_t clocks_deadline_after(const struct timespec *span_or_null)

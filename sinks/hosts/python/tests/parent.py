@@ -40,7 +40,7 @@ class Parent:
                 env=environment,
                 pass_fds=[clock.fileno()],
             )
-        self.now = 2**30 * SECOND
+        self.now = 3600 * SECOND
         self.deadline = NEVER
         self.threads = 0
 

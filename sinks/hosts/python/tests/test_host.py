@@ -3,7 +3,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from parent import NEVER, Parent, encoded
+from parent import NEVER, SECOND, Parent, encoded
 
 SCRIPTED = str(Path(__file__).with_name("scripted.py"))
 RETURNED = {"op": "returned", "operator": 1}
@@ -187,3 +187,14 @@ def test_the_host_exits_when_the_socket_closes(writer: Parent) -> None:
     writer.lines.close()
     writer.clock.send(writer.now.to_bytes(8, "little") + bytes(16))
     assert writer.process.wait(120) == 0
+
+
+def test_timeouts_do_not_depend_on_the_age_of_the_process(writer: Parent) -> None:
+    """Queue.get subtracts two floats of the monotonic clock, and rounds the result up."""
+    spans = set()
+    for _ in range(12):
+        writer.advance(writer.now // SECOND)
+        writer.run("try: queue.Queue().get(timeout=0.1)\nexcept queue.Empty: pass")
+        spans.add(writer.deadline - writer.now)
+        assert writer.advance(1) == [RETURNED]
+    assert len(spans) == 1
