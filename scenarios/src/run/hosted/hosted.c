@@ -313,9 +313,25 @@ static void make_limit(struct result *result, const char *why)
                    strlen(why) > (size_t)room ? "..." : "");
 }
 
+/* Whether the sink has connected to a port that only an earlier run gave it. */
+static bool uses_earlier_endpoint(struct hosted *hosted)
+{
+    const uint32_t first = hosted->run.operator_count;
+    const uint32_t end = BUFFER_COUNT(&hosted->endpoints, struct endpoint *);
+    if (first == end ||
+        !endpoints_read(BUFFER_AT(&hosted->endpoints, struct endpoint *, first), end - first)) {
+        return false;
+    }
+    for (uint32_t i = first; i < end; i++) {
+        endpoint_disconnect(operator_at(hosted, i)->endpoint);
+    }
+    return true;
+}
+
 /* A job that cannot finish because of what sinkproof lacks says nothing about the sink. */
 static void excuse_harness(struct hosted *hosted, struct result *result)
 {
+    hosted->run.uses_closed_endpoint |= uses_earlier_endpoint(hosted);
     if (result->end == RUN_END_COMPLETE || result->finding_count == 0) {
         return;
     }

@@ -237,6 +237,9 @@ const char *hosted_type_read(struct text_pool *pool, json_t *hello, struct hoste
     if (type->key.name[0] == '\0') {
         return "it names no key field";
     }
+    if (strcmp(type->padding, type->key.name) == 0) {
+        return "its key cannot be its padding field";
+    }
     read_fields(pool, json_object_get(hello, "fields"), type);
     const char *problem = read_target(pool, hello, type);
     problem = problem != NULL ? problem : read_guarantee(pool, hello, &type->sink);
