@@ -17,15 +17,28 @@ release: libraries
 # A sink's headers include tables (.def); claims and scenarios are found beside the binary.
 # What a user's own sink is built from is all of sinks/ but what is for its tests.
 INSTALLED_SINKS = $(filter-out %_test.c %_test.def %_testkit.c %_testkit.h sinks/base/test.%,\
-    $(shell find sinks -name '*.[ch]' -o -name '*.def'))
+    $(shell find sinks -name hosts -prune -o -name '*.[ch]' -print -o -name '*.def' -print))
 INSTALLED_SCENARIOS = $(shell find scenarios -name corpus -prune -o -name '*.json' -print \
-    -o -name '*.jsonl' -print -o -name '*.tape' -print) $(wildcard scenarios/new_sink/*.in)
+    -o -name '*.jsonl' -print -o -name '*.tape' -print) $(wildcard scenarios/new_sink*/*.in)
 INSTALLED_PAGES = README.md $(shell find docs -name target -prune -o -type f -print)
 ROOT = $(DESTDIR)$(PREFIX)
 # Install files below a folder of the prefix, by their paths in the tree.
 install_tree = umask 022 && mkdir -p "$(ROOT)/$2" && cp --parents --no-preserve=mode $1 "$(ROOT)/$2"
 
-install: $(BINARY) $(ARCHIVES) ## under PREFIX=/usr/local: binary, docs, scenarios, what plugins need
+# Python imports the host straight from this wheel, and pip installs it.
+WHEEL = build/hosts/sinkproof-$(VERSION)-py3-none-any.whl
+build/hosts/%.whl: sinks/hosts/python/pyproject.toml $(shell find sinks/hosts/python/sinkproof -name '*.py')
+	tools/setup packages flit
+	rm -f build/hosts/*.whl
+	/usr/bin/python3 -m flit_core.wheel --outdir $(@D) $(<D) >/dev/null
+
+# JAVA=0 leaves out the Java host, which needs Maven to build.
+JAVA ?= 1
+INSTALLED_JAVA = $(if $(filter 0,$(JAVA)),,$(JAVA_HOST))
+
+install: $(BINARY) $(ARCHIVES) $$(SHIM) $$(WHEEL) $$(INSTALLED_JAVA) ## under PREFIX=/usr/local: binary, hosts, docs, scenarios, what plugins need
+	rm -f "$(ROOT)"/lib/sinkproof/*.whl
+	install -D -m 644 -t "$(ROOT)/lib/sinkproof" $(SHIM) $(WHEEL) $(INSTALLED_JAVA) $(INSTALLED_JAVA:.jar=.pom)
 	install -D -m 755 $(BINARY) "$(ROOT)/bin/sinkproof"
 	install -D -m 644 docs/sinkproof.1 "$(ROOT)/share/man/man1/sinkproof.1"
 	install -D -m 644 tools/package/completion.bash "$(ROOT)/share/bash-completion/completions/sinkproof"

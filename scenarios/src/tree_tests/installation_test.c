@@ -11,8 +11,9 @@ static struct workshop *install(void **state)
 {
     assert_int_equal(workshop_open(state), 0);
     workshop_must(*state,
-                  INSTALLED "make -s -C \"$ROOT\" -o \"$SINKPROOF\" install PREFIX=\"$PWD/prefix\""
-                            " BINARY=\"$SINKPROOF\" && sinkproof new-sink my-sink",
+                  INSTALLED
+                  "make -s -C \"$ROOT\" -o \"$SINKPROOF\" install JAVA=0 PREFIX=\"$PWD/prefix\""
+                  " BINARY=\"$SINKPROOF\" && sinkproof new-sink my-sink",
                   0);
     return *state;
 }
@@ -58,6 +59,31 @@ static void pkg_config_links_a_plugin_that_needs_libsodium(void **state)
     assert_int_equal(workshop_close(state), 0);
 }
 
+/* The sink forgets its rows, which only a run under the installed shim and wheel can show. */
+static void a_python_sink_runs_from_the_installed_files(void **state)
+{
+    struct workshop *workshop = install(state);
+    workshop_write(
+        workshop,
+        "sink.py",
+        "import sinkproof\n"
+        "assert '.whl' in sinkproof.__file__\n"
+        "class Writer(sinkproof.Writer):\n"
+        "    def write(self, row): pass\n"
+        "    def flush(self, end_of_input): pass\n"
+        "class Forgetful(sinkproof.Sink):\n"
+        "    contract = sinkproof.Contract(service='pubsub', guarantee='at-least-once',\n"
+        "        key='id', destination='projects/p/topics/t')\n"
+        "    def create_writer(self, context): return Writer()\n");
+    workshop_must(workshop, INSTALLED "sinkproof check sink.py --jobs 1", 1);
+    workshop_says(workshop, "data loss");
+    workshop_must(workshop,
+                  INSTALLED "sinkproof new-sink --language python py && grep "
+                            "\"$PWD/prefix/lib/sinkproof/.*whl\" py/Makefile",
+                  0);
+    assert_int_equal(workshop_close(state), 0);
+}
+
 static void bash_completes_commands_flags_and_names(void **state)
 {
     static const char *const cases[][2] = {
@@ -86,4 +112,5 @@ static void bash_completes_commands_flags_and_names(void **state)
 TEST_MAIN(installation,
           TEST(make_fuzz_finds_a_planted_bug_and_shrinks_it),
           TEST(pkg_config_links_a_plugin_that_needs_libsodium),
+          TEST(a_python_sink_runs_from_the_installed_files),
           TEST(bash_completes_commands_flags_and_names))

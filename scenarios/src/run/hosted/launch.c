@@ -2,6 +2,7 @@
 
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/run/command.h"
 #include "scenarios/src/run/hosted/hosted.h"
 
 #include <inttypes.h>
@@ -9,9 +10,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#define WORDS_MAX 128u
-#define SHIM_FILE "libsinkproof_shim.so"
-#define JAR_FILE  "sinkproof-flink.jar"
+#define WORDS_MAX  128u
+#define SHIM_FILE  "libsinkproof_shim.so"
+#define WHEEL_FILE "sinkproof-" SINKPROOF_VERSION "-py3-none-any.whl"
+#define JAR_FILE   "sinkproof-flink.jar"
 
 /* Google's clients look for a metadata server and export metrics unless they are told not to. */
 static const char *const quiet_clients[] = {
@@ -80,17 +82,24 @@ bool hosted_is_named(const struct options *options, const char *name)
     return options->classpath != NULL || is_python_file(name);
 }
 
-const char *launch_hosts_folder(struct text_pool *pool)
+/* PREFIX/lib/sinkproof for a binary in PREFIX/bin, or NULL. */
+static const char *installed_folder(struct text_pool *pool)
 {
     const char *program = program_path(pool);
-    const char *source = source_folder(pool);
-    const int size = program == NULL ? 0 : (int)(strrchr(program, '/') - program);
-    const char *installed =
-        text_format(pool, "%.*s/../lib/sinkproof", size, program == NULL ? "" : program);
-    if (file_exists(installed)) {
-        return installed;
+    char *prefix = text_copy(pool, bytes_of_text(program == NULL ? "" : program));
+    for (int i = 0; i < 2 && strrchr(prefix, '/') != NULL; i++) {
+        *strrchr(prefix, '/') = '\0';
     }
-    return source == NULL ? NULL : text_format(pool, "%s/build/hosts", source);
+    const char *folder = text_format(pool, "%s/lib/sinkproof", prefix);
+    return file_exists(folder) ? folder : NULL;
+}
+
+const char *launch_hosts_folder(struct text_pool *pool)
+{
+    const char *installed = installed_folder(pool);
+    const char *source = source_folder(pool);
+    return installed != NULL || source == NULL ? installed
+                                               : text_format(pool, "%s/build/hosts", source);
 }
 
 static const char *artifact(struct text_pool *pool, const char *name)
@@ -107,11 +116,11 @@ const char *launch_shim(struct text_pool *pool)
 
 const char *launch_python_package(struct text_pool *pool)
 {
-    const char *installed = artifact(pool, "python/pyproject.toml");
     const char *source = source_folder(pool);
-    return installed != NULL ? artifact(pool, "python")
-           : source == NULL  ? NULL
-                             : text_format(pool, "%s/sinks/hosts/python", source);
+    const char *installed = installed_folder(pool);
+    const char *wheel = installed == NULL ? NULL : artifact(pool, WHEEL_FILE);
+    return wheel != NULL || source == NULL ? wheel
+                                           : text_format(pool, "%s/sinks/hosts/python", source);
 }
 
 /* NULL if there is no such program. */

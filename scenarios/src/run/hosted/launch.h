@@ -19,7 +19,7 @@ launch_prepare(struct text_pool *pool, const struct options *options, struct lau
 /* The path of the shim, or NULL. */
 const char *launch_shim(struct text_pool *pool);
 
-/* The folder that pip installs the Python package from, or NULL. */
+/* The wheel or folder of the Python package, for pip and PYTHONPATH, or NULL. */
 const char *launch_python_package(struct text_pool *pool);
 
 /* The folder of the hosts' artifacts, or NULL. */

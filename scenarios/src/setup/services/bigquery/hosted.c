@@ -5,7 +5,10 @@
 #include <stdlib.h>
 
 static const struct wiring_rule rules[] = {
-    {.set = "model.flush_finalized=invalid_argument"},
+    /* The documentation leaves both open, and both were measured (BQW-31, BQW-33). */
+    {.scope = "known-behaviour",
+     .set = "model.flush_finalized=invalid_argument model.reflush=ok_at_cursor",
+     .without = "model.flush_finalized=- model.reflush=-"},
     {.scope = "no-zombies",
      .condition = "a replaced attempt stops appending before its replacement starts",
      .when = "guarantee!=at-least-once",
