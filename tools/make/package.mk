@@ -3,10 +3,12 @@
 
 VERSION = $(shell sed -n 's/.*SINKPROOF_VERSION "\(.*\)"/\1/p' scenarios/src/run/command.h)
 
-# libsinkproof.a is sinks/, for plugins. libsinkproof-fuzz.a is the tape fuzzer without libFuzzer.
+# libsinkproof.a is sinks/, for plugins. libsinkproof-fuzz.a is the tape fuzzer without libFuzzer,
+# and without the network side, whose libraries a plugin's Makefile does not link.
 ARCHIVES := build/libsinkproof.a build/libsinkproof-fuzz.a
 build/libsinkproof.a: $(call objects,release,$(filter sinks/%,$(PRODUCT)))
-build/libsinkproof-fuzz.a: $(call objects,release,$(TAPE_FUZZER) $(MUTATOR) $(FUZZ_PARTS))
+build/libsinkproof-fuzz.a: $(call objects,release,$(TAPE_FUZZER) $(MUTATOR) \
+    $(filter-out $(WITH_SERVER),$(FUZZ_PARTS)) $(filter %/no_server,$(MODULES)))
 $(ARCHIVES): build/release/product
 	$(say) AR $@
 	$(quiet)rm -f $@ && ar qcsD $@ $(filter %.o,$^)
