@@ -174,8 +174,7 @@ struct bt_error bt_delete_table(struct bt_call *call)
         return error;
     }
     for (uint32_t i = 0; i < call->table->row_count; i++) {
-        const struct bt_edit edit = {.kind = BT_EDIT_DELETE_ROW};
-        bt_row_erase(call->state, call->table->rows[i], &edit, BT_CAUSE_DELETED);
+        bt_row_destroy(call, call->table->rows[i], NULL);
     }
     (void)map_remove(&call->state->tables, request->name);
     note_configured(call, CONFIGURED_REMOVED);

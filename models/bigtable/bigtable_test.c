@@ -457,6 +457,8 @@ static void admin_calls_and_version_limits_journal_what_they_destroy(void **stat
     struct testkit *kit = start_with_rows();
     OK(CALL(modify_column_families, TABLE, LIST(NEW(modification, B("meta"), HAS(drop, true)))));
     assert_int_equal(testkit_count(kit, WORLD_OVERWRITTEN, TESTKIT_ANY_CODE), 1);
+    OK(CALL(delete_table, TABLE));
+    assert_int_equal(testkit_count(kit, WORLD_OVERWRITTEN, TESTKIT_ANY_CODE), 3);
     assert_int_not_equal(testkit_last(kit, WORLD_OVERWRITTEN)->request, 0);
     testkit_close(kit);
 

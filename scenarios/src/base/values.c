@@ -8,6 +8,7 @@
 #include "models/values/times.h"
 #include "scenarios/src/base/words.h"
 #include "sinks/base/base64.h"
+#include "sinks/base/digest.h"
 #include "sinks/port/bigquery.h"
 
 #include <errno.h>
@@ -99,6 +100,16 @@ static bool times_match(struct text_pool *scratch, struct bytes expected, struct
            wanted == found;
 }
 
+/* With its sign extended. */
+static uint64_t big_endian(struct bytes cell)
+{
+    uint64_t number = cell.data[0] > INT8_MAX ? UINT64_MAX : 0;
+    for (size_t i = 0; i < cell.size; i++) {
+        number = number << 8 | cell.data[i];
+    }
+    return number;
+}
+
 /* Numbers and booleans as HBase's Bytes class writes them. */
 static bool binary_matches(struct text_pool *scratch, struct bytes expected, struct bytes cell)
 {
@@ -114,10 +125,7 @@ static bool binary_matches(struct text_pool *scratch, struct bytes expected, str
     if (cell.size != sizeof(int32_t) && cell.size != sizeof(int64_t)) {
         return false;
     }
-    uint64_t found = cell.data[0] > INT8_MAX ? UINT64_MAX : 0;
-    for (size_t i = 0; i < cell.size; i++) {
-        found = found << 8 | cell.data[i];
-    }
+    const uint64_t found = big_endian(cell);
     int64_t integer = 0;
     const bool is_integer = decimal_parse_i64(expected, 0, &integer);
     const bool would_round =
@@ -207,7 +215,7 @@ bool values_match(struct text_pool *scratch, struct bytes expected, struct store
         return bytes_equal(expected, stored.data);
     }
     if (stored.is_numeric && span_is(expected, '"') &&
-        numbers_match(scratch, text_of(scratch, expected), text_of(scratch, stored.data))) {
+        numbers_match(scratch, text_of(scratch, expected), values_text(scratch, stored))) {
         return true;
     }
     if (!stored.is_raw) {
@@ -218,4 +226,56 @@ bool values_match(struct text_pool *scratch, struct bytes expected, struct store
     }
     return text_matches(scratch, expected, stored.data) ||
            binary_matches(scratch, expected, stored.data);
+}
+
+struct bytes values_text(struct text_pool *scratch, struct stored_field field)
+{
+    if (field.is_raw) {
+        return field.data;
+    }
+    return is_null(field.data) ? ((struct bytes){0}) : text_of(scratch, field.data);
+}
+
+static uint64_t fingerprint_of_integer(int64_t integer)
+{
+    const double number = (double)integer;
+    uint64_t bits = 0;
+    memcpy(&bits, &number, sizeof(bits));
+    return bits;
+}
+
+/* Numbers and times count by their nearest double, and all arrays and objects alike. */
+static uint64_t fingerprint_of_text(struct text_pool *scratch, struct bytes text)
+{
+    uint64_t bits = 0;
+    int64_t micros = 0;
+    struct bytes time = text;
+    if (parse_double(scratch, text, &bits)) {
+        return bits << 1 == 0 ? 0 : bits;
+    }
+    (void)cut_fine_digits(scratch, &time);
+    if (times_parse(BIGQUERY_FIELD_TIME, time, &micros) ||
+        times_parse(BIGQUERY_FIELD_TIMESTAMP, time, &micros)) {
+        return fingerprint_of_integer(micros);
+    }
+    return span_is(text, '{') || span_is(text, '[') ? 1 : digest_bytes(text);
+}
+
+struct fingerprints values_fingerprints(struct text_pool *scratch, struct bytes text, bool is_raw)
+{
+    struct fingerprints result = {{fingerprint_of_text(scratch, text)}, 1};
+    if (!is_raw) {
+        return result;
+    }
+    uint8_t *room = text_memory(scratch, base64_size(text.size), 1);
+    result.items[result.count++] = fingerprint_of_text(scratch, base64_encode(text, room));
+    if (text.size == 1) {
+        result.items[result.count++] =
+            digest_bytes(bytes_of_text(text.data[0] == 0 ? "false" : "true"));
+    }
+    if (text.size == sizeof(int32_t) || text.size == sizeof(int64_t)) {
+        result.items[result.count++] = fingerprint_of_integer((int64_t)big_endian(text));
+        result.items[result.count++] = big_endian(text);
+    }
+    return result;
 }

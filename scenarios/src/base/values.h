@@ -20,4 +20,15 @@ static inline bool stored_field_is_absent(struct stored_field field)
 /* `expected` is JSON, or empty for a field that the record lacks. */
 bool values_match(struct text_pool *scratch, struct bytes expected, struct stored_field stored);
 
+/* The content of a string or of a raw field, or the JSON of another value. Empty for null. */
+struct bytes values_text(struct text_pool *scratch, struct stored_field field);
+
+/* Values that match have a fingerprint in common. The first is that of the text itself; a raw field has
+ * one more for each binary encoding that it may be. */
+struct fingerprints {
+    uint64_t items[4];
+    uint32_t count;
+};
+struct fingerprints values_fingerprints(struct text_pool *scratch, struct bytes text, bool is_raw);
+
 #endif

@@ -55,46 +55,6 @@ static void release(void *arena, void *memory, size_t size)
     }
 }
 
-static void keep_value(struct backend *backend, struct bytes value, uint64_t digest)
-{
-    const struct bytes key = {(const uint8_t *)&digest, sizeof(digest)};
-    uint64_t index = BUFFER_COUNT(&backend->values, struct bytes);
-    if (!map_get(&backend->value_indexes, key, &index)) {
-        backend->is_over_limit |= map_set(&backend->value_indexes, key, index) != ERR_OK;
-        value.data = memcpy(arena_take(&backend->arena, value.size), value.data, value.size);
-        *BUFFER_ADD(&backend->values, struct bytes) = value;
-    }
-}
-
-struct bytes backend_value(const struct backend *backend, uint64_t digest)
-{
-    const struct bytes key = {(const uint8_t *)&digest, sizeof(digest)};
-    uint64_t index = 0;
-    const bool is_kept = map_get(&backend->value_indexes, key, &index);
-    CHECK(is_kept);
-    return *BUFFER_AT(&backend->values, struct bytes, (size_t)index);
-}
-
-static record_id
-identify(void *context, struct bytes value, uint64_t digest, struct world_guesses *guesses)
-{
-    (void)guesses;
-    struct backend *backend = context;
-    struct text_pool scratch = {0};
-    const struct bytes key = served_services[backend->active_service]->record_key(
-        &scratch, value, backend->settings->key_or_null);
-    const record_id id = key.size == 0 ? 0 : records_intern(&backend->records, key);
-    backend->is_over_limit |= key.size > 0 && id == 0;
-    if (id != 0) {
-        records_arrive(&backend->records, id, backend_current_request(backend));
-        if (backend->settings->compared_count > 0) {
-            keep_value(backend, value, digest);
-        }
-    }
-    text_pool_fini(&scratch);
-    return id;
-}
-
 static void take_input(struct backend *backend, const struct input *input)
 {
     calls_input(&backend->calls, input);
@@ -146,7 +106,7 @@ static void create_world(struct backend *backend)
                &backend->trace,
                &backend->fault);
     world->served = true;
-    world->identify = identify;
+    world->identify = identify_value;
     world->identify_context = backend;
     world->services = backend->services;
     for (uint32_t i = 0; i < SERVED_COUNT; i++) {
@@ -167,7 +127,9 @@ static const char *prepare(struct backend *backend, const char *name)
                            "cannot reserve %zu MiB of address space; lower --max-memory",
                            (settings->memory_max + headroom()) >> 20);
     }
-    backend->records.keeps_rows = settings->compared_count > 0;
+    backend->records.key = settings->key;
+    backend->records.keeps_rows =
+        settings->compared.count > 0 || settings->order_by_or_null != NULL;
     backend->plan.draws = settings->draws_faults;
     backend->expects_faults = settings->draws_faults;
     const char *problem =
@@ -222,11 +184,7 @@ struct backend *backend_create(json_t *json,
     const char *problem = start(backend, json, name);
     backend->first_json = json_incref(json);
     if (problem == NULL && expected_name_or_null != NULL &&
-        records_expect(&backend->records,
-                       expected,
-                       expected_name_or_null,
-                       backend->settings->key_or_null,
-                       &fault) != ERR_OK) {
+        records_expect(&backend->records, expected, expected_name_or_null, &fault) != ERR_OK) {
         problem = fault.message;
     }
     if (problem != NULL) {
@@ -362,6 +320,7 @@ void backend_input(struct backend *backend, const struct input *input)
         backend->unfinished_or_null =
             input->data.size == 0 ? NULL : words_printable(&backend->texts, input->data);
     } else if (input->kind == INPUT_REFUSED) {
+        backend->has_unserved = true;
         backend_note(backend, words_printable(&backend->scratch, input->data));
     } else if (input->kind != INPUT_TICK && input->kind != INPUT_FAULTS) {
         take_input(backend, input);

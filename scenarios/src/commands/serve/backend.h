@@ -4,6 +4,7 @@
  *
  *   backend.c   the world and its time
  *   traffic.c   requests and their faults
+ *   identify.c  the records in stored values
  *   control.c   the control endpoint
  *   creation.c  destinations that the user declares */
 #ifndef SCENARIOS_SRC_COMMANDS_SERVE_BACKEND_H
@@ -39,6 +40,7 @@ struct backend {
     struct calls calls;
     bool expects_faults; /* a run without any does not count */
     bool has_seen_write;
+    bool has_unserved; /* a request was refused, or not fully understood */
     bool has_refused_control;
     bool finish_requested;
     bool is_over_limit;             /* it takes no more input */
@@ -88,7 +90,8 @@ nanos backend_next_due(struct backend *backend);
 /* The request with a number from the journal; its method is NULL if there is none. */
 const struct served_request *backend_request(const struct backend *backend, uint32_t number);
 
-/* A record as it was stored, by its digest in the journal. Values are kept only for --compare. */
+/* A record as it was stored, by its digest in the journal. Values are kept only for --compare and for
+ * repeated keys; otherwise it is empty. */
 struct bytes backend_value(const struct backend *backend, uint64_t digest);
 
 /* An arena whose pages cost nothing until they are used. False if there is no address space. */
@@ -102,6 +105,8 @@ void backend_heal(struct backend *backend);
 uint32_t backend_current_request(const struct backend *backend);
 /* Start afresh with these settings when the current input is done. NULL, or what is wrong. */
 const char *backend_request_reset(struct backend *backend, json_t *json);
+record_id
+identify_value(void *context, struct bytes value, uint64_t digest, struct world_guesses *guesses);
 void traffic_init(struct backend *backend);
 choice_policy traffic_pick;
 /* Land the late writes that waited for an entry of the journal from this position on. */

@@ -193,7 +193,7 @@ static void the_verdict_follows_what_was_stored(void **state)
         {"faults", "CreateTask#2=answer_lost", "abb", REPORT_FAILS, "duplicate: record \"b\""},
         {"faults", "CreateTask#2=applied_later", "abb", REPORT_FAILS, "duplicate: record \"b\""},
         {"faults", "CreateTask#3=answer_lost", "ab", REPORT_INCONCLUSIVE, "never fired"},
-        {"faults", "none", "", REPORT_INCONCLUSIVE, "no write request"},
+        {"faults", "none", "", REPORT_FAILS, "data loss: record \"a\""},
         {"destination", QUEUE, "ab", REPORT_NO_VIOLATION, ""},
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {

@@ -1,8 +1,8 @@
 /* Follows one field at a time through the journal. */
 #include "scenarios/src/commands/serve/comparison.h"
 
+#include "models/values/json_span.h"
 #include "scenarios/src/base/words.h"
-#include "scenarios/src/commands/serve/evidence.h"
 #include "scenarios/src/setup/load/json_rows.h"
 
 /* The field of one record in one resource. Positions in the journal count from 1 here. */
@@ -10,12 +10,12 @@ struct copy {
     struct copy *next; /* of the same record */
     uint32_t resource;
     uint32_t written_at;
-    uint32_t wrong_at; /* 0: its value is right */
+    const struct effect *wrong_or_null; /* the write of its value, if that is wrong */
 };
 
 struct scan {
-    const struct backend *backend;
-    const struct compared_field *field;
+    const struct effects *effects;
+    const struct field_name *field;
     struct text_pool memory;
     struct copy **copies;     /* by record */
     struct buffer removed_at; /* uint32_t by resource */
@@ -41,71 +41,74 @@ static struct copy *copy_of(struct scan *scan, record_id record, uint32_t resour
     return scan->copies[record];
 }
 
-static struct bytes expected_value(const struct scan *scan, const struct journal_entry *entry)
+static struct bytes expected_value(const struct scan *scan, const struct effect *effect)
 {
-    return json_row_field(records_row(&scan->backend->records, entry->record), scan->field->name);
+    return json_row_field(records_row(&scan->effects->backend->records, effect->entry.record),
+                          scan->field->name);
 }
 
 static struct stored_field
-stored_value(const struct scan *scan, const struct journal_entry *entry, struct text_pool *pool)
+stored_value(const struct scan *scan, const struct effect *effect, struct text_pool *pool)
 {
-    return served_services[entry->service]->record_field(
-        pool, backend_value(scan->backend, entry->value), scan->field->stored_name);
+    const struct stored_record stored = effect_stored(effect);
+    return keys_field(pool, &stored, scan->field->stored_name);
 }
 
-static void follow_write(struct scan *scan, const struct journal_entry *entry, uint32_t position)
+static void follow_write(struct scan *scan, const struct effect *effect)
 {
+    const struct journal_entry *entry = &effect->entry;
     const enum served_updates updates = served_services[entry->service]->updates;
     struct copy *copy = copy_of(scan, entry->record, updates == UPDATES_NONE ? 0 : entry->resource);
     struct text_pool scratch = {0};
-    const struct stored_field stored = stored_value(scan, entry, &scratch);
+    const struct stored_field stored = stored_value(scan, effect, &scratch);
     bool decides = copy->written_at <= *removed_at(scan, copy->resource);
     if (updates == UPDATES_FIELDS) {
         decides |= !stored_field_is_absent(stored) && entry->code != EFFECT_SHADOWED;
     } else {
-        decides |=
-            copy->wrong_at == 0 || (updates == UPDATES_ROWS && entry->kind == WORLD_REPLACED);
+        decides |= copy->wrong_or_null == NULL ||
+                   (updates == UPDATES_ROWS && entry->kind == WORLD_REPLACED);
     }
     if (decides) {
-        copy->wrong_at = values_match(&scratch, expected_value(scan, entry), stored) ? 0 : position;
+        copy->wrong_or_null =
+            values_match(&scratch, expected_value(scan, effect), stored)
+                ? NULL
+                : memcpy(text_memory(&scan->memory, 1, sizeof(*effect)), effect, sizeof(*effect));
     }
-    copy->written_at = position;
+    copy->written_at = effect->position + 1;
     text_pool_fini(&scratch);
 }
 
 /* NULL if there is none. */
-static const struct journal_entry *first_wrong_write(struct scan *scan)
+static const struct effect *first_wrong_write(struct scan *scan)
 {
-    const struct journal *journal = scan->backend->world.journal;
-    const struct records *records = &scan->backend->records;
+    const struct records *records = &scan->effects->backend->records;
     scan->copies =
         text_memory(&scan->memory, records->ids.count + (size_t)1, sizeof(struct copy *));
-    for (uint32_t position = 1; position <= journal->count; position++) {
-        const struct journal_entry *entry = journal_at(journal, position - 1);
-        if (!evidence_includes(scan->backend, entry)) {
-            continue;
-        }
-        if (entry->kind == WORLD_REMOVED && entry->resource != 0) {
-            *removed_at(scan, entry->resource) = position;
-        } else if (evidence_is_write(entry) && entry->record != 0 &&
-                   records_at(records, entry->record)->is_expected) {
-            follow_write(scan, entry, position);
+    for (struct effect effect = {.effects = scan->effects}; effect_next(&effect);) {
+        if (effect.is_selected && effect.entry.kind == WORLD_REMOVED &&
+            effect.entry.resource != 0) {
+            *removed_at(scan, effect.entry.resource) = effect.position + 1;
+        } else if (effect_stores_record(&effect) &&
+                   records_at(records, effect.entry.record)->is_expected) {
+            follow_write(scan, &effect);
         }
     }
-    uint32_t first = UINT32_MAX;
+    const struct effect *first = NULL;
     for (record_id id = 1; id <= records->ids.count; id++) {
         for (const struct copy *copy = scan->copies[id]; copy != NULL; copy = copy->next) {
-            first = copy->wrong_at != 0 && copy->wrong_at < first ? copy->wrong_at : first;
+            const struct effect *wrong = copy->wrong_or_null;
+            first = wrong != NULL && (first == NULL || wrong->position < first->position) ? wrong
+                                                                                          : first;
         }
     }
-    return first == UINT32_MAX ? NULL : journal_at(journal, first - 1);
+    return first;
 }
 
 static const char *
-describe(const struct scan *scan, const struct journal_entry *entry, struct text_pool *pool)
+describe(const struct scan *scan, const struct effect *effect, struct text_pool *pool)
 {
-    const struct bytes expected = expected_value(scan, entry);
-    const struct stored_field stored = stored_value(scan, entry, pool);
+    const struct bytes expected = expected_value(scan, effect);
+    const struct stored_field stored = stored_value(scan, effect, pool);
     const char *quote = stored.is_raw ? "\"" : "";
     return text_format(pool,
                        "field \"%s\" is %s%s%s, expected %s",
@@ -128,15 +131,18 @@ static bool is_known(const struct records *records, const char *field)
     return false;
 }
 
-struct mismatch comparison_find_mismatch(const struct backend *backend, struct text_pool *pool)
+struct mismatch comparison_find_mismatch(const struct effects *effects,
+                                         struct field_names fields,
+                                         struct text_pool *pool)
 {
     struct mismatch mismatch = {0};
-    for (size_t i = 0; i < backend->settings->compared_count && mismatch.record == 0; i++) {
-        struct scan scan = {.backend = backend, .field = &backend->settings->compared[i]};
-        const struct journal_entry *entry =
-            is_known(&backend->records, scan.field->name) ? first_wrong_write(&scan) : NULL;
-        if (entry != NULL) {
-            mismatch = (struct mismatch){entry->record, describe(&scan, entry, pool)};
+    for (size_t i = 0; i < fields.count && mismatch.record == 0; i++) {
+        struct scan scan = {.effects = effects, .field = &fields.items[i]};
+        const struct effect *effect = is_known(&effects->backend->records, scan.field->name)
+                                          ? first_wrong_write(&scan)
+                                          : NULL;
+        if (effect != NULL) {
+            mismatch = (struct mismatch){effect->entry.record, describe(&scan, effect, pool)};
         }
         buffer_fini(&scan.removed_at);
         text_pool_fini(&scan.memory);
@@ -144,11 +150,106 @@ struct mismatch comparison_find_mismatch(const struct backend *backend, struct t
     return mismatch;
 }
 
+uint32_t comparison_count_differences(struct bytes row,
+                                      const struct stored_record *stored,
+                                      struct field_names fields)
+{
+    struct text_pool scratch = {0};
+    uint32_t count = 0;
+    for (size_t i = 0; row.size > 0 && i < fields.count; i++) {
+        const struct stored_field field = keys_field(&scratch, stored, fields.items[i].stored_name);
+        count += !stored_field_is_absent(field) &&
+                 !values_match(&scratch, json_row_field(row, fields.items[i].name), field);
+    }
+    text_pool_fini(&scratch);
+    return count;
+}
+
+bool comparison_confuses(struct bytes row,
+                         struct bytes other,
+                         const struct stored_record *stored,
+                         struct field_names fields)
+{
+    struct text_pool scratch = {0};
+    bool differs = false;
+    bool shows = false;
+    for (size_t i = 0; !shows && i < fields.count; i++) {
+        const struct field_name *field = &fields.items[i];
+        if (!bytes_equal(json_row_field(row, field->name), json_row_field(other, field->name))) {
+            differs = true;
+            shows = stored->value.size > 0 &&
+                    !stored_field_is_absent(keys_field(&scratch, stored, field->stored_name));
+        }
+    }
+    text_pool_fini(&scratch);
+    return differs && !shows;
+}
+
+/* --- which fields ------------------------------------------------------------------------------ */
+
+static struct field_names named_fields(const struct served_settings *settings)
+{
+    return settings->compares_all
+               ? (struct field_names){settings->compared.items + 1, settings->compared.count - 1}
+               : settings->compared;
+}
+
+static bool is_among(struct field_names fields, struct bytes name)
+{
+    for (size_t i = 0; i < fields.count; i++) {
+        if (words_equal(name, fields.items[i].name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static struct field_names as_names(const struct buffer *buffer)
+{
+    return (struct field_names){(const struct field_name *)(const void *)buffer->data,
+                                BUFFER_COUNT(buffer, struct field_name)};
+}
+
+struct field_names comparison_all_fields(const struct backend *backend, struct text_pool *pool)
+{
+    const struct records *records = &backend->records;
+    const struct field_names named = named_fields(backend->settings);
+    struct buffer found = {0};
+    buffer_append(&found,
+                  (struct bytes){(const uint8_t *)named.items, named.count * sizeof(*named.items)});
+    for (uint32_t i = 0; i < BUFFER_COUNT(&records->expected, record_id); i++) {
+        struct text_pool scratch = {0};
+        struct bytes row =
+            span_parse(records_row(records, *BUFFER_AT(&records->expected, record_id, i)));
+        struct stored_field key = {0};
+        for (struct bytes value = {0}; row.size > 0 && span_next_member(&row, &key.data, &value);) {
+            const struct bytes name = values_text(&scratch, key);
+            if (!is_among(as_names(&found), name) && !is_among(records->key, name) &&
+                !words_contain("_CHANGE_TYPE _CHANGE_SEQUENCE_NUMBER", name)) {
+                const char *copy = text_copy(pool, name);
+                *BUFFER_ADD(&found, struct field_name) = (struct field_name){copy, copy};
+            }
+        }
+        text_pool_fini(&scratch);
+    }
+    const struct field_names names = {(const void *)text_copy(pool, buffer_bytes(&found)),
+                                      as_names(&found).count};
+    buffer_fini(&found);
+    return names;
+}
+
+struct field_names comparison_fields(const struct backend *backend, struct text_pool *pool)
+{
+    return backend->settings->compares_all ? comparison_all_fields(backend, pool)
+                                           : backend->settings->compared;
+}
+
 const char *comparison_unknown_field(const struct backend *backend)
 {
-    for (size_t i = 0; i < backend->settings->compared_count; i++) {
-        if (!is_known(&backend->records, backend->settings->compared[i].name)) {
-            return backend->settings->compared[i].name;
+    const struct field_names named = named_fields(backend->settings);
+    for (size_t i = 0; i < named.count; i++) {
+        if (!is_known(&backend->records, named.items[i].name)) {
+            return named.items[i].name;
         }
     }
     return NULL;

@@ -3,7 +3,13 @@
 #ifndef SCENARIOS_SRC_COMMANDS_SERVE_COMPARISON_H
 #define SCENARIOS_SRC_COMMANDS_SERVE_COMPARISON_H
 
-#include "scenarios/src/commands/serve/backend.h"
+#include "scenarios/src/commands/serve/effects.h"
+
+/* The fields that --compare names. */
+struct field_names comparison_fields(const struct backend *backend, struct text_pool *pool);
+
+/* These, and all other top-level fields of the expected records but the key. */
+struct field_names comparison_all_fields(const struct backend *backend, struct text_pool *pool);
 
 struct mismatch {
     record_id record; /* 0: all values match */
@@ -11,7 +17,20 @@ struct mismatch {
 };
 
 /* The earliest wrong value of the first field that has one. */
-struct mismatch comparison_find_mismatch(const struct backend *backend, struct text_pool *pool);
+struct mismatch comparison_find_mismatch(const struct effects *effects,
+                                         struct field_names fields,
+                                         struct text_pool *pool);
+
+/* How many of the fields that a stored record has differ from an expected row. */
+uint32_t comparison_count_differences(struct bytes row,
+                                      const struct stored_record *stored,
+                                      struct field_names fields);
+
+/* Whether two expected rows differ, but in no field that the stored record has. */
+bool comparison_confuses(struct bytes row,
+                         struct bytes other,
+                         const struct stored_record *stored,
+                         struct field_names fields);
 
 /* A compared field that no expected record has, or NULL. */
 const char *comparison_unknown_field(const struct backend *backend);

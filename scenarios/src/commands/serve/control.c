@@ -38,15 +38,25 @@ static const char *heal(struct backend *backend, json_t *body)
     return NULL;
 }
 
+static struct bytes text_of_key(struct text_pool *scratch, json_t *key)
+{
+    return json_is_integer(key) ? bytes_of_text(text_format(
+                                      scratch, "%" JSON_INTEGER_FORMAT, json_integer_value(key)))
+                                : json_string_bytes(key);
+}
+
+/* A key of several fields is an array. A repeated key stands for all its versions. */
 static record_id expected_record(struct backend *backend, json_t *key)
 {
-    if (json_is_integer(key)) {
-        const char *digits =
-            text_format(&backend->scratch, "%" JSON_INTEGER_FORMAT, json_integer_value(key));
-        return records_find_expected(&backend->records, bytes_of_text(digits));
+    struct bytes fields[KEY_FIELDS_MAX] = {text_of_key(&backend->scratch, key)};
+    const size_t count = json_is_array(key) ? json_array_size(key) : 1;
+    if (count == 0 || count > KEY_FIELDS_MAX) {
+        return 0;
     }
-    return json_is_string(key) ? records_find_expected(&backend->records, json_string_bytes(key))
-                               : 0;
+    for (size_t i = 0; i < json_array_size(key); i++) {
+        fields[i] = text_of_key(&backend->scratch, json_array_get(key, i));
+    }
+    return records_find_expected(&backend->records, keys_join(&backend->scratch, fields, count));
 }
 
 static const char *
@@ -63,7 +73,10 @@ apply_to_keys(struct backend *backend, json_t *body, void (*apply)(struct record
         }
     }
     for (size_t i = 0; i < json_array_size(keys); i++) {
-        apply(&backend->records, expected_record(backend, json_array_get(keys, i)));
+        for (record_id id = expected_record(backend, json_array_get(keys, i)); id != 0;
+             id = records_at(&backend->records, id)->next) {
+            apply(&backend->records, id);
+        }
     }
     return NULL;
 }
@@ -207,8 +220,7 @@ static json_t *status(const struct backend *backend)
 static const char *expect(struct backend *backend, struct bytes content)
 {
     struct scenario_fault fault;
-    if (records_expect(
-            &backend->records, content, "body", backend->settings->key_or_null, &fault) != ERR_OK) {
+    if (records_expect(&backend->records, content, "body", &fault) != ERR_OK) {
         return words_printable(&backend->scratch, bytes_of_text(fault.message));
     }
     return NULL;

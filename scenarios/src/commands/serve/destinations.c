@@ -39,29 +39,36 @@ bool destinations_select(const struct backend *backend, const struct journal_ent
     return wanted.size == 0;
 }
 
-bool destinations_contain(const struct destinations *set,
-                          const struct backend *backend,
-                          const struct journal_entry *entry)
+static bool contains(const struct destinations *set, struct served_destination wanted)
 {
-    const struct served_destination found = destination_of(backend, entry);
     for (uint32_t i = 0; i < set->count; i++) {
-        if (bytes_equal(set->items[i].path, found.path) &&
-            bytes_equal(set->items[i].table, found.table)) {
+        if (bytes_equal(set->items[i].path, wanted.path) &&
+            bytes_equal(set->items[i].table, wanted.table)) {
             return true;
         }
     }
     return false;
 }
 
+bool destinations_overlap(const struct destinations *a, const struct destinations *b)
+{
+    bool overlaps = a->has_more || b->has_more;
+    for (uint32_t i = 0; i < a->count; i++) {
+        overlaps |= contains(b, a->items[i]);
+    }
+    return overlaps;
+}
+
 void destinations_add(struct destinations *set,
                       const struct backend *backend,
                       const struct journal_entry *entry)
 {
-    if (destinations_contain(set, backend, entry)) {
+    const struct served_destination found = destination_of(backend, entry);
+    if (contains(set, found)) {
         return;
     }
     if (set->count < ARRAY_COUNT(set->items)) {
-        set->items[set->count++] = destination_of(backend, entry);
+        set->items[set->count++] = found;
     } else {
         set->has_more = true;
     }

@@ -21,9 +21,9 @@ struct destinations {
 /* True if --destination is absent, or names the entry's destination or a parent of it. */
 bool destinations_select(const struct backend *backend, const struct journal_entry *entry);
 
-bool destinations_contain(const struct destinations *set,
-                          const struct backend *backend,
-                          const struct journal_entry *entry);
+/* Whether they may have a destination in common. */
+bool destinations_overlap(const struct destinations *a, const struct destinations *b);
+
 void destinations_add(struct destinations *set,
                       const struct backend *backend,
                       const struct journal_entry *entry);

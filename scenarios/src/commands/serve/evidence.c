@@ -1,13 +1,13 @@
 /* Builds the source log and the journal that the oracles read. */
 #include "scenarios/src/commands/serve/evidence.h"
 
-#include "scenarios/src/base/words.h"
 #include "sim/judge/oracle_ledger.h"
 
 #include <stdlib.h>
 
 struct replay {
     const struct backend *backend;
+    const struct effects *effects;
     struct arena arena;
     struct sched sched;
     struct journal journal;
@@ -21,13 +21,8 @@ struct replay {
     record_id *log_ids;     /* by the backend's id; 0: not in the log */
     record_id *backend_ids; /* by the log's id */
     record_id first_unexpected;
+    uint32_t revivals_played;
 };
-
-bool evidence_includes(const struct backend *backend, const struct journal_entry *entry)
-{
-    return entry->kind >= WORLD_CREATED && entry->kind <= WORLD_HIDDEN &&
-           destinations_select(backend, entry);
-}
 
 /* One split, in the order in which checkpoints covered the records, so that each checkpoint is a
  * position in it. Without expectations the log is whatever was stored. */
@@ -41,7 +36,7 @@ static void build_log(struct replay *replay)
     uint32_t count = records->covered_count;
     for (record_id id = 1; id < room; id++) {
         const struct served_record *record = records_at(records, id);
-        if (record->is_expected || records->expected.size == 0) {
+        if (record->is_expected || (records->expected.size == 0 && !record->is_batch)) {
             const record_id place = record->covered_rank != 0 ? record->covered_rank : ++count;
             replay->log_ids[id] = place;
             replay->backend_ids[place] = id;
@@ -139,7 +134,8 @@ static void start_job(struct replay *replay, const struct judgement *judgement)
         &replay->judge, &replay->world, &replay->log, &replay->store, &replay->facts, types, count);
     note_host(replay, (struct journal_entry){.kind = HOST_JOB_STARTED, .a = 1});
     for (record_id id = 1; id <= replay->log.record_count; id++) {
-        if (records_at(&replay->backend->records, replay->backend_ids[id])->may_be_dropped) {
+        if (records_at(&replay->backend->records, replay->backend_ids[id])->may_be_dropped ||
+            effects_may_skip(replay->effects, replay->backend_ids[id])) {
             note_host(replay, (struct journal_entry){.kind = HOST_RECORD, .record = id});
             note_host(replay, (struct journal_entry){.kind = HOST_SKIPPED, .record = id});
         }
@@ -158,95 +154,82 @@ static void complete_checkpoint(struct replay *replay, uint32_t covered_count)
                                      .checkpoint = checkpoint->number});
 }
 
-static void
-play_effect(struct replay *replay, struct journal_entry entry, struct judgement *judgement)
+/* Whether a write brings back a key of which nothing was left. */
+static bool
+revives(struct replay *replay, const struct effect *effect, const struct judgement *judgement)
 {
-    if (entry.record == 0) {
-        entry.value = 0;
-    } else if (evidence_is_write(&entry)) {
-        destinations_add(&judgement->judged, replay->backend, &entry);
-        judgement->writes++;
-        judgement->services |= UINT32_C(1) << entry.service;
+    const struct buffer *revivals = &judgement->holdings.revivals;
+    if (replay->revivals_played == BUFFER_COUNT(revivals, struct revival)) {
+        return false;
     }
+    const struct revival *next = BUFFER_AT(revivals, struct revival, replay->revivals_played);
+    const bool is_next = next->position == effect->position && next->key == effect->key;
+    replay->revivals_played += is_next;
+    return is_next;
+}
+
+static void
+play_effect(struct replay *replay, const struct effect *effect, struct judgement *judgement)
+{
+    const bool counts_writes = replay->backend->settings->guarantee == SINK_EXACTLY_ONCE;
+    struct journal_entry entry = effect->entry;
     if (replay->log_ids[entry.record] == 0 && replay->first_unexpected == 0) {
         replay->first_unexpected = entry.record;
     }
+    entry.value = entry.record == 0 ? 0 : entry.value;
     entry.record = replay->log_ids[entry.record];
     entry.service = (uint16_t)replay->facts.target_service;
+    if (effect_stores_record(effect)) {
+        destinations_add(&judgement->judged, replay->backend, &effect->entry);
+        judgement->writes++;
+        judgement->services |= UINT32_C(1) << effect->entry.service;
+        /* The oracles count creations. Exactly once forbids a repeated write even if it changes nothing;
+         * effectively once allows one that replaces destroyed data. */
+        entry.kind = counts_writes ? WORLD_CREATED : entry.kind;
+        if (revives(replay, effect, judgement) && !counts_writes) {
+            struct journal_entry hidden = entry;
+            hidden.kind = WORLD_HIDDEN;
+            hidden.code = 0;
+            world_note(&replay->world, hidden);
+        }
+    }
     world_note(&replay->world, entry);
+}
+
+static uint32_t play_checkpoints(struct replay *replay, uint32_t played, uint32_t position)
+{
+    const struct buffer *checkpoints = &replay->backend->records.checkpoints;
+    for (; played < BUFFER_COUNT(checkpoints, struct served_checkpoint); played++) {
+        const struct served_checkpoint *next =
+            BUFFER_AT(checkpoints, struct served_checkpoint, played);
+        if (next->position > position) {
+            break;
+        }
+        complete_checkpoint(replay, next->covered_count);
+    }
+    return played;
+}
+
+/* holdings.c judges these. */
+static bool is_deletion(const struct backend *backend, const struct journal_entry *entry)
+{
+    const struct served_request *request = backend_request(backend, entry->request);
+    return entry->kind == WORLD_OVERWRITTEN || (entry->kind == WORLD_HIDDEN && entry->code == 0 &&
+                                                request->method != NULL && !request->is_write);
 }
 
 static void play_journal(struct replay *replay, struct judgement *judgement)
 {
-    const struct journal *journal = replay->backend->world.journal;
-    const struct buffer *checkpoints = &replay->backend->records.checkpoints;
-    const uint32_t count = BUFFER_COUNT(checkpoints, struct served_checkpoint);
-    uint32_t position = 0;
-    for (uint32_t i = 0; i <= count; i++) {
-        const struct served_checkpoint *next =
-            i < count ? BUFFER_AT(checkpoints, struct served_checkpoint, i) : NULL;
-        for (; position < (next == NULL ? journal->count : next->position); position++) {
-            const struct journal_entry *entry = journal_at(journal, position);
-            if (evidence_includes(replay->backend, entry)) {
-                play_effect(replay, *entry, judgement);
-            } else if (evidence_is_write(entry) && entry->record != 0) {
-                destinations_add(&judgement->excluded, replay->backend, entry);
-            }
-        }
-        if (next != NULL) {
-            complete_checkpoint(replay, next->covered_count);
+    uint32_t checkpoints = 0;
+    for (struct effect effect = {.effects = replay->effects}; effect_next(&effect);) {
+        checkpoints = play_checkpoints(replay, checkpoints, effect.position);
+        if (effect.is_selected && !is_deletion(replay->backend, &effect.entry)) {
+            play_effect(replay, &effect, judgement);
+        } else if (effect_is_write(&effect.entry) && effect.entry.record != 0) {
+            destinations_add(&judgement->excluded, replay->backend, &effect.entry);
         }
     }
-}
-
-static bool is_by_write_method(const struct backend *backend, const struct journal_entry *entry)
-{
-    const struct port_method *method = backend_request(backend, entry->request)->method;
-    return method != NULL && words_contain(served_services[entry->service]->write_methods,
-                                           bytes_of_text(method->name));
-}
-
-/* Whether an entry stores a value without a key, deletes data, or destroys another record's data.
- * last_or_null is the previous write to its resource. Entries without a value are about a table or stream. */
-static bool is_unjudged(const struct backend *backend,
-                        const struct journal_entry *entry,
-                        const struct journal_entry *last_or_null)
-{
-    const bool is_same_record = last_or_null != NULL && last_or_null->record == entry->record;
-    if (entry->kind == WORLD_REMOVED) {
-        return last_or_null != NULL && last_or_null->record != 0 &&
-               is_by_write_method(backend, entry);
-    }
-    if (entry->kind == WORLD_OVERWRITTEN) {
-        return entry->record != 0 && !(is_same_record && last_or_null->request == entry->request);
-    }
-    if (entry->kind == WORLD_REPLACED && served_services[entry->service]->updates == UPDATES_ROWS &&
-        !is_same_record) {
-        return true;
-    }
-    return evidence_is_write(entry) && entry->record == 0 && entry->value != 0;
-}
-
-static void find_unjudged(const struct backend *backend, struct judgement *judgement)
-{
-    const struct journal *journal = backend->world.journal;
-    struct text_pool pool = {0};
-    const struct journal_entry **last = text_memory(
-        &pool, world_resource_count(&backend->world) + (size_t)1, sizeof(struct journal_entry *));
-    for (uint32_t position = 0; position < journal->count; position++) {
-        const struct journal_entry *entry = journal_at(journal, position);
-        if (is_unjudged(backend, entry, last[entry->resource]) &&
-            destinations_select(backend, entry)) {
-            judgement->has_unjudged = true;
-            judgement->has_unjudged_at_destination |=
-                backend->settings->destination_or_null != NULL ||
-                destinations_contain(&judgement->judged, backend, entry);
-        }
-        if (evidence_is_write(entry)) {
-            last[entry->resource] = entry;
-        }
-    }
-    text_pool_fini(&pool);
+    (void)play_checkpoints(replay, checkpoints, UINT32_MAX);
 }
 
 static void collect(const struct replay *replay, struct judgement *judgement)
@@ -263,13 +246,16 @@ static void collect(const struct replay *replay, struct judgement *judgement)
         }
     }
     judgement->missing_count = replay->judge.ledger->missing_count;
+    judgement->first_missing =
+        judgement->missing_count == 0 ? 0 : replay->backend_ids[replay->judge.ledger->missing[0]];
     for (record_id id = 1; id <= replay->log.record_count; id++) {
         judgement->duplicated_count += ledger_writes(replay->judge.ledger, id) > 1;
     }
 }
 
-bool evidence_judge(const struct backend *backend, bool is_complete, struct judgement *judgement)
+bool evidence_judge(const struct effects *effects, bool is_complete, struct judgement *judgement)
 {
+    const struct backend *backend = effects->backend;
     struct replay *replay = memory_take(sizeof(*replay));
     *judgement = (struct judgement){0};
     if (!backend_map_arena(&replay->arena, backend->arena.used * 2)) {
@@ -277,6 +263,8 @@ bool evidence_judge(const struct backend *backend, bool is_complete, struct judg
         return false;
     }
     replay->backend = backend;
+    replay->effects = effects;
+    judgement->holdings = holdings_judge(effects);
     replay->facts = (struct judge_facts){
         .evidence_missing = backend->records.covered_count == 0
                                 ? EVIDENCE_ALL
@@ -289,7 +277,11 @@ bool evidence_judge(const struct backend *backend, bool is_complete, struct judg
     choose_oracles(replay, is_complete, judgement);
     start_job(replay, judgement);
     play_journal(replay, judgement);
-    find_unjudged(backend, judgement);
+    buffer_fini(&judgement->holdings.revivals);
+    judgement->has_keyless_at_destination =
+        judgement->holdings.keyless.count > 0 &&
+        (backend->settings->destination_or_null != NULL ||
+         destinations_overlap(&judgement->holdings.keyless, &judgement->judged));
     if (is_complete && backend->records.expected.size > 0) {
         judge_end(&replay->judge, RUN_END_COMPLETE);
     }

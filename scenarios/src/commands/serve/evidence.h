@@ -6,8 +6,7 @@
 #ifndef SCENARIOS_SRC_COMMANDS_SERVE_EVIDENCE_H
 #define SCENARIOS_SRC_COMMANDS_SERVE_EVIDENCE_H
 
-#include "scenarios/src/commands/serve/backend.h"
-#include "scenarios/src/commands/serve/destinations.h"
+#include "scenarios/src/commands/serve/holdings.h"
 
 struct oracle_result {
     const struct oracle_type *type;
@@ -19,10 +18,11 @@ struct oracle_result {
 struct judgement {
     struct oracle_result results[ORACLE_MAX]; /* the guarantee's own oracle first */
     uint32_t result_count;
-    uint32_t writes;   /* of records, at the judged destination */
-    bool has_unjudged; /* keyless writes, deletes, or overwrites of one record by another */
-    bool has_unjudged_at_destination;
+    uint32_t writes;          /* of records, at the judged destination */
+    struct holdings holdings; /* without its revivals */
+    bool has_keyless_at_destination;
     uint32_t missing_count;
+    record_id first_missing;
     uint32_t duplicated_count;
     uint32_t services;            /* bit per service that stored a record */
     struct destinations judged;   /* that stored a record */
@@ -31,14 +31,6 @@ struct judgement {
 
 /* False if memory ran out. */
 MUST_USE bool
-evidence_judge(const struct backend *backend, bool is_complete, struct judgement *judgement);
-
-static inline bool evidence_is_write(const struct journal_entry *entry)
-{
-    return entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED;
-}
-
-/* Whether a journal entry is a change of data at the judged destination. */
-bool evidence_includes(const struct backend *backend, const struct journal_entry *entry);
+evidence_judge(const struct effects *effects, bool is_complete, struct judgement *judgement);
 
 #endif

@@ -3,23 +3,29 @@
 
 #include "scenarios/src/base/text_file.h"
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/setup/load/json_rows.h"
 #include "scenarios/src/setup/load/record_file.h"
 #include "scenarios/src/setup/load/scenario_reader.h"
 
 #include <inttypes.h>
 
-#define EXPECTED_SIZE_MAX ((size_t)512 << 20)
+/* A later version has the key of the first, then a NUL and its number in four bytes. */
+#define VERSION_SUFFIX_SIZE 5u
+#define EXPECTED_SIZE_MAX   ((size_t)512 << 20)
 
 void records_init(struct records *records, const struct allocator *allocator)
 {
     *records = (struct records){0};
     map_init(&records->ids, allocator);
+    map_init(&records->last_versions, allocator);
 }
 
 void records_fini(struct records *records)
 {
     map_fini(&records->ids);
+    map_fini(&records->last_versions);
     buffer_fini(&records->items);
+    buffer_fini(&records->members);
     buffer_fini(&records->expected);
     buffer_fini(&records->checkpoints);
     text_pool_fini(&records->rows);
@@ -41,7 +47,7 @@ record_id records_intern(struct records *records, struct bytes key)
 void records_arrive(struct records *records, record_id id, uint32_t request)
 {
     struct served_record *record = records_at(records, id);
-    if (record->last_request == 0) {
+    if (record->last_request == 0 || record->next != 0) {
         records->arrived_count++;
         records->last_request_size =
             request == records->last_request ? records->last_request_size + 1 : 1;
@@ -61,16 +67,41 @@ record_id records_find_expected(const struct records *records, struct bytes key)
                : 0;
 }
 
-struct bytes records_key(const struct records *records, record_id id)
+struct bytes *records_keys(const struct records *records, struct text_pool *pool)
 {
+    struct bytes *keys = text_memory(pool, records->ids.count + (size_t)1, sizeof(*keys));
     struct bytes key = {0};
-    uint64_t found = 0;
-    for (uint32_t cursor = 0; map_next(&records->ids, &cursor, &key, &found);) {
-        if (found == id) {
-            return key;
-        }
+    uint64_t id = 0;
+    for (uint32_t cursor = 0; map_next(&records->ids, &cursor, &key, &id);) {
+        keys[id] = key;
     }
-    UNREACHABLE();
+    return keys;
+}
+
+const char *
+records_label(const struct records *records, record_id id, struct bytes key, struct text_pool *pool)
+{
+    const struct served_record *record = records_at(records, id);
+    uint32_t version = record->next != 0;
+    if (record->is_later_version) {
+        key.size -= VERSION_SUFFIX_SIZE;
+        version = bytes_u32_be(key.data + key.size + 1);
+    }
+    return text_format(pool,
+                       "\"%s\"%s",
+                       words_printable(pool, key),
+                       version == 0 ? "" : text_format(pool, " (version %" PRIu32 ")", version));
+}
+
+const char *records_name(const struct records *records, record_id id, struct text_pool *pool)
+{
+    struct text_pool scratch = {0};
+    const char *name =
+        text_format(pool,
+                    "record %s",
+                    records_label(records, id, records_keys(records, &scratch)[id], &scratch));
+    text_pool_fini(&scratch);
+    return name;
 }
 
 bool records_read_file(struct text_pool *pool, const char *path_or_null, struct bytes *content)
@@ -88,65 +119,105 @@ bool records_read_file(struct text_pool *pool, const char *path_or_null, struct 
     return true;
 }
 
-static enum err expect_one(struct records *records,
-                           struct reader *reader,
-                           struct bytes key,
-                           struct bytes row,
-                           uint32_t number)
+/* 0 when there is no room. */
+static record_id
+add_version(struct records *records, record_id first, struct bytes key, struct text_pool *scratch)
 {
-    const record_id id = records_intern(records, key);
+    const struct bytes name = {(const uint8_t *)&first, sizeof(first)};
+    uint64_t last = (UINT64_C(1) << 32) | first; /* its number, and its id */
+    (void)map_get(&records->last_versions, name, &last);
+    const uint32_t number = (uint32_t)(last >> 32) + 1;
+    struct byte_writer writer;
+    byte_writer_init(&writer,
+                     text_memory(scratch, key.size + VERSION_SUFFIX_SIZE, 1),
+                     key.size + VERSION_SUFFIX_SIZE);
+    byte_writer_bytes(&writer, key);
+    byte_writer_u8(&writer, 0);
+    byte_writer_u32_be(&writer, number);
+    const record_id id = records_intern(records, byte_writer_view(&writer));
+    if (id == 0 || map_set(&records->last_versions, name, (uint64_t)number << 32 | id) != ERR_OK) {
+        return 0;
+    }
+    records_at(records, (record_id)last)->next = id;
+    records_at(records, id)->is_later_version = true;
+    records->later_version_count++;
+    return id;
+}
+
+/* `files` has the same records once for each field of the key. False when there is no room. */
+static bool expect_one(struct records *records, const struct record_file *files, uint32_t index)
+{
+    const struct bytes row = files[0].records[index].value;
+    struct text_pool scratch = {0};
+    struct bytes fields[KEY_FIELDS_MAX] = {{0}};
+    uint8_t quoted_fields = 0;
+    for (size_t i = 0; i < records->key.count; i++) {
+        fields[i] = files[i].records[index].key;
+        quoted_fields |=
+            (uint8_t)((json_row_field(row, records->key.items[i].name).data[0] == '"') << i);
+    }
+    const struct bytes key =
+        records->key.count == 0 ? row : keys_join(&scratch, fields, records->key.count);
+    record_id id = records_intern(records, key);
+    if (id != 0 && records_at(records, id)->is_expected) {
+        id = add_version(records, id, key, &scratch);
+    }
+    text_pool_fini(&scratch);
     if (id == 0) {
-        return reader_out_of_memory(reader);
+        return false;
     }
-    if (key.size == 0 || records_at(records, id)->is_expected) {
-        struct text_pool texts = {0};
-        const enum err err = reader_say(
-            reader,
-            ERR_INVALID,
-            "",
-            "record %" PRIu32
-            ": the key \"%s\" is %s; --key must name a field that identifies each record",
-            number,
-            words_printable(&texts, key),
-            key.size == 0 ? "empty" : "not unique");
-        text_pool_fini(&texts);
-        return err;
-    }
-    records_at(records, id)->is_expected = true;
-    records_at(records, id)->row = records->keeps_rows ? text_copy(&records->rows, row) : NULL;
+    struct served_record *record = records_at(records, id);
+    record->is_expected = true;
+    record->quoted_fields = quoted_fields;
+    record->is_delete =
+        records->key.count > 0 && words_equal(json_row_field(row, "_CHANGE_TYPE"), "\"DELETE\"");
+    records->has_deletes |= record->is_delete;
     *BUFFER_ADD(&records->expected, record_id) = id;
-    return ERR_OK;
+    return true;
+}
+
+static enum err read_files(const struct records *records,
+                           struct reader *reader,
+                           struct bytes content,
+                           struct record_file *files)
+{
+    enum err err = ERR_OK;
+    for (size_t i = 0; err == ERR_OK && (i == 0 || i < records->key.count); i++) {
+        const struct record_file_options options = {
+            .path = reader->name,
+            .key_or_null = records->key.count == 0 ? NULL : records->key.items[i].name};
+        err = record_file_parse(reader, &options, content, &files[i]);
+    }
+    if (err == ERR_OK && !files[0].has_keys) {
+        return reader_say(
+            reader, ERR_INVALID, "", "name the field that identifies a record with --key");
+    }
+    for (uint32_t i = 0; err == ERR_OK && i < files[0].count; i++) {
+        if (files[0].records[i].value.size == 0) {
+            return reader_say(reader, ERR_INVALID, "", "record %" PRIu32 " is empty", i + 1);
+        }
+    }
+    return err;
 }
 
 enum err records_expect(struct records *records,
                         struct bytes content,
                         const char *name,
-                        const char *key_or_null,
                         struct scenario_fault *fault)
 {
     struct scenario_store memory = {0};
     struct reader reader = {.name = name, .fault = fault, .memory = &memory};
-    const struct record_file_options options = {.path = name, .key_or_null = key_or_null};
-    const uint32_t count_before = BUFFER_COUNT(&records->expected, record_id);
-    struct record_file file = {0};
-    enum err err = record_file_parse(&reader, &options, content, &file);
-    if (err == ERR_OK && !file.has_keys) {
-        err = reader_say(
-            &reader, ERR_INVALID, "", "name the field that identifies a record with --key");
+    const uint32_t first = BUFFER_COUNT(&records->expected, record_id);
+    struct record_file files[KEY_FIELDS_MAX] = {{0}};
+    enum err err = read_files(records, &reader, content, files);
+    for (uint32_t i = 0; err == ERR_OK && i < files[0].count; i++) {
+        err = expect_one(records, files, i) ? ERR_OK : reader_out_of_memory(&reader);
     }
-    for (uint32_t i = 0; err == ERR_OK && i < file.count; i++) {
-        const struct sink_record *record = &file.records[i];
-        err = expect_one(records,
-                         &reader,
-                         key_or_null != NULL ? record->key : record->value,
-                         record->value,
-                         i + 1);
-    }
-    for (uint32_t i = BUFFER_COUNT(&records->expected, record_id);
-         err != ERR_OK && i > count_before;
-         i--) {
-        records_at(records, *BUFFER_AT(&records->expected, record_id, i - 1))->is_expected = false;
-        records->expected.size -= sizeof(record_id);
+    const bool keeps_rows =
+        records->keeps_rows || (records->later_version_count > 0 && records->key.count > 0);
+    for (uint32_t i = 0; err == ERR_OK && keeps_rows && i < files[0].count; i++) {
+        records_at(records, *BUFFER_AT(&records->expected, record_id, first + i))->row =
+            text_copy(&records->rows, files[0].records[i].value);
     }
     scenario_give_all(&memory);
     return err;

@@ -63,6 +63,7 @@ bool served_report_add(struct served_report *report,
                  explains ? ": " : "",
                  explains ? verdict->message : "",
                  verdict->counts);
+    (void)fflush(stdout);
     return is_example;
 }
 

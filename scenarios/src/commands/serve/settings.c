@@ -133,31 +133,29 @@ static enum err read_guarantee(struct reader *reader, struct served_settings *se
                                         "at-least-once, effectively-once, exactly-once");
 }
 
-static enum err read_compared(struct reader *reader, struct served_settings *settings)
+static enum err read_fields(struct reader *reader, struct served_settings *settings)
 {
+    const char *key = settings->key_or_null;
     const char *list = text_of(settings->json, "compare");
-    if (list == NULL) {
-        return ERR_OK;
+    if (key != NULL && (!keys_parse_names(&settings->texts, key, &settings->key) ||
+                        settings->key.count > KEY_FIELDS_MAX)) {
+        return reader_reject(reader,
+                             ERR_INVALID,
+                             "--key",
+                             key,
+                             "FIELD[=STORED_NAME],... with at most %u fields",
+                             KEY_FIELDS_MAX);
     }
-    if (settings->key_or_null == NULL) {
-        return reader_say(reader, ERR_INVALID, "--compare", "needs --key");
+    if (key == NULL && (list != NULL || settings->order_by_or_null != NULL)) {
+        return reader_say(
+            reader, ERR_INVALID, list != NULL ? "--compare" : "--order-by", "needs --key");
     }
-    struct bytes rest = bytes_of_text(list);
-    struct compared_field *fields =
-        text_memory(&settings->texts, rest.size / 2 + 1, sizeof(*fields));
-    settings->compared = fields;
-    do {
-        (void)words_skip(&rest, " ");
-        const struct bytes item = words_split(&rest, ',');
-        struct bytes stored_name = item;
-        const struct bytes name = words_split(&stored_name, '=');
-        stored_name = name.size == item.size ? name : stored_name;
-        if (name.size == 0 || stored_name.size == 0) {
-            return reader_reject(reader, ERR_INVALID, "--compare", list, "FIELD[=STORED_NAME],...");
-        }
-        fields[settings->compared_count++] = (struct compared_field){
-            text_copy(&settings->texts, name), text_copy(&settings->texts, stored_name)};
-    } while (rest.size > 0);
+    if (list != NULL && !keys_parse_names(&settings->texts, list, &settings->compared)) {
+        return reader_reject(
+            reader, ERR_INVALID, "--compare", list, "all or FIELD[=STORED_NAME],...");
+    }
+    settings->compares_all =
+        list != NULL && (strcmp(list, "all") == 0 || strncmp(list, "all,", strlen("all,")) == 0);
     return ERR_OK;
 }
 
@@ -188,10 +186,38 @@ static enum err read_flags(struct reader *reader, struct served_settings *settin
     settings->faults = faults == NULL || strcmp(faults, "none") == 0 ? "" : faults;
     settings->key_or_null = text_of(json, "key");
     settings->destination_or_null = text_of(json, "destination");
+    settings->order_by_or_null = text_of(json, "order-by");
     settings->has_virtual_time = text_of(json, "virtual-time") != NULL;
     settings->allows_unjudged = text_of(json, "allow-unjudged") != NULL;
-    const enum err err = read_compared(reader, settings);
+    const enum err err = read_fields(reader, settings);
     return err == ERR_OK ? read_guarantee(reader, settings) : err;
+}
+
+/* Without the unit at its end. */
+static size_t stem_size(const char *key)
+{
+    const char *unit = strrchr(key, '_');
+    return unit != NULL && words_contain("ns us ms s", bytes_of_text(unit + 1))
+               ? (size_t)(unit - key)
+               : strlen(key);
+}
+
+/* A duration replaces the default in whichever unit it is given. */
+static void override_options(json_t *defaults, json_t *given)
+{
+    for (void *at = json_object_iter(given); at != NULL; at = json_object_iter_next(given, at)) {
+        const char *key = json_object_iter_key(at);
+        for (void *old = json_object_iter(defaults); old != NULL;
+             old = json_object_iter_next(defaults, old)) {
+            const char *old_key = json_object_iter_key(old);
+            if (stem_size(old_key) == stem_size(key) &&
+                strncmp(old_key, key, stem_size(key)) == 0) {
+                (void)json_object_del(defaults, old_key);
+                break;
+            }
+        }
+    }
+    (void)json_object_update(defaults, given);
 }
 
 static enum err
@@ -208,7 +234,7 @@ read_model(struct reader *reader, json_t *models, uint32_t index, struct served_
     for (size_t i = 0; i < json_array_size(models); i++) {
         const json_t *item = json_array_get(models, i);
         if (strcmp(text_of(item, "type"), model->name) == 0) {
-            (void)json_object_update(options, json_object_get(item, "options"));
+            override_options(options, json_object_get(item, "options"));
             (void)snprintf(path, sizeof(path), "models[%zu].options", i);
         }
     }

@@ -5,12 +5,7 @@
 
 #include "scenarios/src/run/options.h"
 #include "scenarios/src/setup/load/scenario_reader.h"
-#include "scenarios/src/setup/services/served.h"
-
-struct compared_field {
-    const char *name; /* in the expected records */
-    const char *stored_name;
-};
+#include "scenarios/src/setup/services/keys.h"
 
 struct served_settings {
     json_t *json;
@@ -20,8 +15,10 @@ struct served_settings {
     const char *faults; /* the script; may be empty */
     const char *key_or_null;
     const char *destination_or_null;
-    const struct compared_field *compared;
-    size_t compared_count;
+    const char *order_by_or_null;
+    struct field_names key;
+    struct field_names compared;
+    bool compares_all; /* then the first of `compared` is that word */
     bool allows_unjudged;
     bool has_virtual_time;
     bool is_replay; /* of a history, which holds the faults that its seed chose */

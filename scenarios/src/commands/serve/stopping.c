@@ -1,6 +1,6 @@
 #include "scenarios/src/commands/serve/stopping.h"
 
-#include "scenarios/src/commands/serve/evidence.h"
+#include "scenarios/src/commands/serve/effects.h"
 
 #define STUCK_REFUSALS 3u
 
@@ -42,7 +42,7 @@ struct stuck_write stopping_find_stuck_write(const struct backend *backend)
         const struct journal_entry *entry = journal_at(journal, i - 1);
         const struct served_request *request = backend_request(backend, entry->request);
         const struct served_request *last = backend_request(backend, stuck.request);
-        if (evidence_is_write(entry) && entry->record != 0) {
+        if (effect_is_write(entry) && entry->record != 0) {
             break;
         }
         if (entry->kind != WIRE_ANSWERED || entry->code == PORT_OK || !request->is_write ||

@@ -1,8 +1,7 @@
 /* Summarises the journal by request. */
 #include "scenarios/src/commands/serve/timeline.h"
 
-#include "scenarios/src/base/words.h"
-#include "scenarios/src/commands/serve/evidence.h"
+#include "scenarios/src/commands/serve/effects.h"
 
 #include <inttypes.h>
 
@@ -12,7 +11,8 @@
 struct step {
     uint32_t write_count;
     record_id first;
-    record_id last;
+    record_id second;
+    uint32_t answered_at; /* position in the journal */
     uint8_t code;
     bool is_answered;
     bool stores_subject;
@@ -24,9 +24,53 @@ struct timeline {
     struct step *steps; /* by request */
     struct bytes *keys; /* by record */
     bool has_subject;
+    /* The requests that stored the expected records around the subject; 0 and UINT32_MAX: none. */
+    uint32_t before_subject;
+    uint32_t after_subject;
     uint32_t checkpoints_passed;
     struct text_pool memory;
 };
+
+static void
+find_neighbours(struct timeline *timeline, record_id subject, const uint32_t *storing_requests)
+{
+    const struct buffer *expected = &timeline->backend->records.expected;
+    bool is_past = false;
+    timeline->after_subject = UINT32_MAX;
+    for (uint32_t i = 0; i < BUFFER_COUNT(expected, record_id); i++) {
+        const record_id id = *BUFFER_AT(expected, record_id, i);
+        is_past |= id == subject;
+        if (storing_requests[id] != 0 && is_past) {
+            timeline->after_subject = storing_requests[id];
+            return;
+        }
+        timeline->before_subject =
+            storing_requests[id] != 0 ? storing_requests[id] : timeline->before_subject;
+    }
+}
+
+static void add_writes(struct timeline *timeline, record_id subject)
+{
+    const size_t ids = timeline->backend->records.ids.count + (size_t)1;
+    uint32_t *storing_requests = text_memory(&timeline->memory, ids, sizeof(uint32_t));
+    struct effects effects;
+    effects_init(&effects, timeline->backend);
+    for (struct effect effect = {.effects = &effects}; effect_next(&effect);) {
+        const record_id record = effect.entry.record;
+        struct step *step = &timeline->steps[effect.entry.request];
+        if (effect_stores_record(&effect)) {
+            step->first = step->write_count == 0 ? record : step->first;
+            step->second = step->write_count++ == 1 ? record : step->second;
+            step->is_late = step->is_answered && step->answered_at < effect.position;
+            step->stores_subject |= record == subject;
+            timeline->has_subject |= record == subject;
+            storing_requests[record] =
+                storing_requests[record] != 0 ? storing_requests[record] : effect.entry.request;
+        }
+    }
+    effects_fini(&effects);
+    find_neighbours(timeline, subject, storing_requests);
+}
 
 static struct timeline summarise(const struct backend *backend, record_id subject)
 {
@@ -40,27 +84,19 @@ static struct timeline summarise(const struct backend *backend, record_id subjec
     timeline.steps = text_memory(&timeline.memory, request_max + (size_t)1, sizeof(struct step));
     for (uint32_t i = 0; i < journal->count; i++) {
         const struct journal_entry *entry = journal_at(journal, i);
-        struct step *step = &timeline.steps[entry->request];
         if (entry->kind == WIRE_ANSWERED) {
-            step->is_answered = true;
-            step->code = entry->code;
-        } else if (evidence_is_write(entry) && entry->record != 0 &&
-                   evidence_includes(backend, entry)) {
-            step->first = step->write_count++ == 0 ? entry->record : step->first;
-            step->last = entry->record;
-            step->is_late = step->is_answered;
-            step->stores_subject |= entry->record == subject;
-            timeline.has_subject |= entry->record == subject;
+            timeline.steps[entry->request] =
+                (struct step){.is_answered = true, .answered_at = i, .code = entry->code};
         }
     }
-    timeline.keys =
-        text_memory(&timeline.memory, backend->records.ids.count + (size_t)1, sizeof(struct bytes));
-    struct bytes key = {0};
-    uint64_t id = 0;
-    for (uint32_t cursor = 0; map_next(&backend->records.ids, &cursor, &key, &id);) {
-        timeline.keys[id] = key;
-    }
+    add_writes(&timeline, subject);
+    timeline.keys = records_keys(&backend->records, &timeline.memory);
     return timeline;
+}
+
+static const char *label_of(const struct timeline *timeline, record_id id, struct text_pool *pool)
+{
+    return records_label(&timeline->backend->records, id, timeline->keys[id], pool);
 }
 
 static struct lines
@@ -110,17 +146,16 @@ line_of(const struct timeline *timeline, const struct journal_entry *issued, str
     }
     if (step->write_count > 0) {
         line = text_format(pool,
-                           "%s, %sstored \"%s\"",
+                           "%s, %sstored %s",
                            line,
                            step->is_late ? "later " : "",
-                           words_printable(pool, timeline->keys[step->first]));
+                           label_of(timeline, step->first, pool));
     }
     if (step->write_count > 1) {
-        line = text_format(pool,
-                           "%s .. \"%s\" (%" PRIu32 " records)",
-                           line,
-                           words_printable(pool, timeline->keys[step->last]),
-                           step->write_count);
+        line = text_format(pool, "%s, %s", line, label_of(timeline, step->second, pool));
+    }
+    if (step->write_count > 2) {
+        line = text_format(pool, "%s and %" PRIu32 " more", line, step->write_count - 2);
     }
     return line;
 }
@@ -163,36 +198,65 @@ void timeline_of_end(const struct backend *backend,
     text_pool_fini(&timeline.memory);
 }
 
+/* A record that was accepted but not stored waits for a later call on the same stream. One that was
+ * never accepted was in a request that failed, most likely between those of its neighbours. */
+static bool
+is_about(const struct timeline *timeline, uint32_t number, uint32_t carrier, bool is_narrow)
+{
+    const struct served_request *request = backend_request(timeline->backend, number);
+    const struct step *step = &timeline->steps[number];
+    if (step->stores_subject || number == carrier || timeline->has_subject) {
+        return step->stores_subject || number == carrier;
+    }
+    if (carrier != 0) {
+        return number > carrier &&
+               request->resource == backend_request(timeline->backend, carrier)->resource;
+    }
+    return (step->code != PORT_OK || request->is_faulted) &&
+           (!is_narrow ||
+            (number >= timeline->before_subject && number <= timeline->after_subject));
+}
+
 void timeline_of_record(const struct backend *backend,
                         record_id record,
                         struct text_pool *pool,
                         struct served_verdict *verdict)
 {
     const struct journal *journal = backend->world.journal;
-    const uint32_t carrier = records_at(&backend->records, record)->last_request;
+    const struct served_record *subject = records_at(&backend->records, record);
+    const uint32_t carrier = subject->next != 0 ? 0 : subject->last_request;
     struct timeline timeline = summarise(backend, record);
+    uint32_t count = 0;
+    for (uint32_t pass = 0; pass < 2 && count == 0; pass++) {
+        for (uint32_t i = 0; i < journal->count && count <= STORY_MAX; i++) {
+            const struct journal_entry *entry = journal_at(journal, i);
+            if (!is_request(backend, entry) ||
+                !backend_request(backend, entry->request)->is_write ||
+                !is_about(&timeline, entry->request, carrier, pass == 0)) {
+                continue;
+            }
+            if (count++ < STORY_MAX) {
+                add_step(&timeline, entry, pool, verdict);
+            } else {
+                lines_add(&verdict->story, pool, "... (judge --trace shows every request)");
+            }
+        }
+    }
+    text_pool_fini(&timeline.memory);
+}
+
+void timeline_of_request(const struct backend *backend,
+                         uint32_t request,
+                         struct text_pool *pool,
+                         struct served_verdict *verdict)
+{
+    const struct journal *journal = backend->world.journal;
+    struct timeline timeline = summarise(backend, 0);
     for (uint32_t i = 0; i < journal->count; i++) {
-        const struct journal_entry *entry = journal_at(journal, i);
-        const struct served_request *request = backend_request(backend, entry->request);
-        if (entry->kind != WIRE_ISSUED || !request->is_write) {
-            continue;
+        if (is_request(backend, journal_at(journal, i)) &&
+            journal_at(journal, i)->request == request) {
+            add_step(&timeline, journal_at(journal, i), pool, verdict);
         }
-        const struct step *step = &timeline.steps[entry->request];
-        const struct lines faults = faults_of(backend, entry->request, pool);
-        /* A record that was accepted but not stored waits for a later call on the same stream. */
-        const bool may_have_lost =
-            carrier != 0 ? entry->request > carrier &&
-                               request->resource == backend_request(backend, carrier)->resource
-                         : step->code != PORT_OK || faults.count > 0;
-        if (!step->stores_subject && entry->request != carrier &&
-            (timeline.has_subject || !may_have_lost)) {
-            continue;
-        }
-        if (verdict->story.count == STORY_MAX) {
-            lines_add(&verdict->story, pool, "... (judge --trace shows every request)");
-            break;
-        }
-        add_step(&timeline, entry, pool, verdict);
     }
     text_pool_fini(&timeline.memory);
 }

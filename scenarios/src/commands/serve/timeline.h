@@ -6,12 +6,18 @@
 
 #include <stdio.h>
 
-/* Fill the story and the suspects of a verdict: the requests that carried the record, and, if it
+/* Add to the story and the suspects of a verdict: the requests that carried the record, and, if it
  * was never stored, those that failed. */
 void timeline_of_record(const struct backend *backend,
                         record_id record,
                         struct text_pool *pool,
                         struct served_verdict *verdict);
+
+/* The same for one request. */
+void timeline_of_request(const struct backend *backend,
+                         uint32_t request,
+                         struct text_pool *pool,
+                         struct served_verdict *verdict);
 
 /* The same for a client that failed: its last requests. */
 void timeline_of_end(const struct backend *backend,

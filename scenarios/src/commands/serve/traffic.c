@@ -191,7 +191,9 @@ static void answer_call(void *context, const struct link_answer *received)
 
 static void note_call(void *context, const char *text)
 {
-    backend_note(context, text);
+    struct backend *backend = context;
+    backend->has_unserved = true;
+    backend_note(backend, text);
 }
 
 static json_t *control_call(void *context, const struct http_request *request, const char **problem)

@@ -1,8 +1,8 @@
 /* Decides what the findings of the oracles amount to. */
 #include "scenarios/src/commands/serve/verdict.h"
 
-#include "scenarios/src/base/words.h"
 #include "scenarios/src/commands/serve/comparison.h"
+#include "scenarios/src/commands/serve/contents.h"
 #include "scenarios/src/commands/serve/evidence.h"
 #include "scenarios/src/commands/serve/stopping.h"
 #include "scenarios/src/commands/serve/timeline.h"
@@ -10,39 +10,6 @@
 #include <inttypes.h>
 
 #define PROGRESS_ORACLE "progress"
-#define VALUE_ORACLE    "value-intact" /* which a wrong field breaks */
-
-void lines_add(struct lines *lines, struct text_pool *pool, const char *text)
-{
-    if ((lines->count & (lines->count - 1)) == 0) { /* full at each power of two */
-        const char **items = text_memory(pool, lines->count * 2 + 1, sizeof(*items));
-        lines->items =
-            lines->count == 0 ? items : memcpy(items, lines->items, lines->count * sizeof(*items));
-    }
-    lines->items[lines->count++] = text;
-}
-
-bool lines_contain(struct lines lines, const char *text)
-{
-    for (size_t i = 0; i < lines.count; i++) {
-        if (strcmp(lines.items[i], text) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-const char *lines_join(struct lines lines, struct text_pool *pool, const char *separator)
-{
-    struct buffer joined = {0};
-    for (size_t i = 0; i < lines.count; i++) {
-        buffer_append(&joined, bytes_of_text(i == 0 ? "" : separator));
-        buffer_append(&joined, bytes_of_text(lines.items[i]));
-    }
-    const char *text = text_copy(pool, buffer_bytes(&joined));
-    buffer_fini(&joined);
-    return text;
-}
 
 /* Why the findings say nothing about the client, or NULL. */
 static const char *why_unusable(const struct backend *backend,
@@ -50,13 +17,20 @@ static const char *why_unusable(const struct backend *backend,
                                 struct text_pool *pool)
 {
     const struct served_settings *settings = backend->settings;
-    if (!backend->has_seen_write) {
-        return backend->request_count == 0 ? "no request reached the server"
-                                           : "the client sent no write request";
+    if (backend->request_count == 0) {
+        return "no request reached the server";
     }
-    if (judgement->writes == 0 && judgement->has_unjudged && settings->key_or_null != NULL) {
+    /* It may have tried to write in a way that is not served. */
+    if (!backend->has_seen_write &&
+        (backend->records.expected.size == 0 || backend->has_unserved)) {
+        return "the client sent no write request";
+    }
+    if (judgement->writes == 0 && judgement->holdings.keyless.count > 0 &&
+        settings->key_or_null != NULL) {
         return text_format(
-            pool, "no stored record has the field \"%s\"; check --key", settings->key_or_null);
+            pool,
+            "no stored record has the key \"%s\"; check --key, which also takes FIELD=STORED_NAME",
+            settings->key_or_null);
     }
     if (judgement->writes == 0 && judgement->excluded.count > 0) {
         return text_format(pool,
@@ -89,9 +63,8 @@ static const char *why_incomplete(const struct backend *backend,
     if (judgement->writes == 0) {
         return "no record was stored";
     }
-    if (judgement->has_unjudged_at_destination && !backend->settings->allows_unjudged) {
-        return "a write to the destination had no key, deleted data or overwrote another record; "
-               "if that is intended, add --allow-unjudged";
+    if (judgement->has_keyless_at_destination && !backend->settings->allows_unjudged) {
+        return "a write to the destination had no key; if that is intended, add --allow-unjudged";
     }
     const char *unknown = comparison_unknown_field(backend);
     if (unknown != NULL) {
@@ -107,8 +80,7 @@ static const char *why_incomplete(const struct backend *backend,
 
 static const char *record_name(const struct backend *backend, record_id id, struct text_pool *pool)
 {
-    return text_format(
-        pool, "record \"%s\"", words_printable(pool, records_key(&backend->records, id)));
+    return records_name(&backend->records, id, pool);
 }
 
 /* Oracles number records, which users know by key, and name attempts, which a socket does not show. */
@@ -160,7 +132,8 @@ static void list_oracles(const struct backend *backend,
             continue;
         }
         lines_add(&verdict->judged, pool, result->type->name);
-        if (result->finding.verdict == VERDICT_VIOLATION) {
+        if (result->finding.verdict == VERDICT_VIOLATION &&
+            !lines_contain(verdict->broken, result->type->name)) {
             lines_add(&verdict->broken, pool, result->type->name);
             if (verdict->broken.count == 1) {
                 describe_violation(backend, result, pool, verdict);
@@ -169,40 +142,19 @@ static void list_oracles(const struct backend *backend,
     }
 }
 
-/* A client that did not finish might still have updated its rows. */
-static void judge_fields(const struct backend *backend,
-                         bool is_complete,
-                         struct text_pool *pool,
-                         struct served_verdict *verdict)
+/* A write that was taken for a repetition of another record leaves both a duplicate and a loss. */
+static void add_missing(const struct backend *backend,
+                        const struct judgement *judgement,
+                        struct text_pool *pool,
+                        struct served_verdict *verdict)
 {
-    const char *obstacle = backend->settings->compared_count == 0
-                               ? "only keys were compared; see --compare"
-                           : backend->records.expected.size == 0 ? "needs the expected records"
-                           : !is_complete                        ? "needs a client that finished"
-                                                                 : NULL;
-    if (obstacle != NULL) {
-        lines_add(&verdict->not_judged, pool, "field values");
-        lines_add(&verdict->reasons, pool, obstacle);
+    if (verdict->verdict != REPORT_FAILS || judgement->first_missing == 0) {
         return;
     }
-    struct lines names = {0};
-    for (size_t i = 0; i < backend->settings->compared_count; i++) {
-        lines_add(&names, pool, backend->settings->compared[i].name);
-    }
-    lines_add(&verdict->notes,
-              pool,
-              text_format(pool, "compared fields: %s", lines_join(names, pool, ", ")));
-    const struct mismatch mismatch = comparison_find_mismatch(backend, pool);
-    if (mismatch.record == 0 || lines_contain(verdict->broken, VALUE_ORACLE)) {
-        return;
-    }
-    lines_add(&verdict->broken, pool, VALUE_ORACLE);
-    if (verdict->broken.count == 1) {
-        verdict->verdict = REPORT_FAILS;
-        verdict->subject = record_name(backend, mismatch.record, pool);
-        verdict->message =
-            text_format(pool, "corrupt data: %s: %s", verdict->subject, mismatch.text);
-        timeline_of_record(backend, mismatch.record, pool, verdict);
+    const char *name = record_name(backend, judgement->first_missing, pool);
+    if (strcmp(name, verdict->subject) != 0) {
+        lines_add(&verdict->story, pool, text_format(pool, "%s is missing:", name));
+        timeline_of_record(backend, judgement->first_missing, pool, verdict);
     }
 }
 
@@ -235,8 +187,21 @@ static void describe_run(const struct backend *backend,
     for (uint32_t cursor = 0; map_next(&backend->notes, &cursor, &note, &unused);) {
         lines_add(&verdict->notes, pool, text_copy(pool, note));
     }
-    if (judgement->has_unjudged) {
-        lines_add(&verdict->notes, pool, "keyless writes, deletes and overwrites were not judged");
+    if (judgement->judged.count > 0) {
+        lines_add(&verdict->notes,
+                  pool,
+                  text_format(
+                      pool, "judged destination: %s", destinations_text(&judgement->judged, pool)));
+    }
+    if (judgement->holdings.keyless.count > 0) {
+        lines_add(&verdict->notes, pool, "writes without a key were not judged");
+    }
+    if (backend->records.later_version_count > 0) {
+        lines_add(&verdict->notes,
+                  pool,
+                  text_format(pool,
+                              "%" PRIu32 " expected records repeat an earlier key",
+                              backend->records.later_version_count));
     }
 }
 
@@ -299,6 +264,42 @@ const char *verdict_text(const struct served_verdict *verdict, struct text_pool 
     return lines_join(lines, pool, "\n  ");
 }
 
+static void judge(const struct effects *effects,
+                  const struct judgement *judgement,
+                  const char *unfinished_or_null,
+                  struct text_pool *pool,
+                  struct served_verdict *verdict)
+{
+    const struct backend *backend = effects->backend;
+    const char *doubt = why_unusable(backend, judgement, pool);
+    if (doubt == NULL) {
+        contents_judge_loss(
+            effects, &judgement->holdings, unfinished_or_null == NULL, pool, verdict);
+        list_oracles(backend, judgement, pool, verdict);
+        doubt = contents_judge(
+            effects, &judgement->holdings, unfinished_or_null == NULL, pool, verdict);
+        add_missing(backend, judgement, pool, verdict);
+        if (judgement->judged.count > 1) {
+            lines_add(
+                &verdict->notes, pool, "all destinations under --destination were judged as one");
+        }
+    }
+    if (verdict->verdict == REPORT_FAILS) {
+        return;
+    }
+    if (unfinished_or_null != NULL) {
+        judge_unfinished(backend, unfinished_or_null, pool, verdict);
+        return;
+    }
+    verdict->message = doubt != NULL ? doubt : why_incomplete(backend, judgement, pool);
+    if (verdict->message == NULL) {
+        verdict->only_lacks_faults =
+            backend->expects_faults && fault_plan_injected(&backend->plan) == 0;
+        verdict->verdict = verdict->only_lacks_faults ? REPORT_INCONCLUSIVE : REPORT_NO_VIOLATION;
+        verdict->message = verdict->only_lacks_faults ? "no fault fired" : "";
+    }
+}
+
 struct served_verdict
 verdict_judge(const struct backend *backend, const char *unfinished_or_null, struct text_pool *pool)
 {
@@ -312,42 +313,27 @@ verdict_judge(const struct backend *backend, const char *unfinished_or_null, str
         .profile = settings->profile,
     };
     struct judgement *judgement = text_memory(pool, 1, sizeof(*judgement));
-    verdict.is_limit =
-        backend->is_over_limit || !evidence_judge(backend, unfinished_or_null == NULL, judgement);
+    struct effects effects = {0};
+    verdict.is_limit = backend->is_over_limit;
+    if (!verdict.is_limit) {
+        effects_init(&effects, backend);
+        verdict.is_limit = !evidence_judge(&effects, unfinished_or_null == NULL, judgement);
+    }
     if (!verdict.is_limit && backend->client_end == CLIENT_END_LINGERED &&
         judgement->missing_count > 0) {
         unfinished_or_null =
             "the command left a process behind, which was ended while records were "
             "missing; see --stall-after";
-        verdict.is_limit = !evidence_judge(backend, false, judgement);
+        verdict.is_limit = !evidence_judge(&effects, false, judgement);
     }
     describe_run(backend, judgement, pool, &verdict);
     if (verdict.is_limit) {
         verdict.message = text_format(pool,
                                       "the server's memory is used up: --max-memory is %zu (MiB)",
                                       settings->memory_max >> 20);
-        return verdict;
+    } else {
+        judge(&effects, judgement, unfinished_or_null, pool, &verdict);
     }
-    verdict.message = why_unusable(backend, judgement, pool);
-    if (verdict.message == NULL) {
-        list_oracles(backend, judgement, pool, &verdict);
-        judge_fields(backend, unfinished_or_null == NULL, pool, &verdict);
-        if (judgement->judged.count > 1) {
-            lines_add(
-                &verdict.notes, pool, "all destinations under --destination were judged as one");
-        }
-    }
-    if (unfinished_or_null != NULL && verdict.verdict != REPORT_FAILS) {
-        judge_unfinished(backend, unfinished_or_null, pool, &verdict);
-    }
-    if (verdict.message == NULL) {
-        verdict.message = why_incomplete(backend, judgement, pool);
-    }
-    if (verdict.message == NULL) {
-        verdict.only_lacks_faults =
-            backend->expects_faults && fault_plan_injected(&backend->plan) == 0;
-        verdict.verdict = verdict.only_lacks_faults ? REPORT_INCONCLUSIVE : REPORT_NO_VIOLATION;
-        verdict.message = verdict.only_lacks_faults ? "no fault fired" : "";
-    }
+    effects_fini(&effects);
     return verdict;
 }

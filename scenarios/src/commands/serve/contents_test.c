@@ -1,4 +1,4 @@
-/* Verdicts on field values and on writes without a key, for each service. The one expected record
+/* Verdicts on keys, field values, order and what is left at the end. The default expected record
  * is {"id": "a", "n": 1}. Requests are protobuf, with < and > around a length-delimited field.
  * link: product
  */
@@ -9,10 +9,12 @@
 /* clang-format off */
 #define RIGHT "{\"id\": \"a\", \"n\": 1.0}"
 #define WRONG "{\"id\": \"a\", \"n\": 2}"
+#define OTHER "{\"id\": \"b\", \"n\": 3}"
 
 #define TASKS "/google.cloud.tasks.v2.CloudTasks/"
 #define LOCATION "projects/p/locations/l"
 #define QUEUE(name) TASKS "CreateQueue \n<" LOCATION ">\x12<\n<" LOCATION "/queues/" name ">>|"
+#define ON_QUEUE(verb) TASKS verb "Queue \n<" LOCATION "/queues/q>|"
 #define TASK(queue, body) \
     TASKS "CreateTask \n<" LOCATION "/queues/" queue ">\x12<\x1a<\n<http://h/>\x22<" body ">>>|"
 
@@ -30,6 +32,7 @@
 #define PUT(row, time, n) MUTATE(row, SET(time, "id", "a") SET(time, "n", n))
 #define DELETE_ROW "\x1a<\x22<>>"
 #define DELETE_FAMILY "\x1a<\x1a<\n<f>>>"
+#define DELETE_TABLE "/google.bigtable.admin.v2.BigtableTableAdmin/DeleteTable \n<" INSTANCE "/tables/t>|"
 #define EARLY "\xe8\x07"
 #define LATE "\xd0\x0f"
 
@@ -44,12 +47,14 @@
 #define UPSERT "\x1a"
 #define REPLACE "\x22"
 #define ROW(n) "\n<T>\x12<id>\x12<N>\x1a<\n<\x1a<a>>\n<\x1a<" n ">>>"
+#define SPANNER_DELETE COMMIT("\x2a", "\n<T>\x12<\n<\n<\x1a<a>>>>")
 #define KEY_ONLY "\n<T>\x12<id>\x1a<\n<\x1a<a>>>"
 
 #define BIGQUERY(constraints) "POST\n/bigquery/v2/projects/p/datasets/d/tables\n\n{" constraints \
     "\"tableReference\": {\"projectId\": \"p\", \"datasetId\": \"d\", \"tableId\": \"t\"}," \
     "\"schema\": {\"fields\": [{\"name\": \"id\", \"type\": \"STRING\"}," \
     "{\"name\": \"n\", \"type\": \"INT64\"}]}}|"
+#define DROP_TABLE "DELETE\n/bigquery/v2/projects/p/datasets/d/tables/t\n\n|"
 #define PRIMARY_KEY "\"tableConstraints\": {\"primaryKey\": {\"columns\": [\"id\"]}},"
 #define APPEND(fields, row) "/google.cloud.bigquery.storage.v1.BigQueryWrite/AppendRows " \
     "\n<projects/p/datasets/d/tables/t/streams/_default>\x22<\n<\n<\n<R>" \
@@ -214,15 +219,13 @@ static void a_keyless_write_among_the_records_is_no_pass(void **state)
         QUEUE("q") TASK("q", "{\"id\": \"a") TASK("q", RIGHT),
         QUEUE("q") TASK("q", RIGHT) TASK("q", ""),
         PUBLISH("\n<" RIGHT ">") PUBLISH("\n<?>"),
+        PUBLISH("\n<[" RIGHT ", {}]>"),
         BIGQUERY("") INSERT("\1") APPEND("", "\x10\1"),
         BIGTABLE PUT("r", EARLY, "1") MUTATE("s", SET(LATE, "n", "1")),
-        BIGTABLE PUT("r", EARLY, "1") MUTATE("r", DELETE_ROW),
-        BIGTABLE PUT("r", EARLY, "1") MUTATE("r", DELETE_FAMILY),
-        BIGQUERY(PRIMARY_KEY) CHANGE("\1") CHANGE_OF("DELETE", "\1"),
-        SPANNER COMMIT(UPSERT, ROW("1")) COMMIT("\x2a", "\n<T>\x12<\n<\n<\x1a<a>>>>"),
+        BIGTABLE PUT("r", EARLY, "1") MUTATE("r", SET(EARLY, "n", "2")),
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
-        gives((struct options){0}, cases[i], REPORT_INCONCLUSIVE, "a write to the destination");
+        gives((struct options){0}, cases[i], REPORT_INCONCLUSIVE, "had no key");
         gives((struct options){.given[OPTION_ALLOW_UNJUDGED] = true},
               cases[i],
               REPORT_NO_VIOLATION,
@@ -230,7 +233,31 @@ static void a_keyless_write_among_the_records_is_no_pass(void **state)
     }
 }
 
-static void a_record_that_overwrites_another_is_no_pass(void **state)
+static void destroyed_data_is_lost(void **state)
+{
+    (void)state;
+    static const char *const cases[][2] = {
+        {BIGTABLE PUT("r", EARLY, "1") MUTATE("r", DELETE_ROW), "destroyed by MutateRow"},
+        {BIGTABLE PUT("r", EARLY, "1") MUTATE("r", DELETE_FAMILY), "destroyed by MutateRow"},
+        {BIGTABLE PUT("r", EARLY, "1") DELETE_TABLE, "destroyed by DeleteTable"},
+        {BIGQUERY(PRIMARY_KEY) CHANGE("\1") CHANGE_OF("DELETE", "\1"), "destroyed by AppendRows"},
+        {BIGQUERY("") INSERT("\1") DROP_TABLE, "destroyed by DeleteTable"},
+        {SPANNER COMMIT(UPSERT, ROW("1")) SPANNER_DELETE, "destroyed by Commit"},
+        {QUEUE("q") ON_QUEUE("Pause") TASK("q", RIGHT) ON_QUEUE("Purge"),
+         "destroyed by PurgeQueue"},
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        gives((struct options){0}, cases[i][0], REPORT_FAILS, cases[i][1]);
+        gives((struct options){.given[OPTION_ALLOW_UNJUDGED] = true},
+              cases[i][0],
+              REPORT_NO_VIOLATION,
+              "");
+    }
+    passes(QUEUE("q") TASK("q", RIGHT) ON_QUEUE("Purge"));
+    fails(BIGTABLE, "data loss");
+}
+
+static void a_record_that_overwrites_another_loses_it(void **state)
 {
     (void)state;
     const struct options options = {.key = "n", .expect = "[{\"n\": 1}, {\"n\": 2}]"};
@@ -240,10 +267,157 @@ static void a_record_that_overwrites_another_is_no_pass(void **state)
         SPANNER COMMIT(UPSERT, ROW("1")) COMMIT(UPSERT, ROW("2")),
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
-        gives(options, cases[i], REPORT_INCONCLUSIVE, "overwrote another record");
+        gives(options,
+              cases[i],
+              REPORT_FAILS,
+              "\"1\" was stored, and then overwritten by record \"2\"");
     }
     gives(options, BIGTABLE PUT("r", EARLY, "1") PUT("r", LATE, "2"), REPORT_NO_VIOLATION, "");
     gives(options, BIGQUERY("") INSERT("\1") INSERT("\2"), REPORT_NO_VIOLATION, "");
+}
+
+static void only_exactly_once_counts_writes_that_leave_no_trace(void **state)
+{
+    (void)state;
+    static const char *const cases[] = {
+        SPANNER COMMIT(UPSERT, ROW("1")) COMMIT(UPSERT, ROW("1")),
+        BIGTABLE PUT("r", EARLY, "1") PUT("r", EARLY, "1"),
+        SPANNER COMMIT(UPSERT, ROW("1")) SPANNER_DELETE COMMIT(UPSERT, ROW("1")),
+        BIGTABLE PUT("r", EARLY, "1") DELETE_TABLE BIGTABLE PUT("r", EARLY, "1"),
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        gives((struct options){.guarantee = "exactly-once"}, cases[i], REPORT_FAILS, "duplicate");
+        gives((struct options){.guarantee = "effectively-once"}, cases[i], REPORT_NO_VIOLATION, "");
+    }
+}
+
+static void keys_match_by_type(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *key;
+        const char *expected;
+        const char *requests;
+        bool matches;
+    } cases[] = {
+        {"n", "{\"n\": 1.0}", PUBLISH("\n<{\"n\": \"1\"}>"), true},
+        {"n", "{\"n\": \"01\"}", PUBLISH("\n<{\"n\": 1}>"), false},
+        {"n", "{\"n\": 9007199254740993}", PUBLISH("\n<{\"n\": 9007199254740992}>"), false},
+        {"n",
+         "{\"n\": \"2024-03-01T01:00:00+01:00\"}",
+         PUBLISH("\n<{\"n\": 1709251200000000}>"),
+         true},
+        {"n", "{\"n\": 16843009}", BIGTABLE PUT("r", EARLY, "\1\1\1\1"), true},
+        {"n", "{\"n\": \"AQI=\"}", BIGTABLE PUT("r", EARLY, "\1\2"), true},
+        {"k=row_key", "{\"k\": \"r\"}", BIGTABLE PUT("r", EARLY, "1"), true},
+        {"id,n", "{\"id\": \"a\", \"n\": 1.0}", SPANNER COMMIT(UPSERT, ROW("1")), true},
+        {"id,n", "{\"id\": \"a\", \"n\": 2}", SPANNER COMMIT(UPSERT, ROW("1")), false},
+        {"a,b",
+         "{\"a\": \"x,y\", \"b\": \"z\"}",
+         PUBLISH("\n<{\"a\": \"x\", \"b\": \"y,z\"}>"),
+         false},
+        {"k=n.k", "{\"k\": 7}", BIGTABLE PUT("r", EARLY, "{\"k\": 7}"), true},
+        {"k=d.k", "{\"k\": 7}", PUBLISH("\n<{\"d\": \"{\\\"k\\\": 7}\"}>"), true},
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        gives((struct options){.key = cases[i].key, .expect = cases[i].expected},
+              cases[i].requests,
+              cases[i].matches ? REPORT_NO_VIOLATION : REPORT_FAILS,
+              "");
+    }
+}
+
+static void a_message_may_hold_several_records(void **state)
+{
+    (void)state;
+    struct options options = {
+        .expect = "[" RIGHT "," OTHER "]", .compare = "all", .guarantee = "exactly-once"};
+    gives(options, PUBLISH("\n<[" RIGHT "," OTHER "]>"), REPORT_NO_VIOLATION, "");
+    gives(options, QUEUE("q") TASK("q", RIGHT "\n" OTHER "\n"), REPORT_NO_VIOLATION, "");
+    gives(options, PUBLISH("\n<[" RIGHT "]>"), REPORT_FAILS, "record \"b\"");
+    gives(options, PUBLISH("\n<[" OTHER "," WRONG "]>"), REPORT_FAILS, "\"a\": field \"n\" is 2");
+    gives(options,
+          PUBLISH("\n<[" RIGHT "," OTHER "]>") PUBLISH("\n<" OTHER ">"),
+          REPORT_FAILS,
+          "duplicate");
+    options.key = "id=m[].f.id";
+    options.compare = "n=m[].f.n";
+    gives(options,
+          PUBLISH("\n<{\"m\": [{\"f\": " RIGHT "}, {\"f\": " OTHER "}]}>"),
+          REPORT_NO_VIOLATION,
+          "");
+}
+
+static void every_version_of_a_key_is_appended(void **state)
+{
+    (void)state;
+    struct options options = {.expect = "[" RIGHT "," WRONG "]"};
+    gives(options, QUEUE("q") TASK("q", WRONG) TASK("q", RIGHT), REPORT_NO_VIOLATION, "");
+    gives(options, QUEUE("q") TASK("q", RIGHT) TASK("q", RIGHT), REPORT_FAILS, "\"a\" (version 2)");
+    gives(options, BIGQUERY("") INSERT("\2"), REPORT_FAILS, "\"a\" (version 1)");
+    gives(options,
+          QUEUE("q") TASK("q", "{\"id\": \"a\"}") TASK("q", "{\"id\": \"a\"}"),
+          REPORT_INCONCLUSIVE,
+          "tells");
+    options.expect = "[" RIGHT "," RIGHT "]";
+    options.guarantee = "exactly-once";
+    gives(options, QUEUE("q") TASK("q", RIGHT), REPORT_FAILS, "data loss");
+    gives(options, QUEUE("q") TASK("q", RIGHT) TASK("q", RIGHT), REPORT_NO_VIOLATION, "");
+    gives(options,
+          QUEUE("q") TASK("q", RIGHT) TASK("q", RIGHT) TASK("q", RIGHT),
+          REPORT_FAILS,
+          "duplicate");
+}
+
+static void a_changelog_ends_with_its_last_version(void **state)
+{
+    (void)state;
+    struct options options = {
+        .expect = "[" RIGHT "," WRONG "]", .compare = "all", .guarantee = "effectively-once"};
+    gives(options,
+          SPANNER COMMIT(UPSERT, ROW("1")) COMMIT(UPSERT, ROW("2")),
+          REPORT_NO_VIOLATION,
+          "");
+    gives(options, BIGQUERY(PRIMARY_KEY) CHANGE("\2"), REPORT_NO_VIOLATION, "");
+    gives(options, BIGTABLE PUT("r", LATE, "2") PUT("r", EARLY, "1"), REPORT_NO_VIOLATION, "");
+    gives(options, BIGTABLE PUT("r", EARLY, "2") PUT("r", LATE, "1"), REPORT_FAILS, "stale data");
+    gives(options, BIGQUERY(PRIMARY_KEY) CHANGE("\1"), REPORT_FAILS, "data loss");
+    gives(options,
+          BIGQUERY(PRIMARY_KEY) CHANGE("\1") CHANGE("\2") CHANGE("\1"),
+          REPORT_FAILS,
+          "stale data");
+    options.expect = "[" RIGHT ", {\"id\": \"a\", \"_CHANGE_TYPE\": \"DELETE\"}]";
+    gives(options, SPANNER COMMIT(UPSERT, ROW("1")) SPANNER_DELETE, REPORT_NO_VIOLATION, "");
+    gives(options, BIGQUERY(PRIMARY_KEY) CHANGE("\1"), REPORT_FAILS, "deletes it");
+}
+
+static void order_is_judged_by_first_writes_within_a_group(void **state)
+{
+    (void)state;
+    struct options options = {.expect = "[" RIGHT "," OTHER "]", .order_by = "n"};
+    gives(options, QUEUE("q") TASK("q", OTHER) TASK("q", RIGHT), REPORT_NO_VIOLATION, "");
+    options.expect = "[" RIGHT "," WRONG "]";
+    options.order_by = "id";
+    gives(options,
+          QUEUE("q") TASK("q", RIGHT) TASK("q", WRONG) TASK("q", RIGHT),
+          REPORT_NO_VIOLATION,
+          "");
+    gives(options, QUEUE("q") TASK("q", WRONG) TASK("q", RIGHT), REPORT_FAILS, "out of order");
+    options.order_by = "other";
+    gives(options, QUEUE("q") TASK("q", WRONG) TASK("q", RIGHT), REPORT_INCONCLUSIVE, "--order-by");
+}
+
+static void a_duplicate_is_shown_with_the_record_that_it_displaced(void **state)
+{
+    (void)state;
+    struct text_pool pool = {0};
+    const struct served_verdict verdict =
+        judge(&pool,
+              (struct options){.expect = "[" RIGHT "," OTHER "]", .guarantee = "exactly-once"},
+              QUEUE("q") TASK("q", RIGHT) TASK("q", RIGHT));
+    assert_true(lines_contain(verdict.story, "record \"b\" is missing:"));
+    assert_true(lines_contain(verdict.notes, "judged destination: " LOCATION "/queues/q"));
+    text_pool_fini(&pool);
 }
 
 static void keyless_writes_elsewhere_are_lawful(void **state)
@@ -253,9 +427,6 @@ static void keyless_writes_elsewhere_are_lawful(void **state)
     passes(requests);
     passes(BIGQUERY("") STREAM("Create", ">\x12<\x10\1>") STREAM("Finalize", "/streams/s1>")
                INSERT("\1"));
-    passes(BIGTABLE PUT(
-        "r", EARLY, "1") "/google.bigtable.admin.v2.BigtableTableAdmin/DeleteTable \n<" INSTANCE
-                         "/tables/t>|");
     gives((struct options){.destination = LOCATION}, requests, REPORT_INCONCLUSIVE, "had no key");
     passes(SPANNER COMMIT(UPSERT, ROW("1")) COMMIT(UPSERT, "\n<Ledger>\x12<k>\x1a<\n<\x1a<7>>>"));
 }
@@ -273,7 +444,7 @@ static void a_malformed_field_list_is_refused(void **state)
     }
 }
 
-TEST_MAIN(comparison,
+TEST_MAIN(contents,
           TEST(every_appended_copy_must_be_right),
           TEST(publishing_over_rest_keeps_data_and_attributes),
           TEST(the_last_update_of_a_row_counts),
@@ -281,6 +452,14 @@ TEST_MAIN(comparison,
           TEST(only_the_named_fields_at_the_destination_count),
           TEST(the_report_says_that_values_were_not_judged),
           TEST(a_keyless_write_among_the_records_is_no_pass),
-          TEST(a_record_that_overwrites_another_is_no_pass),
+          TEST(destroyed_data_is_lost),
+          TEST(a_record_that_overwrites_another_loses_it),
+          TEST(only_exactly_once_counts_writes_that_leave_no_trace),
+          TEST(keys_match_by_type),
+          TEST(a_message_may_hold_several_records),
+          TEST(every_version_of_a_key_is_appended),
+          TEST(a_changelog_ends_with_its_last_version),
+          TEST(order_is_judged_by_first_writes_within_a_group),
+          TEST(a_duplicate_is_shown_with_the_record_that_it_displaced),
           TEST(keyless_writes_elsewhere_are_lawful),
           TEST(a_malformed_field_list_is_refused))

@@ -1,0 +1,176 @@
+#include "scenarios/src/commands/serve/effects.h"
+
+#include "scenarios/src/commands/serve/aliases.h"
+#include "scenarios/src/commands/serve/comparison.h"
+#include "scenarios/src/commands/serve/destinations.h"
+
+static bool changes_data(const struct journal_entry *entry)
+{
+    return (entry->kind >= WORLD_CREATED && entry->kind <= WORLD_HIDDEN) ||
+           entry->kind == WORLD_OVERWRITTEN;
+}
+
+static bool step_to_entry(struct effect *effect)
+{
+    const struct backend *backend = effect->effects->backend;
+    const struct journal *journal = backend->world.journal;
+    while (effect->next_position < journal->count &&
+           !changes_data(journal_at(journal, effect->next_position))) {
+        effect->next_position++;
+    }
+    if (effect->next_position == journal->count) {
+        return false;
+    }
+    effect->position = effect->next_position++;
+    effect->entry = *journal_at(journal, effect->position);
+    effect->is_selected = destinations_select(backend, &effect->entry);
+    effect->part = 0;
+    const record_id id = effect->entry.record;
+    if (id != 0 && records_at(&backend->records, id)->is_batch) {
+        effect->next_member = records_at(&backend->records, id)->next + 1;
+    }
+    return true;
+}
+
+static bool has_versions(const struct effect *effect)
+{
+    return effect_stores_record(effect) &&
+           records_at(&effect->effects->backend->records, effect->key)->next != 0;
+}
+
+bool effect_next(struct effect *effect)
+{
+    const struct effects *effects = effect->effects;
+    if (effect->next_member == 0 && !step_to_entry(effect)) {
+        return false;
+    }
+    if (effect->next_member != 0) {
+        const struct batch_member *member = BUFFER_AT(
+            &effects->backend->records.members, struct batch_member, effect->next_member - 1);
+        effect->entry.record = member->id;
+        effect->part = member->part;
+        effect->next_member = member->is_last ? 0 : effect->next_member + 1;
+    }
+    if (effects->aliases_or_null != NULL && effects->aliases_or_null[effect->entry.record] != 0) {
+        effect->entry.record = effects->aliases_or_null[effect->entry.record];
+    }
+    effect->key = effect->entry.record;
+    if (has_versions(effect) &&
+        effect->next_version++ < BUFFER_COUNT(&effects->versions, record_id)) {
+        effect->entry.record = *BUFFER_AT(&effects->versions, record_id, effect->next_version - 1);
+    }
+    return true;
+}
+
+bool effect_is_on_row(const struct effect *effect)
+{
+    const struct served_service *service = served_services[effect->entry.service];
+    if (service->updates == UPDATES_NONE || effect->entry.resource == 0) {
+        return false;
+    }
+    const struct bytes name =
+        world_resource_name(&effect->effects->backend->world, effect->entry.resource);
+    return service->updates == UPDATES_FIELDS ||
+           service_destination(service, name).size < name.size;
+}
+
+struct stored_record effect_stored(const struct effect *effect)
+{
+    const struct backend *backend = effect->effects->backend;
+    return (struct stored_record){
+        .service = served_services[effect->entry.service],
+        .value = backend_value(backend, effect->entry.value),
+        .part = effect->part == 0 ? ((struct bytes){0}) : backend_value(backend, effect->part),
+    };
+}
+
+bool effects_may_skip(const struct effects *effects, record_id id)
+{
+    const struct served_record *record = records_at(&effects->backend->records, id);
+    return effects->is_changelog && (record->next != 0 || record->is_delete);
+}
+
+/* --- versions ---------------------------------------------------------------------------------- */
+
+struct chooser {
+    struct effects *effects;
+    struct field_names fields;
+    record_id *cursors; /* by key: the version after the last one that was stored first */
+    bool *is_stored;    /* by id */
+};
+
+/* Fields that the write leaves out decide nothing. UINT32_MAX if it cannot be this version. */
+static uint32_t
+differences(const struct chooser *chooser, const struct effect *effect, record_id version)
+{
+    const struct records *records = &chooser->effects->backend->records;
+    const struct stored_record stored = effect_stored(effect);
+    if (records_at(records, version)->is_delete && effect_is_on_row(effect)) {
+        return UINT32_MAX;
+    }
+    return stored.value.size == 0 ? 0
+                                  : comparison_count_differences(
+                                        records_row(records, version), &stored, chooser->fields);
+}
+
+/* The version that it differs least from, and of those one that is not stored yet. Writes mostly come
+ * in order, so the search starts at the next version and ends there. */
+static record_id choose_version(struct chooser *chooser, const struct effect *effect)
+{
+    const struct records *records = &chooser->effects->backend->records;
+    const record_id start =
+        chooser->cursors[effect->key] != 0 ? chooser->cursors[effect->key] : effect->key;
+    record_id best = start;
+    uint64_t best_cost = UINT64_MAX;
+    record_id version = start;
+    do {
+        const uint64_t cost =
+            2 * (uint64_t)differences(chooser, effect, version) + chooser->is_stored[version];
+        if (cost < best_cost) {
+            best = version;
+            best_cost = cost;
+        }
+        version = records_at(records, version)->next != 0 ? records_at(records, version)->next
+                                                          : effect->key;
+    } while (version != start && best_cost > 0);
+    const record_id next = records_at(records, best)->next;
+    const struct stored_record stored = effect_stored(effect);
+    if (next != 0 && differences(chooser, effect, next) != UINT32_MAX &&
+        comparison_confuses(
+            records_row(records, best), records_row(records, next), &stored, chooser->fields)) {
+        chooser->effects->ambiguous = best;
+    }
+    chooser->cursors[effect->key] = next;
+    chooser->is_stored[best] = true;
+    return best;
+}
+
+void effects_init(struct effects *effects, const struct backend *backend)
+{
+    const struct records *records = &backend->records;
+    *effects = (struct effects){.backend = backend};
+    effects->aliases_or_null = aliases_find(records, &effects->memory);
+    if (records->later_version_count == 0 && !records->has_deletes) {
+        return;
+    }
+    const size_t room = records->ids.count + (size_t)1;
+    struct chooser chooser = {
+        .effects = effects,
+        .fields = comparison_all_fields(backend, &effects->memory),
+        .cursors = text_memory(&effects->memory, room, sizeof(record_id)),
+        .is_stored = text_memory(&effects->memory, room, sizeof(bool)),
+    };
+    for (struct effect effect = {.effects = effects}; effect_next(&effect);) {
+        effects->is_changelog |= effect_stores_record(&effect) && effect_is_on_row(&effect);
+        if (has_versions(&effect)) {
+            const record_id version = choose_version(&chooser, &effect);
+            *BUFFER_ADD(&effects->versions, record_id) = version;
+        }
+    }
+}
+
+void effects_fini(struct effects *effects)
+{
+    buffer_fini(&effects->versions);
+    text_pool_fini(&effects->memory);
+}

@@ -1,0 +1,100 @@
+/* Gives each value that a model stores a record id, by its key. */
+#include "scenarios/src/commands/serve/backend.h"
+
+static bool keeps_values(const struct backend *backend)
+{
+    return backend->settings->compared.count > 0 || backend->records.later_version_count > 0;
+}
+
+static void keep_value(struct backend *backend, struct bytes value, uint64_t digest)
+{
+    const struct bytes key = {(const uint8_t *)&digest, sizeof(digest)};
+    uint64_t index = BUFFER_COUNT(&backend->values, struct bytes);
+    if (keeps_values(backend) && !map_get(&backend->value_indexes, key, &index)) {
+        backend->is_over_limit |= map_set(&backend->value_indexes, key, index) != ERR_OK;
+        value.data = memcpy(arena_take(&backend->arena, value.size), value.data, value.size);
+        *BUFFER_ADD(&backend->values, struct bytes) = value;
+    }
+}
+
+struct bytes backend_value(const struct backend *backend, uint64_t digest)
+{
+    const struct bytes key = {(const uint8_t *)&digest, sizeof(digest)};
+    uint64_t index = 0;
+    return map_get(&backend->value_indexes, key, &index)
+               ? *BUFFER_AT(&backend->values, struct bytes, (size_t)index)
+               : ((struct bytes){0});
+}
+
+static record_id
+identify_one(struct backend *backend, const struct stored_record *stored, struct text_pool *scratch)
+{
+    struct records *records = &backend->records;
+    const struct stored_key key = keys_of(scratch, stored, records->key);
+    const record_id id = key.text.size == 0 ? 0 : records_intern(records, key.text);
+    backend->is_over_limit |= key.text.size > 0 && id == 0;
+    if (id != 0) {
+        records_at(records, id)->is_raw = key.is_raw;
+        records_at(records, id)->is_numeric = key.is_numeric;
+        records_arrive(records, id, backend_current_request(backend));
+    }
+    return id;
+}
+
+/* 0 if none of its parts has a key. */
+static record_id identify_batch(struct backend *backend,
+                                struct stored_record stored,
+                                struct port_texts parts,
+                                uint64_t digest)
+{
+    struct records *records = &backend->records;
+    const uint32_t first = BUFFER_COUNT(&records->members, struct batch_member);
+    bool has_key = false;
+    for (uint32_t i = 0; i < parts.count; i++) {
+        struct text_pool scratch = {0};
+        stored.part = parts.items[i];
+        const struct batch_member member = {digest_bytes(stored.part),
+                                            identify_one(backend, &stored, &scratch),
+                                            i + 1 == parts.count};
+        *BUFFER_ADD(&records->members, struct batch_member) = member;
+        has_key |= member.id != 0;
+        keep_value(backend, stored.part, member.part);
+        text_pool_fini(&scratch);
+    }
+    const uint64_t name[] = {0, digest};
+    const record_id id =
+        has_key ? records_intern(records, (struct bytes){(const uint8_t *)name, sizeof(name)}) : 0;
+    backend->is_over_limit |= has_key && id == 0;
+    if (id == 0 || records_at(records, id)->is_batch) {
+        records->members.size = first * sizeof(struct batch_member);
+    } else {
+        records_at(records, id)->is_batch = true;
+        records_at(records, id)->next = first;
+    }
+    return id;
+}
+
+record_id
+identify_value(void *context, struct bytes value, uint64_t digest, struct world_guesses *guesses)
+{
+    (void)guesses;
+    struct backend *backend = context;
+    struct text_pool scratch = {0};
+    const struct stored_record stored = {.service = served_services[backend->active_service],
+                                         .value = value};
+    record_id id = 0;
+    if (value.size > 0 && stored.service->record_key != NULL) {
+        id = identify_one(backend, &stored, &scratch);
+        if (id == 0) {
+            id = identify_batch(backend,
+                                stored,
+                                keys_parts(&scratch, stored.service, value, backend->records.key),
+                                digest);
+        }
+    }
+    if (id != 0) {
+        keep_value(backend, value, digest);
+    }
+    text_pool_fini(&scratch);
+    return id;
+}

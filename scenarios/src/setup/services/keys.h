@@ -1,0 +1,54 @@
+/* Finds the fields and the key of a stored record, for any service. */
+#ifndef SCENARIOS_SRC_SETUP_SERVICES_KEYS_H
+#define SCENARIOS_SRC_SETUP_SERVICES_KEYS_H
+
+#include "scenarios/src/setup/services/served.h"
+
+#define KEY_FIELDS_MAX 8u
+
+struct field_name {
+    const char *name; /* in the user's records */
+    const char *stored_name;
+};
+
+struct field_names {
+    const struct field_name *items;
+    size_t count;
+};
+
+/* Read FIELD[=STORED_NAME],... False if it is malformed. */
+MUST_USE bool keys_parse_names(struct text_pool *pool, const char *list, struct field_names *names);
+
+struct stored_record {
+    const struct served_service *service;
+    struct bytes value; /* as the model journals it */
+    struct bytes part;  /* the JSON of this record if the value holds several; else empty */
+};
+
+/* "a.b" reaches into a field that holds JSON. "a[].b" is b of the part. A part's other fields hide
+ * those of the whole value. */
+struct stored_field
+keys_field(struct text_pool *scratch, const struct stored_record *record, const char *name);
+
+struct stored_key {
+    struct bytes text; /* empty if a field is missing, null or empty */
+    bool is_raw;       /* these two: of any of its fields */
+    bool is_numeric;
+};
+
+/* Without names, the key is the payload. */
+struct stored_key
+keys_of(struct text_pool *scratch, const struct stored_record *record, struct field_names names);
+
+/* The records inside a value: the items of the array that a name marks with "[]", or else those of a
+ * payload that is a JSON array or JSON Lines. */
+struct port_texts keys_parts(struct text_pool *scratch,
+                             const struct served_service *service,
+                             struct bytes value,
+                             struct field_names names);
+
+/* The text of a key of several fields, with commas between them, and back. */
+struct bytes keys_join(struct text_pool *scratch, const struct bytes *fields, size_t count);
+void keys_split(struct text_pool *scratch, struct bytes key, size_t count, struct bytes *fields);
+
+#endif
