@@ -16,7 +16,7 @@ struct text_file {
  * because nothing in a file says which one it uses. ERR_OK, ERR_INVALID, ERR_LIMIT. */
 MUST_USE enum err text_file_decode(struct bytes raw, struct text_file *text);
 
-/* Read and decode a file or pipe of at most size_max bytes.
+/* Read and decode a file, a pipe or "-" (standard input) of at most size_max bytes, after gzip.
  * ERR_OK, ERR_NOT_FOUND, ERR_SYSTEM, ERR_INVALID, ERR_LIMIT. */
 MUST_USE enum err text_file_read(const char *path, size_t size_max, struct text_file *text);
 

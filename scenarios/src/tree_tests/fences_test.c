@@ -50,6 +50,7 @@ static const struct permission library_permissions[] = {
     {"reports/", "jansson.h"},
     {"models/bigquery/", "sodium.h"},
     {"models/bigquery/", "zlib.h"},
+    {"scenarios/src/base/text_file.c", "zlib.h"},
     {"models/bigquery/", "zstd.h"},
     {"models/bigquery/", "zstd_errors.h"},
     {"scenarios/src/run/edge/net/", "nghttp2/"},

@@ -26,6 +26,20 @@ static void bugs_in_the_template_are_found_and_replay(void **state)
         {"writer->pending == 0", "writer->pending == 0 || writer->requests > 255", "checkpoint"},
         {"writer->pending >= ", "writer->pending > ", "bounded-concurrency"},
         {"    operator_fini(&writer->op);\n", "", "memory"},
+        {"put->number = ++writer->requests;",
+         "put->number = ++writer->requests; if (put->number > 17) { operator_fail(&writer->op, "
+         "SINK_REASON_CAPACITY, NULL, \"full\"); }",
+         "capacity"},
+        /* A livelock, which uses up the events long before the run's deadline. */
+        {"if (answer->outcome == PORT_OUTCOME_OK) {",
+         "if (LIST_ITEM(call, struct put, call)->number == 3) { call_start(&writer->op, call, "
+         "&call->spec); } else if (answer->outcome == PORT_OUTCOME_OK) {",
+         "stuck"},
+        {"if (!operator_serialize(&writer->op, record, (struct bytes){0}, &bytes)) {",
+         "if (record->position == 65536) { effects_token(effects, SINK_EFFECT_ACCEPTED, "
+         "record->token); return; } if (!operator_serialize(&writer->op, record, (struct "
+         "bytes){0}, &bytes)) {",
+         "first_position=655"},
     };
     struct workshop *workshop = *state;
     workshop_must(
@@ -44,6 +58,109 @@ static void bugs_in_the_template_are_found_and_replay(void **state)
     }
 }
 
+static void a_verdict_does_not_depend_on_the_names_of_options(void **state)
+{
+    static const char *const keys[][2] = {{"\"request_timeout\"", "\"a\""},
+                                          {"\"retry_initial_backoff\"", "\"b\""},
+                                          {"\"retry_max_backoff\"", "\"c\""},
+                                          {"\"retry_max_attempts\"", "\"max_sends\""},
+                                          {"\"max_in_flight\"", "\"retries\""}};
+    static const char *const bugs[][3] = {
+        {"call_retry_or_fail(", "call_fail(", "needless restart"},
+        {"writer->pending >= ", "writer->pending > ", "bounded-concurrency"},
+    };
+    struct workshop *workshop = *state;
+    workshop_must(
+        workshop, "\"$SINKPROOF\" new-sink my-sink && cp \"$ROOT/build/libsinkproof.a\" kit.a", 0);
+    const char *source = workshop_read(workshop, "my-sink/sink.c");
+    for (size_t i = 0; i < ARRAY_COUNT(keys); i++) {
+        source = workshop_edit(workshop, source, keys[i][0], keys[i][1]);
+    }
+    workshop_build(workshop, "correct", source);
+    workshop_must(workshop, CHECK_SINK "./correct.so --seeds 1-400", 0);
+    workshop_says(workshop,
+                  "retry_max_attempts=max_sends,max_in_flight=retries,request_timeout=a,retry_"
+                  "initial_backoff=b,retry_max_backoff=c");
+    for (size_t i = 0; i < ARRAY_COUNT(bugs); i++) {
+        workshop_build(workshop, "bug", workshop_edit(workshop, source, bugs[i][0], bugs[i][1]));
+        workshop_must(workshop, CHECK_SINK "./bug.so", 1);
+        workshop_says(workshop, bugs[i][2]);
+    }
+}
+
+static void a_self_check_needs_no_other_program(void **state)
+{
+    struct workshop *workshop = *state;
+    workshop_must(
+        workshop, "\"$SINKPROOF\" new-sink my-sink && cp \"$ROOT/build/libsinkproof.a\" kit.a", 0);
+    const char *source = text_format(
+        &workshop->texts, "#include <stdlib.h>\n%s", workshop_read(workshop, "my-sink/sink.c"));
+    workshop_build(
+        workshop,
+        "moody",
+        workshop_edit(
+            workshop,
+            source,
+            "env->options[REQUEST_TIMEOUT].number,",
+            "env->options[REQUEST_TIMEOUT].number - (getenv(\"MALLOC_PERTURB_\") != NULL),"));
+    workshop_must(
+        workshop,
+        "PATH=/nonexistent \"$SINKPROOF\" run my-sink/scenario.json --sink ./moody.so --seeds 1-20",
+        3);
+}
+
+static void lifting_conditions_shows_which_are_needed(void **state)
+{
+    workshop_must(*state, CHECK_SINK "database-upsert --without deterministic-values", 1);
+    workshop_says(*state, "outside the condition deterministic-values");
+    workshop_must(*state, CHECK_SINK "database-upsert --set processing_time=true", 1);
+    workshop_says(*state, "outside the condition deterministic-values");
+    workshop_says(*state, "option.processing_time=true");
+    workshop_must(
+        *state, CHECK_SINK "database-upsert --without each --seeds 1-200 | tee report", 0);
+    workshop_says(*state, "  deterministic-values: NEEDED");
+    workshop_says(*state, "  latest-state: no failure in");
+
+    workshop_must(*state, "sed -n 's/^ *replay: //p' report | grep deterministic-values | sh", 1);
+}
+
+static void steering_does_not_depend_on_workers_or_shards(void **state)
+{
+    workshop_must(
+        *state,
+        "part() { " CHECK_SINK "database-upsert --seeds 1-2400 \"$@\"; };"
+        " part --jobs 1 | grep digest >whole && part --jobs 3 --shard 1/2 --json 1.json &&"
+        " part --jobs 2 --shard 2/2 --json 2.json && \"$SINKPROOF\" merge 1.json 2.json | grep -Ff "
+        "whole",
+        0);
+}
+
+static void a_saved_failure_holds_its_records(void **state)
+{
+    workshop_must(*state,
+                  "printf 'id;name\\r\\n1;a\\r\\n2;b\\r\\n' | gzip | " CHECK_SINK
+                  "wrong-eager-commit --records - --key id --out saved",
+                  1);
+    workshop_must(
+        *state,
+        "mv saved moved && cd / && \"$SINKPROOF\" replay \"$OLDPWD\"/moved/*.json </dev/null",
+        1);
+    workshop_must(*state,
+                  "echo '[{\"name\": \"id\", \"type\": \"INT64\"}]' >schema.json && seq 9 | sed "
+                  "'s/.*/{\"id\": &, \"more\": 1}/' >rows.jsonl",
+                  0);
+    workshop_must(
+        *state, CHECK_SINK "bigquery-exactly-once --schema schema.json --records rows.jsonl", 2);
+    workshop_says(*state, "--ignore-unknown-values");
+    workshop_must(*state,
+                  CHECK_SINK "bigquery-exactly-once --schema schema.json --records rows.jsonl "
+                             "--ignore-unknown-values --without latest-state --out table",
+                  1);
+    workshop_must(*state, "rm schema.json rows.jsonl && \"$SINKPROOF\" replay table/*.json", 1);
+    workshop_must(*state, "touch file && " CHECK_SINK "wrong-eager-commit --out file/folder", 2);
+    workshop_says(*state, "broken: ");
+}
+
 static void shards_merge_to_the_result_of_one_process(void **state)
 {
     workshop_must(
@@ -60,6 +177,12 @@ static void a_pass_names_its_scope_and_needs_a_written_record(void **state)
 {
     workshop_must(*state, CHECK_SINK "bigquery-exactly-once --seeds 1-100", 0);
     workshop_says(*state, "no-zombies: a replaced attempt");
+
+    workshop_must(*state,
+                  CHECK_SINK
+                  "bigquery-exactly-once --seeds 1-200 --set create_disposition=create_never",
+                  0);
+    workshop_says(*state, "runs in which the job stopped for good: missing-table ");
     workshop_must(*state,
                   CHECK_SINK "cloudtasks-exactly-once --seeds 1-100 --set workload.skipped=1/1"
                              " --set workload.empty=0/1",
@@ -123,6 +246,7 @@ static void bad_arguments_are_named(void **state)
         {"cloudtasks-exactly-once --set retry_max_attempts=0", "retry_max_attempts"},
         {"cloudtasks-exactly-once --set retry_max_attempts", "retry_max_attempts"},
         {"cloudtasks-exactly-once --set engine.barriers=at_least_once", "refuse"},
+        {"cloudtasks-exactly-once --without clock-skew,colour", "colour"},
         {"cloudtasks-exactly-once --records absent.jsonl", "absent.jsonl"},
     };
     struct workshop *workshop = *state;
@@ -135,6 +259,11 @@ static void bad_arguments_are_named(void **state)
 #define IN_WORKSHOP(test) cmocka_unit_test_setup_teardown(test, workshop_open, workshop_close)
 TEST_MAIN(check,
           IN_WORKSHOP(bugs_in_the_template_are_found_and_replay),
+          IN_WORKSHOP(a_verdict_does_not_depend_on_the_names_of_options),
+          IN_WORKSHOP(a_self_check_needs_no_other_program),
+          IN_WORKSHOP(lifting_conditions_shows_which_are_needed),
+          IN_WORKSHOP(steering_does_not_depend_on_workers_or_shards),
+          IN_WORKSHOP(a_saved_failure_holds_its_records),
           IN_WORKSHOP(shards_merge_to_the_result_of_one_process),
           IN_WORKSHOP(a_pass_names_its_scope_and_needs_a_written_record),
           IN_WORKSHOP(records_whose_keys_leave_the_scope_are_reported),

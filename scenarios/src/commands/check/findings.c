@@ -28,6 +28,17 @@ static json_t *lines_of(const char *text)
 }
 
 /* Takes over the JSON. */
+static bool write_json(struct text_pool *texts, const char *path, json_t *json)
+{
+    char *dump = json_dumps(json, JSON_INDENT(2));
+    const bool is_written =
+        dump != NULL && file_write(path, bytes_of_text(text_format(texts, "%s\n", dump))) == ERR_OK;
+    free(dump);
+    json_decref(json);
+    return is_written;
+}
+
+/* Takes over the JSON. */
 static const char *save(struct generator *generator, json_t *json, const char *what, uint64_t seed)
 {
     struct text_pool *texts = &generator->session->texts;
@@ -44,12 +55,8 @@ static const char *save(struct generator *generator, json_t *json, const char *w
         *at = isalnum((unsigned char)*at) || *at == '_' ? *at : '-';
     }
     const char *path = text_format(texts, "%s/%s.json", folder, stem);
-    char *dump = json_dumps(json, JSON_INDENT(2));
-    const bool is_saved =
-        dump != NULL && folder_make(folder) == ERR_OK &&
-        file_write(path, bytes_of_text(text_format(texts, "%s\n", dump))) == ERR_OK;
-    free(dump);
-    json_decref(json);
+    const bool has_folder = folder_make(folder) == ERR_OK;
+    const bool is_saved = write_json(texts, path, json) && has_folder;
     if (!is_saved) {
         complain("cannot write \"%s\"; --out DIR names another folder", path);
     }
@@ -129,6 +136,28 @@ static enum status report_saved(struct generator *generator,
     return status;
 }
 
+/* What can be said of a failure that could not be saved, or read back. */
+static struct report_violation
+unsaved_violation(struct text_pool *texts, const struct minimal *minimal, const char *tape)
+{
+    const struct summary_finding *finding = &minimal->finding;
+    const char **oracles = text_memory(texts, 1, sizeof *oracles);
+    oracles[0] = summary_oracle_name(finding->oracle);
+    struct report_violation violation = {
+        .oracles = oracles,
+        .oracle_count = 1,
+        .subject = summary_subject(texts, finding->subject_kind, finding->subject),
+        .seed = finding->seed,
+        .tape = tape,
+        .deviations = minimal->tape.count,
+        .message = text_format(texts, "%s", finding->message),
+        .decisive = "",
+        .command = "",
+    };
+    violation.choice_count = failures_choices(texts, tape, &violation.choices);
+    return violation;
+}
+
 static enum status collect_one(struct generator *generator,
                                const struct summary_finding *finding,
                                struct report_violation *violations,
@@ -146,9 +175,11 @@ static enum status collect_one(struct generator *generator,
     json_object_set_new(json, "tape", lines_of(tape));
     const char *path = save(generator, json, summary_oracle_name(finding->oracle), finding->seed);
     status = path == NULL ? STATUS_USAGE : report_saved(generator, &minimal, path, &one);
-    if (one.violation_count > 0) {
+    if (one.violation_count > 0 || status != STATUS_OK) {
         struct report_violation *violation = &violations[(*count)++];
-        *violation = one.violations[0];
+        *violation = one.violation_count > 0
+                         ? one.violations[0]
+                         : unsaved_violation(&generator->session->texts, &minimal, tape);
         violation->run_or_null = NULL;
         violation->deviations_found = minimal.deviations_found;
         violation->settings_or_null = describe(generator, minimal.recipe);
@@ -210,15 +241,16 @@ enum status findings_check_determinism(struct generator *generator, struct repor
     const uint64_t busy = busy_seed(generator);
     const char *folder = getenv("TMPDIR"); /* NOLINT(concurrency-mt-unsafe): one thread */
     char *path = text_format(texts, "%s/sinkproof-XXXXXX", folder != NULL ? folder : "/tmp");
-    struct scenario *scenario =
-        generator_derive(generator, busy, text_memory(texts, 1, generator_recipe_size(generator)));
+    struct pick *recipe = text_memory(texts, 1, generator_recipe_size(generator));
+    struct scenario *scenario = generator_derive(generator, busy, recipe);
     const struct steady_subject subject = {
         .scenario = scenario,
         .word = path, /* for the runs in other processes */
         .seeds = {1, STEADY_SEEDS},
     };
     const int file = mkstemp(path);
-    if (file < 0 || close(file) != 0 || file_write(path, subject.scenario->json) != ERR_OK) {
+    if (file < 0 || close(file) != 0 ||
+        !write_json(texts, path, generator_json(generator, recipe))) {
         complain("cannot write \"%s\"; TMPDIR names another folder", path);
         scenario_destroy(scenario);
         return STATUS_INTERNAL;

@@ -6,6 +6,7 @@
 #include "scenarios/src/commands/check/hosted.h"
 #include "scenarios/src/commands/check/option_rules.h"
 #include "scenarios/src/commands/check/pins.h"
+#include "scenarios/src/commands/check/roles.h"
 #include "scenarios/src/setup/load/scenario_file.h"
 #include "scenarios/src/setup/services/wiring.h"
 #include "sinks/base/digest.h"
@@ -24,12 +25,19 @@ size_t generator_recipe_size(const struct generator *generator)
     return generator->rules.pick_count * sizeof(struct pick);
 }
 
-json_t *generator_json(struct generator *generator, const struct pick *recipe)
+static json_t *json_of(struct generator *generator, const struct pick *recipe)
 {
     struct text_pool scratch = {0};
     const struct setting_value *values = ruleset_apply(&generator->rules, recipe, &scratch);
     json_t *json = settings_to_json(&generator->settings, values);
     text_pool_fini(&scratch);
+    return json;
+}
+
+json_t *generator_json(struct generator *generator, const struct pick *recipe)
+{
+    json_t *json = json_of(generator, recipe);
+    user_records_embed(&generator->records, json);
     return json;
 }
 
@@ -71,7 +79,7 @@ static struct scenario *build(struct generator *generator,
         .records_or_null = generator->records.file.count > 0 ? &generator->records.file : NULL,
     };
     struct scenario *scenario = NULL;
-    json_t *json = generator_json(generator, recipe);
+    json_t *json = json_of(generator, recipe);
     char *text = keeps_text ? json_dumps(json, JSON_COMPACT) : NULL;
     const enum err error = scenario_create_parsed(
         json, bytes_of_text(keeps_text ? text : ""), &options, &scenario, fault);
@@ -334,12 +342,51 @@ static enum status find_simplest(struct generator *generator)
     return STATUS_OK;
 }
 
+static enum status prepare(struct generator *generator, const struct wiring *wiring)
+{
+    const struct session *session = generator->session;
+    const struct sink_type *sink = generator->settings.sink;
+    add_rules(generator, wiring);
+    if (generator->rules.error != NULL) {
+        complain("check: invalid rule for %s: %s", sink->name, generator->rules.error);
+        return STATUS_INTERNAL;
+    }
+    const char *without = session->options->without;
+    if (without != NULL && !generator_lifts_each(generator) &&
+        !conditions_lift(&generator->rules, without)) {
+        return STATUS_USAGE;
+    }
+    generator->remarks = conditions_weigh_pins(&generator->rules);
+    return find_simplest(generator);
+}
+
+/* Finding the roles takes a scenario, and the rules then depend on them. */
+static enum status prepare_with_roles(struct generator *generator, const struct wiring *wiring)
+{
+    const char *roles = roles_find(generator);
+    if (roles[0] == '\0') {
+        return STATUS_OK;
+    }
+    scenario_destroy(generator->simplest);
+    generator->simplest = NULL;
+    generator->rules = (struct ruleset){0};
+    settings_give_roles(&generator->settings, roles);
+    const enum status status = prepare(generator, wiring);
+    generator->remarks = text_format(&generator->session->texts,
+                                     "%sBy their behaviour, options have these roles: %s (--set "
+                                     "sink.roles=... overrides them).\n",
+                                     status == STATUS_OK ? generator->remarks : "",
+                                     roles);
+    return status;
+}
+
 enum status
 generator_open(struct generator *generator, struct session *session, const struct sink_type *sink)
 {
     *generator = (struct generator){
         .session = session,
         .name = text_format(&session->texts, "check/%s", sink->name),
+        .records.ignores_unknown = session->options->given[OPTION_IGNORE_UNKNOWN_VALUES],
     };
     const struct wiring *wiring = wiring_of(sink->service);
     if (wiring == NULL) {
@@ -354,18 +401,13 @@ generator_open(struct generator *generator, struct session *session, const struc
         !hosted_pin_schema(generator)) {
         return STATUS_USAGE;
     }
-    add_rules(generator, wiring);
-    if (generator->rules.error != NULL) {
-        complain("check: invalid rule for %s: %s", sink->name, generator->rules.error);
-        return STATUS_INTERNAL;
+    const char *given = settings_at(&generator->settings, "sink.roles")->initial.text;
+    if (given[0] != '\0' || generator->settings.is_built_in || session->hosted_or_null != NULL) {
+        settings_give_roles(&generator->settings, given);
+        return prepare(generator, wiring);
     }
-    const char *without = session->options->without;
-    if (without != NULL && !generator_lifts_each(generator) &&
-        !conditions_lift(&generator->rules, without)) {
-        return STATUS_USAGE;
-    }
-    generator->remarks = conditions_weigh_pins(&generator->rules);
-    return find_simplest(generator);
+    const enum status status = prepare(generator, wiring);
+    return status == STATUS_OK ? prepare_with_roles(generator, wiring) : status;
 }
 
 void generator_close(struct generator *generator)

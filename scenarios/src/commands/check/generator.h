@@ -66,7 +66,7 @@ struct scenario *generator_build(struct generator *generator,
                                  const struct pick *recipe,
                                  struct scenario_fault *fault);
 
-/* The scenario file of a recipe. The caller owns the result. */
+/* The scenario file of a recipe, with the user's records in it. The caller owns the result. */
 json_t *generator_json(struct generator *generator, const struct pick *recipe);
 
 #endif

@@ -1,6 +1,7 @@
 /* An option table gives types and limits but no meaning, and some legal values make any sink fail: a
- * timeout of 1 ms, a request smaller than a record. The words in a key say which values are worth
- * drawing. A service's rules can replace any of these draws. */
+ * timeout of 1 ms, a request smaller than a record. An option that means the same as one of a built-in
+ * sink (settings.meanings) is drawn by the naming conventions of those sinks. Any other is drawn by its
+ * type and default alone. A service's rules can replace any of these draws. */
 #include "scenarios/src/commands/check/option_rules.h"
 
 #include <inttypes.h>
@@ -9,15 +10,26 @@
 #define RECORD_OVERHEAD_BYTES 400u   /* key, framing and bookkeeping around a value */
 #define COUNT_AFFORDABLE      10000u /* a sink may allocate this many slots in advance */
 
-static bool has_word(const struct sink_option *option, const char *word)
+#define COUNT_OF_BYTES 65536u /* a default from which a count probably counts bytes */
+#define DURATION_SHORT SECONDS(5)
+
+static bool ends_with(const char *meaning_or_null, const char *ending)
 {
-    return strstr(option->key, word) != NULL;
+    const size_t size = meaning_or_null == NULL ? 0 : strlen(meaning_or_null);
+    return size >= strlen(ending) && strcmp(meaning_or_null + size - strlen(ending), ending) == 0;
 }
 
-static bool is_retry_budget(const struct sink_option *option)
+static bool is_retry_budget(const struct settings *settings, uint32_t index)
 {
-    return option->type == SINK_OPTION_COUNT &&
-           (has_word(option, "attempt") || has_word(option, "tries") || has_word(option, "retry"));
+    return settings->sink->options[index].type == SINK_OPTION_COUNT &&
+           ends_with(settings->meanings[index], "_max_attempts");
+}
+
+static bool counts_bytes(const struct sink_option *option, const char *meaning_or_null)
+{
+    return option->type == SINK_OPTION_BYTES ||
+           (meaning_or_null == NULL ? option->fallback >= COUNT_OF_BYTES
+                                    : ends_with(meaning_or_null, "_bytes"));
 }
 
 static uint64_t clamp(const struct sink_option *option, uint64_t number)
@@ -39,20 +51,27 @@ range(struct text_pool *texts, const struct sink_option *option, uint64_t low, u
                        unit);
 }
 
-static const char *durations(struct text_pool *texts, const struct sink_option *option)
+static const char *
+durations(struct text_pool *texts, const struct sink_option *option, const char *meaning_or_null)
 {
-    if (has_word(option, "backoff")) {
-        return has_word(option, "max") ? range(texts, option, MS(500), option->fallback)
-                                       : range(texts, option, MS(1), option->fallback);
+    if (ends_with(meaning_or_null, "_backoff")) {
+        return range(texts,
+                     option,
+                     ends_with(meaning_or_null, "_max_backoff") ? MS(500) : MS(1),
+                     option->fallback);
     }
-    if (has_word(option, "idle") || has_word(option, "linger") || has_word(option, "interval") ||
-        has_word(option, "delay")) {
+    if (meaning_or_null == NULL && option->fallback <= DURATION_SHORT) {
+        const nanos low = option->fallback > SECONDS(1) ? SECONDS(1) : option->fallback;
+        return range(texts, option, low > 0 ? low : SECONDS(1), DURATION_SHORT);
+    }
+    if (ends_with(meaning_or_null, "_idle_timeout") || ends_with(meaning_or_null, "linger") ||
+        ends_with(meaning_or_null, "_interval") || ends_with(meaning_or_null, "_delay")) {
         /* Equal periods make two timers due at one instant. */
         return text_format(texts,
                            "%s|@engine.record_interval|@engine.checkpoint.interval",
                            range(texts, option, MS(20), SECONDS(3)));
     }
-    if (strcmp(option->key, "request_timeout") == 0) {
+    if (ends_with(meaning_or_null, "request_timeout")) {
         return range(texts, option, SECONDS(2), option->fallback);
     }
     /* A guarantee may rest on any other duration being long enough. */
@@ -99,27 +118,65 @@ static void allow_timer_events(struct ruleset *rules, const struct sink_option *
 {
     const char *when = text_format(
         rules->settings->texts, "option.%s>0 option.%s<250ms", option->key, option->key);
-    if (has_word(option, "interval")) {
-        ruleset_add(rules, &(struct wiring_rule){.when = when, .set = "budgets.events=16000000"});
+    ruleset_add(rules, &(struct wiring_rule){.when = when, .set = "budgets.events=16000000"});
+}
+
+static void
+add_duration(struct ruleset *rules, const struct sink_option *option, const char *meaning_or_null)
+{
+    struct text_pool *texts = rules->settings->texts;
+    draw(rules, "$tuned=yes", option, durations(texts, option, meaning_or_null));
+    if (meaning_or_null == NULL && option->fallback > DURATION_SHORT) {
+        ruleset_add(
+            rules,
+            &(struct wiring_rule){
+                .scope = "long-durations",
+                .condition = "durations of unknown meaning are at least as long as their defaults",
+                .without = text_format(
+                    texts, "option.%s=%s", option->key, range(texts, option, MS(20), SECONDS(3)))});
+    }
+    if (meaning_or_null == NULL || ends_with(meaning_or_null, "_interval")) {
+        allow_timer_events(rules, option);
+    }
+}
+
+static void add_size(struct ruleset *rules,
+                     const struct sink_option *option,
+                     const char *meaning_or_null,
+                     uint64_t one_record)
+{
+    static const char *const prefixes[] = {"option", "next"};
+    struct text_pool *texts = rules->settings->texts;
+    draw_size(rules,
+              option,
+              counts_bytes(option, meaning_or_null)
+                  ? range(texts, option, one_record, 3 * one_record)
+                  : counts(texts, option));
+    for (size_t i = 0; i < ARRAY_COUNT(prefixes) && meaning_or_null == NULL; i++) {
+        const char *path = text_format(texts, "%s.%s", prefixes[i], option->key);
+        ruleset_add(rules,
+                    &(struct wiring_rule){.scope = "lowered-limits",
+                                          .condition =
+                                              "a size of unknown meaning that is not at its "
+                                              "default may be a hard limit, at which the job stops",
+                                          .when = text_format(texts, "%s!=-", path),
+                                          .set = "stop_reasons+=capacity"});
     }
 }
 
 void option_rules_add(struct ruleset *rules, uint64_t record_bytes_max)
 {
-    struct text_pool *texts = rules->settings->texts;
-    const struct sink_type *sink = rules->settings->sink;
-    const uint64_t one_record = record_bytes_max + RECORD_OVERHEAD_BYTES;
-    for (uint32_t i = 0; i < sink->option_count; i++) {
-        const struct sink_option *option = &sink->options[i];
-        if (is_retry_budget(option)) {
+    const struct settings *settings = rules->settings;
+    struct text_pool *texts = settings->texts;
+    for (uint32_t i = 0; i < settings->sink->option_count; i++) {
+        const struct sink_option *option = &settings->sink->options[i];
+        if (is_retry_budget(settings, i)) {
             draw(rules, "$plan=exhaust", option, range(texts, option, 1, 3));
-        } else if (option->type == SINK_OPTION_COUNT && !has_word(option, "bytes")) {
-            draw_size(rules, option, counts(texts, option));
         } else if (option->type == SINK_OPTION_COUNT || option->type == SINK_OPTION_BYTES) {
-            draw_size(rules, option, range(texts, option, one_record, 3 * one_record));
+            add_size(
+                rules, option, settings->meanings[i], record_bytes_max + RECORD_OVERHEAD_BYTES);
         } else if (option->type == SINK_OPTION_DURATION) {
-            draw(rules, "$tuned=yes", option, durations(texts, option));
-            allow_timer_events(rules, option);
+            add_duration(rules, option, settings->meanings[i]);
         } else if (option->type == SINK_OPTION_BOOL) {
             draw(rules, "$tuned=yes", option, option->fallback != 0 ? "-|false" : "-|true");
         } else if (option->type == SINK_OPTION_ENUM) {
@@ -160,10 +217,21 @@ void option_rules_add_budget(struct ruleset *rules)
         const char *set = text_format(texts, "$budget=found budgets.attempts=@option.%s", key);
         const char *is_smaller =
             text_format(texts, "$budget=found option.%s<@budgets.attempts", key);
-        if (is_retry_budget(&sink->options[i])) {
+        if (is_retry_budget(rules->settings, i)) {
             ruleset_add(rules, &(struct wiring_rule){.when = "$budget=unknown", .set = set});
             ruleset_add(rules, &(struct wiring_rule){.when = is_smaller, .set = set});
             has_budget = true;
+        }
+    }
+    /* A count of unknown meaning may be a further, smaller budget. */
+    for (uint32_t i = 0; i < sink->option_count && has_budget; i++) {
+        const char *key = sink->options[i].key;
+        if (sink->options[i].type == SINK_OPTION_COUNT && rules->settings->meanings[i] == NULL) {
+            ruleset_add(
+                rules,
+                &(struct wiring_rule){
+                    .when = text_format(texts, "option.%s>0 option.%s<@budgets.attempts", key, key),
+                    .set = text_format(texts, "budgets.attempts=@option.%s", key)});
         }
     }
     if (!has_budget) {

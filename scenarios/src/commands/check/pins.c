@@ -1,8 +1,6 @@
 /* From options of the command line to pinned settings. */
 #include "scenarios/src/commands/check/pins.h"
 
-#include "scenarios/src/base/files.h"
-
 #include <inttypes.h>
 #include <string.h>
 
@@ -19,13 +17,6 @@ static bool pin_field(struct settings *settings, const char *path, const char *v
 {
     return value_or_null == NULL ||
            pin(settings, text_format(settings->texts, "%s=%s", path, value_or_null));
-}
-
-/* Saved scenarios lie in another folder, so they need whole paths. */
-static bool pin_file(struct settings *settings, const char *path, const char *file_or_null)
-{
-    return file_or_null == NULL ||
-           pin_field(settings, path, path_whole(settings->texts, file_or_null));
 }
 
 /* The value at a dotted path as text, or NULL. */
@@ -69,8 +60,8 @@ bool pins_apply(struct settings *settings, const struct session *session)
     bool is_good =
         (session->flink_overlay.size == 0 || pin_overlay(settings, session->flink_overlay)) &&
         pin_field(settings, "profile", profile) &&
-        pin_file(settings, "workload.file", options->records) &&
-        pin_file(settings, "workload.schema", options->schema) &&
+        pin_field(settings, "workload.file", options->records) &&
+        pin_field(settings, "workload.schema", options->schema) &&
         pin_field(settings, "workload.key", options->key);
     for (size_t i = 0; i < options->set_count && is_good; i++) {
         is_good = pin(settings, options->sets[i]);

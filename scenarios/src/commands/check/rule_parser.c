@@ -57,12 +57,8 @@ static bool has_option(const struct sink_option *options, size_t count, const ch
 static bool is_option_of_service(const struct settings *settings, const char *key)
 {
     const struct sink_type *own = settings->sink;
-    bool found = has_option(own->options, own->option_count, key);
-    for (size_t i = 0; i < catalogue_sink_count && !found; i++) {
-        const struct sink_type *sink = catalogue_sinks[i];
-        found = sink->service == own->service && has_option(sink->options, sink->option_count, key);
-    }
-    return found;
+    return has_option(own->options, own->option_count, key) ||
+           settings_is_known_option(settings, key);
 }
 
 /* Sinks of one service differ in their options and further services, so these may be absent. */

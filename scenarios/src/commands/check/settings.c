@@ -126,6 +126,52 @@ static struct setting *add_trait(struct settings *settings, const char *path, co
     return trait;
 }
 
+bool settings_is_known_option(const struct settings *settings, const char *key)
+{
+    for (size_t i = 0; i < catalogue_sink_count; i++) {
+        const struct sink_type *sink = catalogue_sinks[i];
+        for (uint32_t k = 0; sink->service == settings->sink->service && k < sink->option_count;
+             k++) {
+            if (strcmp(sink->options[k].key, key) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static void give_role(struct settings *settings, const char *role, const char *key)
+{
+    for (uint32_t i = 0; i < settings->sink->option_count; i++) {
+        if (strcmp(settings->sink->options[i].key, key) == 0) {
+            struct setting *option = &settings->items[settings_find(
+                settings, text_format(settings->texts, "option.%s", key))];
+            struct setting_value *has = &settings->items[settings_find(settings, "has")].initial;
+            option[0].alias_or_null = text_format(settings->texts, "option.%s", role);
+            option[1].alias_or_null = text_format(settings->texts, "next.%s", role);
+            has->text = text_format(settings->texts, "%s,%s", role, has->text);
+            settings->meanings[i] = role;
+        }
+    }
+}
+
+void settings_give_roles(struct settings *settings, const char *roles)
+{
+    if (roles[0] != '\0') {
+        struct setting *field = &settings->items[settings_find(settings, "sink.roles")];
+        field->initial = (struct setting_value){.text = roles, .given = true};
+    }
+    for (const char *item = roles; *item != '\0'; item += strspn(item, ",")) {
+        char *role = text_format(settings->texts, "%.*s", (int)strcspn(item, ","), item);
+        char *sign = strchr(role, '=');
+        item += strlen(role);
+        if (sign != NULL) {
+            *sign = '\0';
+            give_role(settings, role, sign + 1);
+        }
+    }
+}
+
 void settings_init(struct settings *settings, struct text_pool *texts, const struct sink_type *sink)
 {
     static const char *const guarantees[] = {
@@ -140,13 +186,16 @@ void settings_init(struct settings *settings, struct text_pool *texts, const str
         .is_built_in = catalogue_sink(bytes_of_text(sink->name)) == sink,
         .items = text_memory(texts, FIELD_COUNT, sizeof *settings->items),
         .capacity = FIELD_COUNT,
+        .meanings = text_memory(texts, sink->option_count + 1, sizeof *settings->meanings),
     };
     add_fields(settings);
     const char *keys = "";
     for (uint32_t i = 0; i < sink->option_count; i++) {
         add_option(settings, SETTING_OPTION, "option", &sink->options[i]);
         add_option(settings, SETTING_NEXT_OPTION, "next", &sink->options[i]);
-        keys = text_format(texts, "%s,%s", sink->options[i].key, keys);
+        const char *key = sink->options[i].key;
+        settings->meanings[i] = settings_is_known_option(settings, key) ? key : NULL;
+        keys = text_format(texts, "%s,%s", key, keys);
     }
     add_model(settings, sink->service);
     const char *calls = "";
@@ -165,7 +214,9 @@ void settings_init(struct settings *settings, struct text_pool *texts, const str
 uint32_t settings_find(const struct settings *settings, const char *path)
 {
     for (uint32_t i = 0; i < settings->count; i++) {
-        if (strcmp(settings->items[i].path, path) == 0) {
+        const char *alias = settings->items[i].alias_or_null;
+        if (strcmp(settings->items[i].path, path) == 0 ||
+            (alias != NULL && strcmp(alias, path) == 0)) {
             return i;
         }
     }

@@ -9,6 +9,9 @@
 
 #define SETTING_NONE UINT32_MAX
 
+/* The role of a retry budget that does not count the first attempt. No oracle reads it. */
+#define ROLE_OTHER_BUDGET "further_max_attempts"
+
 struct setting_value {
     const char *text; /* of a name, ratio, text or comma-separated list; NULL for a number */
     uint64_t number;  /* of a count, a duration in ns, or the numerator of a ratio */
@@ -26,7 +29,8 @@ enum setting_place {
 
 struct setting {
     const char *path;
-    const char *json_path; /* from the root of the scenario, or of its model */
+    const char *alias_or_null; /* of an option: its path by its role */
+    const char *json_path;     /* from the root of the scenario, or of its model */
     enum setting_place place;
     uint8_t type;                     /* enum field_type */
     uint32_t model;                   /* of a model option: index into models */
@@ -41,6 +45,8 @@ struct settings {
     struct text_pool *texts;
     const struct sink_type *sink;
     bool is_built_in;
+    /* By option: the key of a built-in sink of the service that means the same, or NULL. */
+    const char **meanings;
     const struct model_type *models[1 + SINK_FURTHER_SERVICES_MAX]; /* the target first */
     uint32_t model_count;
     struct setting *items; /* each option.KEY is followed by its next.KEY */
@@ -52,6 +58,13 @@ struct settings {
 void settings_init(struct settings *settings,
                    struct text_pool *texts,
                    const struct sink_type *sink);
+
+/* Whether a built-in sink of the service has an option with this key. */
+bool settings_is_known_option(const struct settings *settings, const char *key);
+
+/* Make options known by their roles too, from a list of ROLE=KEY. Invalid items are left to the
+ * scenario reader. */
+void settings_give_roles(struct settings *settings, const char *roles);
 
 /* The index of a path, or SETTING_NONE. */
 uint32_t settings_find(const struct settings *settings, const char *path);

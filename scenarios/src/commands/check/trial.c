@@ -36,6 +36,19 @@ static void judge(struct generator *generator, const struct sweep *sweep, struct
     summary_judge(&sweep->summary, &demand, &generator->session->texts, run);
 }
 
+/* A pipe cannot be read again, so its records count as they were read. */
+static const char *fingerprint(struct generator *generator)
+{
+    struct session *session = generator->session;
+    const char *inputs = inputs_of(session, generator->simplest);
+    return generator->records.file.count == 0 || inputs_file_digest(session->options->records) != 0
+               ? inputs
+               : text_format(&session->texts,
+                             "%s rows=%016" PRIx64,
+                             inputs,
+                             user_records_digest(&generator->records));
+}
+
 /* The pilot counts as part of the sweep if the sweep begins with just those seeds. */
 static enum err
 run_steered(struct generator *generator, const struct sweep_options *plan, struct sweep *sweep)
@@ -120,7 +133,7 @@ enum status trial_run(struct generator *generator,
         .file = "",
         .profile =
             profile_name(options->given[OPTION_PROFILE] ? options->profile : PROFILE_OBSERVED),
-        .inputs_or_null = inputs_of(generator->session, generator->simplest),
+        .inputs_or_null = fingerprint(generator),
         .seeds = text_format(
             &generator->session->texts, "%" PRIu64 "-%" PRIu64, taken.first, taken.last),
         .elapsed_ms = sweep->elapsed_ms,

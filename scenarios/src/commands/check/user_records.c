@@ -7,6 +7,7 @@
 #include "sinks/base/digest.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #define WINDOW_RECORDS_MAX 400u
 #define WINDOW_RECORDS_MIN 4u
@@ -17,6 +18,9 @@ static void pin(struct settings *settings, const char *assignment)
 {
     const char *problem = settings_pin(settings, assignment);
     CHECK(problem == NULL);
+    const char *path =
+        text_format(settings->texts, "%.*s", (int)strcspn(assignment, "="), assignment);
+    settings->items[settings_find(settings, path)].is_from_user = false;
 }
 
 static enum err
@@ -59,8 +63,9 @@ static enum err read_table(struct reader *reader,
                            struct user_records *records)
 {
     struct source_log log = {0};
-    struct user_table table = {0};
-    enum err error = schema_file_read(reader, path, &table.schema);
+    struct user_table table = {.ignores_unknown = records->ignores_unknown};
+    enum err error =
+        schema_file_load(reader, path, (struct bytes){0}, &table.schema, &records->schema_text);
     error =
         error == ERR_OK ? user_table_read(reader, &table, options, &records->file, &log) : error;
     if (error != ERR_OK) {
@@ -68,6 +73,13 @@ static enum err read_table(struct reader *reader,
     }
     records->schema_or_null = table.schema;
     user_table_warn(&log, stderr);
+    if (table.rows_with_unknown > 0) {
+        complain("%" PRIu32 " of %" PRIu32 " rows have fields that the schema lacks; %s",
+                 table.rows_with_unknown,
+                 log.record_count,
+                 table.ignores_unknown ? "these fields are dropped"
+                                       : "--ignore-unknown-values drops these fields");
+    }
     return log.flawed_count < log.record_count
                ? ERR_OK
                : reader_say(reader, ERR_INVALID, "", "no row fits the schema");
@@ -85,6 +97,10 @@ bool user_records_init(struct user_records *records, struct settings *settings)
                   : strcmp(format, "records") == 0 ? RECORD_FORMAT_RECORDS
                                                    : RECORD_FORMAT_AUTO,
     };
+    if (records->ignores_unknown && schema[0] == '\0') {
+        complain("check: --ignore-unknown-values needs --schema");
+        return false;
+    }
     if (options.path[0] == '\0') {
         const char *flag = key->pinned ? "--key" : schema[0] != '\0' ? "--schema" : NULL;
         if (flag != NULL) {
@@ -136,4 +152,39 @@ void user_records_add_rules(const struct user_records *records, struct ruleset *
         {0},
     };
     ruleset_add_table(rules, table);
+}
+
+void user_records_embed(const struct user_records *records, json_t *scenario)
+{
+    const struct record_file *file = &records->file;
+    json_t *workload = json_object_get(scenario, "workload");
+    if (file->count == 0) {
+        return;
+    }
+    const json_int_t first = json_integer_value(json_object_get(workload, "first"));
+    const json_int_t limit = json_integer_value(json_object_get(workload, "limit"));
+    json_t *lines = json_pack("[s]", "[");
+    for (json_int_t i = first; i < file->count && (limit == 0 || i < first + limit); i++) {
+        const struct bytes text = file->texts[i];
+        json_array_append_new(lines,
+                              json_sprintf("%.*s,", (int)text.size, (const char *)text.data));
+    }
+    json_array_append_new(lines, json_string("]"));
+    (void)json_object_del(workload, "first");
+    (void)json_object_del(workload, "limit");
+    json_object_set_new(workload, "format", json_string(file->is_rows ? "rows" : "records"));
+    json_object_set_new(workload, "file_text", lines);
+    if (records->schema_text.size > 0) {
+        json_object_set_new(
+            workload, "schema_text", json_string((const char *)records->schema_text.data));
+    }
+}
+
+uint64_t user_records_digest(const struct user_records *records)
+{
+    uint64_t digest = 0;
+    for (uint32_t i = 0; i < records->file.count; i++) {
+        digest = digest_fold(digest, digest_bytes(records->file.texts[i]));
+    }
+    return digest;
 }

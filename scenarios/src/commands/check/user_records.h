@@ -7,6 +7,8 @@
 
 /* All zero when there is no file. */
 struct user_records {
+    bool ignores_unknown; /* set before init */
+    struct bytes schema_text;
     struct record_file file;
     const struct bigquery_table_schema *schema_or_null;
     uint64_t bytes_max;  /* of one record's key and value */
@@ -21,5 +23,11 @@ void user_records_fini(struct user_records *records);
 
 /* Add the rules that choose a window of about workload.records records. */
 void user_records_add_rules(const struct user_records *records, struct ruleset *rules);
+
+/* Put a scenario's window of the records, and the schema, into its JSON, which then needs no file. */
+void user_records_embed(const struct user_records *records, json_t *scenario);
+
+/* Of all records, wherever they came from. */
+uint64_t user_records_digest(const struct user_records *records);
 
 #endif

@@ -414,14 +414,14 @@ void observe(struct text_pool *texts,
              struct observation *observed)
 {
     struct scenario *scenario = NULL;
-    struct scenario_fault fault = {{0}};
+    struct scenario_fault *fault = text_memory(texts, 1, sizeof *fault);
     const char *name = cell_name(texts, plan, cell);
-    const char *json = cell_json(texts, plan, costs, cell, &fault);
+    const char *json = cell_json(texts, plan, costs, cell, fault);
     const struct scenario_options options = {.name = name};
     *observed = (struct observation){0};
     if (json == NULL ||
-        scenario_create(bytes_of_text(json), &options, &scenario, &fault) != ERR_OK) {
-        stand(observed, DECISION_INVALID, "%.90s", fault.message);
+        scenario_create(bytes_of_text(json), &options, &scenario, fault) != ERR_OK) {
+        stand(observed, DECISION_INVALID, "%.90s", fault->message);
         return;
     }
     run_scenario(scenario, memory, plan, cell, observed);

@@ -12,6 +12,8 @@
 struct entries {
     struct text_pool *texts;
     const struct flink_entry *last;
+    bool is_manifest; /* the documents so far are Kubernetes resources */
+    bool has_job;     /* and one of them is a Flink job */
 };
 
 /* A mapping that is being flattened. */
@@ -106,6 +108,69 @@ flatten(struct entries *entries, yaml_document_t *document, const yaml_node_t *r
     return NULL;
 }
 
+static const struct flink_entry *find(const struct flink_entry *entry, const char *key)
+{
+    while (entry != NULL && (strcmp(entry->key, key) != 0 || entry->value_or_null == NULL)) {
+        entry = entry->previous;
+    }
+    return entry;
+}
+
+/* https://nightlies.apache.org/flink/flink-kubernetes-operator-docs-stable/docs/custom-resource/reference/ */
+static const char *take_resource(struct entries *entries,
+                                 const struct flink_entry *last,
+                                 const struct flink_entry *kind)
+{
+    static const char prefix[] = "spec.flinkConfiguration.";
+
+    entries->is_manifest = true;
+    if (strcmp(kind->value_or_null, "FlinkDeployment") != 0 &&
+        strcmp(kind->value_or_null, "FlinkSessionJob") != 0) {
+        return NULL;
+    }
+    if (entries->has_job) {
+        return text_format(
+            entries->texts, "line %zu: a second Flink resource; allowed: one per file", kind->line);
+    }
+    entries->has_job = true;
+    for (const struct flink_entry *entry = last; entry != NULL; entry = entry->previous) {
+        const char *key = entry->key + strnlen(entry->key, sizeof prefix - 1);
+        if (strncmp(entry->key, prefix, sizeof prefix - 1) == 0 &&
+            find(entries->last, key) == NULL) {
+            add(entries, key, entry->value_or_null, entry->line);
+        }
+    }
+    const struct flink_entry *parallelism = find(last, "spec.job.parallelism");
+    if (parallelism != NULL) {
+        add(entries, "parallelism.default", parallelism->value_or_null, parallelism->line);
+    }
+    return NULL;
+}
+
+static const char *
+take_document(struct entries *entries, yaml_document_t *document, const yaml_node_t *root)
+{
+    struct entries own = {.texts = entries->texts};
+    const bool is_mapping = root->type == YAML_MAPPING_NODE;
+    const char *problem = is_mapping ? flatten(&own, document, root) : NULL;
+    if (problem != NULL) {
+        return problem;
+    }
+    const struct flink_entry *kind = find(own.last, "kind");
+    const bool is_first = entries->last == NULL && !entries->is_manifest;
+    if (kind != NULL && find(own.last, "apiVersion") != NULL &&
+        (is_first || entries->is_manifest)) {
+        return take_resource(entries, own.last, kind);
+    }
+    if (is_mapping && is_first) {
+        entries->last = own.last;
+        return NULL;
+    }
+    return text_format(entries->texts,
+                       "line %zu: expected one document of \"key: value\" settings",
+                       root->start_mark.line + 1);
+}
+
 static const char *parse_document(struct entries *entries, yaml_parser_t *parser, bool *ended)
 {
     yaml_document_t document;
@@ -123,11 +188,7 @@ static const char *parse_document(struct entries *entries, yaml_parser_t *parser
     const char *problem = NULL;
     *ended = root == NULL;
     if (root != NULL && !is_word(root, "")) {
-        problem = root->type == YAML_MAPPING_NODE && entries->last == NULL
-                      ? flatten(entries, &document, root)
-                      : text_format(entries->texts,
-                                    "line %zu: expected one document of \"key: value\" settings",
-                                    root->start_mark.line + 1);
+        problem = take_document(entries, &document, root);
     }
     yaml_document_delete(&document);
     return problem;
@@ -145,7 +206,9 @@ static const char *parse_yaml(struct entries *entries, const char *text, size_t 
         problem = parse_document(entries, &parser, &ended);
     }
     yaml_parser_delete(&parser);
-    return problem;
+    return problem == NULL && entries->is_manifest && !entries->has_job
+               ? "none of its Kubernetes resources is a FlinkDeployment or FlinkSessionJob"
+               : problem;
 }
 
 static char *trim(char *text)

@@ -1,4 +1,5 @@
-/* Parses a Flink configuration file into flat keys such as "execution.checkpointing.interval". */
+/* Parses a Flink configuration file, or the Kubernetes operator's FlinkDeployment, into flat keys such as
+ * "execution.checkpointing.interval". */
 #ifndef SCENARIOS_SRC_SETUP_FLINK_CONFIG_FILE_H
 #define SCENARIOS_SRC_SETUP_FLINK_CONFIG_FILE_H
 

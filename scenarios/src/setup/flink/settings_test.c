@@ -51,6 +51,16 @@ static void settings_become_fields_or_a_cause(void **state)
         {"a: 1\n---\nb: 2", "line 3: expected one document"},
         {"a: b: c\nparallelism.default: 2", "line 1, column 5"},
         {"", "no parallelism"},
+        {"{apiVersion: v1, kind: Secret, parallelism.default: 9}\n---\n{apiVersion: a, kind: "
+         "FlinkDeployment, spec: {job: {parallelism: 3}, flinkConfiguration: {parallelism.default: "
+         "'2', s3.key: secret}}}",
+         "\"subtasks\":3"},
+        {"{apiVersion: a, kind: FlinkDeployment, spec.flinkConfiguration.execution: "
+         "{checkpointing.interval: 45s}}",
+         "\"interval_ms\":45000"},
+        {"{apiVersion: v1, kind: Pod}", "none of its Kubernetes resources"},
+        {"{apiVersion: a, kind: FlinkDeployment}\n---\n{apiVersion: a, kind: FlinkSessionJob}",
+         "line 3: a second Flink resource"},
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         expect_result(cases[i][0], false, cases[i][1]);

@@ -94,9 +94,26 @@ static struct bytes keep_compact(struct byte_writer *kept, struct bytes text)
     return (struct bytes){kept->data + start, kept->size - start};
 }
 
+enum err json_rows_add(struct reader *reader, struct json_rows *rows, struct json_row row)
+{
+    if (rows->count == JSON_ROWS_MAX) {
+        return reader_say(
+            reader, ERR_INVALID, "", "too many records; allowed: up to %u", JSON_ROWS_MAX);
+    }
+    if ((rows->count & (rows->count - 1)) == 0) { /* full at every power of two */
+        struct json_row *grown =
+            realloc(rows->items, (2 * (size_t)rows->count + 1) * sizeof *grown);
+        if (grown == NULL) {
+            return reader_out_of_memory(reader);
+        }
+        rows->items = grown;
+    }
+    rows->items[rows->count++] = row;
+    return ERR_OK;
+}
+
 static enum err read_row(struct cursor *cursor)
 {
-    struct json_rows *rows = cursor->rows;
     json_t *object = NULL;
     struct bytes text = {0};
     const enum err err = parse_object(cursor, &object, &text);
@@ -104,21 +121,9 @@ static enum err read_row(struct cursor *cursor)
     if (err != ERR_OK) {
         return err;
     }
-    if (rows->count == JSON_ROWS_MAX) {
-        return reader_say(
-            cursor->reader, ERR_INVALID, "", "too many records; allowed: up to %u", JSON_ROWS_MAX);
-    }
-    if ((rows->count & (rows->count - 1)) == 0) { /* full at every power of two */
-        struct json_row *grown =
-            realloc(rows->items, (2 * (size_t)rows->count + 1) * sizeof *grown);
-        if (grown == NULL) {
-            return reader_out_of_memory(cursor->reader);
-        }
-        rows->items = grown;
-    }
-    rows->items[rows->count++] = (struct json_row){keep_compact(&cursor->kept, text), cursor->line};
+    const struct json_row row = {keep_compact(&cursor->kept, text), cursor->line};
     advance(cursor, text.size);
-    return ERR_OK;
+    return json_rows_add(cursor->reader, cursor->rows, row);
 }
 
 /* The cursor is past the opening bracket. */

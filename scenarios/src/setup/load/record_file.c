@@ -2,6 +2,7 @@
 #include "scenarios/src/setup/load/record_file.h"
 
 #include "scenarios/src/base/text_file.h"
+#include "scenarios/src/setup/load/csv_rows.h"
 #include "scenarios/src/setup/load/json_rows.h"
 #include "scenarios/src/setup/load/workload.h"
 
@@ -153,11 +154,13 @@ static enum err make_records(struct reader *reader,
                              struct record_file *file)
 {
     struct sink_record *records = scenario_take(reader->memory, rows->count * sizeof *records);
-    if (records == NULL) {
+    struct bytes *texts = scenario_take(reader->memory, rows->count * sizeof *texts);
+    if (records == NULL || texts == NULL) {
         return reader_out_of_memory(reader);
     }
     const bool is_rows = holds_rows(reader, options, rows);
     *file = (struct record_file){.records = records,
+                                 .texts = texts,
                                  .count = rows->count,
                                  .is_rows = is_rows,
                                  .has_keys = !is_rows || options->key_or_null != NULL};
@@ -165,6 +168,7 @@ static enum err make_records(struct reader *reader,
     for (uint32_t i = 0; err == ERR_OK && i < rows->count; i++) {
         const struct json_row *row = &rows->items[i];
         records[i].value = row->text;
+        texts[i] = row->text;
         err = is_rows ? ERR_OK : read_record(reader, row, &records[i]);
         if (err == ERR_OK && options->key_or_null != NULL) {
             err = read_key(reader, row, options->key_or_null, &records[i].key);
@@ -194,10 +198,15 @@ static enum err read_decoded(const struct reader *outer,
         return reader_say(&reader, decoding, "", "%s", text->problem);
     }
     struct json_rows rows;
-    enum err err = json_rows_split(&reader, text, &rows);
+    struct record_file_options own = *options;
+    const bool is_csv =
+        options->rows.size == 0 && csv_rows_fit(options->path, text_file_bytes(text));
+    own.format = is_csv && own.format == RECORD_FORMAT_AUTO ? RECORD_FORMAT_ROWS : own.format;
+    enum err err = is_csv ? csv_rows_split(&reader, text_file_bytes(text), &rows)
+                          : json_rows_split(&reader, text, &rows);
     text_file_fini(text);
     if (err == ERR_OK) {
-        err = make_records(&reader, options, &rows, file);
+        err = make_records(&reader, &own, &rows, file);
     }
     free(rows.items);
     return err;
@@ -208,7 +217,9 @@ enum err record_file_read(struct reader *reader,
                           struct record_file *file)
 {
     struct text_file text;
-    const enum err decoding = text_file_read(options->path, WORKLOAD_BYTES_MAX, &text);
+    const enum err decoding = options->rows.size > 0
+                                  ? text_file_decode(options->rows, &text)
+                                  : text_file_read(options->path, WORKLOAD_BYTES_MAX, &text);
     return read_decoded(reader, options, decoding, &text, file);
 }
 

@@ -1,4 +1,4 @@
-/* Reads a user's records: JSON Lines, a JSON array, or an object that only wraps such an array. */
+/* Reads a user's records: JSON Lines, a JSON array, an object that only wraps such an array, or CSV. */
 #ifndef SCENARIOS_SRC_SETUP_LOAD_RECORD_FILE_H
 #define SCENARIOS_SRC_SETUP_LOAD_RECORD_FILE_H
 
@@ -16,10 +16,12 @@ struct record_file_options {
     const char *path;
     const char *key_or_null; /* the field of a row that is its key: "id", "customer.id" */
     enum record_format format;
+    struct bytes rows; /* a JSON array to read instead of the file; may be empty */
 };
 
 struct record_file {
     const struct sink_record *records; /* in file order */
+    const struct bytes *texts;         /* of each record, as a JSON object */
     uint32_t count;                    /* at least 1 */
     bool is_rows;
     bool has_keys;        /* false for rows without a key field */

@@ -157,6 +157,55 @@ static void values_and_keys_are_kept_as_written(void **state)
     }
 }
 
+/* Random cells, written by the rules of RFC 4180 in each dialect, must come back as they were. */
+static void csv_cells_survive_every_dialect(void **state)
+{
+    (void)state;
+    static const char *const pieces[] = {
+        "a", "007", ",", ";", "\t", "\"", "\n", " ", "\xc3\xa9", "\\", "{"};
+    static const char *const dialects[][3] = {
+        {"", ",", "\n"}, {"\xef\xbb\xbf", ";", "\r\n"}, {"", "\t", "\r"}, {"sep=|\n", "|", "\n"}};
+    for (uint64_t seed = 0; seed < 400; seed++) {
+        struct text_pool texts = {0};
+        const char *const *dialect = dialects[seed % ARRAY_COUNT(dialects)];
+        const char *cell = "";
+        const char *quoted = "";
+        for (uint64_t random = digest_mix(seed); random % 7 != 0; random /= 77) {
+            const char *piece = pieces[random / 7 % ARRAY_COUNT(pieces)];
+            cell = text_format(&texts, "%s%s", cell, piece);
+            quoted = text_format(&texts, "%s%s%s", quoted, piece, piece[0] == '"' ? piece : "");
+        }
+        const char *gap = dialect[1];
+        const char *end = dialect[2];
+        const char *text = text_format(&texts,
+                                       "%s id %snote%sempty%s%s%s%s%s01%s\"%s\"%s%s%s",
+                                       dialect[0],
+                                       gap,
+                                       gap,
+                                       gap,
+                                       end,
+                                       gap,
+                                       gap,
+                                       end,
+                                       gap,
+                                       quoted,
+                                       gap,
+                                       gap,
+                                       end);
+        struct parsed parsed;
+        assert_int_equal(parse(bytes_of_text(text), "id", &parsed), ERR_OK);
+        assert_int_equal(parsed.file.count, 1);
+        const struct bytes row = parsed.file.records[0].value;
+        json_t *found = json_loadb((const char *)row.data, row.size, 0, NULL);
+        json_t *wanted = json_pack("{ssss}", "id", "01", "note", cell);
+        assert_true(json_equal(found, wanted));
+        json_decref(found);
+        json_decref(wanted);
+        scenario_give_all(&parsed.store);
+        text_pool_fini(&texts);
+    }
+}
+
 static void a_bad_or_ambiguous_file_gets_its_place_and_cause(void **state)
 {
     (void)state;
@@ -164,7 +213,13 @@ static void a_bad_or_ambiguous_file_gets_its_place_and_cause(void **state)
         {"{}\r\n{\"a\":\"caf\xe9\"}", NULL, "line 2, column 10: not valid UTF-8"},
         {"\xff\xfe\x01\xd8\x01\x01", NULL, "not valid UTF-16"},
         {"\x1f\x8b\x08", NULL, "gzip"},
-        {"id,name\n1,a\n", NULL, "line 1, column 1: unexpected id,name"},
+        {"Orders\nid,name\n1,a\n", NULL, "line 2 has 2 cells, but the header in line 1 has 1"},
+        {"Orders,\nid,name\n1,a\n", NULL, "line 2: column 2 has no name in line 1"},
+        {"id,name\n\"a\nb\",c\n1\n", NULL, "line 4 has 1 cells"},
+        {"id,id\n1,2\n", NULL, "two CSV columns are named \"id\""},
+        {"id\n\"a\n", NULL, "line 2: a quote of this CSV line is never closed"},
+        {"id\n\"a\"b\n", NULL, "line 2: text after a closing quote"},
+        {"id,name\n", NULL, "no record"},
         {"{\"count\":1,\"data\":[{}]}", NULL, "one row, or its field \"data\""},
         {"{\"value\":\"a\"}\n{\"vaule\":\"b\"}", NULL, "first line is in the record format"},
         {"{}\n{\"a\":1,\"a\":2}", NULL, "line 2, column 10: duplicate"},
@@ -188,4 +243,5 @@ static void a_bad_or_ambiguous_file_gets_its_place_and_cause(void **state)
 TEST_MAIN(record_file,
           TEST(layout_and_encoding_do_not_change_the_records),
           TEST(values_and_keys_are_kept_as_written),
+          TEST(csv_cells_survive_every_dialect),
           TEST(a_bad_or_ambiguous_file_gets_its_place_and_cause))

@@ -6,7 +6,7 @@
 
 #include <stdbool.h>
 
-#define SCENARIO_MESSAGE_SIZE 400
+#define SCENARIO_MESSAGE_SIZE 1536
 #define SCENARIO_MUST_MAX     32u
 
 /* Where and why a scenario could not be read: one line with file, JSON path, value and what is

@@ -317,16 +317,21 @@ static enum err read_records_file(struct build *build, const char *name, struct 
 {
     const struct bytes key = build_value_of(build, FIELD_WORKLOAD_KEY)->text;
     const struct bytes schema = build_value_of(build, FIELD_WORKLOAD_SCHEMA)->text;
-    const char *folder = build->options->folder_or_null;
+    const struct bytes rows = build_value_of(build, FIELD_WORKLOAD_FILE_TEXT)->text;
+    const char *folder = rows.size > 0 && build->options->folder_or_null == NULL
+                             ? "."
+                             : build->options->folder_or_null;
     if (folder == NULL) {
         return build_reject(
             build, "workload.file", name, "only in a scenario that is read from a file");
     }
     char path[PATH_SIZE];
     struct user_table table = {0};
-    if (schema.size > 0 && schema_file_read(build->reader,
+    if (schema.size > 0 && schema_file_load(build->reader,
                                             path_from(folder, (const char *)schema.data, path),
-                                            &table.schema) != ERR_OK) {
+                                            build_value_of(build, FIELD_WORKLOAD_SCHEMA_TEXT)->text,
+                                            &table.schema,
+                                            NULL) != ERR_OK) {
         return ERR_INVALID;
     }
     build->scenario->schema_or_null = table.schema;
@@ -334,6 +339,7 @@ static enum err read_records_file(struct build *build, const char *name, struct 
         .path = path_from(folder, name, path),
         .key_or_null = key.size == 0 ? NULL : (const char *)key.data,
         .format = (enum record_format)build_number(build, FIELD_WORKLOAD_FORMAT),
+        .rows = rows,
     };
     struct source_log whole;
     const enum err err = schema.size > 0
@@ -372,6 +378,7 @@ static enum err use_records_file(struct build *build, const struct workload_opti
                              file.count - 1);
     }
     file.records += first;
+    file.texts += first;
     file.count = limit > 0 && limit < file.count - first ? limit : file.count - first;
     return workload_of_file(&reader, &file, workload, build->log);
 }
@@ -424,6 +431,44 @@ use_table(struct build *build, const struct wiring *wiring, struct wiring_input 
     return err == ERR_OK ? user_table_fill(&reader, table, build->log) : err;
 }
 
+/* Descriptors read options by key, so they get a copy of the sink whose keys are the roles. */
+static enum err apply_roles(struct build *build, const struct sink_type **sink)
+{
+    json_t *roles = build_value_of(build, FIELD_SINK_ROLES)->json;
+    const uint32_t count = (*sink)->option_count;
+    if (json_array_size(roles) == 0) {
+        return ERR_OK;
+    }
+    struct sink_type *copy = scenario_take(build->reader->memory, sizeof(*copy));
+    struct sink_option *options = scenario_take(build->reader->memory, count * sizeof(*options));
+    if (copy == NULL || options == NULL) {
+        return reader_out_of_memory(build->reader);
+    }
+    *copy = **sink;
+    copy->options = options;
+    for (uint32_t k = 0; k < count; k++) {
+        options[k] = (*sink)->options[k];
+    }
+    for (size_t i = 0; i < json_array_size(roles); i++) {
+        const char *role = json_string_value(json_array_get(roles, i));
+        const char *sign = strchr(role, '=');
+        uint32_t k = 0;
+        while (sign != NULL && k < count && strcmp((*sink)->options[k].key, sign + 1) != 0) {
+            k++;
+        }
+        struct bytes key = {(const uint8_t *)role, sign == NULL ? 0 : (size_t)(sign - role)};
+        if (key.size == 0 || k == count) {
+            return build_reject(build, "sink.roles", role, "ROLE=KEY, with a key of the sink");
+        }
+        if (reader_copy(build->reader, key, &key) != ERR_OK) {
+            return ERR_LIMIT;
+        }
+        options[k].key = (const char *)key.data;
+    }
+    *sink = copy;
+    return ERR_OK;
+}
+
 static enum err wire(struct build *build, struct wiring_windows *windows)
 {
     struct run_config *config = build->config;
@@ -461,7 +506,8 @@ static enum err wire(struct build *build, struct wiring_windows *windows)
         input.further[i] = (struct wiring_model){service->type, service->options};
     }
     struct wiring_context *context = NULL;
-    enum err err = use_table(build, wiring, &input);
+    enum err err = apply_roles(build, &input.sink);
+    err = err == ERR_OK ? use_table(build, wiring, &input) : err;
     err = err == ERR_OK ? wiring_create(build->reader, wiring, &input, &context) : err;
     if (err == ERR_OK) {
         config->job.user = &context->user;

@@ -9,8 +9,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define FILE_BYTES_MAX ((size_t)16 << 20)
-#define CHAIN_MAX      16 /* files, from a scenario to its last ancestor */
+#define FILE_BYTES_MAX ((size_t)256 << 20) /* a saved failure holds its records */
+#define CHAIN_MAX      16                  /* files, from a scenario to its last ancestor */
 #define SUFFIX_SIZE    128
 #define ENDING         ".json"
 

@@ -223,7 +223,7 @@ static enum err find_oracle(struct build *build,
     if (*oracle != NULL) {
         return ERR_OK;
     }
-    char allowed[640] = "";
+    char allowed[SCENARIO_MESSAGE_SIZE] = "";
     for (size_t i = 0; i < oracle_type_count; i++) {
         reader_add_name(allowed, sizeof(allowed), oracle_types[i]->name);
     }

@@ -26,7 +26,10 @@ static void append_format(char *message, const char *format, va_list arguments) 
 static void append_format(char *message, const char *format, va_list arguments)
 {
     const size_t used = strlen(message);
-    (void)vsnprintf(message + used, SCENARIO_MESSAGE_SIZE - used, format, arguments);
+    const int size = vsnprintf(message + used, SCENARIO_MESSAGE_SIZE - used, format, arguments);
+    if (size > 0 && used + (size_t)size >= SCENARIO_MESSAGE_SIZE) {
+        memcpy(message + SCENARIO_MESSAGE_SIZE - sizeof "...", "...", sizeof "...");
+    }
     tidy_message(message);
 }
 

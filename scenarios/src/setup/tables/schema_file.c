@@ -3,6 +3,8 @@
 
 #include "models/bigquery/values/cell.h"
 
+#include <stdlib.h>
+
 #define FILE_SIZE_MAX ((size_t)64 << 20)
 #define DEPTH_MAX     64u /* each level of RECORD takes two of JSON */
 #define NO_MEMORY     "out of memory"
@@ -167,18 +169,35 @@ enum err schema_file_convert(struct reader *reader,
     return ERR_OK;
 }
 
-enum err schema_file_read(struct reader *reader,
+enum err schema_file_load(struct reader *reader,
                           const char *path,
-                          const struct bigquery_table_schema **schema)
+                          struct bytes content,
+                          const struct bigquery_table_schema **schema,
+                          struct bytes *text_or_null)
 {
     struct reader of_file = *reader;
     json_t *root = NULL;
     of_file.name = path;
     of_file.depth_max = DEPTH_MAX;
-    enum err err = reader_parse_file(&of_file, path, FILE_SIZE_MAX, &root);
-    if (err == ERR_OK) {
-        err = schema_file_convert(&of_file, root, schema);
-        json_decref(root);
+    enum err err = content.size > 0 ? reader_parse(&of_file, content, &root)
+                                    : reader_parse_file(&of_file, path, FILE_SIZE_MAX, &root);
+    if (err != ERR_OK) {
+        return err;
     }
+    err = schema_file_convert(&of_file, root, schema);
+    if (err == ERR_OK && text_or_null != NULL) {
+        char *text = json_dumps(root, JSON_COMPACT);
+        err = text == NULL ? reader_out_of_memory(reader)
+                           : reader_copy(reader, bytes_of_text(text), text_or_null);
+        free(text);
+    }
+    json_decref(root);
     return err;
+}
+
+enum err schema_file_read(struct reader *reader,
+                          const char *path,
+                          const struct bigquery_table_schema **schema)
+{
+    return schema_file_load(reader, path, (struct bytes){0}, schema, NULL);
 }

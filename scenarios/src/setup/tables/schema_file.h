@@ -20,4 +20,12 @@ MUST_USE enum err schema_file_convert(struct reader *reader,
 /* Make an error about a column the reader's message. Returns ERR_INVALID. */
 MUST_USE enum err schema_file_refuse(struct reader *reader, const struct field_error *error);
 
+/* The same for a file or, if it is not empty, for `content` under the file's name. If text_or_null is
+ * given, it gets the schema as compact JSON in the reader's memory. */
+MUST_USE enum err schema_file_load(struct reader *reader,
+                                   const char *path,
+                                   struct bytes content,
+                                   const struct bigquery_table_schema **schema,
+                                   struct bytes *text_or_null);
+
 #endif

@@ -143,11 +143,19 @@ enum err user_table_read(struct reader *reader,
                          struct record_file *file,
                          struct source_log *log)
 {
-    const struct record_file_options rows = {.path = options->path, .format = RECORD_FORMAT_ROWS};
+    const struct record_file_options rows = {
+        .path = options->path, .format = RECORD_FORMAT_ROWS, .rows = options->rows};
     struct reader of_file = *reader;
     of_file.name = options->path;
     enum err err = record_file_read(reader, &rows, file);
+    if (err == ERR_OK && table->ignores_unknown) {
+        err = user_table_drop_unknown(&of_file, table, file, &table->rows_with_unknown);
+    }
     err = err == ERR_OK ? user_table_fill_from(&of_file, table, file, log) : err;
+    if (err == ERR_OK && !table->ignores_unknown && log->flawed_count > 0) {
+        struct record_file pruned = *file;
+        err = user_table_drop_unknown(&of_file, table, &pruned, &table->rows_with_unknown);
+    }
     return err == ERR_OK && options->key_or_null != NULL
                ? user_table_set_keys(&of_file, table, options->key_or_null, file)
                : err;

@@ -9,6 +9,8 @@
 
 struct user_table {
     const struct bigquery_table_schema *schema; /* set before use */
+    bool ignores_unknown; /* set before use: user_table_read drops fields that the schema lacks */
+    uint32_t rows_with_unknown; /* found by user_table_read */
     uint32_t row_count;
     struct bytes *rows; /* by record - 1, as models/bigquery/values/cell.h says */
 };
@@ -31,7 +33,13 @@ MUST_USE enum err user_table_set_keys(struct reader *reader,
                                       const char *path,
                                       struct record_file *file);
 
-/* Read a file of rows and do both of these. Fails as they and record_file_read do. */
+/* Remove the fields that the schema lacks from the rows of a file. ERR_OK, ERR_LIMIT. */
+MUST_USE enum err user_table_drop_unknown(struct reader *reader,
+                                          const struct user_table *table,
+                                          struct record_file *file,
+                                          uint32_t *changed_count);
+
+/* Read a file of rows and do all of these. Fails as they and record_file_read do. */
 MUST_USE enum err user_table_read(struct reader *reader,
                                   struct user_table *table,
                                   const struct record_file_options *options,

@@ -109,6 +109,12 @@ const struct wiring_rule bigtable_rules[] = {
      .when = "option.max_staged_bytes<1000000",
      .set = "stop_reasons+=capacity"},
 
+    /* A committable names its own marker, so a later deployment may use another family. */
+    {.when = OWN_STAGED " $redeploy=yes option.marker_family=marker",
+     .set = "$new_family=no|yes*3"},
+    {.when = "$new_family=yes",
+     .set = "model.marker_family='marker marker2' next.marker_family=marker2"},
+
     /* Unusable tables and mutations, which these sinks promise to refuse by name. */
 
     {.when = OWN_STAGED, .set = "$unusable=no*15|gc|routing|families|mutations"},

@@ -184,6 +184,17 @@ static const struct wiring_rule shared_rules[] = {
             "faults.cap_total=12 faults.caps.crash=4 faults.caps.zombie=3 engine.zombies=true "
             "engine.chained=false engine.restart.delay=1ms..50ms engine.detection=- "
             "engine.checkpoint.duration=500ms..3s"},
+    /* The protocol must survive a request that outlives its deadline; only its clean-up need not. */
+    {.when = "committer!=none $lossy=no $plan!=absorb workload.records<41",
+     .set = "$late=no*5|yes"},
+    {.when = "$late=yes",
+     .set = "link.late_effect_max=3s..12s option.request_timeout=2s "
+            "engine.checkpoint.duration=1s..10s faults.kinds=order,applied_later|@faults.kinds"},
+    {.scope = "late-leftovers",
+     .condition =
+         "a request that takes effect after its deadline may leave a transaction or file behind",
+     .when = "$late=yes",
+     .set = "oracles-=no-leak,no-expiry"},
     {.scope = "no-abandoned-savepoint",
      .condition = "falling back to an earlier checkpoint aborts a savepoint's transactions, so "
                   "that savepoint is not restored afterwards",

@@ -1,0 +1,284 @@
+/* RFC 4180, with the delimiters and the "sep=" line of spreadsheets. A line with another number of
+ * cells than the header is an error, since its values would end up under the wrong names. */
+#include "scenarios/src/setup/load/csv_rows.h"
+
+#include "models/values/json_span.h"
+#include "scenarios/src/base/buffer.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <strings.h>
+
+#define COLUMNS_MAX 10000u /* as in BigQuery */
+
+struct cell {
+    size_t start; /* in the line's text */
+    size_t size;
+    bool is_quoted;
+};
+
+struct line {
+    struct buffer text; /* the cells without their quotes, one after another */
+    struct buffer cells;
+    uint32_t number;
+};
+
+struct parser {
+    struct reader *reader;
+    const char *at;
+    char delimiter;
+    uint32_t line_number;
+    struct line header;
+    struct line row;
+};
+
+static bool has_ending(const char *name, const char *ending)
+{
+    size_t size = strlen(name);
+    size -= size > 3 && strcasecmp(name + size - 3, ".gz") == 0 ? 3 : 0;
+    return size > strlen(ending) &&
+           strncasecmp(name + size - strlen(ending), ending, strlen(ending)) == 0;
+}
+
+bool csv_rows_fit(const char *name, struct bytes text)
+{
+    if (has_ending(name, ".json") || has_ending(name, ".jsonl") || has_ending(name, ".ndjson")) {
+        return false;
+    }
+    const char *start = (const char *)text.data + strspn((const char *)text.data, " \t\n");
+    return has_ending(name, ".csv") || has_ending(name, ".tsv") || strchr("{[/", *start) == NULL;
+}
+
+/* The most frequent delimiter of the first line that has one outside quotes. */
+static char find_delimiter(const char *text)
+{
+    static const char delimiters[] = "\t,;|";
+    size_t counts[sizeof delimiters] = {0};
+    size_t best = 0;
+    for (bool is_quoted = false; *text != '\0'; text++) {
+        if (*text == '\n' && !is_quoted && counts[best] > 0) {
+            break;
+        }
+        is_quoted = is_quoted != (*text == '"');
+        const char *found = is_quoted ? NULL : strchr(delimiters, *text);
+        if (found != NULL && ++counts[found - delimiters] > counts[best]) {
+            best = (size_t)(found - delimiters);
+        }
+    }
+    return counts[0] > 0 ? '\t' : counts[best] > 0 ? delimiters[best] : ',';
+}
+
+/* --- lines ------------------------------------------------------------------------------------- */
+
+static uint32_t cell_count(const struct line *line)
+{
+    return BUFFER_COUNT(&line->cells, struct cell);
+}
+
+static struct bytes cell_text(const struct line *line, uint32_t index)
+{
+    const struct cell *cell = BUFFER_AT(&line->cells, struct cell, index);
+    return cell->size == 0 ? BYTES_LITERAL("")
+                           : (struct bytes){line->text.data + cell->start, cell->size};
+}
+
+static enum err refuse(struct parser *parser, uint32_t line, const char *problem)
+{
+    return reader_say(parser->reader, ERR_INVALID, "", "line %" PRIu32 ": %s", line, problem);
+}
+
+static enum err read_quoted(struct parser *parser, struct line *line)
+{
+    const uint32_t opened_in = parser->line_number;
+    for (parser->at++; parser->at[0] != '"' || parser->at[1] == '"'; parser->at++) {
+        if (parser->at[0] == '\0') {
+            return refuse(parser, opened_in, "a quote of this CSV line is never closed");
+        }
+        parser->at += parser->at[0] == '"' ? 1 : 0;
+        parser->line_number += parser->at[0] == '\n' ? 1 : 0;
+        buffer_append(&line->text, (struct bytes){(const uint8_t *)parser->at, 1});
+    }
+    parser->at += 1 + strspn(parser->at + 1, " ");
+    return parser->at[0] == parser->delimiter || parser->at[0] == '\n' || parser->at[0] == '\0'
+               ? ERR_OK
+               : refuse(parser,
+                        parser->line_number,
+                        "text after a closing quote; allowed in CSV: \"\" for a quote in a cell");
+}
+
+static enum err read_line(struct parser *parser, struct line *line)
+{
+    const char ends[] = {parser->delimiter, '\n', '\0'};
+    line->text.size = 0;
+    line->cells.size = 0;
+    line->number = parser->line_number;
+    for (bool goes_on = true; goes_on;) {
+        const size_t start = line->text.size;
+        const size_t blanks = strspn(parser->at, " ");
+        const bool is_quoted = parser->at[blanks] == '"';
+        if (is_quoted) {
+            parser->at += blanks;
+            const enum err err = read_quoted(parser, line);
+            if (err != ERR_OK) {
+                return err;
+            }
+        } else {
+            const size_t size = strcspn(parser->at, ends);
+            buffer_append(&line->text, (struct bytes){(const uint8_t *)parser->at, size});
+            parser->at += size;
+        }
+        if (cell_count(line) == COLUMNS_MAX) {
+            return refuse(parser, line->number, "more than 10,000 cells");
+        }
+        *BUFFER_ADD(&line->cells, struct cell) =
+            (struct cell){start, line->text.size - start, is_quoted};
+        goes_on = parser->at[0] == parser->delimiter;
+        parser->at += parser->at[0] != '\0' ? 1 : 0;
+    }
+    parser->line_number++;
+    return ERR_OK;
+}
+
+static struct bytes trimmed(struct bytes text)
+{
+    while (text.size > 0 && text.data[text.size - 1] == ' ') {
+        text.size--;
+    }
+    while (text.size > 0 && text.data[0] == ' ') {
+        text = (struct bytes){text.data + 1, text.size - 1};
+    }
+    return text;
+}
+
+/* Spreadsheets save an empty row as a line of delimiters. *is_found is false at the end. */
+static enum err read_filled_line(struct parser *parser, struct line *line, bool *is_found)
+{
+    enum err err = ERR_OK;
+    for (*is_found = false; err == ERR_OK && !*is_found && parser->at[0] != '\0';) {
+        err = read_line(parser, line);
+        *is_found = trimmed(buffer_bytes(&line->text)).size > 0;
+    }
+    return err;
+}
+
+/* --- rows -------------------------------------------------------------------------------------- */
+
+static struct bytes name_of(const struct parser *parser, uint32_t column)
+{
+    return trimmed(cell_text(&parser->header, column));
+}
+
+static enum err check_header(struct parser *parser)
+{
+    for (uint32_t i = 0; i < cell_count(&parser->header); i++) {
+        const struct bytes name = name_of(parser, i);
+        for (uint32_t k = 0; k < i && name.size > 0; k++) {
+            if (bytes_equal(name, name_of(parser, k))) {
+                return reader_say(parser->reader,
+                                  ERR_INVALID,
+                                  "",
+                                  "line %" PRIu32 ": two CSV columns are named \"%.*s\"",
+                                  parser->header.number,
+                                  name.size > 60 ? 60 : (int)name.size,
+                                  (const char *)name.data);
+            }
+        }
+    }
+    return ERR_OK;
+}
+
+static enum err check_row(struct parser *parser)
+{
+    const uint32_t count = cell_count(&parser->row);
+    if (count != cell_count(&parser->header)) {
+        return reader_say(parser->reader,
+                          ERR_INVALID,
+                          "",
+                          "line %" PRIu32 " has %" PRIu32 " cells, but the header in line %" PRIu32
+                          " has %" PRIu32 "; allowed: CSV or TSV with no title above its header",
+                          parser->row.number,
+                          count,
+                          parser->header.number,
+                          cell_count(&parser->header));
+    }
+    for (uint32_t i = 0; i < count; i++) {
+        if (name_of(parser, i).size == 0 && cell_text(&parser->row, i).size > 0) {
+            return reader_say(parser->reader,
+                              ERR_INVALID,
+                              "",
+                              "line %" PRIu32 ": column %" PRIu32 " has no name in line %" PRIu32
+                              "; allowed: CSV or TSV with no title above its header",
+                              parser->row.number,
+                              i + 1,
+                              parser->header.number);
+        }
+    }
+    return ERR_OK;
+}
+
+static void write_object(const struct parser *parser, struct byte_writer *writer)
+{
+    const char *before = "{";
+    for (uint32_t i = 0; i < cell_count(&parser->row); i++) {
+        const struct cell *cell = BUFFER_AT(&parser->row.cells, struct cell, i);
+        if (name_of(parser, i).size > 0 && (cell->size > 0 || cell->is_quoted)) {
+            byte_writer_text(writer, before);
+            span_quote(name_of(parser, i), writer);
+            byte_writer_u8(writer, ':');
+            span_quote(cell_text(&parser->row, i), writer);
+            before = ",";
+        }
+    }
+    byte_writer_u8(writer, '}');
+}
+
+static enum err add_row(struct parser *parser, struct json_rows *rows)
+{
+    struct byte_writer writer = {0};
+    write_object(parser, &writer);
+    uint8_t *text = scenario_take(parser->reader->memory, writer.size);
+    if (text == NULL) {
+        return reader_out_of_memory(parser->reader);
+    }
+    byte_writer_init(&writer, text, writer.size);
+    write_object(parser, &writer);
+    return json_rows_add(
+        parser->reader, rows, (struct json_row){byte_writer_view(&writer), parser->row.number});
+}
+
+static enum err read_rows(struct parser *parser, struct json_rows *rows)
+{
+    bool is_found = false;
+    enum err err = read_filled_line(parser, &parser->header, &is_found);
+    err = err == ERR_OK && is_found ? check_header(parser) : err;
+    while (err == ERR_OK && is_found) {
+        err = read_filled_line(parser, &parser->row, &is_found);
+        err = err == ERR_OK && is_found ? check_row(parser) : err;
+        err = err == ERR_OK && is_found ? add_row(parser, rows) : err;
+    }
+    return err != ERR_OK || rows->count > 0
+               ? err
+               : reader_say(parser->reader,
+                            ERR_INVALID,
+                            "",
+                            "no record; allowed: JSON objects, or CSV with a header and a row");
+}
+
+enum err csv_rows_split(struct reader *reader, struct bytes text, struct json_rows *rows)
+{
+    struct parser parser = {.reader = reader, .at = (const char *)text.data, .line_number = 1};
+    *rows = (struct json_rows){0};
+    parser.delimiter = find_delimiter(parser.at);
+    if (text.size >= 6 && strncasecmp(parser.at, "sep=", 4) == 0 && parser.at[5] == '\n' &&
+        strchr("\t,;|:", parser.at[4]) != NULL) {
+        parser.delimiter = parser.at[4];
+        parser.at += 6;
+        parser.line_number++;
+    }
+    const enum err err = read_rows(&parser, rows);
+    buffer_fini(&parser.header.text);
+    buffer_fini(&parser.header.cells);
+    buffer_fini(&parser.row.text);
+    buffer_fini(&parser.row.cells);
+    return err;
+}
