@@ -478,15 +478,11 @@ FULL_STEPS := $(filter-out determinism fuzz-smoke,$(CHECK_STEPS)) matrix-full ex
     memcheck setup:cross cross foreign,N_FOREIGN=$(N_FOREIGN) determinism,N=$(N) \
     fuzz-smoke,TIME=$(FULL_TIME)
 
-# The main claims of each service; `make matrix` tests all.
-RUN_CLAIMS := CT-AL CT-EO-1 CT-EO-2 CT-EO-6 BQ-AL BQ-CDC BQ-EO-1 BQ-EO-2 BQ-FL-1 BT- PS- SP- TX-BR TX-DB TX-FS TX-UP
-
 .PHONY: run test check check-full man clean help
-run: ## install what is missing, build, show the guarantees and a planted bug found
-	tools/setup run
-	+$(MAKE) --no-print-directory $(ALL_CORES) release
-	build/sinkproof matrix --quick --by-sink $(RUN_CLAIMS)
-	tools/demo
+run: ## install what is missing, build, and watch `check` find, replay and pass a bug
+	@tools/setup run
+	+@tools/build-progress $(MAKE) --no-print-directory $(ALL_CORES) release
+	@tools/demo
 
 test: ## install what is missing, build, and run the fast part of the gates
 	+@MAKE="$(MAKE)" tools/gates setup:test release $(TEST_STEPS)
@@ -505,5 +501,10 @@ man: build/sinkproof ## write into docs/sinkproof.1 what the help says
 clean: ## remove build/
 	rm -rf build
 
+FIRST_TARGETS := run test release java-host install deb check clean
+described = awk -F ':.*\#\# ' -v first=' $(FIRST_TARGETS) ' \
+    '/^[a-z0-9-]+:.*\#\# / && (index(first, " " $$1 " ") > 0) == $1 { printf "  %-16s %s\n", $$1, $$2 }' \
+    Makefile $(wildcard tools/make/*.mk)
 help: ## this list
-	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  %-13s %s\n", $$1, $$2 }' Makefile $(wildcard tools/make/*.mk)
+	@echo "To start with:"; $(call described,1)
+	@echo; echo "For contributors:"; $(call described,0) | sort
