@@ -247,7 +247,8 @@ struct table *bigquery_make_table(struct bigquery *state,
         table = *place;
         table->resource = resource;
         table->name = world_resource_name(state->env.world, resource);
-        table->is_read = state->env.world->served;
+        table->is_read =
+            state->env.world->served && bigquery_option(state, OPTION_NEW_TABLES_READ) != 0;
         table->dataset = bigquery_dataset_of(state, reference);
         CHECK(table->dataset != NULL);
         table->lifetime = table->dataset->table_lifetime;

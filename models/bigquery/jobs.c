@@ -664,15 +664,15 @@ void bigquery_job_event(struct bigquery *state, enum bigquery_event what, uint32
 }
 
 /* A drawn length is cut to the usual one, and a failure that was drawn does not come any more; nor are there
- * others for what begins later. A real client may have exited without waiting, so its jobs end at once, and
- * as they were drawn. */
+ * others for what begins later. Under `serve` the client may have exited without waiting, so an option ends
+ * its jobs at once, and as they were drawn. */
 void bigquery_jobs_heal(struct bigquery *state)
 {
     state->healed = true;
     const nanos now = world_now(state->env.world);
     const nanos usual = bigquery_option(state, OPTION_JOB_TIME);
     for (struct job *job = state->unfinished; job != NULL; job = job->next) {
-        if (state->env.world->served) {
+        if (bigquery_option(state, OPTION_JOBS_END_AT_HEAL) != 0) {
             job->length = 0;
             sched_move(state->env.world->sched, job->event, now);
             continue;

@@ -38,7 +38,8 @@ struct hosted_model {
 
 struct hosted_service {
     const struct served_service *served;
-    const char *destination_form; /* segments in capitals stand for any name */
+    const struct port_service *staging_or_null; /* a further service that the sink may call */
+    const char *destination_form;               /* segments in capitals stand for any name */
     const struct wiring_rule *rules;
     bool effects_name_destination; /* an effect's resource is the destination, or lies below it */
     /* ERR_OK, or the reader's error. */

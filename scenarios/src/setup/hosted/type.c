@@ -86,6 +86,8 @@ static const char *read_target(struct text_pool *pool, json_t *hello, struct hos
         return text_format(pool, "service \"%s\"; allowed: %s", name, allowed);
     }
     type->sink.service = type->service->served->model->service;
+    type->sink.further_services = &type->service->staging_or_null;
+    type->sink.further_service_count = type->service->staging_or_null != NULL;
     type->destination = member(pool, hello, "destination");
     const char *form = type->service->destination_form;
     return has_form(bytes_of_text(type->destination), bytes_of_text(form))

@@ -1,6 +1,7 @@
 /* BigQuery as the destination of a hosted sink. */
 #include "scenarios/src/setup/hosted/service.h"
 #include "scenarios/src/setup/tables/schema_file.h"
+#include "sinks/port/storage.h"
 
 #include <stdlib.h>
 
@@ -29,6 +30,8 @@ static const struct wiring_rule rules[] = {
 static enum err prepare(struct reader *reader, struct hosted_model *model)
 {
     hosted_model_set(model, "table", model->destination);
+    /* Any other table is the sink's own, as one that it loads and then copies. */
+    hosted_model_option(model, "new_tables_read")->number = 0;
     model->release_max = hosted_model_option(model, "buffered_ttl")->number;
     if (model->input_or_null != NULL) {
         return ERR_OK; /* of --schema */
@@ -67,6 +70,7 @@ static const char *infer_schema(struct text_pool *pool,
 
 const struct hosted_service hosted_bigquery = {
     .served = &served_bigquery,
+    .staging_or_null = &storage_service,
     .destination_form = "projects/PROJECT/datasets/DATASET/tables/TABLE",
     .rules = rules,
     .effects_name_destination = true,

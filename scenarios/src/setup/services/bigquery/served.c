@@ -191,7 +191,8 @@ const struct served_service served_bigquery = {
     .host_prefix = "http://",
     .default_options =
         "{\"table\": \"\", \"flush_finalized\": \"invalid_argument\", "
-        "\"job_time_ms\": 2000, \"job_time_long_ms\": 8000, \"job_time_max_ms\": 20000}",
+        "\"job_time_ms\": 2000, \"job_time_long_ms\": 8000, \"job_time_max_ms\": 20000, "
+        "\"jobs_end_at_heal\": true}",
     .write_methods = WRITE_METHODS " InsertAll InsertJob StartJobUpload UploadJobData",
     .destination_segments = 6,
     .create = bigquery_creation,
