@@ -21,6 +21,7 @@
  * that the connection does not know yet, is refused as one that is not there, and the rows may lie in the
  * stream all the same. */
 #include "models/bigquery/state.h"
+#include "models/clause_probe.h"
 #include "sinks/base/digest.h"
 
 #include <inttypes.h>
@@ -75,6 +76,7 @@ static enum port_code state_error(const struct connection *connection,
     const struct stream *stream = connection->stream;
     *reason = BIGQUERY_STORAGE_ERROR_NONE;
     if (stream->finalized) {
+        CLAUSE_APPLIES("BQW-35");
         *reason = BIGQUERY_STREAM_FINALIZED;
         return PORT_INVALID_ARGUMENT;
     }
@@ -94,10 +96,12 @@ static enum port_code offset_error(struct bigquery *state,
         return PORT_OK;
     }
     if ((uint64_t)append->offset->value < stream->end) {
+        CLAUSE_APPLIES("BQW-13 BQW-15 BQW-23");
         COVER(state->env.world, BIGQUERY_OFFSET_EXISTS);
         *reason = BIGQUERY_OFFSET_ALREADY_EXISTS;
         return PORT_ALREADY_EXISTS;
     }
+    CLAUSE_APPLIES("BQW-14");
     COVER(state->env.world, BIGQUERY_OFFSET_AHEAD);
     *reason = BIGQUERY_OFFSET_OUT_OF_RANGE;
     return PORT_OUT_OF_RANGE;
@@ -140,6 +144,7 @@ static void refuse_rows(struct bigquery *state,
                         const struct model_request *request,
                         struct model_replies *replies)
 {
+    CLAUSE_APPLIES("BQW-17");
     COVER(state->env.world, BIGQUERY_BAD_ROWS);
     const bool is_first = bad > 1 && bigquery_draw(state, SITE_ROW_ERRORS) == ROW_ERRORS_FIRST;
     const struct bigquery_row_error *first = state->appended.row_errors.items[0];
@@ -221,6 +226,7 @@ static void keep_rows(struct bigquery *state,
     const bool is_reversed = is_applied_last_first(state, connection, append);
     struct rows *rows = is_hidden ? bigquery_take(state, sizeof(*rows)) : NULL;
     if (is_hidden) {
+        CLAUSE_APPLIES("BQW-01 BQW-34");
         rows->count = row_count(append);
         rows->contents = bigquery_take(state, rows->count * sizeof(rows->contents[0]));
     }
@@ -249,6 +255,7 @@ static void keep_rows(struct bigquery *state,
         }
         stream->last = rows;
     }
+    CLAUSE_APPLIES("BQW-08 BQW-16");
     stream->end += row_count(append);
     stream->appended_at = world_now(state->env.world);
 }
@@ -276,6 +283,7 @@ static void acknowledge(struct bigquery *state,
                         uint64_t offset,
                         struct model_replies *replies)
 {
+    CLAUSE_APPLIES("BQW-12");
     state->offset = (struct bigquery_int64){.value = (int64_t)offset};
     state->result = (struct bigquery_append_result){
         .offset = connection->stream->is_default ? NULL : &state->offset};
@@ -319,6 +327,7 @@ static void refuse_schema(struct bigquery *state,
     const struct bigquery_append_rows_request *append = request->payload;
     const uint32_t reason =
         fit == SCHEMA_WRONG ? BIGQUERY_STORAGE_ERROR_NONE : BIGQUERY_SCHEMA_MISMATCH_EXTRA_FIELDS;
+    CLAUSE_APPLIES("BQW-24");
     const uint64_t end = connection->stream->end;
     const bool at_end = append->offset == NULL || (uint64_t)append->offset->value == end;
     if (fit == SCHEMA_EARLY) {
@@ -405,6 +414,7 @@ void bigquery_append(struct bigquery *state,
         return;
     }
     if (!fits(state, request)) {
+        CLAUSE_APPLIES("BQW-19");
         bigquery_see_refused(state, request);
         bigquery_refuse(
             state, request, PORT_INVALID_ARGUMENT, BIGQUERY_STORAGE_ERROR_NONE, replies);

@@ -32,6 +32,7 @@
  * owner does is WORLD_CHANGED. */
 #include "models/bigquery/state.h"
 #include "models/bigquery/values/row_json.h"
+#include "models/clause_probe.h"
 #include "sinks/base/digest.h"
 
 extern const struct choice_site bigquery_model_sites[];
@@ -129,6 +130,7 @@ void bigquery_refuse(struct bigquery *state,
         bigquery_reading(state, OPTION_DETAILS, SITE_DETAILS_READING) == DETAILS_OMITTED) {
         return;
     }
+    CLAUSE_APPLIES("BQW-45 BQJ-17");
     replies->items[replies->count - 1].status.causes[0].reason = (uint16_t)reason;
 }
 

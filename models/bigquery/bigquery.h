@@ -17,6 +17,10 @@ extern const struct model_type bigquery_model;
  * because an empty value stands for none. For real clients it is the row as JSON (values/row_json.h). */
 #define BIGQUERY_NULL_ROW BYTES_LITERAL("\0")
 
+/* That JSON has numbers as strings. If the table has FLOAT or decimal columns, whose values have
+ * several spellings, this member names them, separated by spaces. No column can have its name. */
+#define BIGQUERY_NUMERIC_COLUMNS "$numeric"
+
 /* Write what a table is set to: the column that is its key, and its staleness in seconds (BQC-06, BQC-07).
  * A client's declaration of a table is noted with the digest of that. */
 void bigquery_put_setting(struct bytes key, uint64_t staleness, struct byte_writer *writer);

@@ -1,11 +1,12 @@
 /* BigQuery's write API, clause by clause.
  *
- * link: models/bigquery/streams_testkit models/model_testkit
+ * link: models/clause_testkit models/bigquery/streams_testkit models/model_testkit
  */
 #include "sinks/port/bigquery.h"
 
 #include "models/bigquery/state.h"
 #include "models/bigquery/streams_testkit.h"
+#include "models/clause_testkit.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 
@@ -606,6 +607,10 @@ static void bqw_47_a_stream_that_has_ended(void **state)
 static void bqw_11_a_timeout_says_nothing(void **state)
 {
     (void)state;
+    const struct port_method *method = &bigquery_append_rows_method;
+    clause_check_fate(&bigquery_model, method, "cut_applied", FATE_CUT_APPLIED, PORT_UNAVAILABLE);
+    clause_check_fate(
+        &bigquery_model, method, "refused_exhausted", FATE_REFUSED, PORT_RESOURCE_EXHAUSTED);
     for (size_t m = 0; m < bigquery_model.fate_count; m++) {
         const struct fate_menu *menu = &bigquery_model.fates[m];
         uint32_t actions = 0;
@@ -706,80 +711,12 @@ static void bqw_17_row_errors_may_name_no_row(void **state)
     testkit_close(kit);
 }
 
-#define CLAUSE_TESTS(X)                                                                            \
-    X("BQW-01", bqw_01_the_type_fixes_when_rows_are_readable)                                      \
-    X("BQW-02", bqw_02_the_default_stream_has_no_offsets)                                          \
-    X("BQW-03 BQW-04", bqw_03_a_stream_is_named_by_the_service)                                    \
-    X("BQW-05", bqw_05_an_idle_stream_ends)                                                        \
-    X("BQW-07", bqw_07_a_look_tells_the_type_only)                                                 \
-    X("BQW-08", bqw_08_streams_are_written_side_by_side)                                           \
-    X("BQW-10", bqw_10_a_connection_stays_with_its_stream)                                         \
-    X("BQW-12 BQW-13 BQW-14 BQW-15 BQW-45", bqw_12_an_offset_is_compared_with_the_end)             \
-    X("BQW-13 BQW-17", bqw_13_and_17_have_an_order)                                                \
-    X("BQW-16", bqw_16_without_an_offset_rows_are_there_twice)                                     \
-    X("BQW-17", bqw_17_a_bad_row_stops_its_request)                                                \
-    X("BQW-17", bqw_17_rows_are_looked_at)                                                         \
-    X("BQW-18", bqw_18_a_connection_goes_on_behind_an_error)                                       \
-    X("BQW-19", bqw_19_a_large_request_is_refused)                                                 \
-    X("BQW-22", bqw_22_a_second_connection)                                                        \
-    X("BQW-22", bqw_22_a_connection_that_is_gone_counts_no_more)                                   \
-    X("BQW-23", bqw_23_a_repeated_append_tells_whether_it_was_done)                                \
-    X("BQW-24", bqw_24_extra_fields_are_refused)                                                   \
-    X("BQW-30", bqw_30_a_flush_moves_the_cursor)                                                   \
-    X("BQW-30", bqw_30_a_flush_that_stops_short_says_so)                                           \
-    X("BQW-17", bqw_17_row_errors_may_name_no_row)                                                 \
-    X("BQW-31", bqw_31_a_repeated_flush_has_three_answers)                                         \
-    X("BQW-32", bqw_32_a_flush_past_the_end_is_refused)                                            \
-    X("BQW-33", bqw_33_a_flush_of_a_finalized_stream)                                              \
-    X("BQW-34", bqw_34_rows_past_the_cursor_stay_hidden)                                           \
-    X("BQW-35", bqw_35_finalize_ends_appends)                                                      \
-    X("BQW-36", bqw_36_a_flush_needs_no_connection)                                                \
-    X("BQW-46", bqw_46_a_missing_table)                                                            \
-    X("BQW-46", bqw_46_a_flush_of_a_new_table)                                                     \
-    X("BQW-47", bqw_47_a_stream_that_has_ended)                                                    \
-    X("BQW-60", bqw_60_an_outage_may_name_rows)                                                    \
-    X("BQW-61", bqw_61_a_connection_goes_stale)                                                    \
-    X("BQW-62", bqw_62_an_append_may_be_accepted_as_failed)                                        \
-    X("BQW-63", bqw_63_a_denial_may_be_meant)                                                      \
-    X("BQW-11 BQW-21 X-01 X-03 X-04 X-05 X-16", bqw_11_a_timeout_says_nothing)
-
-/* Goal: the tables agree, and every clause has its test. Method: walk them. */
+/* Goal: the tables agree. Method: walk them. */
 static void tables_agree(void **state)
 {
-    static const struct testkit_clause_test tests[] = {
-#define X(ids, test) {ids, #test},
-        CLAUSE_TESTS(X)
-#undef X
-            {"BQC-01 BQC-02 BQC-03 BQC-04 BQC-05", "changes_test.c"},
-        {"BQW-09 BQW-29 BQW-37 BQW-54 BQT-08", "clients_test.c"},
-        {"BQW-28", "values/values_test.c"},
-        {"BQW-53 BQI-01 BQI-02 BQI-03 BQI-04 BQI-05 BQI-06 BQJ-12 BQJ-39 BQJ-40 BQJ-41 BQJ-42 "
-         "BQJ-43 BQJ-44 BQT-09",
-         "rest_test.c"},
-        {"BQJ-23", "statements_test.c"},
-        {"BQJ-36 BQJ-38", "load_test.c"},
-        {"BQJ-37", "scenarios/src/setup/tables/tables_test.c"},
-        {"BQC-08", "changes_test.c"},
-        {"BQW-06 BQW-38 BQW-39 BQW-40 BQW-41 BQW-42 BQW-43", "commits_test.c"},
-        {"BQW-26 BQW-49 BQW-50", "connections_test.c"},
-        {"BQW-48 BQT-07", "owner_test.c"},
-        {"BQC-06 BQC-07", "statements_test.c"},
-        {"BQJ-01 BQJ-02 BQJ-03 BQJ-04 BQJ-05 BQJ-06 BQJ-07 BQJ-08 BQJ-30", "jobs_test.c"},
-        {"BQJ-14 BQJ-15 BQJ-16 BQT-04 BQT-05 BQT-06", "jobs_test.c"},
-        {"BQJ-09 BQJ-10 BQJ-11 BQJ-13 BQJ-21 BQJ-31 BQJ-32 BQJ-33 BQJ-34 BQJ-35", "load_test.c"},
-        {"BQT-01 BQJ-17", "bqt_01_a_change_is_made_for_an_etag"}, /* schema_test.c */
-        {"BQT-02", "bqt_02_changes_have_a_quota"},
-        {"BQT-03", "bqt_03_columns_are_added_and_relaxed"},
-        {"BQJ-18", "bqj_18_creations_race"},
-        {"BQW-25", "bqw_25_a_new_column_is_known_late"},
-        {"BQW-62", "bqw_62_a_refused_row_may_be_stored"},
-        {"BQW-24", "bqw_24_a_row_is_kept_by_its_columns"},
-        {"BQW-17", "bqw_17_a_required_column_is_there"},
-    };
     (void)state;
     testkit_check_tables(&bigquery_model, 0x1800, 0x19ff);
     testkit_check_profiles(&bigquery_model);
-    testkit_check_clause_tests(&bigquery_model, tests, ARRAY_COUNT(tests));
 }
 
 /* Goal: equal histories have equal digests, others do not. Method: runs that differ by one thing each. */
@@ -828,8 +765,43 @@ static void a_flush_is_known_by_what_it_asks_for(void **state)
     assert_true(bigquery_model.identity(&bigquery_append_rows_method, &a) == 0);
 }
 
-#define X(ids, test) TEST(test),
 TEST_MAIN(bigquery,
-          CLAUSE_TESTS(X) TEST(tables_agree),
+          TEST_CLAUSES("BQW-01", bqw_01_the_type_fixes_when_rows_are_readable),
+          TEST_CLAUSES("BQW-02", bqw_02_the_default_stream_has_no_offsets),
+          TEST_CLAUSES("BQW-03 BQW-04", bqw_03_a_stream_is_named_by_the_service),
+          TEST_CLAUSES("BQW-05", bqw_05_an_idle_stream_ends),
+          TEST_CLAUSES("BQW-07", bqw_07_a_look_tells_the_type_only),
+          TEST_CLAUSES("BQW-08", bqw_08_streams_are_written_side_by_side),
+          TEST_CLAUSES("BQW-10", bqw_10_a_connection_stays_with_its_stream),
+          TEST_CLAUSES("BQW-12 BQW-13 BQW-14 BQW-15 BQW-45",
+                       bqw_12_an_offset_is_compared_with_the_end),
+          TEST_CLAUSES("BQW-13 BQW-17", bqw_13_and_17_have_an_order),
+          TEST_CLAUSES("BQW-16", bqw_16_without_an_offset_rows_are_there_twice),
+          TEST_CLAUSES("BQW-17", bqw_17_a_bad_row_stops_its_request),
+          TEST_CLAUSES("BQW-17", bqw_17_rows_are_looked_at),
+          TEST(bqw_18_a_connection_goes_on_behind_an_error),
+          TEST_CLAUSES("BQW-19", bqw_19_a_large_request_is_refused),
+          TEST_CLAUSES("BQW-22", bqw_22_a_second_connection),
+          TEST(bqw_22_a_connection_that_is_gone_counts_no_more),
+          TEST_CLAUSES("BQW-23", bqw_23_a_repeated_append_tells_whether_it_was_done),
+          TEST_CLAUSES("BQW-24", bqw_24_extra_fields_are_refused),
+          TEST_CLAUSES("BQW-30", bqw_30_a_flush_moves_the_cursor),
+          TEST_CLAUSES("BQW-30", bqw_30_a_flush_that_stops_short_says_so),
+          TEST_CLAUSES("BQW-17", bqw_17_row_errors_may_name_no_row),
+          TEST_CLAUSES("BQW-31", bqw_31_a_repeated_flush_has_three_answers),
+          TEST_CLAUSES("BQW-32", bqw_32_a_flush_past_the_end_is_refused),
+          TEST_CLAUSES("BQW-33", bqw_33_a_flush_of_a_finalized_stream),
+          TEST_CLAUSES("BQW-34", bqw_34_rows_past_the_cursor_stay_hidden),
+          TEST_CLAUSES("BQW-35", bqw_35_finalize_ends_appends),
+          TEST_CLAUSES("BQW-36", bqw_36_a_flush_needs_no_connection),
+          TEST_CLAUSES("BQW-46", bqw_46_a_missing_table),
+          TEST_CLAUSES("BQW-46", bqw_46_a_flush_of_a_new_table),
+          TEST_CLAUSES("BQW-47", bqw_47_a_stream_that_has_ended),
+          TEST_CLAUSES("BQW-60", bqw_60_an_outage_may_name_rows),
+          TEST_CLAUSES("BQW-61", bqw_61_a_connection_goes_stale),
+          TEST_CLAUSES("BQW-62", bqw_62_an_append_may_be_accepted_as_failed),
+          TEST_CLAUSES("BQW-63", bqw_63_a_denial_may_be_meant),
+          TEST_CLAUSES("BQW-11 BQW-21 BQW-54", bqw_11_a_timeout_says_nothing),
+          TEST(tables_agree),
           TEST(digest_covers_what_was_done),
           TEST(a_flush_is_known_by_what_it_asks_for))

@@ -4,6 +4,7 @@
  * a reader may see them later, by the table's max_staleness, is not modelled. */
 #include "models/bigquery/state.h"
 #include "models/bigquery/values/cell.h"
+#include "models/clause_probe.h"
 #include "sinks/base/digest.h"
 
 #define SECTION_MAX       4u
@@ -118,6 +119,7 @@ static void forget_old_deletion(struct bigquery *state, struct keyed_row *row)
     const nanos age = nanos_sub(world_now(state->env.world), row->deleted_at);
     if (row->has_latest && !row->present &&
         age >= bigquery_option(state, OPTION_DELETE_RETENTION)) {
+        CLAUSE_APPLIES("BQC-04");
         COVER(state->env.world, BIGQUERY_DELETE_FORGOTTEN);
         row->has_latest = false;
     }
@@ -166,13 +168,17 @@ void bigquery_change(struct bigquery *state,
     struct table *table = connection->stream->table;
     const struct bytes type = row_find_field(row, connection->binder.change_type).bytes;
     const struct bytes sequence = row_find_field(row, connection->binder.change_sequence).bytes;
+    CLAUSE_APPLIES("BQC-01");
     struct keyed_row *keyed = row_of(state, table, stored);
     struct row_version version = {0};
     if (sequence.size > 0) {
+        CLAUSE_APPLIES("BQC-05");
         CHECK(read_version(sequence, &version));
     }
     forget_old_deletion(state, keyed);
+    CLAUSE_APPLIES("BQC-03");
     if (keyed->has_latest && is_older(&version, &keyed->latest)) {
+        CLAUSE_APPLIES("BQC-02");
         COVER(state->env.world, BIGQUERY_CHANGE_OLDER);
         return;
     }

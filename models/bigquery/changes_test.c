@@ -1,8 +1,9 @@
 /* Rows that change others by their primary key.
  *
- * link: models/model_testkit
+ * link: models/clause_testkit models/model_testkit
  */
 #include "models/bigquery/state.h"
+#include "models/clause_testkit.h"
 #include "models/model_testkit.h"
 #include "sinks/base/test.h"
 #include "sinks/port/bigquery.h"
@@ -240,11 +241,11 @@ static void bqc_07_a_key_need_not_be_the_first_column(void **state)
 }
 
 TEST_MAIN(bigquery_changes,
-          TEST(bqc_01_a_row_changes_the_row_of_its_key),
+          TEST_CLAUSES("BQC-01", bqc_01_a_row_changes_the_row_of_its_key),
           TEST(bqc_01_changes_need_a_primary_key),
-          TEST(bqc_02_the_larger_number_counts),
-          TEST(bqc_03_without_numbers_the_last_counts),
-          TEST(bqc_04_a_deletion_is_forgotten),
-          TEST(bqc_05_numbers_have_sections),
-          TEST(bqc_08_the_changes_of_one_request_have_no_order),
+          TEST_CLAUSES("BQC-02", bqc_02_the_larger_number_counts),
+          TEST_CLAUSES("BQC-03", bqc_03_without_numbers_the_last_counts),
+          TEST_CLAUSES("BQC-04", bqc_04_a_deletion_is_forgotten),
+          TEST_CLAUSES("BQC-05", bqc_05_numbers_have_sections),
+          TEST_CLAUSES("BQC-08", bqc_08_the_changes_of_one_request_have_no_order),
           TEST(bqc_07_a_key_need_not_be_the_first_column))

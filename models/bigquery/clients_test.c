@@ -1,8 +1,9 @@
 /* What real clients rely on: stream metadata, datasets, tables at their limits, reading rows back,
  * and the open questions about connections.
- * link: models/bigquery/streams_testkit models/model_testkit
+ * link: models/clause_testkit models/bigquery/streams_testkit models/model_testkit
  */
 #include "models/bigquery/streams_testkit.h"
+#include "models/clause_testkit.h"
 #include "models/storage/storage.h"
 #include "sinks/base/test.h"
 
@@ -207,9 +208,9 @@ TEST_MAIN(bigquery_clients,
           TEST(bqw_07_a_stream_has_schema_location_and_times),
           TEST(visible_rows_of_a_created_table_are_read_back),
           TEST(bqt_08_columns_have_the_limits_of_the_service),
-          TEST(bqt_08_a_replaced_label_is_not_a_new_one),
+          TEST_CLAUSES("BQT-08", bqt_08_a_replaced_label_is_not_a_new_one),
           TEST(bqw_31_as_measured_only_a_flush_at_the_cursor_is_ok),
-          TEST(bqw_29_a_missing_table_may_end_the_call),
-          TEST(bqw_09_a_later_schema_may_be_ignored),
-          TEST(bqw_37_a_newer_connection_may_fence_a_late_append),
+          TEST_CLAUSES("BQW-29", bqw_29_a_missing_table_may_end_the_call),
+          TEST_CLAUSES("BQW-09", bqw_09_a_later_schema_may_be_ignored),
+          TEST_CLAUSES("BQW-37", bqw_37_a_newer_connection_may_fence_a_late_append),
           TEST(a_run_can_draw_whatever_a_clause_permits))

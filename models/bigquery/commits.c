@@ -8,6 +8,7 @@
  *   committed                            STREAM_ALREADY_COMMITTED; by reading none, if all of them are
  */
 #include "models/bigquery/state.h"
+#include "models/clause_probe.h"
 
 /* What the streams of a request come to. */
 struct survey {
@@ -30,6 +31,7 @@ error_of(struct bigquery *state, const struct table *table, struct stream *strea
     if (bigquery_stream_is_over(state, stream_or_null) || !stream_or_null->finalized) {
         return BIGQUERY_INVALID_STREAM_STATE;
     }
+    CLAUSE_APPLIES("BQW-42");
     return stream_or_null->committed ? BIGQUERY_STREAM_ALREADY_COMMITTED
                                      : BIGQUERY_STORAGE_ERROR_NONE;
 }
@@ -47,6 +49,7 @@ survey_of(struct bigquery *state, const struct table *table, const struct port_t
             survey.bytes += stream->bytes;
             continue;
         }
+        CLAUSE_APPLIES("BQW-41");
         survey.errors[survey.error_count] =
             (struct bigquery_stream_error){error, bigquery_keep(state, names->items[i])};
         survey.items[survey.error_count] = &survey.errors[survey.error_count];
@@ -85,6 +88,7 @@ void bigquery_batch_commit(struct bigquery *state,
     const struct survey survey = survey_of(state, table, names);
     if (names->count == 0 || names->count > bigquery_option(state, OPTION_COMMIT_STREAMS) ||
         survey.bytes > bigquery_option(state, OPTION_COMMIT_BYTES)) {
+        CLAUSE_APPLIES("BQW-39");
         bigquery_refuse(
             state, request, PORT_INVALID_ARGUMENT, BIGQUERY_STORAGE_ERROR_NONE, replies);
         return;
@@ -92,6 +96,7 @@ void bigquery_batch_commit(struct bigquery *state,
     if (survey.error_count == 0 ||
         (survey.committed_count == names->count &&
          bigquery_reading(state, OPTION_RECOMMIT, SITE_RECOMMIT_READING) == RECOMMIT_OK)) {
+        CLAUSE_APPLIES("BQW-38 BQW-40 BQW-43");
         commit_all(state, names, request);
     } else {
         state->committed = (struct bigquery_batch_commit_response){

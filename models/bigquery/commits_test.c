@@ -1,8 +1,9 @@
 /* PENDING streams and their commit.
  *
- * link: models/bigquery/streams_testkit models/model_testkit
+ * link: models/clause_testkit models/bigquery/streams_testkit models/model_testkit
  */
 #include "models/bigquery/streams_testkit.h"
+#include "models/clause_testkit.h"
 #include "sinks/base/test.h"
 
 /* Streams by their names, separated by spaces. */
@@ -144,9 +145,9 @@ static void bqw_06_a_day_counts_from_the_creation_or_the_last_append(void **stat
 }
 
 TEST_MAIN(commits,
-          TEST(bqw_38_a_commit_shows_all_streams_or_none),
-          TEST(bqw_39_a_commit_has_limits),
-          TEST(bqw_41_stream_errors_say_why),
-          TEST(bqw_42_a_stream_is_committed_once),
-          TEST(bqw_06_a_finalized_stream_waits_four_hours),
-          TEST(bqw_06_a_day_counts_from_the_creation_or_the_last_append))
+          TEST_CLAUSES("BQW-38 BQW-40 BQW-43", bqw_38_a_commit_shows_all_streams_or_none),
+          TEST_CLAUSES("BQW-39", bqw_39_a_commit_has_limits),
+          TEST_CLAUSES("BQW-41", bqw_41_stream_errors_say_why),
+          TEST_CLAUSES("BQW-42", bqw_42_a_stream_is_committed_once),
+          TEST_CLAUSES("BQW-06", bqw_06_a_finalized_stream_waits_four_hours),
+          TEST_CLAUSES("BQW-06", bqw_06_a_day_counts_from_the_creation_or_the_last_append))

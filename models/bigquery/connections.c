@@ -1,6 +1,7 @@
 /* Connections of the write API: which stream each is for, and which of two goes on (BQW-10, BQW-22, BQW-26,
  * BQW-50). That answers keep the order of requests, and how a connection dies, is the link's. */
 #include "models/bigquery/state.h"
+#include "models/clause_probe.h"
 #include "sim/link/link.h"
 
 #include <inttypes.h>
@@ -90,6 +91,7 @@ void bigquery_may_end_call(struct bigquery *state,
                            const struct model_request *request,
                            struct model_replies *replies)
 {
+    CLAUSE_APPLIES("BQW-29");
     if (bigquery_reading(state, OPTION_CALL_ERROR, SITE_CALL_ERROR_READING) == CALL_ERROR_ENDS) {
         replies->items[replies->count - 1].kind = PORT_STREAM_END;
         bigquery_disconnect(state, request->stream);
@@ -98,6 +100,7 @@ void bigquery_may_end_call(struct bigquery *state,
 
 bool bigquery_orders_connections(void *memory)
 {
+    CLAUSE_APPLIES("BQW-37");
     return bigquery_reading(memory, OPTION_LATE_APPEND, SITE_LATE_APPEND_READING) ==
            LATE_APPEND_FENCED;
 }
@@ -116,6 +119,7 @@ static void meet(struct bigquery *state, struct connection *connection)
     struct stream *stream = connection->stream;
     struct connection *other = connection_of(state, stream->connection);
     if (other != NULL && other != connection && !stream->is_default) {
+        CLAUSE_APPLIES("BQW-22");
         COVER(state->env.world, BIGQUERY_SECOND_CONNECTION);
         const uint32_t reading =
             bigquery_reading(state, OPTION_CONNECTION, SITE_CONNECTION_READING);
@@ -164,6 +168,7 @@ static struct connection *open_connection(struct bigquery *state,
 {
     const struct bigquery_append_rows_request *append = request->payload;
     if (is_full(state)) {
+        CLAUSE_APPLIES("BQW-50");
         turn_away(state, PORT_RESOURCE_EXHAUSTED, request, replies);
         return NULL;
     }
@@ -196,6 +201,7 @@ static bool turn_to(struct bigquery *state,
     if (!bigquery_stream_answers(state, stream, name, request, replies)) {
         return false;
     }
+    CLAUSE_APPLIES("BQW-26");
     COVER(state->env.world, BIGQUERY_MULTIPLEXED);
     connection->is_multiplexed = true;
     attach(state, connection, stream);
@@ -210,6 +216,7 @@ static bool go_on(struct bigquery *state,
 {
     const struct bigquery_append_rows_request *append = request->payload;
     const struct bytes name = world_resource_name(state->env.world, connection->stream->resource);
+    CLAUSE_APPLIES("BQW-10");
     const bool stays = append->write_stream.size == 0 ? !connection->is_multiplexed
                                                       : bytes_equal(append->write_stream, name);
     return stays ? bigquery_stream_answers(state, connection->stream, name, request, replies)
@@ -263,5 +270,6 @@ void bigquery_see_refused(struct bigquery *state, const struct model_request *re
     }
     connection->used_at = world_now(state->env.world);
     watch_idle(state, connection);
+    CLAUSE_APPLIES("BQW-18");
     (void)bigquery_take_schema(state, connection, request);
 }

@@ -1,8 +1,9 @@
 /* Connections that several tables share, and the quotas of streams and connections.
  *
- * link: models/bigquery/streams_testkit models/model_testkit
+ * link: models/clause_testkit models/bigquery/streams_testkit models/model_testkit
  */
 #include "models/bigquery/streams_testkit.h"
+#include "models/clause_testkit.h"
 #include "sinks/base/test.h"
 
 #define OTHER TABLE "2/streams/_default"
@@ -137,11 +138,11 @@ static void bqw_50_a_connection_too_many_is_ended(void **state)
 }
 
 TEST_MAIN(connections,
-          TEST(bqw_26_default_streams_share_a_connection_and_are_named_then),
+          TEST_CLAUSES("BQW-26", bqw_26_default_streams_share_a_connection_and_are_named_then),
           TEST(bqw_26_an_explicit_stream_shares_none),
           TEST(bqw_26_another_table_needs_its_own_schema),
-          TEST(bqw_18_a_refused_request_still_names_stream_and_schema),
+          TEST_CLAUSES("BQW-18", bqw_18_a_refused_request_still_names_stream_and_schema),
           TEST(bqw_19_an_oversized_request_still_names_stream_and_schema),
           TEST(bqw_33_the_observed_profile_refuses_without_a_draw),
-          TEST(bqw_49_an_hour_has_so_many_streams),
-          TEST(bqw_50_a_connection_too_many_is_ended))
+          TEST_CLAUSES("BQW-49", bqw_49_an_hour_has_so_many_streams),
+          TEST_CLAUSES("BQW-50", bqw_50_a_connection_too_many_is_ended))

@@ -1,10 +1,12 @@
 /* Copies of tables, and queries that read all of one (BQJ-14, BQJ-21, BQJ-35). */
 #include "models/bigquery/state.h"
+#include "models/clause_probe.h"
 
 enum bigquery_reason bigquery_copy_error(struct bigquery *state,
                                          const struct bigquery_job_configuration_copy *copy)
 {
     if (copy->source_tables.count > bigquery_option(state, OPTION_COPY_SOURCES)) {
+        CLAUSE_APPLIES("BQJ-14");
         COVER(state->env.world, BIGQUERY_JOB_LIMIT);
         return BIGQUERY_REASON_INVALID;
     }
@@ -41,6 +43,7 @@ static bool takes_copy(struct bigquery *state, const struct job *job)
     const struct table *table = bigquery_table_kept(state, job->configuration);
     const enum column_match match =
         table == NULL ? COLUMNS_EQUAL : bigquery_match_columns(job->columns, table->columns);
+    CLAUSE_APPLIES("BQJ-35");
     return match < COLUMNS_MORE ||
            (match == COLUMNS_MORE &&
             bigquery_reading(state, OPTION_WIDER_COPY, SITE_WIDER_COPY_READING) ==
@@ -75,6 +78,7 @@ enum bigquery_reason bigquery_query_end(struct bigquery *state, struct job *job)
         return reason;
     }
     const struct table *table = bigquery_table_kept(state, job->configuration);
+    CLAUSE_APPLIES("BQJ-21");
     struct port_list columns = table == NULL ? job->columns : table->columns;
     struct merge merge = {.scratch = &job->scratch,
                           .rules = bigquery_update_rules(query->schema_update_options)};

@@ -1,5 +1,6 @@
 /* Datasets, and the tables in them that jobs make for themselves (BQT-04 to BQT-06). */
 #include "models/bigquery/state.h"
+#include "models/clause_probe.h"
 #include "sinks/base/digest.h"
 
 bool bigquery_put_name(const struct bigquery_table_reference *reference, struct byte_writer *writer)
@@ -109,6 +110,7 @@ static void reply_dataset(struct bigquery *state,
                           struct bigquery_dataset_reference reference,
                           struct model_replies *replies)
 {
+    CLAUSE_APPLIES("BQT-06");
     state->dataset_reference = reference;
     state->dataset_answer = (struct bigquery_dataset){
         .dataset_reference = &state->dataset_reference,
@@ -224,6 +226,7 @@ void bigquery_expire_table(struct bigquery *state, struct table *table)
 {
     if (table->exists && table->lifetime > 0 &&
         world_now(state->env.world) >= nanos_add(table->created_at, table->lifetime)) {
+        CLAUSE_APPLIES("BQT-04");
         COVER(state->env.world, BIGQUERY_TABLE_EXPIRED);
         remove_table(state, table, BIGQUERY_CAUSE_LIFETIME, NULL);
     }
@@ -290,6 +293,7 @@ void bigquery_delete_table(struct bigquery *state,
         bigquery_explain(replies, "Not found: Table ", bigquery_rest_name(state, &reference));
         return;
     }
+    CLAUSE_APPLIES("BQT-05");
     bigquery_drop_table(state, table, request);
     model_reply(replies, PORT_OK, NULL);
 }

@@ -8,6 +8,7 @@
  *   DONE       duplicate    -                -
  */
 #include "models/bigquery/state.h"
+#include "models/clause_probe.h"
 #include "sinks/base/digest.h"
 
 #define JOB_ID_MAX   1024u
@@ -57,6 +58,7 @@ static nanos age_of(const struct bigquery *state, const struct job *job)
 /* BQJ-03. */
 static bool is_forgotten(const struct bigquery *state, const struct job *job)
 {
+    CLAUSE_APPLIES("BQJ-03");
     return age_of(state, job) >= bigquery_option(state, OPTION_JOB_RETENTION);
 }
 
@@ -171,6 +173,7 @@ static enum bigquery_reason configuration_error(struct bigquery *state,
 static bool is_too_many(struct bigquery *state,
                         const struct bigquery_job_configuration *configuration)
 {
+    CLAUSE_APPLIES("BQJ-16");
     const bool is_over_day = (configuration->load != NULL &&
                               bigquery_exceeds(state, &state->loads, DAYS(1), OPTION_LOADS)) ||
                              (configuration->copy != NULL &&
@@ -309,6 +312,7 @@ static void answer_second(struct bigquery *state,
                           const struct model_request *request,
                           struct model_replies *replies)
 {
+    CLAUSE_APPLIES("BQJ-02");
     COVER(state->env.world, BIGQUERY_JOB_EXISTS);
     if (request->method == &bigquery_insert_job_method && !state->env.world->served &&
         age_of(state, job) < ABSORBED_FOR &&
@@ -524,6 +528,7 @@ struct job *bigquery_find_job(struct bigquery *state,
                               const struct model_request *request,
                               struct model_replies *replies)
 {
+    CLAUSE_APPLIES("BQJ-08");
     const struct bytes location = state->env.options[OPTION_LOCATION].text;
     struct job *job = get->location.size == 0
                           ? find_anywhere(state, get)
@@ -570,6 +575,7 @@ void bigquery_cancel_job(struct bigquery *state,
 
 static void run_job(struct bigquery *state, struct job *job)
 {
+    CLAUSE_APPLIES("BQJ-01");
     job->state = BIGQUERY_JOB_RUNNING;
     if (job->reads_at_start) {
         COVER(state->env.world, BIGQUERY_LOAD_READ_EARLY);

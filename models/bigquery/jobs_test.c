@@ -1,8 +1,9 @@
 /* Jobs of BigQuery, clause by clause: their names, their course, and how many there may be.
  *
- * link: models/bigquery/jobs_testkit models/model_testkit
+ * link: models/clause_testkit models/bigquery/jobs_testkit models/model_testkit
  */
 #include "models/bigquery/jobs_testkit.h"
+#include "models/clause_testkit.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 
@@ -161,6 +162,11 @@ static void bqj_03_a_job_is_forgotten(void **state)
 static void bqj_04_a_5xx_says_nothing(void **state)
 {
     (void)state;
+    clause_check_fate(&bigquery_model,
+                      &bigquery_insert_job_method,
+                      "ambiguous_internal",
+                      FATE_AMBIGUOUS,
+                      PORT_INTERNAL);
     uint32_t ambiguous = 0;
     for (size_t i = 0; i < bigquery_model.fate_count; i++) {
         const struct fate_menu *menu = &bigquery_model.fates[i];
@@ -616,24 +622,24 @@ static void bqj_15_a_cancelled_job_may_complete(void **state)
 }
 
 TEST_MAIN(bigquery_jobs,
-          TEST(bqj_01_a_job_runs_behind_its_answer),
+          TEST_CLAUSES("BQJ-01", bqj_01_a_job_runs_behind_its_answer),
           TEST(bqj_01_a_job_is_of_one_kind),
-          TEST(bqj_02_an_id_is_used_once),
-          TEST(bqj_03_a_job_is_forgotten),
-          TEST(bqj_04_a_5xx_says_nothing),
-          TEST(bqj_05_an_early_error_is_no_failure),
-          TEST(bqj_06_a_failed_job_had_no_effect),
-          TEST(bqj_08_a_look_needs_the_location),
-          TEST(bqj_30_a_second_job_may_be_absorbed),
+          TEST_CLAUSES("BQJ-02", bqj_02_an_id_is_used_once),
+          TEST_CLAUSES("BQJ-03", bqj_03_a_job_is_forgotten),
+          TEST_CLAUSES("BQJ-04", bqj_04_a_5xx_says_nothing),
+          TEST_CLAUSES("BQJ-05", bqj_05_an_early_error_is_no_failure),
+          TEST_CLAUSES("BQJ-06 BQJ-07", bqj_06_a_failed_job_had_no_effect),
+          TEST_CLAUSES("BQJ-08", bqj_08_a_look_needs_the_location),
+          TEST_CLAUSES("BQJ-30", bqj_30_a_second_job_may_be_absorbed),
           TEST(bqj_16_a_job_may_take_hours),
           TEST(bqj_16_the_heal_cuts_short),
-          TEST(bqj_16_a_day_has_so_many_jobs),
+          TEST_CLAUSES("BQJ-16", bqj_16_a_day_has_so_many_jobs),
           TEST(bqj_16_so_many_jobs_are_under_way),
           TEST(bqj_16_a_table_is_written_so_often_a_day),
-          TEST(bqj_14_a_job_has_so_many_sources),
-          TEST(bqt_06_a_dataset_has_a_location),
-          TEST(bqt_04_a_table_has_a_lifetime),
-          TEST(bqt_05_a_table_is_deleted_once),
+          TEST_CLAUSES("BQJ-14", bqj_14_a_job_has_so_many_sources),
+          TEST_CLAUSES("BQT-06", bqt_06_a_dataset_has_a_location),
+          TEST_CLAUSES("BQT-04", bqt_04_a_table_has_a_lifetime),
+          TEST_CLAUSES("BQT-05", bqt_05_a_table_is_deleted_once),
           TEST(a_job_is_known_by_its_name),
           TEST(jobs_are_in_the_digest),
-          TEST(bqj_15_a_cancelled_job_may_complete))
+          TEST_CLAUSES("BQJ-15", bqj_15_a_cancelled_job_may_complete))

@@ -76,8 +76,10 @@ static bool ask_for(struct loading *loading, struct port_list asked)
     loading->asked = asked;
     job->columns = table == NULL ? asked : table->columns;
     if (loading->load->source_format == BIGQUERY_PARQUET && bigquery_has_json(asked)) {
+        CLAUSE_APPLIES("BQJ-33");
         return loading_fail(loading, "Unsupported field type: JSON", (struct bytes){0});
     }
+    CLAUSE_APPLIES("BQJ-31");
     return table == NULL || bigquery_merge_columns(&merge, asked, &job->columns) ||
            loading_fail(loading,
                         "Provided Schema does not match Table: ",
@@ -147,6 +149,7 @@ static bool reads_lists(const struct loading *loading)
 static bool read_avro(struct loading *loading, struct bytes content)
 {
     const bool is_parquet = loading->load->source_format == BIGQUERY_PARQUET;
+    CLAUSE_APPLIES("BQJ-34");
     struct avro_file file = {
         .scratch = &loading->state->scratch,
         .ignores_logical_types = !is_parquet && !loading->load->use_avro_logical_types,
@@ -261,6 +264,7 @@ enum bigquery_reason bigquery_load_read(struct bigquery *state, struct job *job)
     const struct bigquery_job_configuration_load *load = job->configuration->load;
     struct loading loading = {.state = state, .job = job, .load = load};
     CHECK(!job->has_read);
+    CLAUSE_APPLIES("BQJ-13");
     job->has_read = true;
     job->layout =
         (struct layout){load->time_partitioning, load->range_partitioning, load->clustering};

@@ -1,8 +1,9 @@
 /* What jobs do to tables, clause by clause: loads of objects, copies, queries.
  *
- * link: models/bigquery/jobs_testkit models/model_testkit
+ * link: models/clause_testkit models/bigquery/jobs_testkit models/model_testkit
  */
 #include "models/bigquery/jobs_testkit.h"
+#include "models/clause_testkit.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 
@@ -777,22 +778,22 @@ TEST_MAIN(bigquery_load,
           TEST(bqj_10_what_a_job_makes_of_a_table_is_noted),
           TEST(bqj_10_rows_from_before_are_in_the_way),
           TEST(bqt_06_a_table_is_made_in_a_dataset_that_is_there),
-          TEST(bqj_09_a_load_is_whole),
+          TEST_CLAUSES("BQJ-09", bqj_09_a_load_is_whole),
           TEST(bqj_09_rows_are_what_was_staged),
-          TEST(bqj_10_dispositions_decide_what_stays),
+          TEST_CLAUSES("BQJ-10 BQJ-11", bqj_10_dispositions_decide_what_stays),
           TEST(bqj_10_a_table_is_made_or_not),
           TEST(bqj_10_rows_of_streams_are_replaced),
-          TEST(bqj_13_objects_are_read_at_some_time),
+          TEST_CLAUSES("BQJ-13", bqj_13_objects_are_read_at_some_time),
           TEST(bqj_13_names_are_of_objects),
-          TEST(bqj_31_a_column_is_added_with_leave),
-          TEST(bqj_31_a_column_is_relaxed_with_leave),
-          TEST(bqj_32_what_the_schema_lacks_is_left_out),
+          TEST_CLAUSES("BQJ-31", bqj_31_a_column_is_added_with_leave),
+          TEST_CLAUSES("BQJ-31", bqj_31_a_column_is_relaxed_with_leave),
+          TEST_CLAUSES("BQJ-32", bqj_32_what_the_schema_lacks_is_left_out),
           TEST(bqj_33_a_format_is_not_another_one),
-          TEST(bqj_33_parquet_lacks_json_and_lists),
-          TEST(bqj_34_logical_types_count_when_asked),
-          TEST(bqj_35_a_copy_takes_all_rows),
-          TEST(bqj_35_sources_have_the_columns_of_the_table),
-          TEST(bqj_21_a_query_writes_as_other_jobs_do),
-          TEST(bqj_36_a_copy_needs_the_layout_of_its_table),
-          TEST(bqj_38_a_load_without_its_table_may_fail_at_once),
+          TEST_CLAUSES("BQJ-33", bqj_33_parquet_lacks_json_and_lists),
+          TEST_CLAUSES("BQJ-34", bqj_34_logical_types_count_when_asked),
+          TEST_CLAUSES("BQJ-35", bqj_35_a_copy_takes_all_rows),
+          TEST_CLAUSES("BQJ-35", bqj_35_sources_have_the_columns_of_the_table),
+          TEST_CLAUSES("BQJ-21", bqj_21_a_query_writes_as_other_jobs_do),
+          TEST_CLAUSES("BQJ-36", bqj_36_a_copy_needs_the_layout_of_its_table),
+          TEST_CLAUSES("BQJ-38", bqj_38_a_load_without_its_table_may_fail_at_once),
           TEST(bqt_02_loads_count_as_changes_of_their_table))

@@ -1,5 +1,6 @@
 /* The metadata of tables by the REST API: looked at, and changed on condition (BQT-01 to BQT-03). */
 #include "models/bigquery/state.h"
+#include "models/clause_probe.h"
 #include "sinks/base/digest.h"
 
 /* --- answers ----------------------------------------------------------------------------------- */
@@ -85,6 +86,7 @@ bool bigquery_changes_too_often(const struct bigquery *state, const struct table
     if (table->update_count < allowed) {
         return false;
     }
+    CLAUSE_APPLIES("BQT-02");
     const nanos oldest = table->updates[(table->update_count - allowed) % BIGQUERY_UPDATE_MAX];
     return nanos_sub(world_now(state->env.world), oldest) <
            bigquery_option(state, OPTION_METADATA_WINDOW);
@@ -117,6 +119,7 @@ merge_labels(struct bigquery *state, const struct table *table, const struct por
 {
     const void **items = SCRATCH_NEW(&state->scratch, const void *, BIGQUERY_LABEL_MAX + 1);
     uint32_t count = table->labels.count;
+    CLAUSE_APPLIES("BQT-08");
     for (uint32_t i = 0; i < count; i++) {
         items[i] = table->labels.items[i];
     }
@@ -208,6 +211,7 @@ static enum port_code change_error(struct bigquery *state,
 {
     *reason = BIGQUERY_REASON_NONE;
     if (patch->if_match.size > 0 && !bytes_equal(patch->if_match, etag_of(state, table))) {
+        CLAUSE_APPLIES("BQT-01");
         COVER(state->env.world, BIGQUERY_PATCH_LOST);
         const uint32_t how = bigquery_draw(state, SITE_PATCH_RACE);
         *reason =
@@ -255,6 +259,7 @@ void bigquery_patch_table(struct bigquery *state,
     }
     bigquery_count_change(state, table);
     if (patch->table->schema != NULL) {
+        CLAUSE_APPLIES("BQT-03");
         const nanos known = nanos_add(world_now(state->env.world), propagation(state));
         bigquery_set_columns(state, table, columns, known);
     }

@@ -1,8 +1,9 @@
 /* Tables that somebody else has set up, or changes under their streams.
  *
- * link: models/bigquery/streams_testkit models/model_testkit
+ * link: models/clause_testkit models/bigquery/streams_testkit models/model_testkit
  */
 #include "models/bigquery/streams_testkit.h"
+#include "models/clause_testkit.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 
@@ -191,9 +192,9 @@ static void bqt_07_a_patch_says_the_defaults_of_columns_that_are_there(void **st
 TEST_MAIN(owner,
           TEST(an_owner_adds_a_column_once_and_the_etag_moves),
           TEST(bqw_63_a_permission_that_is_taken_stays_so),
-          TEST(bqw_48_streams_end_with_their_table),
+          TEST_CLAUSES("BQW-48", bqw_48_streams_end_with_their_table),
           TEST(bqw_48_an_open_connection_misses_a_deleted_table),
           TEST(bqw_48_a_name_leads_to_the_old_table_for_a_while),
-          TEST(bqt_07_a_default_is_for_what_the_writer_has_no_field_for),
+          TEST_CLAUSES("BQT-07", bqt_07_a_default_is_for_what_the_writer_has_no_field_for),
           TEST(bqw_24_a_writer_may_ask_for_defaults_from_a_request_on),
           TEST(bqt_07_a_patch_says_the_defaults_of_columns_that_are_there))

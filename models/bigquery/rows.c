@@ -2,6 +2,7 @@
  * A row is kept by its table's columns (values/cell.h), so a value that went into another column, or
  * into none, makes another row. */
 #include "models/bigquery/state.h"
+#include "models/clause_probe.h"
 #include "sinks/base/digest.h"
 
 static const void *clone(struct model_scratch *scratch,
@@ -17,6 +18,7 @@ static void take_descriptor(struct bigquery *state,
                             struct connection *connection,
                             const struct bigquery_descriptor *descriptor)
 {
+    CLAUSE_APPLIES("BQW-09");
     const struct port_message *type = &bigquery_descriptor_message;
     if (connection->descriptor != NULL &&
         (port_equal(type, connection->descriptor, descriptor) ||
@@ -59,6 +61,7 @@ static void choose_defaults(struct connection *connection,
             append->default_missing_value_interpretation == BIGQUERY_MISSING_IS_DEFAULT;
     }
     for (uint32_t i = 0; i < binding->columns.count; i++) {
+        CLAUSE_APPLIES("BQW-24 BQT-07");
         binding->bound[i].takes_default =
             binding->bound[i].number == 0 || connection->fills_defaults;
     }

@@ -1,8 +1,9 @@
 /* A table's columns: who may change them, when the write API hears of it, and what rows are kept.
  *
- * link: models/model_testkit
+ * link: models/clause_testkit models/model_testkit
  */
 #include "models/bigquery/state.h"
+#include "models/clause_testkit.h"
 #include "models/model_testkit.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
@@ -408,12 +409,12 @@ static void bqw_17_a_required_column_is_there(void **state)
 }
 
 TEST_MAIN(schema,
-          TEST(bqt_01_a_change_is_made_for_an_etag),
+          TEST_CLAUSES("BQT-01 BQJ-17", bqt_01_a_change_is_made_for_an_etag),
           TEST(bqt_01_labels_are_metadata),
-          TEST(bqt_02_changes_have_a_quota),
-          TEST(bqt_03_columns_are_added_and_relaxed),
-          TEST(bqj_18_creations_race),
-          TEST(bqw_25_a_new_column_is_known_late),
-          TEST(bqw_62_a_refused_row_may_be_stored),
+          TEST_CLAUSES("BQT-02", bqt_02_changes_have_a_quota),
+          TEST_CLAUSES("BQT-03", bqt_03_columns_are_added_and_relaxed),
+          TEST_CLAUSES("BQJ-18", bqj_18_creations_race),
+          TEST_CLAUSES("BQW-25", bqw_25_a_new_column_is_known_late),
+          TEST_CLAUSES("BQW-62", bqw_62_a_refused_row_may_be_stored),
           TEST(bqw_24_a_row_is_kept_by_its_columns),
           TEST(bqw_17_a_required_column_is_there))

@@ -1,6 +1,7 @@
 /* Statements about a table: ALTER TABLE, which sets its staleness, and a look at it in INFORMATION_SCHEMA
  * (BQC-06). Each is understood as our sink and as flink-connector-gcp write it, and no other is. */
 #include "models/bigquery/state.h"
+#include "models/clause_probe.h"
 #include "models/values/scan.h"
 #include "models/values/times.h"
 #include "sinks/base/digest.h"
@@ -152,6 +153,7 @@ static void alter(struct bigquery *state,
             state, request, PORT_PERMISSION_DENIED, BIGQUERY_REASON_RATE_LIMIT_EXCEEDED, replies);
         return;
     }
+    CLAUSE_APPLIES("BQC-06");
     COVER(state->env.world, BIGQUERY_STALENESS_SET);
     set(state, table, seconds, request);
     state->query_answer = (struct bigquery_query_response){.rows = {0}};
@@ -229,6 +231,7 @@ void bigquery_query(struct bigquery *state,
     if (query->has_use_legacy_sql ? query->use_legacy_sql
                                   : !bigquery_is_from_first_release(request)) {
         bigquery_refuse(state, request, PORT_INVALID_ARGUMENT, BIGQUERY_REASON_INVALID, replies);
+        CLAUSE_APPLIES("BQJ-23");
         bigquery_explain(replies, "GoogleSQL needs use_legacy_sql = false: ", query->query);
         return;
     }

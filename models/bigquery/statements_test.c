@@ -1,8 +1,9 @@
 /* Statements about tables, and what the REST API makes of a table's key, staleness and labels.
  *
- * link: models/model_testkit
+ * link: models/clause_testkit models/model_testkit
  */
 #include "models/bigquery/state.h"
+#include "models/clause_testkit.h"
 #include "models/model_testkit.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
@@ -299,12 +300,12 @@ static void bqj_23_statements_in_microseconds_need_their_dialect(void **state)
 }
 
 TEST_MAIN(bigquery_statements,
-          TEST(bqc_06_only_a_statement_sets_the_staleness),
+          TEST_CLAUSES("BQC-06", bqc_06_only_a_statement_sets_the_staleness),
           TEST(bqt_02_statements_are_changes_of_metadata),
           TEST(other_statements_are_not_understood),
-          TEST(bqc_07_a_key_is_of_the_tables_columns),
+          TEST_CLAUSES("BQC-07", bqc_07_a_key_is_of_the_tables_columns),
           TEST(bqt_01_labels_that_are_not_named_stay),
           TEST(a_declaration_is_noted_with_what_is_so),
           TEST(bqc_06_others_change_what_was_looked_at),
           TEST(a_label_may_be_there_at_the_start),
-          TEST(bqj_23_statements_in_microseconds_need_their_dialect))
+          TEST_CLAUSES("BQJ-23", bqj_23_statements_in_microseconds_need_their_dialect))

@@ -1,5 +1,6 @@
 /* Write streams: their life, the flush cursor, the end of appends (BQW-01 to BQW-07, BQW-30 to BQW-36). */
 #include "models/bigquery/state.h"
+#include "models/clause_probe.h"
 #include "sinks/base/digest.h"
 
 #define STREAM_NAME_MAX (BIGQUERY_NAME_MAX + 32u)
@@ -52,6 +53,7 @@ struct stream *bigquery_stream_of(struct bigquery *state, struct bytes name)
         struct table *table = bigquery_table_of(state, bigquery_default_of(name));
         if (table != NULL && table->exists) {
             stream = make_stream(state, table, BIGQUERY_COMMITTED, name);
+            CLAUSE_APPLIES("BQW-02");
             stream->is_default = true;
         }
     }
@@ -64,6 +66,7 @@ struct stream *bigquery_stream_of(struct bigquery *state, struct bytes name)
 static bool has_waited_too_long(struct bigquery *state, const struct stream *stream)
 {
     const nanos now = world_now(state->env.world);
+    CLAUSE_APPLIES("BQW-06");
     const nanos ttl = bigquery_option(state, OPTION_PENDING_TTL);
     if (stream->finalized &&
         nanos_sub(now, stream->finalized_at) >= bigquery_option(state, OPTION_FINALIZED_TTL)) {
@@ -79,11 +82,13 @@ static bool has_waited_too_long(struct bigquery *state, const struct stream *str
 static bool is_due(struct bigquery *state, const struct stream *stream)
 {
     if (stream->incarnation != stream->table->incarnation) {
+        CLAUSE_APPLIES("BQW-48");
         return true;
     }
     if (stream->type == BIGQUERY_PENDING) {
         return !stream->committed && has_waited_too_long(state, stream);
     }
+    CLAUSE_APPLIES("BQW-05");
     const nanos ttl = bigquery_option(
         state, stream->type == BIGQUERY_BUFFERED ? OPTION_BUFFERED_TTL : OPTION_COMMITTED_TTL);
     return nanos_sub(world_now(state->env.world), stream->last_traffic) >= ttl;
@@ -110,6 +115,7 @@ static void refuse_ended(struct bigquery *state,
                          struct model_replies *replies)
 {
     const uint32_t reading = bigquery_reading(state, OPTION_ENDED, SITE_ENDED_READING);
+    CLAUSE_APPLIES("BQW-47");
     COVER(state->env.world, BIGQUERY_STREAM_ENDED);
     if (reading == ENDED_INVALID_STATE) {
         bigquery_refuse(
@@ -196,6 +202,7 @@ static void reply_stream(struct bigquery *state,
     const struct table *table = stream->table;
     const struct bigquery_timestamp *created = timestamp_of(
         state, bigquery_wall(state, stream->is_default ? table->created_at : stream->created_at));
+    CLAUSE_APPLIES("BQW-07");
     state->stream_answer = (struct bigquery_write_stream){
         .name = world_resource_name(state->env.world, stream->resource),
         .type = stream->type,
@@ -227,6 +234,7 @@ void bigquery_create_stream(struct bigquery *state,
         return;
     }
     if (bigquery_exceeds(state, &state->creations, HOURS(1), OPTION_STREAMS)) {
+        CLAUSE_APPLIES("BQW-49");
         bigquery_refuse(
             state, request, PORT_RESOURCE_EXHAUSTED, BIGQUERY_STORAGE_ERROR_NONE, replies);
         return;
@@ -240,6 +248,7 @@ void bigquery_create_stream(struct bigquery *state,
     CHECK(!writer.overflowed);
     const struct stream *stream =
         make_stream(state, table, (enum bigquery_stream_type)type, byte_writer_view(&writer));
+    CLAUSE_APPLIES("BQW-03 BQW-04");
     note_life(state, WORLD_CREATED, stream, request);
     reply_stream(state, stream, BIGQUERY_VIEW_FULL, replies);
 }
@@ -350,6 +359,7 @@ static void flush_again(struct bigquery *state,
                         struct model_replies *replies)
 {
     const uint32_t reading = bigquery_reading(state, OPTION_REFLUSH, SITE_REFLUSH_READING);
+    CLAUSE_APPLIES("BQW-31");
     COVER(state->env.world, BIGQUERY_FLUSHED_AGAIN);
     if (reading == REFLUSH_ALREADY_EXISTS ||
         (reading == REFLUSH_OK_AT_CURSOR && last + 1 < stream->cursor)) {
@@ -367,6 +377,7 @@ static void flush_past_end(struct bigquery *state,
 {
     const uint32_t reading = bigquery_reading(state, OPTION_PAST_END, SITE_PAST_END_READING);
     const bool is_range = reading == PAST_END_OUT_OF_RANGE;
+    CLAUSE_APPLIES("BQW-32");
     COVER(state->env.world, BIGQUERY_FLUSHED_PAST_END);
     bigquery_refuse(state,
                     request,
@@ -390,6 +401,7 @@ static bool refuses_finalized(struct bigquery *state, const struct stream *strea
     if (!stream->finalized) {
         return false;
     }
+    CLAUSE_APPLIES("BQW-33");
     COVER(state->env.world, BIGQUERY_FLUSHED_FINALIZED);
     if (bigquery_option(state, OPTION_FINALIZED) == 0 &&
         state->env.world->fault->profile == PROFILE_OBSERVED) {
@@ -432,6 +444,7 @@ void bigquery_flush(struct bigquery *state,
     } else if (last < stream->cursor) {
         flush_again(state, stream, last, request, replies);
     } else {
+        CLAUSE_APPLIES("BQW-30 BQW-36");
         const uint64_t reached = reach_of(state, stream, last);
         move_cursor(state, stream, reached, request);
         reply_flushed(state, reached, replies);

@@ -1,10 +1,12 @@
 /* What is kept of a row, and tabledata.list, by which a real client reads rows back. A simulated run
  * keeps only the digest of a row and whose record it is. */
 #include "models/bigquery/state.h"
+#include "models/bigquery/values/cell.h"
 #include "models/bigquery/values/row_json.h"
 
-#define PAGE_ROWS_MAX  10000u
-#define PAGE_BYTES_MAX (UINT64_C(10) << 20)
+#define NUMERIC_NAMES_MAX 4096u /* bytes; further columns are compared as text */
+#define PAGE_ROWS_MAX     10000u
+#define PAGE_BYTES_MAX    (UINT64_C(10) << 20)
 
 static struct bytes
 json_of(struct model_scratch *scratch, struct port_list columns, struct bytes stored)
@@ -14,6 +16,28 @@ json_of(struct model_scratch *scratch, struct port_list columns, struct bytes st
     byte_writer_init(&writer, scratch_take(scratch, writer.size), writer.size);
     row_json_print(columns, stored, &writer);
     return byte_writer_view(&writer);
+}
+
+/* A row that is not empty, with the member BIGQUERY_NUMERIC_COLUMNS if it needs one. */
+static struct bytes
+with_numeric_columns(struct model_scratch *scratch, struct port_list columns, struct bytes json)
+{
+    struct bytes names = {0};
+    for (uint32_t i = 0; i < columns.count; i++) {
+        const struct bigquery_table_field_schema *column = bigquery_column(columns, i);
+        if ((column->type == BIGQUERY_FIELD_FLOAT || cell_scale(column->type) > 0) &&
+            bigquery_is_identifier(column->name) && names.size < NUMERIC_NAMES_MAX) {
+            names = scratch_join(
+                scratch, names, scratch_join(scratch, column->name, BYTES_LITERAL(" ")));
+        }
+    }
+    return names.size == 0 ? json
+                           : scratch_format(scratch,
+                                            "%.*s,\"" BIGQUERY_NUMERIC_COLUMNS "\":\"%.*s\"}",
+                                            (int)json.size - 1,
+                                            (const char *)json.data,
+                                            (int)names.size - 1,
+                                            (const char *)names.data);
 }
 
 /* So that a report can name the field that is wrong. */
@@ -36,7 +60,11 @@ bigquery_row_of(struct bigquery *state, struct port_list columns, struct bytes s
         return (struct table_row){.content = content};
     }
     struct bytes *json = bigquery_take(state, sizeof(*json));
-    *json = bigquery_keep(state, json_of(&state->scratch, columns, stored));
+    struct model_scratch scratch = {.arena = state->scratch.arena};
+    *json = json_of(&scratch, columns, stored);
+    *json = bigquery_keep(
+        state, stored.size == 0 ? *json : with_numeric_columns(&scratch, columns, *json));
+    scratch_reset(&scratch);
     return (struct table_row){model_content_of(&state->env, *json), json};
 }
 

@@ -1,5 +1,6 @@
 /* Tables: whether they are there, who made them, and how soon that is known everywhere (BQW-46). */
 #include "models/bigquery/state.h"
+#include "models/clause_probe.h"
 #include "sinks/base/digest.h"
 
 /* Who creates a table so soon after another has is in a race with it. */
@@ -32,6 +33,7 @@ bool bigquery_table_answers(struct bigquery *state,
                             struct model_replies *replies)
 {
     if (table_or_null == NULL || !table_or_null->exists) {
+        CLAUSE_APPLIES("BQW-46");
         COVER(state->env.world, BIGQUERY_TABLE_MISSING);
         bigquery_refuse(state, request, missing_code(state), BIGQUERY_STORAGE_ERROR_NONE, replies);
         return false;
@@ -53,6 +55,7 @@ bool bigquery_table_permits(struct bigquery *state,
                             struct model_replies *replies)
 {
     if (table->denies_writes) {
+        CLAUSE_APPLIES("BQW-63");
         COVER(state->env.world, BIGQUERY_WRITE_DENIED);
         bigquery_refuse(
             state, request, PORT_PERMISSION_DENIED, BIGQUERY_STORAGE_ERROR_NONE, replies);
@@ -76,6 +79,7 @@ static struct port_texts words_of(struct bigquery *state, enum bigquery_option o
 static bool is_key(struct port_list columns, struct port_texts key)
 {
     for (uint32_t i = 0; i < key.count; i++) {
+        CLAUSE_APPLIES("BQC-07");
         if (!bigquery_may_be_key(columns, key.items[i])) {
             return false;
         }

@@ -1,5 +1,6 @@
 /* What a job does to its table, all at once and at its end (BQJ-09, BQJ-10). */
 #include "models/bigquery/state.h"
+#include "models/clause_probe.h"
 #include "sinks/base/digest.h"
 
 static uint8_t or_default(uint32_t write, enum bigquery_write_disposition fallback)
@@ -95,6 +96,7 @@ bool bigquery_same_layout(struct layout a, struct layout b)
 /* A copy needs the layout of its table. A load or a query may leave it out (BQJ-36). */
 static bool fits_layout(const struct job *job, const struct table *table)
 {
+    CLAUSE_APPLIES("BQJ-36");
     return bigquery_same_layout(job->layout, table->layout) ||
            (job->configuration->copy == NULL &&
             bigquery_same_layout(job->layout, (struct layout){0}));
@@ -144,6 +146,7 @@ enum bigquery_reason bigquery_write(struct bigquery *state, const struct job *jo
                      (target.write != BIGQUERY_WRITE_TRUNCATE && !fits_columns(job, table)))) {
         return BIGQUERY_REASON_INVALID;
     }
+    CLAUSE_APPLIES("BQJ-10");
     const bool replaces =
         target.write == BIGQUERY_WRITE_TRUNCATE || target.write == BIGQUERY_WRITE_TRUNCATE_DATA;
     if (is_there && table->is_read && table->rows.count > 0) {
@@ -164,6 +167,7 @@ enum bigquery_reason bigquery_write(struct bigquery *state, const struct job *jo
             bigquery_note_table(state, table, CONFIGURED_CHANGED, &job->request);
         }
     }
+    CLAUSE_APPLIES("BQJ-09 BQJ-11");
     for (uint32_t i = 0; i < job->rows.count; i++) {
         bigquery_add_row(state, table, job->rows.items[i], &job->request);
     }

@@ -89,10 +89,12 @@ static uint32_t resource_of(struct storage *state, struct bytes bucket, struct b
     uint8_t text[URI_SIZE_MAX];
     struct byte_writer writer;
     if (is_grpc(bucket)) {
+        CLAUSE_APPLIES("GCS-14");
         bucket =
             (struct bytes){bucket.data + strlen(GRPC_BUCKET), bucket.size - strlen(GRPC_BUCKET)};
     }
     if (object.size == 0 || !storage_has_bucket(state, bucket)) {
+        CLAUSE_APPLIES("GCS-13");
         return 0;
     }
     byte_writer_init(&writer, text, sizeof(text));
@@ -136,6 +138,7 @@ struct object *storage_find(struct storage *state, uint32_t resource)
         return NULL;
     }
     if (lifetime > 0 && world_now(state->env.world) >= nanos_add(object->created, lifetime)) {
+        CLAUSE_APPLIES("GCS-12");
         COVER(state->env.world, STORAGE_EXPIRED);
         remove_object(state, object, resource, WORLD_EXPIRED, NULL);
         return NULL;
@@ -244,6 +247,7 @@ static void publish(struct storage *state,
         .value = content_view(content),
         .request_or_null = request,
     };
+    CLAUSE_APPLIES("GCS-04 GCS-07");
     SOMETIMES(state->env.world, STORAGE_REPLACED, before != NULL);
     note(state, &effect);
     content_release(state->env.world->arena, &object->content);
@@ -269,6 +273,7 @@ static bool may_finish(struct storage *state,
     const struct object *object = storage_find(state, resource);
     const int64_t live = object == NULL ? 0 : object->generation;
     if (condition_or_null != NULL && *condition_or_null != live) {
+        CLAUSE_APPLIES("GCS-05 GCS-06");
         COVER(state->env.world, STORAGE_CONDITION);
         storage_refuse(state, request, PORT_FAILED_PRECONDITION, replies);
         return false;
@@ -494,6 +499,7 @@ static void go_on_writing(struct storage *state,
         return;
     }
     if (!write->finish_write) {
+        CLAUSE_APPLIES("GCS-03");
         COVER(state->env.world, STORAGE_UNFINISHED);
         reply_persisted(state, upload, replies);
         return;
@@ -534,6 +540,7 @@ look_up(struct storage *state, const struct storage_get_object_request *get, uin
     *resource = resource_of(state, get->bucket, get->object);
     const struct object *object = storage_find(state, *resource);
     if (object == NULL || (get->generation != 0 && get->generation != object->generation)) {
+        CLAUSE_APPLIES("GCS-09");
         COVER(state->env.world, STORAGE_MISSING);
         return PORT_NOT_FOUND;
     }
@@ -554,6 +561,7 @@ static void get_object(struct storage *state,
         return;
     }
     const struct object *object = object_at(state, resource);
+    CLAUSE_APPLIES("GCS-01");
     const struct storage_object *metadata = storage_describe(state, resource, object);
     if (request->method == &storage_get_object_method) {
         model_reply(replies, PORT_OK, metadata);

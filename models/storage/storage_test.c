@@ -1,9 +1,10 @@
 /* Object storage, clause by clause.
  *
- * link: models/model_testkit
+ * link: models/clause_testkit models/model_testkit
  */
 #include "models/storage/storage.h"
 
+#include "models/clause_testkit.h"
 #include "models/model_testkit.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
@@ -155,6 +156,11 @@ static void gcs_01_a_write_is_seen_at_once(void **state)
 static void gcs_02_a_look_may_be_put_off(void **state)
 {
     (void)state;
+    clause_check_fate(&storage_model,
+                      &storage_get_object_method,
+                      "refused_internal",
+                      FATE_REFUSED,
+                      PORT_INTERNAL);
     const struct fate_menu *menu = NULL;
     for (size_t i = 0; i < storage_model.fate_count; i++) {
         menu = storage_model.fates[i].method == &storage_get_object_method ? &storage_model.fates[i]
@@ -419,35 +425,60 @@ static void gcs_15_a_part_of_a_chunk_may_be_kept(void **state)
     testkit_close(kit);
 }
 
-#define CLAUSE_TESTS(X)                                                                            \
-    X("GCS-01", gcs_01_a_write_is_seen_at_once)                                                    \
-    X("GCS-02", gcs_02_a_look_may_be_put_off)                                                      \
-    X("GCS-03", gcs_03_an_upload_appears_when_it_is_finished)                                      \
-    X("GCS-03", gcs_03_an_upload_is_known_by_its_id)                                               \
-    X("GCS-03", gcs_03_a_whole_write_is_finished)                                                  \
-    X("GCS-04 GCS-07", gcs_04_a_write_replaces)                                                    \
-    X("GCS-05 GCS-06", gcs_05_a_condition_is_the_live_generation)                                  \
-    X("GCS-09", gcs_09_a_second_delete_finds_nothing)                                              \
-    X("GCS-11", gcs_11_changes_that_are_too_close_may_be_refused)                                  \
-    X("GCS-12", gcs_12_a_lifecycle_deletes_by_age)                                                 \
-    X("GCS-13", gcs_13_a_bucket_is_there_or_not)                                                   \
-    X("GCS-14", gcs_14_names_and_messages_have_limits)                                             \
-    X("GCS-15", gcs_15_a_part_of_a_chunk_may_be_kept)                                              \
-    X("X-01 X-03 X-04 X-05 X-16", x_05_a_timeout_says_nothing)
+/* Method: the check value of CRC-32C, from the catalogue of CRC algorithms. */
+static void gcs_16_a_wrong_checksum_is_refused(void **state)
+{
+    (void)state;
+    struct testkit *kit = start();
+    struct spec spec;
+    spec_init(&spec, "staging", "a", ANY);
+    const struct storage_checksummed_data data = {BYTES_LITERAL("123456789")};
+    struct storage_write_object_request write = {.write_object_spec = &spec.spec,
+                                                 .checksummed_data = &data,
+                                                 .finish_write = true,
+                                                 .has_crc32c = true};
+    assert_int_equal(testkit_call(kit, &storage_write_object_method, &write),
+                     PORT_INVALID_ARGUMENT);
+    assert_int_equal(get(kit, "staging", "a"), PORT_NOT_FOUND);
+    write.crc32c = UINT32_C(0xe3069283);
+    assert_int_equal(testkit_call(kit, &storage_write_object_method, &write), PORT_OK);
+    testkit_close(kit);
+}
 
-/* Goal: the tables agree, and every clause has its test. Method: walk them. */
+static void gcs_17_a_listing_is_sorted_folded_and_paged(void **state)
+{
+    (void)state;
+    static const char *const names[] = {"d/z", "d/m/1", "e", "d/a", "d/m/2"};
+    struct testkit *kit = start();
+    for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
+        assert_int_equal(write_to(kit, "staging", names[i], "x", ANY), PORT_OK);
+    }
+    struct storage_list_objects_request list = {.bucket = BYTES_LITERAL("staging"),
+                                                .page_size = 2,
+                                                .delimiter = BYTES_LITERAL("/"),
+                                                .prefix = BYTES_LITERAL("d/")};
+    assert_int_equal(testkit_call(kit, &storage_list_objects_method, &list), PORT_OK);
+    const struct storage_list_objects_response *page = kit->payload;
+    assert_true(page->objects.count == 1 && page->prefixes.count == 1);
+    assert_true(bytes_equal(((const struct storage_object *)page->objects.items[0])->name,
+                            BYTES_LITERAL("d/a")));
+    list.page_token = BYTES_LITERAL("d/m/");
+    assert_true(bytes_equal(page->next_page_token, list.page_token));
+    assert_int_equal(testkit_call(kit, &storage_list_objects_method, &list), PORT_OK);
+    page = kit->payload;
+    assert_true(page->objects.count == 1 && page->prefixes.count == 0 &&
+                page->next_page_token.size == 0);
+    assert_true(bytes_equal(((const struct storage_object *)page->objects.items[0])->name,
+                            BYTES_LITERAL("d/z")));
+    testkit_close(kit);
+}
+
+/* Goal: the tables agree. Method: walk them. */
 static void tables_agree(void **state)
 {
-    static const struct testkit_clause_test tests[] = {
-#define X(ids, test) {ids, #test},
-        CLAUSE_TESTS(X)
-#undef X
-            {"GCS-16 GCS-17", "rest_test.c"},
-    };
     (void)state;
     testkit_check_tables(&storage_model, 0x1a00, 0x1aff);
     testkit_check_profiles(&storage_model);
-    testkit_check_clause_tests(&storage_model, tests, ARRAY_COUNT(tests));
 }
 
 /* Goal: equal histories have equal digests, others do not. Method: two runs, with one difference at a time. */
@@ -477,5 +508,22 @@ static void digest_covers_what_was_done(void **state)
     testkit_close(b);
 }
 
-#define X(ids, test) TEST(test),
-TEST_MAIN(storage, CLAUSE_TESTS(X) TEST(tables_agree), TEST(digest_covers_what_was_done))
+TEST_MAIN(storage,
+          TEST_CLAUSES("GCS-01", gcs_01_a_write_is_seen_at_once),
+          TEST_CLAUSES("GCS-02", gcs_02_a_look_may_be_put_off),
+          TEST_CLAUSES("GCS-03", gcs_03_an_upload_appears_when_it_is_finished),
+          TEST(gcs_03_an_upload_is_known_by_its_id),
+          TEST(gcs_03_a_whole_write_is_finished),
+          TEST_CLAUSES("GCS-04 GCS-07", gcs_04_a_write_replaces),
+          TEST_CLAUSES("GCS-05 GCS-06", gcs_05_a_condition_is_the_live_generation),
+          TEST_CLAUSES("GCS-09", gcs_09_a_second_delete_finds_nothing),
+          TEST_CLAUSES("GCS-11", gcs_11_changes_that_are_too_close_may_be_refused),
+          TEST_CLAUSES("GCS-12", gcs_12_a_lifecycle_deletes_by_age),
+          TEST_CLAUSES("GCS-13", gcs_13_a_bucket_is_there_or_not),
+          TEST_CLAUSES("GCS-14", gcs_14_names_and_messages_have_limits),
+          TEST_CLAUSES("GCS-15", gcs_15_a_part_of_a_chunk_may_be_kept),
+          TEST(x_05_a_timeout_says_nothing),
+          TEST_CLAUSES("GCS-16", gcs_16_a_wrong_checksum_is_refused),
+          TEST_CLAUSES("GCS-17", gcs_17_a_listing_is_sorted_folded_and_paged),
+          TEST(tables_agree),
+          TEST(digest_covers_what_was_done))

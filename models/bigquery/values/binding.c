@@ -2,6 +2,7 @@
 #include "models/bigquery/values/binding.h"
 
 #include "models/bigquery/values/cell.h"
+#include "models/clause_probe.h"
 #include "models/values/scan.h"
 
 #define TYPE(name) (UINT32_C(1) << BIGQUERY_TYPE_##name)
@@ -292,6 +293,9 @@ static bool loads_as(uint32_t file, uint32_t table)
 {
     const bool is_text = table == BIGQUERY_FIELD_JSON || table == BIGQUERY_FIELD_GEOGRAPHY ||
                          table == BIGQUERY_FIELD_INTERVAL;
+    if (table == BIGQUERY_FIELD_INTERVAL || table == BIGQUERY_FIELD_RANGE) {
+        CLAUSE_APPLIES("BQJ-37");
+    }
     return file == table || (file == BIGQUERY_FIELD_STRING && is_text) ||
            (file == BIGQUERY_FIELD_RECORD && table == BIGQUERY_FIELD_RANGE) ||
            (cell_scale(file) > 0 && cell_scale(table) > 0);
@@ -311,6 +315,7 @@ struct binding *binding_of_file(struct model_scratch *scratch, struct file_colum
         const struct bigquery_table_field_schema *from = bigquery_column(columns.file, i);
         const uint32_t asked = bigquery_find_column(columns.load, from->name, i);
         if (asked == columns.load.count) {
+            CLAUSE_APPLIES("BQJ-32");
             continue;
         }
         const uint32_t index = bigquery_find_column(columns.table, from->name, asked);

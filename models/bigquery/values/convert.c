@@ -2,6 +2,7 @@
  * ones are skipped, the last scalar wins, messages merge, and lists of numbers may be packed. */
 #include "models/bigquery/values/binding.h"
 #include "models/bigquery/values/cell.h"
+#include "models/clause_probe.h"
 #include "models/values/times.h"
 
 #define SECONDS_MAX INT64_C(315576000000) /* of google.protobuf.Duration */
@@ -118,6 +119,7 @@ put_scalar(const struct cell *cell, const struct bound_column *bound, struct row
         field = row_find_field(field.bytes, 1);
         field.wire = wire_of_type(bound->proto_type);
     }
+    CLAUSE_APPLIES("BQW-28");
     if (field.wire == ROW_SIZED) {
         const uint32_t scale = cell_scale(
             bound->proto_type == BIGQUERY_TYPE_BYTES ? cell->column->type : bound->file_type);

@@ -1,9 +1,13 @@
 /* Values of every column type, from JSON and from protobuf. Expected values are written out from
  * BigQuery's documentation; tools/interop/bigquery compares with other people's libraries.
+
+ *
+ * link: models/clause_testkit
  */
 #include "models/bigquery/values/binding.h"
 #include "models/bigquery/values/cell.h"
 #include "models/bigquery/values/row_json.h"
+#include "models/clause_testkit.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 
@@ -274,6 +278,6 @@ static void seeded_times_and_decimals_read_back(void **state)
 TEST_MAIN(bigquery_values,
           TEST(json_values_are_stored_or_refused),
           TEST(modes_parameters_and_defaults_apply),
-          TEST(bqw_28_a_column_takes_several_protobuf_types),
+          TEST_CLAUSES("BQW-28", bqw_28_a_column_takes_several_protobuf_types),
           TEST(labels_and_defaults_come_from_the_descriptor),
           TEST(seeded_times_and_decimals_read_back))

@@ -33,6 +33,9 @@ class StagingWriter(sinkproof.Writer):
     def write(self, row: sinkproof.Row) -> None:
         self.lines.append(json.dumps(row))
 
+    def flush(self, end_of_input: bool) -> None:
+        pass  # rows wait for the checkpoint
+
     def prepare_commit(self) -> list[bytes]:
         if not self.lines:
             return []

@@ -1,6 +1,7 @@
 /* Serves BigQuery. This file translates the Storage Write API: the port wraps each row, has its own
  * numbers for column types and modes, and carries an append's error as a status. */
 #include "models/bigquery/bigquery.h"
+#include "models/values/json_span.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/setup/services/bigquery/json.h"
 #include "scenarios/src/setup/services/bigquery/rest.h"
@@ -167,6 +168,15 @@ static void add_storage_error(struct text_pool *scratch,
     status->details = (struct port_list){POOL_NEW(scratch, const void *, detail), 1};
 }
 
+static struct stored_field row_field(struct text_pool *scratch, struct bytes row, const char *name)
+{
+    struct stored_field field = service_json_field(scratch, row, name);
+    const struct bytes numeric = span_raw(span_member(row, BIGQUERY_NUMERIC_COLUMNS));
+    field.is_numeric =
+        numeric.size > 0 && words_contain(text_copy(scratch, numeric), bytes_of_text(name));
+    return field;
+}
+
 static const struct translation translations[] = {
     {&write_v1_append_rows_method, append_request, append_response},
     {&bigquery_create_write_stream_method, NULL, stream_response},
@@ -197,7 +207,7 @@ const struct served_service served_bigquery = {
     .destination_segments = 6,
     .create = bigquery_creation,
     .record_key = service_json_key,
-    .record_field = service_json_field,
+    .record_field = row_field,
     .updates = UPDATES_ROWS,
     .options_of_0_2 = "{\"flush_finalized\": \"any\", \"table_details\": false}",
     .add_details = add_storage_error,
