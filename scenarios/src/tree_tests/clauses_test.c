@@ -14,7 +14,7 @@
 #define FOLDER_MAX 64
 
 /* Prefixes of clause ids whose tests are not yet listed with TEST_CLAUSES. */
-static const char *const pending[] = {"BQ", "GCS-", "CT-", "T", "BT-", "SP-", "PS-"};
+static const char *const pending[] = {"CT-", "T", "BT-", "SP-", "PS-"};
 
 /* The ids that the TEST_MAIN of a source lists, each between spaces. */
 static const char *listed_in(struct text_pool *texts, const char *source)
