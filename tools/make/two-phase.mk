@@ -2,6 +2,7 @@
 
 SEQUENCES ?= 100
 KAFKA_JARS := build/interop/kafka
+LIBRDKAFKA := build/interop/librdkafka
 MODEL_DRIVER := build/debug/tools/interop/two_phase/model_driver
 compare_model = /usr/bin/python3 -B tools/interop/two_phase/compare.py $1 --driver $(MODEL_DRIVER) \
     --jars $(KAFKA_JARS) --seeds $(SEQUENCES)
@@ -19,6 +20,12 @@ $(KAFKA_JARS)/fetched: tools/interop/two_phase/pom.xml
 	    -DoutputDirectory=$(abspath $(@D))
 	touch $@
 
+$(LIBRDKAFKA)/installed:
+	tools/setup packages python3-venv
+	/usr/bin/python3 -m venv $(@D)
+	$(@D)/bin/pip install -q confluent-kafka==2.16.2
+	touch $@
+
 .PHONY: interop-two-phase interop-kafka interop-postgres interop-files model-driver
 model-driver:
 	tools/setup test
@@ -26,8 +33,10 @@ model-driver:
 	$(MAKE) $(MODEL_DRIVER)
 
 interop-two-phase: interop-kafka interop-postgres interop-files ## the next three; SEQUENCES=100
-interop-kafka: model-driver $(KAFKA_JARS)/fetched ## compare the broker model with a real Kafka
-	$(call compare_model,broker)
+interop-kafka: model-driver build/sinkproof $(KAFKA_JARS)/fetched $(LIBRDKAFKA)/installed ## compare the broker model and the served protocol with a real Kafka
+	tools/interop/offline $(call compare_model,broker)
+	tools/interop/offline /usr/bin/python3 -B tools/interop/two_phase/compare_served.py \
+	    --jars $(KAFKA_JARS) --python $(LIBRDKAFKA)/bin/python --seeds $(SEQUENCES)
 interop-postgres: model-driver ## compare the database model with a real PostgreSQL
 	tools/setup packages postgresql
 	$(call compare_model,database)

@@ -1,4 +1,5 @@
-// Starts a single-node Kafka on loopback and runs the script on standard input against it.
+// Runs the script on standard input against a single-node Kafka that it starts in a folder, or
+// against `sinkproof serve` on a port.
 //
 // Writes are raw protocol requests, because KafkaProducer refuses to send the wrong ones. Reads go
 // through KafkaConsumer. Producer ids are numbered from 1 in order of appearance, as in the model.
@@ -31,9 +32,11 @@ public final class KafkaDriver {
     private final Admin admin;
     private final Map<String, KafkaConsumer<String, String>> consumers = new HashMap<>();
     private final List<Long> producerIds = new ArrayList<>();
+    private final boolean isReal;
     private int sequence; // Each sequence has its own topic, group and transactional ids.
 
-    private KafkaDriver(int port) throws IOException {
+    private KafkaDriver(int port, boolean isReal) throws IOException {
+        this.isReal = isReal;
         address = HOST + ":" + port;
         socket = new Socket(HOST, port);
         socket.setSoTimeout(60_000);
@@ -55,6 +58,7 @@ public final class KafkaDriver {
             controller.listener.names=CONTROLLER
             controller.quorum.voters=1@%3$s
             log.dirs=%s/log
+            num.partitions=3
             log.cleaner.enable=false
             offsets.topic.num.partitions=1
             offsets.topic.replication.factor=1
@@ -101,6 +105,9 @@ public final class KafkaDriver {
     private String reset() throws Exception {
         sequence++;
         producerIds.clear();
+        if (!isReal) {
+            return "OK";
+        }
         admin.createTopics(List.of(new NewTopic(scoped("t"), 2, (short) 1))).all().get();
         // These calls retry until the coordinators and the partition leaders are ready.
         admin.fenceProducers(List.of("ready")).all().get();
@@ -136,9 +143,19 @@ public final class KafkaDriver {
         return values.toString();
     }
 
-    private String init(String id, int timeout) throws IOException {
-        InitProducerIdResponse response = send(new InitProducerIdRequest.Builder(
-            new InitProducerIdRequestData().setTransactionalId(id).setTransactionTimeoutMs(timeout)), 4);
+    private long producerId(String number) {
+        int index = Integer.parseInt(number) - 1;
+        return index >= 0 && index < producerIds.size() ? producerIds.get(index) : 1L << 40;
+    }
+
+    // InitProducerId TRANSACTIONAL_ID TIMEOUT [WITHOUT_TRANSACTIONS [PRODUCER_ID EPOCH]]
+    private String init(String[] words) throws IOException {
+        var data = new InitProducerIdRequestData().setTransactionTimeoutMs(Integer.parseInt(words[2]))
+            .setTransactionalId(words[1].equals("-") ? null : scoped(words[1]));
+        if (words.length > 4) {
+            data.setProducerId(producerId(words[4])).setProducerEpoch(Short.parseShort(words[5]));
+        }
+        InitProducerIdResponse response = send(new InitProducerIdRequest.Builder(data), 4);
         long producer = response.data().producerId();
         if (response.error() == Errors.NONE && !producerIds.contains(producer)) {
             producerIds.add(producer);
@@ -152,10 +169,10 @@ public final class KafkaDriver {
         SimpleRecord[] records = Arrays.stream(words[7].split(","))
             .map(record -> new SimpleRecord(System.currentTimeMillis(), record.split(":")[1].getBytes()))
             .toArray(SimpleRecord[]::new);
-        MemoryRecords batch = plain
-            ? MemoryRecords.withRecords(Compression.NONE, records)
-            : MemoryRecords.withTransactionalRecords(
-                Compression.NONE, producer, epoch, Integer.parseInt(words[6]), records);
+        int first = Integer.parseInt(words[6]);
+        MemoryRecords batch = words[2].equals("0") ? MemoryRecords.withRecords(Compression.NONE, records)
+            : plain ? MemoryRecords.withIdempotentRecords(Compression.NONE, producer, epoch, first, records)
+            : MemoryRecords.withTransactionalRecords(Compression.NONE, producer, epoch, first, records);
         var data = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(30_000)
             .setTransactionalId(plain ? null : scoped(words[1]));
         data.topicData().add(new ProduceRequestData.TopicProduceData().setName(scoped(words[4]))
@@ -164,6 +181,16 @@ public final class KafkaDriver {
         ProduceResponse response = send(ProduceRequest.forCurrentMagic(data), 9);
         var topic = response.data().responses().iterator().next();
         return result(response, " " + topic.partitionResponses().get(0).baseOffset());
+    }
+
+    private String describe(TopicPartition partition) throws Exception {
+        var producers = new StringBuilder("OK");
+        for (var state : admin.describeProducers(List.of(partition)).partitionResult(partition).get()
+                .activeProducers()) {
+            producers.append(" %d:%d:%d:%d".formatted(producerIds.indexOf(state.producerId()) + 1,
+                state.producerEpoch(), state.lastSequence(), state.currentTransactionStartOffset().orElse(-1)));
+        }
+        return producers.toString();
     }
 
     private String fetchOffset(String group, TopicPartition partition) throws IOException {
@@ -176,8 +203,7 @@ public final class KafkaDriver {
     // METHOD TRANSACTIONAL_ID PRODUCER_ID EPOCH ...
     private String asProducer(String[] words) throws IOException {
         String id = scoped(words[1]);
-        int index = Integer.parseInt(words[2]) - 1;
-        long producer = index >= 0 && index < producerIds.size() ? producerIds.get(index) : 1L << 40;
+        long producer = producerId(words[2]);
         short epoch = Short.parseShort(words[3]);
         if (words[0].equals("Produce")) {
             return produce(words, producer, epoch);
@@ -204,7 +230,10 @@ public final class KafkaDriver {
 
     private String run(String[] words) throws Exception {
         // Without an injected lag the model writes markers at once, so wait for the broker's.
-        while (sequence > 0 && !list("PrepareCommit", "PrepareAbort").equals("OK")) {
+        var preparing = new ListTransactionsRequest.Builder(
+            new ListTransactionsRequestData().setStateFilters(List.of("PrepareCommit", "PrepareAbort")));
+        while (sequence > 0
+                && !this.<ListTransactionsResponse>send(preparing, 0).data().transactionStates().isEmpty()) {
             Thread.sleep(2);
         }
         return switch (words[0]) {
@@ -214,7 +243,9 @@ public final class KafkaDriver {
                 Thread.sleep(Long.parseLong(words[1]));
                 yield "OK";
             }
-            case "InitProducerId" -> init(scoped(words[1]), Integer.parseInt(words[2]));
+            case "InitProducerId" -> init(words);
+            case "DescribeProducers" -> describe(partition(words[1], words[2]));
+            case "address" -> address;
             case "ListTransactions" -> words[1].equals("1") ? list("Ongoing", "Empty") : list("Ongoing");
             case "OffsetFetch" -> fetchOffset(scoped(words[1]), partition("t", words[2]));
             default -> asProducer(words);
@@ -224,7 +255,9 @@ public final class KafkaDriver {
     public static void main(String[] arguments) {
         int status = 0;
         try {
-            var driver = new KafkaDriver(startBroker(Path.of(arguments[0])));
+            var driver = arguments[0].matches("[0-9]+")
+                ? new KafkaDriver(Integer.parseInt(arguments[0]), false)
+                : new KafkaDriver(startBroker(Path.of(arguments[0])), true);
             var in = new BufferedReader(new InputStreamReader(System.in));
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 System.out.println(driver.run(line.split(" ")));

@@ -11,11 +11,10 @@ from pathlib import Path
 from random import Random
 
 import posix_files
-import postgres
 import sequences
 from sequences import Run
 
-UNORDERED = {"read", "List", "ListTransactions", "Recover"}
+UNORDERED = {"read", "List", "ListTransactions", "DescribeProducers", "Recover"}
 
 
 class Difference(Exception):
@@ -40,11 +39,19 @@ def driver(*command: str) -> Iterator[Run]:
         yield run
 
 
+def java_driver(name: str, jars: str, argument: str) -> AbstractContextManager[Run]:
+    source = str(Path(__file__).with_name(name))
+    return driver("java", "-XX:TieredStopAtLevel=1", "-cp", f"{jars}/*", source, argument)
+
+
 def start_real(model: str, folder: Path, jars: str) -> AbstractContextManager[Run]:
     if model == "broker":
-        source = str(Path(__file__).with_name("KafkaDriver.java"))
-        return driver("java", "-XX:TieredStopAtLevel=1", "-cp", f"{jars}/*", source, str(folder))
-    return postgres.start(folder) if model == "database" else posix_files.start(folder)
+        return java_driver("KafkaDriver.java", jars, str(folder))
+    if model == "files":
+        return posix_files.start(folder)
+    import postgres  # noqa: PLC0415 - only this comparison needs psycopg2
+
+    return postgres.start(folder)
 
 
 def compare(name: str, seed: int, model: Run, real: Run, outcomes: Counter[str]) -> bool:
@@ -54,7 +61,8 @@ def compare(name: str, seed: int, model: Run, real: Run, outcomes: Counter[str])
         expected, actual = model(line), real(line)
         history.append(f"  {line} -> {expected}")
         verb = line.split()[0]
-        is_reordered = verb in UNORDERED and sorted(expected.split()) == sorted(actual.split())
+        is_unordered = verb in UNORDERED and name != "client"
+        is_reordered = is_unordered and sorted(expected.split()) == sorted(actual.split())
         if expected != actual and not is_reordered:
             raise Difference(actual)
         outcomes[f"{verb} {actual.split()[0]}"] += 1
@@ -69,6 +77,16 @@ def compare(name: str, seed: int, model: Run, real: Run, outcomes: Counter[str])
     return True
 
 
+def compare_all(name: str, title: str, seeds: range, model: Run, real: Run) -> bool:
+    outcomes: Counter[str] = Counter()
+    equal = sum(compare(name, seed, model, real, outcomes) for seed in seeds)
+    for outcome, count in sorted(outcomes.items()):
+        print(f"{count:8} {outcome}")
+    summary = f"{equal} of {len(seeds)} sequences agree; {outcomes.total()} operations"
+    print(f"{title}: {summary}", flush=True)
+    return equal == len(seeds)
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("model", choices=["broker", "database", "files"])
@@ -78,21 +96,13 @@ def main() -> int:
     options = parser.parse_args()
     if options.seeds < 1:
         parser.error("--seeds must be at least 1")
-    outcomes: Counter[str] = Counter()
     with (
         tempfile.TemporaryDirectory() as folder,
         driver(options.driver, options.model) as model,
         start_real(options.model, Path(folder), options.jars) as real,
     ):
-        equal = sum(
-            compare(options.model, seed, model, real, outcomes) for seed in range(options.seeds)
-        )
-    for outcome, count in sorted(outcomes.items()):
-        print(f"{count:8} {outcome}")
-    print(
-        f"{options.model}: {equal} of {options.seeds} sequences agree; {outcomes.total()} operations"
-    )
-    return 0 if equal == options.seeds else 1
+        agrees = compare_all(options.model, options.model, range(options.seeds), model, real)
+    return 0 if agrees else 1
 
 
 if __name__ == "__main__":
