@@ -5,7 +5,9 @@ static const struct wiring_rule rules[] = {
     /* Flink's KafkaSink asks for a timeout of one hour, which a default broker refuses. */
     {.set = "model.partitions=1..4 model.marker_lag=-|1ms..1s model.transaction_max_timeout=1h "
             "model.message_max=33554432"},
-    {.when = "$plan=requests", .set = "model.rejects_batches=-|true"},
+    /* Only a final error gets past the producer's own retries and reaches the sink. */
+    {.set = "model.rejects_batches=-*5|true"},
+    {.when = "$plan=requests", .set = "model.rejects_batches=-|true*3"},
     {.scope = "transaction-timeout",
      .condition = "the job commits each transaction before its transaction.timeout.ms has passed",
      .when = "committer!=none",

@@ -148,6 +148,8 @@ summarize_kafka(const struct port_message *message, const void *value, struct by
 }
 
 static const struct print_label kafka_labels[] = {{"transactional_id", "id"},
+                                                  {"key", NULL},
+                                                  {"value", NULL},
                                                   {"timestamps", NULL},
                                                   {"wire_bytes", NULL},
                                                   {"is_transactional", NULL},
