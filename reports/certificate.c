@@ -244,7 +244,7 @@ void report_claim_open(const struct report_claim *claim, struct report_lines *li
         add(lines, "configurations other than those listed by the claim");
         break;
     case REPORT_WAY_WORDS:
-        add(lines, "that the words differ is shown, not when else they do");
+        add(lines, "one run shows that the two properties differ; others may too");
         break;
     case REPORT_WAY_FIGURES:
         add(lines, "figures other than those of its cases; simulated ones are of a cost model");

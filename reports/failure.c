@@ -53,16 +53,16 @@ static void finish(struct line *line, enum failure_part part, void *context, fai
     *line = (struct line){0};
 }
 
-bool failure_needs_subject(const char *subject, const char *message)
+bool failure_needs_subject(const char *subject)
 {
-    return strstr(message, subject) == NULL && strcmp(subject, "the job") != 0 &&
-           strncmp(subject, "effect ", 7) != 0;
+    return strncmp(subject, "lane ", strlen("lane ")) == 0 ||
+           strncmp(subject, "identity ", strlen("identity ")) == 0;
 }
 
-bool failure_is_same_class(const char *a, const char *b)
+static bool is_same_class(const struct report_violation *a, const struct report_violation *b)
 {
-    const size_t size = strcspn(a, ":");
-    return a[size] == ':' && strncmp(a, b, size + 1) == 0;
+    return a->class_or_null != NULL && b->class_or_null != NULL &&
+           strcmp(a->class_or_null, b->class_or_null) == 0;
 }
 
 static bool breaks(const struct report_violation *violation, const char *oracle)
@@ -83,7 +83,7 @@ bool failure_repeats(const struct report_violation *violations, size_t index)
         const bool is_other_view = strcmp(earlier->oracles[0], later->oracles[0]) != 0 &&
                                    breaks(later, earlier->oracles[0]);
         if (earlier->novelty == later->novelty && is_other_view &&
-            failure_is_same_class(earlier->message, later->message)) {
+            is_same_class(earlier, later)) {
             return true;
         }
     }
@@ -92,7 +92,7 @@ bool failure_repeats(const struct report_violation *violations, size_t index)
 
 static void add_message(struct line *line, const struct report_violation *violation)
 {
-    if (failure_needs_subject(violation->subject, violation->message)) {
+    if (failure_needs_subject(violation->subject)) {
         add(line, "%s: ", violation->subject);
     }
     add(line, "%s", violation->message);
@@ -140,7 +140,7 @@ static void take_broken(const struct report_violation *violation, void *context,
     finish(&line, FAILURE_PART_PLAIN, context, take);
 }
 
-/* Lines under an optional heading. */
+/* With a heading the lines are indented, also under an empty one, which is not printed. */
 static void take_list(const char *heading_or_null,
                       const char *const *lines,
                       size_t count,
@@ -148,7 +148,7 @@ static void take_list(const char *heading_or_null,
                       failure_line *take)
 {
     struct line line = {0};
-    if (heading_or_null != NULL && count > 0) {
+    if (heading_or_null != NULL && heading_or_null[0] != '\0' && count > 0) {
         add(&line, "    %s", heading_or_null);
         finish(&line, FAILURE_PART_PLAIN, context, take);
     }
@@ -182,7 +182,11 @@ void failure_lines(const struct report_violation *violation, void *context, fail
     if (violation->tape[0] != '\0') {
         take_choices(violation, context, take);
     }
-    take_list("the record's chain:", violation->chain, violation->chain_count, context, take);
+    if (violation->chain_of_or_null != NULL && violation->chain_count > 0) {
+        add(&line, "    the chain of %s:", violation->chain_of_or_null);
+        finish(&line, FAILURE_PART_PLAIN, context, take);
+    }
+    take_list(violation->chain_of_or_null == NULL ? "the record's chain:" : "", violation->chain, violation->chain_count, context, take);
     if (violation->decisive[0] != '\0') {
         add(&line, "    decided by: %s", violation->decisive);
         finish(&line, FAILURE_PART_PLAIN, context, take);

@@ -5,8 +5,8 @@
 
 #include "reports/records.h"
 
-/* Lines of a record's chain, and of one violation in all. */
-#define REPORT_CHAIN_LINES   12u
+/* Lines of a record's chain, and of one violation in all, without its notes and exception. */
+#define REPORT_CHAIN_LINES   16u
 #define REPORT_FAILURE_LINES (14 + REPORT_CHAIN_LINES)
 
 /* What a line is about, for a format that sets them apart. */
@@ -24,15 +24,12 @@ void failure_lines(const struct report_violation *violation, void *context, fail
 /* The same in one line, where there are too many. */
 void failure_brief(const struct report_violation *violation, void *context, failure_line *take);
 
-/* Whether two messages start with the same class, such as "data loss:". */
-bool failure_is_same_class(const char *a, const char *b);
-
 /* Whether a violation is an earlier one of the list as another oracle sees it. Reports for people
  * show one cause once; JSON and JUnit keep an entry for each oracle. */
 bool failure_repeats(const struct report_violation *violations, size_t index);
 
-/* Whether a subject says something that its message does not. */
-bool failure_needs_subject(const char *subject, const char *message);
+/* Whether a subject is of a kind that messages do not name. */
+bool failure_needs_subject(const char *subject);
 
 #define FAILURE_FINGERPRINT_SIZE 33
 

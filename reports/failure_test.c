@@ -30,7 +30,7 @@ static void a_violation_is_told_in_its_lines(void **state)
     failure_lines(&kit_violations[0], &taken, take);
     assert_string_equal(taken.text,
                         "  broken: no-silent-loss; in the same run: ownership\n"
-                        "    record 5: a \xff<b>&\"']]> |*\n"
+                        "    a \xff<b>&\"']]> |*\n"
                         "    seed 13, 1 choice (9 as found):\n"
                         "      link.latency/writer0#3 = twice: it takes longer\n"
                         "    decided by: 2.000 s  a \xff<b>&\"']]> |*\n"

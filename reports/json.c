@@ -209,6 +209,7 @@ static json_t *details_json(const struct report_run *run, bool *ok)
             put_text(&builder, "novelty", report_novelty_name(violation->novelty));
         }
         put_optional(&builder, "run", violation->run_or_null);
+        put_optional(&builder, "chain_of", violation->chain_of_or_null);
         put_optional(&builder, "class", violation->class_or_null);
         put_optional(&builder, "settings", violation->settings_or_null);
         put_lines(&builder, "notes", violation->notes, violation->note_count);

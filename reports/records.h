@@ -55,6 +55,7 @@ struct report_violation {
     size_t story_decisive;    /* of these, the one that decided, from 1; 0: none */
     const char *const *chain; /* the main steps of the record that it is about */
     size_t chain_count;
+    const char *chain_of_or_null; /* what the chain follows; NULL: the record */
     const char *class_or_null; /* "data loss"; results of 0.2.0 have none */
     const char *const *notes;  /* such as the condition that the settings leave */
     size_t note_count;

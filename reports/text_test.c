@@ -122,7 +122,7 @@ static void a_failure_has_at_most_twelve_lines(void **state)
     read_text(file, text);
     assert_true(count_lines(text) + 1 <= REPORT_FAILURE_LINES);
     assert_non_null(strstr(text, "exactly-once-write"));
-    assert_non_null(strstr(text, "record 8: two effects where one may be"));
+    assert_non_null(strstr(text, "two effects where one may be"));
     assert_non_null(strstr(text, "and 5 more"));
     assert_non_null(strstr(text, "decided by: it was created"));
     assert_non_null(strstr(text, "replay: sinkproof replay x --seed 24"));

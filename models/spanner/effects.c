@@ -5,6 +5,7 @@
  *   a write to an existing row   WORLD_REPLACED
  *   a delete                     WORLD_REPLACED, for the record that asked for it; WORLD_REMOVED
  *   stored data is destroyed     also WORLD_OVERWRITTEN, with the record that had written it
+ *   a write to the outbox        WORLD_SECONDARY, with the record that its payload holds
  */
 #include "models/spanner/state.h"
 #include "sinks/base/digest.h"
@@ -63,11 +64,25 @@ note(struct spanner *model, enum journal_kind kind, uint32_t resource, struct mo
     model_note(&model->env, &effect);
 }
 
+static void note_outbox(struct spanner *model, const struct change *change)
+{
+    const struct spanner_value *payload =
+        sp_cell(change->after->cells, &(struct column){.position = 1});
+    note(model,
+         WORLD_SECONDARY,
+         world_resource(model->env.world, change->table->name),
+         model_content_of(&model->env, sp_decode_base64(model, payload->string_value)));
+}
+
 void sp_journal_change(struct spanner *model, const struct change *change)
 {
     const struct row *before = change->before;
     struct row *after = change->after;
     change->table->changed_at = model->last_commit;
+    if (change->table->role == TABLE_OUTBOX && change->table->column_count >= 2 && after != NULL &&
+        !model->env.world->served) {
+        note_outbox(model, change);
+    }
     if (change->table->role != TABLE_DATA) {
         return;
     }

@@ -135,7 +135,9 @@ decide(struct cluster *cluster, struct broker_producer *producer, enum target_ca
 {
     CHECK(producer->state == TRANSACTION_ONGOING);
     if (cause != TARGET_TIMED_OUT) {
-        sched_cancel(world_of(cluster)->sched, producer->timer);
+        if (producer->timer != SCHED_NONE) {
+            sched_cancel(world_of(cluster)->sched, producer->timer);
+        }
         producer->commit = *cluster->logs.target.request_or_null;
     }
     producer->commits = cause == TARGET_COMMITTED;
@@ -212,6 +214,19 @@ void cluster_write_late_markers(void *state)
 }
 
 /* --- starting one ----------------------------------------------------------------------------- */
+
+/* Its transactions write to other topics, and never time out. */
+static void add_other_job(struct cluster *cluster, struct bytes own_id)
+{
+    for (uint32_t i = 0; i < OTHER_JOB_NAME_COUNT; i++) {
+        const uint32_t resource = other_job_resource(&cluster->logs.target.env, own_id, i);
+        struct broker_producer *producer = producer_at(cluster, resource);
+        producer->state = TRANSACTION_ONGOING;
+        producer->id = ++cluster->producer_count;
+        producer->timer = SCHED_NONE;
+        list_push_back(&cluster->listed, &producer->link);
+    }
+}
 
 /* KT-04, KT-19. */
 static enum broker_error next_epoch(struct cluster *cluster,
@@ -305,6 +320,10 @@ enum broker_error cluster_enrol(struct cluster *cluster,
         producer->state = TRANSACTION_ONGOING;
         producer->timer = schedule(cluster, producer, EVENT_TIMEOUT, producer->timeout);
         target_note(&cluster->logs.target, WORLD_CREATED, producer->resource, TARGET_CAUSE_NONE);
+    }
+    if (!cluster->has_begun && cluster_option(cluster, CLUSTER_OTHER_JOB) != 0) {
+        cluster->has_begun = true;
+        add_other_job(cluster, claimed.transactional_id);
     }
     slot_of(cluster, producer, topic, partition)->enrolled = true;
     return BROKER_NONE;

@@ -11,6 +11,7 @@
 #ifndef MODELS_TWO_PHASE_CLUSTER_H
 #define MODELS_TWO_PHASE_CLUSTER_H
 
+#include "models/other_job.h"
 #include "models/two_phase/broker_log.h"
 #include "sinks/base/list.h"
 
@@ -28,6 +29,7 @@ enum cluster_option {
     CLUSTER_SCAN_INTERVAL,
     CLUSTER_MARKER_LAG,
     CLUSTER_ID_EXPIRATION,
+    CLUSTER_OTHER_JOB,
     CLUSTER_OPTION_COUNT,
 };
 
@@ -44,7 +46,8 @@ enum cluster_option {
      .max = HOURS(1), .sentence = "How long a late marker takes to reach its partition."},         \
     {.key = "transactional_id_expiration", .type = SINK_OPTION_DURATION, .fallback = DAYS(7),      \
      .min = MS(1), .max = DAYS(365),                                                               \
-     .sentence = "How long an idle transactional id is remembered."}
+     .sentence = "How long an idle transactional id is remembered."},                           \
+    OTHER_JOB_OPTION
 /* clang-format on */
 
 #define CLUSTER_TIMING_COUNT 3
@@ -89,6 +92,7 @@ struct cluster {
     struct arena_array producers; /* by resource: struct broker_producer * */
     struct list listed;
     uint64_t producer_count;
+    bool has_begun;     /* a transaction */
     uint32_t preparing; /* transactions whose markers lag */
 };
 

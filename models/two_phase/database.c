@@ -13,10 +13,11 @@
  *   heuristic | NOT_FOUND        | NOT_FOUND   | XA_HEUR*               | XA_HEUR* | gone
  *
  * A session is one attempt of the job. A row is WORLD_CREATED or WORLD_REPLACED in "TABLE/KEY" when
- * it is committed. */
+ * it is committed, and WORLD_OVERWRITTEN follows if it had another value. */
 #include "sinks/port/database.h"
 
 #include "models/clause_probe.h"
+#include "models/other_job.h"
 #include "models/two_phase/target.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/list.h"
@@ -54,7 +55,8 @@ static const struct choice_site sites[] = {
 
 enum option {
     OPTION_PREPARED,
-    OPTION_UNIQUE_KEY
+    OPTION_UNIQUE_KEY,
+    OPTION_OTHER_JOB
 };
 
 /* What may happen to a prepared branch. */
@@ -88,6 +90,7 @@ struct row {
     uint32_t versions; /* committed so far */
     bool is_output;
     struct model_content pending;
+    struct model_content committed;
 };
 
 /* What a resource number names. */
@@ -100,6 +103,7 @@ struct database {
     struct target target;
     struct arena_array names; /* by resource */
     struct list in_doubt;
+    bool has_begun;  /* a branch */
     uint16_t reason; /* of the response */
     union {
         struct database_recover_response recover;
@@ -134,6 +138,13 @@ static void publish(struct database *database, struct row *row)
         SOMETIMES(database->target.env.world, DATABASE_OVERWRITTEN, row->versions > 1);
         model_note(&database->target.env, &effect);
     }
+    if (row->is_output && row->versions > 1 && row->committed.digest != row->pending.digest) {
+        struct model_effect destroyed = effect;
+        destroyed.kind = WORLD_OVERWRITTEN;
+        destroyed.content = row->committed;
+        model_note(&database->target.env, &destroyed);
+    }
+    row->committed = row->pending;
 }
 
 /* Commit or roll back a branch, and release its locks. */
@@ -245,6 +256,20 @@ static enum port_code leave_session(struct database *database, struct branch *br
     return code;
 }
 
+static void add_other_job(struct database *database, struct bytes xid)
+{
+    const struct model_env *env = &database->target.env;
+    for (uint32_t i = 0; env->options[OPTION_OTHER_JOB].number != 0 && i < OTHER_JOB_NAME_COUNT;
+         i++) {
+        const uint32_t resource = other_job_resource(env, xid, i);
+        struct branch *branch = target_take(&database->target, sizeof(*branch));
+        *branch =
+            (struct branch){.state = BRANCH_PREPARED, .resource = resource, .session = UINT16_MAX};
+        named_at(database, resource)->branch = branch;
+        list_push_back(&database->in_doubt, &branch->link);
+    }
+}
+
 static enum port_code begin(struct database *database, const void *payload)
 {
     const struct database_xid_request *request = payload;
@@ -254,6 +279,10 @@ static enum port_code begin(struct database *database, const void *payload)
     struct branch *branch = branch_named(database, request->xid);
     if (branch->state != BRANCH_GONE) {
         return PORT_ALREADY_EXISTS;
+    }
+    if (!database->has_begun) {
+        database->has_begun = true;
+        add_other_job(database, request->xid);
     }
     branch->state = BRANCH_ACTIVE;
     branch->session = database->target.request_or_null->attempt;
@@ -442,6 +471,7 @@ static const struct sink_option options[] = {
          .fallback = 1,
          .max = 1,
          .sentence = "Whether output tables have a unique key; otherwise Upsert is an INSERT."},
+    [OPTION_OTHER_JOB] = OTHER_JOB_OPTION,
 };
 
 static const char *const readers[] = {"read_committed", NULL};

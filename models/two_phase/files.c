@@ -11,6 +11,7 @@
 #include "sinks/port/files.h"
 
 #include "models/clause_probe.h"
+#include "models/other_job.h"
 #include "models/two_phase/target.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/list.h"
@@ -49,7 +50,8 @@ static const struct choice_site sites[] = {
 /* clang-format on */
 
 enum option {
-    OPTION_CLEANER
+    OPTION_CLEANER,
+    OPTION_OTHER_JOB
 };
 
 enum reader {
@@ -81,6 +83,7 @@ struct files {
     struct arena_array paths; /* by resource: struct file * */
     struct list temporary;    /* kept apart, so that a recovery scan does not walk all output */
     struct list lasting;
+    bool has_begun; /* a temporary file */
     union {
         struct files_list_response list;
         struct files_stat_response stat;
@@ -200,6 +203,17 @@ static void reallocate(const struct files *files, struct contents *contents)
     contents->lines = lines;
 }
 
+static void add_other_job(struct files *files, struct bytes path)
+{
+    const struct model_env *env = &files->target.env;
+    for (uint32_t i = 0; env->options[OPTION_OTHER_JOB].number != 0 && i < OTHER_JOB_NAME_COUNT;
+         i++) {
+        struct file *file = file_at(files, other_job_resource(env, path, i));
+        file->exists = true;
+        list_push_back(&files->temporary, &file->link);
+    }
+}
+
 /* FS-01, FS-07. */
 static enum port_code create_file(struct files *files, const void *payload)
 {
@@ -208,6 +222,10 @@ static enum port_code create_file(struct files *files, const void *payload)
     if (file->exists) {
         CLAUSE_APPLIES("FS-01");
         return PORT_ALREADY_EXISTS;
+    }
+    if (!files->has_begun && file->initial == FILES_TEMPORARY_MARK) {
+        files->has_begun = true;
+        add_other_job(files, request->path);
     }
     const struct contents contents = {
         .listed = target_take(&files->target, request->manifest.count * sizeof(uint32_t) + 1),
@@ -414,6 +432,7 @@ static const struct sink_option options[] = {
                         .type = SINK_OPTION_BOOL,
                         .max = 1,
                         .sentence = "Whether a clean-up job may delete temporary files."},
+    [OPTION_OTHER_JOB] = OTHER_JOB_OPTION,
 };
 
 static const char *const readers[] = {"final_names", "all_paths", "manifest", NULL};

@@ -14,7 +14,7 @@
     <testcase classname="cloudtasks/&lt;x&gt;" name="no-silent-loss (documented)">
       <failure type="no-silent-loss" message="record 5: a\x01\xff&lt;b&gt;&amp;&quot;']]&gt;&#10;|*">
   broken: no-silent-loss; in the same run: ownership
-    record 5: a \xff&lt;b&gt;&amp;&quot;']]&gt; |*
+    a \xff&lt;b&gt;&amp;&quot;']]&gt; |*
     seed 13, 1 choice (9 as found):
       link.latency/writer0#3 = twice: it takes longer
     decided by: 2.000 s  a \xff&lt;b&gt;&amp;&quot;']]&gt; |*

@@ -96,6 +96,10 @@ enum journal_kind {
     /* world: directly after the effect of a write that destroyed stored data */
     WORLD_OVERWRITTEN, /* resource; record whose data it was, 0: another application's */
     HOST_CALL,         /* a method of a hosted sink is called; the detail names it */
+    /* world: a write to an output besides the destination, such as an outbox */
+    WORLD_SECONDARY, /* resource, value, record */
+    /* world: from now on a resource exists that another job created */
+    WORLD_FOREIGN, /* resource */
     JOURNAL_KIND_COUNT,
 };
 

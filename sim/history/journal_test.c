@@ -167,7 +167,7 @@ static void names_are_unique_and_say_their_family(void **state)
     (void)state;
     for (uint32_t kind = HOST_JOB_STARTED; kind < JOURNAL_KIND_COUNT; kind++) {
         const char *name = journal_kind_name(kind);
-        const char *family = kind == WORLD_CONFIGURED || kind == WORLD_OVERWRITTEN ? "world_"
+        const char *family = kind >= WORLD_CONFIGURED && kind != HOST_CALL ? "world_"
                              : kind >= HOST_NOT_RESTORED                           ? "host_"
                              : kind >= WORLD_CREATED                               ? "world_"
                              : kind >= WIRE_ISSUED                                 ? "wire_"

@@ -4,7 +4,6 @@
 #include "sinks/base/digest.h"
 
 #include <stdarg.h>
-#include <stdio.h>
 #include <string.h>
 
 /* An oracle that wants a kind. */
@@ -56,6 +55,29 @@ static void judge_entry(void *context, const struct journal_entry *entry, uint32
     if (hearers->all != end) {
         tell(judge, hearers->all, end, entry);
     }
+}
+
+bool oracle_is_for(const struct oracle_type *type,
+                   enum sink_guarantee guarantee,
+                   enum sink_kind kind)
+{
+    switch ((enum oracle_audience)type->audience) {
+    case ORACLE_ON_REQUEST:
+        return false;
+    case ORACLE_FOR_FLUSHING:
+        return kind != SINK_KIND_ASYNC_OPERATOR;
+    case ORACLE_FOR_ALL:
+        return true;
+    case ORACLE_FOR_AT_LEAST_ONCE:
+        return guarantee >= SINK_AT_LEAST_ONCE;
+    case ORACLE_FOR_EFFECTIVELY_ONCE:
+        return guarantee >= SINK_EFFECTIVELY_ONCE;
+    case ORACLE_FOR_EXACTLY_ONCE:
+        return guarantee >= SINK_EXACTLY_ONCE;
+    case ORACLE_AUDIENCE_NONE:
+        break;
+    }
+    UNREACHABLE();
 }
 
 const char *oracle_not_judged(const struct oracle_type *type,
@@ -259,21 +281,10 @@ static uint32_t place_of(const struct judge *judge, uint32_t position)
     return position != POSITION_END ? position : count == 0 ? 0 : count - 1;
 }
 
-/* Write the text, cut to the finding's space. */
-PRINTF_LIKE(2, 0)
-static void write_message(struct finding *finding, const char *format, va_list arguments)
+void judge_violation(struct judge *judge, struct violation violation, const char *format, ...)
 {
-    const int size = vsnprintf(finding->message, sizeof(finding->message), format, arguments);
-    CHECK(size >= 0);
-}
-
-void judge_violation(struct judge *judge,
-                     uint32_t position,
-                     enum subject_kind subject_kind,
-                     uint64_t subject,
-                     const char *format,
-                     ...)
-{
+    CHECK(violation.class != FINDING_NONE);
+    const bool is_of_record = violation.subject_kind == SUBJECT_NONE;
     struct finding *finding = &judge->findings[judge->current];
     /* What a sink does once the harness has denied it memory is not held against it. */
     if (finding->verdict == VERDICT_VIOLATION ||
@@ -282,13 +293,18 @@ void judge_violation(struct judge *judge,
     }
     *finding = (struct finding){
         .verdict = VERDICT_VIOLATION,
-        .position = place_of(judge, position),
-        .subject = subject,
-        .subject_kind = (uint8_t)subject_kind,
+        .class = (uint8_t)violation.class,
+        .position = place_of(judge, violation.position),
+        .subject = is_of_record ? violation.record : violation.subject,
+        .subject_kind = (uint8_t)(is_of_record ? SUBJECT_RECORD : violation.subject_kind),
+        .reader_class = violation.is_consumers_view ? judge->facts->consumer_class : judge->facts->reader_class,
+        .record = violation.record,
+        .other = violation.other,
+        .resource = violation.resource,
     };
     va_list arguments;
     va_start(arguments, format);
-    write_message(finding, format, arguments);
+    finding_format(finding, format, arguments);
     va_end(arguments);
 }
 
@@ -302,7 +318,7 @@ void judge_inconclusive(struct judge *judge, uint32_t position, const char *form
         (struct finding){.verdict = VERDICT_INCONCLUSIVE, .position = place_of(judge, position)};
     va_list arguments;
     va_start(arguments, format);
-    write_message(finding, format, arguments);
+    finding_format(finding, format, arguments);
     va_end(arguments);
 }
 

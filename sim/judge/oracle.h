@@ -5,36 +5,8 @@
 
 #include "sim/history/journal.h"
 #include "sim/history/store.h"
+#include "sim/judge/finding.h"
 #include "sim/world.h"
-
-enum verdict {
-    VERDICT_OK = 0,
-    VERDICT_VIOLATION,
-    VERDICT_INCONCLUSIVE, /* out of scope or excused: says why */
-    VERDICT_NOT_JUDGED,   /* the run lacks its evidence: oracle_not_judged says which */
-};
-
-#define ORACLE_MESSAGE_SIZE 160
-
-/* The first violation that an oracle recorded. */
-struct finding {
-    uint8_t verdict;      /* enum verdict */
-    uint32_t position;    /* journal position that decided */
-    uint64_t subject;     /* record id, identity digest, checkpoint number or lane: stable name of
-                              what it is about, kept by shrinking */
-    uint8_t subject_kind; /* enum subject_kind */
-    char message[ORACLE_MESSAGE_SIZE];
-};
-
-enum subject_kind {
-    SUBJECT_NONE = 0,
-    SUBJECT_RECORD,
-    SUBJECT_IDENTITY,
-    SUBJECT_CHECKPOINT,
-    SUBJECT_LANE,
-    SUBJECT_JOB,
-    SUBJECT_EFFECT,
-};
 
 /* How a sink repeats a failed request: the n-th pause is min(initial * 2^(n-1), max), times 0.75 to
  * 1.25. */
@@ -142,6 +114,7 @@ struct judge_facts {
      * begins with it and a slash. None: not judged. */
     const struct bytes *destinations;
     uint32_t destination_count;
+    const char *secondary_output_or_null; /* that must get every record too: "the outbox" */
     uint32_t excuses; /* bits of enum excuse: what is out of the scenario's scope; 0 nothing */
 };
 
@@ -159,9 +132,43 @@ struct judge;
 struct judge_hearer;
 struct ledger;
 
+/* The sinks that an oracle judges unless a scenario lists its oracles. */
+enum oracle_audience {
+    ORACLE_AUDIENCE_NONE = 0, /* invalid */
+    ORACLE_ON_REQUEST,        /* none */
+    ORACLE_FOR_FLUSHING,      /* all but asynchronous operators, whose barriers wait for nothing */
+    ORACLE_FOR_ALL,
+    ORACLE_FOR_AT_LEAST_ONCE, /* those that declare this guarantee or a stronger one */
+    ORACLE_FOR_EFFECTIVELY_ONCE,
+    ORACLE_FOR_EXACTLY_ONCE,
+};
+
+/* The harm that an oracle sees. Where one is expected to fail, others that share a bit may fail too. */
+enum harm {
+    HARM_NONE = 0,      /* invalid */
+    HARM_LOSS = 1,      /* records are missing, or the job does not finish */
+    HARM_DUPLICATE = 2, /* records are written twice, too early or out of order */
+    HARM_LEAK = 4,      /* memory, connections or resources */
+    HARM_OTHER = 8,     /* of its own kind: it excuses no other oracle, and none excuses it */
+};
+
+/* When `serve` uses an oracle to judge a real client. The last three also respect its audience. */
+enum oracle_served {
+    ORACLE_SERVED_NEVER = 0,
+    ORACLE_SERVED_ALWAYS,
+    ORACLE_SERVED_IF_STAGED,
+    ORACLE_SERVED_WITH_KEYS,    /* given a key field or the expected records */
+    ORACLE_SERVED_WITH_RECORDS, /* given the expected records */
+    ORACLE_SERVED_AT_END,       /* given those, once the client has finished */
+};
+
 struct oracle_type {
-    const char *name;           /* "exactly-once-write" */
-    const char *sentence;       /* what must hold */
+    const char *name;     /* "exactly-once-write" */
+    const char *sentence; /* what must hold */
+    uint8_t audience;     /* enum oracle_audience */
+    uint8_t harm;         /* bits of enum harm */
+    bool is_basic;        /* switched on beside any expected failure that does not excuse it */
+    uint8_t served;       /* enum oracle_served */
     const char *const *mutants; /* that must trip it; NULL-terminated */
     const uint16_t *marks;      /* that its ok needs; ended by MARK_NONE */
     const uint8_t *kinds;       /* the journal kinds it wants: KINDS(...), or NULL */
@@ -182,6 +189,11 @@ struct oracle_type {
     void (*at_end)(void *state, struct judge *judge);  /* may be NULL */
     uint64_t (*digest)(const void *state);             /* may be NULL */
 };
+
+/* Whether a sink is in an oracle's audience. */
+bool oracle_is_for(const struct oracle_type *type,
+                   enum sink_guarantee guarantee,
+                   enum sink_kind kind);
 
 /* Why an oracle cannot judge such a run, or NULL if it can. The judge does not call such an oracle,
  * and a report must say "not judged", never that the property holds. */
@@ -269,13 +281,22 @@ uint64_t judge_digest(const struct judge *judge);
 /* Position of a finding at the end: that of the last entry. */
 #define POSITION_END UINT32_MAX
 
-/* Called by the current oracle: record its first violation. Later ones are ignored. */
-void judge_violation(struct judge *judge,
-                     uint32_t position,
-                     enum subject_kind subject_kind,
-                     uint64_t subject,
-                     const char *format,
-                     ...) PRINTF_LIKE(5, 6);
+/* The typed part of a finding. Without a subject kind, the subject is the record. */
+struct violation {
+    enum finding_class class;
+    uint32_t position;
+    enum subject_kind subject_kind;
+    uint64_t subject;
+    record_id record;
+    record_id other;
+    uint32_t resource;
+    bool is_consumers_view; /* judged for consumer_class, not reader_class */
+};
+
+/* Called by the current oracle: record its first violation. Later ones are ignored. The format may
+ * mention {record}, {other} and {resource} (sim/judge/finding.h). */
+void judge_violation(struct judge *judge, struct violation violation, const char *format, ...)
+    PRINTF_LIKE(3, 4);
 /* Record that the run cannot be judged by this oracle. A violation outranks it. */
 void judge_inconclusive(struct judge *judge, uint32_t position, const char *format, ...)
     PRINTF_LIKE(3, 4);

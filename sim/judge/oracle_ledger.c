@@ -788,6 +788,8 @@ void ledger_note(struct ledger *ledger, const struct journal_entry *entry, uint3
     case WORLD_REFUSED:
     case WORLD_CONFIGURED:
     case WORLD_OVERWRITTEN:
+    case WORLD_SECONDARY:
+    case WORLD_FOREIGN:
         return;
     case JOURNAL_KIND_COUNT:
         break;

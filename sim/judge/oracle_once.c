@@ -23,12 +23,9 @@ void once_judge_effect(struct judge *judge, const struct journal_entry *entry, u
         return;
     }
     judge_violation(judge,
-                    position,
-                    SUBJECT_RECORD,
-                    entry->record,
-                    "duplicate: record %" PRIu32 " was written %" PRIu32
-                    " times instead of %" PRIu32,
-                    entry->record,
+                    (struct violation){
+                        .class = FINDING_DUPLICATE, .position = position, .record = entry->record},
+                    "{record} was written %" PRIu32 " times instead of %" PRIu32,
                     writes,
                     members);
 }

@@ -114,7 +114,7 @@ say(void *state, struct judge *judge, const struct journal_entry *entry, uint32_
 {
     (void)state;
     if (entry->code == VERDICT_VIOLATION) {
-        judge_violation(judge, position, SUBJECT_EFFECT, entry->a, "subject %" PRIu64, entry->a);
+        judge_violation(judge, (struct violation){.class = FINDING_LEAK, .position = position, .subject_kind = SUBJECT_EFFECT, .subject = entry->a}, "subject %" PRIu64, entry->a);
     } else if (entry->code == VERDICT_INCONCLUSIVE) {
         judge_inconclusive(judge, position, "out of scope %" PRIu64, entry->a);
     }
@@ -148,7 +148,7 @@ static void the_first_violation_stays(void **state)
     assert_int_equal(kit_finding(&kit)->position, first);
     assert_int_equal(kit_finding(&kit)->subject, 5);
     assert_int_equal(kit_finding(&kit)->subject_kind, SUBJECT_EFFECT);
-    assert_string_equal(kit_finding(&kit)->message, "subject 5");
+    assert_string_equal(kit_finding(&kit)->message, "leak: subject 5");
 }
 
 static void a_violation_outranks_inconclusive_before_and_after(void **state)
@@ -165,7 +165,7 @@ static void a_violation_outranks_inconclusive_before_and_after(void **state)
     (void)ask(&kit, VERDICT_VIOLATION, 3);
     (void)ask(&kit, VERDICT_INCONCLUSIVE, 4);
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
-    assert_string_equal(kit_finding(&kit)->message, "subject 3");
+    assert_string_equal(kit_finding(&kit)->message, "leak: subject 3");
 }
 
 /* Goal: no verdict at a limit, but for what was already seen; the end checks are not made. */
@@ -188,7 +188,7 @@ static void say_much(void *state, struct judge *judge)
     char text[3 * ORACLE_MESSAGE_SIZE];
     memset(text, 'x', sizeof(text) - 1);
     text[sizeof(text) - 1] = 0;
-    judge_violation(judge, POSITION_END, SUBJECT_JOB, 0, "%s", text);
+    judge_violation(judge, (struct violation){.class = FINDING_LEAK, .position = POSITION_END, .subject_kind = SUBJECT_JOB}, "%s", text);
 }
 
 static const struct oracle_type wordy = {
@@ -305,7 +305,7 @@ static void report_record(void *state,
                           uint32_t position)
 {
     (void)state;
-    judge_violation(judge, position, SUBJECT_RECORD, entry->record, "heard");
+    judge_violation(judge, (struct violation){.class = FINDING_LOSS, .position = position, .record = entry->record}, "heard");
 }
 
 static const struct oracle_type of_the_unusual = {

@@ -51,6 +51,9 @@ static void the_order_is_fixed(void **state)
         "bounded-stall",
         "partition-atomic",
         "value-stable",
+"record-survives",
+"secondary-complete",
+"other-jobs-unharmed",
     };
     assert_int_equal(oracle_type_count, ARRAY_COUNT(names));
     for (size_t index = 0; index < oracle_type_count; index++) {
@@ -76,6 +79,8 @@ static void each_oracle_is_complete(void **state)
         assert_true(strlen(type->sentence) > 0);
         assert_true(type->on_entry != NULL || type->at_end != NULL);
         assert_true((type->kinds != NULL) == (type->on_entry != NULL));
+        assert_int_not_equal(type->audience, ORACLE_AUDIENCE_NONE);
+        assert_int_not_equal(type->harm, HARM_NONE);
         assert_non_null(type->mutants[0]);
         for (size_t at = 0; type->mutants[at] != NULL; at++) {
             assert_int_equal(strlen(type->mutants[at]), strlen("m-ct-01"));

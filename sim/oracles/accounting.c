@@ -15,8 +15,6 @@
 #include "sim/judge/oracle_ledger.h"
 #include "sim/judge/oracle_set.h"
 
-#include <inttypes.h>
-
 static const char *sentence_of(enum ledger_misreport misreport)
 {
     switch (misreport) {
@@ -66,9 +64,13 @@ static const char *fault_of(const struct journal_entry *entry, uint8_t traits)
     return NULL;
 }
 
-static void report(struct judge *judge, uint32_t position, record_id record, const char *what)
+static void report(struct judge *judge, enum finding_class class, uint32_t position, record_id record, const char *what)
 {
-    judge_violation(judge, position, SUBJECT_RECORD, record, "record %" PRIu32 " %s", record, what);
+    judge_violation(
+        judge,
+        (struct violation){.class = class, .position = position, .record = record},
+        "{record} %s",
+        what);
 }
 
 static void on_completed(struct judge *judge, uint32_t position)
@@ -78,10 +80,9 @@ static void on_completed(struct judge *judge, uint32_t position)
         const record_id record = ledger->batch[index];
         const uint8_t outcome = ledger_record(ledger, record)->outcome;
         if (outcome == OUTCOME_NONE) {
-            report(judge, position, record, "was checkpointed but never reached a writer");
+            report(judge, FINDING_DISCARDED, position, record, "was checkpointed but never reached a writer");
         } else if (outcome == OUTCOME_HANDED || outcome == OUTCOME_FAILED) {
-            report(judge,
-                   position,
+            report(judge, FINDING_OUTCOME, position,
                    record,
                    "was checkpointed before the writer or the failure policy had acknowledged it");
         }
@@ -106,10 +107,10 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
     }
     const char *fault = fault_of(entry, traits);
     if (ledger->misreport != MISREPORT_NONE) {
-        fault = sentence_of((enum ledger_misreport)ledger->misreport);
-    }
-    if (fault != NULL) {
-        report(judge, position, entry->record, fault);
+        report(judge, FINDING_OUTCOME, position, entry->record, sentence_of((enum ledger_misreport)ledger->misreport));
+    } else if (fault != NULL) {
+        const bool is_lost = entry->kind != HOST_ACCEPTED;
+        report(judge, is_lost ? FINDING_DISCARDED : FINDING_OUTCOME, position, entry->record, fault);
     }
 }
 
@@ -123,7 +124,7 @@ static void at_end(void *state, struct judge *judge)
     for (record_id record = 1; record <= judge->log->record_count; record++) {
         const struct ledger_record *item = ledger_record(ledger, record);
         if (item->outcome == OUTCOME_SKIPPED && !item->ambiguous && item->stored > 0) {
-            report(judge, item->effect_position, record, "was both skipped and written");
+            report(judge, FINDING_OUTCOME, item->effect_position, record, "was both skipped and written");
             return;
         }
     }
@@ -135,6 +136,8 @@ static const uint16_t marks[] = {MARK_JUDGE_RECORD_COVERED, MARK_NONE};
 const struct oracle_type oracle_accounting = {
     .name = "accounting",
     .sentence = "written = stored + dead-lettered + skipped, record by record",
+    .audience = ORACLE_FOR_ALL,
+    .harm = HARM_LOSS | HARM_DUPLICATE,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_SENDERS | EVIDENCE_CHECKPOINTS | EVIDENCE_RECORDS,

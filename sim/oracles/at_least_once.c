@@ -28,12 +28,10 @@ static void judge_finalised(struct judge *judge)
         if (envelope->finalised && envelope->record != 0 &&
             ledger_effects(ledger, envelope->record) == 0) {
             judge_violation(judge,
-                            POSITION_END,
-                            SUBJECT_RECORD,
-                            envelope->record,
-                            "data loss: record %" PRIu32
-                            " was reported as committed but never reached the destination",
-                            envelope->record);
+                            (struct violation){.class = FINDING_LOSS,
+                                               .position = POSITION_END,
+                                               .record = envelope->record},
+                            "{record} was reported as committed but never reached the destination");
             return;
         }
     }
@@ -44,23 +42,17 @@ static void report_missing(struct judge *judge, record_id record)
 {
     const uint32_t covered_by = ledger_record(judge->ledger, record)->covered_by;
     if (covered_by == 0) {
-        judge_violation(judge,
-                        POSITION_END,
-                        SUBJECT_RECORD,
-                        record,
-                        "data loss: the job finished, but record %" PRIu32
-                        " never reached the destination",
-                        record);
+        judge_violation(
+            judge,
+            (struct violation){.class = FINDING_LOSS, .position = POSITION_END, .record = record},
+            "the job finished, but {record} never reached the destination");
         return;
     }
-    judge_violation(judge,
-                    POSITION_END,
-                    SUBJECT_RECORD,
-                    record,
-                    "data loss: record %" PRIu32 " was covered by checkpoint %" PRIu32
-                    " but never reached the destination",
-                    record,
-                    covered_by);
+    judge_violation(
+        judge,
+        (struct violation){.class = FINDING_LOSS, .position = POSITION_END, .record = record},
+        "{record} was covered by checkpoint %" PRIu32 " but never reached the destination",
+        covered_by);
 }
 
 static void at_end(void *state, struct judge *judge)
@@ -87,6 +79,10 @@ static const uint16_t marks[] = {MARK_JUDGE_RECORD_COVERED, MARK_JUDGE_RESTORE, 
 const struct oracle_type oracle_at_least_once = {
     .name = "at-least-once",
     .sentence = "recovery loses no checkpointed record",
+    .audience = ORACLE_FOR_ALL,
+    .harm = HARM_LOSS,
+    .is_basic = true,
+    .served = ORACLE_SERVED_AT_END,
     .mutants = mutants,
     .marks = marks,
     .at_end = at_end,

@@ -40,14 +40,14 @@ static void note_part(struct atomic_visibility *atomic,
         *commit = (struct commit){.first_event = event, .first = record};
     } else if (commit->first_event != event) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_CHECKPOINT,
-                        checkpoint,
-                        "partial commit: of checkpoint %" PRIu32 ", record %" PRIu32
-                        " became visible before record %" PRIu32,
-                        checkpoint,
-                        commit->first,
-                        record);
+                        (struct violation){.class = FINDING_PARTIAL_COMMIT,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_CHECKPOINT,
+                                           .subject = checkpoint,
+                                           .record = commit->first,
+                                           .other = record},
+                        "of checkpoint %" PRIu32 ", {record} became visible before {other}",
+                        checkpoint);
     }
 }
 
@@ -70,6 +70,8 @@ static const uint16_t marks[] = {MARK_JUDGE_EFFECT, MARK_JUDGE_RECORD_COVERED, M
 const struct oracle_type oracle_atomic_visibility = {
     .name = "atomic-visibility",
     .sentence = "the parts of one commit become visible together",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_DUPLICATE,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_CHECKPOINTS,

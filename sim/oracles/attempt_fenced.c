@@ -40,10 +40,11 @@ static void judge_effect(struct attempt_fenced *fenced,
                                 : fenced->newest_started;
     if (request->attempt < newest) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_LANE,
-                        request->lane,
-                        "not fenced: request %" PRIu32
+                        (struct violation){.class = FINDING_NOT_FENCED,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_LANE,
+                                           .subject = request->lane},
+                        "request %" PRIu32
                         " of attempt %u took effect after a request of attempt %u",
                         entry->request,
                         (unsigned)request->attempt,
@@ -59,9 +60,10 @@ static void judge_effect(struct attempt_fenced *fenced,
 static void report_send(struct judge *judge, const struct journal_entry *entry, uint32_t position)
 {
     judge_violation(judge,
-                    position,
-                    SUBJECT_LANE,
-                    entry->lane,
+                    (struct violation){.class = FINDING_NOT_FENCED,
+                                       .position = position,
+                                       .subject_kind = SUBJECT_LANE,
+                                       .subject = entry->lane},
                     "attempt %u sent a request after close",
                     (unsigned)entry->attempt);
 }
@@ -93,6 +95,8 @@ static const uint16_t marks[] = {MARK_NONE};
 const struct oracle_type oracle_attempt_fenced = {
     .name = "attempt-fenced",
     .sentence = "no operator sends after close, and no older attempt passes a fencing token",
+    .audience = ORACLE_FOR_ALL,
+    .harm = HARM_DUPLICATE,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_SENDERS | EVIDENCE_INTENT,

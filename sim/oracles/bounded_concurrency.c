@@ -22,10 +22,11 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
     const struct ledger_lane *sender = ledger_lane(judge->ledger, entry->lane);
     if (sender->attempt == entry->attempt && sender->open > cap) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_LANE,
-                        entry->lane,
-                        "too many requests: with request %" PRIu32 ", %" PRIu32
+                        (struct violation){.class = FINDING_CONCURRENCY,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_LANE,
+                                           .subject = entry->lane},
+                        "with request %" PRIu32 ", %" PRIu32
                         " are in flight; the limit is %" PRIu32,
                         entry->request,
                         sender->open,
@@ -45,6 +46,9 @@ static const uint16_t marks[] = {MARK_NONE};
 const struct oracle_type oracle_bounded_concurrency = {
     .name = "bounded-concurrency",
     .sentence = "no operator has more requests in flight than its limit",
+    .audience = ORACLE_FOR_ALL,
+    .harm = HARM_OTHER,
+    .is_basic = true,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_SENDERS,

@@ -39,12 +39,13 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
     oracle_table_drop(&stall->written_at, key);
     if (waited > judge->facts->stall_bound) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_EFFECT,
-                        entry->resource,
-                        "stalled readers: another producer's data in resource %" PRIu32
-                        " was withheld for %" PRIu64 " ms; the bound is %" PRIu64 " ms",
-                        entry->resource,
+                        (struct violation){.class = FINDING_STALLED_READERS,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_EFFECT,
+                                           .subject = entry->resource,
+                                           .resource = entry->resource},
+                        "another producer's data in {resource} was withheld for %" PRIu64
+                        " ms; the bound is %" PRIu64 " ms",
                         waited / NANOS_PER_MS,
                         judge->facts->stall_bound / NANOS_PER_MS);
     }
@@ -55,10 +56,10 @@ static void at_end(void *state, struct judge *judge)
     const struct bounded_stall *stall = state;
     if (stall->written_at.count > 0) {
         judge_violation(judge,
-                        POSITION_END,
-                        SUBJECT_JOB,
-                        0,
-                        "stalled readers: another producer's data is still withheld at the end");
+                        (struct violation){.class = FINDING_STALLED_READERS,
+                                           .position = POSITION_END,
+                                           .subject_kind = SUBJECT_JOB},
+                        "another producer's data is still withheld at the end");
     } else if (!stall->saw_writer) {
         judge_inconclusive(judge, POSITION_END, "no other producer wrote anything");
     }
@@ -76,6 +77,8 @@ static const uint16_t marks[] = {MARK_JUDGE_EFFECT, MARK_NONE};
 const struct oracle_type oracle_bounded_stall = {
     .name = "bounded-stall",
     .sentence = "open transactions hold readers back no longer than the stated bound",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_OTHER,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_TIMING,

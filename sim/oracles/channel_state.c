@@ -51,14 +51,12 @@ static void init(void *state, struct judge *judge)
 static void report(
     struct judge *judge, uint32_t position, uint32_t checkpoint, record_id record, const char *what)
 {
-    judge_violation(judge,
-                    position,
-                    SUBJECT_RECORD,
-                    record,
-                    "checkpoint %" PRIu32 " %s record %" PRIu32,
-                    checkpoint,
-                    what,
-                    record);
+    judge_violation(
+        judge,
+        (struct violation){.class = FINDING_CHECKPOINT, .position = position, .record = record},
+        "checkpoint %" PRIu32 " %s {record}",
+        checkpoint,
+        what);
 }
 
 /* --- hand-overs -------------------------------------------------------------------------------- */
@@ -102,13 +100,11 @@ static void on_record(struct channel_state *channels,
     const bool is_behind = entry->record <= *latest;
     if (is_behind && have_order(channels, judge, entry->record, *latest)) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_RECORD,
-                        entry->record,
-                        "record %" PRIu32 " reached its writer after record %" PRIu32
-                        " of the same split",
-                        entry->record,
-                        *latest);
+                        (struct violation){.class = FINDING_CHECKPOINT,
+                                           .position = position,
+                                           .record = entry->record,
+                                           .other = *latest},
+                        "{record} reached its writer after {other} of the same split");
     }
     *latest = is_behind ? *latest : entry->record;
 }
@@ -190,9 +186,10 @@ static void judge_bytes(struct judge *judge,
     }
     if (bytes != wanted) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_CHECKPOINT,
-                        stored->number,
+                        (struct violation){.class = FINDING_CHECKPOINT,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_CHECKPOINT,
+                                           .subject = stored->number},
                         "checkpoint %" PRIu32 " holds %" PRIu32
                         " records in its channels, of %" PRIu64 " bytes, and counts %" PRIu64,
                         stored->number,
@@ -238,6 +235,8 @@ static const uint16_t marks[] = {MARK_JUDGE_IN_FLIGHT, MARK_JUDGE_IN_FLIGHT_REST
 const struct oracle_type oracle_channel_state = {
     .name = "channel-state",
     .sentence = "what a barrier overtakes is in its checkpoint, and comes first after a restore",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_LOSS | HARM_DUPLICATE,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_ALL,

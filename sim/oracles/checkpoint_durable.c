@@ -60,13 +60,11 @@ static void judge_in_flight(struct judge *judge, uint32_t checkpoint, uint32_t p
         const record_id record = stored->in_flight[i].record;
         if (ledger_kin(judge->ledger, record)->stored == 0) {
             judge_violation(judge,
-                            position,
-                            SUBJECT_RECORD,
-                            record,
-                            "not applied: checkpoint %" PRIu32 " completed while record %" PRIu32
-                            " was still in flight",
-                            checkpoint,
-                            record);
+                            (struct violation){.class = FINDING_NOT_APPLIED,
+                                               .position = position,
+                                               .record = record},
+                            "checkpoint %" PRIu32 " completed while {record} was still in flight",
+                            checkpoint);
         }
     }
 }
@@ -107,16 +105,13 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
             by_state ? is_held(ledger, record, entry->checkpoint) : kin->stored >= owed;
         if (!durable && !is_in_writer_state(judge, record, entry->checkpoint) &&
             !(by_state && postpone(state, judge, record, entry->checkpoint))) {
-            judge_violation(judge,
-                            position,
-                            SUBJECT_RECORD,
-                            record,
-                            "data loss: checkpoint %" PRIu32 " completed while record %" PRIu32
-                            " was %s",
-                            entry->checkpoint,
-                            record,
-                            by_state ? "neither in its state nor at the destination"
-                                     : "not at the destination");
+            judge_violation(
+                judge,
+                (struct violation){.class = FINDING_LOSS, .position = position, .record = record},
+                "checkpoint %" PRIu32 " completed while {record} was %s",
+                entry->checkpoint,
+                by_state ? "neither in its state nor at the destination"
+                         : "not at the destination");
             return;
         }
     }
@@ -127,15 +122,13 @@ static void at_end(void *state, struct judge *judge)
     const uint32_t *postponed = ((const struct durable *)state)->postponed;
     for (record_id record = 1; postponed != NULL && record <= judge->log->record_count; record++) {
         if (postponed[record] != 0 && ledger_kin(judge->ledger, record)->stored == 0) {
-            judge_violation(judge,
-                            POSITION_END,
-                            SUBJECT_RECORD,
-                            record,
-                            "data loss: checkpoint %" PRIu32
-                            " completed without replayed record %" PRIu32
-                            ", which never reached the destination",
-                            postponed[record],
-                            record);
+            judge_violation(
+                judge,
+                (struct violation){
+                    .class = FINDING_LOSS, .position = POSITION_END, .record = record},
+                "checkpoint %" PRIu32
+                " completed without replayed {record}, which never reached the destination",
+                postponed[record]);
             return;
         }
     }
@@ -157,6 +150,10 @@ const struct oracle_type oracle_checkpoint_durable = {
     .name = "checkpoint-durable",
     .sentence =
         "a completed checkpoint covers every earlier record that was not skipped or dropped",
+    .audience = ORACLE_FOR_ALL,
+    .harm = HARM_LOSS,
+    .is_basic = true,
+    .served = ORACLE_SERVED_ALWAYS,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_CHECKPOINTS,

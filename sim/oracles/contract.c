@@ -23,12 +23,10 @@ static void on_effect(struct judge *judge, const struct journal_entry *entry, ui
     const struct ledger_record *equal = ledger_kin(judge->ledger, entry->record);
     if (equal->stored <= equal->members) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_RECORD,
-                        entry->record,
-                        "data loss: record %" PRIu32 " was only sent at a checkpoint after the end "
-                        "of input, where Flink does not flush the writer",
-                        entry->record);
+                        (struct violation){
+                            .class = FINDING_LOSS, .position = position, .record = entry->record},
+                        "{record} was only sent at a checkpoint after the end of input, where "
+                        "Flink does not flush the writer");
     }
 }
 
@@ -41,10 +39,11 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
         return;
     }
     judge_violation(judge,
-                    position,
-                    SUBJECT_LANE,
-                    entry->lane,
-                    "sink contract broken: %s (detail %" PRIu64 ")",
+                    (struct violation){.class = FINDING_CONTRACT,
+                                       .position = position,
+                                       .subject_kind = SUBJECT_LANE,
+                                       .subject = entry->lane},
+                    "%s (detail %" PRIu64 ")",
                     contract_rule_name(entry->code),
                     entry->a);
 }
@@ -55,6 +54,9 @@ static const uint16_t marks[] = {MARK_NONE};
 const struct oracle_type oracle_contract = {
     .name = "contract",
     .sentence = "the sink keeps the rules of its contract with the host",
+    .audience = ORACLE_FOR_ALL,
+    .harm = HARM_LEAK,
+    .is_basic = true,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_ALL,

@@ -32,14 +32,12 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
         const bool is_letter =
             record->outcome == OUTCOME_DROPPED || record->outcome == OUTCOME_FAILED;
         if (is_letter && !has_letter(ledger, ledger->batch[index])) {
-            judge_violation(judge,
-                            position,
-                            SUBJECT_RECORD,
-                            ledger->batch[index],
-                            "lost dead letter: checkpoint %" PRIu32
-                            " completed before record %" PRIu32 " was in the dead-letter queue",
-                            entry->checkpoint,
-                            ledger->batch[index]);
+            judge_violation(
+                judge,
+                (struct violation){
+                    .class = FINDING_DISCARDED, .position = position, .record = ledger->batch[index]},
+                "checkpoint %" PRIu32 " completed before {record} was in the dead-letter queue",
+                entry->checkpoint);
             return;
         }
     }
@@ -59,6 +57,9 @@ static const uint16_t marks[] = {MARK_JUDGE_DEAD_LETTER, MARK_JUDGE_RECORD_FAILE
 const struct oracle_type oracle_dead_letter_complete = {
     .name = "dead-letter-complete",
     .sentence = "every dropped record is in the dead letter queue before its checkpoint completes",
+    .audience = ORACLE_FOR_ALL,
+    .harm = HARM_OTHER,
+    .is_basic = true,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_SENDERS | EVIDENCE_CHECKPOINTS | EVIDENCE_RECORDS,

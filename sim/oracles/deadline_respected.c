@@ -26,12 +26,12 @@ static void report(struct judge *judge,
                    nanos allowed)
 {
     judge_violation(judge,
-                    position,
-                    SUBJECT_IDENTITY,
-                    envelope->identity,
-                    "deadline passed for record %" PRIu32 ": %s %" PRIu64
-                    " ns; expected less than %" PRIu64 " ns",
-                    envelope->record,
+                    (struct violation){.class = FINDING_DEADLINE,
+                                       .position = position,
+                                       .subject_kind = SUBJECT_IDENTITY,
+                                       .subject = envelope->identity,
+                                       .record = envelope->record},
+                    "{record}: %s %" PRIu64 " ns; expected less than %" PRIu64 " ns",
                     what,
                     seen,
                     allowed);
@@ -104,6 +104,8 @@ const struct oracle_type oracle_deadline_respected = {
     .name = "deadline-respected",
     .sentence =
         "a committable is not sent at or after its deadline, by the sender's clock or the true one",
+    .audience = ORACLE_FOR_EXACTLY_ONCE,
+    .harm = HARM_DUPLICATE,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_ALL,

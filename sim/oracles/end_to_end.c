@@ -61,12 +61,10 @@ static void on_sight(const struct end_to_end *end,
     sight->visible++;
     if (sight->visible > members) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_RECORD,
-                        entry->record,
-                        "duplicate: the consumer saw record %" PRIu32 " %" PRIu32
-                        " times; expected at most %" PRIu32,
-                        entry->record,
+                        (struct violation){.class = FINDING_DUPLICATE,
+                                           .position = position,
+                                           .record = entry->record, .is_consumers_view = true},
+                        "the consumer saw {record} %" PRIu32 " times; expected at most %" PRIu32,
                         sight->visible,
                         members);
     }
@@ -94,16 +92,14 @@ judge_payload(const struct end_to_end *end, struct judge *judge, record_id recor
     if (had >= wanted && has >= wanted) {
         return;
     }
-    judge_violation(judge,
-                    POSITION_END,
-                    SUBJECT_RECORD,
-                    record,
-                    "data loss: record %" PRIu32 " %s",
-                    record,
-                    had >= wanted ? "was withdrawn from the consumer"
-                    : ledger_record(ledger, record)->outcome == OUTCOME_DROPPED
-                        ? "was dropped and never reached the consumer"
-                        : "never reached the consumer");
+    judge_violation(
+        judge,
+        (struct violation){.class = FINDING_LOSS, .position = POSITION_END, .record = record, .is_consumers_view = true},
+        "{record} %s",
+        had >= wanted ? "was withdrawn from the consumer"
+        : ledger_record(ledger, record)->outcome == OUTCOME_DROPPED
+            ? "was dropped and never reached the consumer"
+            : "never reached the consumer");
 }
 
 static void at_end(void *state, struct judge *judge)
@@ -137,6 +133,8 @@ static const uint16_t marks[] = {MARK_JUDGE_EFFECT, MARK_JUDGE_RESTORE, MARK_NON
 const struct oracle_type oracle_end_to_end = {
     .name = "end-to-end",
     .sentence = "each record of the source is there exactly once for the consumer at the end",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_LOSS | HARM_DUPLICATE,
     .mutants = mutants,
     .marks = marks,
     .kinds = KINDS(WORLD_CREATED, WORLD_VISIBLE, WORLD_HIDDEN),

@@ -36,13 +36,10 @@ static void at_end(void *state, struct judge *judge)
                 judge, POSITION_END, "record %" PRIu32 " was not written: %s", record, excuse);
             continue;
         }
-        judge_violation(judge,
-                        POSITION_END,
-                        SUBJECT_RECORD,
-                        record,
-                        "data loss: record %" PRIu32
-                        " was checkpointed but is missing after recovery",
-                        record);
+        judge_violation(
+            judge,
+            (struct violation){.class = FINDING_LOSS, .position = POSITION_END, .record = record},
+            "{record} was checkpointed but is missing after recovery");
     }
 }
 
@@ -54,6 +51,9 @@ static const uint16_t marks[] = {
 const struct oracle_type oracle_exactly_once_write = {
     .name = "exactly-once-write",
     .sentence = "each record is visible at most once at any time, and exactly once after recovery",
+    .audience = ORACLE_FOR_EXACTLY_ONCE,
+    .harm = HARM_LOSS | HARM_DUPLICATE,
+    .served = ORACLE_SERVED_AT_END,
     .mutants = mutants,
     .marks = marks,
     .kinds = KINDS(WORLD_CREATED, WORLD_VISIBLE),

@@ -105,13 +105,15 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
         const struct stored_checkpoint *stored = store_get(store, number);
         if (is_named_by(&removal, stored)) {
             judge_violation(judge,
-                            position,
-                            SUBJECT_EFFECT,
-                            entry->resource,
-                            "request %" PRIu32 " finalized or deleted resource %" PRIu32
-                            ", which checkpoint %" PRIu32 " still needs",
+                            (struct violation){.class = FINDING_EARLY_DELETE,
+                                               .position = position,
+                                               .subject_kind = SUBJECT_EFFECT,
+                                               .subject = entry->resource,
+                                               .resource = entry->resource},
+                            "request %" PRIu32
+                            " finalized or deleted {resource}, which checkpoint %" PRIu32
+                            " still needs",
                             entry->request,
-                            entry->resource,
                             number);
             return;
         }
@@ -125,6 +127,8 @@ const struct oracle_type oracle_handle_safe = {
     .name = "handle-safe",
     .sentence =
         "no call ends or deletes what a retained checkpoint or a pending committable refers to",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_LOSS,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_ALL,

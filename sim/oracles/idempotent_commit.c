@@ -36,13 +36,13 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
         return;
     }
     judge_violation(judge,
-                    position,
-                    SUBJECT_IDENTITY,
-                    identity->identity,
-                    "duplicate: request %" PRIu32 " repeated a commit and wrote record %" PRIu32
-                    " again",
-                    entry->request,
-                    entry->record);
+                    (struct violation){.class = FINDING_DUPLICATE,
+                                       .position = position,
+                                       .subject_kind = SUBJECT_IDENTITY,
+                                       .subject = identity->identity,
+                                       .record = entry->record},
+                    "request %" PRIu32 " repeated a commit and wrote {record} again",
+                    entry->request);
 }
 
 static const char *const mutants[] = {"m-cs-04", "m-cs-06", NULL};
@@ -51,6 +51,8 @@ static const uint16_t marks[] = {MARK_JUDGE_EFFECT, MARK_JUDGE_ENVELOPE_SENT, MA
 const struct oracle_type oracle_idempotent_commit = {
     .name = "idempotent-commit",
     .sentence = "a repeated commit of the same request has no further effect",
+    .audience = ORACLE_FOR_EXACTLY_ONCE,
+    .harm = HARM_DUPLICATE,
     .mutants = mutants,
     .marks = marks,
     .kinds = KINDS(WORLD_CREATED, WORLD_REPLACED),

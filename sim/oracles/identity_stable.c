@@ -15,11 +15,15 @@
 #include "sim/judge/oracle_ledger.h"
 #include "sim/judge/oracle_set.h"
 
-#include <inttypes.h>
-
 static void report(struct judge *judge, uint32_t position, uint64_t identity, const char *what)
 {
-    judge_violation(judge, position, SUBJECT_IDENTITY, identity, "unstable identity: %s", what);
+    judge_violation(judge,
+                    (struct violation){.class = FINDING_IDENTITY,
+                                       .position = position,
+                                       .subject_kind = SUBJECT_IDENTITY,
+                                       .subject = identity},
+                    "%s",
+                    what);
 }
 
 static void on_issued(struct judge *judge, const struct journal_entry *entry, uint32_t position)
@@ -78,12 +82,10 @@ static void on_created(struct judge *judge, const struct journal_entry *entry, u
     const struct ledger_record *record = ledger_record(judge->ledger, entry->record);
     if (!record->ambiguous && record->resource != entry->resource) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_RECORD,
-                        entry->record,
-                        "unstable identity: record %" PRIu32
-                        " has a key but was created under two names",
-                        entry->record);
+                        (struct violation){.class = FINDING_IDENTITY,
+                                           .position = position,
+                                           .record = entry->record},
+                        "{record} has a key but was created under two names");
     }
 }
 
@@ -108,6 +110,8 @@ static const uint16_t marks[] = {MARK_JUDGE_EFFECT, MARK_NONE};
 const struct oracle_type oracle_identity_stable = {
     .name = "identity-stable",
     .sentence = "the id and content of a committable never change, in any attempt",
+    .audience = ORACLE_FOR_EXACTLY_ONCE,
+    .harm = HARM_DUPLICATE,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_ALL | EVIDENCE_INTENT,

@@ -14,8 +14,6 @@
 #include "sim/judge/oracle_table.h"
 #include "sinks/base/digest.h"
 
-#include <inttypes.h>
-
 struct key_state {
     record_id shown; /* whose value is there; 0: nothing is */
     record_id last;
@@ -109,16 +107,12 @@ static void at_end(void *state, struct judge *judge)
         }
         const struct key_state *key = state_of(latest, judge, judge->log->records[i].record.key);
         if (key->last == i + 1 && !key->is_split && !is_as_left(judge, key)) {
-            judge_violation(
-                judge,
-                POSITION_END,
-                SUBJECT_RECORD,
-                key->last,
-                "wrong final value: record %" PRIu32
-                " is the last change of its key, but the destination holds record %" PRIu32
-                " (0: nothing)",
-                key->last,
-                key->shown);
+            judge_violation(judge,
+                            (struct violation){.class = FINDING_FINAL_VALUE,
+                                               .position = POSITION_END,
+                                               .record = key->last,
+                                               .other = key->shown},
+                            key->shown == 0 ? "{record} is the last change of its key, but the destination holds nothing" : "{record} is the last change of its key, but the destination holds {other}");
             return;
         }
     }
@@ -130,6 +124,8 @@ static const uint16_t marks[] = {MARK_JUDGE_EFFECT, MARK_NONE};
 const struct oracle_type oracle_latest_per_key = {
     .name = "latest-per-key",
     .sentence = "each key ends as the last of its records left it",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_LOSS | HARM_DUPLICATE,
     .mutants = mutants,
     .marks = marks,
     .obstacle = oracle_needs_keys,

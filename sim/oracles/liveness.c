@@ -34,14 +34,13 @@ on_started(struct liveness *liveness, struct judge *judge, bool by_sink, uint32_
 {
     liveness->restarts += by_sink ? 1u : 0u;
     if (liveness->restarts > judge->facts->restarts_after_heal) {
-        judge_violation(judge,
-                        position,
-                        SUBJECT_JOB,
-                        0,
-                        "job failed: restart %" PRIu32
-                        " after all faults had ended; at most %" PRIu32 " are allowed",
-                        liveness->restarts,
-                        judge->facts->restarts_after_heal);
+        judge_violation(
+            judge,
+            (struct violation){
+                .class = FINDING_JOB_FAILED, .position = position, .subject_kind = SUBJECT_JOB},
+            "restart %" PRIu32 " after all faults had ended; at most %" PRIu32 " are allowed",
+            liveness->restarts,
+            judge->facts->restarts_after_heal);
     }
 }
 
@@ -59,10 +58,11 @@ static void on_timeout(const struct liveness *liveness,
     const bool is_of_sink = !liveness->healed || judge->ledger->open > 0;
     if (is_late || (had_time && is_of_sink)) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_CHECKPOINT,
-                        entry->checkpoint,
-                        "stuck: checkpoint %" PRIu32 " timed out %s",
+                        (struct violation){.class = FINDING_STUCK,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_CHECKPOINT,
+                                           .subject = entry->checkpoint},
+                        "checkpoint %" PRIu32 " timed out %s",
                         entry->checkpoint,
                         is_late ? "after all faults had ended" : "although no fault delayed it");
     }
@@ -109,25 +109,27 @@ static void at_end(void *state, struct judge *judge)
             ledger->failed && (judge->facts->stop_reasons >> ledger->failed_reason & 1) != 0;
         if (!declared && ledger->failed_reason == SINK_REASON_NONE) {
             judge_violation(judge,
-                            POSITION_END,
-                            SUBJECT_JOB,
-                            SINK_REASON_NONE,
-                            "job failed: no restart was left after a crash or a failed checkpoint");
+                            (struct violation){.class = FINDING_JOB_FAILED,
+                                               .position = POSITION_END,
+                                               .subject_kind = SUBJECT_JOB,
+                                               .subject = SINK_REASON_NONE},
+                            "no restart was left after a crash or a failed checkpoint");
         } else if (!declared) {
             judge_violation(judge,
-                            POSITION_END,
-                            SUBJECT_JOB,
-                            ledger->failed_reason,
-                            "job failed: \"%s\" is not among the scenario's stop_reasons",
+                            (struct violation){.class = FINDING_JOB_FAILED,
+                                               .position = POSITION_END,
+                                               .subject_kind = SUBJECT_JOB,
+                                               .subject = ledger->failed_reason},
+                            "\"%s\" is not among the scenario's stop_reasons",
                             sink_reason_name(ledger->failed_reason));
         }
         return;
     }
     judge_violation(judge,
-                    POSITION_END,
-                    SUBJECT_JOB,
-                    0,
-                    "stuck: %" PRIu32 " of %" PRIu32 " records checkpointed, %" PRIu32
+                    (struct violation){.class = FINDING_STUCK,
+                                       .position = POSITION_END,
+                                       .subject_kind = SUBJECT_JOB},
+                    "%" PRIu32 " of %" PRIu32 " records checkpointed, %" PRIu32
                     " committables pending, %" PRIu32 " requests in flight",
                     ledger->covered_count,
                     judge->log->record_count,
@@ -143,6 +145,8 @@ const struct oracle_type oracle_liveness = {
     .name = "liveness",
     .sentence = "once faults stop, all work finishes or the job fails for a declared reason, in "
                 "bounded time",
+    .audience = ORACLE_FOR_ALL,
+    .harm = HARM_LOSS,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_OUTCOME,

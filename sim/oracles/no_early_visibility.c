@@ -12,16 +12,12 @@
 #include "sim/judge/oracle_ledger.h"
 #include "sim/judge/oracle_set.h"
 
-#include <inttypes.h>
-
 static void report(struct judge *judge, uint32_t position, record_id record, const char *what)
 {
     judge_violation(judge,
-                    position,
-                    SUBJECT_RECORD,
-                    record,
-                    "early visibility: record %" PRIu32 " became visible %s",
-                    record,
+                    (struct violation){
+                        .class = FINDING_EARLY_VISIBILITY, .position = position, .record = record},
+                    "{record} became visible %s",
                     what);
 }
 
@@ -74,6 +70,9 @@ static const uint16_t marks[] = {MARK_JUDGE_EFFECT, MARK_JUDGE_RESTORE, MARK_NON
 const struct oracle_type oracle_no_early_visibility = {
     .name = "no-early-visibility",
     .sentence = "nothing is visible before the checkpoint that owns it completed",
+    .audience = ORACLE_FOR_EXACTLY_ONCE,
+    .harm = HARM_DUPLICATE,
+    .served = ORACLE_SERVED_IF_STAGED,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_CHECKPOINTS,

@@ -29,12 +29,12 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
         opened->is_judged = entry->request != 0 && !ledger_is_replaced(judge->ledger, entry);
     } else if (opened->is_judged && !judge->ledger->failed) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_EFFECT,
-                        entry->resource,
-                        "expiry: resource %" PRIu32 " timed out after %" PRIu64
-                        " s, neither committed nor aborted",
-                        entry->resource,
+                        (struct violation){.class = FINDING_EXPIRY,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_EFFECT,
+                                           .subject = entry->resource,
+                                           .resource = entry->resource},
+                        "{resource} timed out after %" PRIu64 " s, neither committed nor aborted",
                         (entry->time - opened->at) / SECONDS(1));
     }
 }
@@ -45,6 +45,8 @@ static const uint16_t marks[] = {MARK_JUDGE_EFFECT, MARK_NONE};
 const struct oracle_type oracle_no_expiry = {
     .name = "no-expiry",
     .sentence = "no transaction of the sink times out",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_LOSS,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_SENDERS | EVIDENCE_OUTCOME,

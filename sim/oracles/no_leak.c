@@ -57,11 +57,12 @@ static bool is_own_resource(const struct judge *judge, const struct journal_entr
 static void report(struct judge *judge, const struct journal_entry *entry, uint32_t position)
 {
     judge_violation(judge,
-                    position,
-                    SUBJECT_EFFECT,
-                    entry->resource,
-                    "resource %" PRIu32 " was created although it already existed",
-                    entry->resource);
+                    (struct violation){.class = FINDING_LEAK,
+                                       .position = position,
+                                       .subject_kind = SUBJECT_EFFECT,
+                                       .subject = entry->resource,
+                                       .resource = entry->resource},
+                    "{resource} was created although it already existed");
 }
 
 static bool is_judged_by_attempt(const struct judge *judge)
@@ -104,12 +105,13 @@ static void on_answer(struct no_leak *leak,
         nanos_mul(judge->facts->resources_made_max, idle == 0 ? 1 : 1 + age / idle);
     if (*made > allowed) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_LANE,
-                        request->lane,
-                        "leak: with resource %" PRIu32 ", attempt %u has created %" PRIu32
+                        (struct violation){.class = FINDING_LEAK,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_LANE,
+                                           .subject = request->lane,
+                                           .resource = resource},
+                        "with {resource}, attempt %u has created %" PRIu32
                         " resources; it needs at most %" PRIu64,
-                        resource,
                         (unsigned)request->attempt,
                         *made,
                         allowed);
@@ -151,13 +153,13 @@ static void judge_need(struct judge *judge, const struct journal_entry *entry, u
                          ledger_lane(judge->ledger, request->lane)->fed < request->attempt;
     if (is_idle || !is_destination_used(judge, entry->resource)) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_EFFECT,
-                        entry->resource,
-                        "created without need: request %" PRIu32 " created resource %" PRIu32
-                        " with no record to write to it",
-                        entry->request,
-                        entry->resource);
+                        (struct violation){.class = FINDING_NEEDLESS_RESOURCE,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_EFFECT,
+                                           .subject = entry->resource,
+                                           .resource = entry->resource},
+                        "request %" PRIu32 " created {resource} with no record to write to it",
+                        entry->request);
     }
 }
 
@@ -207,10 +209,11 @@ static void on_contract(struct judge *judge, const struct journal_entry *entry, 
 {
     if (entry->code == CONTRACT_LEAK || entry->code == CONTRACT_CONNECTION_LEAK) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_LANE,
-                        entry->lane,
-                        "leak: %" PRIu64 " %s",
+                        (struct violation){.class = FINDING_LEAK,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_LANE,
+                                           .subject = entry->lane},
+                        "%" PRIu64 " %s",
                         entry->a,
                         entry->code == CONTRACT_LEAK ? "bytes of memory were never freed"
                                                      : "connection(s) were still open after close");
@@ -253,16 +256,26 @@ static void judge_clean_up(const struct no_leak *leak, struct judge *judge)
 {
     for (const struct created *created = leak->newest; created != NULL; created = created->older) {
         if (created->alive && created->requested_at >= leak->undisturbed_from) {
-            judge_violation(judge,
-                            created->position,
-                            SUBJECT_EFFECT,
-                            created->resource,
-                            "leak: resource %" PRIu32
-                            " was never deleted, although no fault followed its creation",
-                            created->resource);
+            judge_violation(
+                judge,
+                (struct violation){.class = FINDING_LEAK,
+                                   .position = created->position,
+                                   .subject_kind = SUBJECT_EFFECT,
+                                   .subject = created->resource,
+                                   .resource = created->resource},
+                "{resource} was never deleted, although no fault followed its creation");
             return;
         }
     }
+}
+
+static uint32_t oldest_alive(const struct no_leak *leak)
+{
+    uint32_t resource = 0;
+    for (const struct created *created = leak->newest; created != NULL; created = created->older) {
+        resource = created->alive ? created->resource : resource;
+    }
+    return resource;
 }
 
 static void at_end(void *state, struct judge *judge)
@@ -275,15 +288,14 @@ static void at_end(void *state, struct judge *judge)
     if (judge->facts->resources.cleans_up) {
         judge_clean_up(leak, judge);
     } else if (leak->live > allowed && !is_judged_by_attempt(judge)) {
-        judge_violation(judge,
-                        POSITION_END,
-                        SUBJECT_JOB,
-                        0,
-                        "leak: %" PRIu32 " of %" PRIu32
-                        " created resources still exist; at most %" PRIu32 " may",
-                        leak->live,
-                        leak->created,
-                        allowed);
+        judge_violation(
+            judge,
+            (struct violation){
+                .class = FINDING_LEAK, .position = POSITION_END, .subject_kind = SUBJECT_JOB, .resource = oldest_alive(leak)},
+            "%" PRIu32 " of %" PRIu32 " created resources still exist; at most %" PRIu32 " may; the oldest is {resource}",
+            leak->live,
+            leak->created,
+            allowed);
     }
 }
 
@@ -293,6 +305,9 @@ static const uint16_t marks[] = {MARK_NONE};
 const struct oracle_type oracle_no_leak = {
     .name = "no-leak",
     .sentence = "nothing is created without need, and no resource, connection or memory is leaked",
+    .audience = ORACLE_FOR_ALL,
+    .harm = HARM_LEAK,
+    .is_basic = true,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_SENDERS | EVIDENCE_INTENT,

@@ -66,10 +66,10 @@ static void on_failure(const struct no_needless_restart *seen,
         return;
     }
     judge_violation(judge,
-                    position,
-                    SUBJECT_JOB,
-                    0,
-                    "needless restart: the sink failed the job (%s) with %" PRIu32 " of %" PRIu32
+                    (struct violation){.class = FINDING_NEEDLESS_RESTART,
+                                       .position = position,
+                                       .subject_kind = SUBJECT_JOB},
+                    "the sink failed the job (%s) with %" PRIu32 " of %" PRIu32
                     " attempts used; last fault: %s",
                     sink_reason_name(entry->code),
                     seen->failed_requests,
@@ -119,6 +119,8 @@ static const uint16_t marks[] = {MARK_NONE};
 const struct oracle_type oracle_no_needless_restart = {
     .name = "no-needless-restart",
     .sentence = "the sink does not fail the job over faults that it is meant to retry",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_OTHER,
     .mutants = mutants,
     .marks = marks,
     .kinds = KINDS(HOST_INJECTED,

@@ -35,21 +35,19 @@ judge_any(void *state, struct judge *judge, const struct journal_entry *entry, u
     }
     if (entry->record == 0) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_EFFECT,
-                        entry->resource,
-                        "overwrite: request %" PRIu32 " destroyed data of another application",
+                        (struct violation){.class = FINDING_OVERWRITE,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_EFFECT,
+                                           .subject = entry->resource, .resource = entry->resource},
+                        "request %" PRIu32 " destroyed data of another application in {resource}",
                         entry->request);
         return;
     }
     judge_violation(judge,
-                    position,
-                    SUBJECT_RECORD,
-                    entry->record,
-                    "overwrite: request %" PRIu32 " replaced the stored version of record %" PRIu32
-                    "%s",
+                    (struct violation){
+                        .class = FINDING_OVERWRITE, .position = position, .record = entry->record, .other = entry->record == overwrites->writer ? 0 : overwrites->writer},
+                    "request %" PRIu32 " replaced the stored version of {record}%s",
                     entry->request,
-                    entry->record,
                     entry->record == overwrites->writer ? " with another version of itself" : "");
 }
 
@@ -64,12 +62,11 @@ judge_stale(void *state, struct judge *judge, const struct journal_entry *entry,
     const struct source_record *records = judge->log->records;
     if (records[overwrites->writer - 1].record.split == records[entry->record - 1].record.split) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_RECORD,
-                        entry->record,
-                        "stale write: record %" PRIu32 " replaced the newer record %" PRIu32,
-                        overwrites->writer,
-                        entry->record);
+                        (struct violation){.class = FINDING_STALE_WRITE,
+                                           .position = position,
+                                           .record = entry->record,
+                                           .other = overwrites->writer},
+                        "{other} replaced the newer {record}");
     }
 }
 
@@ -80,6 +77,8 @@ static const uint16_t marks[] = {MARK_JUDGE_EFFECT, MARK_NONE};
 const struct oracle_type oracle_no_overwrite = {
     .name = "no-overwrite",
     .sentence = "no write destroys data that is already stored",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_LOSS | HARM_DUPLICATE,
     .mutants = any_mutants,
     .marks = marks,
     .kinds = KINDS(WORLD_CREATED, WORLD_REPLACED, WORLD_OVERWRITTEN),
@@ -90,6 +89,8 @@ const struct oracle_type oracle_no_overwrite = {
 const struct oracle_type oracle_no_stale_overwrite = {
     .name = "no-stale-overwrite",
     .sentence = "no record ever replaces a newer one",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_DUPLICATE,
     .mutants = stale_mutants,
     .marks = marks,
     .kinds = KINDS(WORLD_CREATED, WORLD_REPLACED, WORLD_OVERWRITTEN),

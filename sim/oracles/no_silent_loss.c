@@ -12,8 +12,6 @@
 #include "sim/judge/oracle_ledger.h"
 #include "sim/judge/oracle_set.h"
 
-#include <inttypes.h>
-
 static void at_end(void *state, struct judge *judge)
 {
     (void)state;
@@ -21,14 +19,11 @@ static void at_end(void *state, struct judge *judge)
         return;
     }
     const record_id record = judge->ledger->missing[0];
-    judge_violation(judge,
-                    POSITION_END,
-                    SUBJECT_RECORD,
-                    record,
-                    "data loss: record %" PRIu32
-                    " was checkpointed but never reached the destination, and the job %s",
-                    record,
-                    judge->end == RUN_END_COMPLETE ? "finished" : "did not fail");
+    judge_violation(
+        judge,
+        (struct violation){.class = FINDING_LOSS, .position = POSITION_END, .record = record},
+        "{record} was checkpointed but never reached the destination, and the job %s",
+        judge->end == RUN_END_COMPLETE ? "finished" : "did not fail");
 }
 
 static const char *const mutants[] = {"m-cs-08", "m-cs-10", "m-cs-11", "m-cs-14", "m-cs-29", NULL};
@@ -37,6 +32,9 @@ static const uint16_t marks[] = {MARK_JUDGE_RECORD_COVERED, MARK_NONE};
 const struct oracle_type oracle_no_silent_loss = {
     .name = "no-silent-loss",
     .sentence = "a checkpointed record is missing only if the job has failed",
+    .audience = ORACLE_FOR_AT_LEAST_ONCE,
+    .harm = HARM_LOSS,
+    .is_basic = true,
     .mutants = mutants,
     .marks = marks,
     .at_end = at_end,

@@ -19,10 +19,11 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
         *has_sent = true;
     } else if (entry->request != 0) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_EFFECT,
-                        entry->resource,
-                        "unexpected write: request %" PRIu32 " stored data",
+                        (struct violation){.class = FINDING_UNEXPECTED_WRITE,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_EFFECT,
+                                           .subject = entry->resource},
+                        "request %" PRIu32 " stored data",
                         entry->request);
     }
 }
@@ -41,6 +42,8 @@ static const uint16_t marks[] = {MARK_NONE};
 const struct oracle_type oracle_nothing_written = {
     .name = "nothing-written",
     .sentence = "the service declines every write that the sink sends",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_DUPLICATE,
     .mutants = mutants,
     .marks = marks,
     .kinds = KINDS(WIRE_ISSUED, WORLD_CREATED, WORLD_REPLACED),

@@ -19,14 +19,12 @@
 static void report(
     struct judge *judge, uint32_t position, uint32_t checkpoint, record_id record, const char *what)
 {
-    judge_violation(judge,
-                    position,
-                    SUBJECT_RECORD,
-                    record,
-                    "checkpoint %" PRIu32 " %s record %" PRIu32,
-                    checkpoint,
-                    what,
-                    record);
+    judge_violation(
+        judge,
+        (struct violation){.class = FINDING_CHECKPOINT, .position = position, .record = record},
+        "checkpoint %" PRIu32 " %s {record}",
+        checkpoint,
+        what);
 }
 
 /* Envelopes whose records are yet to come. */
@@ -94,6 +92,8 @@ static const uint16_t marks[] = {
 const struct oracle_type oracle_one_cut = {
     .name = "one-cut",
     .sentence = "the state and the source position of a checkpoint belong to one cut",
+    .audience = ORACLE_FOR_EXACTLY_ONCE,
+    .harm = HARM_LOSS | HARM_DUPLICATE,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_ALL,

@@ -1,4 +1,4 @@
-/* order-per-key: first occurrences are in order per key, subtask and attempt.
+/* order-per-key: first occurrences are in order per key, destination, subtask and attempt.
  *
  * The order is the one in which the records of a key were handed to the writer of one subtask in one
  * attempt. Judged at the first effect that a request of this attempt has for a record: no later record
@@ -6,14 +6,12 @@
  *
  * Claims: PS-3, PS-4. Mutants that must trip it: a retry that overtakes (m-ct-01 and m-ct-09 park
  * requests while later ones of their key go on).
- * Not to be flagged: records of two keys, subtasks or attempts; a record that is applied again; records
+ * Not to be flagged: records of two keys, destinations, subtasks or attempts; a record that is applied again; records
  * without a key; effects of a replaced attempt after its records were handed over anew. */
 #include "sim/judge/oracle_ledger.h"
 #include "sim/judge/oracle_set.h"
 #include "sim/judge/oracle_table.h"
 #include "sinks/base/digest.h"
-
-#include <inttypes.h>
 
 /* Of a record, in the attempt that it was last handed to. */
 struct turn {
@@ -51,25 +49,25 @@ static void on_effect(struct order_per_key *order,
         return;
     }
     struct turn *turn = &order->turns[entry->record - 1];
-    const struct bytes key = judge->log->records[entry->record - 1].record.key;
+    const struct sink_record *record = &judge->log->records[entry->record - 1].record;
+    const struct bytes key = record->key;
     if (key.size == 0 || turn->handed == 0 || turn->attempt != request->attempt || turn->applied ||
         ledger_record(judge->ledger, entry->record)->ambiguous) {
         return;
     }
     turn->applied = true;
-    const uint64_t where =
-        digest_fold(digest_bytes(key), (uint64_t)turn->attempt << 16 | turn->lane);
+    const uint32_t destinations = judge->facts->destination_count;
+    const uint64_t destination = destinations == 0 ? 0 : record->split % destinations;
+    const uint64_t where = digest_fold(digest_bytes(key), destination << 32 | (uint64_t)turn->attempt << 16 | turn->lane);
     struct queue_of_key *queue =
         oracle_table_at(&order->queues, judge->arena, where, sizeof(*queue));
     if (turn->handed < queue->applied) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_RECORD,
-                        entry->record,
-                        "out of order: record %" PRIu32
-                        " was written after the later record %" PRIu32 " of the same key",
-                        entry->record,
-                        queue->record);
+                        (struct violation){.class = FINDING_ORDER,
+                                           .position = position,
+                                           .record = entry->record,
+                                           .other = queue->record},
+                        "{record} was written after the later {other} of the same key");
         return;
     }
     *queue = (struct queue_of_key){.applied = turn->handed, .record = entry->record};
@@ -90,12 +88,14 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
     }
 }
 
-static const char *const mutants[] = {"m-ct-01", "m-ct-09", NULL};
+static const char *const mutants[] = {"m-ct-01", "m-ct-09", "m-sv-03", NULL};
 static const uint16_t marks[] = {MARK_JUDGE_EFFECT, MARK_NONE};
 
 const struct oracle_type oracle_order_per_key = {
     .name = "order-per-key",
-    .sentence = "first occurrences are in order per key, subtask and attempt",
+    .sentence = "first occurrences are in order per key, destination, subtask and attempt",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_DUPLICATE,
     .mutants = mutants,
     .marks = marks,
     .obstacle = oracle_needs_keys,

@@ -42,6 +42,21 @@ static void one_that_overtakes_is_a_violation(void **state)
     assert_int_equal(kit_finding(&kit)->subject, 1);
 }
 
+static void each_destination_has_its_own_order(void **state)
+{
+    (void)state;
+    struct kit kit;
+    prepare(&kit);
+    kit.facts.destination_count = 2;
+    kit.records[2].record.split = 1;
+    kit_deliver(&kit, 3, 0, 3);
+    kit_deliver(&kit, 1, 0, 1);
+    kit_deliver(&kit, 7, 0, 7);
+    assert_int_equal(kit_verdict(&kit), VERDICT_OK);
+    kit_deliver(&kit, 5, 0, 5);
+    assert_int_equal(kit_finding(&kit)->other, 7);
+}
+
 static void what_comes_again_is_no_first_occurrence(void **state)
 {
     (void)state;
@@ -88,6 +103,7 @@ static void subtasks_are_judged_apart(void **state)
 TEST_MAIN(oracle_order_per_key,
           TEST(in_order_per_key_is_fine),
           TEST(one_that_overtakes_is_a_violation),
+          TEST(each_destination_has_its_own_order),
           TEST(what_comes_again_is_no_first_occurrence),
           TEST(attempts_are_judged_apart),
           TEST(subtasks_are_judged_apart))

@@ -52,11 +52,14 @@ judge_misplaced(struct judge *judge, const struct journal_entry *entry, uint32_t
         return;
     }
     judge_violation(judge,
-                    position,
-                    SUBJECT_IDENTITY,
-                    entry->identity,
-                    "a committable of record %" PRIu32 " %s",
-                    ledger->envelope_or_null == NULL ? 0 : ledger->envelope_or_null->record,
+                    (struct violation){.class = FINDING_COMMITTABLE,
+                                       .position = position,
+                                       .subject_kind = SUBJECT_IDENTITY,
+                                       .subject = entry->identity,
+                                       .record = ledger->envelope_or_null == NULL
+                                                     ? 0
+                                                     : ledger->envelope_or_null->record},
+                    "a committable of {record} %s",
                     sentence_of((enum ledger_misplaced)ledger->misplaced));
 }
 
@@ -64,9 +67,10 @@ static void judge_lost(struct judge *judge, uint32_t position)
 {
     if (judge->ledger->expected > 0) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_JOB,
-                        judge->ledger->attempt,
+                        (struct violation){.class = FINDING_COMMITTABLE,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_JOB,
+                                           .subject = judge->ledger->attempt},
                         "attempt %u did not restore %" PRIu32 " committables of its checkpoint",
                         (unsigned)judge->ledger->attempt,
                         judge->ledger->expected);
@@ -93,9 +97,10 @@ static void at_end(void *state, struct judge *judge)
     judge_lost(judge, POSITION_END);
     if (judge->ledger->held > 0) {
         judge_violation(judge,
-                        POSITION_END,
-                        SUBJECT_JOB,
-                        judge->ledger->attempt,
+                        (struct violation){.class = FINDING_COMMITTABLE,
+                                           .position = POSITION_END,
+                                           .subject_kind = SUBJECT_JOB,
+                                           .subject = judge->ledger->attempt},
                         "the job finished with %" PRIu32 " committables still pending",
                         judge->ledger->held);
     }
@@ -108,6 +113,8 @@ const struct oracle_type oracle_ownership = {
     .name = "ownership",
     .sentence =
         "every committable is in exactly one place: writer, channel, committer or committed",
+    .audience = ORACLE_FOR_EXACTLY_ONCE,
+    .harm = HARM_LOSS | HARM_DUPLICATE,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_ALL,

@@ -7,8 +7,6 @@
 #include "sim/judge/oracle_set.h"
 #include "sim/judge/oracle_table.h"
 
-#include <inttypes.h>
-
 struct part {
     uint64_t event; /* in which its first record became visible */
     record_id first;
@@ -26,15 +24,14 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
     if (part->first == 0) {
         *part = (struct part){event, entry->record};
     } else if (part->event != event) {
-        judge_violation(judge,
-                        position,
-                        SUBJECT_RECORD,
-                        entry->record,
-                        "partial commit: record %" PRIu32 " became visible in resource %" PRIu32
-                        " later than record %" PRIu32 " of the same transaction",
-                        entry->record,
-                        entry->resource,
-                        part->first);
+        judge_violation(
+            judge,
+            (struct violation){.class = FINDING_PARTIAL_COMMIT,
+                               .position = position,
+                               .record = entry->record,
+                               .resource = entry->resource,
+                               .other = part->first},
+            "{record} became visible in {resource} later than {other} of the same transaction");
     }
 }
 
@@ -44,6 +41,8 @@ static const uint16_t marks[] = {MARK_JUDGE_EFFECT, MARK_NONE};
 const struct oracle_type oracle_partition_atomic = {
     .name = "partition-atomic",
     .sentence = "within one partition or file, a commit becomes visible all at once",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_DUPLICATE,
     .mutants = mutants,
     .marks = marks,
     .kinds = KINDS(WORLD_CREATED, WORLD_REPLACED, WORLD_VISIBLE),

@@ -18,14 +18,15 @@ static void at_end(void *state, struct judge *judge)
         return;
     }
     const struct ledger *ledger = judge->ledger;
+    const bool has_failed = judge->end == RUN_END_FAILED;
     judge_violation(
         judge,
-        POSITION_END,
-        SUBJECT_JOB,
-        ledger->failed_reason,
-        "%s%s: %" PRIu32 " of %" PRIu32 " records checkpointed, %" PRIu32 " committables pending",
-        judge->end == RUN_END_FAILED ? "job failed: " : "",
-        judge->end == RUN_END_FAILED ? sink_reason_name(ledger->failed_reason) : "stuck",
+        (struct violation){.class = has_failed ? FINDING_JOB_FAILED : FINDING_STUCK,
+                           .position = POSITION_END,
+                           .subject_kind = SUBJECT_JOB,
+                           .subject = ledger->failed_reason},
+        "%s%s%" PRIu32 " of %" PRIu32 " records checkpointed, %" PRIu32 " committables pending",
+has_failed ? sink_reason_name(ledger->failed_reason) : "", has_failed ? ": " : "",
         ledger->covered_count,
         judge->log->record_count,
         ledger->held);
@@ -37,6 +38,8 @@ static const uint16_t marks[] = {MARK_JUDGE_HEAL, MARK_NONE};
 const struct oracle_type oracle_progress = {
     .name = "progress",
     .sentence = "once faults stop, all work finishes; a terminal error does not count",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_LOSS,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_OUTCOME,

@@ -31,10 +31,11 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
     const uint32_t policy_open = open_of(judge, policy, entry->attempt);
     if (open + policy_open > 0) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_LANE,
-                        entry->lane,
-                        "incomplete flush: checkpoint %" PRIu32 " was acknowledged with %" PRIu32
+                        (struct violation){.class = FINDING_INCOMPLETE_FLUSH,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_LANE,
+                                           .subject = entry->lane},
+                        "checkpoint %" PRIu32 " was acknowledged with %" PRIu32
                         " requests of the writer and %" PRIu32 " of its failure policy in flight",
                         entry->checkpoint,
                         open,
@@ -55,6 +56,8 @@ const struct oracle_type oracle_quiescent_at_barrier = {
     .name = "quiescent-at-barrier",
     .sentence =
         "a writer without a committer has no request in flight when it acknowledges a barrier",
+    .audience = ORACLE_FOR_FLUSHING,
+    .harm = HARM_LOSS,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_SENDERS | EVIDENCE_CHECKPOINTS | EVIDENCE_RECORDS | EVIDENCE_INTENT,

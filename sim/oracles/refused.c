@@ -32,20 +32,19 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
     if (entry->kind == WIRE_ISSUED && ledger_is_sink_lane(entry->lane) &&
         !is_control(judge, entry)) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_LANE,
-                        entry->lane,
+                        (struct violation){.class = FINDING_NOT_REJECTED,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_LANE,
+                                           .subject = entry->lane},
                         "request %" PRIu32 " was sent although the configuration must be rejected",
                         entry->request);
     }
     if (entry->kind != WIRE_ISSUED && entry->record != 0) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_RECORD,
-                        entry->record,
-                        "record %" PRIu32
-                        " was written although the configuration must be rejected",
-                        entry->record);
+                        (struct violation){.class = FINDING_NOT_REJECTED,
+                                           .position = position,
+                                           .record = entry->record},
+                        "{record} was written although the configuration must be rejected");
     }
 }
 
@@ -56,9 +55,10 @@ static void at_end(void *state, struct judge *judge)
     const uint64_t reasons = judge->facts->stop_reasons;
     if (!ledger->failed || (reasons >> ledger->failed_reason & 1) == 0) {
         judge_violation(judge,
-                        POSITION_END,
-                        SUBJECT_JOB,
-                        ledger->failed_reason,
+                        (struct violation){.class = FINDING_NOT_REJECTED,
+                                           .position = POSITION_END,
+                                           .subject_kind = SUBJECT_JOB,
+                                           .subject = ledger->failed_reason},
                         "the configuration was not rejected (job outcome: %s)",
                         ledger->failed ? sink_reason_name(ledger->failed_reason) : "not failed");
     }
@@ -70,6 +70,8 @@ static const uint16_t marks[] = {MARK_NONE};
 const struct oracle_type oracle_refused = {
     .name = "refused",
     .sentence = "a configuration that must not run is rejected before the first data request",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_OTHER,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_OUTCOME,

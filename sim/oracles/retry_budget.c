@@ -106,11 +106,12 @@ static void judge_pause(const struct account *account,
     const nanos seen = nanos_sub(entry->time, account->ended_at);
     if (seen < min || (seen > max && !was_held_up(judge, entry, account->ended_at))) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_LANE,
-                        entry->lane,
-                        "wrong backoff: request %" PRIu32 " was sent %" PRIu64
-                        " ns after failure %" PRIu32 "; expected %" PRIu64 " to %" PRIu64 " ns",
+                        (struct violation){.class = FINDING_BACKOFF,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_LANE,
+                                           .subject = entry->lane},
+                        "request %" PRIu32 " was sent %" PRIu64 " ns after failure %" PRIu32
+                        "; expected %" PRIu64 " to %" PRIu64 " ns",
                         entry->request,
                         seen,
                         failures,
@@ -196,10 +197,11 @@ static void on_issued(struct retry_budget *budget,
     const uint32_t allowed = judge->facts->retry[account->budget].attempts_max;
     if (failures > 0 && failures >= allowed) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_LANE,
-                        entry->lane,
-                        "too many retries: request %" PRIu32 " follows %" PRIu32
+                        (struct violation){.class = FINDING_RETRIES,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_LANE,
+                                           .subject = entry->lane},
+                        "request %" PRIu32 " follows %" PRIu32
                         " %s failures; the options allow %" PRIu32 " attempts",
                         entry->request,
                         failures,
@@ -282,20 +284,22 @@ static void on_bounded_issued(struct retry_budget *budget,
     const nanos backoff = entry->time - streak->failed_at;
     if (streak->errors >= bound->attempts_max) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_LANE,
-                        entry->lane,
-                        "too many retries: request %" PRIu32 " follows %" PRIu32
+                        (struct violation){.class = FINDING_RETRIES,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_LANE,
+                                           .subject = entry->lane},
+                        "request %" PRIu32 " follows %" PRIu32
                         " transient errors; the options allow at most %" PRIu32 " attempts",
                         entry->request,
                         streak->errors,
                         bound->attempts_max);
     } else if (streak->errors > 0 && backoff < bound->backoff_min && has_timing(judge)) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_LANE,
-                        entry->lane,
-                        "wrong backoff: request %" PRIu32 " was sent %" PRIu64
+                        (struct violation){.class = FINDING_BACKOFF,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_LANE,
+                                           .subject = entry->lane},
+                        "request %" PRIu32 " was sent %" PRIu64
                         " ns after a transient error; expected at least %" PRIu64 " ns",
                         entry->request,
                         backoff,
@@ -375,6 +379,9 @@ static const uint16_t marks[] = {MARK_NONE};
 const struct oracle_type oracle_retry_budget = {
     .name = "retry-budget",
     .sentence = "no request has more attempts than configured, and backoff follows the schedule",
+    .audience = ORACLE_FOR_ALL,
+    .harm = HARM_OTHER,
+    .is_basic = true,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_SENDERS,

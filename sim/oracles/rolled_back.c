@@ -22,13 +22,11 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
             judge_inconclusive(judge, position, "record %" PRIu32 " equals another", record);
         } else if (ledger_writes(ledger, record) > 0) {
             judge_violation(judge,
-                            position,
-                            SUBJECT_RECORD,
-                            record,
-                            "no rollback: record %" PRIu32
-                            " is still stored, although the restored checkpoint %" PRIu32
+                            (struct violation){.class = FINDING_NO_ROLLBACK,
+                                               .position = position,
+                                               .record = record},
+                            "{record} is still stored, although the restored checkpoint %" PRIu32
                             " precedes it",
-                            record,
                             entry->checkpoint);
         }
     }
@@ -40,6 +38,8 @@ static const uint16_t marks[] = {MARK_JUDGE_EFFECT, MARK_JUDGE_RESTORE, MARK_NON
 const struct oracle_type oracle_rolled_back = {
     .name = "rolled-back",
     .sentence = "after a restore, nothing that follows the restored checkpoint is stored",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_DUPLICATE,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_CHECKPOINTS,

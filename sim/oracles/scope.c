@@ -38,23 +38,25 @@ static void on_configured(struct judge *judge, const struct journal_entry *entry
     }
     if (is_forbidden(judge->facts, entry)) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_LANE,
-                        request->lane,
-                        "out of scope: by request %" PRIu32 ", resource %" PRIu32
-                        " was %s, which the configuration forbids",
+                        (struct violation){.class = FINDING_SCOPE,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_LANE,
+                                           .subject = request->lane,
+                                           .resource = entry->resource},
+                        "by request %" PRIu32
+                        ", {resource} was %s, which the configuration forbids",
                         entry->request,
-                        entry->resource,
                         configured_name(entry->code));
     } else if (is_false(judge->facts, entry)) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_LANE,
-                        request->lane,
-                        "request %" PRIu32 " labelled resource %" PRIu32
-                        " with settings that it does not have",
-                        entry->request,
-                        entry->resource);
+                        (struct violation){.class = FINDING_SCOPE,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_LANE,
+                                           .subject = request->lane,
+                                           .resource = entry->resource},
+                        "request %" PRIu32
+                        " labelled {resource} with settings that it does not have",
+                        entry->request);
     }
 }
 
@@ -70,12 +72,11 @@ static void on_effect(struct judge *judge, const struct journal_entry *entry, ui
     const struct bytes name = world_resource_name(judge->world, entry->resource);
     if (!ledger_is_within(name, facts->destinations[split % facts->destination_count])) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_RECORD,
-                        entry->record,
-                        "wrong destination: record %" PRIu32 " was written to resource %" PRIu32,
-                        entry->record,
-                        entry->resource);
+                        (struct violation){.class = FINDING_DESTINATION,
+                                           .position = position,
+                                           .record = entry->record,
+                                           .resource = entry->resource},
+                        "{record} was written to {resource}");
     }
 }
 
@@ -107,8 +108,9 @@ static const uint16_t marks[] = {MARK_NONE};
 
 const struct oracle_type oracle_scope = {
     .name = "scope",
-    .sentence = "the sink creates, changes and removes nothing that its configuration forbids, and "
-                "declares nothing of it that is not so",
+    .sentence = "the sink creates, changes and removes only what its configuration allows, and sets only configured properties",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_OTHER,
     .mutants = mutants,
     .marks = marks,
     .kinds = KINDS(WORLD_CONFIGURED, WORLD_CREATED, WORLD_REPLACED),

@@ -25,20 +25,22 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
     }
     if (envelope == NULL) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_IDENTITY,
-                        entry->identity,
+                        (struct violation){.class = FINDING_EARLY_COMMIT,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_IDENTITY,
+                                           .subject = entry->identity},
                         "request %" PRIu32 " carries a committable that was never staged",
                         entry->request);
     } else if (!ledger_is_granted(envelope, entry->attempt)) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_IDENTITY,
-                        entry->identity,
-                        "early commit: request %" PRIu32 " sent record %" PRIu32
-                        " before attempt %u was asked to commit it",
+                        (struct violation){.class = FINDING_EARLY_COMMIT,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_IDENTITY,
+                                           .subject = entry->identity,
+                                           .record = envelope->record},
+                        "request %" PRIu32
+                        " sent {record} before attempt %u was asked to commit it",
                         entry->request,
-                        envelope->record,
                         (unsigned)entry->attempt);
     }
 }
@@ -56,6 +58,8 @@ static const uint16_t marks[] = {MARK_JUDGE_ENVELOPE_SENT, MARK_NONE};
 const struct oracle_type oracle_staged_silence = {
     .name = "staged-silence",
     .sentence = "no committable is sent before its checkpoint-complete notification or restore",
+    .audience = ORACLE_FOR_EXACTLY_ONCE,
+    .harm = HARM_DUPLICATE,
     .mutants = mutants,
     .marks = marks,
     .needs = EVIDENCE_ALL,

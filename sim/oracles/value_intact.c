@@ -31,10 +31,11 @@ static bool explain(struct judge *judge, uint64_t digest, uint32_t position)
     }
     if (writer.size > 0) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_EFFECT,
-                        digest,
-                        "corrupt data: %.*s",
+                        (struct violation){.class = FINDING_CORRUPT,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_EFFECT,
+                                           .subject = digest},
+                        "%.*s",
                         (int)byte_writer_view(&writer).size,
                         (const char *)text);
     }
@@ -48,12 +49,12 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
     if (entry->service == judge->facts->target_service && entry->record == 0 && entry->value != 0 &&
         !explain(judge, entry->value, position)) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_EFFECT,
-                        entry->value,
-                        "corrupt data: resource %" PRIu32 " (version %" PRIu32
-                        ") holds a value that matches no record",
-                        entry->resource,
+                        (struct violation){.class = FINDING_CORRUPT,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_EFFECT,
+                                           .subject = entry->value,
+                                           .resource = entry->resource},
+                        "{resource} (version %" PRIu32 ") holds a value that matches no record",
                         entry->generation);
     }
 }
@@ -69,12 +70,9 @@ static void at_end(void *state, struct judge *judge)
         const record_id record = ledger->missing[index];
         if (ledger_record(ledger, record)->outcome == OUTCOME_ACCEPTED) {
             judge_violation(judge,
-                            POSITION_END,
-                            SUBJECT_RECORD,
-                            record,
-                            "data loss: record %" PRIu32
-                            " was accepted but its value never reached the destination",
-                            record);
+                            (struct violation){
+                                .class = FINDING_LOSS, .position = POSITION_END, .record = record},
+                            "{record} was accepted but its value never reached the destination");
             return;
         }
     }
@@ -86,6 +84,10 @@ static const uint16_t marks[] = {MARK_JUDGE_EFFECT, MARK_NONE};
 const struct oracle_type oracle_value_intact = {
     .name = "value-intact",
     .sentence = "every written value is that of a record, and every accepted record is written",
+    .audience = ORACLE_FOR_ALL,
+    .harm = HARM_LOSS,
+    .is_basic = true,
+    .served = ORACLE_SERVED_WITH_RECORDS,
     .mutants = mutants,
     .marks = marks,
     .kinds = KINDS(WORLD_CREATED, WORLD_REPLACED, WORLD_VISIBLE),

@@ -8,8 +8,6 @@
 #include "sim/judge/oracle_set.h"
 #include "sim/judge/oracle_table.h"
 
-#include <inttypes.h>
-
 static void
 on_entry(void *state, struct judge *judge, const struct journal_entry *entry, uint32_t position)
 {
@@ -21,12 +19,10 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
         *first = entry->value;
     } else if (*first != entry->value) {
         judge_violation(judge,
-                        position,
-                        SUBJECT_RECORD,
-                        entry->record,
-                        "changed value: record %" PRIu32
-                        " was written again with another value, by attempt %u",
-                        entry->record,
+                        (struct violation){.class = FINDING_CHANGED_VALUE,
+                                           .position = position,
+                                           .record = entry->record},
+                        "{record} was written again with another value, by attempt %u",
                         (unsigned)entry->attempt);
     }
 }
@@ -43,6 +39,8 @@ static const uint16_t marks[] = {MARK_JUDGE_EFFECT, MARK_NONE};
 const struct oracle_type oracle_value_stable = {
     .name = "value-stable",
     .sentence = "readers never see two values for one record",
+    .audience = ORACLE_ON_REQUEST,
+    .harm = HARM_DUPLICATE,
     .mutants = mutants,
     .marks = marks,
     .obstacle = obstacle,

@@ -164,7 +164,7 @@ static void print_pairs(void)
         const char *name;
         const char *sentence;
     } phases[] = {
-#define SINK_PHASE(id, name, sentence)   {"KIND@sink." name, "of the half that it meets: " sentence},
+#define SINK_PHASE(id, name, sentence)   {"KIND@sink." name, "state of the affected operator: " sentence},
 #define ENGINE_PHASE(id, name, sentence) {"KIND@engine." name, "of the engine: " sentence},
 #include "sim/moments.def"
 #undef SINK_PHASE
@@ -226,10 +226,10 @@ static const struct {
     {"models", "the services that are modelled", list_models},
     {"oracles", "the properties that are judged", list_oracles},
     {"claims", "what the matrix certifies or refutes", list_claims},
-    {"clauses", "what the documents say, as the models take it", list_clauses},
+    {"clauses", "the documented service rules that the models follow", list_clauses},
     {"mutants", "the planted bugs", list_mutants},
-    {"sites", "the draws of a tape, with their outcomes; the first is calm", list_sites},
-    {"marks", "what runs can be seen to reach: branches, phases, faults in phases", list_marks},
+    {"sites", "the choices on a tape, with their outcomes; the first is fault-free", list_sites},
+    {"marks", "coverage points: branches, phases, faults in phases", list_marks},
     {"fields", "the fields of a scenario file, as a table in Markdown", list_fields},
 };
 

@@ -90,7 +90,7 @@ static void print_finding(const struct replay *replay, const struct result *resu
     for (uint32_t i = 0; i < index; i++) {
         const struct finding *earlier = &result->findings[i].finding;
         if (earlier->subject == finding->subject &&
-            failure_is_same_class(earlier->message, finding->message)) {
+            earlier->class == finding->class) {
             (void)printf("  broken: %s: same cause as %s\n",
                          oracle,
                          summary_oracle_name(result->findings[i].oracle));
@@ -100,7 +100,7 @@ static void print_finding(const struct replay *replay, const struct result *resu
     const struct traced_run run = reproducer_traced(replay->reproducer, &replay->session->texts);
     const struct diagnosis diagnosis = diagnose(&run, finding);
     const char *subject = summary_subject(run.texts, finding->subject_kind, finding->subject);
-    const bool has_subject = failure_needs_subject(subject, diagnosis.message);
+    const bool has_subject = failure_needs_subject(subject);
     (void)printf("  broken: %s: %s%s%s\n    decided by: #%" PRIu32 " %s\n",
                  oracle,
                  has_subject ? subject : "",

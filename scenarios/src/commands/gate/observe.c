@@ -383,7 +383,6 @@ static void run_scenario(const struct scenario *scenario,
 {
     struct run_config config = scenario->config;
     struct runner runner;
-    struct result result;
     if (!make_room(memory, run_memory_size(&config))) {
         stand(observed, DECISION_CENSORED, "no memory");
         return;
@@ -398,12 +397,14 @@ static void run_scenario(const struct scenario *scenario,
                    .policy_context = &crashes},
         .keep_trace = true,
     };
-    runner_run(&runner, &config, &request, &result);
-    if (result.verdict == RUN_REFUSED) {
-        stand(observed, DECISION_INVALID, "refused: %.80s", result.message);
+    struct result *result = memory_take(sizeof *result);
+    runner_run(&runner, &config, &request, result);
+    if (result->verdict == RUN_REFUSED) {
+        stand(observed, DECISION_INVALID, "refused: %.80s", result->message);
     } else {
-        read_run(&runner, scenario, plan, cell, &result, observed);
+        read_run(&runner, scenario, plan, cell, result, observed);
     }
+    free(result);
 }
 
 void observe(struct text_pool *texts,

@@ -52,11 +52,9 @@ static void build_log(struct replay *replay)
 
 static void add_oracle(const struct replay *replay,
                        struct judgement *judgement,
-                       const char *name,
+                       const struct oracle_type *type,
                        const char *obstacle_or_null)
 {
-    const struct oracle_type *type = oracle_by_name(bytes_of_text(name));
-    CHECK(type != NULL);
     for (uint32_t i = 0; i < judgement->result_count; i++) {
         if (judgement->results[i].type == type) {
             return;
@@ -70,33 +68,45 @@ static void add_oracle(const struct replay *replay,
     };
 }
 
+/* What an oracle lacks in this session, or NULL. */
+static const char *
+missing_input(const struct replay *replay, const struct oracle_type *type, bool is_complete)
+{
+    /* Equal payloads are duplicates only if the user says that they identify records. */
+    if (type->served == ORACLE_SERVED_WITH_KEYS && replay->backend->settings->key_or_null != NULL) {
+        return NULL;
+    }
+    if (replay->backend->records.expected.size == 0) {
+        return "needs the expected records";
+    }
+    return type->served == ORACLE_SERVED_AT_END && !is_complete ? "needs a client that finished"
+                                                                : NULL;
+}
+
 static void
 choose_oracles(const struct replay *replay, bool is_complete, struct judgement *judgement)
 {
-    const struct served_settings *settings = replay->backend->settings;
-    const char *no_records =
-        replay->backend->records.expected.size == 0 ? "needs the expected records" : NULL;
-    const char *no_end =
-        no_records == NULL && !is_complete ? "needs a client that finished" : no_records;
-    if (settings->guarantee == SINK_EXACTLY_ONCE) {
-        add_oracle(replay, judgement, "exactly-once-write", no_end);
+    const enum sink_guarantee guarantee = (enum sink_guarantee)replay->backend->settings->guarantee;
+    /* The oracles of records come first, those of the strongest guarantee at their head. */
+    for (uint8_t audience = ORACLE_FOR_EXACTLY_ONCE; audience >= ORACLE_FOR_ALL; audience--) {
+        for (size_t i = 0; i < oracle_type_count; i++) {
+            const struct oracle_type *type = oracle_types[i];
+            if (type->audience == audience && type->served >= ORACLE_SERVED_WITH_KEYS &&
+                oracle_is_for(type, guarantee, SINK_KIND_NONE)) {
+                add_oracle(replay, judgement, type, missing_input(replay, type, is_complete));
+            }
+        }
     }
-    if (settings->guarantee >= SINK_EFFECTIVELY_ONCE) {
-        /* Equal payloads are duplicates only if the user says that they identify records. */
-        add_oracle(replay,
-                   judgement,
-                   "effectively-once",
-                   settings->key_or_null == NULL ? no_records : NULL);
-    }
-    add_oracle(replay, judgement, "at-least-once", no_end);
-    add_oracle(replay, judgement, "value-intact", no_records);
-    add_oracle(replay, judgement, "checkpoint-durable", NULL);
-    if (replay->facts.staged) {
-        add_oracle(replay, judgement, "no-early-visibility", NULL);
+    for (size_t i = 0; i < oracle_type_count; i++) {
+        const uint8_t served = oracle_types[i]->served;
+        if (served == ORACLE_SERVED_ALWAYS ||
+            (served == ORACLE_SERVED_IF_STAGED && replay->facts.staged)) {
+            add_oracle(replay, judgement, oracle_types[i], NULL);
+        }
     }
     for (size_t i = 0; i < oracle_type_count; i++) {
         if ((oracle_types[i]->needs & ~(uint32_t)EVIDENCE_CHECKPOINTS) != 0) {
-            add_oracle(replay, judgement, oracle_types[i]->name, "needs the simulated engine");
+            add_oracle(replay, judgement, oracle_types[i], "needs the simulated engine");
         }
     }
 }

@@ -83,22 +83,24 @@ static const char *record_name(const struct backend *backend, record_id id, stru
     return records_name(&backend->records, id, pool);
 }
 
-/* Oracles number records, which users know by key, and name attempts, which a socket does not show. */
+static void
+write_name(const void *name, enum finding_role role, uint32_t id, struct byte_writer *writer)
+{
+    (void)id;
+    if (role == FINDING_ROLE_RECORD) {
+        byte_writer_text(writer, name);
+    }
+}
+
+/* Oracles number records, which users know by key. */
 static void describe_violation(const struct backend *backend,
                                const struct oracle_result *result,
                                struct text_pool *pool,
                                struct served_verdict *verdict)
 {
-    char *message = text_format(pool, "%s", result->finding.message);
-    char *attempt = strstr(message, ", last by attempt");
-    if (attempt != NULL) {
-        *attempt = '\0';
-    }
-    const char *numbered = text_format(pool, "record %" PRIu64, result->finding.subject);
-    const char *place = strstr(message, numbered);
     verdict->verdict = REPORT_FAILS;
     verdict->subject = "job";
-    verdict->message = message;
+    verdict->message = text_format(pool, "%s", result->finding.message);
     if (result->record == 0) {
         return;
     }
@@ -108,13 +110,12 @@ static void describe_violation(const struct backend *backend,
             text_format(pool,
                         "unexpected data: %s was stored but is not among the expected records",
                         verdict->subject);
-    } else if (place != NULL) {
-        verdict->message = text_format(pool,
-                                       "%.*s%s%s",
-                                       (int)(place - message),
-                                       message,
-                                       verdict->subject,
-                                       place + strlen(numbered));
+    } else {
+        const size_t size = ORACLE_MESSAGE_SIZE + strlen(verdict->subject);
+        struct byte_writer writer;
+        byte_writer_init(&writer, text_memory(pool, size, 1), size);
+        finding_render(&result->finding, &writer, verdict->subject, write_name);
+        verdict->message = text_copy(pool, byte_writer_view(&writer));
     }
     timeline_of_record(backend, result->record, pool, verdict);
 }

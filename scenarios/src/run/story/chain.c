@@ -6,6 +6,8 @@
 
 #include <string.h>
 
+#define OPERATOR_STEPS 8u
+
 struct follower {
     const struct traced_run *run;
     struct chain chain;
@@ -20,11 +22,11 @@ struct follower {
     const char *receipt;                /* the names in its response, or NULL */
     uint32_t checkpoint;                /* the first that can cover it; 0: none is awaited */
     uint32_t restart;                   /* position of the latest start of the job */
+    uint8_t reader_class;
     bool has_begun;
 };
 
-/* Effects and requests cannot tell equal records apart. */
-static bool is_same(const struct traced_run *run, record_id a, record_id b)
+bool chain_are_equal(const struct traced_run *run, record_id a, record_id b)
 {
     const struct source_log *log =
         run->transcript_or_null == NULL ? NULL : run->transcript_or_null->log;
@@ -40,7 +42,7 @@ uint32_t chain_index_in(const struct traced_run *run,
                         record_id record)
 {
     uint32_t index = 0;
-    while (index < request->record_count && !is_same(run, request->records[index], record)) {
+    while (index < request->record_count && !chain_are_equal(run, request->records[index], record)) {
         index++;
     }
     return index;
@@ -116,13 +118,32 @@ static bool follow_request(struct follower *follower,
     return follower->follows[entry->request];
 }
 
+/* Where a record waits after one of its effects. Until the judged readers see it, that is the file
+ * or partition that holds it. */
+static struct bytes waits_in(const struct follower *follower, const struct journal_entry *effect)
+{
+    if (follower->reader_class == 0 ||
+        (effect->kind == WORLD_VISIBLE && effect->code == follower->reader_class)) {
+        return (struct bytes){0};
+    }
+    if (effect->kind != WORLD_CREATED || follower->chain.carries[effect->request]) {
+        return follower->buffer;
+    }
+    const struct bytes name = world_resource_name(follower->run->world, effect->resource);
+    size_t start = name.size;
+    while (start > 0 && name.data[start - 1] != '/') {
+        start--;
+    }
+    return (struct bytes){name.data + start, name.size - start};
+}
+
 static bool follow_effect(struct follower *follower, const struct journal_entry *entry)
 {
     if (entry->record != 0) {
-        const bool is_own = is_same(follower->run, entry->record, follower->chain.record);
+        const bool is_own = chain_are_equal(follower->run, entry->record, follower->chain.record);
         if (is_own) {
             follower->generations[entry->resource] = entry->generation;
-            follower->buffer.size = 0;
+            follower->buffer = waits_in(follower, entry);
         }
         return is_own;
     }
@@ -227,6 +248,11 @@ static bool follow(struct follower *follower, uint32_t position)
 
 struct chain chain_of_record(const struct traced_run *run, record_id record)
 {
+    return chain_to_reader(run, record, 0);
+}
+
+struct chain chain_to_reader(const struct traced_run *run, record_id record, uint8_t reader_class)
+{
     const uint32_t count = run->world->journal->count;
     size_t requests = 1;
     CHECK(journal_first(run->world->journal) == 0);
@@ -246,10 +272,11 @@ struct chain chain_of_record(const struct traced_run *run, record_id record)
         .identities = text_memory(
             run->texts, (size_t)run->world->kind_counts[HOST_STAGED] + 1, sizeof(uint64_t)),
         .restart = NO_POSITION,
+        .reader_class = reader_class,
     };
     for (uint32_t at = 0; at < count; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
-        if (entry->request != 0 && is_same(run, entry->record, record)) {
+        if (entry->request != 0 && chain_are_equal(run, entry->record, record)) {
             follower.writes[entry->request] = true;
         }
     }
@@ -274,4 +301,64 @@ struct chain chain_of_record(const struct traced_run *run, record_id record)
         }
     }
     return follower.chain;
+}
+
+void chain_add_resource(const struct traced_run *run, struct chain *chain, uint32_t resource)
+{
+    const uint32_t count = run->world->journal->count;
+    for (uint32_t at = 0; at < count; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->resource != resource || entry->record != 0) {
+            continue;
+        }
+        chain->has[at] = true;
+        const uint32_t issued = entry->request == 0 ? NO_POSITION : trace_find(run, WIRE_ISSUED, entry->request, at);
+        if (issued == NO_POSITION) {
+            continue;
+        }
+        const uint32_t response = trace_find(run, WIRE_ANSWERED, entry->request, count);
+        chain->has[issued] = true;
+        chain->has[response == NO_POSITION ? issued : response] = true;
+    }
+}
+
+static bool is_same_operator(const struct journal_entry *a, const struct journal_entry *b)
+{
+    return a->lane == b->lane && a->attempt == b->attempt;
+}
+
+void chain_add_operator(const struct traced_run *run, struct chain *chain, uint32_t position)
+{
+    const struct journal_entry *last = trace_entry(run, position);
+    uint32_t steps = 0;
+    chain->has[position] = true;
+    for (uint32_t at = position; at > 0 && steps < OPERATOR_STEPS; at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        const uint8_t kind = entry->kind;
+        if (is_same_operator(entry, last) &&
+            (kind == WIRE_ISSUED || kind == WIRE_ANSWERED || kind == HOST_INJECTED ||
+             kind == HOST_RESTORED || kind == HOST_BARRIER || kind == HOST_COMMIT)) {
+            chain->has[at - 1] = true;
+            steps += kind == WIRE_ANSWERED ? 0 : 1;
+        }
+    }
+}
+
+void chain_add_calls(const struct traced_run *run, struct chain *chain)
+{
+    const uint32_t count = run->world->kind_counts[HOST_CALL] == 0 ? 0 : run->world->journal->count;
+    for (uint32_t position = 0; position < count; position++) {
+        const struct journal_entry *step = trace_entry(run, position);
+        if (!chain->has[position] || (step->kind != WIRE_ISSUED && step->kind != HOST_STAGED &&
+                                      step->kind != HOST_HALF_FAILED)) {
+            continue;
+        }
+        for (uint32_t at = position; at > 0; at--) {
+            const struct journal_entry *entry = trace_entry(run, at - 1);
+            if (entry->kind == HOST_CALL && is_same_operator(entry, step)) {
+                chain->has[at - 1] = true;
+                break;
+            }
+        }
+    }
 }

@@ -15,6 +15,21 @@ struct chain {
 /* The run must have kept its whole journal. Record 0 has an empty chain. O(entries). */
 struct chain chain_of_record(const struct traced_run *run, record_id record);
 
+/* The same up to the record's visibility to a class of readers other than 0. */
+struct chain chain_to_reader(const struct traced_run *run, record_id record, uint8_t reader_class);
+
+/* Add what happened to a resource, with the requests that did it. */
+void chain_add_resource(const struct traced_run *run, struct chain *chain, uint32_t resource);
+
+/* Add the last steps of the operator and attempt of an entry, up to that entry. */
+void chain_add_operator(const struct traced_run *run, struct chain *chain, uint32_t position);
+
+/* Add the call of a hosted sink during or after which each request, committable or failure came. */
+void chain_add_calls(const struct traced_run *run, struct chain *chain);
+
+/* Whether effects and requests cannot tell two records apart. */
+bool chain_are_equal(const struct traced_run *run, record_id a, record_id b);
+
 /* The record that the subject of a finding is or holds; 0 if there is none. */
 record_id chain_subject(const struct traced_run *run, uint8_t subject_kind, uint64_t subject);
 

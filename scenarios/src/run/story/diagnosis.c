@@ -2,10 +2,9 @@
 #include "scenarios/src/run/story/diagnosis.h"
 
 #include "scenarios/src/run/story/message_text.h"
+#include "sim/judge/oracle_ledger.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
-#include <string.h>
 
 #define SENTENCE_SIZE 400
 
@@ -14,6 +13,7 @@ struct inquiry {
     struct diagnosis diagnosis;
     uint32_t from;       /* the entries that count: from the record's last hand-over */
     uint32_t end;        /* up to the one at which the oracle decided */
+    uint8_t reader_class;
     const char *covered; /* " and covered by checkpoint 2", or "" */
 };
 
@@ -77,17 +77,39 @@ static uint32_t failed_call(const struct traced_run *run, uint32_t failure)
 }
 
 /* The operator's failure that stopped the job last, or NO_POSITION if something else did. */
-static uint32_t last_failure(const struct inquiry *inquiry)
+static uint32_t last_failure(const struct traced_run *run, uint32_t end)
 {
-    for (uint32_t at = inquiry->end; at > 0; at--) {
-        const struct journal_entry *entry = trace_entry(inquiry->run, at - 1);
+    for (uint32_t at = end; at > 0; at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
         if (entry->kind == HOST_JOB_STOPPED || entry->kind == HOST_REGION_STOPPED) {
             return entry->code == STOP_CAUSE_SINK
-                       ? trace_find(inquiry->run, HOST_HALF_FAILED, 0, at)
+                       ? trace_find(run, HOST_HALF_FAILED, 0, at)
                        : NO_POSITION;
         }
     }
     return NO_POSITION;
+}
+
+static bool is_same_failure(const struct traced_run *run, uint32_t a, uint32_t b)
+{
+    const struct journal_entry *first = trace_entry(run, a);
+    const struct journal_entry *second = trace_entry(run, b);
+    return first->lane == second->lane && first->code == second->code && first->a == second->a;
+}
+
+/* Go back to the first round of a restart loop. */
+static void find_failure(struct inquiry *inquiry)
+{
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    diagnosis->failure = last_failure(inquiry->run, inquiry->end);
+    while (diagnosis->failure != NO_POSITION) {
+        const uint32_t before = last_failure(inquiry->run, diagnosis->failure);
+        if (before == NO_POSITION || !is_same_failure(inquiry->run, before, diagnosis->failure)) {
+            return;
+        }
+        diagnosis->failure = before;
+        diagnosis->repeats++;
+    }
 }
 
 static void add_failure(struct inquiry *inquiry, uint32_t failure)
@@ -101,6 +123,9 @@ static void add_failure(struct inquiry *inquiry, uint32_t failure)
                                              trace_sentence(run, failure),
                                              call == NO_POSITION ? "" : " after ",
                                              call == NO_POSITION ? "" : trace_call(run, call));
+    if (inquiry->diagnosis.repeats > 0) {
+        inquiry->diagnosis.message = text_format(run->texts, "%s, and again after each of %" PRIu32 " restart(s)", inquiry->diagnosis.message, inquiry->diagnosis.repeats);
+    }
 }
 
 /* The last response or barrier that reached an operator: what it should have acted on. */
@@ -199,6 +224,29 @@ static uint32_t last_commit(const struct inquiry *inquiry, struct bytes target)
     return NO_POSITION;
 }
 
+static bool stores_records(const struct inquiry *inquiry, uint32_t request)
+{
+    for (uint32_t at = 0; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        if (entry->request == request && entry->record != 0 &&
+            (entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED || entry->kind == WORLD_VISIBLE)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The step at which what held the record ended without a commit, or NO_POSITION. */
+static uint32_t find_abort(const struct inquiry *inquiry, uint32_t write)
+{
+    const uint32_t removal = last_of(inquiry, WORLD_REMOVED);
+    if (removal == NO_POSITION || removal < write) {
+        return NO_POSITION;
+    }
+    const uint32_t request = trace_entry(inquiry->run, removal)->request;
+    return request != 0 && stores_records(inquiry, request) ? NO_POSITION : removal;
+}
+
 /* The service acknowledged the write, and the record did not become visible. */
 static void diagnose_buffered(struct inquiry *inquiry, uint32_t write)
 {
@@ -220,11 +268,32 @@ static void diagnose_buffered(struct inquiry *inquiry, uint32_t write)
     if (print->loss != NULL) {
         print->loss(&loss, &writer);
     }
-    if (writer.size > 0) {
+    const uint32_t abort = find_abort(inquiry, write);
+    if (abort != NO_POSITION && (writer.size == 0 || trace_entry(run, last)->code != PORT_OK)) {
+        say_but(inquiry, abort, "sent", "it was lost at this step");
+    } else if (writer.size > 0) {
         say_lost(inquiry, last, text_copy(run->texts, byte_writer_view(&writer)));
     } else {
         say_but(inquiry, last, "sent", "it was not visible after the last call about it");
     }
+}
+
+/* Other readers' views do not count, nor does a step after which the record is stored again. */
+static uint32_t find_ending(const struct inquiry *inquiry, enum journal_kind kind)
+{
+    for (uint32_t at = inquiry->end; at > inquiry->from; at--) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at - 1);
+        if (!inquiry->diagnosis.chain.has[at - 1]) {
+            continue;
+        }
+        if (entry->kind == kind && (kind != WORLD_HIDDEN || entry->code == 0 || entry->code == inquiry->reader_class)) {
+            return at - 1;
+        }
+        if (kind == WORLD_HIDDEN && entry->kind == WORLD_CREATED && entry->record != 0) {
+            break;
+        }
+    }
+    return NO_POSITION;
 }
 
 static void diagnose_loss(struct inquiry *inquiry)
@@ -248,7 +317,7 @@ static void diagnose_loss(struct inquiry *inquiry)
                                        trace_entry(run, completed)->checkpoint);
     }
     for (size_t i = 0; i < ARRAY_COUNT(endings); i++) {
-        const uint32_t ending = last_of(inquiry, (enum journal_kind)endings[i]);
+        const uint32_t ending = find_ending(inquiry, (enum journal_kind)endings[i]);
         if (ending != NO_POSITION) {
             say_but(inquiry, ending, "read", "it was lost at this step");
             return;
@@ -273,13 +342,45 @@ static void diagnose_loss(struct inquiry *inquiry)
     }
 }
 
-/* Whether the chain has an effect of an equal record: it may be this one's, and the other lost. */
-static bool has_equal_effect(const struct inquiry *inquiry)
+/* Effects cannot tell equal records apart, so they are counted. If fewer are stored than were read,
+ * the first ones are taken to be stored, and the chain follows the next. False if none is stored. */
+static bool diagnose_equal_loss(struct inquiry *inquiry)
 {
-    const struct transcript *transcript = inquiry->run->transcript_or_null;
-    const uint32_t effect = last_of(inquiry, WORLD_CREATED);
-    return transcript != NULL && transcript->log->equal_payloads && effect != NO_POSITION &&
-           trace_entry(inquiry->run, effect)->record != 0;
+    const struct traced_run *run = inquiry->run;
+    const record_id record = inquiry->diagnosis.chain.record;
+    if (run->transcript_or_null == NULL || !run->transcript_or_null->log->equal_payloads) {
+        return false;
+    }
+    bool *is_read = text_memory(run->texts, (size_t)run->transcript_or_null->log->record_count + 1, sizeof(bool));
+    uint32_t stored = 0;
+    for (uint32_t at = 0; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        const bool is_effect = inquiry->reader_class == 0 ? entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED
+            : entry->kind == WORLD_VISIBLE && entry->code == inquiry->reader_class;
+        stored += is_effect && chain_are_equal(run, entry->record, record) ? 1 : 0;
+    }
+    uint32_t read = 0;
+    uint32_t unmatched = NO_POSITION;
+    for (uint32_t at = 0; at < inquiry->end && stored > 0; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind == HOST_RECORD && chain_are_equal(run, entry->record, record)) {
+            inquiry->diagnosis.chain.has[at] = true;
+            read += is_read[entry->record] ? 0 : 1;
+            unmatched = read == stored + 1 && !is_read[entry->record] ? at : unmatched;
+            is_read[entry->record] = true;
+        }
+    }
+    if (unmatched != NO_POSITION) {
+        const record_id lost = trace_entry(run, unmatched)->record;
+        inquiry->diagnosis.position = unmatched;
+        inquiry->diagnosis.record = lost;
+        inquiry->diagnosis.chain_of = "the equal records";
+        inquiry->diagnosis.message = text_format(run->texts,
+            "data loss: %" PRIu32 " records with the same value were read, but only %" PRIu32
+            " reached the destination; in the order of reading, record %" PRIu32 " is the first without a write",
+            read, stored, lost);
+    }
+    return stored > 0;
 }
 
 /* --- duplicates -------------------------------------------------------------------------------- */
@@ -340,59 +441,106 @@ static void diagnose_duplicate(struct inquiry *inquiry)
 
 /* --- any finding ------------------------------------------------------------------------------- */
 
-/* Oracles know a resource by its number. */
-static const char *with_resource_name(const struct traced_run *run, const char *message)
+static void
+name_resource(const void *context, enum finding_role role, uint32_t id, struct byte_writer *writer)
 {
-    const char *word = strstr(message, "resource ");
-    char *rest = NULL;
-    const unsigned long number = word == NULL ? 0 : strtoul(word + strlen("resource "), &rest, 10);
-    if (number == 0 || number > world_resource_count(run->world)) {
-        return text_format(run->texts, "%s", message);
+    if (role == FINDING_ROLE_RESOURCE) {
+        byte_writer_text(writer, trace_resource(context, id));
     }
-    return text_format(run->texts,
-                       "%.*s%s%s",
-                       (int)(word - message),
-                       message,
-                       trace_resource(run, (uint32_t)number),
-                       rest);
 }
 
-static bool is_class(const struct finding *finding, const char *start)
+static const char *message_of(const struct traced_run *run, const struct finding *finding)
 {
-    return strncmp(finding->message, start, strlen(start)) == 0;
+    uint8_t text[ORACLE_MESSAGE_SIZE + SENTENCE_SIZE];
+    struct byte_writer writer;
+    byte_writer_init(&writer, text, sizeof text);
+    finding_render(finding, &writer, run, name_resource);
+    return text_copy(run->texts, byte_writer_view(&writer));
+}
+
+/* A leaked connection has no name but that of the call that used it. */
+static void diagnose_leak(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct journal_entry *leak = trace_entry(run, inquiry->diagnosis.position);
+    if (leak->kind != HOST_CONTRACT || leak->code != CONTRACT_CONNECTION_LEAK) {
+        return;
+    }
+    for (uint32_t at = inquiry->diagnosis.position; at > 0; at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        const struct port_method *method = message_at(run, at - 1)->method;
+        if (entry->kind == WIRE_ISSUED && entry->lane == leak->lane &&
+            entry->attempt == leak->attempt && method != NULL && method->kind == PORT_BIDI) {
+            inquiry->diagnosis.message = text_format(run->texts, "%s; the last call on a connection was %s",
+                inquiry->diagnosis.message, trace_call(run, at - 1));
+            return;
+        }
+    }
+}
+
+static void explain(struct inquiry *inquiry, enum finding_class class)
+{
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const bool has_failed = diagnosis->failure != NO_POSITION;
+    if (class == FINDING_LOSS && diagnosis->record != 0 && !diagnose_equal_loss(inquiry)) {
+        diagnose_loss(inquiry);
+        if (has_failed && trace_find(inquiry->run, HOST_JOB_FAILED, 0, inquiry->end) != NO_POSITION) {
+            add_failure(inquiry, diagnosis->failure);
+        }
+    } else if (class == FINDING_DUPLICATE && diagnosis->record != 0) {
+        diagnose_duplicate(inquiry);
+    } else if (class == FINDING_STUCK) {
+        diagnosis->position = last_stimulus(inquiry);
+    } else if (has_failed && (class == FINDING_JOB_FAILED || class == FINDING_NEEDLESS_RESTART)) {
+        add_failure(inquiry, diagnosis->failure);
+        diagnosis->position = diagnosis->failure;
+    } else if (class == FINDING_LEAK || class == FINDING_CONTRACT) {
+        diagnose_leak(inquiry);
+    }
+}
+
+/* Add what else the finding is about to the chain of its record. */
+static void widen_chain(const struct traced_run *run, const struct finding *finding, struct diagnosis *diagnosis)
+{
+    struct chain *chain = &diagnosis->chain;
+    const lane who = trace_entry(run, diagnosis->position)->lane;
+    if (chain->record != 0 && finding->other != 0) {
+        const struct chain other = chain_to_reader(run, finding->other, finding->reader_class);
+        for (uint32_t at = 0; at < run->world->journal->count; at++) {
+            chain->has[at] = chain->has[at] || other.has[at];
+        }
+        diagnosis->chain_of = text_format(run->texts, "records %" PRIu32 " and %" PRIu32, chain->record, finding->other);
+    } else if (chain->record == 0 && finding->resource != 0) {
+        chain_add_resource(run, chain, finding->resource);
+        diagnosis->chain_of = trace_resource(run, finding->resource);
+    } else if (chain->record == 0 && ledger_is_sink_lane(who)) {
+        chain_add_operator(run, chain, diagnosis->position);
+        diagnosis->chain_of = lane_of(run, diagnosis->position);
+    }
+    chain_add_calls(run, chain);
 }
 
 struct diagnosis diagnose(const struct traced_run *run, const struct finding *finding)
 {
-    const record_id record = chain_subject(run, finding->subject_kind, finding->subject);
+    const record_id record = finding->record != 0 ? finding->record : chain_subject(run, finding->subject_kind, finding->subject);
     const uint32_t count = run->world->journal->count;
     struct inquiry inquiry = {
         .run = run,
-        .diagnosis = {with_resource_name(run, finding->message),
-                      finding->position,
-                      chain_of_record(run, record)},
+        .diagnosis = {.message = message_of(run, finding),
+                      .position = finding->position,
+                      .record = record,
+                      .chain = chain_to_reader(run, record, finding->reader_class),
+                      .chain_of = ""},
         .end = finding->position < count ? finding->position + 1 : count,
+        .reader_class = finding->reader_class,
         .covered = "",
     };
-    const uint32_t failure = last_failure(&inquiry);
+    find_failure(&inquiry);
     const uint32_t last = last_of(&inquiry, JOURNAL_NONE);
     if (inquiry.end == count && last != NO_POSITION) {
         inquiry.diagnosis.position = last;
     }
-    if (record != 0 && is_class(finding, "data loss:") && !has_equal_effect(&inquiry)) {
-        diagnose_loss(&inquiry);
-        if (failure != NO_POSITION &&
-            trace_find(run, HOST_JOB_FAILED, 0, inquiry.end) != NO_POSITION) {
-            add_failure(&inquiry, failure);
-        }
-    } else if (record != 0 && is_class(finding, "duplicate:")) {
-        diagnose_duplicate(&inquiry);
-    } else if (is_class(finding, "stuck:")) {
-        inquiry.diagnosis.position = last_stimulus(&inquiry);
-    } else if (failure != NO_POSITION &&
-               (is_class(finding, "job failed:") || is_class(finding, "needless restart:"))) {
-        add_failure(&inquiry, failure);
-        inquiry.diagnosis.position = failure;
-    }
+    explain(&inquiry, (enum finding_class)finding->class);
+    widen_chain(run, finding, &inquiry.diagnosis);
     return inquiry.diagnosis;
 }

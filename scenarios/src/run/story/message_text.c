@@ -38,6 +38,7 @@ struct printer {
     const struct message_context *context;
     struct printed_message result;
     struct byte_writer names;
+    bool has_repeated_key; /* in the field at hand */
     record_id *records;
     size_t record_capacity;
     struct frame frames[DEPTH_MAX];
@@ -127,7 +128,13 @@ static void add_number(struct printer *printer, const char *label, uint64_t valu
 
 static void add_record(struct printer *printer, record_id record)
 {
-    if (printer->result.record_count < printer->record_capacity) {
+    const uint32_t count = printer->result.record_count;
+    /* A key may occur in several fields of one row. */
+    if (printer->context->log->by_key && count > 0 && printer->records[count - 1] == record) {
+        printer->has_repeated_key = true;
+        return;
+    }
+    if (count < printer->record_capacity) {
         printer->records[printer->result.record_count++] = record;
     }
 }
@@ -152,6 +159,7 @@ static bool add_records(struct printer *printer, struct bytes value)
 {
     const struct source_log *log = printer->context->log;
     const uint32_t before = printer->result.record_count;
+    printer->has_repeated_key = false;
     if (!add_whole_record(printer, value) && log->record_count <= SEARCH_RECORDS_MAX &&
         (uint64_t)value.size * log->record_count <= SEARCH_COST_MAX) {
         for (uint32_t i = 0; i < log->record_count; i++) {
@@ -162,7 +170,7 @@ static bool add_records(struct printer *printer, struct bytes value)
             }
         }
     }
-    return printer->result.record_count > before;
+    return printer->result.record_count > before || printer->has_repeated_key;
 }
 
 /* A message like google.protobuf.Int64Value, which is shown as the value itself. */

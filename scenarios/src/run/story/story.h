@@ -13,10 +13,14 @@ const char *story_text(const struct traced_run *run,
                        const struct diagnosis *diagnosis,
                        uint32_t *decisive);
 
-/* The main steps of the record's chain in the same form, at most REPORT_CHAIN_LINES. */
+/* The main steps of the chain in the same form, at most REPORT_CHAIN_LINES. The decisive step is
+ * always among them, and of a restart loop only the first round. */
 const char *story_chain_text(const struct traced_run *run,
                              const struct finding *finding,
                              const struct diagnosis *diagnosis);
+
+/* The stack trace and last log lines of a hosted sink's failure in the same form, or "". */
+const char *story_exception_text(const struct traced_run *run, const struct diagnosis *diagnosis);
 
 /* Whether an entry of a chain is one of its main steps. */
 bool story_is_step(const struct traced_run *run, const struct chain *chain, uint32_t position);

@@ -233,6 +233,9 @@ const char *trace_sentence(const struct traced_run *run, uint32_t position)
                            entry->request,
                            trace_call(run, position));
     }
+    if (entry->kind == HOST_CALL && detail->text[0] != '\0') {
+        return text_format(run->texts, "calls %s", detail->text);
+    }
     if (entry->kind == HOST_INJECTED) {
         return fault_sentence(run, entry);
     }
@@ -271,6 +274,32 @@ static const char *line_with(const struct traced_run *run, uint32_t position, co
 const char *trace_line(const struct traced_run *run, uint32_t position)
 {
     return line_with(run, position, trace_sentence(run, position));
+}
+
+const char *trace_attachment(const struct traced_run *run, uint32_t position, uint32_t lines_max)
+{
+    const struct bytes data = transcript_at(run->transcript_or_null, position)->data;
+    const bool is_failure = trace_entry(run, position)->kind == HOST_HALF_FAILED;
+    const char **lines = text_memory(run->texts, data.size + 1, sizeof *lines);
+    uint32_t count = 0;
+    for (size_t start = 0, end = 0; is_failure && start < data.size; start = end + 1) {
+        const uint8_t *newline = memchr(data.data + start, '\n', data.size - start);
+        end = newline == NULL ? data.size : (size_t)(newline - data.data);
+        const size_t tabs = data.data[start] == '\t' ? 1 : 0;
+        const struct bytes line = {data.data + start + tabs, end - start - tabs};
+        lines[count++] = text_format(run->texts, "%s%s", tabs > 0 ? "    " : "", transcript_line(run->texts, line));
+    }
+    /* The top of the stack comes first and the log last, so the middle is left out. */
+    const uint32_t left_out = count > lines_max ? count - lines_max + 1 : 0;
+    const char *text = "";
+    for (uint32_t i = 0; i < count; i++) {
+        if (left_out > 0 && i == lines_max / 2) {
+            text = text_format(run->texts, "%s(%" PRIu32 " more lines: replay with --trace)\n", text, left_out);
+            i += left_out;
+        }
+        text = text_format(run->texts, "%s%s\n", text, lines[i]);
+    }
+    return text;
 }
 
 static bool continues(const struct journal_entry *entry, const struct journal_entry *next)
@@ -314,6 +343,11 @@ void trace_print(const struct traced_run *run, const bool *selected_or_null, FIL
                       "#%" PRIu32 " %s\n",
                       at,
                       last > at ? range_line(&line, at, last) : trace_line(&line, at));
+        for (const char *more = trace_attachment(&line, at, UINT32_MAX); *more != '\0';) {
+            const size_t size = strcspn(more, "\n") + 1;
+            (void)fprintf(file, "    %.*s", (int)size, more);
+            more += size;
+        }
         text_pool_fini(&texts);
     }
     if (run->transcript_or_null != NULL && run->transcript_or_null->is_full) {

@@ -33,4 +33,7 @@ const char *trace_line(const struct traced_run *run, uint32_t position);
  * made visible share a line. */
 void trace_print(const struct traced_run *run, const bool *selected_or_null, FILE *file);
 
+/* The stack trace and log lines of a failure entry, each ended by a newline; "" for other entries. */
+const char *trace_attachment(const struct traced_run *run, uint32_t position, uint32_t lines_max);
+
 #endif

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #define DATA_MAX 1024u /* of a committable: enough for the names that it begins with */
+#define ATTACHMENT_MAX ((size_t)64 << 10) /* of a failure */
 #define TEXT_MAX 300u
 
 /* A copy with a NUL after it; NULL once the memory is used up. */
@@ -51,7 +52,7 @@ static const char *status_text(struct text_pool *texts, const struct port_status
 }
 
 /* A sink's text must not break the line or steer a terminal. */
-static const char *one_line(struct text_pool *texts, struct bytes text)
+const char *transcript_line(struct text_pool *texts, struct bytes text)
 {
     const size_t size = text.data == NULL ? 0 : text.size < TEXT_MAX ? text.size : TEXT_MAX;
     const bool is_utf8 = bytes_is_utf8((struct bytes){text.data, size});
@@ -77,7 +78,7 @@ static const char *status_of(struct text_pool *texts, const struct world_detail 
         return text;
     }
     const struct rpc_status *error = cause->detail_or_null;
-    return text_format(texts, "%s (%s)", text, one_line(texts, error->message));
+    return text_format(texts, "%s (%s)", text, transcript_line(texts, error->message));
 }
 
 static struct printed_message print_message(struct text_pool *texts,
@@ -124,10 +125,11 @@ static void observe(struct world_observer *observer,
     if (transcript->is_full) {
         return;
     }
+    const size_t data_max = detail->status_or_null != NULL ? ATTACHMENT_MAX : DATA_MAX;
     struct transcript_detail kept = {
         .position = world->journal->count,
         .message = print_message(&texts, transcript, world, detail),
-        .data.size = detail->data.size < DATA_MAX ? detail->data.size : DATA_MAX,
+        .data.size = detail->data.size < data_max ? detail->data.size : data_max,
     };
     struct transcript_stream *stream = &transcript->streams[detail->request % TRANSCRIPT_STREAMS];
     if (detail->is_part) {
@@ -143,7 +145,7 @@ static void observe(struct world_observer *observer,
     kept.message.records =
         keep(transcript, kept.message.records, kept.message.record_count * sizeof(record_id));
     kept.status = keep_text(transcript, status_of(&texts, detail));
-    kept.text = keep_text(transcript, one_line(&texts, detail->text));
+    kept.text = keep_text(transcript, transcript_line(&texts, detail->text));
     kept.data.data = keep(transcript, detail->data.data, kept.data.size);
     if (!transcript->is_full) {
         transcript->details[transcript->count++] = kept;

@@ -17,7 +17,7 @@ struct transcript_detail {
     struct printed_message message;
     const char *status;
     const char *text;
-    struct bytes data; /* the start of a committable */
+    struct bytes data; /* the start of a committable, or a failure's stack trace and log lines */
 };
 
 #define TRANSCRIPT_STREAMS 256u
@@ -44,6 +44,9 @@ struct transcript *transcript_init(void *memory, const struct source_log *log);
 /* The detail of a journal entry; an empty one if there is none. */
 const struct transcript_detail *transcript_at(const struct transcript *transcript_or_null,
                                               uint32_t position);
+
+/* A text as one printable line of bounded length. */
+const char *transcript_line(struct text_pool *texts, struct bytes text);
 
 /* A run that is over, to be put into words. */
 struct traced_run {

@@ -29,6 +29,9 @@ struct slot {
     char message[MESSAGE_MAX];
     char subject[DECISIVE_MAX]; /* as in the shrunk run; empty: as the sweep saw it */
     char chain[DECISIVE_MAX * REPORT_CHAIN_LINES];
+    char chain_of[DECISIVE_MAX];
+    char exception[DECISIVE_MAX * (STORY_LINES + 1)];
+    uint8_t class; /* enum finding_class */
     char decisive[DECISIVE_MAX];
     char story[STORY_MAX];
     uint32_t story_decisive;
@@ -170,13 +173,16 @@ static void explain(const struct examination *examination)
         (void)snprintf(slot->subject,
                        sizeof slot->subject,
                        "%s",
-                       summary_subject(&texts, found->subject_kind, found->subject));
+summary_subject(&texts, found->subject_kind, found->subject_kind == SUBJECT_RECORD ? diagnosis.record : found->subject));
         (void)snprintf(
             slot->chain, sizeof slot->chain, "%s", story_chain_text(&run, found, &diagnosis));
         (void)snprintf(slot->story,
                        sizeof slot->story,
                        "%s",
                        story_text(&run, found, &diagnosis, &slot->story_decisive));
+        (void)snprintf(slot->chain_of, sizeof slot->chain_of, "%s", diagnosis.chain_of);
+        (void)snprintf(slot->exception, sizeof slot->exception, "%s", story_exception_text(&run, &diagnosis));
+        slot->class = found->class;
         reproducer_describe(examination->reproducer, diagnosis.position, &writer);
         text_pool_fini(&texts);
     } else if (world != NULL && world->journal->count > 0) {
@@ -492,6 +498,13 @@ static void take(void *context, const void *memory)
     };
     violation->story_count = split_lines(texts, slot->story, &violation->story);
     violation->chain_count = split_lines(texts, slot->chain, &violation->chain);
+    violation->exception_count = split_lines(texts, slot->exception, &violation->exception);
+    if (slot->chain_of[0] != '\0') {
+        violation->chain_of_or_null = text_copy(texts, bytes_of_text(slot->chain_of));
+    }
+    if (slot->class != FINDING_NONE) {
+        violation->class_or_null = finding_class_heading(slot->class);
+    }
     violation->story_decisive = slot->story_decisive;
     if (collector->options->explored_or_null != NULL) {
         violation->seed = 0;

@@ -69,6 +69,7 @@ void run_record_violation(struct json_input *input,
     violation->deviations_found = (uint32_t)json_input_number(input, detail, "deviations_found");
     violation->chain = optional_texts(input, detail, "chain", &violation->chain_count);
     violation->run_or_null = optional_text(input, detail, "run");
+    violation->chain_of_or_null = optional_text(input, detail, "chain_of");
     violation->class_or_null = optional_text(input, detail, "class");
     violation->settings_or_null = optional_text(input, detail, "settings");
     violation->notes = optional_texts(input, detail, "notes", &violation->note_count);

@@ -276,6 +276,7 @@ void scenario_build_facts(const struct fields *fields,
     facts->next_eager = config->job.next_sink_or_null != NULL && !facts->next_staged;
     facts->control_methods = windows->control_methods;
     facts->forbidden = windows->forbidden;
+    facts->secondary_output_or_null = windows->secondary_output_or_null;
     facts->declared = windows->declared;
     facts->shares_thread = config->job.cpu_per_event > 0 || config->race_window > 0;
     facts->equal_is_one = field_bool(fields, FIELD_WORKLOAD_EQUAL_IS_ONE);

@@ -233,49 +233,7 @@ static enum err find_oracle(struct build *build,
 /* Whether a sink that declares a guarantee is judged by an oracle unless the file says otherwise. */
 bool scenario_is_judged_by(const struct sink_type *sink, const char *oracle)
 {
-    static const struct {
-        const char *oracle;
-        uint8_t guarantee; /* from this one on; NONE: only when named */
-    } rules[] = {
-        {"effectively-once", SINK_EFFECTIVELY_ONCE},
-        {"exactly-once-write", SINK_EXACTLY_ONCE},
-        {"no-early-visibility", SINK_EXACTLY_ONCE},
-        {"staged-silence", SINK_EXACTLY_ONCE},
-        {"ownership", SINK_EXACTLY_ONCE},
-        {"identity-stable", SINK_EXACTLY_ONCE},
-        {"deadline-respected", SINK_EXACTLY_ONCE},
-        {"no-overwrite", SINK_GUARANTEE_NONE},
-        {"no-stale-overwrite", SINK_GUARANTEE_NONE},
-        {"nothing-written", SINK_GUARANTEE_NONE},
-        {"rolled-back", SINK_GUARANTEE_NONE},
-        {"progress", SINK_GUARANTEE_NONE},
-        {"no-needless-restart", SINK_GUARANTEE_NONE},
-        {"atomic-visibility", SINK_GUARANTEE_NONE},
-        {"idempotent-commit", SINK_EXACTLY_ONCE},
-        {"refused", SINK_GUARANTEE_NONE},
-        {"order-per-key", SINK_GUARANTEE_NONE},
-        {"end-to-end", SINK_GUARANTEE_NONE},
-        {"one-cut", SINK_EXACTLY_ONCE},
-        {"channel-state", SINK_GUARANTEE_NONE},
-        {"no-expiry", SINK_GUARANTEE_NONE},
-        {"bounded-stall", SINK_GUARANTEE_NONE},
-        {"partition-atomic", SINK_GUARANTEE_NONE},
-        {"value-stable", SINK_GUARANTEE_NONE},
-        {"handle-safe", SINK_GUARANTEE_NONE},
-        {"scope", SINK_GUARANTEE_NONE},
-        {"latest-per-key", SINK_GUARANTEE_NONE},
-        {"no-silent-loss", SINK_AT_LEAST_ONCE},
-    };
-    if (strcmp(oracle, "quiescent-at-barrier") == 0) {
-        return sink->kind != SINK_KIND_ASYNC_OPERATOR; /* its barriers wait for nothing */
-    }
-    for (size_t i = 0; i < ARRAY_COUNT(rules); i++) {
-        if (strcmp(rules[i].oracle, oracle) == 0) {
-            return rules[i].guarantee != SINK_GUARANTEE_NONE &&
-                   sink->guarantee >= rules[i].guarantee;
-        }
-    }
-    return true;
+    return oracle_is_for(oracle_by_name(bytes_of_text(oracle)), (enum sink_guarantee)sink->guarantee, (enum sink_kind)sink->kind);
 }
 
 enum err build_oracles(struct build *build)

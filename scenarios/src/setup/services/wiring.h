@@ -73,6 +73,7 @@ struct wiring_windows {
     uint32_t forbidden;        /* bits 1 << enum configured: what the sink's options forbid it */
     uint64_t declared; /* digest of what the sink may declare of what holds its data; 0: anything */
     uint64_t control_methods; /* bit per method that only reads what the configuration is about */
+    const char *secondary_output_or_null; /* that gets every record too */
     /* for `timing` */
     uint32_t batch_records; /* that one of concurrency_max requests carries; 0: one */
     nanos batch_delay;    /* that a record may wait for its batch; TIME_NEVER: until the barrier */

@@ -190,6 +190,8 @@ static void windows_of(const struct wiring_input *input, struct wiring_windows *
         .batch_delay = delay == 0 ? TIME_NEVER : delay,
         .batch_reads = transactions > 0,
         .retry_bounds = {{~UINT64_C(0), retry.attempts_max, retry.initial / 4 * 3, false}},
+        .secondary_output_or_null =
+            wiring_option_text(&sink, "outbox_table").size > 0 ? "the outbox" : NULL,
         .forbidden = 1u << CONFIGURED_REMOVED,
         .control_methods = UINT64_C(1) << spanner_create_session_method.id |
                            UINT64_C(1) << spanner_execute_sql_method.id,

@@ -1,0 +1,150 @@
+/* record-survives: no record is lost because one with another key overwrote it.
+ *
+ * A model notes WORLD_OVERWRITTEN directly after the effect that destroyed stored data. A record is
+ * lost if, at the end, every place that held it has been overwritten, the last one by a record that
+ * does not share its key. It is judged if a checkpoint covers it or all work is done.
+ *
+ * Not to be flagged: an update or delete by a record of the same key; a record that is written again
+ * elsewhere; writes of other applications; equal records, which effects cannot tell apart. */
+#include "sim/judge/oracle_ledger.h"
+#include "sim/judge/oracle_set.h"
+#include "sim/judge/oracle_table.h"
+
+/* What became of a record's data. */
+struct fate_of_record {
+    uint32_t places;   /* resources that hold it */
+    uint32_t resource; /* the last that it was written to */
+    record_id displaced_by;
+    uint32_t displaced_at; /* journal position */
+    uint32_t displaced_in; /* resource */
+};
+
+struct survival {
+    struct fate_of_record *records; /* by id - 1 */
+    struct oracle_table copies;     /* by record and resource: places besides its last one */
+    record_id writer;               /* of the latest effect */
+    bool any_displaced;
+};
+
+static void init(void *state, struct judge *judge)
+{
+    struct survival *survival = state;
+    survival->records =
+        arena_take_zeroed(judge->arena, judge->log->record_count * sizeof(*survival->records) + 1);
+}
+
+static uint64_t copy_key(record_id record, uint32_t resource)
+{
+    return (uint64_t)record << 32 | resource;
+}
+
+/* Forget that a resource holds a record; false if it did not. */
+static bool take_place(struct survival *survival, record_id record, uint32_t resource)
+{
+    struct fate_of_record *fate = &survival->records[record - 1];
+    if (fate->resource == resource) {
+        fate->resource = 0;
+    } else if (fate->places > 0 &&
+               oracle_table_find(&survival->copies, copy_key(record, resource)) != NULL) {
+        oracle_table_drop(&survival->copies, copy_key(record, resource));
+    } else {
+        return false;
+    }
+    fate->places--;
+    return true;
+}
+
+static void on_written(struct survival *survival, struct judge *judge, const struct journal_entry *entry)
+{
+    struct fate_of_record *fate = &survival->records[entry->record - 1];
+    (void)take_place(survival, entry->record, entry->resource);
+    if (fate->resource != 0) {
+        (void)oracle_table_at(
+            &survival->copies, judge->arena, copy_key(entry->record, fate->resource), sizeof(void *));
+    }
+    *fate = (struct fate_of_record){.places = fate->places + 1, .resource = entry->resource};
+}
+
+static bool share_key(const struct source_log *log, record_id a, record_id b)
+{
+    const struct bytes key = log->records[a - 1].record.key;
+    return key.size > 0 && bytes_equal(key, log->records[b - 1].record.key);
+}
+
+static void
+on_entry(void *state, struct judge *judge, const struct journal_entry *entry, uint32_t position)
+{
+    struct survival *survival = state;
+    if (entry->service != judge->facts->target_service) {
+        return;
+    }
+    if (entry->kind != WORLD_OVERWRITTEN) {
+        survival->writer = entry->record;
+        if (entry->record != 0) {
+            on_written(survival, judge, entry);
+        }
+        return;
+    }
+    const record_id writer = survival->writer;
+    if (entry->record == 0 || entry->request == 0 || writer == 0 || writer == entry->record ||
+        !take_place(survival, entry->record, entry->resource) ||
+        share_key(judge->log, entry->record, writer)) {
+        return;
+    }
+    struct fate_of_record *fate = &survival->records[entry->record - 1];
+    if (fate->places == 0 && !ledger_record(judge->ledger, entry->record)->ambiguous &&
+        !ledger_record(judge->ledger, writer)->ambiguous) {
+        fate->displaced_by = writer;
+        fate->displaced_at = position;
+        fate->displaced_in = entry->resource;
+        survival->any_displaced = true;
+    }
+}
+
+static void at_end(void *state, struct judge *judge)
+{
+    const struct survival *survival = state;
+    for (record_id id = 1; survival->any_displaced && id <= judge->log->record_count; id++) {
+        const struct fate_of_record *fate = &survival->records[id - 1];
+        const struct ledger_record *record = ledger_record(judge->ledger, id);
+        const bool is_owed = record->outcome != OUTCOME_DROPPED &&
+                             (judge->end == RUN_END_COMPLETE || record->covered_by != 0);
+        if (fate->displaced_by != 0 && is_owed) {
+            judge_violation(judge,
+                            (struct violation){.class = FINDING_DISCARDED,
+                                               .position = fate->displaced_at,
+                                               .record = id,
+                                               .other = fate->displaced_by,
+                                               .resource = fate->displaced_in},
+                            "{record} was overwritten in {resource} by {other}, which is not an "
+                            "update of its key");
+            return;
+        }
+    }
+}
+
+/* A mapper takes the row key of a user's record from its columns, which the log does not know. */
+static const char *obstacle(const struct judge_facts *facts, const struct source_log *log)
+{
+    return log->json_rows && oracle_needs_keys(facts, log) != NULL
+               ? "the records have no key, so an overwrite may be an update"
+               : NULL;
+}
+
+static const char *const mutants[] = {"m-sv-01", NULL};
+static const uint16_t marks[] = {MARK_NONE};
+
+const struct oracle_type oracle_record_survives = {
+    .name = "record-survives",
+    .sentence = "no record is lost because one with another key overwrote it",
+    .audience = ORACLE_FOR_AT_LEAST_ONCE,
+    .harm = HARM_LOSS,
+    .mutants = mutants,
+    .marks = marks,
+    .obstacle = obstacle,
+    .kinds = KINDS(WORLD_CREATED, WORLD_REPLACED, WORLD_OVERWRITTEN),
+    .state_size = sizeof(struct survival),
+    .init = init,
+    .on_entry = on_entry,
+    .at_end = at_end,
+};
