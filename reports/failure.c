@@ -82,8 +82,7 @@ bool failure_repeats(const struct report_violation *violations, size_t index)
 
         const bool is_other_view = strcmp(earlier->oracles[0], later->oracles[0]) != 0 &&
                                    breaks(later, earlier->oracles[0]);
-        if (earlier->novelty == later->novelty && is_other_view &&
-            is_same_class(earlier, later)) {
+        if (earlier->novelty == later->novelty && is_other_view && is_same_class(earlier, later)) {
             return true;
         }
     }
@@ -186,7 +185,11 @@ void failure_lines(const struct report_violation *violation, void *context, fail
         add(&line, "    the chain of %s:", violation->chain_of_or_null);
         finish(&line, FAILURE_PART_PLAIN, context, take);
     }
-    take_list(violation->chain_of_or_null == NULL ? "the record's chain:" : "", violation->chain, violation->chain_count, context, take);
+    take_list(violation->chain_of_or_null == NULL ? "the record's chain:" : "",
+              violation->chain,
+              violation->chain_count,
+              context,
+              take);
     if (violation->decisive[0] != '\0') {
         add(&line, "    decided by: %s", violation->decisive);
         finish(&line, FAILURE_PART_PLAIN, context, take);

@@ -56,8 +56,8 @@ struct report_violation {
     const char *const *chain; /* the main steps of the record that it is about */
     size_t chain_count;
     const char *chain_of_or_null; /* what the chain follows; NULL: the record */
-    const char *class_or_null; /* "data loss"; results of 0.2.0 have none */
-    const char *const *notes;  /* such as the condition that the settings leave */
+    const char *class_or_null;    /* "data loss"; results of 0.2.0 have none */
+    const char *const *notes;     /* such as the condition that the settings leave */
     size_t note_count;
     const char *const *exception; /* of a hosted sink that failed: stack trace and last log lines */
     size_t exception_count;

@@ -297,7 +297,8 @@ void judge_violation(struct judge *judge, struct violation violation, const char
         .position = place_of(judge, violation.position),
         .subject = is_of_record ? violation.record : violation.subject,
         .subject_kind = (uint8_t)(is_of_record ? SUBJECT_RECORD : violation.subject_kind),
-        .reader_class = violation.is_consumers_view ? judge->facts->consumer_class : judge->facts->reader_class,
+        .reader_class =
+            violation.is_consumers_view ? judge->facts->consumer_class : judge->facts->reader_class,
         .record = violation.record,
         .other = violation.other,
         .resource = violation.resource,

@@ -114,7 +114,13 @@ say(void *state, struct judge *judge, const struct journal_entry *entry, uint32_
 {
     (void)state;
     if (entry->code == VERDICT_VIOLATION) {
-        judge_violation(judge, (struct violation){.class = FINDING_LEAK, .position = position, .subject_kind = SUBJECT_EFFECT, .subject = entry->a}, "subject %" PRIu64, entry->a);
+        judge_violation(judge,
+                        (struct violation){.class = FINDING_LEAK,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_EFFECT,
+                                           .subject = entry->a},
+                        "subject %" PRIu64,
+                        entry->a);
     } else if (entry->code == VERDICT_INCONCLUSIVE) {
         judge_inconclusive(judge, position, "out of scope %" PRIu64, entry->a);
     }
@@ -188,7 +194,12 @@ static void say_much(void *state, struct judge *judge)
     char text[3 * ORACLE_MESSAGE_SIZE];
     memset(text, 'x', sizeof(text) - 1);
     text[sizeof(text) - 1] = 0;
-    judge_violation(judge, (struct violation){.class = FINDING_LEAK, .position = POSITION_END, .subject_kind = SUBJECT_JOB}, "%s", text);
+    judge_violation(judge,
+                    (struct violation){.class = FINDING_LEAK,
+                                       .position = POSITION_END,
+                                       .subject_kind = SUBJECT_JOB},
+                    "%s",
+                    text);
 }
 
 static const struct oracle_type wordy = {
@@ -305,7 +316,10 @@ static void report_record(void *state,
                           uint32_t position)
 {
     (void)state;
-    judge_violation(judge, (struct violation){.class = FINDING_LOSS, .position = position, .record = entry->record}, "heard");
+    judge_violation(
+        judge,
+        (struct violation){.class = FINDING_LOSS, .position = position, .record = entry->record},
+        "heard");
 }
 
 static const struct oracle_type of_the_unusual = {

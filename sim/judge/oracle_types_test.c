@@ -51,9 +51,9 @@ static void the_order_is_fixed(void **state)
         "bounded-stall",
         "partition-atomic",
         "value-stable",
-"record-survives",
-"secondary-complete",
-"other-jobs-unharmed",
+        "record-survives",
+        "secondary-complete",
+        "other-jobs-unharmed",
     };
     assert_int_equal(oracle_type_count, ARRAY_COUNT(names));
     for (size_t index = 0; index < oracle_type_count; index++) {

@@ -64,13 +64,16 @@ static const char *fault_of(const struct journal_entry *entry, uint8_t traits)
     return NULL;
 }
 
-static void report(struct judge *judge, enum finding_class class, uint32_t position, record_id record, const char *what)
+static void report(struct judge *judge,
+                   enum finding_class class,
+                   uint32_t position,
+                   record_id record,
+                   const char *what)
 {
-    judge_violation(
-        judge,
-        (struct violation){.class = class, .position = position, .record = record},
-        "{record} %s",
-        what);
+    judge_violation(judge,
+                    (struct violation){.class = class, .position = position, .record = record},
+                    "{record} %s",
+                    what);
 }
 
 static void on_completed(struct judge *judge, uint32_t position)
@@ -80,9 +83,15 @@ static void on_completed(struct judge *judge, uint32_t position)
         const record_id record = ledger->batch[index];
         const uint8_t outcome = ledger_record(ledger, record)->outcome;
         if (outcome == OUTCOME_NONE) {
-            report(judge, FINDING_DISCARDED, position, record, "was checkpointed but never reached a writer");
+            report(judge,
+                   FINDING_DISCARDED,
+                   position,
+                   record,
+                   "was checkpointed but never reached a writer");
         } else if (outcome == OUTCOME_HANDED || outcome == OUTCOME_FAILED) {
-            report(judge, FINDING_OUTCOME, position,
+            report(judge,
+                   FINDING_OUTCOME,
+                   position,
                    record,
                    "was checkpointed before the writer or the failure policy had acknowledged it");
         }
@@ -107,10 +116,15 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
     }
     const char *fault = fault_of(entry, traits);
     if (ledger->misreport != MISREPORT_NONE) {
-        report(judge, FINDING_OUTCOME, position, entry->record, sentence_of((enum ledger_misreport)ledger->misreport));
+        report(judge,
+               FINDING_OUTCOME,
+               position,
+               entry->record,
+               sentence_of((enum ledger_misreport)ledger->misreport));
     } else if (fault != NULL) {
         const bool is_lost = entry->kind != HOST_ACCEPTED;
-        report(judge, is_lost ? FINDING_DISCARDED : FINDING_OUTCOME, position, entry->record, fault);
+        report(
+            judge, is_lost ? FINDING_DISCARDED : FINDING_OUTCOME, position, entry->record, fault);
     }
 }
 
@@ -124,7 +138,11 @@ static void at_end(void *state, struct judge *judge)
     for (record_id record = 1; record <= judge->log->record_count; record++) {
         const struct ledger_record *item = ledger_record(ledger, record);
         if (item->outcome == OUTCOME_SKIPPED && !item->ambiguous && item->stored > 0) {
-            report(judge, FINDING_OUTCOME, item->effect_position, record, "was both skipped and written");
+            report(judge,
+                   FINDING_OUTCOME,
+                   item->effect_position,
+                   record,
+                   "was both skipped and written");
             return;
         }
     }

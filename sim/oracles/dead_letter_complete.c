@@ -32,12 +32,13 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
         const bool is_letter =
             record->outcome == OUTCOME_DROPPED || record->outcome == OUTCOME_FAILED;
         if (is_letter && !has_letter(ledger, ledger->batch[index])) {
-            judge_violation(
-                judge,
-                (struct violation){
-                    .class = FINDING_DISCARDED, .position = position, .record = ledger->batch[index]},
-                "checkpoint %" PRIu32 " completed before {record} was in the dead-letter queue",
-                entry->checkpoint);
+            judge_violation(judge,
+                            (struct violation){.class = FINDING_DISCARDED,
+                                               .position = position,
+                                               .record = ledger->batch[index]},
+                            "checkpoint %" PRIu32
+                            " completed before {record} was in the dead-letter queue",
+                            entry->checkpoint);
             return;
         }
     }

@@ -63,7 +63,8 @@ static void on_sight(const struct end_to_end *end,
         judge_violation(judge,
                         (struct violation){.class = FINDING_DUPLICATE,
                                            .position = position,
-                                           .record = entry->record, .is_consumers_view = true},
+                                           .record = entry->record,
+                                           .is_consumers_view = true},
                         "the consumer saw {record} %" PRIu32 " times; expected at most %" PRIu32,
                         sight->visible,
                         members);
@@ -92,14 +93,16 @@ judge_payload(const struct end_to_end *end, struct judge *judge, record_id recor
     if (had >= wanted && has >= wanted) {
         return;
     }
-    judge_violation(
-        judge,
-        (struct violation){.class = FINDING_LOSS, .position = POSITION_END, .record = record, .is_consumers_view = true},
-        "{record} %s",
-        had >= wanted ? "was withdrawn from the consumer"
-        : ledger_record(ledger, record)->outcome == OUTCOME_DROPPED
-            ? "was dropped and never reached the consumer"
-            : "never reached the consumer");
+    judge_violation(judge,
+                    (struct violation){.class = FINDING_LOSS,
+                                       .position = POSITION_END,
+                                       .record = record,
+                                       .is_consumers_view = true},
+                    "{record} %s",
+                    had >= wanted ? "was withdrawn from the consumer"
+                    : ledger_record(ledger, record)->outcome == OUTCOME_DROPPED
+                        ? "was dropped and never reached the consumer"
+                        : "never reached the consumer");
 }
 
 static void at_end(void *state, struct judge *judge)

@@ -107,12 +107,15 @@ static void at_end(void *state, struct judge *judge)
         }
         const struct key_state *key = state_of(latest, judge, judge->log->records[i].record.key);
         if (key->last == i + 1 && !key->is_split && !is_as_left(judge, key)) {
-            judge_violation(judge,
-                            (struct violation){.class = FINDING_FINAL_VALUE,
-                                               .position = POSITION_END,
-                                               .record = key->last,
-                                               .other = key->shown},
-                            key->shown == 0 ? "{record} is the last change of its key, but the destination holds nothing" : "{record} is the last change of its key, but the destination holds {other}");
+            judge_violation(
+                judge,
+                (struct violation){.class = FINDING_FINAL_VALUE,
+                                   .position = POSITION_END,
+                                   .record = key->last,
+                                   .other = key->shown},
+                key->shown == 0
+                    ? "{record} is the last change of its key, but the destination holds nothing"
+                    : "{record} is the last change of its key, but the destination holds {other}");
             return;
         }
     }

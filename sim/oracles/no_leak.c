@@ -288,14 +288,16 @@ static void at_end(void *state, struct judge *judge)
     if (judge->facts->resources.cleans_up) {
         judge_clean_up(leak, judge);
     } else if (leak->live > allowed && !is_judged_by_attempt(judge)) {
-        judge_violation(
-            judge,
-            (struct violation){
-                .class = FINDING_LEAK, .position = POSITION_END, .subject_kind = SUBJECT_JOB, .resource = oldest_alive(leak)},
-            "%" PRIu32 " of %" PRIu32 " created resources still exist; at most %" PRIu32 " may; the oldest is {resource}",
-            leak->live,
-            leak->created,
-            allowed);
+        judge_violation(judge,
+                        (struct violation){.class = FINDING_LEAK,
+                                           .position = POSITION_END,
+                                           .subject_kind = SUBJECT_JOB,
+                                           .resource = oldest_alive(leak)},
+                        "%" PRIu32 " of %" PRIu32 " created resources still exist; at most %" PRIu32
+                        " may; the oldest is {resource}",
+                        leak->live,
+                        leak->created,
+                        allowed);
     }
 }
 

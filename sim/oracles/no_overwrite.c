@@ -38,17 +38,21 @@ judge_any(void *state, struct judge *judge, const struct journal_entry *entry, u
                         (struct violation){.class = FINDING_OVERWRITE,
                                            .position = position,
                                            .subject_kind = SUBJECT_EFFECT,
-                                           .subject = entry->resource, .resource = entry->resource},
+                                           .subject = entry->resource,
+                                           .resource = entry->resource},
                         "request %" PRIu32 " destroyed data of another application in {resource}",
                         entry->request);
         return;
     }
-    judge_violation(judge,
-                    (struct violation){
-                        .class = FINDING_OVERWRITE, .position = position, .record = entry->record, .other = entry->record == overwrites->writer ? 0 : overwrites->writer},
-                    "request %" PRIu32 " replaced the stored version of {record}%s",
-                    entry->request,
-                    entry->record == overwrites->writer ? " with another version of itself" : "");
+    judge_violation(
+        judge,
+        (struct violation){.class = FINDING_OVERWRITE,
+                           .position = position,
+                           .record = entry->record,
+                           .other = entry->record == overwrites->writer ? 0 : overwrites->writer},
+        "request %" PRIu32 " replaced the stored version of {record}%s",
+        entry->request,
+        entry->record == overwrites->writer ? " with another version of itself" : "");
 }
 
 static void

@@ -58,7 +58,8 @@ static void on_effect(struct order_per_key *order,
     turn->applied = true;
     const uint32_t destinations = judge->facts->destination_count;
     const uint64_t destination = destinations == 0 ? 0 : record->split % destinations;
-    const uint64_t where = digest_fold(digest_bytes(key), destination << 32 | (uint64_t)turn->attempt << 16 | turn->lane);
+    const uint64_t where = digest_fold(
+        digest_bytes(key), destination << 32 | (uint64_t)turn->attempt << 16 | turn->lane);
     struct queue_of_key *queue =
         oracle_table_at(&order->queues, judge->arena, where, sizeof(*queue));
     if (turn->handed < queue->applied) {

@@ -43,7 +43,8 @@ static const uint16_t marks[] = {MARK_NONE};
 
 const struct oracle_type oracle_other_jobs_unharmed = {
     .name = "other-jobs-unharmed",
-    .sentence = "no request ends, deletes or overwrites a file, transaction or branch of another job",
+    .sentence =
+        "no request ends, deletes or overwrites a file, transaction or branch of another job",
     .audience = ORACLE_ON_REQUEST,
     .harm = HARM_OTHER,
     .mutants = mutants,

@@ -19,17 +19,18 @@ static void at_end(void *state, struct judge *judge)
     }
     const struct ledger *ledger = judge->ledger;
     const bool has_failed = judge->end == RUN_END_FAILED;
-    judge_violation(
-        judge,
-        (struct violation){.class = has_failed ? FINDING_JOB_FAILED : FINDING_STUCK,
-                           .position = POSITION_END,
-                           .subject_kind = SUBJECT_JOB,
-                           .subject = ledger->failed_reason},
-        "%s%s%" PRIu32 " of %" PRIu32 " records checkpointed, %" PRIu32 " committables pending",
-has_failed ? sink_reason_name(ledger->failed_reason) : "", has_failed ? ": " : "",
-        ledger->covered_count,
-        judge->log->record_count,
-        ledger->held);
+    judge_violation(judge,
+                    (struct violation){.class = has_failed ? FINDING_JOB_FAILED : FINDING_STUCK,
+                                       .position = POSITION_END,
+                                       .subject_kind = SUBJECT_JOB,
+                                       .subject = ledger->failed_reason},
+                    "%s%s%" PRIu32 " of %" PRIu32 " records checkpointed, %" PRIu32
+                    " committables pending",
+                    has_failed ? sink_reason_name(ledger->failed_reason) : "",
+                    has_failed ? ": " : "",
+                    ledger->covered_count,
+                    judge->log->record_count,
+                    ledger->held);
 }
 
 static const char *const mutants[] = {"m-cs-13", "m-cs-18", "m-ct-03", NULL};

@@ -54,13 +54,16 @@ static bool take_place(struct survival *survival, record_id record, uint32_t res
     return true;
 }
 
-static void on_written(struct survival *survival, struct judge *judge, const struct journal_entry *entry)
+static void
+on_written(struct survival *survival, struct judge *judge, const struct journal_entry *entry)
 {
     struct fate_of_record *fate = &survival->records[entry->record - 1];
     (void)take_place(survival, entry->record, entry->resource);
     if (fate->resource != 0) {
-        (void)oracle_table_at(
-            &survival->copies, judge->arena, copy_key(entry->record, fate->resource), sizeof(void *));
+        (void)oracle_table_at(&survival->copies,
+                              judge->arena,
+                              copy_key(entry->record, fate->resource),
+                              sizeof(void *));
     }
     *fate = (struct fate_of_record){.places = fate->places + 1, .resource = entry->resource};
 }

@@ -108,7 +108,8 @@ static const uint16_t marks[] = {MARK_NONE};
 
 const struct oracle_type oracle_scope = {
     .name = "scope",
-    .sentence = "the sink creates, changes and removes only what its configuration allows, and sets only configured properties",
+    .sentence = "the sink creates, changes and removes only what its configuration allows, and "
+                "sets only configured properties",
     .audience = ORACLE_ON_REQUEST,
     .harm = HARM_OTHER,
     .mutants = mutants,

@@ -164,7 +164,8 @@ static void print_pairs(void)
         const char *name;
         const char *sentence;
     } phases[] = {
-#define SINK_PHASE(id, name, sentence)   {"KIND@sink." name, "state of the affected operator: " sentence},
+#define SINK_PHASE(id, name, sentence)                                                             \
+    {"KIND@sink." name, "state of the affected operator: " sentence},
 #define ENGINE_PHASE(id, name, sentence) {"KIND@engine." name, "of the engine: " sentence},
 #include "sim/moments.def"
 #undef SINK_PHASE

@@ -89,8 +89,7 @@ static void print_finding(const struct replay *replay, const struct result *resu
     const char *oracle = summary_oracle_name(result->findings[index].oracle);
     for (uint32_t i = 0; i < index; i++) {
         const struct finding *earlier = &result->findings[i].finding;
-        if (earlier->subject == finding->subject &&
-            earlier->class == finding->class) {
+        if (earlier->subject == finding->subject && earlier->class == finding->class) {
             (void)printf("  broken: %s: same cause as %s\n",
                          oracle,
                          summary_oracle_name(result->findings[i].oracle));

@@ -42,7 +42,8 @@ uint32_t chain_index_in(const struct traced_run *run,
                         record_id record)
 {
     uint32_t index = 0;
-    while (index < request->record_count && !chain_are_equal(run, request->records[index], record)) {
+    while (index < request->record_count &&
+           !chain_are_equal(run, request->records[index], record)) {
         index++;
     }
     return index;
@@ -312,7 +313,8 @@ void chain_add_resource(const struct traced_run *run, struct chain *chain, uint3
             continue;
         }
         chain->has[at] = true;
-        const uint32_t issued = entry->request == 0 ? NO_POSITION : trace_find(run, WIRE_ISSUED, entry->request, at);
+        const uint32_t issued =
+            entry->request == 0 ? NO_POSITION : trace_find(run, WIRE_ISSUED, entry->request, at);
         if (issued == NO_POSITION) {
             continue;
         }

@@ -11,8 +11,8 @@
 struct inquiry {
     const struct traced_run *run;
     struct diagnosis diagnosis;
-    uint32_t from;       /* the entries that count: from the record's last hand-over */
-    uint32_t end;        /* up to the one at which the oracle decided */
+    uint32_t from; /* the entries that count: from the record's last hand-over */
+    uint32_t end;  /* up to the one at which the oracle decided */
     uint8_t reader_class;
     const char *covered; /* " and covered by checkpoint 2", or "" */
 };
@@ -82,9 +82,8 @@ static uint32_t last_failure(const struct traced_run *run, uint32_t end)
     for (uint32_t at = end; at > 0; at--) {
         const struct journal_entry *entry = trace_entry(run, at - 1);
         if (entry->kind == HOST_JOB_STOPPED || entry->kind == HOST_REGION_STOPPED) {
-            return entry->code == STOP_CAUSE_SINK
-                       ? trace_find(run, HOST_HALF_FAILED, 0, at)
-                       : NO_POSITION;
+            return entry->code == STOP_CAUSE_SINK ? trace_find(run, HOST_HALF_FAILED, 0, at)
+                                                  : NO_POSITION;
         }
     }
     return NO_POSITION;
@@ -124,7 +123,11 @@ static void add_failure(struct inquiry *inquiry, uint32_t failure)
                                              call == NO_POSITION ? "" : " after ",
                                              call == NO_POSITION ? "" : trace_call(run, call));
     if (inquiry->diagnosis.repeats > 0) {
-        inquiry->diagnosis.message = text_format(run->texts, "%s, and again after each of %" PRIu32 " restart(s)", inquiry->diagnosis.message, inquiry->diagnosis.repeats);
+        inquiry->diagnosis.message =
+            text_format(run->texts,
+                        "%s, and again after each of %" PRIu32 " restart(s)",
+                        inquiry->diagnosis.message,
+                        inquiry->diagnosis.repeats);
     }
 }
 
@@ -229,7 +232,8 @@ static bool stores_records(const struct inquiry *inquiry, uint32_t request)
     for (uint32_t at = 0; at < inquiry->end; at++) {
         const struct journal_entry *entry = trace_entry(inquiry->run, at);
         if (entry->request == request && entry->record != 0 &&
-            (entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED || entry->kind == WORLD_VISIBLE)) {
+            (entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED ||
+             entry->kind == WORLD_VISIBLE)) {
             return true;
         }
     }
@@ -286,7 +290,8 @@ static uint32_t find_ending(const struct inquiry *inquiry, enum journal_kind kin
         if (!inquiry->diagnosis.chain.has[at - 1]) {
             continue;
         }
-        if (entry->kind == kind && (kind != WORLD_HIDDEN || entry->code == 0 || entry->code == inquiry->reader_class)) {
+        if (entry->kind == kind &&
+            (kind != WORLD_HIDDEN || entry->code == 0 || entry->code == inquiry->reader_class)) {
             return at - 1;
         }
         if (kind == WORLD_HIDDEN && entry->kind == WORLD_CREATED && entry->record != 0) {
@@ -351,12 +356,15 @@ static bool diagnose_equal_loss(struct inquiry *inquiry)
     if (run->transcript_or_null == NULL || !run->transcript_or_null->log->equal_payloads) {
         return false;
     }
-    bool *is_read = text_memory(run->texts, (size_t)run->transcript_or_null->log->record_count + 1, sizeof(bool));
+    bool *is_read = text_memory(
+        run->texts, (size_t)run->transcript_or_null->log->record_count + 1, sizeof(bool));
     uint32_t stored = 0;
     for (uint32_t at = 0; at < inquiry->end; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
-        const bool is_effect = inquiry->reader_class == 0 ? entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED
-            : entry->kind == WORLD_VISIBLE && entry->code == inquiry->reader_class;
+        const bool is_effect =
+            inquiry->reader_class == 0
+                ? entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED
+                : entry->kind == WORLD_VISIBLE && entry->code == inquiry->reader_class;
         stored += is_effect && chain_are_equal(run, entry->record, record) ? 1 : 0;
     }
     uint32_t read = 0;
@@ -375,10 +383,14 @@ static bool diagnose_equal_loss(struct inquiry *inquiry)
         inquiry->diagnosis.position = unmatched;
         inquiry->diagnosis.record = lost;
         inquiry->diagnosis.chain_of = "the equal records";
-        inquiry->diagnosis.message = text_format(run->texts,
+        inquiry->diagnosis.message = text_format(
+            run->texts,
             "data loss: %" PRIu32 " records with the same value were read, but only %" PRIu32
-            " reached the destination; in the order of reading, record %" PRIu32 " is the first without a write",
-            read, stored, lost);
+            " reached the destination; in the order of reading, record %" PRIu32
+            " is the first without a write",
+            read,
+            stored,
+            lost);
     }
     return stored > 0;
 }
@@ -471,8 +483,10 @@ static void diagnose_leak(struct inquiry *inquiry)
         const struct port_method *method = message_at(run, at - 1)->method;
         if (entry->kind == WIRE_ISSUED && entry->lane == leak->lane &&
             entry->attempt == leak->attempt && method != NULL && method->kind == PORT_BIDI) {
-            inquiry->diagnosis.message = text_format(run->texts, "%s; the last call on a connection was %s",
-                inquiry->diagnosis.message, trace_call(run, at - 1));
+            inquiry->diagnosis.message = text_format(run->texts,
+                                                     "%s; the last call on a connection was %s",
+                                                     inquiry->diagnosis.message,
+                                                     trace_call(run, at - 1));
             return;
         }
     }
@@ -484,7 +498,8 @@ static void explain(struct inquiry *inquiry, enum finding_class class)
     const bool has_failed = diagnosis->failure != NO_POSITION;
     if (class == FINDING_LOSS && diagnosis->record != 0 && !diagnose_equal_loss(inquiry)) {
         diagnose_loss(inquiry);
-        if (has_failed && trace_find(inquiry->run, HOST_JOB_FAILED, 0, inquiry->end) != NO_POSITION) {
+        if (has_failed &&
+            trace_find(inquiry->run, HOST_JOB_FAILED, 0, inquiry->end) != NO_POSITION) {
             add_failure(inquiry, diagnosis->failure);
         }
     } else if (class == FINDING_DUPLICATE && diagnosis->record != 0) {
@@ -500,7 +515,9 @@ static void explain(struct inquiry *inquiry, enum finding_class class)
 }
 
 /* Add what else the finding is about to the chain of its record. */
-static void widen_chain(const struct traced_run *run, const struct finding *finding, struct diagnosis *diagnosis)
+static void widen_chain(const struct traced_run *run,
+                        const struct finding *finding,
+                        struct diagnosis *diagnosis)
 {
     struct chain *chain = &diagnosis->chain;
     const lane who = trace_entry(run, diagnosis->position)->lane;
@@ -509,7 +526,8 @@ static void widen_chain(const struct traced_run *run, const struct finding *find
         for (uint32_t at = 0; at < run->world->journal->count; at++) {
             chain->has[at] = chain->has[at] || other.has[at];
         }
-        diagnosis->chain_of = text_format(run->texts, "records %" PRIu32 " and %" PRIu32, chain->record, finding->other);
+        diagnosis->chain_of = text_format(
+            run->texts, "records %" PRIu32 " and %" PRIu32, chain->record, finding->other);
     } else if (chain->record == 0 && finding->resource != 0) {
         chain_add_resource(run, chain, finding->resource);
         diagnosis->chain_of = trace_resource(run, finding->resource);
@@ -522,7 +540,9 @@ static void widen_chain(const struct traced_run *run, const struct finding *find
 
 struct diagnosis diagnose(const struct traced_run *run, const struct finding *finding)
 {
-    const record_id record = finding->record != 0 ? finding->record : chain_subject(run, finding->subject_kind, finding->subject);
+    const record_id record = finding->record != 0
+                                 ? finding->record
+                                 : chain_subject(run, finding->subject_kind, finding->subject);
     const uint32_t count = run->world->journal->count;
     struct inquiry inquiry = {
         .run = run,

@@ -121,12 +121,18 @@ struct round {
     bool is_decisive;
 };
 
-static struct round round_at(const struct traced_run *run, const struct step *steps, uint32_t count, uint32_t first, uint32_t decisive)
+static struct round round_at(const struct traced_run *run,
+                             const struct step *steps,
+                             uint32_t count,
+                             uint32_t first,
+                             uint32_t decisive)
 {
     struct round round = {.end = first};
     do {
         const struct journal_entry *entry = trace_entry(run, steps[round.end].position);
-        round.digest = digest_fold(round.digest, (uint64_t)entry->record << 32 | (uint64_t)entry->lane << 16 | (uint64_t)entry->kind << 8 | entry->code);
+        round.digest = digest_fold(round.digest,
+                                   (uint64_t)entry->record << 32 | (uint64_t)entry->lane << 16 |
+                                       (uint64_t)entry->kind << 8 | entry->code);
         round.is_decisive = round.is_decisive || steps[round.end].position == decisive;
         round.end++;
     } while (round.end < count && !starts_round(trace_entry(run, steps[round.end].position)));
@@ -134,7 +140,8 @@ static struct round round_at(const struct traced_run *run, const struct step *st
 }
 
 /* Replace the rounds that repeat the one before them with one line; returns the new count. */
-static uint32_t fold_rounds(const struct traced_run *run, struct step *steps, uint32_t count, uint32_t decisive)
+static uint32_t
+fold_rounds(const struct traced_run *run, struct step *steps, uint32_t count, uint32_t decisive)
 {
     uint32_t kept = 0;
     uint64_t previous = 0;
@@ -164,22 +171,31 @@ static bool is_turning_point(const struct traced_run *run, const struct step *st
            kind == HOST_INJECTED || kind == HOST_HALF_FAILED || kind == HOST_CALL ||
            kind == HOST_CHECKPOINT_COMPLETED || kind == WORLD_REMOVED || kind == WORLD_EXPIRED ||
            (kind == WIRE_ANSWERED && entry->code != PORT_OK) ||
-           transcript_at(run->transcript_or_null, trace_find(run, WIRE_ISSUED, entry->request, entry->request == 0 ? 0 : step->position + 1))->message.record_count > 0;
+           transcript_at(
+               run->transcript_or_null,
+               trace_find(
+                   run, WIRE_ISSUED, entry->request, entry->request == 0 ? 0 : step->position + 1))
+                   ->message.record_count > 0;
 }
 
 /* Choose the steps that fit: those near the decisive one, then turning points, then the rest. Each
  * group is taken from the start of the chain and from the decisive step outward, in turn. */
-static bool *choose_steps(const struct traced_run *run, const struct step *steps, uint32_t count, uint32_t decisive)
+static bool *choose_steps(const struct traced_run *run,
+                          const struct step *steps,
+                          uint32_t count,
+                          uint32_t decisive)
 {
     bool *is_chosen = text_memory(run->texts, (size_t)count + 1, sizeof(bool));
     uint32_t room = count <= REPORT_CHAIN_LINES ? count : REPORT_CHAIN_LINES - 1;
     for (uint32_t group = 0; group < 3; group++) {
         for (uint32_t distance = 0; distance <= (group == 0 ? NEAR_STEPS : count); distance++) {
             /* An index below 0 wraps around, beyond the count. */
-            const uint32_t candidates[] = {decisive - distance, decisive + distance, group == 0 ? count : distance};
+            const uint32_t candidates[] = {
+                decisive - distance, decisive + distance, group == 0 ? count : distance};
             for (size_t i = 0; i < ARRAY_COUNT(candidates) && room > 0; i++) {
                 const uint32_t at = candidates[i];
-                if (at < count && !is_chosen[at] && (group != 1 || is_turning_point(run, &steps[at]))) {
+                if (at < count && !is_chosen[at] &&
+                    (group != 1 || is_turning_point(run, &steps[at]))) {
                     is_chosen[at] = true;
                     room--;
                 }
@@ -191,14 +207,23 @@ static bool *choose_steps(const struct traced_run *run, const struct step *steps
 
 static const char *step_line(const struct traced_run *run, const struct step *step)
 {
-    return step->repeats == 0 ? trace_line(run, step->position)
-        : text_format(run->texts, "(the same steps after each of %" PRIu32 " more restart(s))", step->repeats);
+    return step->repeats == 0
+               ? trace_line(run, step->position)
+               : text_format(run->texts,
+                             "(the same steps after each of %" PRIu32 " more restart(s))",
+                             step->repeats);
 }
 
 static const char *gap_line(const struct traced_run *run, uint32_t steps, record_id record)
 {
-    return record == 0 ? text_format(run->texts, "(%" PRIu32 " steps are left out: replay with --trace)", steps)
-        : text_format(run->texts, "(%" PRIu32 " steps are left out: replay with --only \"record %" PRIu32 "\")", steps, record);
+    return record == 0
+               ? text_format(
+                     run->texts, "(%" PRIu32 " steps are left out: replay with --trace)", steps)
+               : text_format(run->texts,
+                             "(%" PRIu32 " steps are left out: replay with --only \"record %" PRIu32
+                             "\")",
+                             steps,
+                             record);
 }
 
 const char *story_chain_text(const struct traced_run *run,
@@ -209,7 +234,8 @@ const char *story_chain_text(const struct traced_run *run,
     struct step *steps = text_memory(run->texts, (size_t)end + 1, sizeof *steps);
     uint32_t count = 0;
     for (uint32_t i = 0; i < end; i++) {
-        if (is_shown(run, &diagnosis->chain, i, end) || (i == diagnosis->position && diagnosis->chain.has[i])) {
+        if (is_shown(run, &diagnosis->chain, i, end) ||
+            (i == diagnosis->position && diagnosis->chain.has[i])) {
             steps[count++].position = i;
         }
     }
@@ -228,10 +254,15 @@ const char *story_chain_text(const struct traced_run *run,
             left_out++;
         }
     }
-    return left_out == 0 ? text : text_format(run->texts, "%s%s\n", text, gap_line(run, left_out, diagnosis->record));
+    return left_out == 0
+               ? text
+               : text_format(
+                     run->texts, "%s%s\n", text, gap_line(run, left_out, diagnosis->record));
 }
 
 const char *story_exception_text(const struct traced_run *run, const struct diagnosis *diagnosis)
 {
-    return diagnosis->failure == NO_POSITION ? "" : trace_attachment(run, diagnosis->failure, STORY_LINES);
+    return diagnosis->failure == NO_POSITION
+               ? ""
+               : trace_attachment(run, diagnosis->failure, STORY_LINES);
 }

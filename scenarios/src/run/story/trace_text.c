@@ -287,14 +287,16 @@ const char *trace_attachment(const struct traced_run *run, uint32_t position, ui
         end = newline == NULL ? data.size : (size_t)(newline - data.data);
         const size_t tabs = data.data[start] == '\t' ? 1 : 0;
         const struct bytes line = {data.data + start + tabs, end - start - tabs};
-        lines[count++] = text_format(run->texts, "%s%s", tabs > 0 ? "    " : "", transcript_line(run->texts, line));
+        lines[count++] = text_format(
+            run->texts, "%s%s", tabs > 0 ? "    " : "", transcript_line(run->texts, line));
     }
     /* The top of the stack comes first and the log last, so the middle is left out. */
     const uint32_t left_out = count > lines_max ? count - lines_max + 1 : 0;
     const char *text = "";
     for (uint32_t i = 0; i < count; i++) {
         if (left_out > 0 && i == lines_max / 2) {
-            text = text_format(run->texts, "%s(%" PRIu32 " more lines: replay with --trace)\n", text, left_out);
+            text = text_format(
+                run->texts, "%s(%" PRIu32 " more lines: replay with --trace)\n", text, left_out);
             i += left_out;
         }
         text = text_format(run->texts, "%s%s\n", text, lines[i]);

@@ -8,9 +8,9 @@
 #include <stdalign.h>
 #include <string.h>
 
-#define DATA_MAX 1024u /* of a committable: enough for the names that it begins with */
+#define DATA_MAX       1024u /* of a committable: enough for the names that it begins with */
 #define ATTACHMENT_MAX ((size_t)64 << 10) /* of a failure */
-#define TEXT_MAX 300u
+#define TEXT_MAX       300u
 
 /* A copy with a NUL after it; NULL once the memory is used up. */
 static void *keep(struct transcript *transcript, const void *data, size_t size)

@@ -7,7 +7,8 @@
 uint64_t consequences_unrelated(const char *expected)
 {
     const struct oracle_type *cause = oracle_by_name(bytes_of_text(expected));
-    const uint32_t excused = cause == NULL ? HARM_LOSS | HARM_DUPLICATE : cause->harm & ~(uint32_t)HARM_OTHER;
+    const uint32_t excused =
+        cause == NULL ? HARM_LOSS | HARM_DUPLICATE : cause->harm & ~(uint32_t)HARM_OTHER;
     uint64_t unrelated = UINT64_C(1) << SUMMARY_ORACLE_CRASH | UINT64_C(1) << SUMMARY_ORACLE_HANG;
     for (size_t i = 0; i < oracle_type_count; i++) {
         const struct oracle_type *type = oracle_types[i];
@@ -25,7 +26,8 @@ void consequences_switch_on(struct scenario *scenario, uint64_t unrelated)
     for (size_t i = 0; i < oracle_type_count && weakest->guarantee != SINK_GUARANTEE_NONE; i++) {
         const struct oracle_type *type = oracle_types[i];
         if ((unrelated >> i & 1) != 0 && type->is_basic &&
-            oracle_is_for(type, (enum sink_guarantee)weakest->guarantee, (enum sink_kind)weakest->kind)) {
+            oracle_is_for(
+                type, (enum sink_guarantee)weakest->guarantee, (enum sink_kind)weakest->kind)) {
             session_switch_on(scenario, type->name);
         }
     }

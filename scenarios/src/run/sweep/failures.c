@@ -173,7 +173,10 @@ static void explain(const struct examination *examination)
         (void)snprintf(slot->subject,
                        sizeof slot->subject,
                        "%s",
-summary_subject(&texts, found->subject_kind, found->subject_kind == SUBJECT_RECORD ? diagnosis.record : found->subject));
+                       summary_subject(&texts,
+                                       found->subject_kind,
+                                       found->subject_kind == SUBJECT_RECORD ? diagnosis.record
+                                                                             : found->subject));
         (void)snprintf(
             slot->chain, sizeof slot->chain, "%s", story_chain_text(&run, found, &diagnosis));
         (void)snprintf(slot->story,
@@ -181,7 +184,8 @@ summary_subject(&texts, found->subject_kind, found->subject_kind == SUBJECT_RECO
                        "%s",
                        story_text(&run, found, &diagnosis, &slot->story_decisive));
         (void)snprintf(slot->chain_of, sizeof slot->chain_of, "%s", diagnosis.chain_of);
-        (void)snprintf(slot->exception, sizeof slot->exception, "%s", story_exception_text(&run, &diagnosis));
+        (void)snprintf(
+            slot->exception, sizeof slot->exception, "%s", story_exception_text(&run, &diagnosis));
         slot->class = found->class;
         reproducer_describe(examination->reproducer, diagnosis.position, &writer);
         text_pool_fini(&texts);

@@ -233,7 +233,9 @@ static enum err find_oracle(struct build *build,
 /* Whether a sink that declares a guarantee is judged by an oracle unless the file says otherwise. */
 bool scenario_is_judged_by(const struct sink_type *sink, const char *oracle)
 {
-    return oracle_is_for(oracle_by_name(bytes_of_text(oracle)), (enum sink_guarantee)sink->guarantee, (enum sink_kind)sink->kind);
+    return oracle_is_for(oracle_by_name(bytes_of_text(oracle)),
+                         (enum sink_guarantee)sink->guarantee,
+                         (enum sink_kind)sink->kind);
 }
 
 enum err build_oracles(struct build *build)
