@@ -1,6 +1,7 @@
 /* Routing, and the helpers that the services share. */
 #include "scenarios/src/setup/services/served.h"
 
+#include "models/values/json_span.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/setup/load/json_rows.h"
 #include "sinks/port/fields.h"
@@ -126,12 +127,6 @@ service_encode(struct text_pool *scratch, const struct port_message *message, co
     return byte_writer_view(&writer);
 }
 
-static json_t *parse_json(struct bytes text)
-{
-    const size_t flags = JSON_DECODE_ANY | JSON_DECODE_INT_AS_REAL | JSON_ALLOW_NUL;
-    return json_loadb((const char *)text.data, text.size, flags, NULL);
-}
-
 static struct bytes without_blanks(struct text_pool *scratch, struct bytes json)
 {
     struct byte_writer writer;
@@ -149,30 +144,18 @@ static struct bytes without_blanks(struct text_pool *scratch, struct bytes json)
 struct stored_field
 service_json_field(struct text_pool *scratch, struct bytes json, const char *field)
 {
-    json_t *parsed = parse_json(json);
-    struct stored_field found = {0};
-    if (json_is_object(parsed)) {
-        found.data = json_row_field(without_blanks(scratch, json), field);
-    }
-    json_decref(parsed);
-    return found;
+    const struct bytes object = span_parse(json);
+    return (struct stored_field){
+        .data = span_is(object, '{') ? json_row_field(without_blanks(scratch, object), field)
+                                     : ((struct bytes){0})};
 }
 
 struct bytes
 service_json_key(struct text_pool *scratch, struct bytes json, const char *field_or_null)
 {
-    if (field_or_null == NULL) {
-        return json;
-    }
-    struct bytes key = service_json_field(scratch, json, field_or_null).data;
-    if (key.size == 0 || key.data[0] != '"') {
-        return words_equal(key, "null") ? bytes_of_text("") : key;
-    }
-    json_t *parsed = parse_json(key);
-    key = json_string_bytes(parsed);
-    key.data = (const uint8_t *)text_copy(scratch, key);
-    json_decref(parsed);
-    return key;
+    return field_or_null == NULL
+               ? json
+               : values_text(scratch, service_json_field(scratch, json, field_or_null));
 }
 
 struct bytes service_http_header(const struct http_request *request, const char *name)

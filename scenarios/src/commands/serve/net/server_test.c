@@ -365,9 +365,75 @@ static void a_killed_server_has_recorded_all_that_it_acknowledged(void **state)
     workshop_says(served->workshop, "no request reached the server");
 }
 
+static void a_foreign_host_is_refused_on_loopback(void **state)
+{
+    const int client = connect_and_send(
+        *state, BYTES_LITERAL("GET /sinkproof/status HTTP/1.1\r\nHost: other.example\r\n\r\n"));
+    char line[sizeof("HTTP/1.1 403")] = "";
+    assert_int_equal(recv(client, line, sizeof(line) - 1, MSG_WAITALL), sizeof(line) - 1);
+    assert_string_equal(line, "HTTP/1.1 403");
+    (void)close(client);
+    assert_still_serves(*state, "Host header");
+}
+
+/* The types of the frames of a call, until a reset or the end of the connection. */
+static uint32_t frames_under(const struct served *served, const char *fault)
+{
+    const char *script =
+        text_format(&served->workshop->texts, "{\"faults\": \"Publish=%s\"}", fault);
+    assert_int_equal(post(served, "/sinkproof/faults", "", bytes_of_text(script)), 200);
+    const int client = open_call(served, PUBLISH);
+    put_message(client, false, strlen(ONE_RECORD), BYTES_LITERAL(ONE_RECORD));
+    uint32_t types = 0;
+    uint8_t header[9];
+    uint8_t data[FRAME_MAX];
+    while (recv(client, header, sizeof(header), MSG_WAITALL) == sizeof(header)) {
+        const size_t size = bytes_u32_be(header) >> 8;
+        assert_true(size == 0 || recv(client, data, size, MSG_WAITALL) == (ssize_t)size);
+        types |= 1u << header[3];
+        if (header[3] == NGHTTP2_RST_STREAM && bytes_u32_be(data) == NGHTTP2_INTERNAL_ERROR) {
+            break;
+        }
+    }
+    (void)close(client);
+    return types & (1u << NGHTTP2_HEADERS | 1u << NGHTTP2_RST_STREAM | 1u << NGHTTP2_GOAWAY);
+}
+
+static void transport_faults_carry_no_status(void **state)
+{
+    assert_int_equal(frames_under(*state, "reset_not_applied"), 1u << NGHTTP2_RST_STREAM);
+    assert_int_equal(frames_under(*state, "goaway"),
+                     1u << NGHTTP2_RST_STREAM | 1u << NGHTTP2_GOAWAY);
+    assert_int_equal(frames_under(*state, "closed_not_applied"), 0);
+    assert_still_serves(*state, "faults 3");
+}
+
+static void the_command_keeps_its_port_its_children_and_time_to_clean_up(void **state)
+{
+    struct workshop *workshop = ((struct served *)*state)->workshop;
+    workshop_must(workshop,
+                  "\"$SINKPROOF\" serve --seeds 1-3 -- sh -c 'echo $SINKPROOF_ENDPOINT >>ports'",
+                  1);
+    workshop_must(workshop, "test \"$(sort -u ports | wc -l)\" = 1", 0);
+    workshop_must(workshop,
+                  "\"$SINKPROOF\" serve --stall-after 1m -- sh -c '(sleep 1; echo worker done) &'",
+                  1);
+    workshop_says(workshop, "worker done");
+    workshop_must(
+        workshop,
+        "\"$SINKPROOF\" serve -- sh -c 'trap \"echo cleaned up; exit\" TERM; kill -TERM $PPID; "
+        "while :; do sleep 0.1; done'",
+        1);
+    workshop_says(workshop, "cleaned up");
+    workshop_says(workshop, "inconclusive: interrupted");
+}
+
 #define SERVED(test) cmocka_unit_test_setup_teardown(test, start_server, clean_up)
 TEST_MAIN(server,
           SERVED(bad_messages_get_a_status),
           SERVED(stalled_and_vanished_clients_are_dropped_but_idle_ones_are_not),
+          SERVED(a_foreign_host_is_refused_on_loopback),
+          SERVED(transport_faults_carry_no_status),
+          SERVED(the_command_keeps_its_port_its_children_and_time_to_clean_up),
           SERVED(idle_connections_do_not_lock_others_out),
           SERVED(a_killed_server_has_recorded_all_that_it_acknowledged))
