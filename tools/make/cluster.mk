@@ -11,4 +11,4 @@ cluster-examples: ## validate the Kubernetes and GitHub Actions examples against
 	build/validators/bin/pip install -q check-jsonschema==0.33.0 kubernetes-validate==1.32.0
 	build/validators/bin/kubernetes-validate --strict docs/examples/cluster/job.yaml
 	build/validators/bin/check-jsonschema --builtin-schema vendor.github-workflows \
-	    docs/examples/cluster/github-matrix.yaml
+	    docs/examples/cluster/github-*.yaml

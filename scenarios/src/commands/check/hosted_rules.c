@@ -46,6 +46,8 @@ static const struct wiring_rule first_rules[] = {
             "engine.detection=-*2|1ms..2s engine.savepoint.at=-*9|middle|first|last "
             "$redeploy=no*5|yes $calm=no|yes"},
     {.when = "$calm=yes", .set = "faults.kinds-=" REQUEST_FAULTS},
+    /* A scale-down gives one subtask the states and committables of several. */
+    {.when = "$plan=recover engine.subtasks>1", .set = "engine.rescale_to=1*2|1,3|-"},
     {.when = "engine.savepoint.at!=never", .set = "engine.savepoint.kind=-|stop*3"},
     {.when = "$plan=recover committer!=none", .set = "engine.runtime=-*11|batch"},
 

@@ -17,7 +17,8 @@
 /* The effort is counted in events, not time, so that the result is the same on every machine. */
 #define EVENTS_MAX            3000000u
 #define EVENTS_PER_FORK       5000u
-#define EVENTS_PER_HOSTED_RUN 10000u
+#define EVENTS_PER_HOSTED_RUN 15000u
+#define FRESH_SEEDS_HOSTED    4u
 
 /* In memory shared with the worker. */
 struct best {
@@ -46,6 +47,11 @@ static bool ends_process(const struct search *search)
            search->culprit.oracle == SUMMARY_ORACLE_HANG;
 }
 
+static bool is_hosted(const struct search *search)
+{
+    return search->scenario->config.job.host_or_null != NULL;
+}
+
 static void keep_finding(struct search *search)
 {
     const struct result *result = reproducer_result(search->reproducer);
@@ -64,10 +70,10 @@ static bool fails(struct search *search, struct run_request request)
 {
     const nanos hang_after = search->generator->session->options->hang_after;
     const bool shows = reproducer_shows(search->reproducer, &request, &search->culprit, hang_after);
-    const bool is_hosted = search->scenario->config.job.host_or_null != NULL;
-    const uint64_t events = ends_process(search) ? EVENTS_PER_FORK
-                                                 : reproducer_result(search->reproducer)->events +
-                                                       (is_hosted ? EVENTS_PER_HOSTED_RUN : 0);
+    const uint64_t events = ends_process(search)
+                                ? EVENTS_PER_FORK
+                                : reproducer_result(search->reproducer)->events +
+                                      (is_hosted(search) ? EVENTS_PER_HOSTED_RUN : 0);
     const struct tape recorded = reproducer_recorded(search->reproducer);
     struct best *best = search->best;
     search->events += events;
@@ -95,6 +101,7 @@ static void shrink_tape(struct search *search)
     struct shrinking *shrinking = memory_take(sizeof *shrinking);
     reproducer_use(search->reproducer, search->scenario);
     shrinking_run(shrinking, search->reproducer, &search->best->tape, &search->culprit, &limits);
+    search->events += is_hosted(search) ? shrinking->result.attempts * search->best_events : 0;
     (void)fails(search, reproducer_tape_request(&shrinking->result.tape));
     shrinking_free(shrinking);
     free(shrinking);
@@ -156,13 +163,14 @@ static bool simplify_pick(struct search *search, uint32_t index, uint32_t seeds)
 
 static void simplify(struct search *search)
 {
+    const uint32_t seeds = is_hosted(search) ? FRESH_SEEDS_HOSTED : FRESH_SEEDS;
     bool goes_on = true;
     shrink_tape(search);
     for (uint32_t pass = 0; pass < PASSES_MAX && goes_on; pass++) {
         goes_on = pass == 0;
         for (uint32_t i = 0; i < search->generator->rules.pick_count && search->events < EVENTS_MAX;
              i++) {
-            goes_on = simplify_pick(search, i, pass == 0 ? 0 : FRESH_SEEDS) || goes_on;
+            goes_on = simplify_pick(search, i, pass == 0 ? 0 : seeds) || goes_on;
         }
         shrink_tape(search);
     }
