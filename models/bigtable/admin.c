@@ -181,9 +181,9 @@ struct bt_error bt_delete_table(struct bt_call *call)
     return bt_reply(call, NULL);
 }
 
-/* BT-35. */
 struct bt_error bt_drop_row_range(struct bt_call *call)
 {
+    CLAUSE_APPLIES("BT-35");
     const struct bigtable_drop_row_range_request *request = call->request->payload;
     const struct bytes prefix = request->row_key_prefix;
     if (prefix.size == 0 && !request->has_delete_all_data_from_table) {
@@ -223,6 +223,7 @@ static bool will_exist(const struct bt_table *table, struct port_list modificati
 static struct bt_error
 check_modification(struct bt_call *call, const struct bigtable_modification *change, bool exists)
 {
+    CLAUSE_APPLIES("BT-32");
     if (change->create != NULL) {
         SOMETIMES(call->state->env.world, BIGTABLE_CREATION_RACE, exists);
         return exists ? (struct bt_error){PORT_ALREADY_EXISTS, "Column family already exists"}

@@ -172,6 +172,7 @@ static void note_destroyed(const struct change *change)
         }
         const struct bt_cell *now = bt_cells_find(&change->row->cells, cell->at);
         if (now == NULL || !bytes_equal(now->value, cell->value)) {
+            CLAUSE_APPLIES("BT-04");
             note(change, WORLD_OVERWRITTEN, 0, (struct model_content){.record = cell->record});
             noted = cell;
         }

@@ -1,8 +1,9 @@
 /* The clauses of the Bigtable model, each judged by what ReadRows returns.
- * link: product models/model_testkit
+ * link: product models/model_testkit models/clause_testkit
  */
 #include "models/bigtable/bigtable.h"
 
+#include "models/clause_testkit.h"
 #include "models/model_testkit.h"
 #include "sinks/base/format.h"
 #include "sinks/base/test.h"
@@ -508,45 +509,28 @@ static void a_delete_needs_a_range_of_whole_milliseconds(void **state)
     testkit_close(kit);
 }
 
-static void tables_are_consistent_and_clauses_tested(void **state)
+static void tables_are_consistent(void **state)
 {
     (void)state;
-    static const struct testkit_clause_test tests[] = {
-        {"BT-01 BT-03 BT-04 BT-05 BT-10 BT-25 BT-26", "a_row_changes_atomically_and_in_order"},
-        {"BT-02 BT-06 BT-07 BT-08 BT-09 BT-31", "each_entry_has_its_own_result"},
-        {"BT-11", "reads_select_rows_in_key_order"},
-        {"BT-12", "filters_select_and_transform_cells"},
-        {"BT-13 BT-29", "a_marker_stays_and_a_hot_row_queues"},
-        {"BT-14", "rules_modify_the_latest_cell"},
-        {"BT-18 BT-19", "only_a_sum_changes_when_repeated"},
-        {"BT-20", "a_token_protects_for_fifteen_minutes"},
-        {"BT-15 BT-22 BT-23", "clusters_lag_and_then_agree"},
-        {"BT-24", "expired_cells_stay_readable_for_a_week"},
-        {"BT-32", "admin_calls_apply_whole_or_not_at_all"},
-        {"BT-33", "a_missing_family_fails_every_entry_but_not_the_call"},
-        {"BT-34", "a_delete_needs_a_range_of_whole_milliseconds"},
-        {"BT-35", "tables_are_listed_in_pages_and_rows_dropped_by_prefix"},
-        {"X-01 X-03 X-04 X-05 X-10 X-11 X-16", "tables_are_consistent_and_clauses_tested"},
-    };
     testkit_check_tables(&bigtable_model, 0x1200, 0x12ff);
     testkit_check_profiles(&bigtable_model);
-    testkit_check_clause_tests(&bigtable_model, tests, ARRAY_COUNT(tests));
 }
 
 TEST_MAIN(bigtable_model,
-          TEST(a_row_changes_atomically_and_in_order),
-          TEST(each_entry_has_its_own_result),
-          TEST(reads_select_rows_in_key_order),
-          TEST(filters_select_and_transform_cells),
-          TEST(a_marker_stays_and_a_hot_row_queues),
-          TEST(rules_modify_the_latest_cell),
-          TEST(only_a_sum_changes_when_repeated),
-          TEST(a_token_protects_for_fifteen_minutes),
-          TEST(clusters_lag_and_then_agree),
-          TEST(expired_cells_stay_readable_for_a_week),
-          TEST(admin_calls_apply_whole_or_not_at_all),
-          TEST(tables_are_listed_in_pages_and_rows_dropped_by_prefix),
+          TEST_CLAUSES("BT-01 BT-03 BT-04 BT-05 BT-10 BT-25 BT-26",
+                       a_row_changes_atomically_and_in_order),
+          TEST_CLAUSES("BT-02 BT-06 BT-07 BT-08 BT-09 BT-31", each_entry_has_its_own_result),
+          TEST_CLAUSES("BT-11", reads_select_rows_in_key_order),
+          TEST_CLAUSES("BT-12", filters_select_and_transform_cells),
+          TEST_CLAUSES("BT-13 BT-29", a_marker_stays_and_a_hot_row_queues),
+          TEST_CLAUSES("BT-14", rules_modify_the_latest_cell),
+          TEST_CLAUSES("BT-18 BT-19", only_a_sum_changes_when_repeated),
+          TEST_CLAUSES("BT-20", a_token_protects_for_fifteen_minutes),
+          TEST_CLAUSES("BT-15 BT-22 BT-23", clusters_lag_and_then_agree),
+          TEST_CLAUSES("BT-24", expired_cells_stay_readable_for_a_week),
+          TEST_CLAUSES("BT-32", admin_calls_apply_whole_or_not_at_all),
+          TEST_CLAUSES("BT-35", tables_are_listed_in_pages_and_rows_dropped_by_prefix),
           TEST(admin_calls_and_version_limits_journal_what_they_destroy),
-          TEST(a_missing_family_fails_every_entry_but_not_the_call),
-          TEST(a_delete_needs_a_range_of_whole_milliseconds),
-          TEST(tables_are_consistent_and_clauses_tested))
+          TEST_CLAUSES("BT-33", a_missing_family_fails_every_entry_but_not_the_call),
+          TEST_CLAUSES("BT-34", a_delete_needs_a_range_of_whole_milliseconds),
+          TEST(tables_are_consistent))

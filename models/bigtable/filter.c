@@ -239,6 +239,7 @@ between(struct bt_cells cells, struct bt_position from, struct bt_position to)
 static struct bt_cells
 run_leaf(struct run *run, const struct bt_filter *filter, struct bt_cells input)
 {
+    CLAUSE_APPLIES("BT-12");
     const struct bigtable_row_filter *source = filter->source;
     if (input.count == 0 || source->pass_all_filter) {
         return input;

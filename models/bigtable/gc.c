@@ -127,6 +127,7 @@ void bt_gc_collect(struct bt_state *state, struct bt_row *row)
             .kind = BT_EDIT_DELETE_COLUMN, .cell.at = cell->at, .newest = cell->at.timestamp};
         edit.cell.at.qualifier =
             scratch_join(&state->scratch, cell->at.qualifier, (struct bytes){0});
+        CLAUSE_APPLIES("BT-24");
         COVER(state->env.world, BIGTABLE_COLLECTED);
         if (state->env.world->served && is_last_of_record(row, cell)) {
             bt_note_destroyed(state, row, cell->record, NULL);

@@ -8,6 +8,7 @@
 
 struct bt_error bt_check_row_key(struct bytes key)
 {
+    CLAUSE_APPLIES("BT-25");
     if (key.size == 0) {
         return BT_INVALID("Row keys must be non-empty");
     }
@@ -28,11 +29,15 @@ resolve_timestamp(const struct bt_call *call, int64_t given, struct bt_edit *edi
     const bool is_server_time = given == BIGTABLE_SERVER_TIME && edit->kind == BT_EDIT_SET;
     const int64_t micros = is_server_time ? bt_wall_micros(call->state) : given;
     const int64_t excess = call->table->has_micros ? 0 : micros % 1000;
+    if (is_server_time) {
+        CLAUSE_APPLIES("BT-05");
+    }
     if (micros < 0) {
         return BT_INVALID("Timestamps must not be negative");
     }
     if (excess != 0 && !is_server_time &&
         edit->mutation->timestamp_origin != BIGTABLE_CLIENT_AUTO_GENERATED) {
+        CLAUSE_APPLIES("BT-03");
         return BT_INVALID(GRANULARITY_MISMATCH);
     }
     edit->cell.at.timestamp = micros - excess;
@@ -96,6 +101,7 @@ static struct bt_error resolve_accumulate(const struct bt_call *call,
                                           const struct bigtable_accumulate *source,
                                           struct bt_edit *edit)
 {
+    CLAUSE_APPLIES("BT-18 BT-19");
     if (edit->cell.at.family->aggregator == BIGTABLE_RAW) {
         return BT_INVALID("AddToCell and MergeToCell need an aggregate column family");
     }
@@ -151,6 +157,7 @@ static struct bt_error resolve_one(const struct bt_call *call, struct bt_edit *e
     const struct bytes family = bigtable_family_of(mutation);
     edit->cell.at.family = bt_family_find(call->table, family);
     if (edit->cell.at.family == NULL) {
+        CLAUSE_APPLIES("BT-26");
         COVER(call->state->env.world, BIGTABLE_FAMILY_MISSING);
         return bigtable_is_id(family)
                    ? (struct bt_error){PORT_NOT_FOUND,

@@ -56,6 +56,7 @@ static struct bt_range range_at(const struct bigtable_row_set *set, uint32_t ind
 
 static struct selection select_rows(struct bt_call *call, const struct bigtable_row_set *set)
 {
+    CLAUSE_APPLIES("BT-11");
     struct bt_table *table = call->table;
     struct model_scratch *scratch = &call->state->scratch;
     const uint32_t range_count = set->row_ranges.count + set->row_keys.count;

@@ -180,6 +180,7 @@ const struct bt_cells *bt_row_view(const struct bt_call *call, const struct bt_r
         bt_now(call->state) >= replica->until) {
         return &row->cells;
     }
+    CLAUSE_APPLIES("BT-23");
     COVER(call->state->env.world, BIGTABLE_STALE_READ);
     return &replica->cells;
 }

@@ -5,6 +5,7 @@
 
 static struct bt_error check_transaction(const struct bt_call *call, struct bytes row_key)
 {
+    CLAUSE_APPLIES("BT-15");
     if (!call->allows_transactions) {
         const bool is_invalid = bt_option(call->state, BT_OPTION_ROUTING_ERROR) != 0;
         return (struct bt_error){is_invalid ? PORT_INVALID_ARGUMENT : PORT_FAILED_PRECONDITION,
@@ -16,6 +17,7 @@ static struct bt_error check_transaction(const struct bt_call *call, struct byte
 /* Transactions on one row queue up. Only the response waits; they apply in order of arrival. */
 static struct bt_error reply_in_turn(struct bt_call *call, struct bt_row *row, const void *response)
 {
+    CLAUSE_APPLIES("BT-29");
     const nanos now = bt_now(call->state);
     const nanos wait = nanos_sub(row->busy_until, now);
     SOMETIMES(call->state->env.world, BIGTABLE_HOT_ROW, wait > 0);
@@ -47,6 +49,7 @@ uint64_t bt_identity(const struct port_method *method, const void *payload)
 
 struct bt_error bt_check_and_mutate_row(struct bt_call *call)
 {
+    CLAUSE_APPLIES("BT-13");
     const struct bigtable_check_and_mutate_row_request *request = call->request->payload;
     struct model_scratch *scratch = &call->state->scratch;
     const struct bt_filter *predicate = NULL;
@@ -109,6 +112,7 @@ static struct bt_error modify(struct model_scratch *scratch,
                               const struct bt_cell *latest,
                               struct bt_cell *cell)
 {
+    CLAUSE_APPLIES("BT-14");
     if (latest->at.timestamp > cell->at.timestamp) {
         cell->at.timestamp = latest->at.timestamp;
     }

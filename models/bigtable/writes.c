@@ -8,6 +8,7 @@
 static struct bt_error check_token(const struct bt_state *state,
                                    const struct bigtable_idempotency *idempotency)
 {
+    CLAUSE_APPLIES("BT-20");
     if (idempotency->token.size < TOKEN_SIZE_MIN) {
         return BT_INVALID("An idempotency token must have at least 8 bytes");
     }
@@ -63,6 +64,7 @@ apply(struct bt_call *call, const struct bigtable_entry *entry, struct bt_write 
 
 struct bt_error bt_mutate_row(struct bt_call *call)
 {
+    CLAUSE_APPLIES("BT-01");
     const struct bigtable_mutate_row_request *request = call->request->payload;
     const struct bigtable_entry entry = {
         request->row_key, request->mutations, request->idempotency};

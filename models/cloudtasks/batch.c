@@ -143,6 +143,7 @@ enum port_code cloudtasks_batch(struct cloudtasks *state,
                                 const struct model_request *request,
                                 const void **answer)
 {
+    CLAUSE_APPLIES("CT-25");
     const struct cloudtasks_batch_create_tasks_request *asked = request->payload;
     const bool has_id = asked->request_id.size > 0;
     if (!batch_is_valid(asked)) {

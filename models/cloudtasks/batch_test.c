@@ -1,6 +1,6 @@
 /* BatchCreateTasks: CT-25, T16.
  *
- * link: models/model_testkit
+ * link: models/model_testkit models/clause_testkit
  */
 #include "models/cloudtasks/cloudtasks_testkit.h"
 
@@ -166,5 +166,9 @@ static void t16_one_known_name_may_refuse_all_and_make_the_rest(void **state)
     }
 }
 
-#define X(ids, test) TEST(test),
-TEST_MAIN(cloudtasks_batch, BATCH_TESTS(X))
+TEST_MAIN(cloudtasks_batch,
+          TEST_CLAUSES("CT-25", ct_25_a_batch_is_done_one_by_one),
+          TEST_CLAUSES("CT-25", ct_25_a_batch_has_a_hundred_requests_of_one_queue),
+          TEST_CLAUSES("CT-25", ct_25_a_batch_may_be_done_in_part),
+          TEST_CLAUSES("CT-25", ct_25_a_request_id_is_done_once),
+          TEST_CLAUSES("T16", t16_one_known_name_may_refuse_all_and_make_the_rest))

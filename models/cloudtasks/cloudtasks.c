@@ -156,6 +156,7 @@ static uint32_t resource_of(struct cloudtasks *state,
                             const struct model_request *request)
 {
     if (name.size == 0) {
+        CLAUSE_APPLIES("T1");
         return cloudtasks_assign_name(state, queue);
     }
     return request->identity == 0
@@ -174,6 +175,7 @@ static enum port_code create_one(struct cloudtasks *state,
     const nanos wall = cloudtasks_wall(state);
     if (asked == NULL || !cloudtasks_task_is_valid(asked, wall) || !size_is_valid(state, asked) ||
         (asked->name.size > 0 && !cloudtasks_task_name_is_valid(asked->name, queue->name))) {
+        CLAUSE_APPLIES("T11");
         return PORT_INVALID_ARGUMENT;
     }
     if (UNLIKELY(state->rules != 0)) {
@@ -187,9 +189,11 @@ static enum port_code create_one(struct cloudtasks *state,
     struct task *task = cloudtasks_task_find_or_make(state, resource);
     *task_or_null = task;
     if (task_is_live(task)) {
+        CLAUSE_APPLIES("CT-03 CT-04 CT-05");
         return answer_live(state, task, request);
     }
     if (cloudtasks_name_is_held(state, task)) {
+        CLAUSE_APPLIES("CT-03 CT-05");
         return PORT_ALREADY_EXISTS;
     }
     cloudtasks_dispatch_stop(state, task);
@@ -215,6 +219,7 @@ static struct queue *parent_queue(struct cloudtasks *state,
 {
     struct queue *queue = cloudtasks_queue_find(state, parent);
     if (UNLIKELY(queue == NULL)) {
+        CLAUSE_APPLIES("CT-01");
         const bool valid = cloudtasks_queue_name_is_valid(parent);
         cloudtasks_refuse(
             state, request, 0, valid ? PORT_NOT_FOUND : PORT_INVALID_ARGUMENT, replies);
@@ -274,6 +279,7 @@ static struct task *live_task(struct cloudtasks *state,
     if (task != NULL && task_is_live(task)) {
         return task;
     }
+    CLAUSE_APPLIES("CT-17");
     cloudtasks_refuse(state, request, resource, PORT_NOT_FOUND, replies);
     return NULL;
 }
@@ -308,6 +314,7 @@ static void delete_task(struct cloudtasks *state,
     if (task == NULL) {
         return;
     }
+    CLAUSE_APPLIES("CT-19");
     const bool is_out = cloudtasks_dispatch_is_out(state, task);
     cloudtasks_dispatch_end(state, task, CAUSE_DELETED, request);
     if (is_out && cloudtasks_draw(state, SITE_DELETE, CHOICE_ALL) == DELETE_TOO_LATE) {
@@ -366,6 +373,7 @@ static const struct method methods[] = {
     {&cloudtasks_purge_queue_method, cloudtasks_call_purge_queue},
     {&cloudtasks_update_queue_method, cloudtasks_call_update_queue},
     {&cloudtasks_batch_create_tasks_method, batch_create_tasks},
+    {&cloudtasks_list_queues_method, cloudtasks_call_list_queues},
 };
 
 static void model_init(void *memory, const struct model_env *env)
@@ -385,6 +393,7 @@ model_handle(void *memory, const struct model_request *request, struct model_rep
     struct cloudtasks *state = memory;
     if (state->env.world->fault->profile >= PROFILE_OBSERVED && request->deadline != TIME_NEVER &&
         nanos_sub(request->deadline, cloudtasks_now(state)) > CALL_DEADLINE_MAX) {
+        CLAUSE_APPLIES("CT-29");
         cloudtasks_refuse(state, request, 0, PORT_INVALID_ARGUMENT, replies);
         return;
     }
@@ -486,6 +495,7 @@ static const struct fate_menu fates[] = {
     {&cloudtasks_update_queue_method, &cloudtasks_model_sites[SITE_CHANGE], change_fates},
     {&cloudtasks_batch_create_tasks_method, &cloudtasks_model_sites[SITE_CHANGE], change_fates},
     {&cloudtasks_list_tasks_method, &cloudtasks_model_sites[SITE_READ], read_fates},
+    {&cloudtasks_list_queues_method, &cloudtasks_model_sites[SITE_READ], read_fates},
 };
 
 static const char *const start_names[] = {"running", "paused", "missing", "disabled", NULL};

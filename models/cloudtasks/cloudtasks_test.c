@@ -1,7 +1,7 @@
 /* The Cloud Tasks model as a whole: what becomes of calls, the type object, and that no clause is
  * without a test.
  *
- * link: models/model_testkit
+ * link: models/model_testkit models/clause_testkit
  */
 #include "models/cloudtasks/cloudtasks_testkit.h"
 
@@ -35,11 +35,19 @@ static void ct_23_an_ambiguous_create_may_have_happened(void **state)
 {
     struct testkit *kit = start();
     (void)state;
-    assert_non_null(create_fate(FATE_AMBIGUOUS, PORT_UNAVAILABLE));
+    clause_check_fate(&cloudtasks_model,
+                      &cloudtasks_create_task_method,
+                      "ambiguous_unavailable",
+                      FATE_AMBIGUOUS,
+                      PORT_UNAVAILABLE);
     assert_non_null(create_fate(FATE_AMBIGUOUS, PORT_DEADLINE_EXCEEDED));
     assert_non_null(create_fate(FATE_REQUEST_LOST, PORT_OK));
     assert_non_null(create_fate(FATE_ANSWER_LOST, PORT_OK));
-    assert_non_null(create_fate(FATE_APPLIED_LATER, PORT_OK));
+    clause_check_fate(&cloudtasks_model,
+                      &cloudtasks_create_task_method,
+                      "applied_later",
+                      FATE_APPLIED_LATER,
+                      PORT_OK);
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     assert_int_equal(create(kit, TASK_A), PORT_ALREADY_EXISTS);
     assert_int_equal(created(kit), 1);
@@ -54,8 +62,16 @@ static void ct_23_an_ambiguous_create_may_have_happened(void **state)
 static void ct_26_t10_refusals_have_no_effect(void **state)
 {
     (void)state;
-    assert_non_null(create_fate(FATE_REFUSED, PORT_RESOURCE_EXHAUSTED));
-    assert_non_null(create_fate(FATE_REFUSED, PORT_PERMISSION_DENIED));
+    clause_check_fate(&cloudtasks_model,
+                      &cloudtasks_create_task_method,
+                      "refused_exhausted",
+                      FATE_REFUSED,
+                      PORT_RESOURCE_EXHAUSTED);
+    clause_check_fate(&cloudtasks_model,
+                      &cloudtasks_create_task_method,
+                      "refused_permission",
+                      FATE_REFUSED,
+                      PORT_PERMISSION_DENIED);
     assert_non_null(create_fate(FATE_REFUSED, PORT_FAILED_PRECONDITION));
     assert_null(create_fate(FATE_AMBIGUOUS, PORT_FAILED_PRECONDITION));
     assert_null(create_fate(FATE_AMBIGUOUS, PORT_PERMISSION_DENIED));
@@ -189,18 +205,10 @@ static void digest_covers_each_step(void **state)
     testkit_close(b);
 }
 
-/* Goal: the tables agree, and every clause has its test or a reason. Method: walk them. */
-static void every_clause_has_its_test(void **state)
+static void tables_are_consistent(void **state)
 {
-    static const struct testkit_clause_test tests[] = {
-#define X(ids, test) {ids, #test},
-        LIMITS_TESTS(X) NAMES_TESTS(X) HANDLER_TESTS(X) QUEUES_TESTS(X) CALLS_TESTS(X)
-            LISTS_TESTS(X) BATCH_TESTS(X) RULES_TESTS(X)
-#undef X
-    };
     (void)state;
     testkit_check_tables(&cloudtasks_model, 0x1000, 0x10ff);
-    testkit_check_clause_tests(&cloudtasks_model, tests, ARRAY_COUNT(tests));
 }
 
 /* Goal: what was observed or is open is offered by its profile, and by no narrower one. Method: ask
@@ -211,9 +219,11 @@ static void outcomes_keep_to_their_profiles(void **state)
     testkit_check_profiles(&cloudtasks_model);
 }
 
-#define X(ids, test) TEST(test),
 TEST_MAIN(cloudtasks,
-          CALLS_TESTS(X) TEST(every_clause_has_its_test),
+          TEST_CLAUSES("CT-23 T13", ct_23_an_ambiguous_create_may_have_happened),
+          TEST_CLAUSES("CT-26 T10", ct_26_t10_refusals_have_no_effect),
+          TEST(x_05_only_ambiguous_codes_come_after_an_effect),
+          TEST(tables_are_consistent),
           TEST(outcomes_keep_to_their_profiles),
           TEST(content_is_the_body_or_the_url),
           TEST(identity_is_the_task_name),

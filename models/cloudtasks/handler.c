@@ -78,6 +78,7 @@ static void hold(struct cloudtasks *state, struct task *task)
 {
     struct queue *queue = task->queue;
     task->state = TASK_HELD;
+    CLAUSE_APPLIES("CT-10");
     COVER(state->env.world, CLOUDTASKS_DISPATCH_HELD);
     if (queue->age_timer == SCHED_NONE) {
         const nanos due = nanos_add(task->created_at, queue->task_ttl);
@@ -102,6 +103,7 @@ void cloudtasks_dispatch_age(struct cloudtasks *state, struct queue *queue)
             hold(state, task); /* the oldest that is left: arms the timer anew */
             return;
         }
+        CLAUSE_APPLIES("CT-07");
         cloudtasks_dispatch_end(state, task, CAUSE_TTL, NULL);
     }
 }
@@ -145,6 +147,7 @@ void cloudtasks_dispatch_resume(struct cloudtasks *state, struct queue *queue)
  * takes the place of the task's (CT-27). */
 static void run_handler(struct cloudtasks *state, struct task *task)
 {
+    CLAUSE_APPLIES("CT-12");
     task->was_delivered = true;
     if (UNLIKELY(task->queue->has_target)) {
         cloudtasks_task_visible(state, task, CLOUDTASKS_READER_QUEUE_TARGET, NULL);
@@ -329,6 +332,7 @@ static void dispatch(struct cloudtasks *state, struct task *task)
     struct queue *queue = task->queue;
     const nanos now = cloudtasks_now(state);
     if (now - task->created_at >= queue->task_ttl) {
+        CLAUSE_APPLIES("CT-07");
         cloudtasks_dispatch_end(state, task, CAUSE_TTL, NULL);
         return;
     }
@@ -388,6 +392,7 @@ void cloudtasks_dispatch_event(struct cloudtasks *state, uint8_t what, struct ta
 /* Beside an attempt that runs already, the forced one is a copy of it; else it is the attempt. */
 void cloudtasks_dispatch_force(struct cloudtasks *state, struct task *task)
 {
+    CLAUSE_APPLIES("CT-16");
     CHECK(task_is_live(task));
     if (task->state == TASK_RUNNING) {
         task->attempts++;

@@ -1,6 +1,6 @@
 /* The life of a task and its dispatch: CT-07, CT-10, CT-12 to CT-19, T12.
  *
- * link: models/model_testkit
+ * link: models/model_testkit models/clause_testkit
  */
 #include "models/cloudtasks/cloudtasks_testkit.h"
 
@@ -567,5 +567,26 @@ static void t12_a_ledger_outlives_the_tasks_of_a_name(void **state)
     testkit_close(kit);
 }
 
-#define X(ids, test) TEST(test),
-TEST_MAIN(cloudtasks_handler, HANDLER_TESTS(X))
+TEST_MAIN(cloudtasks_handler,
+          TEST_CLAUSES("CT-07", ct_07_a_task_is_deleted_at_its_ttl),
+          TEST_CLAUSES("CT-07", ct_07_a_task_scheduled_beyond_its_ttl_never_runs),
+          TEST_CLAUSES("CT-10", ct_10_a_paused_queue_takes_tasks_and_holds_them),
+          TEST_CLAUSES("CT-12", ct_12_every_task_is_dispatched),
+          TEST_CLAUSES("CT-12", ct_12_a_task_may_be_dispatched_twice),
+          TEST_CLAUSES("CT-12", ct_12_a_later_task_may_come_first),
+          TEST_CLAUSES("CT-12", ct_12_a_new_task_of_the_name_ends_old_dispatches),
+          TEST_CLAUSES("T12 CT-12", t12_a_handler_sees_a_task_once_or_twice),
+          TEST_CLAUSES("CT-13", ct_13_only_a_success_removes_the_task),
+          TEST_CLAUSES("CT-14", ct_14_an_attempt_that_overruns_is_repeated),
+          TEST_CLAUSES("CT-16", ct_16_run_task_dispatches_at_once),
+          TEST_CLAUSES("CT-17", ct_17_a_task_that_is_done_is_not_found),
+          TEST_CLAUSES("CT-19", ct_19_delete_takes_what_is_not_done),
+          TEST_CLAUSES("CT-13", ct_13_a_handler_can_slow_its_queue_down),
+          TEST_CLAUSES("CT-15", ct_15_attempts_are_spaced_by_the_retry_config),
+          TEST_CLAUSES("CT-15", ct_15_a_task_without_attempts_left_is_deleted),
+          TEST_CLAUSES("CT-15", ct_15_endless_failure_is_offered_by_an_option),
+          TEST_CLAUSES("CT-16", ct_16_run_task_ends_a_backoff),
+          TEST(ct_17_bodies_need_the_full_view_and_a_permission),
+          TEST_CLAUSES("CT-19", ct_19_an_attempt_may_arrive_after_the_deletion),
+          TEST_CLAUSES("T12", t12_a_handler_with_a_ledger_has_its_effect_once),
+          TEST_CLAUSES("T12", t12_a_ledger_outlives_the_tasks_of_a_name))

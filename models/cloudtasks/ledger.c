@@ -60,6 +60,7 @@ void cloudtasks_ledger_handled(struct cloudtasks *state, struct task *task)
     if (is_new) {
         cloudtasks_task_visible(state, task, CLOUDTASKS_READER_HANDLER_LEDGER, NULL);
     } else {
+        CLAUSE_APPLIES("T12");
         COVER(state->env.world, CLOUDTASKS_HANDLER_KNEW);
     }
 }

@@ -55,6 +55,7 @@ static bool is_plain_word(const uint8_t *data)
  * take long. */
 static bool segment_is_valid(struct bytes segment, size_t size_max, struct letters letters)
 {
+    CLAUSE_APPLIES("CT-02");
     uint64_t all = 1;
     if (segment.size == 0 || segment.size > size_max) {
         return false;
@@ -129,6 +130,7 @@ static bool method_is_valid(uint32_t method)
 /* No method means POST. */
 static bool method_takes_body(uint32_t method, uint32_t methods_with_body)
 {
+    CLAUSE_APPLIES("CT-09");
     return method == CLOUDTASKS_HTTP_METHOD_NONE || (methods_with_body >> method & 1) != 0;
 }
 
@@ -178,6 +180,7 @@ static nanos nanos_of(int64_t seconds, uint32_t rest)
 
 static bool deadline_is_valid(const struct cloudtasks_task *task)
 {
+    CLAUSE_APPLIES("CT-14");
     const struct cloudtasks_duration *deadline = task->dispatch_deadline;
     if (deadline == NULL) {
         return true;
@@ -189,6 +192,7 @@ static bool deadline_is_valid(const struct cloudtasks_task *task)
 
 static bool schedule_is_valid(const struct cloudtasks_task *task, nanos wall)
 {
+    CLAUSE_APPLIES("CT-08");
     const struct cloudtasks_timestamp *when = task->schedule_time;
     if (when == NULL) {
         return true;

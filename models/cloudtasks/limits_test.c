@@ -1,6 +1,6 @@
 /* What a well-formed request is: CT-02, CT-08, CT-09, CT-14, T1, T11.
  *
- * link: models/model_testkit
+ * link: models/model_testkit models/clause_testkit
  */
 #include "models/cloudtasks/cloudtasks_testkit.h"
 
@@ -269,5 +269,12 @@ static void ct_14_the_dispatch_deadline_has_a_range(void **state)
     testkit_close(kit);
 }
 
-#define X(ids, test) TEST(test),
-TEST_MAIN(cloudtasks_limits, LIMITS_TESTS(X))
+TEST_MAIN(cloudtasks_limits,
+          TEST_CLAUSES("CT-02", ct_02_a_task_id_has_500_of_few_characters),
+          TEST_CLAUSES("CT-02", ct_02_a_queue_id_has_100_characters),
+          TEST_CLAUSES("T1 CT-02", t1_unnamed_creates_make_distinct_tasks),
+          TEST_CLAUSES("CT-08", ct_08_schedule_times),
+          TEST_CLAUSES("CT-09", ct_09_the_size_of_a_task),
+          TEST_CLAUSES("CT-09", ct_09_a_body_needs_a_method_that_takes_it),
+          TEST_CLAUSES("T11 CT-09", t11_malformed_tasks_are_invalid),
+          TEST_CLAUSES("CT-14", ct_14_the_dispatch_deadline_has_a_range))

@@ -194,6 +194,7 @@ enum port_code cloudtasks_list(struct cloudtasks *state,
                                const struct queue *queue,
                                const struct cloudtasks_list_tasks_request *asked)
 {
+    CLAUSE_APPLIES("CT-18");
     const bool is_first = asked->page_token.size == 0;
     const bool whole = asked->response_view == CLOUDTASKS_VIEW_FULL;
     struct query query = {.count_max = asked->page_size};
@@ -228,6 +229,7 @@ void cloudtasks_describe(struct cloudtasks *state,
                          bool whole,
                          struct cloudtasks_listed *into)
 {
+    CLAUSE_APPLIES("CT-30");
     const struct cloudtasks_task *asked =
         whole && task->whole_or_null != NULL ? task->whole_or_null : task->basic;
     into->schedule_time = cloudtasks_timestamp_of(task->due_wall);

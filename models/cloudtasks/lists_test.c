@@ -1,6 +1,6 @@
 /* ListTasks and what readers see of tasks: CT-17, CT-18.
  *
- * link: models/model_testkit
+ * link: models/model_testkit models/clause_testkit
  */
 #include "models/cloudtasks/cloudtasks_testkit.h"
 
@@ -224,5 +224,10 @@ static void ct_17_a_list_shows_bodies_by_the_same_rule(void **state)
     }
 }
 
-#define X(ids, test) TEST(test),
-TEST_MAIN(cloudtasks_lists, LISTS_TESTS(X))
+TEST_MAIN(cloudtasks_lists,
+          TEST_CLAUSES("CT-18", ct_18_a_page_has_at_most_1000_tasks),
+          TEST_CLAUSES("CT-18", ct_18_pages_give_every_task_once),
+          TEST_CLAUSES("CT-18", ct_18_the_order_and_length_of_pages_is_free),
+          TEST_CLAUSES("CT-18", ct_18_a_token_is_valid_for_two_hours),
+          TEST_CLAUSES("CT-18", ct_18_what_is_new_may_not_be_seen_yet),
+          TEST(ct_17_a_list_shows_bodies_by_the_same_rule))

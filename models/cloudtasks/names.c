@@ -154,6 +154,7 @@ static nanos configured_window(const struct task *task)
 /* How long after its task's removal the name is protected: at least an hour by every reading. */
 static nanos protection_window(struct cloudtasks *state, struct task *task, nanos age)
 {
+    CLAUSE_APPLIES("CT-06");
     const nanos extra = cloudtasks_option(state, OPTION_TOMBSTONE_EXTRA);
     if (age < nanos_add(TOMBSTONE_DEFAULT, extra)) {
         return nanos_add(TOMBSTONE_DEFAULT, extra);
@@ -196,6 +197,7 @@ bool cloudtasks_name_is_held(struct cloudtasks *state, struct task *task)
         COVER(state->env.world, CLOUDTASKS_NAME_REMEMBERED);
         return true;
     }
+    CLAUSE_APPLIES("T6");
     release(state, task, CAUSE_TOMBSTONE_RELEASED);
     return false;
 }

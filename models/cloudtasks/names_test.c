@@ -1,6 +1,6 @@
 /* Names and their protection: CT-03 to CT-06, T4 to T6, T13.
  *
- * link: models/model_testkit
+ * link: models/model_testkit models/clause_testkit
  */
 #include "models/cloudtasks/cloudtasks_testkit.h"
 
@@ -286,5 +286,17 @@ static void t4_a_name_was_seen_remembered_after_two_hours(void **state)
     }
 }
 
-#define X(ids, test) TEST(test),
-TEST_MAIN(cloudtasks_names, NAMES_TESTS(X))
+TEST_MAIN(cloudtasks_names,
+          TEST_CLAUSES("CT-03", ct_03_a_name_that_lives_or_is_remembered_already_exists),
+          TEST_CLAUSES("CT-03", ct_03_of_concurrent_creates_one_wins),
+          TEST_CLAUSES("T5", t5_two_may_be_told_ok_about_one_task),
+          TEST_CLAUSES("CT-04", ct_04_the_first_payload_stays),
+          TEST_CLAUSES("CT-05", ct_05_protection_starts_when_the_task_is_gone),
+          TEST_CLAUSES("CT-06", ct_06_a_fixed_window_ends_at_its_instant),
+          TEST_CLAUSES("CT-06", ct_06_within_a_day_the_release_is_drawn_per_name),
+          TEST_CLAUSES("CT-06", ct_06_a_release_that_nobody_can_see_is_not_drawn),
+          TEST_CLAUSES("CT-06", ct_06_any_reading_is_drawn_once_for_the_run),
+          TEST_CLAUSES("T6", t6_after_the_release_a_new_task_is_made),
+          TEST(t4_a_name_may_be_remembered_beyond_its_ttl),
+          TEST_CLAUSES("T4", t4_a_name_was_seen_remembered_after_two_hours),
+          TEST(t13_a_late_create_meets_what_is_there_then))

@@ -40,6 +40,7 @@ void cloudtasks_call_get_queue(struct cloudtasks *state,
                                const struct model_request *request,
                                struct model_replies *replies)
 {
+    CLAUSE_APPLIES("T14");
     const struct cloudtasks_get_queue_request *asked = request->payload;
     if (cloudtasks_option(state, OPTION_QUEUE_READABLE) == 0) {
         cloudtasks_refuse(state, request, 0, PORT_PERMISSION_DENIED, replies);
@@ -50,6 +51,56 @@ void cloudtasks_call_get_queue(struct cloudtasks *state,
         reply_queue(state, queue, replies);
         cloudtasks_admin_verified(state, queue);
     }
+}
+
+static int compare_names(const void *a, const void *b)
+{
+    return bytes_compare(((const struct cloudtasks_queue *)a)->name,
+                         ((const struct cloudtasks_queue *)b)->name);
+}
+
+/* CT-31. It gives names and states. A page token is the last name of the page before. */
+void cloudtasks_call_list_queues(struct cloudtasks *state,
+                                 const struct model_request *request,
+                                 struct model_replies *replies)
+{
+    const struct cloudtasks_list_queues_request *asked = request->payload;
+    struct model_scratch *scratch = &state->queue_list;
+    if (asked->filter.size > 0 || asked->page_size < 0 ||
+        cloudtasks_option(state, OPTION_QUEUE_READABLE) == 0) {
+        cloudtasks_refuse(state,
+                          request,
+                          0,
+                          asked->filter.size > 0 ? PORT_UNIMPLEMENTED
+                          : asked->page_size < 0 ? PORT_INVALID_ARGUMENT
+                                                 : PORT_PERMISSION_DENIED,
+                          replies);
+        return;
+    }
+    scratch->arena = state->env.world->arena;
+    scratch_reset(scratch);
+    const struct bytes prefix = scratch_join(scratch, asked->parent, BYTES_LITERAL("/"));
+    void **found = SCRATCH_NEW(scratch, void *, state->queue_count);
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < state->queue_count; i++) {
+        const struct queue *queue = state->queues[i];
+        if (queue->exists && queue->name.size > prefix.size &&
+            bytes_equal((struct bytes){queue->name.data, prefix.size}, prefix) &&
+            bytes_compare(queue->name, asked->page_token) > 0) {
+            struct cloudtasks_queue *item = SCRATCH_NEW(scratch, struct cloudtasks_queue, 1);
+            *item = (struct cloudtasks_queue){.name = queue->name, .state = state_of(queue)};
+            found[count++] = item;
+        }
+    }
+    CLAUSE_APPLIES("CT-31");
+    scratch_sort(scratch, found, count, compare_names);
+    struct cloudtasks_list_queues_response *response = scratch_take(scratch, sizeof(*response));
+    if (asked->page_size > 0 && count > (uint32_t)asked->page_size) {
+        count = (uint32_t)asked->page_size;
+        response->next_page_token = ((const struct cloudtasks_queue *)found[count - 1])->name;
+    }
+    response->queues = (struct port_list){(const void *const *)found, count};
+    model_reply(replies, PORT_OK, response);
 }
 
 /* A queue that looks made may not be (CT-21). */

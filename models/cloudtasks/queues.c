@@ -308,6 +308,7 @@ enum port_code cloudtasks_queue_update(struct cloudtasks *state,
                                        const struct model_request *request,
                                        struct queue **queue_or_null)
 {
+    CLAUSE_APPLIES("T14");
     const struct cloudtasks_update_queue_request *asked = request->payload;
     struct settings settings;
     *queue_or_null = NULL;
@@ -363,6 +364,7 @@ void cloudtasks_queue_delete(struct cloudtasks *state,
                              struct queue *queue,
                              const struct model_request *request_or_null)
 {
+    CLAUSE_APPLIES("CT-21");
     CHECK(queue->exists);
     stop_timers(state, queue);
     end_tasks(state, queue, UINT64_MAX, CAUSE_QUEUE_DELETED, request_or_null);
@@ -404,6 +406,7 @@ void cloudtasks_queue_purge(struct cloudtasks *state,
                             struct queue *queue,
                             const struct model_request *request_or_null)
 {
+    CLAUSE_APPLIES("CT-20");
     CHECK(queue->exists);
     cloudtasks_queue_note(state, queue, CAUSE_QUEUE_PURGED, request_or_null);
     if (list_is_empty(&queue->tasks)) {

@@ -1,6 +1,6 @@
 /* Queues, by the API and from outside: CT-01, CT-11, CT-20, CT-21, T7 to T9, T14.
  *
- * link: models/model_testkit
+ * link: models/model_testkit models/clause_testkit
  */
 #include "models/cloudtasks/cloudtasks_testkit.h"
 
@@ -751,5 +751,56 @@ static void ct_20_a_served_purge_journals_the_tasks_that_it_destroys(void **stat
     testkit_close(kit);
 }
 
-#define X(ids, test) TEST(test),
-TEST_MAIN(cloudtasks_queues, QUEUES_TESTS(X))
+static void ct_31_queues_are_listed_by_name(void **state)
+{
+    (void)state;
+    struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
+    kit->options[OPTION_QUEUE].text =
+        BYTES_LITERAL(LOCATION "/queues/r " LOCATION "2/queues/s " QUEUE);
+    testkit_init(kit);
+    struct cloudtasks_list_queues_request list = {.parent = BYTES_LITERAL(LOCATION),
+                                                  .page_size = 1};
+    for (uint32_t page = 0; page < 2; page++) {
+        assert_int_equal(testkit_call(kit, &cloudtasks_list_queues_method, &list), PORT_OK);
+        const struct cloudtasks_list_queues_response *response = kit->payload;
+        assert_bytes_equal(((const struct cloudtasks_queue *)response->queues.items[0])->name,
+                           bytes_of_text(page == 0 ? QUEUE : LOCATION "/queues/r"));
+        list.page_token = response->next_page_token;
+    }
+    assert_int_equal(list.page_token.size, 0);
+    testkit_close(kit);
+}
+
+TEST_MAIN(cloudtasks_queues,
+          TEST_CLAUSES("CT-01", ct_01_create_without_a_queue_is_not_found),
+          TEST_CLAUSES("CT-01", ct_01_a_missing_queue_is_there_after_the_heal),
+          TEST_CLAUSES("T7", t7_a_shortened_ttl_takes_protection_away),
+          TEST_CLAUSES("T8 CT-10", t8_a_pause_from_outside_ends),
+          TEST_CLAUSES("T8", t8_a_heal_leaves_the_jobs_own_pause_alone),
+          TEST_CLAUSES("CT-11", ct_11_a_waking_queue_is_not_found_for_a_while),
+          TEST_CLAUSES("T9 CT-11", t9_waking_ends_with_the_heal),
+          TEST_CLAUSES("CT-20", ct_20_a_purge_takes_the_tasks_before_it),
+          TEST_CLAUSES("CT-20", ct_20_tasks_may_be_dispatched_during_a_purge),
+          TEST_CLAUSES("T7 CT-20", t7_a_purge_may_forget_names_for_the_adversary),
+          TEST_CLAUSES("CT-21", ct_21_delete_queue_drops_all_tasks),
+          TEST_CLAUSES("CT-02", ct_02_queues_are_made_by_name),
+          TEST_CLAUSES("T8", t8_a_pause_ends_with_its_queue),
+          TEST_CLAUSES("CT-21", ct_21_a_deleted_queues_name_rests),
+          TEST_CLAUSES("CT-21", ct_21_the_reading_is_drawn_once),
+          TEST_CLAUSES("CT-21", ct_21_names_outlive_their_queue_but_not_for_the_adversary),
+          TEST_CLAUSES("T7 CT-21", t7_a_queue_deleted_from_outside_comes_back_by_the_rules),
+          TEST_CLAUSES("T7 CT-21", t7_a_queue_that_was_deleted_anew_rests_anew),
+          TEST(t7_only_what_the_options_offer_is_done),
+          TEST_CLAUSES("T7", t7_the_heal_calls_off_what_was_planned),
+          TEST_CLAUSES("T14", t14_get_queue_tells_the_ttl),
+          TEST_CLAUSES("CT-10", ct_10_a_disabled_queue_holds_its_tasks),
+          TEST_CLAUSES("CT-11", ct_11_an_idle_or_new_queue_may_have_to_wake),
+          TEST_CLAUSES("T9 CT-11", t9_a_task_of_an_idle_queue_waits_for_it),
+          TEST_CLAUSES("T14", t14_update_queue_makes_or_changes_a_queue),
+          TEST_CLAUSES("CT-07", ct_07_a_queue_has_a_ttl_of_its_own),
+          TEST_CLAUSES("CT-27", ct_27_the_queues_target_wins_over_the_tasks_url),
+          TEST_CLAUSES("T7", t7_a_ttl_may_change_right_after_it_was_read),
+          TEST_CLAUSES("T7 CT-06", t7_a_shorter_ttl_may_be_that_of_older_names),
+          TEST_CLAUSES("CT-20", ct_20_a_served_purge_journals_the_tasks_that_it_destroys),
+          TEST_CLAUSES("CT-31", ct_31_queues_are_listed_by_name),
+          TEST_CLAUSES("CT-20", ct_20_a_slow_purge_may_take_later_tasks))

@@ -64,6 +64,7 @@ bool cloudtasks_rules_refuse(struct cloudtasks *state, const struct port_method 
         takes = quota_takes(state, QUOTA_RUNS, OPTION_QUOTA_RUNS) && takes;
     }
     if (!takes) {
+        CLAUSE_APPLIES("CT-26");
         COVER(state->env.world, CLOUDTASKS_QUOTA_SPENT);
     }
     return !takes;
@@ -125,6 +126,7 @@ enum port_code cloudtasks_rules_create(struct cloudtasks *state,
 {
     *after = name.size > 0 ? cloudtasks_option(state, OPTION_NAME_LATENCY) : 0;
     if (has_rule(state, RULE_RAMP) && !ramp_takes(state, queue)) {
+        CLAUSE_APPLIES("T15");
         COVER(state->env.world, CLOUDTASKS_RAMP_TOO_STEEP);
         return PORT_RESOURCE_EXHAUSTED;
     }
@@ -135,6 +137,7 @@ enum port_code cloudtasks_rules_create(struct cloudtasks *state,
 
 static nanos *earliest_slot(const struct queue *queue)
 {
+    CLAUSE_APPLIES("CT-28");
     nanos *earliest = queue->slots_or_null;
     for (uint64_t i = 1; i < cloudtasks_queue_option(queue, OPTION_DISPATCH_CONCURRENCY); i++) {
         earliest = queue->slots_or_null[i] < *earliest ? &queue->slots_or_null[i] : earliest;
@@ -162,6 +165,7 @@ nanos cloudtasks_rules_dispatch(struct cloudtasks *state, struct queue *queue, n
     const nanos space = NANOS_PER_S * MODEL_DECIMAL_ONE / rate;
     const nanos burst = nanos_mul(space, cloudtasks_queue_option(queue, OPTION_DISPATCH_BURST) - 1);
     if (queue->dispatch_next > nanos_add(now, burst)) {
+        CLAUSE_APPLIES("CT-15");
         COVER(state->env.world, CLOUDTASKS_RATE_REACHED);
         return queue->dispatch_next - burst - now;
     }

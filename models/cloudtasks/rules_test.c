@@ -1,6 +1,6 @@
 /* Rules that options switch on: CT-15, CT-24, CT-26, T15.
  *
- * link: models/model_testkit
+ * link: models/model_testkit models/clause_testkit
  */
 #include "models/cloudtasks/cloudtasks_testkit.h"
 
@@ -236,5 +236,13 @@ static void ct_09_a_relative_uri_has_no_spaces(void **state)
     testkit_close(kit);
 }
 
-#define X(ids, test) TEST(test),
-TEST_MAIN(cloudtasks_rules, RULES_TESTS(X))
+TEST_MAIN(cloudtasks_rules,
+          TEST_CLAUSES("CT-24", ct_24_names_cost_time_and_sequences_errors),
+          TEST_CLAUSES("CT-26", ct_26_calls_beyond_a_quota_are_refused),
+          TEST_CLAUSES("T15", t15_a_new_queue_takes_its_creates_in_a_ramp),
+          TEST_CLAUSES("CT-15", ct_15_a_queue_dispatches_at_its_rate),
+          TEST_CLAUSES("CT-28", ct_28_a_queue_limits_concurrent_attempts),
+          TEST_CLAUSES("CT-29", ct_29_a_long_deadline_is_refused_when_observed),
+          TEST_CLAUSES("CT-30", ct_30_the_basic_view_has_all_but_the_body),
+          TEST(ct_09_a_relative_uri_has_no_spaces),
+          TEST(ct_26_no_rule_is_on_unless_asked_for))

@@ -2,7 +2,9 @@
 #ifndef MODELS_CLOUDTASKS_STATE_H
 #define MODELS_CLOUDTASKS_STATE_H
 
+#include "models/clause_probe.h"
 #include "models/cloudtasks/cloudtasks.h"
+#include "models/scratch.h"
 #include "sim/mark.h"
 #include "sim/model.h"
 #include "sinks/base/list.h"
@@ -237,8 +239,9 @@ struct cloudtasks_batch_room {
 struct cloudtasks {
     struct model_env env;
     lane lane;
-    struct arena_array named; /* struct named by resource */
-    struct queue **queues;    /* in order of their first creation */
+    struct model_scratch queue_list; /* holds the last response of ListQueues */
+    struct arena_array named;        /* struct named by resource */
+    struct queue **queues;           /* in order of their first creation */
     uint32_t queue_count;
     uint32_t queue_capacity;
     struct queue *last_queue;                 /* the one asked for last */
@@ -577,6 +580,7 @@ typedef void cloudtasks_handle(struct cloudtasks *state,
                                struct model_replies *replies);
 
 cloudtasks_handle cloudtasks_call_get_queue;
+cloudtasks_handle cloudtasks_call_list_queues;
 cloudtasks_handle cloudtasks_call_create_queue;
 cloudtasks_handle cloudtasks_call_update_queue;
 cloudtasks_handle cloudtasks_call_delete_queue;

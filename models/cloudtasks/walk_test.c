@@ -1,7 +1,7 @@
 /* Random walks through the Cloud Tasks model: whatever is asked of it and drawn by it, the journal
  * tells a story that the clauses allow.
  *
- * link: models/model_testkit
+ * link: models/model_testkit models/clause_testkit
  */
 #include "models/cloudtasks/cloudtasks_testkit.h"
 

@@ -97,6 +97,7 @@ void backlog_add(struct pubsub *model, struct backlog *backlog, const struct pub
     entry->published.message =
         port_clone_into(&pubsub_message_message, message, entry->message, size, NULL);
     if (backlog->ordered && message->ordering_key.size > 0) {
+        CLAUSE_APPLIES("PS-05");
         entry->chain = chain_of(arena, backlog, message->ordering_key);
         list_push_back(&entry->chain->entries, &entry->link);
     }
@@ -142,10 +143,40 @@ void backlog_acknowledge(struct pubsub *model, struct backlog *backlog, uint32_t
 static struct lease deliver(struct pubsub *model, struct backlog *backlog, struct entry *entry)
 {
     SOMETIMES(model->env.world, PUBSUB_REDELIVERED, entry->attempts > 0);
+    if (entry->acknowledged) {
+        CLAUSE_APPLIES("PS-08");
+    }
     entry->attempts++;
     entry->acknowledged = false;
     move_to(entry, &backlog->leases, world_now(model->env.world) + backlog->ack_deadline);
     return (struct lease){&entry->published, entry->attempts};
+}
+
+nanos backlog_next_expiry(const struct backlog *backlog)
+{
+    const struct entry *entry = first_in(&backlog->leases);
+    return entry == NULL ? TIME_NEVER : bytes_u64_be(entry->order);
+}
+
+static void expire_leases(struct backlog *backlog, nanos now)
+{
+    struct entry *entry = NULL;
+    while ((entry = first_in(&backlog->leases)) != NULL && bytes_u64_be(entry->order) <= now) {
+        CLAUSE_APPLIES("PS-10");
+        await_delivery(backlog, entry);
+    }
+}
+
+uint32_t backlog_count_leases(struct pubsub *model, struct backlog *backlog, uint32_t count_max)
+{
+    uint32_t count = 0;
+    expire_leases(backlog, world_now(model->env.world));
+    for (const struct tree_node *node = tree_from(&backlog->leases, (struct bytes){0});
+         node != NULL && count < count_max;
+         node = tree_after(&backlog->leases, node->key)) {
+        count++;
+    }
+    return count;
 }
 
 uint32_t backlog_pull(struct pubsub *model,
@@ -155,12 +186,11 @@ uint32_t backlog_pull(struct pubsub *model,
 {
     const nanos now = world_now(model->env.world);
     struct entry *entry = NULL;
-    while ((entry = first_in(&backlog->leases)) != NULL && bytes_u64_be(entry->order) <= now) {
-        await_delivery(backlog, entry);
-    }
+    expire_leases(backlog, now);
     uint32_t count = 0;
     while (count < count_max && (entry = first_in(&backlog->ready)) != NULL) {
         if (now - entry->published.at > backlog->retention) {
+            CLAUSE_APPLIES("PS-12");
             backlog_acknowledge(model, backlog, entry->published.id);
             continue;
         }

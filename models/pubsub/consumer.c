@@ -16,7 +16,7 @@ static void poll_after(struct pubsub *model, nanos delay)
     const nanos due = world_now(model->env.world) + delay;
     if (due < model->poll_at) {
         model->poll_at = due;
-        (void)model_at(&model->env, due, 0, 0, 0);
+        (void)model_at(&model->env, due, EVENT_POLL, 0, 0);
     }
 }
 

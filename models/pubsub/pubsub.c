@@ -3,7 +3,7 @@
  * Guarantees: service-assigned ids, whole-request validation, limits, ordered delivery,
  * acknowledgement deadlines, exactly-once delivery. Freedoms: redelivery, a new topic that is not
  * visible yet. Faults: those of any call, partial publishes, deleted topics. Not modelled:
- * StreamingPull, push and export subscriptions, filters, schemas, seek, quotas, regions.
+ * push and export subscriptions, schemas, IAM, seek, quotas, regions.
  *
  * Journal: WORLD_CREATED for each stored message, with the topic as its resource and the message id
  * as its generation; WORLD_VISIBLE for what the consumer receives and does. */
@@ -107,6 +107,8 @@ static void init_with_topics(struct pubsub *model, const struct model_env *env, 
     model->env = *env;
     model->scratch.arena = env->world->arena;
     model->poll_at = TIME_NEVER;
+    model->push_at = TIME_NEVER;
+    list_init(&model->streams);
     model->inbox = (struct backlog){
         .ordered = true,
         .exactly_once = pubsub_option(model, OPTION_EXACTLY_ONCE) != 0,
@@ -150,14 +152,14 @@ static void handle(void *state, const struct model_request *request, struct mode
     scratch_reset(&model->scratch);
     model->digest = digest_fold(model->digest, request->request);
     handlers[request->method->id](model, request, replies);
+    pubsub_streams_wake(model, world_now(model->env.world));
 }
 
 static void event(void *state, uint8_t what, uint64_t a, uint64_t b)
 {
-    (void)what;
     (void)a;
     (void)b;
-    pubsub_consumer_poll(state);
+    (what == EVENT_PUSH ? pubsub_streams_push : pubsub_consumer_poll)(state);
 }
 
 static void heal(void *state)

@@ -1,8 +1,11 @@
 /* The Pub/Sub model against its clauses.
- * link: models/model_testkit
+ * link: models/model_testkit models/clause_testkit
  */
+#include "models/clause_testkit.h"
 #include "models/model_testkit.h"
+#include "models/pubsub/filter.h"
 #include "models/pubsub/state.h"
+#include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 
 #define TOPIC        BYTES_LITERAL("projects/p/topics/events")
@@ -225,6 +228,121 @@ static void a_recreated_topic_is_new_and_may_appear_late(void **state)
     testkit_close(kit);
 }
 
+static void filters_select_by_attributes(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *filter;
+        enum port_code code;
+        bool passes;
+    } cases[] = {
+        {"attributes:name", PORT_OK, true},
+        {"attributes.name = \"co\"", PORT_OK, false},
+        {"attributes.other != \"com\" AND hasPrefix(attributes.\"name\", \"co\")", PORT_OK, true},
+        {"-attributes:name OR (NOT attributes:x AND attributes.name=\"c\\\"m\")", PORT_OK, false},
+        {"attributes:a AND attributes:b OR attributes:c", PORT_INVALID_ARGUMENT, false},
+        {"attributes.name = com", PORT_INVALID_ARGUMENT, false},
+        {"attributes.name = \"\\u307F\"", PORT_UNIMPLEMENTED, false},
+    };
+    const void *attribute =
+        &(struct pubsub_message_attributes_entry){BYTES_LITERAL("name"), BYTES_LITERAL("com")};
+    const struct port_list attributes = {&attribute, 1};
+    bool passes = false;
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        assert_int_equal(pubsub_filter_run(bytes_of_text(cases[i].filter), attributes, &passes),
+                         cases[i].code);
+        assert_true(cases[i].code != PORT_OK || passes == cases[i].passes);
+    }
+    for (uint64_t seed = 0; seed < 5000; seed++) { /* validity does not depend on the message */
+        uint8_t text[PUBSUB_FILTER_BYTES_MAX];
+        const struct bytes valid = bytes_of_text(cases[seed % 4].filter);
+        const struct bytes damaged = {memcpy(text, valid.data, valid.size), valid.size - seed % 3};
+        text[digest_fold(seed, 1) % valid.size] = valid.data[digest_fold(seed, 2) % valid.size];
+        const enum port_code code = pubsub_filter_run(damaged, attributes, &passes);
+        assert_int_equal(pubsub_filter_run(damaged, (struct port_list){0}, &passes), code);
+    }
+    struct testkit *kit = start();
+    subscribe(kit, (struct pubsub_subscription){.filter = BYTES_LITERAL("attributes:name")});
+    assert_int_equal(publish(kit, "", "a"), PORT_OK);
+    (void)assert_pulled(kit, "");
+    struct bytes path = BYTES_LITERAL("filter");
+    const struct pubsub_update_subscription_request update = {
+        &(struct pubsub_subscription){.name = SUBSCRIPTION, .ack_deadline_seconds = 30},
+        &(struct proto_field_mask){{&path, 1}}};
+    assert_int_equal(testkit_call(kit, &pubsub_update_subscription_method, &update),
+                     PORT_INVALID_ARGUMENT);
+    path = BYTES_LITERAL("ack_deadline_seconds");
+    assert_int_equal(testkit_call(kit, &pubsub_update_subscription_method, &update), PORT_OK);
+    assert_int_equal(((const struct pubsub_subscription *)kit->payload)->ack_deadline_seconds, 30);
+    testkit_close(kit);
+}
+
+static void a_stream_delivers_up_to_its_outstanding_limit(void **state)
+{
+    (void)state;
+    struct testkit *kit = start();
+    subscribe(kit, (struct pubsub_subscription){0});
+    assert_int_equal(publish(kit, "", "abc"), PORT_OK);
+    struct pubsub_streaming_pull_request pull = {.subscription = SUBSCRIPTION,
+                                                 .max_outstanding_messages = 2};
+    assert_int_equal(testkit_stream(kit, 1, PORT_STREAM_SEND, &pubsub_streaming_pull_method, &pull),
+                     PORT_INVALID_ARGUMENT);
+    assert_true(kit->ended);
+    pull.stream_ack_deadline_seconds = 60;
+    assert_int_equal(testkit_stream(kit, 2, PORT_STREAM_SEND, &pubsub_streaming_pull_method, &pull),
+                     PORT_OK);
+    struct port_list received =
+        ((const struct pubsub_streaming_pull_response *)kit->payload)->received_messages;
+    assert_int_equal(received.count, 2);
+    uint8_t id[16];
+    memcpy(
+        id, ((const struct pubsub_received_message *)received.items[0])->ack_id.data, sizeof(id));
+    pull = (struct pubsub_streaming_pull_request){.ack_ids = {&(struct bytes){id, sizeof(id)}, 1}};
+    assert_int_equal(testkit_stream(kit, 2, PORT_STREAM_SEND, &pubsub_streaming_pull_method, &pull),
+                     PORT_OK);
+    assert_int_equal(
+        ((const struct pubsub_streaming_pull_response *)kit->payload)->received_messages.count, 1);
+    (void)testkit_stream(kit, 2, PORT_CANCEL, &pubsub_streaming_pull_method, NULL);
+    testkit_run_for(kit, SECONDS(59));
+    (void)assert_pulled(kit, "");
+    testkit_run_for(kit, SECONDS(1));
+    (void)assert_pulled(kit, "bc");
+    testkit_close(kit);
+}
+
+static void lists_have_pages_and_keep_to_their_project(void **state)
+{
+    (void)state;
+    struct testkit *kit = start();
+    static const char *const names[] = {"projects/p/topics/aaa", "projects/p2/topics/bbb"};
+    for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
+        assert_int_equal(testkit_call(kit,
+                                      &pubsub_create_topic_method,
+                                      &(struct pubsub_topic){.name = bytes_of_text(names[i])}),
+                         PORT_OK);
+    }
+    struct pubsub_list_request list = {.project = BYTES_LITERAL("projects/p"), .page_size = 1};
+    for (uint32_t page = 0; page < 2; page++) {
+        assert_int_equal(testkit_call(kit, &pubsub_list_topics_method, &list), PORT_OK);
+        const struct pubsub_list_topics_response *response = kit->payload;
+        assert_bytes_equal(((const struct pubsub_topic *)response->topics.items[0])->name,
+                           page == 0 ? bytes_of_text(names[0]) : TOPIC);
+        list.page_token = response->next_page_token;
+    }
+    assert_int_equal(list.page_token.size, 0);
+    subscribe(kit, (struct pubsub_subscription){0});
+    for (uint32_t count = 0; count < 2; count++) {
+        const struct pubsub_list_topic_subscriptions_request of_topic = {
+            .topic = count == 0 ? bytes_of_text(names[0]) : TOPIC};
+        assert_int_equal(testkit_call(kit, &pubsub_list_topic_subscriptions_method, &of_topic),
+                         PORT_OK);
+        assert_int_equal(((const struct pubsub_list_topic_subscriptions_response *)kit->payload)
+                             ->subscriptions.count,
+                         count);
+    }
+    testkit_close(kit);
+}
+
 static void tables_are_consistent(void **state)
 {
     (void)state;
@@ -234,11 +352,14 @@ static void tables_are_consistent(void **state)
 }
 
 TEST_MAIN(pubsub,
-          TEST(every_copy_gets_a_new_id_and_a_failure_may_store_some),
-          TEST(one_invalid_message_rejects_the_request),
-          TEST(attribute_keys_of_google_are_reserved),
-          TEST(unacknowledged_messages_return_until_retention_ends),
-          TEST(an_ordered_redelivery_repeats_the_rest_of_its_key),
-          TEST(exactly_once_delivery_takes_only_the_newest_ack_id),
-          TEST(a_recreated_topic_is_new_and_may_appear_late),
+          TEST_CLAUSES("PS-01 PS-02 PS-04", every_copy_gets_a_new_id_and_a_failure_may_store_some),
+          TEST_CLAUSES("PS-03 PS-09", one_invalid_message_rejects_the_request),
+          TEST_CLAUSES("PS-23", attribute_keys_of_google_are_reserved),
+          TEST_CLAUSES("PS-10 PS-12", unacknowledged_messages_return_until_retention_ends),
+          TEST_CLAUSES("PS-05 PS-08", an_ordered_redelivery_repeats_the_rest_of_its_key),
+          TEST_CLAUSES("PS-11", exactly_once_delivery_takes_only_the_newest_ack_id),
+          TEST_CLAUSES("PS-14 PS-22", a_recreated_topic_is_new_and_may_appear_late),
+          TEST_CLAUSES("PS-24", filters_select_by_attributes),
+          TEST_CLAUSES("PS-25", a_stream_delivers_up_to_its_outstanding_limit),
+          TEST_CLAUSES("PS-26", lists_have_pages_and_keep_to_their_project),
           TEST(tables_are_consistent))

@@ -2,6 +2,7 @@
 #ifndef MODELS_PUBSUB_STATE_H
 #define MODELS_PUBSUB_STATE_H
 
+#include "models/clause_probe.h"
 #include "models/pubsub/pubsub.h"
 #include "models/scratch.h"
 #include "models/tree.h"
@@ -42,6 +43,13 @@ enum consumer_kind {
     CONSUMER_BY_EVENT_ID,
 };
 
+enum pubsub_event {
+    EVENT_POLL = 0,
+    EVENT_PUSH,
+};
+
+#define ACK_SECONDS_MIN      10
+#define ACK_SECONDS_MAX      600
 #define ACK_DEADLINE_DEFAULT SECONDS(10)
 
 struct topic {
@@ -87,6 +95,7 @@ struct subscription {
     struct topic *topic; /* NULL once it is deleted */
     struct list_link link;
     struct backlog backlog;
+    bool is_deleted;
 };
 
 struct pubsub {
@@ -98,6 +107,8 @@ struct pubsub {
     struct backlog inbox; /* the consumer's subscription */
     struct tree seen;     /* the ids that the consumer remembers */
     nanos poll_at;
+    struct list streams; /* of StreamingPull */
+    nanos push_at;
     uint64_t digest;
 };
 
@@ -133,6 +144,26 @@ pubsub_handler pubsub_handle_delete_subscription;
 pubsub_handler pubsub_handle_pull;
 pubsub_handler pubsub_handle_acknowledge;
 pubsub_handler pubsub_handle_modify_ack_deadline;
+pubsub_handler pubsub_handle_update_subscription;
+/* Lease messages, as a list of ReceivedMessage. */
+struct port_list pubsub_receive(struct pubsub *model, struct backlog *backlog, uint32_t count_max);
+/* Move the deadlines of deliveries; TIME_NEVER acknowledges them. Returns whether all ids are valid;
+ * those that are take effect either way. */
+bool pubsub_settle(struct pubsub *model,
+                   struct backlog *backlog,
+                   struct port_texts ack_ids,
+                   nanos deadline);
+
+/* lists.c */
+pubsub_handler pubsub_handle_list_topics;
+pubsub_handler pubsub_handle_list_subscriptions;
+pubsub_handler pubsub_handle_list_topic_subscriptions;
+
+/* streaming.c */
+pubsub_handler pubsub_handle_streaming_pull;
+/* Have pubsub_streams_push called by then, if there is a stream. */
+void pubsub_streams_wake(struct pubsub *model, nanos due);
+void pubsub_streams_push(struct pubsub *model);
 
 /* backlog.c. A lease stays readable until its message is acknowledged. */
 void backlog_add(struct pubsub *model, struct backlog *backlog, const struct published *published);
@@ -147,6 +178,8 @@ bool backlog_is_leased(const struct pubsub *model,
 bool backlog_is_acknowledged(const struct backlog *backlog, uint32_t id);
 void backlog_acknowledge(struct pubsub *model, struct backlog *backlog, uint32_t id);
 void backlog_set_deadline(struct backlog *backlog, uint32_t id, nanos deadline);
+uint32_t backlog_count_leases(struct pubsub *model, struct backlog *backlog, uint32_t count_max);
+nanos backlog_next_expiry(const struct backlog *backlog);
 void backlog_clear(struct pubsub *model, struct backlog *backlog);
 
 /* consumer.c */

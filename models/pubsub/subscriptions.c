@@ -1,10 +1,9 @@
 /* The Subscriber API: pull subscriptions and their ack ids. */
+#include "models/pubsub/filter.h"
 #include "models/pubsub/state.h"
 
 #include <inttypes.h>
 
-#define ACK_SECONDS_MIN          10
-#define ACK_SECONDS_MAX          600
 #define ACK_SECONDS_EXACTLY_ONCE 60
 #define PULL_MAX                 1000u
 #define ACK_ID_SIZE              16u /* hex digits: the message id, then the attempt */
@@ -18,11 +17,18 @@ static nanos retention_of(const struct proto_duration *duration_or_null, nanos f
 static bool validate(const struct pubsub_subscription *settings, struct model_replies *replies)
 {
     const nanos retention = retention_of(settings->message_retention_duration, DAYS(7));
+    bool passes = false;
+    const enum port_code filter =
+        pubsub_filter_run(settings->filter, (struct port_list){0}, &passes);
     if ((settings->push_config != NULL && settings->push_config->push_endpoint.size > 0) ||
-        settings->filter.size > 0 || settings->dead_letter_policy != NULL) {
+        settings->dead_letter_policy != NULL) {
+        model_fail(
+            replies, PORT_UNIMPLEMENTED, "push delivery and dead-letter policies are not modelled");
+    } else if (filter != PORT_OK) {
         model_fail(replies,
-                   PORT_UNIMPLEMENTED,
-                   "push delivery, filters and dead-letter policies are not modelled");
+                   filter,
+                   filter == PORT_UNIMPLEMENTED ? "an escape in the filter is not modelled"
+                                                : "the filter is invalid or longer than 256 bytes");
     } else if (settings->ack_deadline_seconds < 0 ||
                settings->ack_deadline_seconds > ACK_SECONDS_MAX) {
         model_fail(replies, PORT_INVALID_ARGUMENT, "ack_deadline_seconds must be 10 to 600");
@@ -41,6 +47,23 @@ static int32_t ack_seconds_of(const struct pubsub_subscription *settings)
                                                             : settings->ack_deadline_seconds;
 }
 
+static void configure(struct pubsub *model,
+                      struct subscription *subscription,
+                      const struct pubsub_subscription *settings)
+{
+    const struct topic *topic = subscription->topic;
+    const nanos own = retention_of(settings->message_retention_duration, DAYS(7));
+    const nanos of_topic =
+        topic == NULL ? 0 : retention_of(topic->settings->message_retention_duration, 0);
+    subscription->settings =
+        scratch_keep_message(&model->scratch, &pubsub_subscription_message, settings);
+    subscription->settings->ack_deadline_seconds = ack_seconds_of(settings);
+    subscription->backlog.ordered = settings->enable_message_ordering;
+    subscription->backlog.exactly_once = settings->enable_exactly_once_delivery;
+    subscription->backlog.ack_deadline = SECONDS(subscription->settings->ack_deadline_seconds);
+    subscription->backlog.retention = own > of_topic ? own : of_topic;
+}
+
 void pubsub_handle_create_subscription(struct pubsub *model,
                                        const struct model_request *request,
                                        struct model_replies *replies)
@@ -54,22 +77,65 @@ void pubsub_handle_create_subscription(struct pubsub *model,
     if (topic == NULL) {
         return;
     }
-    const nanos own = retention_of(settings->message_retention_duration, DAYS(7));
-    const nanos of_topic = retention_of(topic->settings->message_retention_duration, 0);
     struct subscription *made = arena_take_zeroed(model->env.world->arena, sizeof(*made));
-    made->settings = scratch_keep_message(&model->scratch, &pubsub_subscription_message, settings);
-    made->settings->ack_deadline_seconds = ack_seconds_of(settings);
-    made->node.key = made->settings->name;
     made->topic = topic;
-    made->backlog = (struct backlog){
-        .ordered = settings->enable_message_ordering,
-        .exactly_once = settings->enable_exactly_once_delivery,
-        .ack_deadline = SECONDS(made->settings->ack_deadline_seconds),
-        .retention = own > of_topic ? own : of_topic,
-    };
+    configure(model, made, settings);
+    made->node.key = made->settings->name;
     tree_insert(&model->subscriptions, &made->node);
     list_push_back(&topic->subscriptions, &made->link);
     model_reply(replies, PORT_OK, made->settings);
+}
+
+/* False for a field that is fixed at creation. One that the model does not use keeps its value. */
+static bool update_field(struct pubsub_subscription *settings,
+                         const struct pubsub_subscription *wanted,
+                         struct bytes path)
+{
+    if (bytes_equal(path, BYTES_LITERAL("ack_deadline_seconds"))) {
+        settings->ack_deadline_seconds = wanted->ack_deadline_seconds;
+    } else if (bytes_equal(path, BYTES_LITERAL("message_retention_duration"))) {
+        settings->message_retention_duration = wanted->message_retention_duration;
+    } else if (bytes_equal(path, BYTES_LITERAL("enable_exactly_once_delivery"))) {
+        settings->enable_exactly_once_delivery = wanted->enable_exactly_once_delivery;
+    } else if (bytes_equal(path, BYTES_LITERAL("push_config"))) {
+        settings->push_config = wanted->push_config;
+    } else if (bytes_equal(path, BYTES_LITERAL("dead_letter_policy"))) {
+        settings->dead_letter_policy = wanted->dead_letter_policy;
+    }
+    return !bytes_equal(path, BYTES_LITERAL("filter")) &&
+           !bytes_equal(path, BYTES_LITERAL("topic")) &&
+           !bytes_equal(path, BYTES_LITERAL("name")) &&
+           !bytes_equal(path, BYTES_LITERAL("enable_message_ordering"));
+}
+
+void pubsub_handle_update_subscription(struct pubsub *model,
+                                       const struct model_request *request,
+                                       struct model_replies *replies)
+{
+    const struct pubsub_update_subscription_request *update = request->payload;
+    if (update->subscription == NULL || update->update_mask == NULL ||
+        update->update_mask->paths.count == 0) {
+        model_fail(replies, PORT_INVALID_ARGUMENT, "subscription and update_mask are required");
+        return;
+    }
+    struct subscription *found =
+        pubsub_find(&model->subscriptions, update->subscription->name, replies);
+    if (found == NULL) {
+        return;
+    }
+    struct pubsub_subscription settings = *found->settings;
+    for (uint32_t i = 0; i < update->update_mask->paths.count; i++) {
+        if (!update_field(&settings, update->subscription, update->update_mask->paths.items[i])) {
+            model_fail(replies,
+                       PORT_INVALID_ARGUMENT,
+                       "the name, topic, filter and ordering of a subscription cannot be changed");
+            return;
+        }
+    }
+    if (validate(&settings, replies)) {
+        configure(model, found, &settings);
+        model_reply(replies, PORT_OK, found->settings);
+    }
 }
 
 void pubsub_handle_get_subscription(struct pubsub *model,
@@ -98,8 +164,25 @@ void pubsub_handle_delete_subscription(struct pubsub *model,
         list_remove(&found->topic->subscriptions, &found->link);
     }
     backlog_clear(model, &found->backlog);
+    found->is_deleted = true;
     tree_remove(&model->subscriptions, &found->node);
     model_reply(replies, PORT_OK, NULL);
+}
+
+struct port_list pubsub_receive(struct pubsub *model, struct backlog *backlog, uint32_t count_max)
+{
+    struct model_scratch *scratch = &model->scratch;
+    struct lease *leases = SCRATCH_NEW(scratch, struct lease, count_max);
+    const uint32_t count = backlog_pull(model, backlog, count_max, leases);
+    const void **items = SCRATCH_NEW(scratch, const void *, count);
+    for (uint32_t i = 0; i < count; i++) {
+        struct pubsub_received_message *received = scratch_take(scratch, sizeof(*received));
+        received->ack_id = scratch_format(
+            scratch, "%08" PRIx32 "%08" PRIx32, leases[i].published->id, leases[i].attempt);
+        received->message = leases[i].published->message;
+        items[i] = received;
+    }
+    return (struct port_list){items, count};
 }
 
 void pubsub_handle_pull(struct pubsub *model,
@@ -118,18 +201,8 @@ void pubsub_handle_pull(struct pubsub *model,
     struct model_scratch *scratch = &model->scratch;
     const uint32_t wanted =
         (uint32_t)pull->max_messages < PULL_MAX ? (uint32_t)pull->max_messages : PULL_MAX;
-    struct lease *leases = SCRATCH_NEW(scratch, struct lease, wanted);
-    const uint32_t count = backlog_pull(model, &found->backlog, wanted, leases);
-    const void **items = SCRATCH_NEW(scratch, const void *, count);
-    for (uint32_t i = 0; i < count; i++) {
-        struct pubsub_received_message *received = scratch_take(scratch, sizeof(*received));
-        received->ack_id = scratch_format(
-            scratch, "%08" PRIx32 "%08" PRIx32, leases[i].published->id, leases[i].attempt);
-        received->message = leases[i].published->message;
-        items[i] = received;
-    }
     struct pubsub_pull_response *response = scratch_take(scratch, sizeof(*response));
-    response->received_messages = (struct port_list){items, count};
+    response->received_messages = pubsub_receive(model, &found->backlog, wanted);
     model_reply(replies, PORT_OK, response);
 }
 
@@ -148,8 +221,29 @@ static uint64_t parse_ack_id(struct bytes text)
     return value;
 }
 
-/* Move the deadlines of deliveries; TIME_NEVER acknowledges them. Valid ids take effect even if the
- * request also has invalid ones. */
+bool pubsub_settle(struct pubsub *model,
+                   struct backlog *backlog,
+                   struct port_texts ack_ids,
+                   nanos deadline)
+{
+    bool valid = true;
+    for (uint32_t i = 0; i < ack_ids.count; i++) {
+        const uint64_t parsed = parse_ack_id(ack_ids.items[i]);
+        const uint32_t id = (uint32_t)(parsed >> 32);
+        const bool leased = backlog_is_leased(model, backlog, id, (uint32_t)parsed);
+        if (parsed == 0 ||
+            (backlog->exactly_once && !leased && !backlog_is_acknowledged(backlog, id))) {
+            CLAUSE_APPLIES("PS-11");
+            valid = false;
+        } else if (deadline == TIME_NEVER) {
+            backlog_acknowledge(model, backlog, id);
+        } else if (leased) {
+            backlog_set_deadline(backlog, id, deadline);
+        }
+    }
+    return valid;
+}
+
 static void settle(struct pubsub *model,
                    struct bytes name,
                    struct port_texts ack_ids,
@@ -160,22 +254,7 @@ static void settle(struct pubsub *model,
     if (found == NULL) {
         return;
     }
-    struct backlog *backlog = &found->backlog;
-    bool valid = ack_ids.count > 0;
-    for (uint32_t i = 0; i < ack_ids.count; i++) {
-        const uint64_t parsed = parse_ack_id(ack_ids.items[i]);
-        const uint32_t id = (uint32_t)(parsed >> 32);
-        const bool leased = backlog_is_leased(model, backlog, id, (uint32_t)parsed);
-        if (parsed == 0 ||
-            (backlog->exactly_once && !leased && !backlog_is_acknowledged(backlog, id))) {
-            valid = false;
-        } else if (deadline == TIME_NEVER) {
-            backlog_acknowledge(model, backlog, id);
-        } else if (leased) {
-            backlog_set_deadline(backlog, id, deadline);
-        }
-    }
-    if (valid) {
+    if (pubsub_settle(model, &found->backlog, ack_ids, deadline) && ack_ids.count > 0) {
         model_reply(replies, PORT_OK, NULL);
     } else {
         model_fail(replies, PORT_INVALID_ARGUMENT, "an ack id is missing, malformed or expired");

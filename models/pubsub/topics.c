@@ -1,4 +1,5 @@
 /* Topics and Publish. */
+#include "models/pubsub/filter.h"
 #include "models/pubsub/state.h"
 #include "sinks/base/digest.h"
 
@@ -28,6 +29,7 @@ static void remove_topic(struct pubsub *model, struct topic *topic)
     while (!list_is_empty(&topic->subscriptions)) {
         struct subscription *orphan =
             LIST_ITEM(list_pop_front(&topic->subscriptions), struct subscription, link);
+        CLAUSE_APPLIES("PS-14");
         orphan->topic = NULL;
         orphan->settings->topic = BYTES_LITERAL("_deleted-topic_");
     }
@@ -111,9 +113,10 @@ static bool is_reserved(struct bytes key)
 }
 
 /* Why a message is invalid, or NULL. */
-static const char *message_error(const struct pubsub_message *message)
+static const char *message_error(const struct pubsub *model, const struct pubsub_message *message)
 {
     if (message->data.size == 0 && message->attributes.count == 0) {
+        CLAUSE_APPLIES("PS-03");
         return "a message has neither data nor an attribute";
     }
     if (message->attributes.count > ATTRIBUTES_MAX) {
@@ -128,7 +131,8 @@ static const char *message_error(const struct pubsub_message *message)
             !bytes_is_utf8(entry->key)) {
             return "an attribute key is not a string of 1 to 256 bytes";
         }
-        if (is_reserved(entry->key)) {
+        if (is_reserved(entry->key) && !pubsub_option(model, OPTION_AS_IN_0_2)) {
+            CLAUSE_APPLIES("PS-23");
             return "Attribute keys must be non-empty and must not begin with 'goog' "
                    "(case-insensitive).";
         }
@@ -146,6 +150,7 @@ static const char *request_error(const struct pubsub *model,
         return "the request has no messages";
     }
     if (publish->messages.count > pubsub_option(model, OPTION_REQUEST_MESSAGES)) {
+        CLAUSE_APPLIES("PS-09");
         return "the request has too many messages";
     }
     if (port_encoded_size(&pubsub_publish_request_message, publish) >
@@ -154,7 +159,7 @@ static const char *request_error(const struct pubsub *model,
     }
     const char *error = NULL;
     for (uint32_t i = 0; error == NULL && i < publish->messages.count; i++) {
-        error = message_error(publish->messages.items[i]);
+        error = message_error(model, publish->messages.items[i]);
     }
     return error;
 }
@@ -223,6 +228,7 @@ static struct bytes store(struct pubsub *model,
     const nanos wall = clock_wall(&world->nodes[model->env.node].clock, world_now(world));
     const struct proto_timestamp time = {(int64_t)(wall / NANOS_PER_S),
                                          (int32_t)(wall % NANOS_PER_S)};
+    CLAUSE_APPLIES("PS-01 PS-04");
     model->last_id++;
     struct byte_writer id;
     byte_writer_init(&id, scratch_take(&model->scratch, ID_DIGITS_MAX), ID_DIGITS_MAX);
@@ -249,7 +255,14 @@ static struct bytes store(struct pubsub *model,
     model->digest = digest_fold(model->digest, published.content.digest);
     for (struct list_link *link = list_first(&topic->subscriptions); link != NULL;
          link = list_next(&topic->subscriptions, link)) {
-        backlog_add(model, &LIST_ITEM(link, struct subscription, link)->backlog, &published);
+        struct subscription *subscription = LIST_ITEM(link, struct subscription, link);
+        bool passes = false;
+        (void)pubsub_filter_run(subscription->settings->filter, message->attributes, &passes);
+        if (passes) {
+            backlog_add(model, &subscription->backlog, &published);
+        } else {
+            CLAUSE_APPLIES("PS-24");
+        }
     }
     pubsub_consumer_offer(model, &published);
     return stamped.message_id;

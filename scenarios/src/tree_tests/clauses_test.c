@@ -13,9 +13,6 @@
 
 #define FOLDER_MAX 64
 
-/* Prefixes of clause ids whose tests are not yet listed with TEST_CLAUSES. */
-static const char *const pending[] = {"CT-", "T", "BT-", "SP-", "PS-"};
-
 /* The ids that the TEST_MAIN of a source lists, each between spaces. */
 static const char *listed_in(struct text_pool *texts, const char *source)
 {
@@ -59,16 +56,6 @@ static const char *listed_in_tree(struct text_pool *texts)
     return ids;
 }
 
-static bool is_pending(const char *id)
-{
-    for (size_t i = 0; i < ARRAY_COUNT(pending); i++) {
-        if (strncmp(id, pending[i], strlen(pending[i])) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void every_modelled_clause_has_a_test(void **state)
 {
     struct text_pool texts = {0};
@@ -79,7 +66,7 @@ static void every_modelled_clause_has_a_test(void **state)
         const struct model_type *type = catalogue_models[i];
         for (size_t k = 0; k < type->clause_count; k++) {
             const struct clause *clause = &type->clauses[k];
-            if (clause->not_modelled_or_null == NULL && !is_pending(clause->id) &&
+            if (clause->not_modelled_or_null == NULL &&
                 strstr(listed, text_format(&texts, " %s ", clause->id)) == NULL) {
                 print_error("%s: no TEST_CLAUSES lists %s\n", type->name, clause->id);
                 missing++;

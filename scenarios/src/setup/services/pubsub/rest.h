@@ -1,4 +1,4 @@
-/* Pub/Sub's topics.publish over REST, which is how Beam's PubsubIO writes. */
+/* Pub/Sub over REST, which Beam's PubsubIO and gcloud-aio use. */
 #ifndef SCENARIOS_SRC_SETUP_SERVICES_PUBSUB_REST_H
 #define SCENARIOS_SRC_SETUP_SERVICES_PUBSUB_REST_H
 
