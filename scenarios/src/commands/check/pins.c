@@ -42,6 +42,10 @@ static bool pin_overlay(struct settings *settings, struct bytes overlay)
     json_t *restart = json_object_get(json_object_get(root, "engine"), "restart");
     (void)json_object_del(restart, "attempts");
     (void)json_object_del(restart, "strategy");
+    const char *runtime = text_at(settings->texts, root, "engine.runtime");
+    if (runtime != NULL && strcmp(runtime, "batch") == 0) { /* where Flink takes no checkpoints */
+        (void)json_object_del(json_object_get(root, "engine"), "checkpoint");
+    }
     bool is_good = true;
     for (uint32_t i = 0; i < settings->count && is_good; i++) {
         const struct setting *setting = &settings->items[i];

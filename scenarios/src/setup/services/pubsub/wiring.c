@@ -143,7 +143,8 @@ static const struct wiring_rule rules[] = {
      .set = "model.topic=@model.topic*3|'" TOPIC " projects/q/topics/events'"},
     {.when = "policy=dead_letter", .set = "dead_letter_queue.type=-|pubsub*3"},
     {.when = "$plan=absorb",
-     .set = "absorbs+=RESOURCE_EXHAUSTED,ABORTED,INTERNAL,UNKNOWN,CANCELLED"},
+     .set = "absorbs+=RESOURCE_EXHAUSTED,ABORTED,INTERNAL,UNKNOWN,CANCELLED "
+            "option.retry_total_timeout==- option.progress_timeout==-"},
     {.when = "$plan=exhaust",
      .set = "option.retry_total_timeout=-|5s..30s option.progress_timeout=-|20s..60s"},
 

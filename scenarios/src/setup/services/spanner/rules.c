@@ -19,8 +19,8 @@ const struct wiring_rule spanner_rules[] = {
     /* Limits of the service just above those of the sink. */
     {.when = "$limits=yes has=max_batch_bytes has=max_batch_cells workload.file=''",
      .set =
-         "option.max_batch_bytes=2000 model.max_request_bytes=2200 option.max_batch_cells=20|200 "
-         "model.max_commit_cells=@option.max_batch_cells option.max_batch_mutations=-"},
+         "option.max_batch_bytes==2000 model.max_request_bytes=2200 option.max_batch_cells==20|200 "
+         "model.max_commit_cells=@option.max_batch_cells option.max_batch_mutations==-"},
     /* A record that is larger than a batch is sent alone. */
     {.when = "$limits=no origin=built-in has=max_batch_bytes has!=ledger_table",
      .set = "option.max_batch_bytes=@option.max_batch_bytes*7|1..100"},
