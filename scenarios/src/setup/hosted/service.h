@@ -57,11 +57,7 @@ struct sink_option_value *hosted_model_option(struct hosted_model *model, const 
 /* Set a text option. The text must outlive the scenario. */
 void hosted_model_set(struct hosted_model *model, const char *key, struct bytes text);
 
-extern const struct hosted_service hosted_bigquery;
-extern const struct hosted_service hosted_bigtable;
-extern const struct hosted_service hosted_cloudtasks;
-extern const struct hosted_service hosted_kafka;
-extern const struct hosted_service hosted_pubsub;
-extern const struct hosted_service hosted_spanner;
+#define HOSTED(name) extern const struct hosted_service hosted_##name;
+#include "scenarios/src/setup/services/services.def"
 
 #endif

@@ -13,12 +13,8 @@
 #define HOSTED_ABI_VERSION UINT32_MAX
 
 static const struct hosted_service *const services[] = {
-    &hosted_bigquery,
-    &hosted_bigtable,
-    &hosted_cloudtasks,
-    &hosted_kafka,
-    &hosted_pubsub,
-    &hosted_spanner,
+#define HOSTED(name) &hosted_##name,
+#include "scenarios/src/setup/services/services.def"
 };
 
 const struct hosted_type *hosted_type_of(const struct sink_type *sink)

@@ -1,90 +1,26 @@
 #include "scenarios/src/setup/services/catalogue.h"
 
-#include "models/bigquery/bigquery.h"
-#include "models/bigtable/bigtable.h"
-#include "models/cloudtasks/cloudtasks.h"
-#include "models/generic/generic.h"
-#include "models/generic/keyed.h"
-#include "models/generic/table.h"
-#include "models/pubsub/pubsub.h"
-#include "models/spanner/spanner.h"
-#include "models/storage/storage.h"
-#include "models/two_phase/target.h"
 #include "sim/engine/job.h"
 #include "sim/link/link.h"
 #include "sim/sched.h"
 #include "sinks/base/digest.h"
-#include "sinks/bigquery/at_least_once/at_least_once.h"
-#include "sinks/bigquery/exactly_once/exactly_once.h"
-#include "sinks/bigquery/file_loads/file_loads.h"
-#include "sinks/bigtable/bigtable_sinks.h"
-#include "sinks/cloudtasks/cloudtasks_sinks.h"
-#include "sinks/generic/generic_sinks.h"
-#include "sinks/generic/idempotent.h"
-#include "sinks/generic/transactional.h"
-#include "sinks/generic/two_phase/broker.h"
-#include "sinks/generic/two_phase/database.h"
-#include "sinks/generic/two_phase/files.h"
-#include "sinks/generic/two_phase/wrong.h"
-#include "sinks/pubsub/pubsub_sink.h"
-#include "sinks/spanner/spanner_sinks.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#define MODEL(symbol) extern const struct model_type symbol;
+#define SINK(symbol)  extern const struct sink_type symbol;
+#include "scenarios/src/setup/services/services.def"
+
 const struct sink_type *const catalogue_sinks[] = {
-    &cloudtasks_at_least_once_unnamed,
-    &cloudtasks_at_least_once_named,
-    &cloudtasks_exactly_once,
-    &bigquery_exactly_once,
-    &bigquery_file_loads,
-    &bigquery_at_least_once,
-    &bigquery_committed,
-    &bigtable_bulk,
-    &bigtable_single_row,
-    &bigtable_async,
-    &bigtable_marker,
-    &bigtable_exactly_once,
-    &pubsub_at_least_once,
-    &spanner_batch_write_sink,
-    &spanner_table_sink,
-    &spanner_ledger_sink,
-    &spanner_transactions_sink,
-    &generic_idempotent,
-    &generic_staged,
-    &generic_transactional,
-    &broker_two_phase,
-    &broker_consume_produce,
-    &files_two_phase,
-    &files_manifest,
-    &database_two_phase,
-    &database_upsert,
-    &wrong_memory_only,
-    &wrong_timer_commit,
-    &wrong_abort_on_notice,
-    &wrong_eager_commit,
-    &wrong_database_no_abort,
-    &wrong_broker_no_abort,
-    &wrong_copy_delete,
-    &wrong_random_key,
+#define SINK(symbol) &(symbol),
+#include "scenarios/src/setup/services/services.def"
 };
 const size_t catalogue_sink_count = ARRAY_COUNT(catalogue_sinks);
 
 const struct model_type *const catalogue_models[] = {
-    &cloudtasks_model,
-    &bigquery_model,
-    &generic_model,
-    &table_model,
-    &keyed_model,
-    &storage_model,
-    &broker_model,
-    &files_model,
-    &database_model,
-    &bigtable_model,
-    &pubsub_model,
-    &pubsub_dead_letter_model,
-    &spanner_model,
-    &kafka_model,
+#define MODEL(symbol) &(symbol),
+#include "scenarios/src/setup/services/services.def"
 };
 const size_t catalogue_model_count = ARRAY_COUNT(catalogue_models);
 

@@ -11,18 +11,10 @@
 
 const struct wiring *wiring_of(const struct port_service *service)
 {
-    static const struct wiring *const all[] = {&wiring_cloudtasks,
-                                               &wiring_bigtable,
-                                               &wiring_pubsub,
-                                               &wiring_spanner,
-                                               &wiring_generic,
-                                               &wiring_table,
-                                               &wiring_keyed,
-                                               &wiring_broker,
-                                               &wiring_kafka,
-                                               &wiring_files,
-                                               &wiring_database,
-                                               &wiring_bigquery};
+    static const struct wiring *const all[] = {
+#define WIRING(name) &wiring_##name,
+#include "scenarios/src/setup/services/services.def"
+    };
     for (size_t i = 0; i < ARRAY_COUNT(all); i++) {
         if (all[i]->service == service) {
             return all[i];

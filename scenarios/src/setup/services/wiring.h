@@ -139,18 +139,8 @@ struct wiring {
 enum wiring_version wiring_version_of(const struct wiring_input *input,
                                       const struct sink_record *record);
 
-extern const struct wiring wiring_cloudtasks;
-extern const struct wiring wiring_bigtable;
-extern const struct wiring wiring_pubsub;
-extern const struct wiring wiring_spanner;
-extern const struct wiring wiring_generic;
-extern const struct wiring wiring_table;
-extern const struct wiring wiring_keyed;
-extern const struct wiring wiring_broker;
-extern const struct wiring wiring_kafka;
-extern const struct wiring wiring_files;
-extern const struct wiring wiring_database;
-extern const struct wiring wiring_bigquery;
+#define WIRING(name) extern const struct wiring wiring_##name;
+#include "scenarios/src/setup/services/services.def"
 
 /* The wiring of a service, or NULL. */
 const struct wiring *wiring_of(const struct port_service *service);
