@@ -31,9 +31,25 @@ static void channel_is_done(struct task *task)
     }
 }
 
-void barrier_arrive(struct task *task, uint32_t source, uint32_t checkpoint)
+enum job_barriers barrier_mode(const struct job *job, enum store_kind kind)
+{
+    const enum job_barriers mode = (enum job_barriers)job->config->barriers;
+    return mode == JOB_BARRIERS_UNALIGNED && kind != STORE_CHECKPOINT ? JOB_BARRIERS_ALIGNED : mode;
+}
+
+/* A savepoint's barrier keeps its place in the channel, unless a later checkpoint has passed it. */
+static bool keeps_place(const struct task *task, uint32_t checkpoint)
+{
+    return checkpoint > task->overtook &&
+           store_get(task->job->store, checkpoint)->kind != STORE_CHECKPOINT;
+}
+
+bool barrier_arrive(struct task *task, uint32_t source, uint32_t checkpoint)
 {
     struct channel *channel = task_channel(task, source);
+    if (keeps_place(task, checkpoint)) {
+        return false;
+    }
     if (checkpoint > task->overtook) {
         channel_push(channel, ITEM(ITEM_BARRIER, checkpoint));
         task->arrived = checkpoint;
@@ -42,6 +58,7 @@ void barrier_arrive(struct task *task, uint32_t source, uint32_t checkpoint)
         channel->awaits = 0;
         channel_is_done(task);
     } /* else it belongs to a checkpoint that was given up */
+    return true;
 }
 
 /* Take all barriers out of a channel and store the records before the one that overtakes them.
@@ -52,7 +69,7 @@ static void overtake_in(struct task *task, uint32_t source)
     bool found = false;
     for (uint32_t left = channel->count; left > 0; left--) {
         const channel_item item = channel_pop(channel);
-        if (ITEM_KIND(item) == ITEM_BARRIER) {
+        if (ITEM_KIND(item) == ITEM_BARRIER && !keeps_place(task, ITEM_VALUE(item))) {
             found = found || ITEM_VALUE(item) == task->overtook;
             continue;
         }

@@ -173,7 +173,32 @@ static void restored_channels_deliver_what_was_in_flight(void **state)
     assert_true(restored > 0);
 }
 
+/* Goal: a savepoint is aligned, also between unaligned checkpoints that are aborted. */
+static void savepoints_overtake_nothing(void **state)
+{
+    (void)state;
+    uint32_t completed = 0;
+    for (uint64_t seed = 0; seed < 300; seed++) {
+        init(seed % 2 == 0 ? TOY_EAGER : TOY_STAGED, JOB_BARRIERS_UNALIGNED);
+        toy.config.faults.kinds |= UINT32_C(1) << FAULT_CHECKPOINT_ABORTED;
+        toy.config.job.savepoint.at = JOB_SAVEPOINT_MIDDLE;
+        toy.config.job.savepoint.kind = seed % 4 < 2 ? JOB_SAVEPOINT_ONLY : JOB_SAVEPOINT_STOP;
+        toy_run_seed(&toy, seed);
+        assert_int_equal(toy.result.end, RUN_END_COMPLETE);
+        assert_int_equal(toy.result.finding_count, 0);
+        for (uint32_t number = 1; number <= toy.runner.store->checkpoint_count; number++) {
+            const struct stored_checkpoint *stored = store_get(toy.runner.store, number);
+            if (stored->kind != STORE_CHECKPOINT && stored->state == STORE_COMPLETED) {
+                assert_int_equal(stored->in_flight_count, 0);
+                completed++;
+            }
+        }
+    }
+    assert_true(completed > 100);
+}
+
 TEST_MAIN(barrier,
+          TEST(savepoints_overtake_nothing),
           TEST(at_least_once_barriers_leave_state_ahead_of_the_position),
           TEST(at_least_once_barriers_repeat_and_do_not_lose),
           TEST(unaligned_barriers_store_what_they_overtake),

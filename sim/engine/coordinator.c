@@ -50,17 +50,17 @@ struct pending_checkpoint *coordinator_pending(struct job *job, uint32_t checkpo
     return NULL;
 }
 
-static uint32_t parts_of(const struct job *job)
+static uint32_t parts_of(const struct job *job, enum store_kind kind)
 {
-    const bool unaligned = job->config->barriers == JOB_BARRIERS_UNALIGNED;
+    const bool unaligned = barrier_mode(job, kind) == JOB_BARRIERS_UNALIGNED;
     return job->subtasks * (unaligned ? 2 : 1) + (job_is_chained(job) ? 0 : job->committer_count);
 }
 
 /* Where no barrier waits for another, it shows when each source sends its own. */
-static nanos barrier_due(struct job *job, uint32_t source)
+static nanos barrier_due(struct job *job, enum store_kind kind, uint32_t source)
 {
     const nanos now = world_now(job->world);
-    if (job->config->barriers == JOB_BARRIERS_ALIGNED) {
+    if (barrier_mode(job, kind) == JOB_BARRIERS_ALIGNED) {
         return now;
     }
     const uint32_t pick =
@@ -73,7 +73,7 @@ static struct pending_checkpoint *begin(struct job *job, enum store_kind kind)
     struct pending_checkpoint *pending = &job->pending[job->pending_count];
     job->piece_capacity[job->pending_count] = 0;
     *pending = (struct pending_checkpoint){.stored = store_begin(job->store, job->attempt),
-                                           .parts_missing = parts_of(job),
+                                           .parts_missing = parts_of(job, kind),
                                            .triggered_at = world_now(job->world),
                                            .timeout = SCHED_NONE};
     job->pending_count++;
@@ -100,7 +100,7 @@ static void trigger(struct job *job, enum store_kind kind)
                      job->started,
                      number);
     for (uint32_t i = 0; i < job->config->sources; i++) {
-        const nanos due = barrier_due(job, i);
+        const nanos due = barrier_due(job, kind, i);
         (void)job_schedule(job,
                            job->source_nodes[i],
                            ENGINE_BARRIER,

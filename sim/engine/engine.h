@@ -430,7 +430,9 @@ static inline void task_channel_changed(struct task *task, struct channel *chann
 bool barrier_pass(struct task *task,
                   struct channel *channel,
                   uint32_t checkpoint); /* reached all */
-void barrier_arrive(struct task *task, uint32_t source, uint32_t checkpoint);
+enum job_barriers barrier_mode(const struct job *job, enum store_kind kind);
+/* With unaligned checkpoints. False: the barrier is aligned, and the caller queues it. */
+bool barrier_arrive(struct task *task, uint32_t source, uint32_t checkpoint);
 void barrier_overtake(struct task *task);
 void barrier_restore(struct job *job,
                      const struct stored_checkpoint *stored,

@@ -183,11 +183,10 @@ static bool emit_one(struct source *source, struct job *job)
 
 static void broadcast(struct source *source, struct job *job, channel_item item)
 {
-    const bool overtakes =
+    const bool may_overtake =
         job->config->barriers == JOB_BARRIERS_UNALIGNED && ITEM_KIND(item) == ITEM_BARRIER;
     for (uint32_t i = source->task_first; i < source->task_end; i++) {
-        if (overtakes) {
-            barrier_arrive(&job->tasks[i], source->index, ITEM_VALUE(item));
+        if (may_overtake && barrier_arrive(&job->tasks[i], source->index, ITEM_VALUE(item))) {
             continue;
         }
         struct channel *channel = task_channel(&job->tasks[i], source->index);
