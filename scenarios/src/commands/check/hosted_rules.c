@@ -14,15 +14,15 @@ static const struct wiring_rule first_rules[] = {
     {.set = "$plan=recover*20|requests*4|large oracles+=scope"},
 
     /* Workload and topology. A checkpoint mostly covers a few records, so that input is left after it. */
-    {.set =
-         "workload.records=1..8*2|6..24*7|24..60 workload.padding_bytes=-*5|200..20000 "
-         "engine.sources=-|2*2 engine.subtasks=-*4|2*4|3 workload.splits=-*2|2..4 "
-         "engine.routing=-|round_robin|hash engine.chained=-*3|false engine.burst=-*4|2..3*2|4..6 "
-         "engine.record_interval=-*5|100ms..600ms*2|20ms..100ms link.latency=-*2|5ms..100ms "
-         "engine.checkpoint.interval=-*2|300ms..900ms*7|2s..5s engine.checkpoint.timeout=1d "
-         "engine.checkpoint.duration=-|50ms..1s engine.checkpoint.concurrent=-*4|2 "
-         "engine.barriers=-*9|unaligned"},
-    {.when = "workload.records>24", .set = "engine.burst=3..8*4|9..30"},
+    {.set = "workload.records=1..7|8..24*8|24..60 workload.padding_bytes=-*5|200..20000 "
+            "engine.sources=-|2*2 engine.subtasks=-*4|2*4|3 workload.splits=-*2|2..4 "
+            "engine.routing=-|round_robin|hash engine.chained=-*3|false engine.burst=-*8|2..6 "
+            "engine.record_interval=-*2|250ms..400ms*9|20ms..250ms link.latency=-*2|5ms..100ms "
+            "engine.checkpoint.interval=-|300ms..700ms*10|2s..5s engine.checkpoint.timeout=1d "
+            "engine.checkpoint.duration=-|50ms..1s engine.checkpoint.concurrent=-*4|2 "
+            "engine.barriers=-*9|unaligned"},
+    {.when = "workload.records>14", .set = "engine.burst=-|2..3*2"},
+    {.when = "workload.records>24", .set = "engine.burst=3..6*4|7..30"},
     {.when = "$plan=large",
      .set = "workload.records=7..9 workload.padding_bytes=20000..200000*4|1700000 engine.sources=- "
             "engine.subtasks=- engine.burst=7 engine.record_interval=- "
