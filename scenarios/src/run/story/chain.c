@@ -346,6 +346,26 @@ void chain_add_operator(const struct traced_run *run, struct chain *chain, uint3
     }
 }
 
+void chain_add_zombies(const struct traced_run *run, struct chain *chain)
+{
+    const uint32_t count =
+        run->world->kind_counts[HOST_ZOMBIE] == 0 ? 0 : run->world->journal->count;
+    const struct journal_entry *write = NULL;
+    for (uint32_t at = 0; at < count; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        write = entry->kind == WIRE_ISSUED && chain->carries[entry->request] ? entry : write;
+    }
+    for (uint32_t at = 0; at < count && write != NULL; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind == WIRE_ISSUED && entry->service == write->service &&
+            entry->code == write->code && trace_is_zombie(run, at)) {
+            const uint32_t response = trace_find(run, WIRE_ANSWERED, entry->request, count);
+            chain->has[at] = true;
+            chain->has[response == NO_POSITION ? at : response] = true;
+        }
+    }
+}
+
 void chain_add_calls(const struct traced_run *run, struct chain *chain)
 {
     const uint32_t count = run->world->kind_counts[HOST_CALL] == 0 ? 0 : run->world->journal->count;

@@ -24,6 +24,9 @@ void chain_add_resource(const struct traced_run *run, struct chain *chain, uint3
 /* Add the last steps of the operator and attempt of an entry, up to that entry. */
 void chain_add_operator(const struct traced_run *run, struct chain *chain, uint32_t position);
 
+/* Add what zombies wrote with the method of the record's last write, which they may have displaced. */
+void chain_add_zombies(const struct traced_run *run, struct chain *chain);
+
 /* Add the call of a hosted sink during or after which each request, committable or failure came. */
 void chain_add_calls(const struct traced_run *run, struct chain *chain);
 

@@ -535,6 +535,9 @@ static void widen_chain(const struct traced_run *run,
         chain_add_operator(run, chain, diagnosis->position);
         diagnosis->chain_of = lane_of(run, diagnosis->position);
     }
+    if (finding->class == FINDING_LOSS) {
+        chain_add_zombies(run, chain);
+    }
     chain_add_calls(run, chain);
 }
 

@@ -221,17 +221,63 @@ static const char *flaw_of(const struct traced_run *run, record_id record)
     return flaw == NULL ? "" : flaw;
 }
 
+static bool is_hosted(const struct traced_run *run)
+{
+    return run->world->kind_counts[HOST_CALL] > 0;
+}
+
+bool trace_is_zombie(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    const uint32_t first = journal_first(run->world->journal);
+    for (uint32_t at = position; at > first && run->world->kind_counts[HOST_ZOMBIE] > 0; at--) {
+        const struct journal_entry *earlier = trace_entry(run, at - 1);
+        if (earlier->kind == HOST_ZOMBIE && earlier->lane == entry->lane &&
+            earlier->attempt == entry->attempt) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A hosted sink's committable goes by the name that it was staged with, not by its digest. */
+static const char *
+with_committable_name(const struct traced_run *run, uint32_t position, const char *sentence)
+{
+    const uint64_t identity = trace_entry(run, position)->identity;
+    const char *digest = text_format(run->texts, "committable 0x%016" PRIx64, identity);
+    const char *place = strstr(sentence, digest);
+    for (uint32_t at = position + 1; place != NULL && at > journal_first(run->world->journal);
+         at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        const char *name = transcript_at(run->transcript_or_null, at - 1)->text;
+        if (entry->kind == HOST_STAGED && entry->identity == identity && name[0] != '\0') {
+            return text_format(run->texts,
+                               "%.*s%s%s",
+                               (int)(place - sentence),
+                               sentence,
+                               name,
+                               place + strlen(digest));
+        }
+    }
+    return sentence;
+}
+
 const char *trace_sentence(const struct traced_run *run, uint32_t position)
 {
     const struct journal_entry *entry = trace_entry(run, position);
     const struct transcript_detail *detail = transcript_at(run->transcript_or_null, position);
     const char *sentence = NULL;
     if (entry->kind == WIRE_ISSUED || entry->kind == WIRE_ANSWERED) {
-        return text_format(run->texts,
-                           "%srequest %" PRIu32 ": %s",
-                           entry->kind == WIRE_ISSUED ? "sends " : "",
-                           entry->request,
-                           trace_call(run, position));
+        return text_format(
+            run->texts,
+            "%srequest %" PRIu32 "%s: %s",
+            entry->kind == WIRE_ISSUED ? "sends " : "",
+            entry->request,
+            trace_is_zombie(run, position)
+                ? text_format(run->texts, " (zombie of attempt %u)", (unsigned)entry->attempt)
+                : "",
+            trace_call(run, position));
     }
     if (entry->kind == HOST_CALL && detail->text[0] != '\0') {
         return text_format(run->texts, "calls %s", detail->text);
@@ -247,6 +293,9 @@ const char *trace_sentence(const struct traced_run *run, uint32_t position)
         }
     }
     (void)split_line(run, position, &sentence);
+    if (entry->identity != 0 && is_hosted(run)) {
+        return with_committable_name(run, position, sentence);
+    }
     if (entry->kind == HOST_RECORD_FAILED) {
         return remarked(run, sentence, flaw_of(run, entry->record));
     }
@@ -333,7 +382,10 @@ void trace_print(const struct traced_run *run, const bool *selected_or_null, FIL
         struct text_pool texts = {0};
         const struct traced_run line = {&texts, run->world, run->transcript_or_null};
         last = at;
-        if (selected_or_null != NULL && !selected_or_null[at]) {
+        /* A hosted sink has no failure policy of the engine's. */
+        const bool is_idle =
+            is_hosted(run) && lane_kind_of(trace_entry(run, at)->lane) == LANE_POLICY;
+        if (selected_or_null != NULL ? !selected_or_null[at] : is_idle) {
             continue;
         }
         while (selected_or_null == NULL && last + 1 < count &&

@@ -33,6 +33,9 @@ const char *trace_line(const struct traced_run *run, uint32_t position);
  * made visible share a line. */
 void trace_print(const struct traced_run *run, const bool *selected_or_null, FILE *file);
 
+/* Whether the operator of an entry had been replaced and kept running. */
+bool trace_is_zombie(const struct traced_run *run, uint32_t position);
+
 /* The stack trace and log lines of a failure entry, each ended by a newline; "" for other entries. */
 const char *trace_attachment(const struct traced_run *run, uint32_t position, uint32_t lines_max);
 
