@@ -189,19 +189,15 @@ static enum status collect_one(struct generator *generator,
     return status;
 }
 
-/* The finding to report of those of one run. A corrupt record also counts as lost, but only
- * value-intact can say what is wrong with it. */
+/* The finding to report of those of one run: the first of the most severe class. */
 static const struct summary_finding *leading_finding(const struct summary *summary, uint32_t first)
 {
     const struct summary_finding *findings = summary->findings;
-    for (uint32_t i = first; i < summary->finding_count && findings[i].seed == findings[first].seed;
-         i++) {
-        if (findings[i].subject_kind == SUBJECT_EFFECT &&
-            strcmp(summary_oracle_name(findings[i].oracle), "value-intact") == 0) {
-            return &findings[i];
-        }
+    const struct summary_finding *leading = &findings[first];
+    for (uint32_t i = first; i < summary->finding_count && findings[i].seed == leading->seed; i++) {
+        leading = findings[i].class < leading->class ? &findings[i] : leading;
     }
-    return &findings[first];
+    return leading;
 }
 
 enum status

@@ -66,6 +66,7 @@ add_findings(struct summary *summary, uint64_t seed, uint64_t oracles, const str
             .subject = found->finding.subject,
             .oracle = found->oracle,
             .subject_kind = found->finding.subject_kind,
+            .class = found->finding.class,
         };
         memcpy(finding.message, found->finding.message, sizeof finding.message);
         finding.message[sizeof finding.message - 1] = '\0';

@@ -35,6 +35,7 @@ struct summary_finding {
     uint64_t subject;
     uint8_t oracle;
     uint8_t subject_kind;
+    uint8_t class; /* enum finding_class; none for a crash or hang */
     char message[ORACLE_MESSAGE_SIZE];
 };
 

@@ -46,7 +46,7 @@ const struct wiring_rule bigtable_rules[] = {
      .set = "oracles+=latest-per-key"},
     {.when = "option.write_mode=upsert|keep_latest workload.keys!=shared " STABLE_TIMES,
      .set = "workload.repeats=- oracles+=no-overwrite"},
-    {.when = "option.ordering_mode=per_key sink.destination=fixed",
+    {.when = "option.ordering_mode=per_key",
      .set = "workload.repeats=- workload.equal_payloads=- workload.empty=- oracles+=order-per-key"},
     {.scope = "one-record-per-row",
      .condition = "insert-if-absent gets one record for each row, and the row is empty",

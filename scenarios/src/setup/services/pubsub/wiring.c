@@ -179,7 +179,7 @@ static const struct wiring_rule rules[] = {
      .condition =
          "order is kept per topic, key, subtask and attempt; retries and replays repeat messages",
      .when = "has=enable_message_ordering"},
-    {.when = "option.enable_message_ordering=true sink.destination=fixed",
+    {.when = "option.enable_message_ordering=true",
      .set = "oracles+=order-per-key workload.repeats==0/1 workload.empty==0/1 "
             "workload.equal_payloads==false"},
     {.scope = "known-behaviour",

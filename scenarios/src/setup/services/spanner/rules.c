@@ -70,7 +70,11 @@ const struct wiring_rule spanner_rules[] = {
      .set = "sink.extractor=-*2|true option.outbox_table=-*3|sink_outbox absorbs+=UNKNOWN "
             "model.ledger_table=@option.ledger_table"},
     {.when = "has=outbox_table option.outbox_table!=''",
-     .set = "model.outbox_table=@option.outbox_table"},
+     .set = "model.outbox_table=@option.outbox_table oracles+=secondary-complete"},
+    {.scope = "atomic-outbox",
+     .condition = "the outbox gets every record only if it is written in the data's transaction",
+     .when = "has=second_transaction option.second_transaction=outbox option.outbox_table!=''",
+     .set = "oracles-=secondary-complete"},
     {.scope = "unique-ids",
      .condition = "an id extractor gives each record an id of its own",
      .when = "has=ledger_table sink.extractor=true",

@@ -165,6 +165,7 @@ static const struct wiring_print kafka_print = {.labels = kafka_labels,
  * instead of hiding the loss. With $overlap=yes restarts are quick and checkpoints slow, so that
  * a recovery meets the requests and pending transactions of other attempts. */
 static const struct wiring_rule shared_rules[] = {
+    {.set = "model.other_job=-|true oracles+=other-jobs-unharmed"},
     {.when = "committer!=none", .set = "oracles+=handle-safe"},
     {.scope = "new-job-id",
      .condition = "each submission of the job has an id of its own",
