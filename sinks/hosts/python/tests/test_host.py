@@ -198,3 +198,17 @@ def test_timeouts_do_not_depend_on_the_age_of_the_process(writer: Parent) -> Non
         spans.add(writer.deadline - writer.now)
         assert writer.advance(1) == [RETURNED]
     assert len(spans) == 1
+
+
+def test_threads_draw_the_same_values_in_any_order(host: Parent) -> None:
+    def draws(delays: tuple[int, int]) -> list[object]:
+        host.send("run", seed="1")
+        host.open()
+        host.run("draw = lambda index: note([index, random.random(), uuid.uuid4().hex])")
+        host.run(f"for i, s in enumerate({delays}): threading.Timer(s, draw, [i]).start()")
+        host.advance(2)
+        notes = host.notes()
+        host.call("close")
+        return notes
+
+    assert draws((1, 2)) == draws((2, 1))[::-1]

@@ -2,28 +2,72 @@
 
 The shim seeds the kernel's random bytes too, but C libraries draw from those when they first start,
 so a process's first run would differ from the same run later.
+
+Each thread has its own generators. gRPC fires timers that are due together in the order of their
+addresses, and with a shared generator that order would decide who gets which retry delay.
 """
 
 import os
 import random
+import threading
+from collections.abc import Callable
 from typing import Any
 
-_source = random.Random(0)
+
+class _Generators:
+    def __init__(self, run: object, name: str) -> None:
+        self.run = run
+        self.name = name  # from the seed and the thread's place in the tree of threads
+        self.children = 0
+        self.entropy = random.Random(f"entropy {name}")
+        self.module = random.Random(f"module {name}")  # the sink may seed this one
+
+    def child(self) -> "_Generators":
+        self.children += 1
+        return _Generators(
+            self.run, random.Random(f"{self.name}.{self.children}").randbytes(16).hex()
+        )
+
+
+_root = _Generators(object(), "")
+
+
+def _current() -> _Generators:
+    thread = vars(threading)["_active"].get(threading.get_ident())
+    if thread is None or thread is threading.main_thread():
+        return _root
+    generators: _Generators | None = vars(thread).get("_sinkproof_generators")
+    if generators is None or generators.run is not _root.run:  # it is older than this run
+        generators = vars(thread)["_sinkproof_generators"] = _root.child()
+    return generators
+
+
+def _per_thread(name: str) -> Callable[..., Any]:
+    return lambda *arguments, **keywords: getattr(_current().module, name)(*arguments, **keywords)
 
 
 def install() -> None:
-    seed_generator = random.Random.seed
+    """Call before the sink is imported."""
+    plain_seed, plain_start = random.Random.seed, threading.Thread.start
 
-    def seed_from_source(self: random.Random, a: Any = None, version: int = 2) -> None:
-        seed_generator(self, _source.getrandbits(128) if a is None else a, version)
+    def urandom(size: int, /) -> bytes:
+        return _current().entropy.randbytes(size)
 
-    os.urandom = _source.randbytes
-    setattr(random, "_urandom", _source.randbytes)  # noqa: B010
-    setattr(random.Random, "seed", seed_from_source)  # noqa: B010
-    setattr(random, "seed", seed_from_source.__get__(vars(random)["_inst"]))  # noqa: B010
-    seed(0)
+    def seed_generator(self: random.Random, a: Any = None, version: int = 2) -> None:
+        plain_seed(self, urandom(16) if a is None else a, version)
+
+    def start(self: threading.Thread) -> None:
+        vars(self)["_sinkproof_generators"] = _current().child()
+        plain_start(self)
+
+    os.urandom = vars(random)["_urandom"] = urandom
+    setattr(random.Random, "seed", seed_generator)  # noqa: B010
+    setattr(threading.Thread, "start", start)  # noqa: B010
+    for name in random.__all__:
+        if isinstance(getattr(getattr(random, name), "__self__", None), random.Random):
+            setattr(random, name, _per_thread(name))
 
 
 def seed(value: int) -> None:
-    _source.seed(value)
-    random.seed()
+    global _root
+    _root = _Generators(object(), str(value))
