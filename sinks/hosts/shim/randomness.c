@@ -5,6 +5,7 @@
 
 #include <fcntl.h>
 #include <stdarg.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
@@ -22,6 +23,7 @@ static bool was_opened_as_device[NOTED_FDS_MAX];
 void randomness_seed(uint64_t seed)
 {
     state = seed;
+    srand((unsigned)(seed ^ (seed >> 32)));
 }
 
 /* SplitMix64. */

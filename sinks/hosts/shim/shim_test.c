@@ -336,6 +336,9 @@ static void child_random_bytes_restart_from_the_seed(void)
     EXPECT(syscall(SYS_getrandom, words + 3, 8, 0) == 8 && words[3] == words[1]);
     sleep(1);
     EXPECT(getentropy(words + 4, 8) == 0 && words[4] == words[0]);
+    const long first = random();
+    sleep(1);
+    EXPECT(random() == first);
 }
 
 static void child_a_grandchild_runs_in_real_time(void)

@@ -56,6 +56,7 @@ def main(name: str) -> int:
         interrupts.install()
         randomness.install()
         sink_class = loader.load(name)
+        randomness.stop_grpc_probes()
         host.send(loader.describe(sink_class))
     except (loader.Refusal, debugger.Unavailable) as refusal:
         host.send({"op": "refused", "message": str(refusal)})

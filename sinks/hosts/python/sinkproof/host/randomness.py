@@ -7,8 +7,10 @@ Each thread has its own generators. gRPC fires timers that are due together in t
 addresses, and with a shared generator that order would decide who gets which retry delay.
 """
 
+import importlib
 import os
 import random
+import sys
 import threading
 from collections.abc import Callable
 from typing import Any
@@ -71,3 +73,19 @@ def install() -> None:
 def seed(value: int) -> None:
     global _root
     _root = _Generators(object(), str(value))
+
+
+def stop_grpc_probes() -> None:
+    """Switch off gRPC's bandwidth probes, which only tune flow control.
+
+    Their timing is random, does not follow the run's seed, and moves the rounding of deadlines.
+    """
+    if "grpc" not in sys.modules:
+        return
+    channel = importlib.import_module("grpc._channel").Channel
+    plain_init = channel.__init__
+
+    def init(self: object, target: str, options: Any, *rest: Any, **keywords: Any) -> None:
+        plain_init(self, target, (*options, ("grpc.http2.bdp_probe", 0)), *rest, **keywords)
+
+    channel.__init__ = init
