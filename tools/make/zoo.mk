@@ -1,0 +1,18 @@
+# Small writers with and without planted bugs, against the searches of `sinkproof serve`.
+.PHONY: zoo zoo-quick
+
+ZOO = tools/interop/offline tools/interop/clients/python tools/interop/zoo/zoo.py build/sinkproof
+ZOO_FLAGS ?=
+
+zoo: build/sinkproof ## --explore and --seeds 1-20 find the planted bugs, and blame no correct writer
+	tools/setup packages iproute2
+	tools/interop/clients/python -c ''
+	$(ZOO) $(ZOO_FLAGS)
+
+zoo-quick: build/sinkproof ## three of those bugs
+	tools/setup packages iproute2
+	tools/interop/clients/python -c ''
+	$(ZOO) --records 3 --searches seeds \
+	    --only 'pubsub/timeout|tasks/last-error|bigtable/entry' || [ $$? -eq 77 ]
+
+TEST_STEPS += zoo-quick
