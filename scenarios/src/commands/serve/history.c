@@ -1,6 +1,8 @@
 /* Writes and replays histories. */
 #include "scenarios/src/commands/serve/history.h"
 
+#include "scenarios/src/commands/serve/effects.h"
+
 #include <stdlib.h>
 
 #define MAGIC       "sinkproof history 2\n"
@@ -112,12 +114,29 @@ history_read_start(struct history_reader *reader, json_t **settings, struct byte
     return err;
 }
 
-/* The digests of 0.2.0 cover the wording of errors, which has been corrected since. */
-static bool agrees(struct backend *backend, uint64_t recorded, uint32_t error_count_before)
+/* Where a replay stood before its last input. */
+struct progress {
+    uint32_t error_count;
+    uint32_t position; /* in the journal */
+};
+
+static bool has_stored_since(const struct backend *backend, uint32_t position)
+{
+    const struct journal *journal = backend->world.journal;
+    while (position < journal->count && !effect_is_write(journal_at(journal, position))) {
+        position++;
+    }
+    return position < journal->count;
+}
+
+/* The digests of 0.2.0 cover the wording of errors, which has been corrected since, and calls that it
+ * did not serve. A success that stores data must still be the same. */
+static bool agrees(struct backend *backend, uint64_t recorded, struct progress before)
 {
     if (recorded != backend->calls.response_digest && backend->settings->is_of_0_2 &&
-        backend->calls.error_count != error_count_before) {
-        backend_note(backend, "some errors differ from those that 0.2.0 gave the client");
+        (backend->calls.error_count != before.error_count ||
+         !has_stored_since(backend, before.position))) {
+        backend_note(backend, "some responses differ from those that 0.2.0 gave the client");
         backend->calls.response_digest = recorded;
     }
     return recorded == backend->calls.response_digest;
@@ -126,18 +145,18 @@ static bool agrees(struct backend *backend, uint64_t recorded, uint32_t error_co
 enum err history_replay(struct history_reader *reader, struct backend *backend)
 {
     struct buffer faults = {0};
-    uint32_t error_count = 0;
+    struct progress before = {0};
     enum err err = ERR_OK;
     while (err == ERR_OK && !backend->is_over_limit) {
         struct input input;
         uint64_t response_digest = 0;
         err = read_frame(reader, &input, &response_digest);
-        if (err == ERR_OK && !agrees(backend, response_digest, error_count)) {
+        if (err == ERR_OK && !agrees(backend, response_digest, before)) {
             err = ERR_CONFLICT;
         } else if (err == ERR_OK && input.kind == INPUT_FAULTS) {
             buffer_append(&faults, input.data);
         } else if (err == ERR_OK) {
-            error_count = backend->calls.error_count;
+            before = (struct progress){backend->calls.error_count, backend->world.journal->count};
             backend->plan.dictated = buffer_bytes(&faults);
             backend_input(backend, &input);
             backend->plan.dictated = (struct bytes){0};
