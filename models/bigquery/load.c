@@ -6,13 +6,16 @@
 #include "models/bigquery/avro.h"
 #include "models/bigquery/formats/parquet.h"
 #include "models/bigquery/loading.h"
+#include "models/bigquery/values/row_json.h"
 #include "models/clause_probe.h"
 #include "models/storage/storage.h"
 #include "models/values/scan.h"
 #include "sinks/port/storage.h"
 
-#define PARQUET "PAR1"
-#define AVRO    "Obj"
+#define PARQUET       "PAR1"
+#define ROW_SIZE_MAX  ((size_t)4 << 20)
+#define SMALL_ROW_MAX ((size_t)64 << 10)
+#define AVRO          "Obj"
 
 bool loading_fail(struct loading *loading, const char *before, struct bytes text)
 {
@@ -116,14 +119,30 @@ struct binding *loading_bind(struct loading *loading, struct port_list columns)
     return binding;
 }
 
+/* Column names can make the JSON of a row hundreds of times its size. */
+static bool fits_as_json(struct port_list columns, struct bytes row)
+{
+    struct byte_writer measure = {0};
+    if (row.size > SMALL_ROW_MAX) {
+        row_json_print(columns, row, &measure);
+    }
+    return measure.size <= ROW_JSON_SIZE_MAX;
+}
+
 bool loading_add(struct loading *loading, struct binding *binding, struct bytes row)
 {
     struct bigquery *state = loading->state;
     struct job *job = loading->job;
+    if (row.size > ROW_SIZE_MAX) {
+        return loading_fail(loading, "sinkproof loads rows of at most 4 MiB", (struct bytes){0});
+    }
     if (!binding_convert(binding, &state->converter, row, &row)) {
         return loading_fail(loading,
                             "Error while reading data, error message: ",
                             bigquery_error_text(state, &state->converter.error));
+    }
+    if (!fits_as_json(job->columns, row)) {
+        return loading_fail(loading, ROW_JSON_TOO_LARGE, (struct bytes){0});
     }
     const struct table_row added = bigquery_row_of(state, job->columns, row);
     loading->byte_count += added.json_or_null == NULL ? row.size : added.json_or_null->size;

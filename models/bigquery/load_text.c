@@ -71,6 +71,10 @@ static bool take_object(struct text_file *file, struct bytes object)
                                 .takes_json_as_text = loading->load->source_format == BIGQUERY_CSV};
     struct bytes row = {0};
     if (!row_json_store(&parser, loading->asked, object, &row)) {
+        if (strcmp(parser.error.problem, ROW_JSON_TOO_LARGE) ==
+            0) { /* our limit is no bad record */
+            return loading_fail(loading, ROW_JSON_TOO_LARGE, (struct bytes){0});
+        }
         return skip_bad_record(file, field_error_text(&file->scratch, &parser.error));
     }
     return loading_add(loading, file->binding, row);
@@ -196,8 +200,11 @@ static bool take_record(struct text_file *file, const struct csv_record *record)
     }
     struct byte_writer writer = {0};
     write_object(loading, record, &writer);
-    if (problem != NULL || writer.size > LOAD_BYTES_MAX) {
-        return skip_bad_record(file, bytes_of_text(problem != NULL ? problem : "Row is too large"));
+    if (problem != NULL) {
+        return skip_bad_record(file, bytes_of_text(problem));
+    }
+    if (writer.size > ROW_JSON_SIZE_MAX) {
+        return loading_fail(file->loading, ROW_JSON_TOO_LARGE, (struct bytes){0});
     }
     byte_writer_init(&writer, scratch_take(&file->scratch, writer.size), writer.size);
     write_object(loading, record, &writer);

@@ -8,6 +8,8 @@
 
 #include <inttypes.h>
 
+#define COMPARISONS_MAX 100000000u /* of names: one row of the widest table takes half of them */
+
 /* A column while its values are looked at. Until it has one, it has no type. */
 struct guess {
     struct bigquery_table_field_schema column;
@@ -18,6 +20,7 @@ struct guess {
 struct detector {
     struct model_scratch *scratch;
     uint32_t count;
+    uint64_t comparisons;
 };
 
 static bool is_number(struct bytes text, bool *is_whole)
@@ -68,7 +71,7 @@ static void widen(struct guess *guess, uint32_t type)
                                                                   : BIGQUERY_FIELD_STRING;
 }
 
-/* NULL: a table cannot have another column. */
+/* NULL: a table cannot have another column, or the sample ends here. */
 static struct guess *find(struct detector *detector, struct guess **place, struct bytes key)
 {
     struct bytes name = span_raw(key);
@@ -80,6 +83,10 @@ static struct guess *find(struct detector *detector, struct guess **place, struc
     }
     while (*place != NULL && !bigquery_names_equal((*place)->column.name, name)) {
         place = &(*place)->next;
+        detector->comparisons++;
+    }
+    if (detector->comparisons > COMPARISONS_MAX) {
+        return NULL;
     }
     if (*place == NULL && detector->count < BIGQUERY_TABLE_COLUMNS_MAX) {
         detector->count++;

@@ -230,6 +230,9 @@ bool row_json_store(struct row_parser *parser,
 {
     struct byte_writer writer = {.size = line.size};
     do {
+        if (writer.size > ROW_JSON_SIZE_MAX) {
+            return field_error_set(&parser->error, ROW_JSON_TOO_LARGE);
+        }
         byte_writer_init(&writer, scratch_take(parser->scratch, writer.size), writer.size);
         if (!row_json_parse(parser, columns, line, &writer)) {
             return false;

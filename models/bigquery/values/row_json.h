@@ -27,7 +27,9 @@ bool row_json_parse(struct row_parser *parser,
                     struct bytes line,
                     struct byte_writer *writer);
 
-/* The same, into the parser's scratch. */
+/* The same, into the parser's scratch. The line and the row have a largest size. */
+#define ROW_JSON_SIZE_MAX  ((size_t)64 << 20)
+#define ROW_JSON_TOO_LARGE "the row exceeds sinkproof's limit of 64 MiB as JSON"
 bool row_json_store(struct row_parser *parser,
                     struct port_list columns,
                     struct bytes line,

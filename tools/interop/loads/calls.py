@@ -42,8 +42,12 @@ def load(data: bytes, **options: Any) -> Rows:
     table = f"p.files.t{random.getrandbits(64)}"
     config = bigquery.LoadJobConfig(**options)
     if options["source_format"] == "PARQUET":
-        config.parquet_options = bigquery.ParquetOptions.from_api_repr({"enableListInference": True})
-    job = client.load_table_from_file(io.BytesIO(data), table, job_config=config).result()
+        config.parquet_options = bigquery.ParquetOptions.from_api_repr(
+            {"enableListInference": True}
+        )
+    job = client.load_table_from_file(
+        io.BytesIO(data), table, job_config=config
+    ).result()
     rows = [dict(row) for row in client.list_rows(table)]
     assert job.output_rows == len(rows)
     return rows
@@ -53,14 +57,22 @@ def check_tables() -> None:
     dataset = bigquery.Dataset("p.eu")
     dataset.location = "EU"
     client.create_dataset(dataset)
-    table = bigquery.Table("p.eu.t", [Field("id", "INTEGER", "REQUIRED"), Field("n", "NUMERIC")])
+    table = bigquery.Table(
+        "p.eu.t", [Field("id", "INTEGER", "REQUIRED"), Field("n", "NUMERIC")]
+    )
     table.description = "orders"
     client.create_table(table)
     rows: Rows = [{"id": 2**63 - 1, "n": "1.000000001"}, {"id": 1, "x": 1}, {"n": 1}]
     errors = client.insert_rows_json(table, rows)
-    assert [error["errors"][0]["reason"] for error in errors] == ["stopped", "invalid", "invalid"]
+    assert [error["errors"][0]["reason"] for error in errors] == [
+        "stopped",
+        "invalid",
+        "invalid",
+    ]
     assert errors[1]["errors"][0]["message"] == "no such field: x."
-    errors = client.insert_rows_json(table, rows, skip_invalid_rows=True, ignore_unknown_values=True)
+    errors = client.insert_rows_json(
+        table, rows, skip_invalid_rows=True, ignore_unknown_values=True
+    )
     assert [error["index"] for error in errors] == [2]
     job = client.load_table_from_json([{"id": 3}], table, location="EU").result()
     assert (job.location, job.job_type, job.created is None) == ("EU", "load", False)
@@ -68,19 +80,38 @@ def check_tables() -> None:
     found = client.get_table(table)
     assert (found.num_rows, found.description) == (3, "orders")
     wanted = [(2**63 - 1, decimal.Decimal("1.000000001")), (1, None), (3, None)]
-    assert [row.values() for row in client.query("SELECT * FROM `p.eu.t`").result()] == wanted
+    assert [
+        row.values() for row in client.query("SELECT * FROM `p.eu.t`").result()
+    ] == wanted
     paged = client.query_and_wait("select * from eu.t;", page_size=2)
     assert [row.values() for row in paged] == wanted
-    assert [row.n for row in client.query_and_wait("SELECT COUNT(*) AS n FROM `p`.eu.t")] == [3]
-    refused(exceptions.NotFound, "Table p:eu.u", lambda: client.query_and_wait("SELECT * FROM eu.u"))
-    refused(exceptions.MethodNotImplemented, "WHERE", lambda: client.query("SELECT * FROM eu.t WHERE id"))
+    assert [
+        row.n for row in client.query_and_wait("SELECT COUNT(*) AS n FROM `p`.eu.t")
+    ] == [3]
+    refused(
+        exceptions.NotFound,
+        "Table p:eu.u",
+        lambda: client.query_and_wait("SELECT * FROM eu.u"),
+    )
+    refused(
+        exceptions.MethodNotImplemented,
+        "WHERE",
+        lambda: client.query("SELECT * FROM eu.t WHERE id"),
+    )
     client.insert_rows_json(table, [{"id": 4}], template_suffix="_2")
-    assert [item.table_id for item in client.list_tables("eu", page_size=1)] == ["t", "t_2"]
+    assert [item.table_id for item in client.list_tables("eu", page_size=1)] == [
+        "t",
+        "t_2",
+    ]
     assert [item.dataset_id for item in client.list_datasets()] == ["eu"]
     refused(exceptions.BadRequest, "still in use", lambda: client.delete_dataset("eu"))
     client.delete_dataset("eu", delete_contents=True)
     assert list(client.list_datasets()) == []
-    refused(exceptions.NotFound, "Table p:eu.t", lambda: client.insert_rows_json(table, rows))
+    refused(
+        exceptions.NotFound,
+        "Table p:eu.t",
+        lambda: client.insert_rows_json(table, rows),
+    )
 
 
 def check_storage() -> None:
@@ -99,7 +130,11 @@ def check_storage() -> None:
     for name in ("b", "a/small"):
         bucket.blob(name).upload_from_string(b"\r\n--\r\n")
     assert bucket.get_blob("b").download_as_bytes() == b"\r\n--\r\n"
-    assert [blob.name for blob in bucket.list_blobs(page_size=2)] == [large.name, "a/small", "b"]
+    assert [blob.name for blob in bucket.list_blobs(page_size=2)] == [
+        large.name,
+        "a/small",
+        "b",
+    ]
     listing = bucket.list_blobs(delimiter="/")
     assert ([blob.name for blob in listing], listing.prefixes) == (["b"], {"a/"})
     refused(exceptions.Conflict, "", bucket.delete)
@@ -113,15 +148,33 @@ def check_storage() -> None:
 def check_text_options() -> None:
     schema = [Field("a", "STRING"), Field("n", "INTEGER")]
     bad = b'x,1\ny,z\n"",\n'
-    refused(exceptions.BadRequest, "record 2", lambda: load(bad, source_format="CSV", schema=schema))
+    refused(
+        exceptions.BadRequest,
+        "record 2",
+        lambda: load(bad, source_format="CSV", schema=schema),
+    )
     rows = load(bad, source_format="CSV", schema=schema, max_bad_records=1)
     assert rows == [{"a": "x", "n": 1}, {"a": "", "n": None}]
     rows = load(b"my name,day\nx,2024-01-02\n", source_format="CSV", autodetect=True)
     assert rows == [{"my_name": "x", "day": datetime.date(2024, 1, 2)}]
-    rows = load(b'{"a":{"b":[1,2.5]}}\n', source_format="NEWLINE_DELIMITED_JSON", autodetect=True)
+    rows = load(
+        b'{"a":{"b":[1,2.5]}}\n',
+        source_format="NEWLINE_DELIMITED_JSON",
+        autodetect=True,
+    )
     assert rows == [{"a": {"b": [1.0, 2.5]}}]
+    wide = b"x" * (5 << 20) + b",1"
+    refused(
+        exceptions.BadRequest,
+        "4 MiB",
+        lambda: load(wide, source_format="CSV", schema=schema),
+    )
     bomb = gzip.compress(b" " * (129 << 20), 1)
-    refused(exceptions.BadRequest, "128 MiB", lambda: load(bomb, source_format="CSV", schema=schema))
+    refused(
+        exceptions.BadRequest,
+        "128 MiB",
+        lambda: load(bomb, source_format="CSV", schema=schema),
+    )
 
 
 def random_rows(rng: random.Random) -> Rows:
@@ -139,8 +192,12 @@ def random_rows(rng: random.Random) -> Rows:
             "f": maybe(rng.uniform(-1e9, 1e9)),
             "b": maybe(rng.random() < 0.5),
             "y": maybe(rng.randbytes(rng.randrange(5))),
-            "d": maybe(datetime.date(1960, 1, 1) + datetime.timedelta(rng.randrange(40000))),
-            "t": maybe(start + datetime.timedelta(microseconds=rng.randrange(-(2**50), 2**50))),
+            "d": maybe(
+                datetime.date(1960, 1, 1) + datetime.timedelta(rng.randrange(40000))
+            ),
+            "t": maybe(
+                start + datetime.timedelta(microseconds=rng.randrange(-(2**50), 2**50))
+            ),
             "n": maybe(decimal.Decimal(rng.randrange(-(10**15), 10**15)).scaleb(-4)),
             "l": [rng.randrange(-9, 9) for _ in range(rng.randrange(4))],
             "r": [
@@ -154,7 +211,14 @@ def random_rows(rng: random.Random) -> Rows:
 
 def check_parquet(rng: random.Random, rows: Rows) -> None:
     record = pa.struct([("k", pa.string()), ("v", pa.list_(pa.string()))])
-    types = [pa.string(), pa.int64(), pa.float64(), pa.bool_(), pa.binary(), pa.date32()]
+    types = [
+        pa.string(),
+        pa.int64(),
+        pa.float64(),
+        pa.bool_(),
+        pa.binary(),
+        pa.date32(),
+    ]
     types += [pa.timestamp(rng.choice(["us", "ns"]), "UTC"), pa.decimal128(18, 4)]
     types += [pa.list_(pa.int32()), pa.list_(record)]
     encodings = {
@@ -185,11 +249,15 @@ def check_other_formats(rng: random.Random, full: Rows) -> None:
     rows = [{name: row[name] for name in "sifb"} for row in full]
     fields = [
         {"name": name, "type": ["null", kind]}
-        for name, kind in zip("sifb", ["string", "long", "double", "boolean"], strict=True)
+        for name, kind in zip(
+            "sifb", ["string", "long", "double", "boolean"], strict=True
+        )
     ]
     data = io.BytesIO()
     codec = rng.choice(["null", "deflate", "snappy"])
-    fastavro.writer(data, {"type": "record", "name": "R", "fields": fields}, rows, codec)
+    fastavro.writer(
+        data, {"type": "record", "name": "R", "fields": fields}, rows, codec
+    )
     assert load(data.getvalue(), source_format="AVRO") == rows
     kinds = ["STRING", "INTEGER", "FLOAT", "BOOLEAN"]
     schema = [Field(name, kind) for name, kind in zip("sifb", kinds, strict=True)]
@@ -198,7 +266,11 @@ def check_other_formats(rng: random.Random, full: Rows) -> None:
     text = io.StringIO()
     delimiter = rng.choice(",\t|")
     csv.DictWriter(text, list("sifb"), delimiter=delimiter).writerows(rows)
-    options = {"schema": schema, "field_delimiter": delimiter, "allow_quoted_newlines": True}
+    options = {
+        "schema": schema,
+        "field_delimiter": delimiter,
+        "allow_quoted_newlines": True,
+    }
     assert load(text.getvalue().encode(), source_format="CSV", **options) == rows
 
 

@@ -76,10 +76,14 @@ class LoadCommitter(sinkproof.Committer):
         copy = bigquery.CopyJobConfig(write_disposition="WRITE_APPEND")
         client = self.client
         self.run_once(
-            f"load-{name}", lambda job: client.load_table_from_uri(uri, temporary, job, job_config=load)
+            f"load-{name}",
+            lambda job: client.load_table_from_uri(
+                uri, temporary, job, job_config=load
+            ),
         )
         self.run_once(
-            f"copy-{name}", lambda job: client.copy_table(temporary, TABLE, job, job_config=copy)
+            f"copy-{name}",
+            lambda job: client.copy_table(temporary, TABLE, job, job_config=copy),
         )
         client.delete_table(temporary, not_found_ok=True)
 
@@ -93,7 +97,9 @@ class FileLoadsSink(sinkproof.Sink):
         service="bigquery",
         guarantee="exactly-once",
         destination="projects/p/datasets/shop/tables/orders",
-        schema=json.dumps([{"name": name, "type": kind} for name, kind in COLUMNS.items()]),
+        schema=json.dumps(
+            [{"name": name, "type": kind} for name, kind in COLUMNS.items()]
+        ),
         key="id",
         rows=[{"id": "order-1", "item": "café", "quantity": 8}],
     )

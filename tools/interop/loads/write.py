@@ -38,7 +38,9 @@ def insert_all(rows: list[dict[str, Any]], checks: bool) -> None:
     for start in range(0, len(rows), 3):
         batch = rows[start : start + 3]
         while batch:
-            errors = client.insert_rows_json(TABLE, batch, row_ids=[row["id"] for row in batch])
+            errors = client.insert_rows_json(
+                TABLE, batch, row_ids=[row["id"] for row in batch]
+            )
             batch = [batch[error["index"]] for error in errors if checks]
 
 
@@ -94,15 +96,22 @@ def load_staged_avro() -> None:
     data = io.BytesIO()
     types = {"STRING": "string", "INTEGER": "long"}
     fields = [{"name": field.name, "type": types[field.field_type]} for field in SCHEMA]
-    fastavro.writer(data, {"type": "record", "name": "Order", "fields": fields}, ORDERS, "deflate")
+    fastavro.writer(
+        data, {"type": "record", "name": "Order", "fields": fields}, ORDERS, "deflate"
+    )
     blob = storage.Client(project="p").bucket("staging").blob("orders/0.avro")
     blob.upload_from_file(data, rewind=True)
     temporary = "p.temporary.orders"
     load = bigquery.LoadJobConfig(source_format="AVRO")
     copy = bigquery.CopyJobConfig(write_disposition="WRITE_APPEND")
     uri = "gs://staging/orders/*"
-    load_once(lambda job: client.load_table_from_uri(uri, temporary, job, job_config=load), "load")
-    load_once(lambda job: client.copy_table(temporary, TABLE, job, job_config=copy), "copy")
+    load_once(
+        lambda job: client.load_table_from_uri(uri, temporary, job, job_config=load),
+        "load",
+    )
+    load_once(
+        lambda job: client.copy_table(temporary, TABLE, job, job_config=copy), "copy"
+    )
     client.delete_table(temporary, not_found_ok=True)
 
 
@@ -125,7 +134,9 @@ def load_under_new_ids() -> None:
     for _ in range(ATTEMPTS):
         try:
             config = bigquery.LoadJobConfig(schema=SCHEMA)
-            client.load_table_from_json(ORDERS, TABLE, num_retries=0, job_config=config).result()
+            client.load_table_from_json(
+                ORDERS, TABLE, num_retries=0, job_config=config
+            ).result()
             return
         except (exceptions.GoogleAPICallError, OSError):
             continue
@@ -133,7 +144,9 @@ def load_under_new_ids() -> None:
 
 MODES: dict[str, Callable[[], object]] = {
     "insert-all": lambda: insert_all(ORDERS, checks=True),
-    "json": lambda: load_file(json_lines(), "NEWLINE_DELIMITED_JSON", len(json_lines())),
+    "json": lambda: load_file(
+        json_lines(), "NEWLINE_DELIMITED_JSON", len(json_lines())
+    ),
     "csv": load_csv,
     "staged-avro": load_staged_avro,
     "pandas-gbq": with_pandas_gbq,
