@@ -3,6 +3,7 @@
  * seeds does. The search runs in a worker, whose best result so far survives a crash of the sink. */
 #include "scenarios/src/commands/check/minimize.h"
 
+#include "scenarios/src/base/progress.h"
 #include "scenarios/src/base/workers.h"
 #include "scenarios/src/run/search/shrinking.h"
 
@@ -19,6 +20,8 @@
 #define EVENTS_PER_FORK       5000u
 #define EVENTS_PER_HOSTED_RUN 15000u
 #define FRESH_SEEDS_HOSTED    4u
+/* Events say little about the cost of a hosted run, so that search also has a limit of real time. */
+#define HOSTED_MS_MAX 45000u
 
 /* In memory shared with the worker. */
 struct best {
@@ -38,6 +41,7 @@ struct search {
     struct scenario *scenario; /* of the best recipe */
     uint64_t events;
     uint64_t best_events; /* of one run of the best */
+    uint64_t deadline_ms; /* on wall_milliseconds; 0: none */
     bool is_impatient;    /* see run_config */
 };
 
@@ -50,6 +54,16 @@ static bool ends_process(const struct search *search)
 static bool is_hosted(const struct search *search)
 {
     return search->scenario->config.job.host_or_null != NULL;
+}
+
+static bool is_late(const struct search *search)
+{
+    return search->deadline_ms != 0 && wall_milliseconds() >= search->deadline_ms;
+}
+
+static bool has_budget(const struct search *search)
+{
+    return search->events < EVENTS_MAX && !is_late(search);
 }
 
 static void keep_finding(struct search *search)
@@ -96,8 +110,12 @@ static void shrink_tape(struct search *search)
     const uint64_t affordable = EVENTS_MAX / PASSES_MAX / (search->best_events + 1) + 1;
     const struct shrinking_limits limits = {
         .attempts = affordable < TAPE_ATTEMPTS ? (uint32_t)affordable : TAPE_ATTEMPTS,
+        .deadline_ms = search->deadline_ms,
         .hang_after = search->generator->session->options->hang_after,
     };
+    if (is_late(search)) {
+        return;
+    }
     struct shrinking *shrinking = memory_take(sizeof *shrinking);
     reproducer_use(search->reproducer, search->scenario);
     shrinking_run(shrinking, search->reproducer, &search->best->tape, &search->culprit, &limits);
@@ -114,7 +132,7 @@ static bool fails_under(struct search *search, const struct scenario *scenario, 
     if (search->best->tape.count == 0) {
         return found; /* it needs no fault, so a failure under fresh faults may be another bug */
     }
-    for (uint32_t i = 0; i < seeds && !found && search->events < EVENTS_MAX; i++) {
+    for (uint32_t i = 0; i < seeds && !found && has_budget(search); i++) {
         found = fails(search, reproducer_seed_request(scenario, search->best->finding.seed + i));
     }
     return found;
@@ -148,11 +166,11 @@ static bool simplify_pick(struct search *search, uint32_t index, uint32_t seeds)
 {
     const struct pick *pick = &search->best->recipe[index];
     const struct pick before = *pick;
-    for (uint32_t earlier = 0; earlier < pick->alternative; earlier++) {
+    for (uint32_t earlier = 0; earlier < pick->alternative && !is_late(search); earlier++) {
         const uint64_t steps = ruleset_step_count(&search->generator->rules, index, earlier);
         (void)try_pick(search, index, (struct pick){earlier, steps}, seeds);
     }
-    for (uint64_t low = 0; low < pick->steps && search->events < EVENTS_MAX;) {
+    for (uint64_t low = 0; low < pick->steps && has_budget(search);) {
         const uint64_t steps = low == 0 ? 0 : low + (pick->steps - low) / 2;
         if (!try_pick(search, index, (struct pick){pick->alternative, steps}, seeds)) {
             low = steps + 1 + steps / 8; /* large numbers need not be exact */
@@ -168,8 +186,7 @@ static void simplify(struct search *search)
     shrink_tape(search);
     for (uint32_t pass = 0; pass < PASSES_MAX && goes_on; pass++) {
         goes_on = pass == 0;
-        for (uint32_t i = 0; i < search->generator->rules.pick_count && search->events < EVENTS_MAX;
-             i++) {
+        for (uint32_t i = 0; i < search->generator->rules.pick_count && has_budget(search); i++) {
             goes_on = simplify_pick(search, i, pass == 0 ? 0 : seeds) || goes_on;
         }
         shrink_tape(search);
@@ -217,11 +234,16 @@ static bool work(void *context, void *state, void *slot, uint64_t item)
     best->is_reproduced =
         fails(search, reproducer_seed_request(search->scenario, best->finding.seed));
     best->deviations_found = best->tape.count;
+    search->deadline_ms = is_hosted(search) ? wall_milliseconds() + HOSTED_MS_MAX : 0;
     if (best->is_reproduced && !ends_process(search) &&
         reproducer_result(search->reproducer)->is_livelocked) {
         simplify_livelock(search);
     } else if (best->is_reproduced && search->culprit.oracle != SUMMARY_ORACLE_HANG) {
         simplify(search);
+    }
+    if (is_late(search)) {
+        complain("shrinking stopped after %u s; `sinkproof shrink` continues from the saved file",
+                 HOSTED_MS_MAX / 1000);
     }
     scenario_destroy(search->scenario);
     return true;

@@ -58,7 +58,7 @@ const char *transcript_line(struct text_pool *texts, struct bytes text)
     const bool is_utf8 = bytes_is_utf8((struct bytes){text.data, size});
     uint8_t *line = text_memory(texts, size + 1, 1);
     for (size_t i = 0; i < size; i++) {
-        const uint8_t byte = text.data[i];
+        const uint8_t byte = text.data[i] == '\t' ? ' ' : text.data[i];
         line[i] = byte < ' ' || byte == 0x7f || (byte > 0x7f && !is_utf8) ? '?' : byte;
     }
     return text_format(texts, "%s%s", (const char *)line, size < text.size ? "..." : "");

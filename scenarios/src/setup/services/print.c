@@ -14,12 +14,13 @@ bigquery_effect(const struct journal_entry *entry, const char *resource, struct 
     }
 }
 
-/* A row of a buffered stream becomes visible when a flush reaches its offset. */
+/* A row of a buffered stream becomes visible when a flush reaches its offset. An append that is not
+ * the first on its connection may name no stream. */
 static void bigquery_loss(const struct print_loss *loss, struct byte_writer *writer)
 {
     const struct printed_message *flush = loss->commit_or_null;
     const uint64_t offset = loss->write->offset + loss->index;
-    if (!loss->write->has_offset ||
+    if (!loss->write->has_offset || loss->target[0] == '\0' ||
         (flush != NULL &&
          (flush->method != &bigquery_flush_rows_method || flush->offset >= offset))) {
         return;
