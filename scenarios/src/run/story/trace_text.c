@@ -8,6 +8,7 @@
 #include <string.h>
 
 #define SENTENCE_SIZE 400
+#define FRAMES_MAX    8u /* in a row, where a stack trace is shortened */
 
 uint32_t
 trace_find(const struct traced_run *run, enum journal_kind kind, uint32_t request, uint32_t before)
@@ -331,13 +332,24 @@ const char *trace_attachment(const struct traced_run *run, uint32_t position, ui
     const bool is_failure = trace_entry(run, position)->kind == HOST_HALF_FAILED;
     const char **lines = text_memory(run->texts, data.size + 1, sizeof *lines);
     uint32_t count = 0;
+    uint32_t frames = 0;
     for (size_t start = 0, end = 0; is_failure && start < data.size; start = end + 1) {
         const uint8_t *newline = memchr(data.data + start, '\n', data.size - start);
         end = newline == NULL ? data.size : (size_t)(newline - data.data);
-        const size_t tabs = data.data[start] == '\t' ? 1 : 0;
+        size_t tabs = 0;
+        while (start + tabs < end && data.data[start + tabs] == '\t') {
+            tabs++;
+        }
         const struct bytes line = {data.data + start + tabs, end - start - tabs};
-        lines[count++] = text_format(
-            run->texts, "%s%s", tabs > 0 ? "    " : "", transcript_line(run->texts, line));
+        frames = tabs > 0 && lines_max != UINT32_MAX ? frames + 1 : 0;
+        if (frames <= FRAMES_MAX + 1) {
+            lines[count++] =
+                text_format(run->texts,
+                            "%*s%s",
+                            (int)(4 * tabs),
+                            "",
+                            frames > FRAMES_MAX ? "..." : transcript_line(run->texts, line));
+        }
     }
     /* The top of the stack comes first and the log last, so the middle is left out. */
     const uint32_t left_out = count > lines_max ? count - lines_max + 1 : 0;
