@@ -447,33 +447,3 @@ void testkit_check_profiles(const struct model_type *type)
         }
     }
 }
-
-static bool is_tested(const struct testkit_clause_test *tests, size_t count, struct bytes id)
-{
-    for (size_t i = 0; i < count; i++) {
-        const char *text = tests[i].ids;
-        for (struct bytes word = take_word(&text); word.size > 0; word = take_word(&text)) {
-            if (bytes_equal(word, id)) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-void testkit_check_clause_tests(const struct model_type *type,
-                                const struct testkit_clause_test *tests,
-                                size_t count)
-{
-    for (size_t i = 0; i < type->clause_count; i++) {
-        const struct clause *clause = &type->clauses[i];
-        const bool tested = is_tested(tests, count, bytes_of_text(clause->id));
-        if (!tested && clause->not_modelled_or_null == NULL) {
-            fail_msg("%s has no test and no reason not to be modelled", clause->id);
-        }
-    }
-    for (size_t i = 0; i < count; i++) {
-        assert_true(strlen(tests[i].test) > 5);
-        check_clause_text(type, tests[i].ids);
-    }
-}

@@ -106,15 +106,4 @@ enum profile testkit_profile_of(const struct choice_outcome *outcome);
 /* Each outcome of a site is offered by its profile and by wider ones, and by no narrower one. */
 void testkit_check_profiles(const struct model_type *type);
 
-/* The clauses that a test is about, ids separated by spaces. */
-struct testkit_clause_test {
-    const char *ids;
-    const char *test; /* its name */
-};
-
-/* Every clause is tested or says why it is not modelled, and every id exists. */
-void testkit_check_clause_tests(const struct model_type *type,
-                                const struct testkit_clause_test *tests,
-                                size_t count);
-
 #endif
