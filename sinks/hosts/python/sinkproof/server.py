@@ -86,9 +86,8 @@ class Server:
 
     def create(self, name: str, schema: object = None) -> None:
         """Create a queue, topic, table or database by its resource name, without faults."""
-        self.control(
-            "create", {"name": name} if schema is None else {"name": name, "schema": schema}
-        )
+        body: dict[str, object] = {"name": name}
+        self.control("create", body if schema is None else {**body, "schema": schema})
 
     @contextmanager
     def writing(self, rows: Iterable[Mapping[str, Any]]) -> Iterator[None]:

@@ -36,7 +36,7 @@ class Parent:
         with clock, lines:
             self.process = subprocess.Popen(
                 [sys.executable, "-m", "sinkproof.host", sink],
-                stdin=lines,
+                stdin=lines.fileno(),
                 env=environment,
                 pass_fds=[clock.fileno()],
             )
