@@ -76,12 +76,15 @@ const struct wiring_rule general_rules_first[] = {
      .set = "engine.reversed_restores=-|true engine.fixed_job_id=-*2|true "
             "engine.repeats_numbers=-|true*3"},
     /* Few other faults use up the cap, so that most runs rescale, with work pending in every subtask. */
-    {.when = "$plan=recover workload.records>7", .set = "$rescaling=no*3|yes"},
+    {.when = "$plan=recover workload.records>7", .set = "$rescaling=no*2|yes"},
     {.when = "$rescaling=yes",
-     .set = "faults.kinds=order,latency,service,crash,restore,notice_lost faults.caps.crash=1..3 "
-            "faults.cap_total=8 engine.subtasks=2..4 engine.rescale_to=1*2|1,2|1,3,5 "
-            "workload.splits=3..6 workload.skipped=-|1/4|1/2 engine.sources=1..3 "
-            "engine.routing=-|round_robin|hash engine.savepoint.at=- $regions=no"},
+     .set = "faults.kinds=order,crash,restore*2|order,latency,service,crash,restore,notice_lost "
+            "faults.caps.crash=2..3 faults.cap_total=8 faults.random_start=true "
+            "engine.subtasks=2..4 engine.rescale_to=1*3|1,2|1,3,5 engine.sources=1*2|2..3 "
+            "engine.routing=hash*3|round_robin workload.keys=unique*3|@workload.keys "
+            "workload.records=12..30 workload.skipped=-*2|1/4 engine.burst=- "
+            "engine.record_interval=-|100ms..300ms engine.checkpoint.interval=- "
+            "engine.savepoint.at=- $regions=no"},
     {.when = "engine.zombies=true", .set = "engine.zombie_input=-|true"},
     {.when = "engine.savepoint.at!=never", .set = "engine.savepoint.kind=-|stop*3"},
     {.when = "$plan=exhaust",

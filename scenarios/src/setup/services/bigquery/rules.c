@@ -7,6 +7,8 @@ const struct wiring_rule bigquery_rules[] = {
     {.set = "oracles+=scope model.table=@option.table sink.destination=-|by_split "
             "model.table_exists=-*2|false model.column_default=-*3|stream "
             "model.owner=-*3|adds_column option.create_disposition=-*7|create_never"},
+    {.when = "calls!=storage $rescaling=yes",
+     .set = "sink.destination=-*5|by_split option.create_disposition=-"},
     {.when = "sink.destination=by_split",
      .set = "model.table=@option.table{2}*4|@option.table{4}*2|@option.table{16} "
             "workload.splits=2..6*6|16"},
@@ -47,6 +49,10 @@ const struct wiring_rule bigquery_rules[] = {
             "option.retry_max_attempts=-|1..2*2 option.response_timeout=-*2|10s "
             "option.max_retry_duration=-*3|1s..10s option.max_in_flight_bytes=-*2|1..600 "
             "option.min_connections=1|2 option.max_connections=-|@option.min_connections|3"},
+    /* With one row per append, a crash can leave an uncommitted tail of any length. */
+    {.when = "calls!=storage $rescaling=yes",
+     .set = "option.max_append_bytes=1*7|@option.max_append_bytes "
+            "option.destination_idle_timeout=-*3|@option.destination_idle_timeout"},
     /* Transient errors of appends that also have rejected rows. */
     {.when = "model.mishaps=true workload.poison.service>0 $plan!=absorb",
      .set = "$refusals=no|yes"},

@@ -191,8 +191,9 @@ static const struct wiring_rule shared_rules[] = {
     {.when = "committer!=none $lossy=no $plan!=absorb workload.records<41",
      .set = "$late=no*5|yes"},
     {.when = "$late=yes",
-     .set = "link.late_effect_max=3s..12s option.request_timeout=2s "
-            "engine.checkpoint.duration=1s..10s faults.kinds=order,applied_later|@faults.kinds"},
+     .set =
+         "link.late_effect_max=3s..12s option.request_timeout=2s "
+         "engine.checkpoint.duration=1s..10s|10s faults.kinds=order,applied_later|@faults.kinds"},
     {.scope = "late-leftovers",
      .condition =
          "a request that takes effect after its deadline may leave a transaction or file behind",
