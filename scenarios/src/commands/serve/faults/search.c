@@ -27,9 +27,10 @@ enum reach {
 
 struct recipe {
     uint32_t families;
-    uint8_t aim;      /* enum aim */
-    uint8_t attempts; /* of each request that fail */
-    uint8_t reach;    /* enum reach */
+    uint8_t aim;        /* enum aim */
+    uint8_t attempts;   /* of each request that fail */
+    uint8_t reach;      /* enum reach */
+    uint8_t first_turn; /* recipes of one family start at different faults */
 };
 
 #define OF(family) (UINT32_C(1) << FAMILY_##family)
@@ -38,26 +39,26 @@ struct recipe {
 
 /* For seeds 1 to 20. */
 static const struct recipe recipes[] = {
-    {OF(UNAVAILABLE), AIM_EVERY, 1, REACH_WRITES},
-    {OF(UNAVAILABLE_APPLIED), AIM_EVERY, 1, REACH_WRITES},
-    {OF(TIMEOUT), AIM_EVERY, 1, REACH_WRITES},
-    {OF(PARTIAL), AIM_EVERY, 1, REACH_WRITES},
-    {MILD, AIM_SOME, 1, REACH_WRITES},
-    {OF(LATE), AIM_EVERY, 1, REACH_WRITES},
-    {OF(OUTAGE), AIM_FIRST, 1, REACH_WRITES},
-    {OF(BROKEN), AIM_EVERY, 3, REACH_WRITES},
-    {OF(OTHER_CODE), AIM_EVERY, 2, REACH_WRITES},
-    {OF(PERMANENT), AIM_LAST, 1, REACH_WRITES},
-    {OF(TIMEOUT_APPLIED), AIM_EVERY, 1, REACH_WRITES},
-    {OF(PARTIAL), AIM_EVERY, 3, REACH_WRITES},
-    {OF(BROKEN_APPLIED), AIM_EVERY, 2, REACH_WRITES},
-    {OF(UNAVAILABLE) | OF(UNAVAILABLE_APPLIED), AIM_EVERY, 2, REACH_OTHERS},
-    {OF(OTHER_CODE) | OF(BROKEN), AIM_SOME, 4, REACH_WRITES},
-    {OF(PERMANENT), AIM_FIRST, 1, REACH_WRITES},
-    {OF(OTHER_CODE_APPLIED), AIM_EVERY, 2, REACH_WRITES},
-    {OF(OUTAGE), AIM_LAST, 1, REACH_WRITES},
-    {OF(PARTIAL) | OF(HARMLESS), AIM_EVERY, 2, REACH_WRITES},
-    {TRANSIENT, AIM_SOME, 2, REACH_ALL},
+    {OF(UNAVAILABLE), AIM_EVERY, 1, REACH_WRITES, 0},
+    {OF(UNAVAILABLE_APPLIED), AIM_EVERY, 1, REACH_WRITES, 0},
+    {OF(TIMEOUT), AIM_EVERY, 1, REACH_WRITES, 0},
+    {OF(PARTIAL), AIM_EVERY, 1, REACH_WRITES, 0},
+    {MILD, AIM_SOME, 1, REACH_WRITES, 0},
+    {OF(LATE), AIM_EVERY, 1, REACH_WRITES, 0},
+    {OF(OUTAGE), AIM_FIRST, 1, REACH_WRITES, 0},
+    {OF(BROKEN), AIM_EVERY, 3, REACH_WRITES, 0},
+    {OF(OTHER_CODE), AIM_EVERY, 2, REACH_WRITES, 0},
+    {OF(PERMANENT), AIM_LAST, 1, REACH_WRITES, 0},
+    {OF(TIMEOUT_APPLIED), AIM_EVERY, 1, REACH_WRITES, 0},
+    {OF(PARTIAL), AIM_EVERY, 3, REACH_WRITES, 3},
+    {OF(BROKEN_APPLIED), AIM_EVERY, 2, REACH_WRITES, 0},
+    {OF(UNAVAILABLE) | OF(UNAVAILABLE_APPLIED), AIM_EVERY, 2, REACH_OTHERS, 0},
+    {OF(OTHER_CODE) | OF(BROKEN), AIM_SOME, 4, REACH_WRITES, 0},
+    {OF(PERMANENT), AIM_FIRST, 1, REACH_WRITES, 1},
+    {OF(OTHER_CODE_APPLIED), AIM_EVERY, 2, REACH_WRITES, 0},
+    {OF(OUTAGE), AIM_LAST, 1, REACH_WRITES, 0},
+    {OF(PARTIAL) | OF(HARMLESS), AIM_EVERY, 2, REACH_WRITES, 1},
+    {TRANSIENT, AIM_SOME, 2, REACH_ALL, 0},
 };
 
 static bool is_below_caps(const struct fault_plan *plan, uint8_t kind)
@@ -119,12 +120,13 @@ static const struct recipe *recipe_of(uint64_t seed)
     return &recipes[(seed + ARRAY_COUNT(recipes) - 1) % ARRAY_COUNT(recipes)];
 }
 
-/* The first recipes start with the first fault of their family. */
 static uint64_t
 turn_of(const struct fault_plan *plan, const struct fault_track *track, uint64_t random)
 {
     const uint64_t seed = plan->settings->seed;
-    return recipe_of(seed)->aim == AIM_SOME ? random >> 8 : track->fired + seed / 10 + seed / 19;
+    return recipe_of(seed)->aim == AIM_SOME
+               ? random >> 8
+               : track->fired + recipe_of(seed)->first_turn + (seed - 1) / ARRAY_COUNT(recipes);
 }
 
 static const struct served_fault *seed_call(struct fault_plan *plan,
