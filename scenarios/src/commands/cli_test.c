@@ -361,7 +361,7 @@ static void marks_that_no_scenario_reaches_are_status_1(void **state)
     struct shell *shell = *state;
     assert_status(shell, "marks " HOLDS " --seeds 1-20 --json @marks", 1);
     assert_non_null(strstr(shell->output, " coverage points reached by 20 runs of 1 scenarios\n"));
-    assert_non_null(strstr(shell->output, "never reached: cloudtasks.quota_spent: a call meets"));
+    assert_non_null(strstr(shell->output, "never reached: cloudtasks.quota_spent: a call exceeds"));
     assert_null(strstr(shell->output, "never reached: judge.effect:"));
     assert_null(strstr(shell->output, "never reached: link.stream_cut:"));
     const char *json = content(shell, "marks");

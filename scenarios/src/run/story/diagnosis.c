@@ -492,11 +492,37 @@ static void diagnose_leak(struct inquiry *inquiry)
     }
 }
 
+/* Whether a missing record is only held up by a restart loop: each round reads it again, and no
+ * checkpoint completes after that. */
+static bool is_held_up(const struct inquiry *inquiry)
+{
+    const uint32_t handed = last_of(inquiry, HOST_RECORD);
+    const uint32_t completed = trace_find(inquiry->run, HOST_CHECKPOINT_COMPLETED, 0, inquiry->end);
+    return inquiry->diagnosis.repeats > 0 && handed != NO_POSITION &&
+           handed > inquiry->diagnosis.failure &&
+           (completed == NO_POSITION || completed < inquiry->diagnosis.failure);
+}
+
+static void diagnose_held_up(struct inquiry *inquiry)
+{
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    diagnosis->class = FINDING_JOB_FAILED;
+    diagnosis->message = text_format(inquiry->run->texts,
+                                     "%s: it never recovers, so record %" PRIu32 " is not written",
+                                     finding_class_heading(FINDING_JOB_FAILED),
+                                     diagnosis->record);
+    add_failure(inquiry, diagnosis->failure);
+    diagnosis->position = diagnosis->failure;
+    diagnosis->chain = chain_of_record(inquiry->run, 0);
+}
+
 static void explain(struct inquiry *inquiry, enum finding_class class)
 {
     struct diagnosis *diagnosis = &inquiry->diagnosis;
     const bool has_failed = diagnosis->failure != NO_POSITION;
-    if (class == FINDING_LOSS && diagnosis->record != 0 && !diagnose_equal_loss(inquiry)) {
+    if (class == FINDING_LOSS && is_held_up(inquiry)) {
+        diagnose_held_up(inquiry);
+    } else if (class == FINDING_LOSS && diagnosis->record != 0 && !diagnose_equal_loss(inquiry)) {
         diagnose_loss(inquiry);
         if (has_failed &&
             trace_find(inquiry->run, HOST_JOB_FAILED, 0, inquiry->end) != NO_POSITION) {
@@ -550,6 +576,7 @@ struct diagnosis diagnose(const struct traced_run *run, const struct finding *fi
     struct inquiry inquiry = {
         .run = run,
         .diagnosis = {.message = message_of(run, finding),
+                      .class = (enum finding_class)finding->class,
                       .position = finding->position,
                       .record = record,
                       .chain = chain_to_reader(run, record, finding->reader_class),

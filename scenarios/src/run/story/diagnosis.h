@@ -7,12 +7,13 @@
 
 struct diagnosis {
     const char *message;
-    uint32_t position;    /* of the entry at which the chain breaks */
-    record_id record;     /* that it is about; 0 none */
-    struct chain chain;   /* of the finding's records, resource or operator */
-    const char *chain_of; /* which of these, in words; empty: of its one record */
-    uint32_t failure;     /* of the operator that last stopped the job, or NO_POSITION */
-    uint32_t repeats;     /* restarts after it that ended in the same failure */
+    enum finding_class class; /* of the message */
+    uint32_t position;        /* of the entry at which the chain breaks */
+    record_id record;         /* that it is about; 0 none */
+    struct chain chain;       /* of the finding's records, resource or operator */
+    const char *chain_of;     /* which of these, in words; empty: of its one record */
+    uint32_t failure;         /* of the operator that last stopped the job, or NO_POSITION */
+    uint32_t repeats;         /* restarts after it that ended in the same failure */
 };
 
 /* The run must have kept its whole journal. */

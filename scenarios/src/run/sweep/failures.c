@@ -186,7 +186,7 @@ static void explain(const struct examination *examination)
         (void)snprintf(slot->chain_of, sizeof slot->chain_of, "%s", diagnosis.chain_of);
         (void)snprintf(
             slot->exception, sizeof slot->exception, "%s", story_exception_text(&run, &diagnosis));
-        slot->class = found->class;
+        slot->class = (uint8_t)diagnosis.class;
         reproducer_describe(examination->reproducer, diagnosis.position, &writer);
         text_pool_fini(&texts);
     } else if (world != NULL && world->journal->count > 0) {
