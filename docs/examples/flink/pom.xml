@@ -8,7 +8,7 @@
   <version>1</version>
   <properties>
     <flink.version>2.2.0</flink.version>
-    <!-- The folder of sinkproof-flink.jar: build/hosts, or PREFIX/share/sinkproof/hosts. -->
+    <!-- The folder of sinkproof-flink.jar: build/hosts, or PREFIX/lib/sinkproof. -->
     <sinkproof.hosts>${project.basedir}/../hosts</sinkproof.hosts>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
