@@ -57,7 +57,7 @@ java-examples: $(EXAMPLES_BUILT) ## check every example sink in Java; JAVA_SEEDS
 java-template: build/sinkproof shim $(JAVA_HOST) ## a new Java sink builds and passes its check and its JUnit test
 	rm -rf build/java/new && build/sinkproof new-sink --language java build/java/new
 	cd build/java/new && $(MAVEN) test -Dgroups=none && $(MAKE) target/classpath
-	tools/interop/offline $(MAKE) -C build/java/new check test \
+	tools/interop/offline $(MAKE) -j1 -C build/java/new check test \
 	    SINKPROOF=$(abspath build/sinkproof) FLAGS='--seeds $(JAVA_SEEDS)'
 
 java-bugs: $(EXAMPLES_BUILT) ## how many bugs planted in the Java examples `check` finds; BUGS=NAME
