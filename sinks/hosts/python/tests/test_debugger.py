@@ -62,7 +62,7 @@ def test_virtual_time_stands_still_at_a_breakpoint() -> None:
         value = debugger.ask("evaluate", expression="row['code']", frameId=frame["id"])
         assert value["result"] == "'note(1)'"
         assert not replies.done()
-        debugger.ask("continue", threadId=thread)
+        debugger.send("continue", threadId=thread)  # an idle process may not get to respond
         assert replies.result() == [{"op": "returned", "operator": 1}]
 
 
