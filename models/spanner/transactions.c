@@ -263,8 +263,8 @@ static bool apply(struct spanner *model,
     return true;
 }
 
-/* SP-10. The newest token may have been in a response that was lost, so an older one is refused only
- * if no fault has been injected since the transaction began. */
+/* SP-10. Google's Python client commits without the newest token after ExecuteBatchDml, so only the
+ * adversary insists on it; and not after a fault, because the token may have been in a lost response. */
 static bool check_commit(struct spanner *model,
                          const struct transaction *transaction,
                          const struct spanner_commit_request *request)
@@ -273,13 +273,15 @@ static bool check_commit(struct spanner *model,
         return SP_FAIL(model, PORT_FAILED_PRECONDITION, "Cannot commit a read-only transaction.");
     }
     const uint8_t faults = model->env.world->fault->fired_total;
-    const bool has_all_tokens = !sp_option(model, OPTION_AS_IN_0_2) &&
+    const bool has_all_tokens = model->env.world->fault->profile == PROFILE_ADVERSARY &&
+                                !sp_option(model, OPTION_AS_IN_0_2) &&
                                 faults == transaction->faults_before && faults != UINT8_MAX;
     const struct spanner_multiplexed_session_precommit_token *token = request->precommit_token;
     const bool is_valid = token != NULL &&
                           bytes_equal(token->precommit_token, transaction->node.key) &&
                           (token->seq_num == transaction->tokens || !has_all_tokens);
-    return is_valid || transaction->tokens == 0 || (token == NULL && !has_all_tokens) ||
+    return is_valid || transaction->tokens == 0 ||
+           (token == NULL && !has_all_tokens && !sp_option(model, OPTION_AS_IN_0_2)) ||
            SP_FAIL(model,
                    PORT_FAILED_PRECONDITION,
                    "The commit needs the transaction's precommit token with the highest sequence "
