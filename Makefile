@@ -41,7 +41,6 @@ N ?= 2000
 N_FOREIGN ?= 200
 TIME ?= 0
 FULL_TIME ?= 60
-M ?= build/mutants.json
 TEST_SECONDS ?= 300
 MEMCHECK_SECONDS ?= 3000
 
@@ -322,7 +321,7 @@ cppcheck: | build/cppcheck/. ## cppcheck over product code
 # --- Gates that run what was built -------------------------------------------------------------
 
 .PHONY: gate gate-full matrix matrix-full guarantees html-check quick reports regress marks mutants
-.PHONY: searches determinism foreign fuzz-smoke fuzz-ablation
+.PHONY: searches determinism foreign fuzz-smoke
 .PHONY: corpus controls
 .PHONY: coverage cross memcheck bench
 matrix: build/sinkproof ## every claim at the quick budget, and docs/guarantees.md is up to date
@@ -364,11 +363,9 @@ controls: build/sinkproof ## scenarios of no claim, and the README's hazards, en
 marks: build/sinkproof ## every behaviour mark is reached by some scenario at the quick budget
 	build/sinkproof marks
 
-# An hour or more. It goes on where it was stopped; what is measured is written to docs/searches.md.
+# An hour or more. It goes on where it was stopped.
 searches: build/sinkproof build/tape/$(TAPE_FUZZER) ## which search finds each planted bug, in how many runs
 	tools/searches
-	tools/fuzz-ablation $(M) >build/searches/ablation || { cat build/searches/ablation; exit 1; }
-	tools/searches-page build/searches/table build/searches/ablation docs/searches.md
 
 mutants: build/sinkproof ## every planted bug is caught by the oracle that must catch it
 	build/sinkproof mutants
@@ -396,19 +393,9 @@ $(TAPE_TARGETS): build/%: build/%.o build/$$(call variant_of,$$*)/product \
 	$(say) LINK $@
 	$(quiet)$(call fuzz_link,$(call variant_of,$*))
 
-# The same with libFuzzer's own mutators, to compare with.
-build/tape/$(TAPE_FUZZER)_plain: build/tape/$(TAPE_FUZZER).o build/tape/product \
-    $(call objects,tape,$(FUZZ_PARTS))
-	$(say) LINK $@
-	$(quiet)$(call fuzz_link,tape)
-
 fuzz-smoke: $(FUZZ_TARGETS) ## every fuzz target over its corpus; one that is killed goes on
 	tools/fuzz-smoke $(TIME) $^
 	tools/fuzz-resume build/tape/$(TAPE_FUZZER)
-
-# M=FILE: what `sinkproof mutants --json` wrote.
-fuzz-ablation: build/sinkproof build/tape/$(TAPE_FUZZER) ## the tape mutator against libFuzzer's own
-	tools/fuzz-ablation $(M)
 
 # The same targets without libFuzzer, in the variants of the unit tests.
 REPLAYERS := $(foreach variant,$(UNIT_VARIANTS),$(FUZZERS:%=build/$(variant)/%))
