@@ -325,10 +325,15 @@ model_handle(void *state, const struct model_request *request, struct model_repl
     }
 }
 
+/* Producers reuse a transactional id with a new epoch, which is another transaction. */
 static uint64_t model_identity(const struct port_method *method, const void *payload)
 {
     const struct broker_end_request *end = payload;
-    return method == &kafka_end_method && end->commit ? digest_bytes(end->transactional_id) : 0;
+    if (method != &kafka_end_method || !end->commit) {
+        return 0;
+    }
+    const uint64_t producer = digest_fold(digest_bytes(end->transactional_id), end->producer_id);
+    return digest_fold(producer, end->epoch);
 }
 
 static const struct sink_option options[] = {
