@@ -12,3 +12,25 @@ build/kafka/%/classpath: $(KAFKA_EXAMPLE)/pom.xml $(KAFKA_SOURCES) | java-host
 	javac -proc:none -d $(@D)/classes -cp "$$(cat $(@D)/jars)" \
 	    $(filter-out $(if $(filter 3.%,$*),%/Pooling.java),$(KAFKA_SOURCES))
 	echo "$(abspath $(@D))/classes:$$(cat $(@D)/jars)" >$@
+
+KAFKA_NEWEST := 5.0.0-2.2_2.2.0
+KAFKA_SEEDS ?= 1-5000
+kafka_releases = build/sinkproof shim java-host $(patsubst %,build/kafka/%/classpath,$1)
+
+.PHONY: known-bug-kafka flink-35749 flink-37622 kafka-sink
+TEST_STEPS += flink-35749
+known-bug: known-bug-kafka
+known-bug-kafka: flink-35749 flink-37622 ## check finds two known bugs of KafkaSink, and neither after its fix
+
+flink-35749: $(call kafka_releases,3.2.0-1.19_1.20.1 3.3.0-1.20_1.20.1)
+	tools/interop/two_phase/kafka-known-bug FLINK-35749 AtLeastOnce 3.2.0-1.19_1.20.1 3.3.0-1.20_1.20.1
+
+flink-37622: $(call kafka_releases,3.4.0-1.20_1.20.1 4.0.1-2.0_2.0.0)
+	tools/interop/two_phase/kafka-known-bug FLINK-37622 ExactlyOnce 3.4.0-1.20_1.20.1 4.0.1-2.0_2.0.0 \
+	    --set engine.runtime=batch
+
+kafka-sink: $(call kafka_releases,$(KAFKA_NEWEST)) ## check the newest KafkaSink in its three modes; KAFKA_SEEDS=1-5000
+	status=0; for class in AtLeastOnce ExactlyOnce Pooling; do \
+	    tools/interop/offline build/sinkproof check example.$$class --seeds $(KAFKA_SEEDS) \
+	        --classpath "$$(cat build/kafka/$(KAFKA_NEWEST)/classpath)" --out build/kafka/$$class || status=1; \
+	done; exit $$status
