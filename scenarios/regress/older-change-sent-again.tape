@@ -6,6 +6,6 @@ identity 0x0000000000000020
 verdict fails
 oracle latest-per-key
 subject record 8
-digest 0x7de5583a0c64af6f
+digest 0x7ba2e455e01cb618
 bigquery.append_rows.fate/writer1#0 = refused_internal (6/9)
 end 1

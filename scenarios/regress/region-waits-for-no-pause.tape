@@ -7,7 +7,7 @@ identity 0x0000000000001480
 verdict holds
 oracle liveness
 subject checkpoint 1
-digest 0x1fea19fd324ae2ce
+digest 0x72515cebb7a5639a
 cloudtasks.admin/service0#0 = missing_until_heal (5/15)
 cloudtasks.create.fate/writer2#0 = refused_unavailable (4/24)
 cloudtasks.create.fate/writer2#1 = refused_unavailable (4/24)

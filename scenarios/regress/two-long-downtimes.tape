@@ -7,7 +7,7 @@ identity 0x0000000000001b63
 verdict holds
 oracle at-least-once
 subject record 5
-digest 0xb8c5423940ce4d2e
+digest 0x7ea636b45d3a530d
 cloudtasks.create.fate/committer0#3 = request_lost (1/24)
 engine.notice/task0#1 = with_the_next (3/4)
 engine.crash/coordinator0#47 = all_before_window (8/16)
