@@ -356,6 +356,7 @@ bool sql_run_select(struct sql_parser *parser,
     if (!parse_query(parser, &query)) {
         return false;
     }
+    CHECK(query.offset >= 0);
     const struct table *table = parser->table_or_null;
     const bool is_view = table != NULL && table->node.key.size == 0;
     if (table != NULL &&

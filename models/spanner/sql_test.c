@@ -295,7 +295,7 @@ static void expressions_follow_googlesql(void **state)
         GIVES(&a, cases[i][0], cases[i][1]);
     }
     char deep[4 * SQL_DEPTH_MAX] = "SELECT ";
-    memset(deep + strlen(deep), '(', 2 * SQL_DEPTH_MAX);
+    memset(deep + strlen(deep), '(', (size_t)2 * SQL_DEPTH_MAX);
     GIVES(&a, deep, "UNIMPLEMENTED");
     testkit_close(a.kit);
 }
@@ -338,9 +338,9 @@ static void a_damaged_statement_succeeds_or_changes_nothing(void **state)
         char text[TEXT_SIZE] = "";
         const char *valid = statements[seed % ARRAY_COUNT(statements)];
         const size_t size = strlen(valid);
-        memcpy(text, valid, size);
+        memcpy(text, valid, size + 1);
         text[digest_fold(seed, 1) % size] =
-            seed % 5 == 0 ? '\0' : valid[digest_fold(seed, 2) % size];
+            valid[seed % 5 == 0 ? size : digest_fold(seed, 2) % size];
         begin(&a);
         GIVES(&a, "INSERT t (k, n) VALUES (1, 4), (2, 11)", "2:");
         if (strchr(sql(&a, text), ':') == NULL) {

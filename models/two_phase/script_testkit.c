@@ -162,7 +162,8 @@ static void read_values(const struct script *script, struct bytes rest, struct b
     uint16_t copies[VALUE_MAX] = {0};
     for (uint32_t i = 0; i < world->journal->count; i++) {
         const struct journal_entry *entry = journal_at(world->journal, i);
-        if (entry->record == 0 || !is(reader, script->kit->type->readers[entry->code])) {
+        if (entry->record == 0 || entry->kind == WORLD_OVERWRITTEN ||
+            !is(reader, script->kit->type->readers[entry->code])) {
             continue;
         }
         const struct bytes name = world_resource_name(world, entry->resource);

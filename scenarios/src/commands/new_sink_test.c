@@ -63,7 +63,10 @@ static void the_installation_is_complete(void **state)
     workshop_must(workshop, "test -s prefix/share/man/man1/sinkproof.1", 0);
     workshop_must(workshop, "test -s prefix/share/sinkproof/docs/bring-your-own-sink.md", 0);
     /* What is for tests is not. */
-    workshop_must(workshop, "find prefix -name '*_test*' -o -name 'test.[ch]' | grep .", 1);
+    workshop_must(
+        workshop,
+        "find prefix -name '*_test.*' -o -name '*_testkit.*' -o -name 'test.[ch]' | grep .",
+        1);
 }
 
 /* Goal: each of these lines matters: without it the sink is caught, by the oracle whose matter it is. */

@@ -36,7 +36,7 @@ struct probed {
 
 static struct probed probe_at(const struct boundary *boundary, nanos number)
 {
-    char json[2048];
+    static char json[2048];
     const char *place = strchr(boundary->json, '@');
     struct text_pool texts = {0};
     struct scenario_fault fault = {{0}};
