@@ -23,7 +23,7 @@ void steering_learn(struct steering *steering,
             i++;
         }
         steering->parent_count += i == steering->parent_count ? 1 : 0;
-        const uint64_t weight = 2 * RARE_RUNS_MAX / (runs + 1);
+        const uint64_t weight = UINT64_C(2) * RARE_RUNS_MAX / (runs + 1);
         steering->parents[i].seed = pilot->first_seed[place];
         steering->parents[i].weight += weight;
         steering->weight_total += weight;

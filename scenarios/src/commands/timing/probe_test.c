@@ -423,6 +423,18 @@ static bool is_covered(const char *type, const char *constraint)
     return false;
 }
 
+/* Models may share one table of rules, as kafka and broker do. */
+static bool is_covered_in_any_model(const struct sink_timing *table, size_t rule)
+{
+    for (size_t i = 0; i < catalogue_model_count; i++) {
+        if (catalogue_models[i]->timings == table &&
+            is_covered(catalogue_models[i]->name, table[rule].name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Goal: no rule is declared whose margin nobody has tried. Method: all sinks and models that there are. */
 static void every_rule_of_every_sink_and_model_is_tried(void **state)
 {
@@ -436,7 +448,7 @@ static void every_rule_of_every_sink_and_model_is_tried(void **state)
     }
     for (size_t i = 0; i < catalogue_model_count; i++) {
         for (size_t k = 0; k < catalogue_models[i]->timing_count; k++) {
-            if (!is_covered(catalogue_models[i]->name, catalogue_models[i]->timings[k].name)) {
+            if (!is_covered_in_any_model(catalogue_models[i]->timings, k)) {
                 fail_msg("%s: %s", catalogue_models[i]->name, catalogue_models[i]->timings[k].name);
             }
         }

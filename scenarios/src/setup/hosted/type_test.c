@@ -28,7 +28,7 @@ static void a_wrong_description_is_refused_by_its_cause(void **state)
 {
     static const char *const cases[][2] = {
         {"{\"protocol\":2}", "another version"},
-        {"{\"service\":\"bq\"}", "allowed: bigquery"},
+        {"{\"service\":\"bq\"}", "allowed: cloudtasks"},
         {"{\"guarantee\":\"once\"}", "guarantee \"once\""},
         {"{\"key\":\"\"}", "no key field"},
         {"{\"destination\":\"projects/p/datasets/d/tables/t/x\"}", "projects/PROJECT"},
