@@ -559,8 +559,8 @@ void crash_silent(struct job *job,
 /* zombie.c */
 void zombie_keep_input(struct half *writer); /* as it becomes a zombie */
 /* These two need job->zombie_or_null. */
-void zombie_offer_input(struct task *task); /* before its replacement gets a record */
-void zombie_feed(struct job *job);          /* after an event that may have made it idle */
+void zombie_offer_input(struct task *task, record_id record); /* before a task gets a record */
+void zombie_feed(struct job *job); /* after an event that may have made it idle */
 
 /* moment.c */
 uint32_t moment_now(void *context, lane who); /* a fault_moment */

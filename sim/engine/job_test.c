@@ -208,6 +208,31 @@ static void a_zombie_is_not_given_its_commit_again(void **state)
     assert_int_equal(toy_count(&toy, ENTRY(.kind = HOST_COMMIT, .attempt = 1)), 1);
 }
 
+/* Goal: a zombie gets no record twice, although it reads on until the job notices its loss. */
+static void a_zombie_writes_each_record_once(void **state)
+{
+    (void)state;
+    uint32_t fed = 0;
+    for (uint64_t seed = 0; seed < 300; seed++) {
+        toy_init(&toy, TOY_EAGER, 20, 1);
+        toy_allow_all(&toy);
+        toy.config.faults.kinds = UINT32_C(1) << FAULT_ZOMBIE | UINT32_C(1) << FAULT_CRASH;
+        toy.config.job.zombie_input = true;
+        toy.config.job.record_interval = MS(40);
+        toy.config.job.detection_delay = MS(100);
+        toy_run_seed(&toy, seed);
+        for (record_id record = 1; record <= 20; record++) {
+            const uint32_t writes =
+                toy_count(&toy, ENTRY(.kind = WORLD_CREATED, .record = record, .attempt = 1)) +
+                toy_count(&toy, ENTRY(.kind = WORLD_REPLACED, .record = record, .attempt = 1));
+            assert_true(writes <= 1);
+            fed += writes >
+                   toy_count(&toy, ENTRY(.kind = HOST_RECORD, .record = record, .attempt = 1));
+        }
+    }
+    assert_true(fed > 0);
+}
+
 /* Goal: what a zombie had sent lands after its end. Method: it ends while a request is late. */
 static void late_requests_of_a_zombie_land(void **state)
 {
@@ -406,6 +431,7 @@ TEST_MAIN(job,
           TEST(a_pause_ends_with_its_process),
           TEST(a_zombie_keeps_sending_and_then_ends),
           TEST(a_zombie_is_not_given_its_commit_again),
+          TEST(a_zombie_writes_each_record_once),
           TEST(late_requests_of_a_zombie_land),
           TEST(a_zombie_speaks_to_its_own_policy),
           TEST(pieces_are_dealt_out_one_by_one),

@@ -198,7 +198,7 @@ static struct channel *pick_channel(struct task *task, uint32_t *index)
 static void deliver_record(struct task *task, record_id record)
 {
     if (UNLIKELY(task->job->zombie_or_null != NULL)) {
-        zombie_offer_input(task);
+        zombie_offer_input(task, record);
     }
     struct half *writer = task->writer;
     const struct source_record *source = &task->job->config->log->records[record - 1];

@@ -92,10 +92,25 @@ void zombie_feed(struct job *job)
     }
 }
 
-void zombie_offer_input(struct task *task)
+static void forget(struct zombie_queue *queue, record_id record)
+{
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < queue->count; i++) {
+        if (queue->records[i] != record) {
+            queue->records[kept++] = queue->records[i];
+        }
+    }
+    queue->count = kept;
+}
+
+void zombie_offer_input(struct task *task, record_id record)
 {
     struct zombie_queue *queue = task->job->zombie_or_null;
     const struct half *writer = queue->writer;
+    /* Until the job notices the loss, the zombie still reads its channels. */
+    if (writer == task->writer) {
+        forget(queue, record);
+    }
     if (writer->gone || writer->subtask != task->index || writer->attempt == task->attempt ||
         queue->allowed == queue->count) {
         return;

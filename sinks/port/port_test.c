@@ -342,7 +342,7 @@ static void services_number_their_methods_in_order(void **state)
             }
         }
     }
-    assert_int_equal(cloudtasks_service.method_count, 13);
+    assert_int_equal(cloudtasks_service.method_count, 14);
     assert_null(cloudtasks_delete_task_method.response);
     assert_int_equal(table_service.method_count, 4);
     assert_int_equal(keyed_service.method_count, 1);

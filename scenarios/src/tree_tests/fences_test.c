@@ -62,6 +62,7 @@ static const struct permission library_permissions[] = {
     {"scenarios/src/run/edge/kafka/", "zstd.h"},
     {"scenarios/src/setup/flink/", "yaml.h"},
     {"sinks/base/test.", "cmocka.h"},
+    {"sinks/hosts/shim/shim_test.c", "cmocka.h"},
 };
 
 /* The headers of ISO C11; what is neither here nor a library is POSIX or the compiler's. */

@@ -65,7 +65,7 @@ static char find_delimiter(const char *text)
             best = (size_t)(found - delimiters);
         }
     }
-    return counts[0] > 0 ? '\t' : counts[best] > 0 ? delimiters[best] : ',';
+    return (char)(counts[0] > 0 ? '\t' : counts[best] > 0 ? delimiters[best] : ',');
 }
 
 /* --- lines ------------------------------------------------------------------------------------- */

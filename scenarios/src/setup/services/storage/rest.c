@@ -6,9 +6,8 @@
 #include "scenarios/src/setup/load/scenario_reader.h"
 #include "scenarios/src/setup/services/http_route.h"
 #include "scenarios/src/setup/services/http_upload.h"
+#include "sinks/base/base64.h"
 #include "sinks/port/storage.h"
-
-#include <sodium.h>
 
 #define BATCH_MAX  100u
 #define DIGITS_MAX 18u
@@ -73,22 +72,15 @@ static void read_checksum(struct reading *reading,
                           struct bytes text,
                           struct storage_write_object_request *write)
 {
-    uint8_t sum[4];
-    size_t size = 0;
+    uint8_t memory[8];
+    struct bytes sum = {0};
     if (text.size == 0) {
         return;
     }
-    write->has_crc32c = sodium_base642bin(sum,
-                                          sizeof(sum),
-                                          (const char *)text.data,
-                                          text.size,
-                                          NULL,
-                                          &size,
-                                          NULL,
-                                          sodium_base64_VARIANT_ORIGINAL) == 0 &&
-                        size == sizeof(sum);
+    write->has_crc32c =
+        text.size <= sizeof(memory) && base64_decode(text, memory, &sum) && sum.size == 4;
     if (write->has_crc32c) {
-        write->crc32c = bytes_u32_be(sum);
+        write->crc32c = bytes_u32_be(sum.data);
     } else {
         reading->call.error_or_null = "Invalid value for crc32c";
     }

@@ -4,10 +4,9 @@
 #include "scenarios/src/setup/services/http_route.h"
 #include "scenarios/src/setup/services/http_upload.h"
 #include "scenarios/src/setup/services/storage/rest.h"
+#include "sinks/base/base64.h"
 #include "sinks/port/bigquery.h"
 #include "sinks/port/storage.h"
-
-#include <sodium.h>
 
 #include <inttypes.h>
 
@@ -50,11 +49,8 @@ static const char *checksum_text(struct text_pool *scratch, uint32_t crc32c)
     struct byte_writer writer;
     byte_writer_init(&writer, sum, sizeof(sum));
     byte_writer_u32_be(&writer, crc32c);
-    return sodium_bin2base64(text_memory(scratch, TEXT_SIZE, 1),
-                             TEXT_SIZE,
-                             sum,
-                             sizeof(sum),
-                             sodium_base64_VARIANT_ORIGINAL);
+    uint8_t *text = text_memory(scratch, base64_size(sizeof(sum)) + 1, 1);
+    return (const char *)base64_encode(byte_writer_view(&writer), text).data;
 }
 
 static json_t *time_json(uint64_t ms)

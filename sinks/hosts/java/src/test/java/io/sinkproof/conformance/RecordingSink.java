@@ -21,6 +21,7 @@ import org.apache.flink.core.io.SimpleVersionedSerializer;
 /**
  * Logs every call with its arguments. Each record becomes a committable, some commits are retried,
  * and the number of writer states varies, so that a log shows how both are redistributed.
+ * Restored items are logged sorted, because Flink merges those of several subtasks in hash order.
  */
 record RecordingSink(RecordingSink.Outside outside)
     implements Sink<String>, SupportsWriterState<String, String>, SupportsCommitter<String> {
@@ -40,7 +41,7 @@ record RecordingSink(RecordingSink.Outside outside)
   @Override
   public StatefulSinkWriter<String, String> restoreWriter(
       WriterInitContext init, Collection<String> states) {
-    return new Writer(init, "restoreWriter " + states);
+    return new Writer(init, "restoreWriter " + states.stream().sorted().toList());
   }
 
   @Override
@@ -50,9 +51,12 @@ record RecordingSink(RecordingSink.Outside outside)
     return new Committer<>() {
       @Override
       public void commit(Collection<CommitRequest<String>> requests) throws IOException {
-        StringBuilder call = new StringBuilder("commit");
-        requests.forEach(r -> call.append(" " + r.getCommittable() + " " + r.getNumberOfRetries()));
-        log.accept(call.toString());
+        List<String> items = new ArrayList<>();
+        requests.forEach(r -> items.add(" " + r.getCommittable() + " " + r.getNumberOfRetries()));
+        if (init.getRestoredCheckpointId().isPresent()) {
+          items.sort(null);
+        }
+        log.accept("commit" + String.join("", items));
         for (CommitRequest<String> request : requests) {
           String committable = request.getCommittable();
           if (request.getNumberOfRetries() < Math.floorMod(committable.hashCode(), 8) - 5) {
