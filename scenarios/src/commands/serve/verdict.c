@@ -327,8 +327,9 @@ verdict_judge(const struct backend *backend, const char *unfinished_or_null, str
             "missing; see --stall-after";
         verdict.is_limit = !evidence_judge(&effects, false, judgement);
     }
+    const bool is_limit = verdict.is_limit;
     describe_run(backend, judgement, pool, &verdict);
-    if (verdict.is_limit) {
+    if (is_limit) {
         verdict.message = text_format(pool,
                                       "the server's memory is used up: --max-memory is %zu (MiB)",
                                       settings->memory_max >> 20);

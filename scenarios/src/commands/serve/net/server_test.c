@@ -386,7 +386,7 @@ static uint32_t frames_under(const struct served *served, const char *fault)
     put_message(client, false, strlen(ONE_RECORD), BYTES_LITERAL(ONE_RECORD));
     uint32_t types = 0;
     uint8_t header[9];
-    uint8_t data[FRAME_MAX];
+    uint8_t data[FRAME_MAX] = {0};
     while (recv(client, header, sizeof(header), MSG_WAITALL) == sizeof(header)) {
         const size_t size = bytes_u32_be(header) >> 8;
         assert_true(size == 0 || recv(client, data, size, MSG_WAITALL) == (ssize_t)size);
