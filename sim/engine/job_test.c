@@ -216,7 +216,8 @@ static void a_zombie_writes_each_record_once(void **state)
     for (uint64_t seed = 0; seed < 300; seed++) {
         toy_init(&toy, TOY_EAGER, 20, 1);
         toy_allow_all(&toy);
-        toy.config.faults.kinds = UINT32_C(1) << FAULT_ZOMBIE | UINT32_C(1) << FAULT_CRASH;
+        toy.config.faults.kinds =
+            UINT32_C(1) << FAULT_ZOMBIE | UINT32_C(1) << FAULT_CRASH | UINT32_C(1) << FAULT_ORDER;
         toy.config.job.zombie_input = true;
         toy.config.job.record_interval = MS(40);
         toy.config.job.detection_delay = MS(100);
