@@ -253,6 +253,8 @@ const struct wiring_rule bigquery_rules[] = {
     {.scope = "staging-kept",
      .when = "$expires=files|tables",
      .set = "stop_reasons+=service,exhausted"},
+    /* A file can also expire while its load job runs, which the sink reports by that name. */
+    {.scope = "staging-kept", .when = "$expires=files", .set = "stop_reasons+=expired"},
     /* The staged files outlive these restarts, so the job must recover from expired tables. */
     {.when = "$expires=tables workload.records<41",
      .set = "faults.kinds=order,crash engine.downtimes=short engine.restart.delay=1h"},
