@@ -1,10 +1,11 @@
 /* The model of a file system with three kinds of reader (files_clauses.def).
  *
  * Guarantees: exclusive create, positional writes, atomic rename of one file, consistent listings.
- * Freedom: lines that were never synced may be gone when their file is moved (FS-05). Faults: a
- * copy may stop halfway (FS-08), by option a cleaner deletes a temporary file (FS-10), and those of
- * any call (FS-09). Not modelled: directories, permissions, holes, multipart uploads, and
- * the loss of a directory entry that was not synced (FS-12).
+ * Freedom: lines that were never synced may be gone when their file is moved (FS-05). By option the
+ * power also fails between two attempts of the job, and takes those lines, or them and all changes
+ * to a directory that was not synced (FS-12). Faults: a copy may stop halfway (FS-08), by option a
+ * cleaner deletes a temporary file (FS-10), and those of any call (FS-09). Not modelled:
+ * permissions, holes, multipart uploads, and the creation of directories, which all exist.
  *
  * A line is WORLD_CREATED when it is in a file with a final name, and WORLD_HIDDEN when it is
  * overwritten or that name goes away. */
@@ -51,7 +52,15 @@ static const struct choice_site sites[] = {
 
 enum option {
     OPTION_CLEANER,
-    OPTION_OTHER_JOB
+    OPTION_OTHER_JOB,
+    OPTION_RESTART_LOSES,
+    OPTION_LEASES
+};
+
+enum loss {
+    LOSS_NOTHING = 0,
+    LOSS_DATA,
+    LOSS_NAMES
 };
 
 enum reader {
@@ -74,8 +83,18 @@ struct file {
     uint32_t resource;
     uint8_t initial; /* the first character of its name */
     bool exists;
+    uint16_t lessee;    /* the attempt of the job that last truncated it */
     uint32_t manifests; /* that list this path */
     struct contents contents;
+};
+
+/* A change to a directory that has not been synced since. */
+struct name_change {
+    struct name_change *earlier;
+    struct file *file;
+    struct file *renamed_from_or_null;
+    bool had_contents; /* the name was in use */
+    struct contents old_contents;
 };
 
 struct files {
@@ -83,19 +102,27 @@ struct files {
     struct arena_array paths; /* by resource: struct file * */
     struct list temporary;    /* kept apart, so that a recovery scan does not walk all output */
     struct list lasting;
-    bool has_begun; /* a temporary file */
+    bool has_begun;   /* a temporary file */
+    uint16_t attempt; /* the latest that has made a call */
+    struct name_change *last_change;
     union {
         struct files_list_response list;
         struct files_stat_response stat;
     } response;
 };
 
-static uint8_t initial_of(struct bytes path)
+static size_t name_start(struct bytes path)
 {
     size_t start = path.size;
     while (start > 0 && path.data[start - 1] != '/') {
         start--;
     }
+    return start;
+}
+
+static uint8_t initial_of(struct bytes path)
+{
+    const size_t start = name_start(path);
     return start < path.size ? path.data[start] : 0;
 }
 
@@ -190,6 +217,76 @@ static void unlink_file(struct files *files, struct file *file, enum target_caus
     }
 }
 
+static void cut_file(struct files *files, struct file *file, uint32_t lines)
+{
+    struct contents *contents = &file->contents;
+    for (; contents->count > lines; contents->count--) {
+        show_line(files, file, contents->count - 1, false);
+    }
+    contents->synced = lines < contents->synced ? lines : contents->synced;
+}
+
+/* --- power failures --------------------------------------------------------------------------- */
+
+/* Call before a name is created, replaced or deleted. */
+static void remember_name(struct files *files, struct file *file, struct file *from_or_null)
+{
+    if (files->target.env.options[OPTION_RESTART_LOSES].number == LOSS_NAMES) {
+        struct name_change *change = target_take(&files->target, sizeof(*change));
+        *change = (struct name_change){
+            files->last_change, file, from_or_null, file->exists, file->contents};
+        files->last_change = change;
+    }
+}
+
+static void undo_change(struct files *files, const struct name_change *change)
+{
+    struct file *from = change->renamed_from_or_null;
+    CLAUSE_APPLIES("FS-12");
+    if (change->file->exists) {
+        const struct contents contents = change->file->contents;
+        unlink_file(files, change->file, TARGET_DISCONNECTED);
+        if (from != NULL && !from->exists) {
+            link_file(files, from, contents);
+        }
+    }
+    if (change->had_contents) {
+        link_file(files, change->file, change->old_contents);
+    }
+}
+
+/* Returns whether a file in the list has lines that are not synced. */
+static bool find_unsynced(struct files *files, const struct list *list, bool drops_them)
+{
+    bool found = false;
+    for (struct list_link *link = list_first(list); link != NULL; link = list_next(list, link)) {
+        struct file *file = LIST_ITEM(link, struct file, link);
+        found |= file->contents.synced < file->contents.count;
+        if (drops_them) {
+            cut_file(files, file, file->contents.synced);
+        }
+    }
+    return found;
+}
+
+/* FS-05, FS-12. A disk that loses power takes its writers with it, so a new attempt is the first to
+ * see the loss. */
+static void risk_power_loss_at_restart(struct files *files)
+{
+    const bool has_unsynced = files->last_change != NULL ||
+                              find_unsynced(files, &files->temporary, false) ||
+                              find_unsynced(files, &files->lasting, false);
+    if (!has_unsynced ||
+        target_pick(&files->target, &sites[SITE_RESTART], CHOICE_ALL) == RESTART_POWERED) {
+        return;
+    }
+    for (; files->last_change != NULL; files->last_change = files->last_change->earlier) {
+        undo_change(files, files->last_change);
+    }
+    (void)find_unsynced(files, &files->temporary, true);
+    (void)find_unsynced(files, &files->lasting, true);
+}
+
 /* --- calls ------------------------------------------------------------------------------------ */
 
 /* Move the lines to new memory that has room for more. */
@@ -234,6 +331,7 @@ static enum port_code create_file(struct files *files, const void *payload)
     for (uint32_t i = 0; i < contents.listed_count; i++) {
         contents.listed[i] = file_named(files, request->manifest.items[i])->resource;
     }
+    remember_name(files, file, NULL);
     link_file(files, file, contents);
     return PORT_OK;
 }
@@ -260,6 +358,17 @@ static void write_line(struct files *files, struct file *file, uint32_t line, st
     show_line(files, file, line, true);
 }
 
+/* FS-13. */
+static bool is_fenced(const struct files *files, const struct file *file)
+{
+    if (files->target.env.options[OPTION_LEASES].number == 0 ||
+        files->target.request_or_null->attempt >= file->lessee) {
+        return false;
+    }
+    CLAUSE_APPLIES("FS-13");
+    return true;
+}
+
 static enum port_code write_file(struct files *files, const void *payload)
 {
     const struct files_write_request *request = payload;
@@ -267,12 +376,49 @@ static enum port_code write_file(struct files *files, const void *payload)
     if (!file->exists) {
         return PORT_NOT_FOUND;
     }
+    if (is_fenced(files, file)) {
+        return PORT_FAILED_PRECONDITION;
+    }
     if (request->offset > file->contents.count) {
         return PORT_OUT_OF_RANGE;
     }
     for (uint32_t i = 0; i < request->lines.count; i++) {
         const struct files_line *line = request->lines.items[i];
         write_line(files, file, narrow_u32(request->offset + i), line->value);
+    }
+    return PORT_OK;
+}
+
+static enum port_code truncate_file(struct files *files, const void *payload)
+{
+    const struct files_truncate_request *request = payload;
+    struct file *file = file_named(files, request->path);
+    if (!file->exists) {
+        return PORT_NOT_FOUND;
+    }
+    if (is_fenced(files, file)) {
+        return PORT_FAILED_PRECONDITION;
+    }
+    if (request->lines > file->contents.count) {
+        return PORT_OUT_OF_RANGE;
+    }
+    file->lessee = files->target.request_or_null->attempt;
+    cut_file(files, file, narrow_u32(request->lines));
+    return PORT_OK;
+}
+
+static enum port_code sync_directory(struct files *files, const void *payload)
+{
+    const struct files_path_request *request = payload;
+    for (struct name_change **link = &files->last_change; *link != NULL;) {
+        const struct bytes path =
+            world_resource_name(files->target.env.world, (*link)->file->resource);
+        const size_t start = name_start(path);
+        if (bytes_equal(request->path, (struct bytes){path.data, start == 0 ? 0 : start - 1})) {
+            *link = (*link)->earlier;
+        } else {
+            link = &(*link)->earlier;
+        }
     }
     return PORT_OK;
 }
@@ -288,12 +434,10 @@ static enum port_code sync_file(struct files *files, const void *payload)
 /* FS-05. The loss is drawn when it starts to matter, not when the power fails. */
 static void risk_power_loss(struct files *files, struct file *file)
 {
-    struct contents *contents = &file->contents;
+    const struct contents *contents = &file->contents;
     if (contents->synced < contents->count &&
         target_pick(&files->target, &sites[SITE_POWER], CHOICE_ALL) == POWER_LOST) {
-        for (; contents->count > contents->synced; contents->count--) {
-            show_line(files, file, contents->count - 1, false);
-        }
+        cut_file(files, file, contents->synced);
     }
 }
 
@@ -326,13 +470,15 @@ static enum port_code move_file(struct files *files, const void *payload)
     if (from == to) {
         return PORT_OK;
     }
+    const bool is_rename = files->target.request_or_null->method == &files_rename_method;
+    remember_name(files, to, is_rename ? from : NULL);
     if (to->exists) {
         unlink_file(files, to, TARGET_ABORTED);
     }
     risk_power_loss(files, from);
     struct contents contents = from->contents;
     enum port_code code = PORT_OK;
-    if (files->target.request_or_null->method == &files_rename_method) {
+    if (is_rename) {
         CLAUSE_APPLIES("FS-02");
         unlink_file(files, from, TARGET_COMMITTED);
         if (target_pick(&files->target, &sites[SITE_RETRANSMIT], CHOICE_ALL) == RETRANSMIT_FAILS) {
@@ -361,6 +507,7 @@ static enum port_code delete_file(struct files *files, const void *payload)
         return PORT_NOT_FOUND;
     }
     COVER(files->target.env.world, FILES_DELETED);
+    remember_name(files, file, NULL);
     unlink_file(files, file, TARGET_ABORTED);
     return PORT_OK;
 }
@@ -413,8 +560,16 @@ model_handle(void *state, const struct model_request *request, struct model_repl
                                                                                move_file,
                                                                                delete_file,
                                                                                list_files,
-                                                                               stat_file};
+                                                                               stat_file,
+                                                                               truncate_file,
+                                                                               sync_directory};
     struct files *files = state;
+    if (request->attempt > files->attempt &&
+        files->target.env.options[OPTION_RESTART_LOSES].number != LOSS_NOTHING) {
+        files->attempt = request->attempt;
+        target_enter(&files->target, NULL);
+        risk_power_loss_at_restart(files);
+    }
     target_enter(&files->target, request);
     const enum port_code code = handlers[request->method->id - 1](files, request->payload);
     target_reply(&files->target, replies, code, &files->response);
@@ -427,12 +582,27 @@ static uint64_t model_identity(const struct port_method *method, const void *pay
                                                                           : 0;
 }
 
+static const char *const loss_names[] = {"nothing", "data", "names", NULL};
+
 static const struct sink_option options[] = {
     [OPTION_CLEANER] = {.key = "cleaner",
                         .type = SINK_OPTION_BOOL,
                         .max = 1,
                         .sentence = "Whether a clean-up job may delete temporary files."},
     [OPTION_OTHER_JOB] = OTHER_JOB_OPTION,
+    [OPTION_RESTART_LOSES] = {.key = "restart_loses",
+                              .type = SINK_OPTION_ENUM,
+                              .max = LOSS_NAMES,
+                              .names = loss_names,
+                              .sentence =
+                                  "What a power failure between two attempts may take: unsynced "
+                                  "data, or also the names in unsynced directories."},
+    [OPTION_LEASES] = {.key = "leases",
+                       .type = SINK_OPTION_BOOL,
+                       .fallback = 1,
+                       .max = 1,
+                       .sentence =
+                           "Whether truncating a file keeps earlier attempts from changing it."},
 };
 
 static const char *const readers[] = {"final_names", "all_paths", "manifest", NULL};
@@ -441,6 +611,8 @@ static const struct fate_menu fates[] = {
     {&files_create_method, &sites[SITE_CREATE], create_fates},
     {&files_write_method, &sites[SITE_WRITE], write_fates},
     {&files_sync_method, &sites[SITE_WRITE], write_fates},
+    {&files_truncate_method, &sites[SITE_WRITE], write_fates},
+    {&files_sync_directory_method, &sites[SITE_WRITE], write_fates},
     {&files_rename_method, &sites[SITE_MOVE], move_fates},
     {&files_copy_method, &sites[SITE_MOVE], move_fates},
     {&files_delete_method, &sites[SITE_DELETE], delete_fates},

@@ -217,6 +217,8 @@ const char *script_run(struct script *script, struct bytes line)
         testkit_run_for(script->kit, MS(number_of(line)));
     } else if (is(verb, "restart")) {
         script->attempt++;
+    } else if (is(verb, "zombie")) {
+        script->attempt--;
     } else if (is(verb, "pin")) {
         const char *site = next_text(script, &line);
         (void)testkit_pin(script->kit, site, next_text(script, &line));

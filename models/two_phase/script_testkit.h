@@ -4,6 +4,7 @@
  *   read READER PREFIX  the sorted values that a reader sees in resources with this prefix
  *   wait MILLISECONDS   let time pass
  *   restart             make the next attempt of the job the caller
+ *   zombie              make the attempt before it the caller
  *   pin SITE OUTCOME    fix a draw
  *   set OPTION NUMBER   set an option of the model
  *

@@ -204,6 +204,59 @@ static void only_synced_lines_survive_a_power_loss(void **state)
          "read final_names -> OK 1 2");
 }
 
+static void a_restart_may_lose_unsynced_lines(void **state)
+{
+    (void)state;
+    PLAY(files_model,
+         "set restart_loses 1",
+         TEMPORARY_FILE,
+         "pin files.restart power_lost",
+         "Sync d/.a",
+         "Write d/.a 2 3",
+         "Stat d/.a -> OK 3",
+         "restart",
+         "Truncate d/.a 3 -> OUT_OF_RANGE",
+         "read all_paths -> OK 1 2");
+}
+
+static void only_names_in_synced_directories_survive_a_power_loss(void **state)
+{
+    (void)state;
+    PLAY(files_model,
+         "set restart_loses 2",
+         TEMPORARY_FILE,
+         "pin files.restart power_lost",
+         "Sync d/.a",
+         "Create d/old",
+         "SyncDirectory d",
+         "Rename d/.a d/a",
+         "Delete d/old",
+         "Create d/new",
+         "Create d/e/kept",
+         "SyncDirectory d/e",
+         "read final_names -> OK 1 2",
+         "restart",
+         "List d/ -> OK d/.a d/e/kept d/old",
+         "read final_names",
+         "read all_paths -> OK 1 2");
+}
+
+static void a_truncation_takes_the_lease(void **state)
+{
+    (void)state;
+    PLAY(files_model,
+         TEMPORARY_FILE,
+         "restart",
+         "Truncate d/.a 1",
+         "zombie",
+         "Write d/.a 1 4 -> FAILED_PRECONDITION",
+         "Truncate d/.a 0 -> FAILED_PRECONDITION",
+         "read all_paths -> OK 1",
+         "set leases 0",
+         "Write d/.a 1 4",
+         "read all_paths -> OK 1 4");
+}
+
 static void a_manifest_decides_what_its_readers_see(void **state)
 {
     (void)state;
@@ -446,6 +499,9 @@ TEST_MAIN(targets,
           TEST_CLAUSES("FS-01 FS-11", a_write_replaces_what_is_at_its_offset),
           TEST_CLAUSES("FS-02 FS-03 FS-04 FS-06", a_rename_publishes_one_file),
           TEST_CLAUSES("FS-05", only_synced_lines_survive_a_power_loss),
+          TEST_CLAUSES("FS-05", a_restart_may_lose_unsynced_lines),
+          TEST_CLAUSES("FS-12", only_names_in_synced_directories_survive_a_power_loss),
+          TEST_CLAUSES("FS-13", a_truncation_takes_the_lease),
           TEST_CLAUSES("FS-07", a_manifest_decides_what_its_readers_see),
           TEST_CLAUSES("FS-10", a_cleaner_deletes_temporary_files),
           TEST_CLAUSES("FS-08", a_copy_is_not_atomic),

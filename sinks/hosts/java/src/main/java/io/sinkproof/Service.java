@@ -8,6 +8,8 @@ public enum Service {
   BIGTABLE,
   /** {@code projects/P/locations/L/queues/Q} */
   CLOUDTASKS,
+  /** {@code DIRECTORY}, in a {@link io.sinkproof.files.ModelFileSystem} */
+  FILES,
   /** {@code TOPIC} */
   KAFKA,
   /** {@code projects/P/topics/T} */

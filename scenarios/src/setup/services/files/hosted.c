@@ -1,0 +1,33 @@
+/* A directory as the destination of a hosted sink. */
+#include "scenarios/src/setup/hosted/service.h"
+
+static const struct wiring_rule rules[] = {
+    {.scope = "durable-names",
+     .condition = "a new or changed name survives a power failure once its call has returned",
+     .set = "model.restart_loses=data",
+     .without = "model.restart_loses=names"},
+    {.scope = "leases",
+     .condition = "once a file is resumed, its earlier writer cannot change it, as on HDFS",
+     .set = "model.leases=-",
+     .without = "model.leases=false"},
+    {.scope = "files-kept",
+     .condition = "nobody else deletes a file before it is committed",
+     .set = "model.cleaner=-",
+     .without = "model.cleaner=true"},
+    {0},
+};
+
+static enum err prepare(struct reader *reader, struct hosted_model *model)
+{
+    (void)reader;
+    (void)model;
+    return ERR_OK;
+}
+
+const struct hosted_service hosted_files = {
+    .served = &served_files,
+    .destination_form = "DIRECTORY",
+    .rules = rules,
+    .effects_name_destination = true,
+    .prepare = prepare,
+};
