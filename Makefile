@@ -324,10 +324,10 @@ cppcheck: | build/cppcheck/. ## cppcheck over product code
 .PHONY: searches determinism foreign fuzz-smoke
 .PHONY: corpus controls
 .PHONY: coverage cross memcheck bench
-matrix: build/sinkproof ## every claim at the quick budget, and docs/guarantees.md is up to date
+matrix: build/sinkproof ## every claim at the quick budget, and scenarios/claims/guarantees.md is up to date
 	tools/guarantees --check
 
-guarantees: build/sinkproof ## write docs/guarantees.md again
+guarantees: build/sinkproof ## write scenarios/claims/guarantees.md again
 	tools/guarantees
 
 html-check: build/sinkproof ## the page of the matrix in headless Chromium; screenshots in build/html
@@ -356,7 +356,7 @@ reports: build/sinkproof ## JUnit XML and SARIF are what their public schemas sa
 regress: build/sinkproof ## every kept tape of scenarios/regress still shows what it showed
 	build/sinkproof rejudge --strict
 
-controls: build/sinkproof ## scenarios of no claim, and the README's hazards, end as they say
+controls: build/sinkproof ## scenarios of no claim, and the manual's hazards, end as they say
 	tools/controls
 	tools/hazards
 
@@ -482,8 +482,9 @@ check-full: export GATES_SETTINGS = $(foreach name,\
 check-full: ## the same with 20,000 seeds per claim, fuzzing, cross builds, valgrind; resumes after the steps that passed
 	+@MAKE="$(MAKE)" tools/gates --resume setup:full release $(FULL_STEPS)
 
-man: build/sinkproof ## write into docs/sinkproof.1 what the help says
+man: build/sinkproof ## write docs/reference.md and the generated parts of docs/sinkproof.1
 	tools/man $<
+	tools/reference $<
 
 clean: ## remove build/
 	rm -rf build

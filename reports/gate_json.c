@@ -4,7 +4,7 @@
 
 #include <inttypes.h>
 
-#define RULES_PAGE "docs/gate.md#verdicts"
+#define RULES_PAGE "docs/timing.md#verdicts"
 
 static json_t *number(uint64_t value)
 {

@@ -1,4 +1,4 @@
-# Real frameworks and published libraries against `sinkproof serve`; docs/connectors.md has the results.
+# Real frameworks and published libraries against `sinkproof serve`; docs/evidence.md has the results.
 .PHONY: flink beam known-bug interop interop-quick
 
 CONNECTOR_SEEDS ?= 20

@@ -1,5 +1,5 @@
 /* Whether a stored field has an expected value, in any encoding that loses nothing. The rules are
- * listed in docs/test-your-connector.md. */
+ * listed in docs/serve.md. */
 #ifndef SCENARIOS_SRC_BASE_VALUES_H
 #define SCENARIOS_SRC_BASE_VALUES_H
 

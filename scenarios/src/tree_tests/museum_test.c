@@ -1,4 +1,4 @@
-/* docs/bug-museum.md and the headers of the patches say the same.
+/* scenarios/mutants/museum/README.md and the headers of the patches say the same.
  * link: product
  */
 #include "scenarios/src/base/files.h"
@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PAGE          "docs/bug-museum.md"
+#define PAGE          "scenarios/mutants/museum/README.md"
 #define PRIMITIVE_MAX 24
 #define ID_SIZE       6u
 

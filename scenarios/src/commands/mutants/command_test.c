@@ -181,15 +181,15 @@ static void each_claim_of_bigquery_that_holds_has_a_mutant(void **state)
 static void the_page_lists_what_only_unit_tests_show(void **state)
 {
     struct workshop *workshop = *state;
-    workshop_must(
-        workshop,
-        "cd \"$ROOT\" && name='m-[a-z]*-[0-9][0-9a-z]*' && list=$(mktemp)\n"
-        "sed -n '/^## Sink bugs that only/,$p' docs/planted-bugs.md | grep -o \"\\`$name\\`\" |\n"
-        "    tr -d '`' | sort -u >\"$list\"\n"
-        "grep -l '^# test: sinks/' scenarios/mutants/*/m-*.patch |\n"
-        "    sed \"s,.*/\\($name\\)-.*,\\1,\" | sort -u | diff \"$list\" - || bad=1\n"
-        "rm \"$list\"; exit ${bad:-0}",
-        0);
+    workshop_must(workshop,
+                  "cd \"$ROOT\" && name='m-[a-z]*-[0-9][0-9a-z]*' && list=$(mktemp)\n"
+                  "sed -n '/^## Sink bugs that only/,$p' scenarios/mutants/README.md | grep -o "
+                  "\"\\`$name\\`\" |\n"
+                  "    tr -d '`' | sort -u >\"$list\"\n"
+                  "grep -l '^# test: sinks/' scenarios/mutants/*/m-*.patch |\n"
+                  "    sed \"s,.*/\\($name\\)-.*,\\1,\" | sort -u | diff \"$list\" - || bad=1\n"
+                  "rm \"$list\"; exit ${bad:-0}",
+                  0);
 }
 
 /* Goal: a sample holds the canary, three mutants that are swept, and one that is tested. */

@@ -7,7 +7,7 @@
  *              as often as wanted
  *   test       or, in the place of these three, the unit test that must fail: sim/judge/oracle_excuse
  *   target     the part it is planted in; default: the folder
- *   museum     ids of public bugs that it retells, as in AMB-01 (docs/bug-museum.md)
+ *   museum     ids of public bugs that it retells, as in AMB-01 (museum/README.md there)
  *   source     and the public addresses where these are told
  */
 #ifndef SCENARIOS_SRC_COMMANDS_MUTANTS_MUTANTS_H

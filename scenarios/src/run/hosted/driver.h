@@ -9,7 +9,7 @@
 #include "scenarios/src/setup/hosted/type.h"
 #include "sim/engine/pressure.h"
 
-/* The calls of docs/host-protocol.md. */
+/* The calls of docs/architecture.md#host-protocol. */
 enum operator_call {
     CALL_NONE = 0,
     CALL_OPEN,

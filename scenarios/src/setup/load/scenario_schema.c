@@ -104,6 +104,27 @@ static json_t *add_field(json_t *object, const struct field *field)
     return add_property(object, field, is_duration ? "_ns" : "", schema_of(field));
 }
 
+/* NULL if the option has no default that a scenario could state. */
+static json_t *default_or_null(const struct sink_option *option, const struct field *field)
+{
+    if (field->type == FIELD_TYPE_TEXT) {
+        return option->fallback_text == NULL ? NULL : json_string(option->fallback_text);
+    }
+    if (field->type == FIELD_TYPE_BOOL) {
+        return json_boolean(option->fallback != 0);
+    }
+    if (field->type == FIELD_TYPE_ENUM) {
+        return json_string(option->names[option->fallback]);
+    }
+    if (field->type == FIELD_TYPE_OPTIONS || option->fallback < option->min ||
+        option->fallback > INT64_MAX) {
+        return NULL;
+    }
+    return field->type == FIELD_TYPE_DECIMAL
+               ? json_real((double)option->fallback / (double)MODEL_DECIMAL_ONE)
+               : json_integer((json_int_t)option->fallback);
+}
+
 /* Define an option table once; returns a new reference to the definition. */
 static json_t *define_options(json_t *root, const char *kind, struct option_table table)
 {
@@ -114,7 +135,11 @@ static json_t *define_options(json_t *root, const char *kind, struct option_tabl
         with(closed_object(), "additionalProperties", json_pack("{s:s}", "type", "null"));
     for (size_t i = 0; i < table.count; i++) {
         const struct field field = option_as_field(&table.options[i]);
-        add_field(schema, &field);
+        json_t *property = add_field(schema, &field);
+        json_t *fallback = default_or_null(&table.options[i], &field);
+        if (fallback != NULL) {
+            with(property, "default", fallback);
+        }
     }
     with(json_object_get(root, "definitions"), name, schema);
     return json_pack("{s:s+}", "$ref", "#/definitions/", name);
