@@ -53,7 +53,7 @@ add_point(struct coverage *coverage, const struct backend *backend, const struct
             *BUFFER_ADD(&coverage->pairs, struct fault_pair) =
                 (struct fault_pair){.point = name,
                                     .name = fault->name,
-                                    .count = fault_plan_count(&backend->plan, name),
+                                    .learned = fault_plan_counts(&backend->plan, name),
                                     .family = fault->family,
                                     .obstacle = fault->obstacle,
                                     .is_write = point->request.is_write};

@@ -8,9 +8,9 @@
 struct fault_pair {
     const char *point; /* both are static */
     const char *name;
-    uint32_t count;   /* how often that run reached the point */
-    uint8_t family;   /* enum fault_family */
-    uint8_t obstacle; /* enum fault_obstacle */
+    struct fault_track learned; /* of the point, from the first run that reached it */
+    uint8_t family;             /* enum fault_family */
+    uint8_t obstacle;           /* enum fault_obstacle */
     bool is_write;
     bool is_tried;
 };

@@ -1,14 +1,19 @@
 #include "scenarios/src/commands/serve/explore.h"
 
-/* A client that stops at one position has not met the later ones, which then get another run. */
+/* A client that stops at one position has not met the later ones, which then get another run. So do
+ * those of a late write, of which a run has only one. */
 static bool try_pair(const struct fault_pair *pair, void *context, explore_run *run)
 {
-    struct fault_trial trial = {
-        pair->point, pair->name, pair->count, TRIAL_FIRST | TRIAL_MIDDLE | TRIAL_LAST};
+    struct fault_trial trial = {pair->point,
+                                pair->name,
+                                pair->learned,
+                                TRIAL_FIRST | TRIAL_MIDDLE | TRIAL_LAST |
+                                    (pair->learned.near_end > 0 ? TRIAL_END : 0)};
     for (;;) {
         const struct trial_result result = run(context, &trial);
         trial.positions &= (uint8_t)~result.positions_hit;
-        if (result.ends_search || !result.has_stopped || result.positions_hit == 0 ||
+        const bool left_some_out = result.has_stopped || pair->family == FAMILY_LATE;
+        if (result.ends_search || !left_some_out || result.positions_hit == 0 ||
             trial.positions == 0) {
             return !result.ends_search;
         }

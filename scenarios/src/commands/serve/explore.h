@@ -1,6 +1,6 @@
 /* --explore: after a run without faults, one run for each fault of each method and site that it
- * reached. That run injects the fault on the first, a middle and the last call. Writes come first,
- * and among them the faults that find most. */
+ * reached. That run injects the fault on the first, a middle and the last call; a late write gets
+ * a run for each. Writes come first, and among them the faults that find most. */
 #ifndef SCENARIOS_SRC_COMMANDS_SERVE_EXPLORE_H
 #define SCENARIOS_SRC_COMMANDS_SERVE_EXPLORE_H
 

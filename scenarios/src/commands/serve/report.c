@@ -76,13 +76,17 @@ static struct lines failure_lines(const struct served_report *report)
         lines_add(&lines, pool, text_format(pool, "fault: %s", reduction->faults.items[i]));
     }
     if (reduction->confirmations > 0) {
+        const char *faults = reduction->faults.count == 0
+                                 ? "without faults"
+                                 : text_format(pool,
+                                               "with %zu of the %zu faults",
+                                               reduction->faults.count,
+                                               report->example.faults.count);
         lines_add(&lines,
                   pool,
                   text_format(pool,
-                              "with %zu of the %zu faults it reproduced in %" PRIu32 " of %" PRIu32
-                              " runs",
-                              reduction->faults.count,
-                              report->example.faults.count,
+                              "%s it reproduced in %" PRIu32 " of %" PRIu32 " runs",
+                              faults,
                               reduction->reproduced,
                               reduction->confirmations));
     }

@@ -237,6 +237,55 @@ static void explore_tries_every_fault_on_the_first_middle_and_last_call(void **s
     }
 }
 
+/* It writes its one record nine times, so every call seems to be near the end. The faults of each
+ * run are noted in brackets. */
+struct rewriting {
+    struct coverage coverage;
+    struct text_pool texts;
+    const char *runs;
+};
+
+static struct trial_result run_rewriting(void *context, const struct fault_trial *trial)
+{
+    struct rewriting *rewriting = context;
+    struct client client;
+    uint32_t status = 0;
+    start(&client, "faults", "none", 1);
+    client.backend->plan.trial_or_null = trial;
+    for (uint32_t written = 0; written < 9 && status != 403; written += status == 200) {
+        status =
+            post(&client,
+                 "/v1/" TOPIC ":publish",
+                 text_format(&client.texts,
+                             "{\"messages\": [{\"attributes\": {\"id\": \"0\", \"n\": \"%u\"}}]}",
+                             written));
+    }
+    const char *faults = lines_join(end(&client, CLIENT_END_OTHER).faults, &client.texts, ",");
+    rewriting->runs = text_format(&rewriting->texts, "%s[%s]", rewriting->runs, faults);
+    coverage_add(&rewriting->coverage, client.backend);
+    const struct trial_result result = {.has_stopped = status == 403,
+                                        .positions_hit = client.backend->plan.positions_hit};
+    stop(&client);
+    return result;
+}
+
+static void explore_reaches_the_true_last_call_and_holds_one_write_at_a_time(void **state)
+{
+    (void)state;
+    struct rewriting rewriting = {.runs = ""};
+    explore(&rewriting.coverage, &rewriting, run_rewriting);
+    for (uint32_t nth = 1; nth <= 9; nth += 4) {
+        static const char *const names[] = {"permission_revoked", "applied_at_end"};
+        for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
+            const char *run =
+                text_format(&rewriting.texts, "[Publish@" TOPIC "#%u=%s]", nth, names[i]);
+            assert_non_null(strstr(rewriting.runs, run));
+        }
+    }
+    coverage_fini(&rewriting.coverage);
+    text_pool_fini(&rewriting.texts);
+}
+
 static void a_client_may_stop_only_after_a_severe_fault(void **state)
 {
     (void)state;
@@ -319,6 +368,7 @@ TEST_MAIN(faults,
           TEST(the_first_seed_reaches_the_last_call_of_a_long_run),
           TEST(no_seed_blames_a_correct_client),
           TEST(explore_tries_every_fault_on_the_first_middle_and_last_call),
+          TEST(explore_reaches_the_true_last_call_and_holds_one_write_at_a_time),
           TEST(a_client_may_stop_only_after_a_severe_fault),
           TEST(a_write_that_is_refused_at_every_restart_is_stuck),
           TEST(a_reset_starts_afresh_with_other_settings),

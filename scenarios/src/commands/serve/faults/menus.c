@@ -3,6 +3,9 @@
 #include "scenarios/src/base/words.h"
 #include "sim/link/link.h"
 
+/* These decide whether a call finds its resource, before the sites that decide about its items. */
+#define LOOKUP_SITES "spanner.session pubsub.topic"
+
 static const struct served_fault call_faults[] = {
 #define X(name_, kind_, action_, code_, failure_, traits_)                                         \
     {.name = (name_),                                                                              \
@@ -173,6 +176,9 @@ void menu_of_site(const struct served_settings *settings,
                   uint32_t mask,
                   struct served_menu *menu)
 {
+    const enum fault_family family = words_contain(LOOKUP_SITES, bytes_of_text(site->name))
+                                         ? FAMILY_RESOURCE_GONE
+                                         : FAMILY_PARTIAL;
     menu->count = 0;
     for (uint32_t i = 1; i < site->outcome_count; i++) {
         const enum fault_kind kind = (enum fault_kind)site->outcomes[i].kind;
@@ -180,7 +186,7 @@ void menu_of_site(const struct served_settings *settings,
             add(settings,
                 menu,
                 fault_of_outcome(settings, site, i),
-                fault_kind_is_fault(kind) ? FAMILY_PARTIAL
+                fault_kind_is_fault(kind) ? family
                 : kind == FAULT_ORDER     ? FAMILY_HARMLESS
                                           : FAMILY_NONE);
         }
@@ -191,7 +197,8 @@ bool menu_faults_are_alike(const struct served_fault *a, const struct served_fau
 {
     const bool is_cut = a->fate.action == FATE_CUT_APPLIED;
     return a->family == b->family && a->family != FAMILY_HARMLESS && a->family != FAMILY_PARTIAL &&
-           code_of(a) == code_of(b) && a->failure == b->failure && a->traits == b->traits &&
+           a->family != FAMILY_RESOURCE_GONE && code_of(a) == code_of(b) &&
+           a->failure == b->failure && a->traits == b->traits &&
            is_cut == (b->fate.action == FATE_CUT_APPLIED);
 }
 

@@ -54,6 +54,7 @@ enum fault_family {
     FAMILY_BROKEN_APPLIED,
     FAMILY_OTHER_CODE,
     FAMILY_OTHER_CODE_APPLIED,
+    FAMILY_RESOURCE_GONE, /* a session or a topic is not found */
     FAMILY_OUTAGE,
     FAMILY_PERMANENT,
     FAMILY_HARMLESS, /* the client sees no error */

@@ -72,13 +72,13 @@ fault_plan_track(struct fault_plan *plan, const char *point, const char *destina
     return BUFFER_AT(&plan->tracks, struct fault_track, (size_t)index);
 }
 
-uint32_t fault_plan_count(const struct fault_plan *plan, const char *point)
+struct fault_track fault_plan_counts(const struct fault_plan *plan, const char *point)
 {
     const uint64_t key = fault_plan_key(point, NULL);
     uint64_t index = 0;
     return map_get(&plan->track_indexes, as_key(&key), &index)
-               ? BUFFER_AT(&plan->tracks, struct fault_track, (size_t)index)->count
-               : 0;
+               ? *BUFFER_AT(&plan->tracks, struct fault_track, (size_t)index)
+               : ((struct fault_track){0});
 }
 
 struct occurrence

@@ -28,6 +28,7 @@ struct fired_fault {
 struct fault_track {
     uint32_t count;          /* how often it was reached */
     uint32_t first_attempts; /* of these */
+    uint32_t near_end;       /* of these, under --explore */
     uint32_t fired;
     uint32_t deferred; /* calls that were left to the faults inside the model */
     uint8_t streak;    /* the attempt that the next call is taken for */
@@ -44,14 +45,16 @@ enum trial_position {
     TRIAL_FIRST = 1 << 0,
     TRIAL_MIDDLE = 1 << 1,
     TRIAL_LAST = 1 << 2,
+    /* The last call again, counted among those near the end: batches differ from run to run. */
+    TRIAL_END = 1 << 3,
 };
 
 /* One run of --explore. */
 struct fault_trial {
     const char *point; /* NULL: the run without faults */
     const char *name;
-    uint32_t count;    /* how often that run reached the point */
-    uint8_t positions; /* enum trial_position */
+    struct fault_track learned; /* from that run */
+    uint8_t positions;          /* enum trial_position */
 };
 
 /* The calls of a method that one fault goes on to hit. */
@@ -124,8 +127,8 @@ const char *fault_plan_unfired(const struct fault_plan *plan);
 /* Fired entries that are faults or delays, as opposed to interpretations of the documentation. */
 uint32_t fault_plan_injected(const struct fault_plan *plan);
 
-/* How often a point was reached, at any destination. */
-uint32_t fault_plan_count(const struct fault_plan *plan, const char *point);
+/* Of a point, at all destinations. */
+struct fault_track fault_plan_counts(const struct fault_plan *plan, const char *point);
 
 /* --- between the files of the plan -------------------------------------------------------------- */
 

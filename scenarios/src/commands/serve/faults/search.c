@@ -14,6 +14,7 @@
 
 enum aim {
     AIM_EVERY = 0,
+    AIM_SPACED,
     AIM_SOME,
     AIM_FIRST,
     AIM_LAST,
@@ -35,6 +36,7 @@ struct recipe {
 
 #define OF(family) (UINT32_C(1) << FAMILY_##family)
 #define MILD       (OF(UNAVAILABLE) | OF(UNAVAILABLE_APPLIED) | OF(LATE) | OF(PARTIAL) | OF(HARMLESS))
+#define IN_MODEL   (OF(PARTIAL) | OF(RESOURCE_GONE))
 #define TRANSIENT  (((UINT32_C(1) << FAMILY_COUNT) - 1) & ~(OF(NONE) | OF(OUTAGE) | OF(PERMANENT)))
 
 /* For seeds 1 to 20. */
@@ -44,7 +46,7 @@ static const struct recipe recipes[] = {
     {OF(TIMEOUT), AIM_EVERY, 1, REACH_WRITES, 0},
     {OF(PARTIAL), AIM_EVERY, 1, REACH_WRITES, 0},
     {MILD, AIM_SOME, 1, REACH_WRITES, 0},
-    {OF(LATE), AIM_EVERY, 1, REACH_WRITES, 0},
+    {OF(LATE), AIM_SPACED, 1, REACH_WRITES, 2},
     {OF(OUTAGE), AIM_FIRST, 1, REACH_WRITES, 0},
     {OF(BROKEN), AIM_EVERY, 3, REACH_WRITES, 0},
     {OF(OTHER_CODE), AIM_EVERY, 2, REACH_WRITES, 0},
@@ -57,7 +59,7 @@ static const struct recipe recipes[] = {
     {OF(PERMANENT), AIM_FIRST, 1, REACH_WRITES, 1},
     {OF(OTHER_CODE_APPLIED), AIM_EVERY, 2, REACH_WRITES, 0},
     {OF(OUTAGE), AIM_LAST, 1, REACH_WRITES, 0},
-    {OF(PARTIAL) | OF(HARMLESS), AIM_EVERY, 2, REACH_WRITES, 1},
+    {IN_MODEL | OF(HARMLESS), AIM_EVERY, 3, REACH_WRITES, 1},
     {TRANSIENT, AIM_SOME, 2, REACH_ALL, 0},
 };
 
@@ -104,6 +106,8 @@ static bool is_aimed_at(const struct fault_plan *plan,
     switch ((enum aim)recipe->aim) {
     case AIM_EVERY:
         return nth <= EVERY_CALL_UNTIL || random % nth < 4 || is_last;
+    case AIM_SPACED: /* the writes that overtake a late one must not be late themselves */
+        return nth % 3 == 1 && (nth <= 3 * EVERY_CALL_UNTIL || random % nth < 12);
     case AIM_SOME: /* each tenfold stretch of a run gets about as many */
         return random % (nth + 4) < 2 || (is_last && (random >> 32) % 2 == 0);
     case AIM_FIRST:
@@ -141,8 +145,8 @@ static const struct served_fault *seed_call(struct fault_plan *plan,
         return NULL;
     }
     /* Whether the model has a fault of its own for this call shows only when it handles the call. */
-    const bool is_mixed = (recipe->families & ~(OF(PARTIAL) | OF(HARMLESS))) != 0;
-    if ((recipe->families & OF(PARTIAL)) != 0 && (!is_mixed || (random >> 40) % 3 == 0) &&
+    const bool is_mixed = (recipe->families & ~(IN_MODEL | OF(HARMLESS))) != 0;
+    if ((recipe->families & IN_MODEL) != 0 && (!is_mixed || (random >> 40) % 3 == 0) &&
         track->deferred++ % 4 == 0) {
         plan->deferred_request = draw->number;
         return NULL;
@@ -186,45 +190,55 @@ static const struct served_fault *seed_site(struct fault_plan *plan,
     const struct fault_track *track = fault_plan_track(plan, draw->point, draw->destination);
     const uint32_t families = recipe_of(plan->settings->seed)->families;
     fault_plan_menu(plan, draw, menu);
-    /* A request reaches several sites, and the first must not take every fault. */
+    /* A request reaches several sites, some once for each item, and the first must not take every
+     * fault. */
     const struct served_fault *harmless =
         take_turn(plan, menu, families & OF(HARMLESS), random >> 8);
     if (harmless != NULL) {
         return random % 2 == 0 ? harmless : NULL;
     }
-    return track->fired > 0 && track->count % 2 == 0 && random % 2 == 0
-               ? NULL
-               : take_turn(plan, menu, OF(PARTIAL), turn_of(plan, track, random));
+    const bool is_per_item = track->count > draw->request->occurrence.at_destination;
+    if (is_per_item && track->fired > 0 && random % 2 == 0) {
+        return NULL;
+    }
+    const uint32_t wanted = families & (draw->request->attempt == 0 ? IN_MODEL : OF(PARTIAL));
+    return take_turn(plan, menu, wanted, turn_of(plan, track, random));
 }
 
-static uint8_t trial_positions_due(struct fault_plan *plan, const struct fault_draw *draw)
+static uint8_t trial_positions_due(const struct fault_plan *plan,
+                                   const struct fault_draw *draw,
+                                   const struct fault_track *track)
 {
     const struct fault_trial *trial = plan->trial_or_null;
-    const struct fault_track *track = fault_plan_track(plan, draw->point, NULL);
     const uint32_t nth = draw->is_call ? track->first_attempts : track->count;
-    const uint32_t reached = TRIAL_FIRST | (nth >= (trial->count + 1) / 2 ? TRIAL_MIDDLE : 0) |
-                             (nth >= trial->count ? TRIAL_LAST : 0);
-    /* Batches and retries differ from run to run, so the count alone may miss the last call. */
-    const bool is_last = draw->request->is_near_end && plan->near_end_count < 3;
-    return (uint8_t)(trial->positions &
-                     ((reached & ~(uint32_t)plan->positions_hit) | (is_last ? TRIAL_LAST : 0)));
+    const uint32_t reached = TRIAL_FIRST |
+                             (nth >= (trial->learned.count + 1) / 2 ? TRIAL_MIDDLE : 0) |
+                             (nth >= trial->learned.count ? TRIAL_LAST : 0) |
+                             (track->near_end >= trial->learned.near_end ? TRIAL_END : 0);
+    return (uint8_t)(trial->positions & reached & ~(uint32_t)plan->positions_hit);
 }
 
 static const struct served_fault *
 trial_pick(struct fault_plan *plan, const struct fault_draw *draw, struct served_menu *menu)
 {
     const struct fault_trial *trial = plan->trial_or_null;
-    if (trial->point == NULL || strcmp(trial->point, draw->point) != 0 ||
-        draw->request->attempt > 0 || draw->request->is_faulted) {
+    if (draw->request->attempt > 0 || draw->request->is_faulted) {
         return NULL;
     }
-    const uint8_t due = trial_positions_due(plan, draw);
+    struct fault_track *track = fault_plan_track(plan, draw->point, NULL);
+    track->near_end += draw->request->is_near_end;
+    const bool is_tried = trial->point != NULL && strcmp(trial->point, draw->point) == 0;
+    const uint8_t due = is_tried ? trial_positions_due(plan, draw, track) : 0;
     if (due == 0) {
         return NULL;
     }
     fault_plan_menu(plan, draw, menu);
     const struct served_fault *fault = menu_find(menu, trial->name);
-    plan->positions_hit |= fault == NULL ? 0 : due;
+    /* A second late write could land after the first, and repair what that one overwrote. */
+    if (fault == NULL || (fault->family == FAMILY_LATE && plan->positions_hit != 0)) {
+        return NULL;
+    }
+    plan->positions_hit |= due;
     return fault;
 }
 
