@@ -174,7 +174,9 @@ enum err file_writer_finish(struct file_writer *writer, bool complete)
         (writer->temporary[0] == '\0' || rename(writer->temporary, writer->target) == 0)) {
         return ERR_OK;
     }
+    const int error = errno;
     (void)remove(writer->temporary);
+    errno = error;
     return ERR_SYSTEM;
 }
 

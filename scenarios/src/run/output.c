@@ -5,6 +5,7 @@
 #include "scenarios/src/base/text_file.h"
 #include "scenarios/src/run/session.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,8 +13,15 @@
 
 static enum status cannot_write(const char *option, const char *path)
 {
+    const int error = errno;
     if (text_file_was_read(path)) {
         complain("%s \"%s\": is an input of this command; allowed: another file", option, path);
+        return STATUS_USAGE;
+    }
+    if (error == ENOSPC || error == EDQUOT || error == EFBIG || error == EIO) {
+        char cause[128] = "";
+        (void)strerror_r(error, cause, sizeof(cause));
+        complain("%s \"%s\": cannot be written: %s", option, path, cause);
         return STATUS_USAGE;
     }
     complain("%s \"%s\": cannot be written; allowed: a file in a folder that exists", option, path);

@@ -347,7 +347,7 @@ static void take_message(struct calls *calls, struct call *call, struct bytes da
     if (call->is_half_closed || (call->is_on_link && method->kind != PORT_BIDI)) {
         refuse(calls,
                call,
-               PORT_INTERNAL,
+               PORT_UNIMPLEMENTED, /* gRPC's code for a wrong number of requests */
                text_format(scratch, "%s: too many request messages", method->name));
         return;
     }
@@ -395,7 +395,7 @@ static void take_half_close(struct calls *calls, struct call *call)
     } else if (!call->is_on_link) {
         refuse(calls,
                call,
-               PORT_INTERNAL,
+               PORT_UNIMPLEMENTED,
                text_format(calls->scratch, "%s: no request message", call->route.method->name));
     }
 }

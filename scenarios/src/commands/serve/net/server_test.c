@@ -34,6 +34,7 @@ struct served {
     pid_t process; /* 0 once it has ended */
     FILE *output;
     uint16_t port;
+    const char *encoding; /* that calls declare */
 };
 
 static int start_server(void **state)
@@ -42,6 +43,7 @@ static int start_server(void **state)
     struct served *served = memory_take(sizeof(*served));
     struct workshop *workshop = *state;
     served->workshop = workshop;
+    served->encoding = "deflate";
     *state = served;
     workshop_write(workshop, "rows", "{\"id\": \"a\"}\n");
     const char *command =
@@ -137,13 +139,17 @@ static void put_frame(int client, nghttp2_frame_type type, nghttp2_flag flags, s
     put(client, data);
 }
 
-/* HPACK by the static table: POST, http, then authority, path and content type as literals. */
+/* HPACK by the static table: POST, http, then authority, path and content type as literals. The
+ * encoding's name is literal too. */
 static void put_headers(const struct served *served, int client, const char *path)
 {
-    const char *block = text_format(&served->workshop->texts,
-                                    "\203\206\1\1x\4%c%s\17\20\20application/grpc",
-                                    (int)strlen(path),
-                                    path);
+    const char *block =
+        text_format(&served->workshop->texts,
+                    "\203\206\1\1x\4%c%s\17\20\20application/grpc\100\15grpc-encoding%c%s",
+                    (int)strlen(path),
+                    path,
+                    (int)strlen(served->encoding),
+                    served->encoding);
     put_frame(client, NGHTTP2_HEADERS, NGHTTP2_FLAG_END_HEADERS, bytes_of_text(block));
 }
 
@@ -287,7 +293,13 @@ static void bad_messages_get_a_status(void **state)
     assert_int_equal(call(served, PUBLISH, true, bomb), PORT_RESOURCE_EXHAUSTED);
     assert_int_not_equal(call(served, READ_ROWS, false, nested_filter(served, 9)), PORT_INTERNAL);
     assert_int_equal(call(served, READ_ROWS, false, nested_filter(served, 5000)), PORT_INTERNAL);
-    assert_int_equal(finish_call(open_call(served, PUBLISH)), PORT_INTERNAL);
+    assert_int_equal(finish_call(open_call(served, PUBLISH)), PORT_UNIMPLEMENTED);
+    const struct bytes record = deflated(served, BYTES_LITERAL(ONE_RECORD));
+    served->encoding = "identity";
+    assert_int_equal(call(served, PUBLISH, true, record), PORT_INTERNAL);
+    served->encoding = "snappy";
+    assert_int_equal(call(served, PUBLISH, true, record), PORT_UNIMPLEMENTED);
+    served->encoding = "deflate";
     for (size_t declared = EDGE_MESSAGE_MAX; declared <= EDGE_MESSAGE_MAX + 1; declared++) {
         const int client = open_call(served, PUBLISH);
         put_message(client, false, declared, BYTES_LITERAL("cut"));
@@ -337,6 +349,14 @@ static void stalled_and_vanished_clients_are_dropped_but_idle_ones_are_not(void 
     assert_still_serves(served, "--stall-after");
 }
 
+static void a_connection_that_http2_ends_is_reported(void **state)
+{
+    const int client = open_call(*state, PUBLISH);
+    put_frame(client, NGHTTP2_PING, NGHTTP2_FLAG_NONE, BYTES_LITERAL("on call1"));
+    assert_gets_closed(client);
+    assert_still_serves(*state, "rules of HTTP/2");
+}
+
 static void idle_connections_do_not_lock_others_out(void **state)
 {
     int clients[EDGE_CONNECTIONS_MAX + 8];
@@ -363,6 +383,8 @@ static void a_killed_server_has_recorded_all_that_it_acknowledged(void **state)
     workshop_must(served->workshop, "\"$SINKPROOF\" judge rows", 2);
     workshop_must(served->workshop, "\"$SINKPROOF\" serve --expect rows --key id -- true", 1);
     workshop_says(served->workshop, "no request reached the server");
+    workshop_must(served->workshop, "\"$SINKPROOF\" serve --json /dev/full -- true", 2);
+    workshop_says(served->workshop, "No space left");
 }
 
 static void a_foreign_host_is_refused_on_loopback(void **state)
@@ -435,5 +457,6 @@ TEST_MAIN(server,
           SERVED(a_foreign_host_is_refused_on_loopback),
           SERVED(transport_faults_carry_no_status),
           SERVED(the_command_keeps_its_port_its_children_and_time_to_clean_up),
+          SERVED(a_connection_that_http2_ends_is_reported),
           SERVED(idle_connections_do_not_lock_others_out),
           SERVED(a_killed_server_has_recorded_all_that_it_acknowledged))

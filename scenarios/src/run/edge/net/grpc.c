@@ -26,6 +26,13 @@ struct grpc {
     bool must_go_away;
 };
 
+/* Of the compressed messages of a call. */
+enum encoding {
+    ENCODING_IDENTITY = 0,
+    ENCODING_ZLIB,
+    ENCODING_UNSUPPORTED,
+};
+
 struct stream {
     struct peer peer; /* first, so that the backend's pointer is the stream's */
     struct grpc *grpc;
@@ -34,6 +41,7 @@ struct stream {
     uint64_t call; /* 0 until the headers are complete */
     nanos timeout;
     char path[PATH_SIZE_MAX];
+    uint8_t encoding; /* enum encoding */
     bool is_grpc;
     bool has_responded;
     bool has_ended;
@@ -230,21 +238,36 @@ static void refuse(struct stream *stream, enum port_code code, const char *why)
     queue_end(&stream->peer, code, bytes_of_text(why), (struct bytes){0});
 }
 
-static void take_message(struct stream *stream)
+static void take_compressed(struct stream *stream, struct bytes message)
 {
-    const uint8_t compressed = stream->request.data[0];
-    const struct bytes message = {stream->request.data + PREFIX_SIZE,
-                                  stream->request.size - PREFIX_SIZE};
     struct buffer plain = {0};
-    const enum err err = compressed == 0 ? ERR_OK : edge_inflate(message, &plain);
+    const enum err err = edge_inflate(message, &plain);
     if (err == ERR_OK) {
-        forward(stream, INPUT_MESSAGE, compressed == 0 ? message : buffer_bytes(&plain));
+        forward(stream, INPUT_MESSAGE, buffer_bytes(&plain));
     } else if (err == ERR_LIMIT) {
         refuse(stream, PORT_RESOURCE_EXHAUSTED, EDGE_TOO_LARGE);
     } else {
         refuse(stream, PORT_INTERNAL, "a compressed message is neither gzip nor deflate");
     }
     buffer_fini(&plain);
+}
+
+/* The codes are those of https://github.com/grpc/grpc/blob/master/doc/compression.md. */
+static void take_message(struct stream *stream)
+{
+    const uint8_t compressed = stream->request.data[0];
+    const struct bytes message = {stream->request.data + PREFIX_SIZE,
+                                  stream->request.size - PREFIX_SIZE};
+    if (compressed == 0) {
+        forward(stream, INPUT_MESSAGE, message);
+    } else if (stream->encoding == ENCODING_ZLIB) {
+        take_compressed(stream, message);
+    } else if (stream->encoding == ENCODING_IDENTITY) {
+        refuse(stream, PORT_INTERNAL, "a message is compressed, but its call has no grpc-encoding");
+    } else {
+        add_trailer(stream, "grpc-accept-encoding", "identity,gzip,deflate");
+        refuse(stream, PORT_UNIMPLEMENTED, "grpc-encoding must be identity, gzip or deflate");
+    }
     edge_release(stream->grpc->edge, &stream->request);
 }
 
@@ -322,6 +345,9 @@ static int on_header(nghttp2_session *session,
         stream->is_grpc = words_skip(&text, "application/grpc");
     } else if (words_equal(key, "grpc-timeout")) {
         stream->timeout = parse_timeout(text);
+    } else if (words_equal(key, "grpc-encoding") && !words_equal(text, "identity")) {
+        stream->encoding =
+            words_contain("gzip deflate", text) ? ENCODING_ZLIB : ENCODING_UNSUPPORTED;
     }
     return 0;
 }
@@ -370,10 +396,16 @@ static int on_frame(nghttp2_session *session, const nghttp2_frame *frame, void *
     return 0;
 }
 
-/* Tell a client that is still sending to stop (RFC 9113, section 8.1). */
 static int on_frame_sent(nghttp2_session *session, const nghttp2_frame *frame, void *context)
 {
-    (void)context;
+    const struct grpc *grpc = context;
+    if (frame->hd.type == NGHTTP2_GOAWAY && frame->goaway.error_code != NGHTTP2_NO_ERROR) {
+        /* nghttp2 decides that by itself, as after 1,000 cancelled calls in a burst. */
+        edge_refused(
+            grpc->edge,
+            "a connection was closed: it broke the rules of HTTP/2 or cancelled too many calls");
+    }
+    /* Tell a client that is still sending to stop (RFC 9113, section 8.1). */
     if (ends_stream(frame) &&
         nghttp2_session_get_stream_remote_close(session, frame->hd.stream_id) == 0) {
         return nghttp2_submit_rst_stream(
