@@ -14,13 +14,27 @@ from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
-from wire import Code, Failure, Fields, call, code_in, field, parse, post, read_varint, retry, stream
+from wire import (
+    ATTEMPTS,
+    Code,
+    Failure,
+    Fields,
+    call,
+    code_in,
+    field,
+    parse,
+    post,
+    read_varint,
+    retry,
+    stream,
+)
 
 TOPIC = "projects/p/topics/orders"
 QUEUE = "projects/p/locations/l/queues/orders"
 BIGTABLE = "projects/p/instances/i/tables/orders"
 DATABASE = "projects/p/instances/i/databases/shop"
 TABLE = "projects/p/datasets/shop/tables/orders"
+TASKS = "/google.cloud.tasks.v2.CloudTasks/"
 SPANNER = "/google.spanner.v1.Spanner/"
 WRITE_API = "/google.cloud.bigquery.storage.v1.BigQueryWrite/"
 BATCH_SIZE = 50
@@ -37,6 +51,7 @@ def deliver(action: Callable[[], object], is_last: bool) -> None:
     taken_for_success = {
         "timeout-is-success": Code.DEADLINE_EXCEEDED,
         "internal-is-success": Code.INTERNAL,
+        "aborted-is-success": Code.ABORTED,
         "throttled-is-dropped": Code.RESOURCE_EXHAUSTED,
         "permanent-error-is-dropped": Code.PERMISSION_DENIED,
     }.get(BUG)
@@ -90,11 +105,23 @@ def tasks() -> None:
         request = field(1, "https://example.com/") + field(4, json.dumps(record))
         task = field(1, f"{QUEUE}/tasks/{name}") + field(3, request)
         try:
-            call("/google.cloud.tasks.v2.CloudTasks/CreateTask", field(1, QUEUE) + field(2, task))
+            call(TASKS + "CreateTask", field(1, QUEUE) + field(2, task))
         except Failure as failure:
             if failure.code != Code.ALREADY_EXISTS:
                 raise
 
+    def exists(record: Record) -> bool:
+        try:
+            call(TASKS + "GetTask", field(1, f"{QUEUE}/tasks/{record['id'][::-1]}"))
+        except Failure as failure:
+            if failure.code == Code.NOT_FOUND:
+                return False
+            if BUG != "failed-lookup-is-found":
+                raise
+        return True
+
+    if retry(partial(exists, RECORDS[-1])):
+        return  # an earlier run has finished
     for record in RECORDS:
         deliver(partial(create, record), record is RECORDS[-1])
 
@@ -126,6 +153,28 @@ def bigtable() -> None:
         deliver(partial(mutate, list(batch)), batch is BATCHES[-1])
 
 
+def bigtable_updates() -> None:
+    """Each row gets a provisional state, and then the record's."""
+
+    def mutate(version: int, batch: Batch) -> None:
+        micros = 1000 if BUG == "one-timestamp-for-all-versions" else 1000 * version
+        request = field(1, BIGTABLE)
+        for record in batch:
+            cells = {"id": record["id"], "state": "new" if version == 1 else record["state"]}
+            mutations = b"".join(
+                field(2, field(1, field(1, "f") + field(2, k) + field(3, micros) + field(4, v)))
+                for k, v in cells.items()
+            )
+            request += field(2, field(1, record["id"]) + mutations)
+        for response in stream("/google.bigtable.v2.Bigtable/MutateRows", request):
+            if any(code_in(entry, 2) != Code.OK for entry in map(parse, response[1])):
+                raise Failure(Code.UNAVAILABLE)
+
+    for batch in BATCHES:
+        for version in (1, 2):
+            retry(partial(mutate, version, batch))
+
+
 def with_session(action: Callable[[bytes, Batch], None]) -> Callable[[Batch], None]:
     sessions: list[bytes] = []
 
@@ -138,7 +187,8 @@ def with_session(action: Callable[[bytes, Batch], None]) -> Callable[[Batch], No
             if failure.code != Code.NOT_FOUND:
                 raise
             sessions.clear()
-            raise Failure(Code.UNAVAILABLE) from None
+            if BUG != "lost-session-is-success":
+                raise Failure(Code.UNAVAILABLE) from None
 
     return run
 
@@ -176,7 +226,8 @@ def spanner_groups() -> None:
         deliver(partial(write, list(batch)), batch is BATCHES[-1])
 
 
-def append(name: str, offset: int | None, batch: Batch) -> None:
+def append(name: str, offset: int | None, batch: Batch) -> int:
+    """The offset of the first row."""
     column = field(1, "id") + field(3, 1) + field(4, 1) + field(5, 9)
     schema = field(1, field(1, field(1, "Row") + field(2, column)))
     rows = field(2, b"".join(field(1, field(1, record["id"])) for record in batch))
@@ -185,6 +236,10 @@ def append(name: str, offset: int | None, batch: Batch) -> None:
     code = code_in(response, 2)
     if code not in (Code.OK, Code.ALREADY_EXISTS) and BUG != "response-errors-ignored":
         raise Failure(code)
+    if offset is not None:
+        return offset
+    result = parse(response.get(1, [b""])[0])
+    return int(parse(result.get(1, [b""])[0]).get(1, [0])[0])
 
 
 def bigquery() -> None:
@@ -203,12 +258,42 @@ def bigquery_buffered() -> None:
     request = field(1, TABLE) + field(2, field(2, 3))
     name = retry(partial(call, WRITE_API + "CreateWriteStream", request))[1][0].decode()
     for index, batch in enumerate(BATCHES):
-        offset = index * BATCH_SIZE
-        retry(partial(append, name, None if BUG == "no-offsets" else offset, batch))
+        wanted = None if BUG == "no-offsets" else index * BATCH_SIZE
+        offset = retry(partial(append, name, wanted, batch))
         retry(partial(flush, offset + len(batch) - 1))
-    if BUG == "no-offsets":
-        rows = retry(partial(call, WRITE_API + "FinalizeWriteStream", field(1, name)))[1][0]
-        retry(partial(flush, rows - 1))
+
+
+def bigquery_pending() -> None:
+    def commit(name: str) -> None:
+        try:
+            call(WRITE_API + "BatchCommitWriteStreams", field(1, TABLE) + field(2, name))
+        except Failure:
+            if BUG != "commit-errors-ignored":
+                raise
+
+    def load() -> None:
+        request = field(1, TABLE) + field(2, field(2, 2))
+        name = retry(partial(call, WRITE_API + "CreateWriteStream", request))[1][0].decode()
+        for index, batch in enumerate(BATCHES):
+            retry(partial(append, name, index * BATCH_SIZE, batch))
+        retry(partial(call, WRITE_API + "FinalizeWriteStream", field(1, name)))
+        retry(partial(commit, name), attempts=1 if BUG == "failed-commit-starts-over" else ATTEMPTS)
+
+    retry(load, attempts=ATTEMPTS if BUG == "failed-commit-starts-over" else 1)
+
+
+def bigquery_rest() -> None:
+    def insert(batch: Batch) -> None:
+        rows = [{"json": {"id": record["id"]}} for record in batch]
+        try:
+            status, body = post(f"/bigquery/v2/{TABLE}/insertAll", {"rows": rows})
+            errors = json.loads(body).get("insertErrors")
+        except (OSError, http.client.HTTPException, ValueError):
+            raise Failure(Code.UNAVAILABLE) from None
+        if status != 200 or (errors and BUG != "insert-errors-ignored"):
+            raise Failure(Code.UNAVAILABLE)
+
+    each_batch(insert)
 
 
 if __name__ == "__main__":
