@@ -8,7 +8,7 @@ RUN tools/setup run && make clean && make -j"$(nproc)" install DESTDIR=/installe
 
 FROM debian:12
 RUN apt-get update && apt-get install -y --no-install-recommends \
-        ca-certificates default-jdk-headless libjansson4 libmicrohttpd12 libnghttp2-14 libsodium23 \
+        ca-certificates default-jdk-headless libgnutls30 libjansson4 libmicrohttpd12 libnghttp2-14 libsodium23 \
         libyaml-0-2 libzstd1 make maven python3-venv zlib1g \
     && rm -rf /var/lib/apt/lists/*
 COPY --from=build /installed /

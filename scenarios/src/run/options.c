@@ -155,6 +155,7 @@ static const char *allowed_values(enum option_id id)
     case OPTION_EXPLORE:
     case OPTION_VIRTUAL_TIME:
     case OPTION_OFFLINE:
+    case OPTION_TLS:
     case OPTION_CREATE:
     case OPTION_ORDER_BY:
     case OPTION_COUNT:
@@ -332,6 +333,7 @@ static bool take(struct options *options, enum option_id id, const char *value)
     case OPTION_EXPLORE:
     case OPTION_VIRTUAL_TIME:
     case OPTION_OFFLINE:
+    case OPTION_TLS:
     case OPTION_STRICT:
     case OPTION_TRACE:
     case OPTION_ALLOW_UNJUDGED:

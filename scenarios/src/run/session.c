@@ -335,7 +335,8 @@ const char *session_selection(struct session *session)
     const bool profile = option_is_given(options, OPTION_PROFILE);
     return text_format(
         &session->texts,
-        "%s%s%s%s%s%s%s%s%s%s",
+        "%s%s%s%s%s%s%s%s%s%s%s",
+        option_is_given(options, OPTION_TLS) ? " --tls" : "",
         options->without_oracle != NULL ? " --without-oracle " : "",
         options->without_oracle != NULL ? options->without_oracle : "",
         options->flink_config != NULL ? " --flink-config " : "",

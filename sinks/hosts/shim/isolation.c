@@ -1,12 +1,14 @@
 #include "sinks/hosts/shim/isolation.h"
 
 #include "sinks/hosts/shim/calls.h"
+#include "sinks/hosts/shim/google_hosts.h"
 #include "sinks/hosts/shim/scheduler.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -15,14 +17,22 @@ enum {
     DNS_PORT = 53
 };
 
-static void refuse(const char *what, const char *target)
+static void refuse_because(const char *what, const char *target, const char *why)
 {
     if (scheduler_count_refusal() <= LOGGED_REFUSALS_MAX) {
-        dprintf(STDERR_FILENO,
-                "sinkproof: refused %s %s: a sink under test can reach only loopback\n",
-                what,
-                target);
+        dprintf(STDERR_FILENO, "sinkproof: refused %s %s: %s\n", what, target, why);
     }
+}
+
+static void refuse(const char *what, const char *target)
+{
+    refuse_because(what, target, "a sink under test can reach only loopback");
+}
+
+static const char *tls_mode(void)
+{
+    const char *mode = getenv(SHIM_TLS_VARIABLE);
+    return mode == NULL ? "" : mode;
 }
 
 /* Linux delivers the unspecified address to the local host. */
@@ -63,6 +73,12 @@ bool isolation_allows(const struct sockaddr *address_or_null, socklen_t size)
         port = ntohs(address.ipv6.sin6_port);
         inet_ntop(AF_INET6, &address.ipv6.sin6_addr, text, sizeof text);
     }
+    if (is_local && port == GOOGLE_PORT && strcmp(tls_mode(), SHIM_TLS_OPERATOR_PORTS) == 0) {
+        refuse_because(
+            "a connection to", "port 443", "the host cannot tell which operator made it");
+        errno = ENETUNREACH;
+        return false;
+    }
     /* A resolver on loopback would forward the queries of libraries that speak DNS themselves. */
     if (is_local && port != DNS_PORT) {
         return true;
@@ -76,6 +92,7 @@ static bool is_own_name(const char *name)
 {
     char own[HOST_NAME_MAX + 1] = "";
     return strcasecmp(name, "localhost") == 0 ||
+           (tls_mode()[0] != '\0' && google_hosts_contain(name, strlen(name))) ||
            (gethostname(own, sizeof own - 1) == 0 && strcasecmp(name, own) == 0);
 }
 

@@ -9,6 +9,7 @@
 #include "scenarios/src/run/sweep/run_reports.h"
 #include "scenarios/src/setup/load/scenario_file.h"
 #include "sinks/hosts/shim/clock_protocol.h"
+#include "sinks/hosts/shim/google_hosts.h"
 
 #include <inttypes.h>
 #include <sys/stat.h>
@@ -60,8 +61,12 @@ static enum status check_options(const struct options *options)
     }
     if (options->trailing_count == 0 &&
         (option_is_given(options, OPTION_EXPLORE) || option_is_given(options, OPTION_OFFLINE) ||
-         option_is_given(options, OPTION_VIRTUAL_TIME))) {
-        return usage("--explore, --offline and --virtual-time need a command after --");
+         option_is_given(options, OPTION_VIRTUAL_TIME) || option_is_given(options, OPTION_TLS))) {
+        return usage("--explore, --offline, --tls and --virtual-time need a command after --");
+    }
+    if (option_is_given(options, OPTION_TLS) && (options->host != NULL || options->port != 0)) {
+        return usage(
+            "--tls listens on port 443 of its own namespace; give it without --host and --port");
     }
     if (option_is_given(options, OPTION_EXPLORE) && (has_range || options->faults != NULL)) {
         return usage("--explore chooses its own faults; give it without --seeds and --faults");
@@ -101,10 +106,12 @@ static enum status prepare(struct serving *serving)
 
     const char **command = text_memory(texts, options->trailing_count + 1, sizeof(*command));
     memcpy(command, options->arguments + command_start, options->trailing_count * sizeof(*command));
+    const bool has_tls = option_is_given(options, OPTION_TLS);
     serving->server = (struct server_options){
         .address = options->host == NULL ? "127.0.0.1" : options->host,
-        .port = (uint16_t)options->port,
-        .is_offline = option_is_given(options, OPTION_OFFLINE),
+        .port = has_tls ? GOOGLE_PORT : (uint16_t)options->port,
+        .is_offline = has_tls || option_is_given(options, OPTION_OFFLINE),
+        .has_tls = has_tls,
         .shim_or_null = option_is_given(options, OPTION_VIRTUAL_TIME) ? launch_shim(texts) : NULL,
         .linger_timeout = options->stall_after == 0 ? LINGER_TIMEOUT_DEFAULT : options->stall_after,
         .command_or_null = options->trailing_count > 0 ? command : NULL,
@@ -279,7 +286,8 @@ static const char *repeat_command(struct serving *serving)
         {"--host ", options->host},
         {"--port ", options->port == 0 ? NULL : text_format(texts, "%" PRIu64, options->port)},
         {"--max-memory ", options->max_memory},
-        {"", serving->server.is_offline ? "--offline" : NULL},
+        {"", option_is_given(options, OPTION_OFFLINE) ? "--offline" : NULL},
+        {"", serving->server.has_tls ? "--tls" : NULL},
         {"", serving->server.shim_or_null != NULL ? "--virtual-time" : NULL},
         {"--create ", options->create},
         {"--expect ", options->expect},

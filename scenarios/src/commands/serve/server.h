@@ -12,6 +12,7 @@ struct server_options {
     const char *address;                /* numeric */
     uint16_t port;                      /* 0: any free one */
     bool is_offline;                    /* in a network namespace of its own */
+    bool has_tls;                       /* there, under Google's host names and port */
     const char *shim_or_null;           /* under which the command runs in virtual time */
     const char *const *command_or_null; /* NULL-terminated */
     bool hides_output;                  /* of the command */

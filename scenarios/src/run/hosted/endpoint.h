@@ -3,11 +3,13 @@
 #define SCENARIOS_SRC_RUN_HOSTED_ENDPOINT_H
 
 #include "scenarios/src/run/edge/input.h"
+#include "scenarios/src/run/edge/tls.h"
 
 struct endpoint;
 
 /* NULL if no socket is to be had, or this build has no network side. */
-struct endpoint *endpoint_create(void (*take)(void *context, const struct input *input),
+struct endpoint *endpoint_create(const struct tls *tls_or_null,
+                                 void (*take)(void *context, const struct input *input),
                                  void *context);
 
 /* Close its connections, and cancel their calls through `take`. The port stays open. */

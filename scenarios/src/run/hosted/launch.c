@@ -4,6 +4,7 @@
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/run/command.h"
 #include "scenarios/src/run/hosted/hosted.h"
+#include "sinks/hosts/shim/google_hosts.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -210,18 +211,36 @@ static const char *prepare_python(struct text_pool *pool,
     return NULL;
 }
 
+static const char *
+prepare_tls(struct text_pool *pool, struct launch *launch, struct list *variables)
+{
+    const char *problem = tls_create(NULL, &launch->tls_or_null);
+    if (problem != NULL) {
+        return text_format(pool, "--tls: %s", problem);
+    }
+    for (const char *const *at = tls_variables(launch->tls_or_null); *at != NULL; at++) {
+        add(variables, *at);
+    }
+    add(variables, SHIM_TLS_VARIABLE "=" SHIM_TLS_OPERATOR_PORTS);
+    return NULL;
+}
+
 const char *
 launch_prepare(struct text_pool *pool, const struct options *options, struct launch *launch)
 {
     struct list words = {text_memory(pool, WORDS_MAX, sizeof(char *)), 0};
     struct list variables = {text_memory(pool, WORDS_MAX, sizeof(char *)), 0};
     *launch = (struct launch){
-        is_python_file(options->sink), launch_shim(pool), words.items, variables.items};
+        is_python_file(options->sink), launch_shim(pool), words.items, variables.items, NULL};
     if (launch->shim == NULL) {
         return "the shim (" SHIM_FILE ") is missing; in a checkout, run make";
     }
     for (size_t i = 0; i < ARRAY_COUNT(quiet_clients); i++) {
         add(&variables, quiet_clients[i]);
+    }
+    const char *problem = options->given[OPTION_TLS] ? prepare_tls(pool, launch, &variables) : NULL;
+    if (problem != NULL) {
+        return problem;
     }
     return launch->is_python ? prepare_python(pool, options, &words, &variables)
                              : prepare_java(pool, options, &words);

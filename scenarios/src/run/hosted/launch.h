@@ -3,6 +3,7 @@
 #define SCENARIOS_SRC_RUN_HOSTED_LAUNCH_H
 
 #include "scenarios/src/base/text.h"
+#include "scenarios/src/run/edge/tls.h"
 #include "scenarios/src/run/options.h"
 
 struct launch {
@@ -10,6 +11,7 @@ struct launch {
     const char *shim;
     const char *const *words;     /* the program's path and its arguments; ends with NULL */
     const char *const *variables; /* NAME=VALUE, or NAME to remove it; ends with NULL */
+    struct tls *tls_or_null;      /* the caller destroys it */
 };
 
 /* For options->sink. Returns NULL, or what is missing. */

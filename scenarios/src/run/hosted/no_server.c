@@ -1,9 +1,11 @@
 /* Takes the place of net/ in builds without the network side. No endpoint can be made. */
 #include "scenarios/src/run/hosted/endpoint.h"
 
-struct endpoint *endpoint_create(void (*take)(void *context, const struct input *input),
+struct endpoint *endpoint_create(const struct tls *tls_or_null,
+                                 void (*take)(void *context, const struct input *input),
                                  void *context)
 {
+    (void)tls_or_null;
     (void)take;
     (void)context;
     return NULL;

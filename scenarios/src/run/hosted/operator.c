@@ -544,7 +544,7 @@ static struct hosted_operator *next_operator(struct hosted *hosted)
     if (hosted->run.operator_count == BUFFER_COUNT(&hosted->operators, struct hosted_operator *)) {
         struct hosted_operator *op = memory_take(sizeof(*op));
         *op = (struct hosted_operator){.hosted = hosted, .number = hosted->run.operator_count + 1};
-        op->endpoint = endpoint_create(take_input, op);
+        op->endpoint = endpoint_create(hosted->launch.tls_or_null, take_input, op);
         if (op->endpoint == NULL) {
             free(op);
             return NULL;

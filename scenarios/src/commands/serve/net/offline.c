@@ -17,6 +17,8 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
+#define NAMES_SIZE_MAX 1024u
+
 /* A NULL value removes the variable. */
 static const char *const variables[][2] = {
     {"http_proxy", NULL},
@@ -70,26 +72,31 @@ static bool start_loopback(void)
 }
 
 /* Some libraries have the metadata server's name built in, so that name is loopback here. */
-static bool replace_hosts(void)
+static bool replace_hosts(const char *names)
 {
     struct utsname system = {0};
-    char path[] = "/tmp/sinkproof-hosts-XXXXXX";
-    char line[sizeof(system.nodename) + 64];
+    char folder[] = "/tmp/sinkproof-hosts-XXXXXX";
+    char path[sizeof(folder) + sizeof("/hosts")];
+    char line[sizeof(system.nodename) + NAMES_SIZE_MAX];
     (void)uname(&system);
     (void)snprintf(line,
                    sizeof(line),
-                   "127.0.0.1 localhost %s metadata metadata.google.internal\n",
-                   system.nodename);
-    const bool is_replaced = write_text(mkstemp(path), line) &&
-                             mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL) == 0 &&
+                   "127.0.0.1 localhost %s metadata metadata.google.internal\n127.0.0.1 %s\n",
+                   system.nodename,
+                   names);
+    const bool has_folder =
+        mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL) == 0 && offline_make_folder(folder);
+    (void)snprintf(path, sizeof(path), "%s/hosts", folder);
+    const bool is_replaced = has_folder &&
+                             write_text(open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0644), line) &&
                              mount(path, "/etc/hosts", NULL, MS_BIND, NULL) == 0;
     const int error = errno;
-    (void)unlink(path);
+    offline_remove_folder(folder);
     errno = error;
     return is_replaced;
 }
 
-const char *offline_enter(void)
+const char *offline_enter(const char *names)
 {
     const unsigned user = geteuid();
     const unsigned group = getegid();
@@ -101,7 +108,7 @@ const char *offline_enter(void)
     if (!start_loopback()) {
         return "start the loopback interface";
     }
-    if (!replace_hosts()) {
+    if (!replace_hosts(names)) {
         return "mount a private /etc/hosts";
     }
     /* NOLINTBEGIN(concurrency-mt-unsafe): the server has one thread */
@@ -112,4 +119,16 @@ const char *offline_enter(void)
     (void)setenv("GOOGLE_CLOUD_PROJECT", "p", 0);
     /* NOLINTEND(concurrency-mt-unsafe) */
     return NULL;
+}
+
+bool offline_make_folder(char *path)
+{
+    return mkdtemp(path) != NULL &&
+           mount("sinkproof", path, "tmpfs", MS_NOSUID | MS_NODEV, "mode=700") == 0;
+}
+
+void offline_remove_folder(const char *path)
+{
+    (void)umount2(path, MNT_DETACH);
+    (void)rmdir(path);
 }

@@ -6,6 +6,7 @@
 #include "scenarios/src/commands/serve/net/offline.h"
 #include "scenarios/src/commands/serve/net/virtual_clock.h"
 #include "scenarios/src/run/edge/net/connection.h"
+#include "sinks/hosts/shim/google_hosts.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -28,6 +29,7 @@ enum {
     POLL_LISTENER = 0,
     POLL_SIGNALS,
     POLL_HTTP,
+    POLL_TUNNELS,
     POLL_CONNECTIONS
 };
 
@@ -50,6 +52,8 @@ struct server {
     FILE *history_or_null;
     struct edge edge;
     struct http *http;
+    struct tls *tls_or_null;
+    char *tls_folder_or_null;
     int listener;
     int signals;
     sigset_t blocked_before;
@@ -151,7 +155,7 @@ static enum status start_history(struct server *server)
 static enum status start_client(struct server *server)
 {
     struct text_pool *texts = &server->run.texts;
-    struct lines variables = child_variables(texts, server->endpoint);
+    struct lines variables = child_variables(texts, server->endpoint, server->tls_or_null == NULL);
     if (server->options->command_or_null == NULL) {
         (void)printf("export %s\n", lines_join(variables, texts, "\nexport "));
         (void)printf("# Listening on %s. Stop with Ctrl-C or POST /sinkproof/finish.\n",
@@ -245,6 +249,7 @@ static bool wait_for_events(struct server *server, nanos delay)
         server->edge.now < server->run.accepts_from ? -1 : server->listener, POLLIN, 0};
     polled[POLL_SIGNALS] = (struct pollfd){server->signals, POLLIN, 0};
     polled[POLL_HTTP] = (struct pollfd){http_descriptor(server->http), POLLIN, 0};
+    polled[POLL_TUNNELS] = (struct pollfd){tunnels_descriptor(&server->edge), POLLIN, 0};
     for (size_t i = 0; i < server->connection_count; i++) {
         const struct connection *connection = &server->connections[i];
         polled[POLL_CONNECTIONS + i] =
@@ -289,6 +294,7 @@ static bool turn(struct server *server, nanos delay)
         http_run(server->http);
     }
     write_connections(server);
+    tunnels_run(edge);
     if (server->polled[POLL_LISTENER].revents != 0) {
         accept_connection(server);
     }
@@ -429,6 +435,7 @@ static enum status run_client(struct server *server)
         connection_close(&server->connections[server->connection_count - 1]);
     }
     http_destroy(server->http);
+    tunnels_close(&server->edge);
     edge_input(&server->edge, end);
     return flush_history(server) ? status : fail("write", server->options->history_or_null, errno);
 }
@@ -471,11 +478,33 @@ static enum status watch_signals(struct server *server)
     return server->signals < 0 ? fail("watch", "signals", errno) : STATUS_OK;
 }
 
+/* The variables are set here, where --virtual-time can add to them, and the command inherits them. */
+static enum status start_tls(struct server *server)
+{
+    server->tls_folder_or_null = text_format(&server->texts, "/tmp/sinkproof-tls-XXXXXX");
+    if (!offline_make_folder(server->tls_folder_or_null)) {
+        return fail("mount a private folder", "for --tls", errno);
+    }
+    const char *problem = tls_create(server->tls_folder_or_null, &server->tls_or_null);
+    if (problem != NULL) {
+        (void)fprintf(stderr, "sinkproof serve: --tls: %s\n", problem);
+        return STATUS_USAGE;
+    }
+    for (const char *const *at = tls_variables(server->tls_or_null); *at != NULL; at++) {
+        const char *name = text_format(&server->texts, "%.*s", (int)strcspn(*at, "="), *at);
+        /* NOLINTNEXTLINE(concurrency-mt-unsafe): the server has one thread */
+        (void)setenv(name, *at + strlen(name) + 1, 1);
+    }
+    server->edge.tls_or_null = server->tls_or_null;
+    return STATUS_OK;
+}
+
 struct server *server_open(const struct server_options *options)
 {
-    const char *step = options->is_offline ? offline_enter() : NULL;
+    const char *step =
+        options->is_offline ? offline_enter(options->has_tls ? GOOGLE_HOSTS : "localhost") : NULL;
     if (step != NULL) {
-        (void)fail(step, "for --offline", errno);
+        (void)fail(step, options->has_tls ? "for --tls" : "for --offline", errno);
         return NULL;
     }
     struct server *server = memory_take(sizeof(*server));
@@ -486,7 +515,8 @@ struct server *server_open(const struct server_options *options)
                                  .stall_timeout = options->stall_timeout};
     server->chunk = memory_resize(NULL, CONNECTION_CHUNK_SIZE);
     server->listener = -1;
-    if (watch_signals(server) != STATUS_OK || start_listening(server) != STATUS_OK) {
+    if (watch_signals(server) != STATUS_OK || start_listening(server) != STATUS_OK ||
+        (options->has_tls && start_tls(server) != STATUS_OK)) {
         server_close(server);
         return NULL;
     }
@@ -498,6 +528,10 @@ void server_close(struct server *server_or_null)
     struct server *server = server_or_null;
     if (server == NULL) {
         return;
+    }
+    tls_destroy(server->tls_or_null);
+    if (server->tls_folder_or_null != NULL) {
+        offline_remove_folder(server->tls_folder_or_null);
     }
     (void)close(server->listener);
     (void)close(server->signals);

@@ -94,9 +94,10 @@ static void choose_protocol(struct connection *connection, struct edge *edge, st
     } else if (start[0] >= 'A' && start[0] <= 'Z') {
         http_adopt(http, connection->socket);
         connection->socket = -1;
+    } else if (start[0] == TUNNEL_FIRST_BYTE && edge->tls_or_null != NULL) {
+        connection->socket = tunnels_adopt(edge, connection->socket);
     } else {
-        edge_refused(edge,
-                     "a connection was closed: it is not plaintext HTTP (is TLS switched off?)");
+        edge_refused(edge, "a connection was closed: it is not plaintext HTTP (TLS needs --tls)");
         connection_close(connection);
     }
 }

@@ -1,11 +1,12 @@
 /* An accepted socket. Its first bytes decide whether it stays here as gRPC or Kafka, or goes to the
- * HTTP/1.1 server. */
+ * HTTP/1.1 server. If they start TLS, a tunnel takes the socket and the plaintext decides. */
 #ifndef SCENARIOS_SRC_RUN_EDGE_NET_CONNECTION_H
 #define SCENARIOS_SRC_RUN_EDGE_NET_CONNECTION_H
 
 #include "scenarios/src/run/edge/kafka/net/stream.h"
 #include "scenarios/src/run/edge/net/grpc.h"
 #include "scenarios/src/run/edge/net/http.h"
+#include "scenarios/src/run/edge/net/tunnels.h"
 
 struct connection {
     int socket; /* -1: closed or handed over */

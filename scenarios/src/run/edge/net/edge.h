@@ -4,6 +4,7 @@
 
 #include "scenarios/src/base/buffer.h"
 #include "scenarios/src/run/edge/input.h"
+#include "scenarios/src/run/edge/tls.h"
 #include "sinks/base/err.h"
 
 #define EDGE_MESSAGE_MAX ((size_t)32 << 20) /* one request, also after decompression */
@@ -21,6 +22,8 @@ struct edge {
     nanos now; /* since the start */
     nanos stall_timeout;
     bool is_loopback; /* then an HTTP request must be addressed to localhost or an IP address */
+    const struct tls *tls_or_null;
+    struct tunnels *tunnels_or_null; /* private to tunnels.c */
     uint64_t call_count;
     size_t buffered;
 };

@@ -5,6 +5,7 @@
 #include "scenarios/src/run/edge/net/mhd.h"
 #include "scenarios/src/setup/services/served.h"
 #include "sinks/base/list.h"
+#include "sinks/hosts/shim/google_hosts.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -13,9 +14,15 @@
 #include <unistd.h>
 
 #define CUT_BLOCK_SIZE 4096u
+#define DISCARDED_MAX  (3 * EDGE_MESSAGE_MAX) /* enough for the 100 MiB chunks of Python's clients */
 #define PROXY_PAGE                                                                                 \
     "<!DOCTYPE html>\n<html lang=en><title>Error 502 (Server Error)</title>\n"                     \
     "<p>The server encountered a temporary error and could not complete your request.</html>\n"
+
+/* Credentials are not modelled, so any request gets a token. It lasts ten years: clients keep theirs
+ * from run to run, and a refresh would make one run depend on another. */
+#define TOKEN_RESPONSE                                                                             \
+    "{\"access_token\":\"sinkproof\",\"token_type\":\"Bearer\",\"expires_in\":315360000}"
 
 struct http {
     struct edge *edge;
@@ -35,6 +42,7 @@ struct exchange {
     struct buffer body;
     struct buffer response;
     struct buffer response_headers;
+    size_t discarded;
     uint64_t call;
     uint32_t status; /* 0 until there is a response */
     bool has_headers;
@@ -107,13 +115,28 @@ append_header(void *data, enum MHD_ValueKind kind, const char *name, const char 
     return MHD_YES;
 }
 
+static bool names_google(const struct exchange *exchange)
+{
+    const char *host = header(exchange, "Host", "");
+    return exchange->http->edge->tls_or_null != NULL &&
+           google_hosts_contain(host, strcspn(host, ":"));
+}
+
+/* It is answered here, so that neither a fault nor a history gets to see it. */
+static bool asks_for_token(const struct exchange *exchange, const char *verb)
+{
+    const struct bytes target = buffer_bytes(&exchange->target);
+    return names_google(exchange) && strcmp(verb, "POST") == 0 &&
+           (words_equal(target, "/token") || words_equal(target, "/oauth2/v4/token"));
+}
+
 /* A web page whose name resolves to loopback sends no Origin with its reads, but names its host. */
 static bool names_foreign_host(const struct exchange *exchange)
 {
     const char *host = header(exchange, "Host", "");
     const size_t size = strcspn(host, ":");
     const bool is_address = host[0] == '[' || strspn(host, "0123456789.") == size;
-    return exchange->http->edge->is_loopback && !is_address &&
+    return exchange->http->edge->is_loopback && !is_address && !names_google(exchange) &&
            (size != strlen("localhost") || strncasecmp(host, "localhost", size) != 0);
 }
 
@@ -146,6 +169,8 @@ static void forward(struct exchange *exchange, const char *verb)
         refuse(exchange, MHD_HTTP_CONTENT_TOO_LARGE, EDGE_TOO_LARGE);
     } else if (err != ERR_OK) {
         refuse(exchange, MHD_HTTP_BAD_REQUEST, "a compressed body is neither gzip nor deflate");
+    } else if (asks_for_token(exchange, verb)) {
+        queue_end(&exchange->peer, MHD_HTTP_OK, BYTES_LITERAL(TOKEN_RESPONSE), (struct bytes){0});
     } else {
         exchange->call = ++edge->call_count;
         edge_input(edge,
@@ -181,8 +206,11 @@ static void add_headers(const struct exchange *exchange, struct MHD_Response *re
         (void)words_skip(&line, " ");
         const char *value = text_copy(&texts, line);
         if (strcmp(name, "Location") == 0 && value[0] == '/') {
+            const char *host = header(exchange, "Host", "localhost");
             value =
-                text_format(&texts, "http://%s%s", header(exchange, "Host", "localhost"), value);
+                names_google(exchange)
+                    ? text_format(&texts, "https://%.*s%s", (int)strcspn(host, ":"), host, value)
+                    : text_format(&texts, "http://%s%s", host, value);
         }
         if (strcmp(name, "Content-Type") == 0) {
             type = value;
@@ -220,17 +248,20 @@ static enum MHD_Result send_response(struct exchange *exchange)
     return result;
 }
 
-/* After a refusal the rest of the body is discarded, so that the client gets to read the status. */
-static void take_upload(struct exchange *exchange, struct bytes data)
+/* After a refusal the body is discarded, so that the client gets to read the status. False if even
+ * that does not end. */
+static bool take_upload(struct exchange *exchange, struct bytes data)
 {
     if (exchange->status != 0) {
-        return;
+        exchange->discarded += data.size;
+        return exchange->discarded <= DISCARDED_MAX;
     }
     if (exchange->body.size + data.size > EDGE_MESSAGE_MAX) {
         refuse(exchange, MHD_HTTP_CONTENT_TOO_LARGE, EDGE_TOO_LARGE);
     } else if (!edge_buffer(exchange->http->edge, &exchange->body, data)) {
         refuse(exchange, MHD_HTTP_CONTENT_TOO_LARGE, EDGE_TOO_MUCH);
     }
+    return true;
 }
 
 /* Called after the headers, for each part of the body, after the body, and after a resumption. */
@@ -249,9 +280,10 @@ static enum MHD_Result on_request(void *context,
     struct exchange *exchange = *state;
     if (!exchange->has_headers || *upload_size > 0) {
         exchange->has_headers = true;
-        take_upload(exchange, (struct bytes){(const uint8_t *)upload, *upload_size});
+        const bool goes_on =
+            take_upload(exchange, (struct bytes){(const uint8_t *)upload, *upload_size});
         *upload_size = 0;
-        return MHD_YES;
+        return goes_on ? MHD_YES : MHD_NO;
     }
     if (exchange->status == 0) {
         forward(exchange, verb);

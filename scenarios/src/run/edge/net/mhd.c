@@ -1,27 +1,19 @@
 /* Looks up the functions of mhd.def, and checks their types against the library's header. */
 #include "scenarios/src/run/edge/net/mhd.h"
 
-#include <dlfcn.h>
-#include <string.h>
+#include "scenarios/src/run/edge/net/library.h"
 
 #define X(result, name, ...)                                                                       \
     _Static_assert(_Generic(&MHD_##name, result(*)(__VA_ARGS__) : 1, default : 0), #name);
 #include "scenarios/src/run/edge/net/mhd.def"
 #undef X
 
-/* ISO C has no cast from an object pointer to a function pointer. */
-static bool find(void *library, const char *name, void *function)
-{
-    void *address = dlsym(library, name);
-    memcpy(function, &address, sizeof(address));
-    return address != NULL;
-}
-
 bool mhd_load(struct mhd *mhd)
 {
     void *library = dlopen(MHD_LIBRARY, RTLD_NOW);
     bool is_loaded = library != NULL;
-#define X(result, name, ...) is_loaded = is_loaded && find(library, "MHD_" #name, &mhd->name);
+#define X(result, name, ...)                                                                       \
+    is_loaded = is_loaded && library_find(library, "MHD_" #name, &mhd->name);
 #include "scenarios/src/run/edge/net/mhd.def"
 #undef X
     return is_loaded;

@@ -18,6 +18,7 @@
 enum {
     POLL_LISTENER = 0,
     POLL_HTTP,
+    POLL_TUNNELS,
     POLL_CONNECTIONS,
 };
 
@@ -40,7 +41,8 @@ static struct connection *connection_at(const struct endpoint *endpoint, uint32_
     return BUFFER_AT(&endpoint->connections, struct connection, index);
 }
 
-struct endpoint *endpoint_create(void (*take)(void *context, const struct input *input),
+struct endpoint *endpoint_create(const struct tls *tls_or_null,
+                                 void (*take)(void *context, const struct input *input),
                                  void *context)
 {
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
@@ -54,7 +56,8 @@ struct endpoint *endpoint_create(void (*take)(void *context, const struct input 
     }
     struct endpoint *endpoint = memory_take(sizeof(*endpoint));
     /* Its clock stands still: a connection cannot stall in virtual time. */
-    endpoint->edge = (struct edge){.take = take, .context = context, .stall_timeout = DAYS(1)};
+    endpoint->edge = (struct edge){
+        .take = take, .context = context, .stall_timeout = DAYS(1), .tls_or_null = tls_or_null};
     endpoint->http = http_create(&endpoint->edge);
     endpoint->listener = listener;
     endpoint->port = ntohs(address.sin_port);
@@ -69,6 +72,7 @@ void endpoint_disconnect(struct endpoint *endpoint)
         }
     }
     endpoint->connections.size = 0;
+    tunnels_close(&endpoint->edge);
     http_destroy(endpoint->http);
     endpoint->http = http_create(&endpoint->edge);
 }
@@ -76,6 +80,7 @@ void endpoint_disconnect(struct endpoint *endpoint)
 void endpoint_destroy(struct endpoint *endpoint)
 {
     http_destroy(endpoint->http);
+    tunnels_close(&endpoint->edge);
     (void)close(endpoint->listener);
     buffer_fini(&endpoint->connections);
     free(endpoint->chunk);
@@ -103,6 +108,7 @@ void endpoint_write(struct endpoint *endpoint)
     for (uint32_t i = 0; i < HTTP_ROUNDS_MAX && http_delay(endpoint->http) == 0; i++) {
         http_run(endpoint->http);
     }
+    tunnels_run(&endpoint->edge);
 }
 
 static void accept_connection(struct endpoint *endpoint)
@@ -128,6 +134,8 @@ static void add_polled(const struct endpoint *endpoint, struct buffer *polled)
     *BUFFER_ADD(polled, struct pollfd) = (struct pollfd){endpoint->listener, POLLIN, 0};
     *BUFFER_ADD(polled, struct pollfd) =
         (struct pollfd){http_descriptor(endpoint->http), POLLIN, 0};
+    *BUFFER_ADD(polled, struct pollfd) =
+        (struct pollfd){tunnels_descriptor(&endpoint->edge), POLLIN, 0};
     for (uint32_t i = 0; i < connection_count(endpoint); i++) {
         const struct connection *connection = connection_at(endpoint, i);
         *BUFFER_ADD(polled, struct pollfd) =
@@ -152,6 +160,9 @@ static const struct pollfd *read_polled(struct endpoint *endpoint, const struct 
     }
     if (polled[POLL_HTTP].revents != 0) {
         http_run(endpoint->http);
+    }
+    if (polled[POLL_TUNNELS].revents != 0) {
+        tunnels_run(&endpoint->edge);
     }
     if (polled[POLL_LISTENER].revents != 0) {
         accept_connection(endpoint);

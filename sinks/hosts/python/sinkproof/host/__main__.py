@@ -8,7 +8,7 @@ import sys
 import threading
 import traceback
 
-from sinkproof.host import debugger, interrupts, loader, randomness
+from sinkproof.host import debugger, interrupts, loader, randomness, routes
 from sinkproof.host.operator import Operator
 from sinkproof.host.roles import CommitterRole, Message, WriterRole
 from sinkproof.sink import Sink
@@ -39,6 +39,7 @@ class Host:
                 gc.collect()
                 randomness.seed(int(command["seed"]))
             elif command["op"] == "open":
+                routes.enter(command["endpoint"])
                 role = WriterRole if command["role"] == "writer" else CommitterRole
                 operator = Operator(command["operator"], role(sink_class), self.send)
                 self._operators[command["operator"]] = operator
@@ -55,6 +56,7 @@ def main(name: str) -> int:
         debugger.wait_if_asked()
         interrupts.install()
         randomness.install()
+        routes.install()
         sink_class = loader.load(name)
         randomness.stop_grpc_probes()
         host.send(loader.describe(sink_class))

@@ -73,6 +73,7 @@ public final class Agent {
     instrumentation = jvm;
     Seeds.nextOnThread(); // Loads the classes that a draw needs before drawing can recurse.
     defineBridge(jvm);
+    RoutePatcher.install(jvm);
     Patcher patcher =
         new Patcher(
             List.of(

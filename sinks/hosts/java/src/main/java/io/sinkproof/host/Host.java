@@ -41,6 +41,7 @@ final class Host {
   }
 
   private Operator start(long number, Command open) {
+    Routes.enter(open.text("endpoint"));
     Mailbox mailbox = new Mailbox();
     TaskContext context = new TaskContext(open, subject, mailbox, userCode);
     Role role =
