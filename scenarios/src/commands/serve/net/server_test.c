@@ -315,6 +315,22 @@ static void bad_messages_get_a_status(void **state)
     assert_still_serves(served, "/no.Such/Method");
 }
 
+static void an_upload_that_never_ends_is_cut_off(void **state)
+{
+    const struct bytes part = repeated(*state, 'x', (size_t)1 << 20);
+    const int client = connect_and_send(
+        *state,
+        BYTES_LITERAL("POST /upload/storage/v1/b/b/o?name=o HTTP/1.1\r\nHost: localhost\r\n"
+                      "Content-Length: 1000000000000\r\n\r\n"));
+    size_t sent = 0;
+    while (sent < 8 * EDGE_MESSAGE_MAX && send(client, part.data, part.size, MSG_NOSIGNAL) > 0) {
+        sent += part.size;
+    }
+    assert_true(sent < 8 * EDGE_MESSAGE_MAX);
+    assert_gets_closed(client);
+    assert_still_serves(*state, EDGE_TOO_LARGE);
+}
+
 static void stalled_and_vanished_clients_are_dropped_but_idle_ones_are_not(void **state)
 {
     struct served *served = *state;
@@ -453,6 +469,7 @@ static void the_command_keeps_its_port_its_children_and_time_to_clean_up(void **
 #define SERVED(test) cmocka_unit_test_setup_teardown(test, start_server, clean_up)
 TEST_MAIN(server,
           SERVED(bad_messages_get_a_status),
+          SERVED(an_upload_that_never_ends_is_cut_off),
           SERVED(stalled_and_vanished_clients_are_dropped_but_idle_ones_are_not),
           SERVED(a_foreign_host_is_refused_on_loopback),
           SERVED(transport_faults_carry_no_status),

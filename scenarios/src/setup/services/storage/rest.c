@@ -325,10 +325,11 @@ static struct rest_call read_batch(struct text_pool *scratch, const struct http_
     return call;
 }
 
+/* Java's client doubles the slash when it has the default endpoint. */
 struct rest_call storage_rest_request(struct text_pool *scratch, const struct http_request *request)
 {
     return words_equal(request->verb, "POST") &&
-                   words_contain("/batch /batch/storage/v1", request->path)
+                   words_contain("/batch /batch/storage/v1 //batch/storage/v1", request->path)
                ? read_batch(scratch, request)
                : read_single(scratch, request);
 }
