@@ -38,6 +38,8 @@ static const struct choice_site sites[] = {
 enum option {
     OPTION_MESSAGE_MAX = CLUSTER_OPTION_COUNT,
     OPTION_REJECTS,
+    OPTION_TIMEOUT_FLOOR,
+    OPTION_ORDERS_INITS,
 };
 
 /* --- faults ----------------------------------------------------------------------------------- */
@@ -104,9 +106,40 @@ static enum broker_error at_coordinator(struct kafka *kafka,
 
 /* --- transactions ----------------------------------------------------------------------------- */
 
+/* When, and by which attempt of the job, a request was sent. */
+struct origin {
+    nanos issued;
+    uint16_t attempt;
+};
+
+/* Whether a later InitProducerId for this id has come first. A real broker cannot tell. */
+static bool is_overtaken(struct kafka *kafka, struct bytes transactional_id)
+{
+    const struct target *target = &kafka->cluster.logs.target;
+    const struct model_request *request = target->request_or_null;
+    struct world *world = target->env.world;
+    struct origin *latest = arena_array_at(
+        &kafka->inits, world->arena, world_resource(world, transactional_id), sizeof(*latest));
+    if (request->attempt < latest->attempt ||
+        (request->attempt == latest->attempt && request->issued < latest->issued)) {
+        return true;
+    }
+    *latest = (struct origin){request->issued, request->attempt};
+    return false;
+}
+
 static enum broker_error give_epoch(struct kafka *kafka, const void *payload)
 {
-    return cluster_init_producer(&kafka->cluster, payload, &kafka->response.init);
+    struct broker_init_request request = *(const struct broker_init_request *)payload;
+    const uint64_t floor_ms = cluster_option(&kafka->cluster, OPTION_TIMEOUT_FLOOR) / NANOS_PER_MS;
+    if (request.timeout_ms > 0 && request.timeout_ms < floor_ms) {
+        request.timeout_ms = floor_ms;
+    }
+    if (cluster_option(&kafka->cluster, OPTION_ORDERS_INITS) != 0 &&
+        !request.without_transactions && is_overtaken(kafka, request.transactional_id)) {
+        return BROKER_PRODUCER_FENCED;
+    }
+    return cluster_init_producer(&kafka->cluster, &request, &kafka->response.init);
 }
 
 /* Any broker gives an id to a producer without transactions. */
@@ -350,6 +383,16 @@ static const struct sink_option options[] = {
          .max = 1,
          .sentence =
              "Whether a batch may get INVALID_RECORD, as after a change of the topic's settings."},
+    [OPTION_TIMEOUT_FLOOR] = {.key = "transaction_timeout_floor",
+                              .type = SINK_OPTION_DURATION,
+                              .max = MS(INT32_MAX),
+                              .sentence = "A shorter transaction timeout counts as this long. A "
+                                          "real broker has no such setting."},
+    [OPTION_ORDERS_INITS] = {.key = "orders_inits",
+                             .type = SINK_OPTION_BOOL,
+                             .max = 1,
+                             .sentence = "Whether an InitProducerId is refused if a later one for "
+                                         "its id came first. A real broker accepts it."},
 };
 
 static const char *const readers[] = {"read_committed", "read_uncommitted", NULL};

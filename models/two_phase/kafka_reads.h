@@ -16,6 +16,7 @@ struct kafka {
     struct cluster cluster;
     struct arena_array stored;   /* by the resource of a partition */
     struct arena_array is_topic; /* by resource: bool */
+    struct arena_array inits;    /* by the resource of a transactional id: the latest to be sent */
     struct kafka_list topics;    /* struct kafka_topic, in the order of their first use */
     nanos wait;                  /* before the response leaves */
     union {

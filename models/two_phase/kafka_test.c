@@ -206,6 +206,35 @@ static void open_transactions_can_be_found_from_their_topic(void **state)
     testkit_close(kit);
 }
 
+static void a_delayed_init_fences_unless_inits_are_ordered(void **state)
+{
+    (void)state;
+    const struct broker_init_request init = {.transactional_id = ID, .timeout_ms = 60000};
+    for (uint64_t is_ordered = 0; is_ordered <= 1; is_ordered++) {
+        struct testkit *kit = open_kafka();
+        testkit_option(kit, "orders_inits", is_ordered);
+        testkit_run_for(kit, SECONDS(1));
+        begin(kit);
+        (void)testkit_call_issued(kit, &kafka_init_method, &init, 0);
+        assert_int_equal(end(kit, true), is_ordered ? BROKER_NONE : BROKER_PRODUCER_FENCED);
+        assert_int_equal(call(kit, &kafka_init_method, &init), BROKER_NONE);
+        testkit_close(kit);
+    }
+}
+
+static void a_floor_lengthens_a_short_timeout(void **state)
+{
+    (void)state;
+    for (nanos floor = 0; floor <= MINUTES(3); floor += MINUTES(3)) {
+        struct testkit *kit = open_kafka();
+        testkit_option(kit, "transaction_timeout_floor", floor);
+        begin(kit);
+        testkit_run_for(kit, MINUTES(2));
+        assert_int_equal(end(kit, true), floor > 0 ? BROKER_NONE : BROKER_PRODUCER_FENCED);
+        testkit_close(kit);
+    }
+}
+
 static void tables_agree(void **state)
 {
     (void)state;
@@ -228,4 +257,6 @@ TEST_MAIN(kafka,
           TEST_CLAUSES("KP-08", partitions_are_added_together_or_not_at_all),
           TEST_CLAUSES("KP-09 KP-10", open_transactions_can_be_found_from_their_topic),
           TEST_CLAUSES("KP-01", a_closed_connection_leaves_the_outcome_unknown),
+          TEST(a_delayed_init_fences_unless_inits_are_ordered),
+          TEST(a_floor_lengthens_a_short_timeout),
           TEST(tables_agree))

@@ -160,6 +160,7 @@ static const struct command commands[] = {
              OPTION_OUT,
              OPTION_ATTEMPTS,
              OPTION_FAIL_UNDER,
+             OPTION_CLASSPATH,
              OPTION_FLINK_CONFIG,
              OPTION_PROFILE,
              OPTION_SINK),

@@ -1,5 +1,6 @@
 /* What varies for a hosted sink. It gets about a thousand runs instead of 20,000, so runs are short and
  * nearly all of them recover from a failure. */
+#include "scenarios/src/base/words.h"
 #include "scenarios/src/commands/check/hosted.h"
 #include "scenarios/src/commands/check/pins.h"
 
@@ -154,8 +155,12 @@ void hosted_add_rules(struct generator *generator)
     const struct hosted_type *type = hosted_type_of(generator->settings.sink);
     ruleset_add_table(&generator->rules, first_rules);
     pins_add_pace(&generator->rules);
+    const char *undrawn = type->service->undrawn_options_or_null;
     for (uint32_t i = 0; i < type->sink.option_count; i++) {
-        add_option(&generator->rules, &type->sink.options[i]);
+        const struct sink_option *option = &type->sink.options[i];
+        if (undrawn == NULL || !words_contain(undrawn, bytes_of_text(option->key))) {
+            add_option(&generator->rules, option);
+        }
     }
     ruleset_add_table(&generator->rules, type->service->rules);
     ruleset_add_table(&generator->rules, last_rules);

@@ -454,6 +454,9 @@ void operator_hear(struct hosted_operator *op, json_t *reply)
 {
     const char *kind = text_of(reply, "op");
     if (strcmp(kind, "closed") == 0) {
+        if (text_of(reply, "note")[0] != '\0') {
+            hosted_note(op->hosted, text_of(reply, "note"));
+        }
         op->run.is_in_child = false;
         op->run.is_cut_off = true;
         (void)add_effect(op, (struct sink_effect){.kind = SINK_EFFECT_CLOSED});

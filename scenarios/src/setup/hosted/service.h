@@ -6,6 +6,7 @@
 #include "scenarios/src/setup/load/scenario_reader.h"
 #include "scenarios/src/setup/services/rules.h"
 #include "scenarios/src/setup/services/served.h"
+#include "scenarios/src/setup/services/wiring.h"
 
 enum column_kind {
     COLUMN_UNKNOWN = 0, /* only null was seen */
@@ -30,6 +31,7 @@ struct hosted_model {
     const struct model_type *type;
     struct bytes destination;
     struct bytes schema;
+    struct sink_option_table sink_options;
     /* to be changed by `prepare` */
     struct sink_option_value *options;
     const void *input_or_null;
@@ -41,6 +43,7 @@ struct hosted_service {
     const struct port_service *staging_or_null; /* a further service that the sink may call */
     const char *destination_form;               /* segments in capitals stand for any name */
     const struct wiring_rule *rules;
+    const char *undrawn_options_or_null; /* of the sink, with spaces: they keep their defaults */
     bool effects_name_destination; /* an effect's resource is the destination, or lies below it */
     /* ERR_OK, or the reader's error. */
     enum err (*prepare)(struct reader *reader, struct hosted_model *model);

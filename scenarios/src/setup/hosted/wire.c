@@ -238,6 +238,7 @@ static enum err make_destination(struct build *build,
     *model = (struct hosted_model){
         .type = service->type,
         .destination = bytes_of_text(type->destination),
+        .sink_options = {type->sink.options, type->sink.option_count, build->config->job.options},
         .options = memcpy(options, service->options, size),
         .input_or_null = build->scenario->schema_or_null,
     };

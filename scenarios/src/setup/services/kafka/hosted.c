@@ -3,7 +3,7 @@
 
 static const struct wiring_rule rules[] = {
     /* Flink's KafkaSink asks for a timeout of one hour, which a default broker refuses. */
-    {.set = "model.partitions=1..4 model.marker_lag=-|1ms..1s model.transaction_max_timeout=1h "
+    {.set = "model.partitions=1..4 model.marker_lag=-|1ms..1s model.transaction_max_timeout=20d "
             "model.message_max=33554432"},
     /* Only a final error gets past the producer's own retries and reaches the sink. */
     {.set = "model.rejects_batches=-*5|true"},
@@ -11,19 +11,26 @@ static const struct wiring_rule rules[] = {
     {.scope = "transaction-timeout",
      .condition = "the job commits each transaction before its transaction.timeout.ms has passed",
      .when = "committer!=none",
-     .set = "engine.downtimes-=after_release",
+     .set = "engine.downtimes-=after_release model.transaction_timeout_floor=1h",
      .without = "engine.downtimes=short,after_release"},
+    {.scope = "ordered-inits",
+     .condition = "a delayed or replaced producer does not initialize a transactional id after its "
+                  "successor has",
+     .when = "committer!=none",
+     .set = "model.orders_inits=true",
+     .without = "model.orders_inits=-"},
     {.scope = "acknowledged-kept",
      .condition = "the cluster keeps every batch that it has acknowledged, which takes acks=all"},
     {0},
 };
 
-/* By then the coordinator has aborted every transaction. */
+/* By then the coordinator has aborted every transaction. One hour is KafkaSink's default. */
 static enum err prepare(struct reader *reader, struct hosted_model *model)
 {
     (void)reader;
-    model->release_max = nanos_add(hosted_model_option(model, "transaction_max_timeout")->number,
-                                   hosted_model_option(model, "timeout_scan_interval")->number);
+    model->release_max =
+        nanos_add(wiring_option(&model->sink_options, "transaction_timeout", HOURS(1)),
+                  hosted_model_option(model, "timeout_scan_interval")->number);
     return ERR_OK;
 }
 
@@ -31,6 +38,7 @@ const struct hosted_service hosted_kafka = {
     .served = &served_kafka,
     .destination_form = "TOPIC",
     .rules = rules,
+    .undrawn_options_or_null = "transaction_timeout",
     .effects_name_destination = true,
     .prepare = prepare,
 };

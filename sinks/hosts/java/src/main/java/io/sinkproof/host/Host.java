@@ -9,6 +9,7 @@ final class Host {
   private final Subject<?> subject;
   private final Consumer<Map<String, Object>> replies;
   private final Map<Long, Operator> operators = new HashMap<>();
+  private final Map<Long, ThreadGroup> groups = new HashMap<>();
   private final UserCode userCode = new UserCode();
 
   Host(Subject<?> subject, Consumer<Map<String, Object>> replies) {
@@ -48,7 +49,8 @@ final class Host {
         open.text("role").equals("writer")
             ? new WriterRole<>(subject, context)
             : new CommitterRole<>(subject, context);
-    Operator operator = new Operator(role, context, reply -> forward(number, reply));
+    ThreadGroup group = groups.computeIfAbsent(number, key -> new ThreadGroup("operator " + key));
+    Operator operator = new Operator(role, context, group, reply -> forward(number, reply));
     operator.start();
     return operator;
   }

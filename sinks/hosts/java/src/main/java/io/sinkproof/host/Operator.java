@@ -28,12 +28,14 @@ final class Operator {
   private boolean closed;
   private Thread canceler;
 
-  Operator(Role role, TaskContext context, Consumer<Map<String, Object>> replies) {
+  /** The threads that the sink starts inherit the group. */
+  Operator(
+      Role role, TaskContext context, ThreadGroup group, Consumer<Map<String, Object>> replies) {
     this.role = role;
     this.context = context;
     this.replies = replies;
     mailbox = context.getMailboxExecutor();
-    thread = new Thread(this::run, context.getTaskInfo().getTaskNameWithSubtasks());
+    thread = new Thread(group, this::run, context.getTaskInfo().getTaskNameWithSubtasks());
     mailbox.attach(thread, this::failInTimer);
   }
 
@@ -76,6 +78,9 @@ final class Operator {
       role.close();
     } catch (Throwable e) {
       reply.put("exception", Failures.summary(e));
+    }
+    if (AdminClients.closeAll(thread.getThreadGroup())) {
+      reply.put("note", "close() left a Kafka AdminClient running, which sinkproof closed");
     }
     mailbox.close();
     context.getUserCodeClassLoader().release();

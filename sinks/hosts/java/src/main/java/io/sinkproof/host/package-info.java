@@ -1,2 +1,5 @@
-/** The host that docs/architecture.md#host-protocol describes. Nothing in this package is a public interface. */
+/**
+ * The host that docs/architecture.md#host-protocol describes. Nothing in this package is a public
+ * interface.
+ */
 package io.sinkproof.host;

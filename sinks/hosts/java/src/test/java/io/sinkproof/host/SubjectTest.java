@@ -5,11 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.sinkproof.conformance.Text;
+import io.sinkproof.files.FileSinkUnderTest;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.apache.flink.api.common.functions.RichMapFunction;
 import org.apache.flink.api.connector.sink2.Sink;
+import org.apache.flink.connector.file.sink.FileSink;
+import org.apache.flink.connector.file.sink.compactor.ConcatFileCompactor;
+import org.apache.flink.connector.file.sink.compactor.FileCompactStrategy;
 import org.apache.flink.core.io.SimpleVersionedSerializer;
 import org.apache.flink.streaming.api.connector.sink2.CommittableMessage;
 import org.apache.flink.streaming.api.connector.sink2.CommittableWithLineage;
@@ -133,6 +138,29 @@ class SubjectTest {
               results.filter(message -> true).name("side");
               return results;
             }));
+  }
+
+  private static Map<String, Object> helloOfFileSink(
+      Consumer<FileSink.DefaultRowFormatBuilder<String>> settings) throws Exception {
+    FileSinkUnderTest user =
+        new FileSinkUnderTest() {
+          @Override
+          protected void configure(FileSink.DefaultRowFormatBuilder<String> builder) {
+            settings.accept(builder);
+          }
+        };
+    return new Subject<>(user).hello();
+  }
+
+  @Test
+  void fileSinkIsAcceptedUnlessItCompacts() throws Exception {
+    assertEquals("subtask", helloOfFileSink(builder -> {}).get("committer"));
+    assertEquals("subtask", helloOfFileSink(builder -> builder.disableCompact()).get("committer"));
+    FileCompactStrategy strategy =
+        FileCompactStrategy.Builder.newBuilder().enableCompactionOnCheckpoint(1).build();
+    assertRefused(
+        "the operator \"CompactorOperator\"",
+        () -> helloOfFileSink(it -> it.enableCompact(strategy, new ConcatFileCompactor())));
   }
 
   @Test
