@@ -1,8 +1,8 @@
 # Checks of the examples in docs/examples/cluster.
 .PHONY: slurm cluster-examples
 
-slurm: build/sinkproof ## run the Slurm example on a single-node Slurm, with one task requeued (as root)
-	tools/setup packages slurmctld slurmd slurm-client munge iproute2 jq procps
+slurm: build/sinkproof shim ## run the Slurm example for a C and a Python sink, with one task requeued (as root)
+	tools/setup packages slurmctld slurmd slurm-client munge iproute2 jq procps python3
 	tools/slurm-check
 
 cluster-examples: ## validate the Kubernetes and GitHub Actions examples against their schemas

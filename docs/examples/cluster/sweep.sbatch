@@ -4,6 +4,8 @@
 #     job=$(sbatch --parsable sweep.sbatch run orders.json --seeds 1-100000000)
 #     sbatch --dependency=afterany:$job --wrap "sinkproof merge sweep-$job/*.json"
 #
+# `check orders_sink.py --seeds 1-100000` works in the place of `run ...`, and so does a Java sink.
+#
 #SBATCH --job-name=sinkproof
 #SBATCH --array=0-7
 #SBATCH --cpus-per-task=1
