@@ -33,6 +33,7 @@ BINARY ?= build/sinkproof
 # about more. WERROR=1 or 0 decides for any compiler. V=1 prints whole commands.
 WERROR ?=
 V ?= 0
+ALL ?=
 # Unit test to run alone (unit-one), seeds per scenario (determinism; foreign), seconds per fuzz
 # target beyond its corpus (fuzz, fuzz-smoke; check-full), seconds after which a unit test counts as hung, and
 # the same under valgrind.
@@ -203,10 +204,10 @@ build/sinkproof: build/release/sinkproof
 
 .PHONY: release debug clang asan fuzz pattern
 release: build/sinkproof ## build/sinkproof: gcc -O2 (the default target)
-debug: build/debug/sinkproof ## build/debug/sinkproof: gcc -O0
-clang: build/clang/sinkproof ## build/clang/sinkproof: clang -O2
-asan: build/asan/sinkproof ## build/asan/sinkproof: clang with ASan and UBSan
-pattern: build/pattern/sinkproof ## build/pattern/sinkproof: gcc -O2, stack filled with a pattern
+debug: build/debug/sinkproof ## build/debug/sinkproof with gcc -O0; likewise clang, asan (ASan, UBSan) and pattern (filled stack)
+clang: build/clang/sinkproof
+asan: build/asan/sinkproof
+pattern: build/pattern/sinkproof
 TAPE_FUZZER := scenarios/src/fuzz/fuzz_tape
 TAPE_TARGETS := build/tape/$(TAPE_FUZZER) build/tape-asan/$(TAPE_FUZZER)
 READER_TARGETS := $(patsubst %,build/fuzz/%,$(filter-out $(TAPE_FUZZER),$(FUZZERS)))
@@ -343,7 +344,7 @@ matrix-full: build/sinkproof ## every claim at the full budget: 20,000 counted s
 gate: build/sinkproof ## the performance decision rule over its small cells, 3 repetitions
 	build/sinkproof gate --quick
 
-gate-full: build/sinkproof ## the same over all 108 cells, 30 repetitions: prints how long it took
+gate-full: build/sinkproof ## the performance gate over all 108 cells, 30 repetitions; takes hours
 	build/sinkproof gate --json build/gate.json
 
 DETERMINISM_BINARIES := $(DETERMINISM_VARIANTS:%=build/%/sinkproof)
@@ -461,7 +462,7 @@ CHECK_STEPS := format-check patches headers fences symbols ports scenario-schema
 # Targets of one topic each: comparisons with real services, packages, scores. They may add steps.
 include $(wildcard tools/make/*.mk)
 
-FULL_STEPS := $(filter-out determinism fuzz-smoke,$(CHECK_STEPS)) matrix-full explore \
+FULL_STEPS := $(filter-out determinism fuzz-smoke,$(CHECK_STEPS)) matrix-full explore x1-l \
     memcheck setup:cross cross foreign,N_FOREIGN=$(N_FOREIGN) determinism,N=$(N) \
     fuzz-smoke,TIME=$(FULL_TIME)
 
@@ -474,12 +475,12 @@ run: ## install what is missing, build, and watch `check` find, replay and pass 
 test: ## install what is missing, build, and run the fast part of the gates
 	+@MAKE="$(MAKE)" tools/gates setup:test release $(TEST_STEPS)
 
-check: ## install what is missing and run all gates
+check: ## install what is missing and run the slower gates too
 	+@MAKE="$(MAKE)" tools/gates setup:full release $(CHECK_STEPS)
 
 check-full: export GATES_SETTINGS = $(foreach name,\
     GCC CLANG CFLAGS LDFLAGS WERROR SERVER TESTED ONLY CHECK_FLAGS,$(name)=$($(name)))
-check-full: ## the same with 20,000 seeds per claim, fuzzing, cross builds, valgrind; resumes after the steps that passed
+check-full: ## `check` with full budgets, fuzzing, cross builds and valgrind; resumes after the steps that passed
 	+@MAKE="$(MAKE)" tools/gates --resume setup:full release $(FULL_STEPS)
 
 man: build/sinkproof ## write docs/reference.md and the generated parts of docs/sinkproof.1
@@ -489,10 +490,7 @@ man: build/sinkproof ## write docs/reference.md and the generated parts of docs/
 clean: ## remove build/
 	rm -rf build
 
-FIRST_TARGETS := run test release java-host install deb check clean
-described = awk -F ':.*\#\# ' -v first=' $(FIRST_TARGETS) ' \
-    '/^[a-z0-9-]+:.*\#\# / && (index(first, " " $$1 " ") > 0) == $1 { printf "  %-16s %s\n", $$1, $$2 }' \
-    Makefile $(wildcard tools/make/*.mk)
-help: ## this list
-	@echo "To start with:"; $(call described,1)
-	@echo; echo "For contributors:"; $(call described,0) | sort
+help: ## this list; ALL=1 also describes each step
+	@FIRST='run test release java-host install deb check clean' ALL='$(ALL)' tools/make-help \
+	    'test $(TEST_STEPS)' 'check $(CHECK_STEPS)' 'check-full $(FULL_STEPS)' \
+	    'interop $(INTEROP_STEPS)' 'package-check $(PACKAGE_STEPS)'

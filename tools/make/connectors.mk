@@ -1,5 +1,5 @@
 # Real frameworks and published libraries against `sinkproof serve`; docs/evidence.md has the results.
-.PHONY: flink beam known-bug interop interop-quick
+.PHONY: flink beam known-bug interop interop-clients interop-quick
 
 CONNECTOR_SEEDS ?= 20
 ONLY ?=
@@ -16,10 +16,18 @@ flink: build/sinkproof build/flink/classpath ## a job on Flink's MiniCluster aga
 beam: build/sinkproof build/beam/classpath ## Apache Beam's connectors for four services; ONLY=pubsub
 	tools/interop/offline tools/interop/connectors/jvm beam $(CONNECTOR_SEEDS) '$(ONLY)'
 
-known-bug: build/sinkproof ## serve finds data loss in a published client, and none in its fixed release
+known-bug: build/sinkproof ## find the known bugs of published clients and of KafkaSink, and none after their fixes
 	tools/interop/connectors/known-bug
 
-interop: flink beam ## Google's Python clients, their Java clients in Flink, and Beam's connectors
+INTEROP_STEPS += flink beam interop-clients loads zoo emulators interop-bigquery-rows \
+    interop-two-phase java-bugs python-bugs python-examples,PYTHON_SEEDS=1-100 \
+    kafka-sink,KAFKA_SEEDS=1-100 file-sink,FILES_SEEDS=1-100
+
+interop: export GATES_SETTINGS = $(foreach name,ONLY CONNECTOR_SEEDS SEQUENCES ZOO_FLAGS,$(name)=$($(name)))
+interop: ## every gate that needs real clients, connectors or servers; resumes after the steps that passed
+	+@MAKE="$(MAKE)" tools/gates --resume setup:test release $(INTEROP_STEPS)
+
+interop-clients: build/sinkproof ## Google's Python clients against all five services; ONLY=pubsub
 	tools/interop/clients/run 5 '$(ONLY)'
 
 interop-quick: build/sinkproof ## a short run of Google's Python client for Cloud Tasks

@@ -20,9 +20,9 @@ kafka_releases = build/sinkproof shim java-host $(patsubst %,build/kafka/%/class
 .PHONY: known-bug-kafka flink-35749 flink-37622 kafka-sink
 TEST_STEPS += flink-35749
 known-bug: known-bug-kafka
-known-bug-kafka: flink-35749 flink-37622 ## check finds two known bugs of KafkaSink, and neither after its fix
+known-bug-kafka: flink-35749 flink-37622
 
-flink-35749: $(call kafka_releases,3.2.0-1.19_1.20.1 3.3.0-1.20_1.20.1)
+flink-35749: $(call kafka_releases,3.2.0-1.19_1.20.1 3.3.0-1.20_1.20.1) ## check finds FLINK-35749 in KafkaSink 3.2.0, and not in 3.3.0
 	tools/interop/two_phase/kafka-known-bug FLINK-35749 AtLeastOnce 3.2.0-1.19_1.20.1 3.3.0-1.20_1.20.1
 
 flink-37622: $(call kafka_releases,3.4.0-1.20_1.20.1 4.0.1-2.0_2.0.0)

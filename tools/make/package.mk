@@ -1,5 +1,5 @@
 # Installation and packages.
-.PHONY: install libraries deb dist package-check
+.PHONY: install libraries deb dist package-check clean-root
 
 VERSION = $(shell sed -n 's/.*SINKPROOF_VERSION "\(.*\)"/\1/p' scenarios/src/run/command.h)
 
@@ -13,7 +13,7 @@ $(ARCHIVES): build/release/product
 	$(say) AR $@
 	$(quiet)rm -f $@ && ar qcsD $@ $(filter %.o,$^)
 
-libraries: $(ARCHIVES) ## the static libraries that plugins and their fuzzers link
+libraries: $(ARCHIVES)
 release: libraries
 
 # A sink's headers include tables (.def); claims and scenarios are found beside the binary.
@@ -62,6 +62,10 @@ deb: ## build/sinkproof_VERSION_ARCH.deb
 dist: | build/. ## build/sinkproof-VERSION.tar.gz: the sources of the last commit
 	git archive --prefix=sinkproof-$(VERSION)/ -o build/sinkproof-$(VERSION).tar.gz HEAD
 
-package-check: deb ## install the package, then a git clone, in a clean Debian 12 root (as root)
+PACKAGE_STEPS := clean-root dist slurm cluster-examples
+package-check: ## test the package, a fresh clone and the cluster examples (as root)
+	+@MAKE="$(MAKE)" tools/gates $(PACKAGE_STEPS)
+
+clean-root: deb ## install the package, then a git clone, in a clean Debian 12 root (as root)
 	tools/setup packages debootstrap
 	tools/package/check build/sinkproof_$(VERSION)_*.deb

@@ -9,7 +9,7 @@ file_flags += $(if $(filter sinks/hosts/shim/%,$2),-D_GNU_SOURCE -U_FORTIFY_SOUR
 .PHONY: shim shim-test
 TEST_STEPS += shim-test
 CHECK_STEPS += shim-test
-shim: $(SHIM) ## the library that hosted sinks run under
+shim: $(SHIM)
 release: $(SHIM)
 
 $(SHIM): $(SHIM_SOURCES) $(wildcard sinks/hosts/shim/*.h sinks/hosts/shim/*.def) \

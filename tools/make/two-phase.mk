@@ -32,13 +32,13 @@ model-driver:
 	tools/setup packages python3-psycopg2
 	$(MAKE) $(MODEL_DRIVER)
 
-interop-two-phase: interop-kafka interop-postgres interop-files ## the next three; SEQUENCES=100
-interop-kafka: model-driver build/sinkproof $(KAFKA_JARS)/fetched $(LIBRDKAFKA)/installed ## compare the broker model and the served protocol with a real Kafka
+interop-two-phase: interop-kafka interop-postgres interop-files ## compare models with Kafka, PostgreSQL and a directory; one: interop-kafka, -postgres, -files
+interop-kafka: model-driver build/sinkproof $(KAFKA_JARS)/fetched $(LIBRDKAFKA)/installed
 	tools/interop/offline $(call compare_model,broker)
 	tools/interop/offline /usr/bin/python3 -B tools/interop/two_phase/compare_served.py \
 	    --jars $(KAFKA_JARS) --python $(LIBRDKAFKA)/bin/python --seeds $(SEQUENCES)
-interop-postgres: model-driver ## compare the database model with a real PostgreSQL
+interop-postgres: model-driver
 	tools/setup packages postgresql
 	$(call compare_model,database)
-interop-files: model-driver ## compare the file system model with a real directory
+interop-files: model-driver
 	$(call compare_model,files)
