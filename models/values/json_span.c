@@ -4,6 +4,7 @@
 #include "models/values/scan.h"
 
 #include <stdio.h>
+#include <string.h>
 
 static bool take_hex(struct bytes *rest, uint32_t *code)
 {
@@ -41,10 +42,30 @@ static bool take_escape(struct bytes *rest, uint32_t *code)
     return is_pair;
 }
 
+/* Take whole words off *rest while they have no quote, backslash or control character. */
+static struct bytes take_plain_words(struct bytes *rest)
+{
+    const uint64_t ones = UINT64_MAX / 0xff;
+    size_t size = 0;
+    for (uint64_t word = 0; rest->size - size >= sizeof(word); size += sizeof(word)) {
+        memcpy(&word, rest->data + size, sizeof(word));
+        /* Of bytes below 0x80, only those that are looked for borrow in a subtraction. */
+        const uint64_t borrows =
+            ((word ^ ones * '"') - ones) | ((word ^ ones * '\\') - ones) | (word - ones * ' ');
+        if ((borrows & ~word & ones * 0x80) != 0) {
+            break;
+        }
+    }
+    return scan_bytes(rest, size);
+}
+
 static bool skip_string(struct bytes *rest)
 {
     bool ok = scan_text(rest, "\"");
     while (ok && rest->size > 0) {
+        if (take_plain_words(rest).size > 0) {
+            continue;
+        }
         const uint8_t byte = scan_bytes(rest, 1).data[0];
         uint32_t code = 0;
         if (byte == '"') {
@@ -160,7 +181,10 @@ void span_unescape(struct bytes string, struct byte_writer *writer)
 {
     for (struct bytes rest = span_raw(string); rest.size > 0;) {
         uint32_t code = 0;
-        if (scan_text(&rest, "\\") && take_escape(&rest, &code)) {
+        const struct bytes plain = take_plain_words(&rest);
+        if (plain.size > 0) {
+            byte_writer_bytes(writer, plain);
+        } else if (scan_text(&rest, "\\") && take_escape(&rest, &code)) {
             put_utf8(code, writer);
         } else {
             byte_writer_bytes(writer, scan_bytes(&rest, 1));

@@ -5,6 +5,7 @@
 #include "scenarios/src/setup/load/scenario_reader.h"
 
 #include <stdio.h>
+#include <string.h>
 
 /* Bounds the recursion of the parser and of everything that walks its result. */
 #define JSON_DEPTH_MAX 16
@@ -13,11 +14,21 @@
 
 size_t json_string_end(struct bytes text, size_t quote)
 {
-    size_t at = quote + 1;
-    while (at < text.size && text.data[at] != '"') {
-        at += text.data[at] == '\\' ? 2 : 1;
+    for (size_t at = quote + 1; at < text.size; at++) {
+        const uint8_t *found = memchr(text.data + at, '"', text.size - at);
+        if (found == NULL) {
+            break;
+        }
+        at = (size_t)(found - text.data);
+        size_t backslashes = 0;
+        while (at - backslashes > quote + 1 && text.data[at - backslashes - 1] == '\\') {
+            backslashes++;
+        }
+        if (backslashes % 2 == 0) {
+            return at + 1;
+        }
     }
-    return at < text.size ? at + 1 : text.size;
+    return text.size;
 }
 
 /* Blank the comment that starts here, if any. One that never ends is left for the parser to report. */
