@@ -42,19 +42,3 @@ struct bytes content_whole_units(const struct content *content, struct bytes mor
     more.size -= rest < more.size ? rest : more.size;
     return more;
 }
-
-uint32_t content_crc32c(struct bytes bytes)
-{
-    uint32_t table[256];
-    for (uint32_t i = 0; i < ARRAY_COUNT(table); i++) {
-        table[i] = i;
-        for (uint32_t bit = 0; bit < 8; bit++) {
-            table[i] = table[i] >> 1 ^ (table[i] & 1) * UINT32_C(0x82f63b78);
-        }
-    }
-    uint32_t sum = UINT32_MAX;
-    for (size_t i = 0; i < bytes.size; i++) {
-        sum = sum >> 8 ^ table[(sum ^ bytes.data[i]) & 0xff];
-    }
-    return ~sum;
-}

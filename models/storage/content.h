@@ -23,9 +23,6 @@ static inline struct bytes content_view(const struct content *content)
 void content_add(struct arena *arena, struct content *content, struct bytes more);
 void content_release(struct arena *arena, struct content *content);
 
-/* The checksum of Cloud Storage (RFC 3720, B.4). */
-uint32_t content_crc32c(struct bytes bytes);
-
 /* The part of a chunk that is not stored yet. Its offset is at most the content's size. */
 struct bytes content_news(const struct content *content, uint64_t offset, struct bytes chunk);
 

@@ -14,6 +14,7 @@
  * stage is not a record until a load job has stored it. */
 #include "models/clause_probe.h"
 #include "models/storage/state.h"
+#include "models/values/crc32c.h"
 #include "sinks/base/digest.h"
 
 extern const struct choice_site storage_model_sites[];
@@ -257,7 +258,7 @@ static void publish(struct storage *state,
     object->created = world_now(state->env.world);
     object->changed = object->created;
     object->content = *content;
-    object->crc32c = state->env.world->served ? content_crc32c(content_view(content)) : 0;
+    object->crc32c = state->env.world->served ? crc32c_of(content_view(content)) : 0;
     *content = (struct content){0};
     state->digest = digest_fold(state->digest, (uint64_t)resource << 8 | effect.kind);
     state->digest = digest_fold(state->digest, digest_bytes(effect.value));
@@ -305,7 +306,7 @@ static bool is_intact(struct storage *state,
                       struct model_replies *replies)
 {
     const struct storage_write_object_request *write = request->payload;
-    if (write->has_crc32c && write->crc32c != content_crc32c(content)) {
+    if (write->has_crc32c && write->crc32c != crc32c_of(content)) {
         CLAUSE_APPLIES("GCS-16");
         storage_refuse(state, request, PORT_INVALID_ARGUMENT, replies);
         return false;

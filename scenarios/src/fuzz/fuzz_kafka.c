@@ -1,6 +1,7 @@
 /* Any Kafka requests are safe for the decoder and the model, and each is answered at most once, with
  * its own correlation id. The input is a connection's bytes. The CRC of each batch is put right
  * first, so that a mutation reaches the records and their decompression. */
+#include "models/values/crc32c.h"
 #include "scenarios/src/commands/serve/backend.h"
 #include "scenarios/src/fuzz/target.h"
 #include "scenarios/src/run/edge/kafka/batch.h"
@@ -32,7 +33,7 @@ static void repair_crcs(uint8_t *request, size_t size)
         if (request[at + 16] == 2 && length >= 49 && length <= size - at - 12) {
             struct byte_writer crc;
             byte_writer_init(&crc, request + at + 17, 4);
-            byte_writer_u32_be(&crc, kafka_crc32c((struct bytes){request + at + 21, length - 9}));
+            byte_writer_u32_be(&crc, crc32c_of((struct bytes){request + at + 21, length - 9}));
             at += length;
         }
     }

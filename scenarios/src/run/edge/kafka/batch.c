@@ -1,6 +1,7 @@
 /* Reads the batches of producers, and writes those of the log. */
 #include "scenarios/src/run/edge/kafka/batch.h"
 
+#include "models/values/crc32c.h"
 #include "scenarios/src/run/edge/kafka/compression.h"
 #include "scenarios/src/setup/services/served.h"
 
@@ -10,24 +11,6 @@
 #define COMPRESSION_MASK 0x07
 #define IS_TRANSACTIONAL 0x10
 #define IS_CONTROL       0x20
-
-uint32_t kafka_crc32c(struct bytes data)
-{
-    uint32_t table[16];
-    for (uint32_t i = 0; i < ARRAY_COUNT(table); i++) {
-        table[i] = i;
-        for (uint32_t bit = 0; bit < 4; bit++) {
-            table[i] = table[i] >> 1 ^ (table[i] & 1) * UINT32_C(0x82f63b78);
-        }
-    }
-    uint32_t crc = UINT32_MAX;
-    for (size_t i = 0; i < data.size; i++) {
-        crc ^= data.data[i];
-        crc = crc >> 4 ^ table[crc & 15];
-        crc = crc >> 4 ^ table[crc & 15];
-    }
-    return ~crc;
-}
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
@@ -138,7 +121,7 @@ static enum broker_error read_batch(struct kafka_reader *reader,
     if (reader->bytes.failed || format != FORMAT || length != (int64_t)(data.size - LENGTH_END)) {
         return BROKER_INVALID_RECORD;
     }
-    if (crc != kafka_crc32c((struct bytes){data.data + CRC_END, data.size - CRC_END})) {
+    if (crc != crc32c_of((struct bytes){data.data + CRC_END, data.size - CRC_END})) {
         return BROKER_CORRUPT_MESSAGE;
     }
     const int compression = attributes & COMPRESSION_MASK;
@@ -258,5 +241,5 @@ void kafka_batch_write(struct kafka_writer *writer,
     const size_t size = writer->bytes.size - start;
     const struct bytes checked = {writer->bytes.data + start + CRC_END, size - CRC_END};
     kafka_patch_int(writer, start + LENGTH_END - 4, (int64_t)(size - LENGTH_END), 4);
-    kafka_patch_int(writer, start + CRC_END - 4, kafka_crc32c(checked), 4);
+    kafka_patch_int(writer, start + CRC_END - 4, crc32c_of(checked), 4);
 }

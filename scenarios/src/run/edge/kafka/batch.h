@@ -17,6 +17,4 @@ void kafka_batch_write(struct kafka_writer *writer,
                        struct text_pool *scratch,
                        const struct kafka_stored_batch *batch);
 
-uint32_t kafka_crc32c(struct bytes data);
-
 #endif

@@ -120,7 +120,6 @@ static struct bytes some_bytes(uint64_t draw)
 static void a_written_batch_reads_back_the_same(void **state)
 {
     (void)state;
-    assert_int_equal(kafka_crc32c(BYTES_LITERAL("123456789")), 0xe3069283);
     for (uint64_t seed = 1; seed <= 300; seed++) {
         struct text_pool scratch = {0};
         struct bytes records[4];
