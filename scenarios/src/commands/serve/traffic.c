@@ -201,10 +201,38 @@ static json_t *control_call(void *context, const struct http_request *request, c
     return control_handle(context, request, problem);
 }
 
+/* In a history of 0.2.0, a call that was refused then must have no effect now. */
+static bool offers_method(void *context, const struct port_method *method, bool is_rest)
+{
+    static const char rest_of_0_2[] = "InsertDataset GetDataset InsertTable GetTable PatchTable "
+                                      "DeleteTable ListTableData Query Publish";
+    static const char grpc_of_0_2[] =
+        "AppendRows CreateWriteStream GetWriteStream FlushRows FinalizeWriteStream "
+        "BatchCommitWriteStreams MutateRow MutateRows CheckAndMutateRow ReadModifyWriteRow "
+        "ReadRows "
+        "SampleRowKeys PingAndWarm CreateTable GetTable ListTables DeleteTable "
+        "ModifyColumnFamilies "
+        "GetAppProfile CreateAppProfile CreateTask GetTask DeleteTask ListTasks RunTask "
+        "CreateQueue "
+        "GetQueue DeleteQueue PauseQueue ResumeQueue PurgeQueue Publish CreateTopic GetTopic "
+        "DeleteTopic CreateSubscription GetSubscription DeleteSubscription Pull Acknowledge "
+        "ModifyAckDeadline BatchWrite Commit BeginTransaction Rollback Read StreamingRead "
+        "ExecuteSql "
+        "ExecuteStreamingSql CreateSession BatchCreateSessions GetSession DeleteSession "
+        "CreateDatabase UpdateDatabaseDdl GetDatabase DropDatabase CreateInstance "
+        "ListInstanceConfigs";
+    const struct backend *backend = context;
+    return !backend->settings->is_of_0_2 ||
+           words_contain(is_rest ? rest_of_0_2 : grpc_of_0_2, bytes_of_text(method->name));
+}
+
 void traffic_init(struct backend *backend)
 {
-    static const struct calls_driver driver = {
-        .send = send_call, .cancel = cancel_call, .note = note_call, .control = control_call};
+    static const struct calls_driver driver = {.send = send_call,
+                                               .cancel = cancel_call,
+                                               .note = note_call,
+                                               .control = control_call,
+                                               .offers = offers_method};
     const bool is_of_0_2 = backend->settings->is_of_0_2;
     const struct link_options options = {
         .latency_least = 1,

@@ -400,6 +400,14 @@ static void take_half_close(struct calls *calls, struct call *call)
     }
 }
 
+static bool
+is_offered(const struct calls *calls, const struct port_method *method_or_null, bool is_rest)
+{
+    return method_or_null != NULL &&
+           (calls->driver->offers == NULL ||
+            calls->driver->offers(calls->context, method_or_null, is_rest));
+}
+
 /* False if no service has the route. */
 static bool take_rest(struct calls *calls, struct call *call, const struct http_request *request)
 {
@@ -408,7 +416,7 @@ static bool take_rest(struct calls *calls, struct call *call, const struct http_
             continue;
         }
         const struct rest_call rest = served_services[i]->rest_request(calls->scratch, request);
-        if (rest.method == NULL) {
+        if (!is_offered(calls, rest.method, true)) {
             continue;
         }
         call->route = (struct route){.service = i, .method = rest.method};
@@ -481,8 +489,10 @@ static void start_call(struct calls *calls, const struct input *input)
         take_kafka(calls, call, input);
         return;
     }
-    call->route = service_route(input->data);
-    if (call->route.method == NULL) {
+    const struct route route = service_route(input->data);
+    if (is_offered(calls, route.method, false)) {
+        call->route = route;
+    } else {
         refuse(calls, call, PORT_UNIMPLEMENTED, words_printable(calls->scratch, input->data));
     }
 }

@@ -34,6 +34,8 @@ struct calls_driver {
     /* Routes that are not a service's. The body of the response; or NULL, with *problem set unless
      * there is no such route. May be NULL. */
     json_t *(*control)(void *context, const struct http_request *request, const char **problem);
+    /* Whether a method that has a route is served. NULL: all are. */
+    bool (*offers)(void *context, const struct port_method *method, bool is_rest);
 };
 
 struct calls {
