@@ -1,5 +1,5 @@
 # Real frameworks and published libraries against `sinkproof serve`; docs/evidence.md has the results.
-.PHONY: flink beam known-bug interop interop-clients interop-quick
+.PHONY: flink beam known-bug virtual-time interop interop-clients interop-quick
 
 CONNECTOR_SEEDS ?= 20
 ONLY ?=
@@ -19,7 +19,11 @@ beam: build/sinkproof build/beam/classpath ## Apache Beam's connectors for four 
 known-bug: build/sinkproof ## find the known bugs of published clients and of KafkaSink, and none after their fixes
 	tools/interop/connectors/known-bug
 
-INTEROP_STEPS += flink beam interop-clients loads zoo emulators interop-bigquery-rows \
+virtual-time: build/sinkproof shim build/flink/classpath ## seeds of Python and Java clients repeat under serve; ONLY=java-pubsub
+	tools/interop/clients/python -c ''
+	tools/interop/clients/virtual-time 1-$(CONNECTOR_SEEDS) 1-$(CONNECTOR_SEEDS) '$(ONLY)'
+
+INTEROP_STEPS += flink beam interop-clients virtual-time loads zoo emulators interop-bigquery-rows \
     interop-two-phase java-bugs python-bugs python-examples,PYTHON_SEEDS=1-100 \
     kafka-sink,KAFKA_SEEDS=1-100 file-sink,FILES_SEEDS=1-100
 

@@ -8,6 +8,9 @@
 
 #define SHIM_FD_VARIABLE "SINKPROOF_CLOCK_FD"
 
+/* If it is set, the random bytes of start-up follow from its decimal number. */
+#define SHIM_SEED_VARIABLE "SINKPROOF_RANDOM_SEED"
+
 /* All times are in nanoseconds. The two clocks start at these values. */
 #define SHIM_MONOTONIC_START INT64_C(3600000000000)
 #define SHIM_WALL_START      INT64_C(1800000000000000000)

@@ -1,6 +1,7 @@
 /* The shim belongs to the one process that its parent started. It survives an exec, because `java`
  * and `python3` are often scripts that start the real program. Child processes do not get it. */
 #include "sinks/hosts/shim/calls.h"
+#include "sinks/hosts/shim/randomness.h"
 #include "sinks/hosts/shim/scheduler.h"
 #include "sinks/hosts/shim/sockets.h"
 #include "sinks/hosts/shim/threads.h"
@@ -50,6 +51,10 @@ __attribute__((constructor)) static void start(void)
     process.preload_setting = take_setting("LD_PRELOAD=");
     process.parent = (int)strtol(strchr(process.fd_setting, '=') + 1, NULL, 10);
     process.id = getpid();
+    const char *seed = getenv(SHIM_SEED_VARIABLE); /* NOLINT(concurrency-mt-unsafe): before main */
+    if (seed != NULL) {
+        randomness_seed(strtoull(seed, NULL, 10));
+    }
     fcntl(process.parent, F_SETFD, FD_CLOEXEC);
     /* An idle process notices the closed socket. This ends a busy or stuck one. */
     REAL(prctl)(PR_SET_PDEATHSIG, (unsigned long)SIGKILL, 0UL, 0UL, 0UL);

@@ -1,8 +1,13 @@
 """The fixture against the real server, with a writer that publishes over REST."""
 
+import subprocess
+import sys
+from pathlib import Path
+
 import pytest
 
 from sinkproof.server import Server
+from sinkproof.testing import program
 
 pytest_plugins = ["pytester"]
 
@@ -89,3 +94,33 @@ def test_bad_settings_are_explained() -> None:
         Server("--no-such-flag")
     with Server() as server, pytest.raises(ValueError, match="colour"):
         server.reset(colour="red")
+
+
+SLOW_WRITER = """
+import http.client, os, random, time
+
+while True:
+    try:
+        connection = http.client.HTTPConnection(os.environ["PUBSUB_EMULATOR_HOST"], timeout=25)
+        body = '{"messages": [{"attributes": {"id": "a"}}]}'
+        connection.request("POST", "/v1/projects/p/topics/orders:publish", body)
+        if connection.getresponse().status == 200:
+            break
+    except TimeoutError:
+        print("timed out")
+    time.sleep(random.uniform(3600, 7200))
+"""
+
+
+def test_virtual_time_makes_waits_free_and_a_seed_repeat(tmp_path: Path) -> None:
+    (tmp_path / "rows").write_text('{"id": "a"}')
+    histories = []
+    flags = "--virtual-time --faults Publish=silent_not_applied --history history --hang-after 2m"
+    flags += " --create projects/p/topics/orders --expect rows --key id --seed"
+    for seed in ("1", "1", "2"):
+        command = [program(), "serve", *flags.split(), seed, "--"]
+        command += [sys.executable, "-c", SLOW_WRITER]
+        assert "timed out" in subprocess.check_output(command, cwd=tmp_path, text=True)
+        trace = [program(), "judge", "history", "--trace"]
+        histories.append(subprocess.check_output(trace, cwd=tmp_path, text=True))
+    assert histories[0] == histories[1] != histories[2]

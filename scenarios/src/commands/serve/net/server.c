@@ -22,7 +22,7 @@
 #define POLL_MAX           MS(250) /* how often stalls and timeouts are looked for */
 #define DRAIN_MAX          SECONDS(2)
 #define CLEAN_UP_MAX       SECONDS(10) /* between a signal and SIGKILL */
-#define OUTSIDER_TURNS_MAX 12u
+#define OUTSIDER_TURNS_MAX 240u
 #define VIRTUAL_RUN_MAX    HOURS(24)
 
 enum {
@@ -169,8 +169,9 @@ static enum status start_client(struct server *server)
     (void)fflush(stdout);
     int clock = -1;
     if (server->options->shim_or_null != NULL) {
-        virtual_clock_add_variables(server->options->shim_or_null, texts, &variables);
-        clock = virtual_clock_open(&server->run.clock, server->backend->settings->seed);
+        virtual_clock_add_variables(
+            server->options->shim_or_null, server->backend->settings->seed, texts, &variables);
+        clock = virtual_clock_open(&server->run.clock);
         if (clock < 0) {
             return fail("create", "a socket", errno);
         }
@@ -304,13 +305,16 @@ static bool turn(struct server *server, nanos delay)
     return is_busy;
 }
 
-/* A script that waits for its client never stands still, and the client would wait for ever. */
+/* A script that waits for its client never stands still, and the client would wait for ever.
+ * Nor does a program that bypasses the C library, but it gets longer, as it may be a slow start. */
 static void watch_for_outsiders(struct server *server)
 {
     struct run *run = &server->run;
     struct pollfd listener = {server->listener, POLLIN, 0};
-    run->outsider_turns += poll(&listener, 1, 0) > 0 && child_has_children(&run->child);
-    if (run->outsider_turns == OUTSIDER_TURNS_MAX) {
+    if (poll(&listener, 1, 0) > 0) {
+        run->outsider_turns += child_has_children(&run->child) ? 20u : !run->clock.has_spoken;
+    }
+    if (run->outsider_turns >= OUTSIDER_TURNS_MAX) {
         ask_to_stop(server, SIGTERM, CLIENT_END_OTHER);
     }
 }
@@ -390,7 +394,8 @@ static struct input end_of(struct server *server)
         run->end = CLIENT_END_OTHER;
         why = "interrupted";
     } else if (run->outsider_turns >= OUTSIDER_TURNS_MAX) {
-        why = "--virtual-time covers only the command's own process; start the client with exec";
+        why = "--virtual-time covers only the command's own process, and not Go; start the client "
+              "with exec";
     } else if (run->end == CLIENT_END_HUNG) {
         why = "the command ran for longer than --hang-after";
     } else if (why[0] != '\0') {

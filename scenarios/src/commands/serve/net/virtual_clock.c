@@ -3,15 +3,16 @@
 #include "scenarios/src/commands/serve/net/child.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-int virtual_clock_open(struct virtual_clock *clock, uint64_t seed)
+int virtual_clock_open(struct virtual_clock *clock)
 {
     int ends[2] = {-1, -1};
     (void)socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends);
-    *clock = (struct virtual_clock){.socket = ends[0], .seed = digest_mix(seed) | 1};
+    *clock = (struct virtual_clock){.socket = ends[0]};
     return ends[1];
 }
 
@@ -32,12 +33,16 @@ static const char *prepended(struct text_pool *pool, const char *name, const cha
         pool, "%s=%s%s%s", name, value, old == NULL ? "" : " ", old == NULL ? "" : old);
 }
 
-void virtual_clock_add_variables(const char *shim, struct text_pool *pool, struct lines *variables)
+void virtual_clock_add_variables(const char *shim,
+                                 uint64_t seed,
+                                 struct text_pool *pool,
+                                 struct lines *variables)
 {
     const char *java = text_format(pool, "-agentpath:%s -XX:+UseSerialGC -XX:-UsePerfData", shim);
     lines_add(variables, pool, prepended(pool, "LD_PRELOAD", shim));
     lines_add(variables, pool, prepended(pool, "JAVA_TOOL_OPTIONS", java));
     lines_add(variables, pool, text_format(pool, SHIM_FD_VARIABLE "=%d", CHILD_CLOCK));
+    lines_add(variables, pool, text_format(pool, SHIM_SEED_VARIABLE "=%" PRIu64, digest_mix(seed)));
     lines_add(variables, pool, "PYTHONHASHSEED=0");
 }
 
@@ -64,8 +69,7 @@ nanos virtual_clock_deadline(const struct virtual_clock *clock)
 void virtual_clock_resume(struct virtual_clock *clock, nanos now)
 {
     const struct shim_time time = {
-        SHIM_MONOTONIC_START + (int64_t)now, SHIM_WALL_START - SHIM_MONOTONIC_START, clock->seed};
-    clock->seed = 0;
+        SHIM_MONOTONIC_START + (int64_t)now, SHIM_WALL_START - SHIM_MONOTONIC_START, 0};
     clock->is_idle = false;
     (void)send(clock->socket, &time, sizeof(time), MSG_NOSIGNAL);
 }

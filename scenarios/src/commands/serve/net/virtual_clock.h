@@ -11,14 +11,16 @@ struct virtual_clock {
     bool is_idle; /* the command waits for virtual_clock_resume */
     bool has_spoken;
     struct shim_idle idle; /* private */
-    uint64_t seed;         /* private */
 };
 
 /* Returns the command's end of the socket, which the caller closes, or -1 with errno set. */
-int virtual_clock_open(struct virtual_clock *clock, uint64_t seed);
+int virtual_clock_open(struct virtual_clock *clock);
 void virtual_clock_close(struct virtual_clock *clock);
 
-void virtual_clock_add_variables(const char *shim, struct text_pool *pool, struct lines *variables);
+void virtual_clock_add_variables(const char *shim,
+                                 uint64_t seed,
+                                 struct text_pool *pool,
+                                 struct lines *variables);
 
 /* Call when the socket is readable. */
 void virtual_clock_read(struct virtual_clock *clock);
