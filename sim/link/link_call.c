@@ -559,6 +559,7 @@ NOINLINE static void take_chosen_fate(struct link *link, struct link_call *call)
     call->fate = chosen.fate;
     call->latency = chosen.is_delayed ? LATENCY_TEN_TIMES : LATENCY_LEAST;
     call->late = LATE_BEFORE_BOUND;
+    call->is_silent = chosen.is_silent;
     call->leaves = world_now(link->world);
     if (!call->deadline_is_absolute) {
         call->deadline = nanos_add(call->leaves, call->deadline);

@@ -111,6 +111,7 @@ struct link_call {
     bool cancelled; /* does not wait any more; its answer is noted as dropped */
     bool is_paused; /* has not left its process */
     bool is_held;   /* its answer waits for the end of a pause */
+    bool is_silent; /* as link_fate has it */
     bool is_reset;  /* its deadline was brought forward by resets_lost_calls */
     bool may_take_effect;
     bool is_delayed; /* on the link's list of drawn delays */

@@ -322,12 +322,16 @@ static void apply_later(struct link *link, struct link_stream *stream, struct li
     cut(link, stream, call, end_due);
 }
 
+/* A silent connection is reset in the end, as the sender may have no deadline. */
+#define SILENCE_MAX SECONDS(30)
+
 static void message_arrives(struct link *link, struct link_stream *stream, struct link_call *call)
 {
     const enum fate_action action = (enum fate_action)call->fate.action;
     const nanos now = world_now(link->world);
     const nanos soon = nanos_add(now, link->options.latency_least);
-    const nanos silent = nanos_add(now, link->options.deadline_default);
+    const nanos silent =
+        nanos_add(now, call->is_silent ? SILENCE_MAX : link->options.deadline_default);
     struct model_replies replies;
     switch (action) {
     case FATE_DELIVERED:

@@ -301,7 +301,10 @@ read_scenario(struct reader *reader, struct fields *fields, struct served_settin
         return reader_reject(
             reader, ERR_INVALID, "sink.type", (const char *)type.data, "see sinkproof list sinks");
     }
-    settings->profile = (enum profile)field_number(fields, FIELD_PROFILE);
+    /* A real client should meet what was measured on the real service. */
+    settings->profile = fields->values[FIELD_PROFILE].given || settings->is_of_0_2
+                            ? (enum profile)field_number(fields, FIELD_PROFILE)
+                            : PROFILE_OBSERVED;
     err = read_menu(reader, fields, settings);
     return err == ERR_OK ? read_models(reader, fields, settings) : err;
 }

@@ -206,7 +206,12 @@ is_about(const struct timeline *timeline, uint32_t number, uint32_t carrier, boo
     const struct served_request *request = backend_request(timeline->backend, number);
     const struct step *step = &timeline->steps[number];
     if (step->stores_subject || number == carrier || timeline->has_subject) {
-        return step->stores_subject || number == carrier;
+        /* Where a later call stores it, an earlier attempt of its carrier may have left a copy. */
+        const struct served_request *last = backend_request(timeline->backend, carrier);
+        const bool is_earlier_attempt =
+            number < carrier && !timeline->steps[carrier].stores_subject &&
+            request->method == last->method && request->payload_digest == last->payload_digest;
+        return step->stores_subject || number == carrier || is_earlier_attempt;
     }
     if (carrier != 0) {
         return number > carrier &&

@@ -74,8 +74,7 @@ static const char *why_incomplete(const struct backend *backend,
     if (backend->has_refused_control) {
         return "a request to the control endpoint was refused";
     }
-    const char *unfired = fault_plan_unfired(&backend->plan);
-    return unfired == NULL ? NULL : text_format(pool, "the scripted fault %s never fired", unfired);
+    return fault_plan_unfired(&backend->plan, pool);
 }
 
 static const char *record_name(const struct backend *backend, record_id id, struct text_pool *pool)

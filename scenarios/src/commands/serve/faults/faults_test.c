@@ -337,6 +337,22 @@ static void a_reset_starts_afresh_with_other_settings(void **state)
     stop(&client);
 }
 
+static void a_script_that_cannot_fire_is_refused_or_explained(void **state)
+{
+    (void)state;
+    struct client client;
+    start(&client, "faults", "Publish=goaway", 1);
+    assert_int_equal(post(&client, "/sinkproof/faults", "{\"faults\": \"AppendRows=goaway\"}"),
+                     400);
+    assert_int_equal(post(&client, "/sinkproof/faults", "{\"faults\": \"MutateRows=cut_body\"}"),
+                     400);
+    assert_int_equal(publish(&client, 0), 200);
+    const struct served_verdict verdict = end(&client, CLIENT_END_OTHER);
+    assert_non_null(strstr(verdict.message, "or to its protocol"));
+    assert_int_equal(verdict.profile, PROFILE_OBSERVED);
+    stop(&client);
+}
+
 static void every_kind_of_destination_can_be_declared(void **state)
 {
     (void)state;
@@ -372,4 +388,5 @@ TEST_MAIN(faults,
           TEST(a_client_may_stop_only_after_a_severe_fault),
           TEST(a_write_that_is_refused_at_every_restart_is_stuck),
           TEST(a_reset_starts_afresh_with_other_settings),
+          TEST(a_script_that_cannot_fire_is_refused_or_explained),
           TEST(every_kind_of_destination_can_be_declared))

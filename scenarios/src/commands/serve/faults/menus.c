@@ -103,7 +103,7 @@ static bool suits(const struct served_fault *fault, const struct served_request 
         if (request->form == FORM_KAFKA) { /* its errors are the model's to give */
             return fault->fate.code == PORT_OK || fault->fate.code == PORT_UNAVAILABLE;
         }
-        return !is_stream || (fault->traits & TRAIT_SILENT) == 0;
+        return true;
     case PEER_CLOSED:
         return true;
     case PEER_RESET:
@@ -171,24 +171,29 @@ void menu_of_request(const struct served_settings *settings,
     }
 }
 
+static enum fault_family family_at_site(const struct choice_site *site, enum fault_kind kind)
+{
+    if (fault_kind_is_fault(kind)) {
+        return words_contain(LOOKUP_SITES, bytes_of_text(site->name)) ? FAMILY_RESOURCE_GONE
+                                                                      : FAMILY_PARTIAL;
+    }
+    return kind == FAULT_ORDER     ? FAMILY_HARMLESS
+           : kind == FAULT_SERVICE ? FAMILY_UNUSUAL
+                                   : FAMILY_NONE;
+}
+
 void menu_of_site(const struct served_settings *settings,
                   const struct choice_site *site,
                   uint32_t mask,
                   struct served_menu *menu)
 {
-    const enum fault_family family = words_contain(LOOKUP_SITES, bytes_of_text(site->name))
-                                         ? FAMILY_RESOURCE_GONE
-                                         : FAMILY_PARTIAL;
     menu->count = 0;
     for (uint32_t i = 1; i < site->outcome_count; i++) {
-        const enum fault_kind kind = (enum fault_kind)site->outcomes[i].kind;
         if ((mask >> i & 1) != 0) {
             add(settings,
                 menu,
                 fault_of_outcome(settings, site, i),
-                fault_kind_is_fault(kind) ? family
-                : kind == FAULT_ORDER     ? FAMILY_HARMLESS
-                                          : FAMILY_NONE);
+                family_at_site(site, (enum fault_kind)site->outcomes[i].kind));
         }
     }
 }
@@ -196,8 +201,9 @@ void menu_of_site(const struct served_settings *settings,
 bool menu_faults_are_alike(const struct served_fault *a, const struct served_fault *b)
 {
     const bool is_cut = a->fate.action == FATE_CUT_APPLIED;
-    return a->family == b->family && a->family != FAMILY_HARMLESS && a->family != FAMILY_PARTIAL &&
-           a->family != FAMILY_RESOURCE_GONE && code_of(a) == code_of(b) &&
+    const bool is_distinct = a->family == FAMILY_HARMLESS || a->family == FAMILY_PARTIAL ||
+                             a->family == FAMILY_RESOURCE_GONE || a->family == FAMILY_UNUSUAL;
+    return a->family == b->family && !is_distinct && code_of(a) == code_of(b) &&
            a->failure == b->failure && a->traits == b->traits &&
            is_cut == (b->fate.action == FATE_CUT_APPLIED);
 }
@@ -215,6 +221,20 @@ add_outcomes(struct text_pool *scratch, const char *list, const struct choice_si
         list = add_name(scratch, list, site->outcomes[i].name);
     }
     return list;
+}
+
+/* In some form in which the method may be called. */
+static bool
+may_suit(const struct served_fault *fault, uint32_t service, const struct port_method *method)
+{
+    if (service == SERVED_INDEX_kafka) {
+        return suits(fault, &(struct served_request){.method = method, .form = FORM_KAFKA});
+    }
+    const bool may_be_rest =
+        served_services[service]->rest_request != NULL && method->kind != PORT_BIDI;
+    return suits(fault, &(struct served_request){.method = method, .form = FORM_GRPC}) ||
+           (may_be_rest &&
+            suits(fault, &(struct served_request){.method = method, .form = FORM_REST}));
 }
 
 /* Two services may have a method of the same name. */
@@ -240,7 +260,9 @@ const char *menu_names(struct text_pool *scratch, struct bytes point)
             const struct fate_menu *own = menu_of_model(model, model->service->methods[i]);
             list = own == NULL ? list : add_outcomes(scratch, list, own->site);
             for (size_t k = 0; k < ARRAY_COUNT(call_faults); k++) {
-                list = add_name(scratch, list, call_faults[k].name);
+                list = may_suit(&call_faults[k], service, model->service->methods[i])
+                           ? add_name(scratch, list, call_faults[k].name)
+                           : list;
             }
         }
     }

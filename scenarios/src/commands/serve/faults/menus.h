@@ -58,6 +58,7 @@ enum fault_family {
     FAMILY_OUTAGE,
     FAMILY_PERMANENT,
     FAMILY_HARMLESS, /* the client sees no error */
+    FAMILY_UNUSUAL,  /* the service uses a freedom that it has, and that clients seldom see */
     FAMILY_COUNT,
 };
 

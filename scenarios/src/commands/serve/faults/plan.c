@@ -20,6 +20,7 @@ struct scripted_fault {
     const char *outcome;
     uint64_t occurrence;
     bool has_fired;
+    bool was_due;
 };
 
 void fault_plan_init(struct fault_plan *plan,
@@ -199,8 +200,11 @@ const struct served_fault *fault_plan_scripted(struct fault_plan *plan,
 {
     for (uint32_t i = 0; i < BUFFER_COUNT(&plan->script, struct scripted_fault); i++) {
         struct scripted_fault *scripted = BUFFER_AT(&plan->script, struct scripted_fault, i);
-        const struct served_fault *fault =
-            is_due(scripted, draw) ? menu_find(menu, scripted->outcome) : NULL;
+        if (!is_due(scripted, draw)) {
+            continue;
+        }
+        const struct served_fault *fault = menu_find(menu, scripted->outcome);
+        scripted->was_due = true;
         if (fault != NULL) {
             scripted->has_fired = true;
             return fault;
@@ -209,12 +213,16 @@ const struct served_fault *fault_plan_scripted(struct fault_plan *plan,
     return NULL;
 }
 
-const char *fault_plan_unfired(const struct fault_plan *plan)
+const char *fault_plan_unfired(const struct fault_plan *plan, struct text_pool *pool)
 {
     for (uint32_t i = 0; i < BUFFER_COUNT(&plan->script, struct scripted_fault); i++) {
         const struct scripted_fault *fault = BUFFER_AT(&plan->script, struct scripted_fault, i);
         if (!fault->has_fired) {
-            return fault->text;
+            return text_format(pool,
+                               "the scripted fault %s never fired: %s",
+                               fault->text,
+                               fault->was_due ? "it does not apply to that call, or to its protocol"
+                                              : "the client made too few such calls");
         }
     }
     return NULL;
@@ -252,10 +260,11 @@ void fault_plan_note(struct fault_plan *plan,
         .name = fault->name,
         .request = draw->number,
         .kind = fault->kind,
-        .is_severe = is_error &&
-                     (!request->is_write || request->attempt > 0 || fault->fate.burst > 0 ||
-                      fault->obstacle == OBSTACLE_PROFILE || (fault->traits & TRAIT_LASTING) != 0 ||
-                      (fault->failure != PEER_INTACT && request->form == FORM_REST)),
+        .is_severe = fault->family == FAMILY_UNUSUAL ||
+                     (is_error && (!request->is_write || request->attempt > 0 ||
+                                   fault->fate.burst > 0 || fault->obstacle == OBSTACLE_PROFILE ||
+                                   (fault->traits & TRAIT_LASTING) != 0 ||
+                                   (fault->failure != PEER_INTACT && request->form == FORM_REST))),
     };
     *BUFFER_ADD(&plan->fired, struct fired_fault) = fired;
     plan->kind_counts[fault->kind]++;

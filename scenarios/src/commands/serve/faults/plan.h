@@ -121,8 +121,8 @@ uint32_t fault_plan_pick(struct fault_plan *plan,
 /* End seeded faults and outages. */
 void fault_plan_heal(struct fault_plan *plan);
 
-/* A scripted fault that has not fired, or NULL. */
-const char *fault_plan_unfired(const struct fault_plan *plan);
+/* A sentence about a scripted fault that has not fired, or NULL. */
+const char *fault_plan_unfired(const struct fault_plan *plan, struct text_pool *pool);
 
 /* Fired entries that are faults or delays, as opposed to interpretations of the documentation. */
 uint32_t fault_plan_injected(const struct fault_plan *plan);

@@ -36,6 +36,7 @@ struct recipe {
 
 #define OF(family) (UINT32_C(1) << FAMILY_##family)
 #define MILD       (OF(UNAVAILABLE) | OF(UNAVAILABLE_APPLIED) | OF(LATE) | OF(PARTIAL) | OF(HARMLESS))
+#define QUIET      (OF(HARMLESS) | OF(UNUSUAL))
 #define IN_MODEL   (OF(PARTIAL) | OF(RESOURCE_GONE))
 #define TRANSIENT  (((UINT32_C(1) << FAMILY_COUNT) - 1) & ~(OF(NONE) | OF(OUTAGE) | OF(PERMANENT)))
 
@@ -59,7 +60,7 @@ static const struct recipe recipes[] = {
     {OF(PERMANENT), AIM_FIRST, 1, REACH_WRITES, 1},
     {OF(OTHER_CODE_APPLIED), AIM_EVERY, 2, REACH_WRITES, 0},
     {OF(OUTAGE), AIM_LAST, 1, REACH_WRITES, 0},
-    {IN_MODEL | OF(HARMLESS), AIM_EVERY, 3, REACH_WRITES, 1},
+    {IN_MODEL | QUIET, AIM_EVERY, 3, REACH_WRITES, 1},
     {TRANSIENT, AIM_SOME, 2, REACH_ALL, 0},
 };
 
@@ -145,7 +146,7 @@ static const struct served_fault *seed_call(struct fault_plan *plan,
         return NULL;
     }
     /* Whether the model has a fault of its own for this call shows only when it handles the call. */
-    const bool is_mixed = (recipe->families & ~(IN_MODEL | OF(HARMLESS))) != 0;
+    const bool is_mixed = (recipe->families & ~(IN_MODEL | QUIET)) != 0;
     if ((recipe->families & IN_MODEL) != 0 && (!is_mixed || (random >> 40) % 3 == 0) &&
         track->deferred++ % 4 == 0) {
         plan->deferred_request = draw->number;
@@ -192,10 +193,9 @@ static const struct served_fault *seed_site(struct fault_plan *plan,
     fault_plan_menu(plan, draw, menu);
     /* A request reaches several sites, some once for each item, and the first must not take every
      * fault. */
-    const struct served_fault *harmless =
-        take_turn(plan, menu, families & OF(HARMLESS), random >> 8);
+    const struct served_fault *harmless = take_turn(plan, menu, families & QUIET, random >> 8);
     if (harmless != NULL) {
-        return random % 2 == 0 ? harmless : NULL;
+        return track->count % 2 == 1 ? harmless : NULL;
     }
     const bool is_per_item = track->count > draw->request->occurrence.at_destination;
     if (is_per_item && track->fired > 0 && random % 2 == 0) {
