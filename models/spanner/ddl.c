@@ -21,7 +21,10 @@ static const char *const ignored_statements[] = {"create change stream",
                                                  "analyze",
                                                  "create sequence",
                                                  "alter sequence",
-                                                 "drop sequence"};
+                                                 "drop sequence",
+                                                 "create proto bundle",
+                                                 "alter proto bundle",
+                                                 "drop proto bundle"};
 
 static const char *ignored_statement(struct sql_tokens tokens)
 {

@@ -54,6 +54,16 @@ public final class Contract {
     return this;
   }
 
+  /**
+   * Allows {@link SinkUnderTest#sink} to send requests, as builders do that look their table up.
+   * The sink is then built only in runs, where the service exists and may fail, so an exception
+   * restarts the job. sinkproof must know its committers before that.
+   */
+  public Contract buildSendsRequests(Committers committers) {
+    entries.put("committer", committers.name().toLowerCase(Locale.ROOT));
+    return this;
+  }
+
   /** Declares an option for {@link Setup#count}. The range includes both ends. */
   public Contract count(String name, int byDefault, int min, int max) {
     return range(name, "count", byDefault, min, max);

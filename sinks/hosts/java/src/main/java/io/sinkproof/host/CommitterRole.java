@@ -58,8 +58,7 @@ final class CommitterRole<C> extends Role {
 
   @SuppressWarnings("unchecked") // C stands for the sink's own type of committable.
   private void open() throws Exception {
-    calling("sink");
-    var sink = (SupportsCommitter<C>) subject.deploy(context.setup(), context.isBatch()).sink();
+    var sink = (SupportsCommitter<C>) subject.deploy(this, context).sink();
     calling("createCommitter");
     serializer = sink.getCommittableSerializer();
     committer = sink.createCommitter(context.forCommitter(metrics));

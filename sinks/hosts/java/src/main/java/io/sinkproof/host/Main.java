@@ -64,6 +64,9 @@ public final class Main {
     } catch (Exception | LinkageError e) {
       e.printStackTrace();
       message = "cannot build the sink of " + className + ": " + Failures.summary(e);
+      if (Failures.stack(e).contains("java.net.")) {
+        message += ". If building it sends requests, declare Contract.buildSendsRequests";
+      }
     }
     send(Map.of("op", "refused", "message", message));
     return null;

@@ -21,7 +21,14 @@ record Subject<T>(SinkUnderTest<T> user) {
   private static final String UNSERVED_ENDPOINT = "127.0.0.1:1";
 
   /** A sink as a task receives it. */
-  record Deployed<T>(Sink<T> sink, Topology topology) {}
+  record Deployed<T>(Sink<T> sink, Topology topology) {
+    String committer() {
+      if (!(sink instanceof SupportsCommitter)) {
+        return "none";
+      }
+      return topology.isGlobal() ? "global" : "subtask";
+    }
+  }
 
   static Subject<?> load(String className) throws Refusal, ReflectiveOperationException {
     Class<?> type;
@@ -42,15 +49,37 @@ record Subject<T>(SinkUnderTest<T> user) {
 
   Map<String, Object> hello() throws Exception {
     Contract contract = user.contract();
-    Deployed<T> deployed = deploy(new Setup(UNSERVED_ENDPOINT, contract.defaults()), false);
-    String committer = deployed.topology().isGlobal() ? "global" : "subtask";
     Map<String, Object> hello = new LinkedHashMap<>();
     hello.put("op", "hello");
     hello.put("protocol", PROTOCOL);
     hello.put("name", user.getClass().getSimpleName());
-    hello.put("committer", deployed.sink() instanceof SupportsCommitter ? committer : "none");
     hello.putAll(contract.toMap());
+    if (!hello.containsKey("committer")) {
+      Setup setup = new Setup(UNSERVED_ENDPOINT, contract.defaults());
+      hello.put("committer", deploy(setup, false).committer());
+    }
     return hello;
+  }
+
+  /** A failure in the call "sink" ends the check, which a failed request must not. */
+  Deployed<T> deploy(Role role, TaskContext context) throws Exception {
+    role.calling("sink");
+    Object declared = user.contract().toMap().get("committer");
+    role.calling(declared == null ? "sink" : "build");
+    Deployed<T> deployed;
+    try {
+      deployed = deploy(context.setup(), context.isBatch());
+    } catch (Refusal e) {
+      role.calling("sink");
+      throw e;
+    }
+    role.calling("sink");
+    if (declared != null && !declared.equals(deployed.committer())) {
+      throw new Refusal(
+          "the contract declares the committers \"%s\", but the sink has \"%s\""
+              .formatted(declared, deployed.committer()));
+    }
+    return deployed;
   }
 
   /**

@@ -64,8 +64,7 @@ final class WriterRole<T, S> extends Role {
 
   @SuppressWarnings("unchecked") // A stateful sink has the same input type as its writer.
   private void open(List<byte[]> restoredStates) throws Exception {
-    calling("sink");
-    Subject.Deployed<T> deployed = subject.deploy(context.setup(), context.isBatch());
+    Subject.Deployed<T> deployed = subject.deploy(this, context);
     Sink<T> sink = deployed.sink();
     calling("createWriter");
     if (sink instanceof SupportsCommitter<?> committing) {

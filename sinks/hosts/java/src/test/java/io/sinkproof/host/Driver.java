@@ -45,7 +45,11 @@ final class Driver {
   }
 
   Driver(Sink<String> sink) {
-    host = new Host(subject(sink), reply -> replies.add(overTheWire(reply)));
+    this(subject(sink));
+  }
+
+  Driver(Subject<String> subject) {
+    host = new Host(subject, reply -> replies.add(overTheWire(reply)));
   }
 
   static Subject<String> subject(Sink<String> sink) {
