@@ -6,6 +6,7 @@
 #include "scenarios/src/run/hosted/endpoint.h"
 #include "scenarios/src/run/hosted/guest.h"
 #include "scenarios/src/run/hosted/hosted.h"
+#include "scenarios/src/run/hosted/processor.h"
 #include "scenarios/src/setup/hosted/type.h"
 #include "sim/engine/pressure.h"
 
@@ -59,6 +60,7 @@ struct hosted {
     nanos hang_after;
     struct board *board;
     struct guest child;
+    struct processor processor;
     pid_t process; /* of sinkproof, which started the last child */
     uint32_t threads_at_start;
     struct buffer operators; /* struct hosted_operator *, by number - 1 */

@@ -213,10 +213,9 @@ void guest_stop(struct guest *child)
     *child = (struct guest){0};
 }
 
-void guest_say(struct guest *child, struct bytes line)
+void guest_say(struct guest *child, struct bytes data)
 {
-    buffer_append(&child->said, line);
-    buffer_append(&child->said, BYTES_LITERAL("\n"));
+    buffer_append(&child->said, data);
 }
 
 bool guest_has_unsent(const struct guest *child)

@@ -41,8 +41,8 @@ void guest_stop(struct guest *child);
 /* Whether this process started it. A fork must start its own. */
 bool guest_is_own(const struct guest *child);
 
-/* Queue a line, without its newline. */
-void guest_say(struct guest *child, struct bytes line);
+/* Queue bytes for the host. */
+void guest_say(struct guest *child, struct bytes data);
 
 /* Whether something that was said has not been sent. */
 bool guest_has_unsent(const struct guest *child);

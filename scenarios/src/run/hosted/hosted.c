@@ -62,6 +62,7 @@ void hosted_say(struct hosted *hosted, json_t *command)
     char *line = json_dumps(command, JSON_COMPACT);
     CHECK(line != NULL);
     guest_say(&hosted->child, bytes_of_text(line));
+    guest_say(&hosted->child, BYTES_LITERAL("\n"));
     hosted->run.has_news = true;
     free(line);
     json_decref(command);
@@ -234,6 +235,7 @@ static void begin(void *context, struct world *world)
     if ((!guest_is_own(&hosted->child) || is_old) && !has_failed(hosted)) {
         json_decref(start(hosted));
     }
+    processor_share(&hosted->processor, hosted->child.pid);
     struct shim_time *time = &hosted->child.time;
     const uint64_t seed = digest_mix(world->choice->identity) >> 1 | 1;
     hosted->run.world = world;
@@ -398,6 +400,7 @@ static void finish(void *context, struct result *result)
                     "threads of the sink outlived the run, so its process was started again");
         stop(hosted);
     }
+    processor_release(&hosted->processor);
     post(hosted, result);
     buffer_fini(&hosted->run.notes);
     text_pool_fini(&hosted->run.texts);

@@ -177,7 +177,7 @@ static void command(struct hosted_operator *op,
     static const char *const names[] = {
         "kill", "open", "write", "flush", "prepare_commit", "snapshot_state", "commit", "close"};
     if (arguments == NULL) {
-        hosted_fail(op->hosted, "a row or an option is not valid UTF-8");
+        hosted_fail(op->hosted, "an option is not valid UTF-8");
         return;
     }
     (void)json_object_set_new(arguments, "op", json_string(names[call]));
@@ -243,16 +243,20 @@ static void open_operator(struct hosted_operator *op, const struct sink_event *e
 
 static void write_record(struct hosted_operator *op, const struct sink_record *record)
 {
+    if (!bytes_is_utf8(record->value)) {
+        hosted_fail(op->hosted, "a row is not valid UTF-8");
+        return;
+    }
     op->run.token = record->token;
     const json_int_t time_ms =
         (json_int_t)(nanos_add(CLOCK_BASE, record->event_time % CLOCK_BASE) / NANOS_PER_MS);
-    command(op,
-            CALL_WRITE,
-            json_pack(
-                "{s:s%,s:I}", "row", record->value.data, record->value.size, "timestamp", time_ms),
-            text_format(&op->hosted->scratch,
-                        "write(%s)",
-                        words_printable(&op->hosted->scratch, record->key)));
+    command(
+        op,
+        CALL_WRITE,
+        json_pack("{s:I,s:I}", "row_bytes", (json_int_t)record->value.size, "timestamp", time_ms),
+        text_format(
+            &op->hosted->scratch, "write(%s)", words_printable(&op->hosted->scratch, record->key)));
+    guest_say(&op->hosted->child, record->value);
 }
 
 static void commit(struct hosted_operator *op, const struct sink_event *event)

@@ -77,7 +77,9 @@ class Parent:
 
     def send(self, op: str, operator: int = 1, **keys: Any) -> list[dict[str, Any]]:
         """Return the replies that come before any time passes."""
-        return self._settle(json.dumps({"op": op, "operator": operator, **keys}).encode() + b"\n")
+        row = keys.pop("row", "").encode()
+        command = {"op": op, "operator": operator, "row_bytes": len(row), **keys}
+        return self._settle(json.dumps(command).encode() + b"\n" + row)
 
     def call(self, op: str, operator: int = 1, **keys: Any) -> dict[str, Any]:
         (reply,) = self.send(op, operator, **keys)

@@ -32,8 +32,11 @@ class Host:
             self._socket.sendall(line)
 
     def serve(self, sink_class: type[Sink]) -> None:
-        for line in self._socket.makefile("rb"):
+        stream = self._socket.makefile("rb")
+        for line in stream:
             command = json.loads(line)
+            if command["op"] == "write":
+                command["row"] = stream.read(command["row_bytes"])
             if command["op"] == "run":
                 # Otherwise earlier runs would decide when this run's finalizers are called.
                 gc.collect()

@@ -1,14 +1,11 @@
 package io.sinkproof.host;
 
-import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /** Connects a {@link Host} to the socket on descriptor 0. */
@@ -41,12 +38,10 @@ public final class Main {
 
   private static void serve(String className) throws IOException {
     Host host = start(className);
-    InputStream socket = new FileInputStream(FileDescriptor.in);
-    BufferedReader lines =
-        new BufferedReader(new InputStreamReader(socket, StandardCharsets.UTF_8));
-    for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+    CommandReader reader = new CommandReader(new FileInputStream(FileDescriptor.in));
+    for (Command command = reader.next(); command != null; command = reader.next()) {
       if (host != null) {
-        host.accept(new Command(Json.parseObject(line)));
+        host.accept(command);
       }
     }
   }
