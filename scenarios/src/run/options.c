@@ -9,6 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#define REPEAT_MAX         10000u
 #define HANG_AFTER_DEFAULT SECONDS(20)
 #define COUNT_MAX          (UINT64_C(1) << 40)
 #define SEARCH_RUNS_MAX    (UINT64_C(1) << 24)
@@ -95,6 +96,9 @@ static const char *allowed_values(enum option_id id)
         return "a number from 1 to 2^40";
     case OPTION_DEVIATIONS:
         return "a number from 0 to 8";
+    case OPTION_REPEAT:
+        return "a number from 1 to 10000";
+    case OPTION_SHRINK_FOR:
     case OPTION_FAIL_UNDER:
         return "0s, or a number with ms, s, m or h, as in 90s";
     case OPTION_NONE:
@@ -312,6 +316,10 @@ static bool take(struct options *options, enum option_id id, const char *value)
         return number_within(value, 1, COUNT_MAX, &options->max_runs);
     case OPTION_FAIL_UNDER:
         return take_margin(value, &options->fail_under);
+    case OPTION_SHRINK_FOR:
+        return take_margin(value, &options->shrink_for);
+    case OPTION_REPEAT:
+        return number_within(value, 1, REPEAT_MAX, &options->repeat);
     case OPTION_COSTS:
         return take_text(value, &options->costs);
     case OPTION_CELL:

@@ -96,6 +96,8 @@ struct options {
     uint64_t debug_port;
     const char *create;
     const char *order_by;
+    uint64_t repeat;
+    int64_t shrink_for; /* ns */
 };
 
 static inline bool option_is_given(const struct options *options, enum option_id id)

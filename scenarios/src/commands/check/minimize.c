@@ -21,7 +21,7 @@
 #define EVENTS_PER_HOSTED_RUN 15000u
 #define FRESH_SEEDS_HOSTED    4u
 /* Events say little about the cost of a hosted run, so that search also has a limit of real time. */
-#define HOSTED_MS_MAX 45000u
+#define HOSTED_MS_DEFAULT 45000u
 
 /* In memory shared with the worker. */
 struct best {
@@ -54,6 +54,16 @@ static bool ends_process(const struct search *search)
 static bool is_hosted(const struct search *search)
 {
     return search->scenario->config.job.host_or_null != NULL;
+}
+
+/* UINT64_MAX: no limit. */
+static uint64_t limit_ms(const struct search *search)
+{
+    const struct options *options = search->generator->session->options;
+    if (options->given[OPTION_SHRINK_FOR]) {
+        return (uint64_t)options->shrink_for / NANOS_PER_MS;
+    }
+    return is_hosted(search) ? HOSTED_MS_DEFAULT : UINT64_MAX;
 }
 
 static bool is_late(const struct search *search)
@@ -234,16 +244,17 @@ static bool work(void *context, void *state, void *slot, uint64_t item)
     best->is_reproduced =
         fails(search, reproducer_seed_request(search->scenario, best->finding.seed));
     best->deviations_found = best->tape.count;
-    search->deadline_ms = is_hosted(search) ? wall_milliseconds() + HOSTED_MS_MAX : 0;
-    if (best->is_reproduced && !ends_process(search) &&
-        reproducer_result(search->reproducer)->is_livelocked) {
+    const uint64_t limit = limit_ms(search);
+    const bool shrinks = best->is_reproduced && limit > 0;
+    search->deadline_ms = limit == UINT64_MAX ? 0 : wall_milliseconds() + limit;
+    if (shrinks && !ends_process(search) && reproducer_result(search->reproducer)->is_livelocked) {
         simplify_livelock(search);
-    } else if (best->is_reproduced && search->culprit.oracle != SUMMARY_ORACLE_HANG) {
+    } else if (shrinks && search->culprit.oracle != SUMMARY_ORACLE_HANG) {
         simplify(search);
     }
     if (is_late(search)) {
-        complain("shrinking stopped after %u s; `sinkproof shrink` continues from the saved file",
-                 HOSTED_MS_MAX / 1000);
+        complain("shrinking stopped at its time limit (--shrink-for); `sinkproof shrink` continues "
+                 "from the saved file");
     }
     scenario_destroy(search->scenario);
     return true;

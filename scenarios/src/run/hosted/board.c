@@ -29,14 +29,23 @@ static void keep(char *place, size_t capacity, const char *text)
     }
 }
 
-struct board *board_create(void)
+static size_t board_size(uint32_t sample_capacity)
 {
-    return workers_memory(sizeof(struct board));
+    return sizeof(struct board) + sample_capacity * sizeof(struct board_sample);
+}
+
+struct board *board_create(uint32_t sample_capacity)
+{
+    struct board *board = workers_memory(board_size(sample_capacity));
+    if (board != NULL) {
+        board->sample_capacity = sample_capacity;
+    }
+    return board;
 }
 
 void board_destroy(struct board *board)
 {
-    workers_memory_free(board, sizeof(*board));
+    workers_memory_free(board, board_size(board->sample_capacity));
 }
 
 void board_open(struct board *board, uint64_t sample_every)
@@ -75,7 +84,7 @@ void board_add_sample(struct board *board, const struct board_sample *sample)
     for (uint32_t i = 1; i < board->sample_count; i++) {
         highest = board->samples[i].seed > highest->seed ? &board->samples[i] : highest;
     }
-    if (board->sample_count < BOARD_SAMPLES_MAX) {
+    if (board->sample_count < board->sample_capacity) {
         board->samples[board->sample_count] = *sample;
         board->sample_count++;
     } else if (sample->seed < highest->seed) {

@@ -7,11 +7,10 @@
 
 #include <stdatomic.h>
 
-#define BOARD_NOTES_MAX   24u
-#define BOARD_NOTE_SIZE   240u
-#define BOARD_SAMPLES_MAX 32u
-#define BOARD_EVENTS_MAX  4096u
-#define BOARD_TRACE_SIZE  16384u
+#define BOARD_NOTES_MAX  24u
+#define BOARD_NOTE_SIZE  240u
+#define BOARD_EVENTS_MAX 4096u
+#define BOARD_TRACE_SIZE 16384u
 
 /* How a run went, to compare a repetition with. */
 struct board_sample {
@@ -35,16 +34,17 @@ struct board {
         uint64_t runs;
     } notes[BOARD_NOTES_MAX];
     uint32_t note_count;
-    struct board_sample samples[BOARD_SAMPLES_MAX];
-    uint32_t sample_count;
     uint64_t violation_seed; /* the lowest, and the end of its journal */
     char violation_trace[BOARD_TRACE_SIZE];
     /* Why the child cannot go on. Once it is set, no further run is made. */
     char failure[BOARD_NOTE_SIZE];
+    uint32_t sample_capacity;
+    uint32_t sample_count;
+    struct board_sample samples[];
 };
 
 /* NULL if there is no memory. */
-struct board *board_create(void);
+struct board *board_create(uint32_t sample_capacity);
 void board_destroy(struct board *board);
 
 /* Forget the last sweep, and have the runs of the next leave their notes, samples and violations. */

@@ -13,6 +13,7 @@
 #define START_LOG_LINES    20u
 #define ROUNDS_MAX         100000u /* at one instant */
 #define DRAIN_TIME         HOURS(1)
+#define REPEAT_DEFAULT     32u
 #define THREADS_LEAKED_MAX 200u
 
 /* Clients poll, some every 100 ms. After a second of silence their deadlines are rounded up to a grid
@@ -439,7 +440,8 @@ static enum status describe(struct hosted *hosted, const struct options *options
 
 enum status hosted_open(const struct options *options, struct hosted **hosted)
 {
-    struct board *board = board_create();
+    struct board *board =
+        board_create(options->given[OPTION_REPEAT] ? (uint32_t)options->repeat : REPEAT_DEFAULT);
     if (board == NULL) {
         complain("no memory for a hosted sink");
         return STATUS_INTERNAL;

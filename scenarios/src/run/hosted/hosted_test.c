@@ -50,7 +50,11 @@ static void a_correct_sink_holds_alike_in_any_number_of_processes(void **state)
     workshop_says(*state, "check/Orders: holds");
     workshop_says(*state, "runs in another process");
     workshop_says(*state, "not judged: no-leak");
-    workshop_must(*state, RUN "check sink.py --seeds 1-60 --jobs 2 | grep -Ff whole", 0);
+    workshop_must(
+        *state,
+        RUN "check sink.py --seeds 1-60 --jobs 2 --repeat 41 | tee report && grep -Ff whole report",
+        0);
+    workshop_says(*state, "repeated 41 runs in another process: 41 agreed");
     workshop_must(*state,
                   CHECK_SINK "--seeds 1-60 --shard 1/2 --json 1.json && " CHECK_SINK
                              "--seeds 1-60 --shard 2/2 --json 2.json && " RUN
@@ -107,7 +111,8 @@ static void a_job_that_never_recovers_is_a_violation(void **state)
         *state,
         "        return Writer(context)\n",
         "        assert context.attempt == 0, 'cannot restore'\n        return Writer(context)\n");
-    workshop_must(*state, CHECK_SINK, 1);
+    workshop_must(*state, CHECK_SINK "--shrink-for 0s", 1);
+    workshop_says(*state, "shrinking stopped at its time limit");
     workshop_says(*state, "liveness");
     workshop_says(*state, "AssertionError: cannot restore");
 }

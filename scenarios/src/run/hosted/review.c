@@ -14,12 +14,14 @@
 
 void review_begin(struct session *session, uint64_t seed_count)
 {
-    if (session->hosted_or_null != NULL) {
-        const uint64_t every =
-            (seed_count < SEEDS_SAMPLED ? seed_count : SEEDS_SAMPLED) / BOARD_SAMPLES_MAX;
-        board_open(hosted_board(session->hosted_or_null),
-                   every < SAMPLE_EVERY_MIN ? SAMPLE_EVERY_MIN : every);
+    if (session->hosted_or_null == NULL) {
+        return;
     }
+    struct board *board = hosted_board(session->hosted_or_null);
+    const uint64_t every =
+        (seed_count < SEEDS_SAMPLED ? seed_count : SEEDS_SAMPLED) / board->sample_capacity;
+    const uint64_t by_default = every < SAMPLE_EVERY_MIN ? SAMPLE_EVERY_MIN : every;
+    board_open(board, session->options->given[OPTION_REPEAT] ? 1 : by_default);
 }
 
 /* Where a repetition, whose journal the reproducer still has, left the first run. */

@@ -36,6 +36,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
@@ -49,7 +50,7 @@ import org.objectweb.asm.MethodVisitor;
  */
 public final class Agent {
   /** A generated class in java.base, through which the JDK's classes can reach Seeds. */
-  private static final String BRIDGE = "java/util/SinkproofBridge";
+  static final String BRIDGE = "java/util/SinkproofBridge";
 
   private static final String SUPPLIER = "java/util/function/LongSupplier";
   private static final String CONSUMER = "java/util/function/Consumer";
@@ -73,6 +74,7 @@ public final class Agent {
     instrumentation = jvm;
     Seeds.nextOnThread(); // Loads the classes that a draw needs before drawing can recurse.
     defineBridge(jvm);
+    IdentityHashes.install(jvm);
     RoutePatcher.install(jvm);
     Patcher patcher =
         new Patcher(
@@ -105,6 +107,8 @@ public final class Agent {
     writer.visitField(ACC_PUBLIC | ACC_STATIC, "next", "L" + SUPPLIER + ";", null, null);
     writer.visitField(ACC_PUBLIC | ACC_STATIC, "nextOnThread", "L" + SUPPLIER + ";", null, null);
     writer.visitField(ACC_PUBLIC | ACC_STATIC, "fill", "L" + CONSUMER + ";", null, null);
+    writer.visitField(
+        ACC_PUBLIC | ACC_STATIC, "hash", "L" + IdentityHashes.FUNCTION + ";", null, null);
     Map<String, Set<Module>> opens = Map.of("java.util", Set.of(Agent.class.getModule()));
     jvm.redefineModule(Random.class.getModule(), Set.of(), Map.of(), opens, Set.of(), Map.of());
     Class<?> bridge =
@@ -113,6 +117,7 @@ public final class Agent {
     bridge.getField("next").set(null, (LongSupplier) Seeds::next);
     bridge.getField("nextOnThread").set(null, (LongSupplier) Seeds::nextOnThread);
     bridge.getField("fill").set(null, (Consumer<byte[]>) Seeds::fill);
+    bridge.getField("hash").set(null, (ToIntFunction<Object>) IdentityHashes::of);
   }
 
   private static void draw(MethodVisitor code, String source) {

@@ -46,6 +46,11 @@ final class Seeds {
     return draws.next();
   }
 
+  /** Draws from the sequence of this name instead of the caller's. */
+  static long nextFor(String name) {
+    return current.next(name);
+  }
+
   static void fill(byte[] bytes) {
     new SplittableRandom(next()).nextBytes(bytes);
   }

@@ -10,11 +10,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Compares the calls that {@link Recorded} logged under sinkproof with those of Flink. */
 class ConformanceTest {
+  private static final Pattern RESTORED_ITEMS = Pattern.compile("restoreWriter |commit ");
+
   private final Map<String, Integer> counts = new TreeMap<>();
 
   @Test
@@ -85,20 +88,35 @@ class ConformanceTest {
 
   /** A task that was replaced may have stopped between two calls of one action of Flink. */
   private static void compare(List<FlinkTask> tasks) {
+    boolean rescaled = false;
     for (int i = 0; i < tasks.size(); i++) {
       FlinkTask task = tasks.get(i);
+      rescaled |= task.task().parallelism() != tasks.get(0).task().parallelism();
       int subtask = task.task().subtask();
       boolean replaced =
           tasks.subList(i + 1, tasks.size()).stream()
               .map(FlinkTask::task)
               .anyMatch(later -> later.subtask() == subtask || later.parallelism() <= subtask);
       for (boolean isWriter : new boolean[] {true, false}) {
-        List<String> ours = task.ours().of(isWriter);
-        List<String> flinks = task.flinks().of(isWriter);
+        List<String> ours = comparable(task.ours().of(isWriter), rescaled);
+        List<String> flinks = comparable(task.flinks().of(isWriter), rescaled);
         int length = replaced ? Math.min(ours.size(), flinks.size()) : flinks.size();
         assertEquals(flinks.subList(0, length), ours, task.task().toString());
       }
     }
+  }
+
+  /** Flink merges the states and committables of several subtasks in hash order. */
+  private static List<String> comparable(List<String> calls, boolean rescaled) {
+    return calls.stream()
+        .map(call -> rescaled && RESTORED_ITEMS.matcher(call).lookingAt() ? sorted(call) : call)
+        .toList();
+  }
+
+  /** An item is a state, or a committable with its number of retries. */
+  private static String sorted(String call) {
+    String[] items = call.split("(?<=^commit) |(?<= \\d) |, |\\[|\\]");
+    return Stream.of(items).sorted().toList().toString();
   }
 
   private void count(String kind, int number) {

@@ -21,7 +21,6 @@ import org.apache.flink.core.io.SimpleVersionedSerializer;
 /**
  * Logs every call with its arguments. Each record becomes a committable, some commits are retried,
  * and the number of writer states varies, so that a log shows how both are redistributed.
- * Restored items are logged sorted, because Flink merges those of several subtasks in hash order.
  */
 record RecordingSink(RecordingSink.Outside outside)
     implements Sink<String>, SupportsWriterState<String, String>, SupportsCommitter<String> {
@@ -41,7 +40,7 @@ record RecordingSink(RecordingSink.Outside outside)
   @Override
   public StatefulSinkWriter<String, String> restoreWriter(
       WriterInitContext init, Collection<String> states) {
-    return new Writer(init, "restoreWriter " + states.stream().sorted().toList());
+    return new Writer(init, "restoreWriter " + states);
   }
 
   @Override
@@ -53,9 +52,6 @@ record RecordingSink(RecordingSink.Outside outside)
       public void commit(Collection<CommitRequest<String>> requests) throws IOException {
         List<String> items = new ArrayList<>();
         requests.forEach(r -> items.add(" " + r.getCommittable() + " " + r.getNumberOfRetries()));
-        if (init.getRestoredCheckpointId().isPresent()) {
-          items.sort(null);
-        }
         log.accept("commit" + String.join("", items));
         for (CommitRequest<String> request : requests) {
           String committable = request.getCommittable();

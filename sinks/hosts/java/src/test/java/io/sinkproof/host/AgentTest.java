@@ -8,10 +8,13 @@ import java.net.URL;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
@@ -52,6 +55,24 @@ class AgentTest {
       Library.draw();
       assertEquals(first, generator.get());
     }
+  }
+
+  @Test
+  void setsOfObjectsWithoutAHashCodeAreInTheOrderOfTheRunsSeed() {
+    List<Supplier<Set<Library>>> sets = List.of(HashSet::new, ConcurrentHashMap::newKeySet);
+    for (Supplier<Set<Library>> set : sets) {
+      assertEquals(orderOf(set.get(), 1), orderOf(set.get(), 1));
+      assertNotEquals(orderOf(set.get(), 1), orderOf(set.get(), 2));
+    }
+  }
+
+  private static List<Integer> orderOf(Set<Library> set, long seed) {
+    Seeds.restart(seed);
+    List<Library> objects = Stream.generate(Library::new).limit(30).toList();
+    set.addAll(objects);
+    Seeds.restart(seed + 1);
+    assertTrue(set.containsAll(objects));
+    return set.stream().map(objects::indexOf).toList();
   }
 
   @Test
