@@ -1,1 +1,1 @@
-"""Runs a sink for `sinkproof check`, by docs/architecture.md#host-protocol. This package is private."""
+"""Runs a sink for `sinkproof check`; see docs/architecture.md#host-protocol. Private."""
