@@ -59,6 +59,7 @@ java-template: build/sinkproof shim $(JAVA_HOST) ## a new Java sink builds and p
 	cd build/java/new && $(MAVEN) test -Dgroups=none && $(MAKE) target/classpath
 	tools/interop/offline $(MAKE) -j1 -C build/java/new check test \
 	    SINKPROOF=$(abspath build/sinkproof) FLAGS='--seeds $(JAVA_SEEDS)'
+	SINKPROOF=$(abspath build/sinkproof) tools/interop/offline tools/readme-report build/java/new
 
 java-bugs: $(EXAMPLES_BUILT) ## how many bugs planted in the Java examples `check` finds; BUGS=NAME
 	tools/interop/offline tools/java-bugs $(BUGS)
