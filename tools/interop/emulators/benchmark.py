@@ -127,13 +127,15 @@ def main() -> int:
     parser.add_argument("--only", choices=SERVICES)
     parser.add_argument("--records", type=int, default=1_000_000, help="in batches; a fifth as many are sent singly")
     parser.add_argument("--sinkproof", default="build/sinkproof")
+    parser.add_argument("--baseline", help="another build of sinkproof, to measure instead of the emulators")
     arguments = parser.parse_args()
     require_loopback(parser)
     serve = [arguments.sinkproof, "serve", "--faults", "none", "--port", str(MODEL_PORT)]
     status = 0
     for name in [arguments.only] if arguments.only else SERVICES:
         service = SERVICES[name]
-        emulator = emulator_command(service.emulator)
+        baseline = [arguments.baseline, *serve[1:-1], str(EMULATOR_PORT)]
+        emulator = baseline if arguments.baseline else emulator_command(service.emulator)
         if emulator is None:
             print(f"{name}: NOT RUN: no emulator; set CLOUDSDK_ROOT_DIR")
             return 77
@@ -141,13 +143,13 @@ def main() -> int:
             print(f"{name}: {records:,} records, {batch} per request")
             print("             ready ms  requests/s  CPU us/request  MiB idle  (private)  halfway  at the end")
             results = []
-            for label, command, port in (("sinkproof", serve, MODEL_PORT), ("emulator", emulator, EMULATOR_PORT)):
+            for label, command, port in (("sinkproof", serve, MODEL_PORT), ("baseline" if arguments.baseline else "emulator", emulator, EMULATOR_PORT)):
                 result = measure(service, command, port, records, batch)
                 idle, half, full = result.memory[:: ROUNDS // 2]
                 print(f"  {label:9} {result.ready_ms:9.0f} {result.rate:11,.0f} {result.cpu_us:15.1f}"
                       f" {idle:9.1f} {result.idle_private:10.1f} {half:8.0f} {full:11.0f}", flush=True)
                 results.append(result)
-            for target in missed_targets(*results):
+            for target in [] if arguments.baseline else missed_targets(*results):
                 print(f"  MISSED: {target}")
                 status = 1
     return status

@@ -26,6 +26,16 @@ static void on_end(struct peer *peer, uint32_t status, struct bytes text, struct
     client->body = text_copy(&client->texts, text);
 }
 
+static uint32_t await_end(struct client *client)
+{
+    while (client->status == PENDING) {
+        client->now = backend_next_due(client->backend);
+        assert_true(client->now < HOURS(1));
+        backend_input(client->backend, &(struct input){.time = client->now});
+    }
+    return client->status;
+}
+
 static uint32_t post(struct client *client, const char *path, const char *body)
 {
     client->status = PENDING;
@@ -38,12 +48,7 @@ static uint32_t post(struct client *client, const char *path, const char *body)
                                   .data = bytes_of_text(
                                       text_format(&client->texts, "POST\n%s\n\n%s", path, body)),
                                   .peer_or_null = &client->peer});
-    while (client->status == PENDING) {
-        client->now = backend_next_due(client->backend);
-        assert_true(client->now < HOURS(1));
-        backend_input(client->backend, &(struct input){.time = client->now});
-    }
-    return client->status;
+    return await_end(client);
 }
 
 static uint32_t publish(struct client *client, uint32_t id)
@@ -342,15 +347,50 @@ static void a_script_that_cannot_fire_is_refused_or_explained(void **state)
     (void)state;
     struct client client;
     start(&client, "faults", "Publish=goaway", 1);
-    assert_int_equal(post(&client, "/sinkproof/faults", "{\"faults\": \"AppendRows=goaway\"}"),
-                     400);
-    assert_int_equal(post(&client, "/sinkproof/faults", "{\"faults\": \"MutateRows=cut_body\"}"),
-                     400);
     assert_int_equal(publish(&client, 0), 200);
     const struct served_verdict verdict = end(&client, CLIENT_END_OTHER);
     assert_non_null(strstr(verdict.message, "or to its protocol"));
     assert_int_equal(verdict.profile, PROFILE_OBSERVED);
+    assert_int_equal(post(&client, "/sinkproof/faults", "{\"faults\": \"AppendRows=goaway\"}"),
+                     400);
+    assert_int_equal(post(&client, "/sinkproof/faults", "{\"faults\": \"MutateRows=cut_body\"}"),
+                     400);
     stop(&client);
+}
+
+static void a_silent_stream_is_reset_after_half_a_minute(void **state)
+{
+    (void)state;
+    struct client client;
+    start(&client, "faults", "AppendRows=silent_not_applied", 1);
+    client.status = PENDING;
+    struct input input = {
+        .kind = INPUT_OPEN,
+        .call = ++client.call,
+        .data = BYTES_LITERAL("/google.cloud.bigquery.storage.v1.BigQueryWrite/AppendRows"),
+        .peer_or_null = &client.peer};
+    backend_input(client.backend, &input);
+    input.kind = INPUT_MESSAGE;
+    input.data = BYTES_LITERAL("\n\1s\"\0");
+    backend_input(client.backend, &input);
+    assert_int_equal(await_end(&client), PORT_UNAVAILABLE);
+    assert_in_range(client.now, SECONDS(30), SECONDS(31));
+    stop(&client);
+}
+
+static void a_history_of_0_2_gets_only_the_calls_of_that_release(void **state)
+{
+    (void)state;
+    for (uint32_t is_old = 0; is_old < 2; is_old++) {
+        struct client client;
+        start(&client, "history", is_old ? "1" : "2", 1);
+        assert_int_equal(post(&client,
+                              "/bigquery/v2/projects/p/datasets/d/tables/t/insertAll",
+                              "{\"rows\": [{\"json\": {}}]}"),
+                         is_old ? 501 : 404);
+        assert_int_equal(publish(&client, 0), 200);
+        stop(&client);
+    }
 }
 
 static void every_kind_of_destination_can_be_declared(void **state)
@@ -389,4 +429,6 @@ TEST_MAIN(faults,
           TEST(a_write_that_is_refused_at_every_restart_is_stuck),
           TEST(a_reset_starts_afresh_with_other_settings),
           TEST(a_script_that_cannot_fire_is_refused_or_explained),
+          TEST(a_silent_stream_is_reset_after_half_a_minute),
+          TEST(a_history_of_0_2_gets_only_the_calls_of_that_release),
           TEST(every_kind_of_destination_can_be_declared))
