@@ -1,6 +1,7 @@
 #include "sim/run.h"
 
 #include "sim/engine/job.h"
+#include "sim/engine/pressure.h"
 #include "sim/judge/oracle_ledger.h"
 #include "sim/livelock.h"
 #include "sinks/base/digest.h"
@@ -35,8 +36,9 @@ struct run {
     struct link *link;
     struct service services[RUN_SERVICE_MAX];
     struct livelock livelock;
-    uint64_t next_look; /* at the livelock, in events */
-    bool is_fruitless;  /* at the last look, and faults had ended before */
+    struct pressure pressure; /* if the scenario plans crashes */
+    uint64_t next_look;       /* at the livelock, in events */
+    bool is_fruitless;        /* at the last look, and faults had ended before */
     uint64_t events_max;
     uint64_t until_event; /* of the request; UINT64_MAX when it names none */
     uint8_t end;          /* enum run_end, as far as it is known */
@@ -155,6 +157,9 @@ static void create_run(struct runner *runner,
     job_attach_link(run->job, run->link);
     (void)sched_at(
         &run->sched, config->safety_bound, 0, WORLD_EVENT(DISPATCH_RUN, RUN_EVENT_HEAL), 0, 0);
+    if (config->plans_crashes) {
+        pressure_init(&run->pressure, &run->world, config->job.log->record_count);
+    }
     runner->run = run;
     runner->world = &run->world;
     runner->judge = &run->judge;
@@ -352,6 +357,9 @@ static inline bool step(struct run *run)
     dispatch(run, &event);
     if (left_a_mark(run) && !run->healed) {
         run->crash_points_seen++;
+        if (UNLIKELY(run->config->plans_crashes)) {
+            pressure_update(&run->pressure, &run->world);
+        }
         job_offer_crash(run->job, event.node);
     }
     return true;

@@ -37,7 +37,8 @@ struct run_config {
     world_identify *identify;
     void *identify_context;
     const struct choice_registry *registry;
-    bool oracles_off; /* for benches */
+    bool plans_crashes; /* see sim/engine/pressure.h */
+    bool oracles_off;   /* for benches */
     /* Call a job stuck as soon as it looks livelocked, without waiting for a limit. Quick, but no proof:
   * for searches whose result is run again without it. */
     bool is_impatient;

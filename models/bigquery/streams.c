@@ -244,7 +244,11 @@ void bigquery_create_stream(struct bigquery *state,
     byte_writer_init(&writer, text, sizeof(text));
     byte_writer_bytes(&writer, table->name);
     byte_writer_text(&writer, "/streams/s");
-    byte_writer_decimal(&writer, state->stream_count + 1);
+    /* Real names are opaque, so a sink must not count on their order. */
+    byte_writer_decimal(&writer,
+                        state->env.options[OPTION_STREAMS_DESCEND].number != 0
+                            ? UINT32_MAX - state->stream_count
+                            : state->stream_count + 1);
     CHECK(!writer.overflowed);
     const struct stream *stream =
         make_stream(state, table, (enum bigquery_stream_type)type, byte_writer_view(&writer));

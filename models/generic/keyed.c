@@ -259,6 +259,12 @@ model_handle(void *memory, const struct model_request *request, struct model_rep
     batch.verdicts = arena_take_zeroed(arena, count * sizeof(batch.verdicts[0]));
     batch.has_verdict = arena_take_zeroed(arena, count);
     const enum keyed_batch outcome = draw(state, count);
+    if (outcome != BATCH_WHOLE && outcome != BATCH_REVERSED) {
+        model_note_partial_fault(&state->env,
+                                 request,
+                                 outcome == BATCH_ANSWER_CUT ? FAULT_AMBIGUOUS : FAULT_REFUSED,
+                                 PORT_UNAVAILABLE);
+    }
     apply(state, &batch, outcome);
     answer(state, &batch, outcome == BATCH_ANSWER_CUT ? count / 2 : count, replies);
 }

@@ -74,6 +74,18 @@ static void note_outbox(struct spanner *model, const struct change *change)
          model_content_of(&model->env, sp_decode_base64(model, payload->string_value)));
 }
 
+static bool is_extra_row(const struct spanner *model, const struct change *change)
+{
+    if (sp_option(model, OPTION_EXTRA_ROWS) == 0 || change->key == NULL ||
+        change->key->values.count == 0) {
+        return false;
+    }
+    const struct spanner_value *first = change->key->values.items[0];
+    const struct bytes prefix = BYTES_LITERAL(SPANNER_EXTRA_ROW);
+    return first->string_value.size >= prefix.size &&
+           bytes_equal((struct bytes){first->string_value.data, prefix.size}, prefix);
+}
+
 void sp_journal_change(struct spanner *model, const struct change *change)
 {
     const struct row *before = change->before;
@@ -83,7 +95,7 @@ void sp_journal_change(struct spanner *model, const struct change *change)
         !model->env.world->served) {
         note_outbox(model, change);
     }
-    if (change->table->role != TABLE_DATA) {
+    if (change->table->role != TABLE_DATA || is_extra_row(model, change)) {
         return;
     }
     const uint32_t resource =

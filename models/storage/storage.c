@@ -16,6 +16,7 @@
 #include "models/storage/state.h"
 #include "models/values/crc32c.h"
 #include "sinks/base/digest.h"
+#include "sinks/base/format.h"
 
 extern const struct choice_site storage_model_sites[];
 
@@ -628,6 +629,24 @@ static void delete_objects(struct storage *state,
 
 /* --- the model ----------------------------------------------------------------------------------- */
 
+/* Objects of another job that shares the staging path, and of one whose path begins like it. */
+static void add_other_job(struct storage *state, struct bytes path)
+{
+    static const char *const endings[] = {"/other-job/part-0", "-other/part-0"};
+    uint8_t text[URI_SIZE_MAX];
+    for (size_t i = 0; i < ARRAY_COUNT(endings); i++) {
+        const struct bytes uri =
+            format_into(text, sizeof(text), "%.*s%s", FORMAT_BYTES(path), endings[i]);
+        const uint32_t resource = world_resource(state->env.world, uri);
+        *object_at(state, resource) = (struct object){
+            .is_there = true,
+            .generation = ++state->generations,
+            .created = world_now(state->env.world),
+        };
+        note(state, &(struct model_effect){.kind = WORLD_FOREIGN, .resource = resource});
+    }
+}
+
 static void model_init(void *memory, const struct model_env *env)
 {
     struct storage *state = memory;
@@ -657,6 +676,9 @@ model_handle(void *memory, const struct model_request *request, struct model_rep
 {
     struct storage *state = memory;
     scratch_reset(&state->scratch);
+    if (state->generations == 0 && state->env.options[OPTION_OTHER_JOB].text.size > 0) {
+        add_other_job(state, state->env.options[OPTION_OTHER_JOB].text);
+    }
     for (size_t i = 0; i < ARRAY_COUNT(handlers); i++) {
         if (handlers[i].method == request->method) {
             handlers[i].handle(state, request, replies);

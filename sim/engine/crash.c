@@ -159,15 +159,35 @@ static nanos oldest_staged(const struct job *job)
     return oldest;
 }
 
+/* From now until the true wall clock reaches the first deadline in the latest checkpoint. */
+static nanos time_to_deadline(const struct job *job)
+{
+    nanos first = TIME_NEVER;
+    const uint32_t latest = job->store->latest_completed;
+    const struct stored_checkpoint *stored = latest == 0 ? NULL : store_get(job->store, latest);
+    for (uint32_t i = 0; stored != NULL && i < stored->collection_count; i++) {
+        for (uint32_t k = 0; k < stored->collections[i].request_count; k++) {
+            const nanos deadline = stored->collections[i].requests[k]->request.header.deadline;
+            first = deadline < first ? deadline : first;
+        }
+    }
+    return nanos_sub(first, clock_true_wall(world_now(job->world)));
+}
+
 /* The class "before the window" ends before the window of what is pending, however often the job has
  * been down already; it is never shorter than the shortest one. */
 nanos job_downtime(const struct job *job, enum job_downtime class)
 {
     nanos length = job->config->downtime[class];
-    if (class != DOWNTIME_BEFORE_WINDOW) {
+    nanos left = 0;
+    if (class == DOWNTIME_BEFORE_WINDOW) {
+        left = nanos_sub(nanos_add(oldest_staged(job), length), world_now(job->world));
+    } else if (class == DOWNTIME_AFTER_WINDOW && job->config->restarts_at_deadline) {
+        left = time_to_deadline(job);
+        left = left < length ? left : length;
+    } else {
         return length;
     }
-    nanos left = nanos_sub(nanos_add(oldest_staged(job), length), world_now(job->world));
     nanos least = job->config->downtime[DOWNTIME_SHORT];
     return left > least ? left : least;
 }

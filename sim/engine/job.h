@@ -171,11 +171,12 @@ struct job_config {
                                    and not split */
     const struct sink_type *next_sink_or_null; /* a restore may bring it; of the same service */
     const struct sink_option_value *next_options;
-    uint8_t source_keeps;   /* enum job_source_keeps */
-    uint8_t source_commits; /* enum job_source_commits */
-    uint8_t source_pace;    /* enum job_source_pace */
-    bool source_renumbers;  /* a restore may find covered records behind the restored position */
-    nanos source_retention; /* what was emitted that long ago cannot be read again; 0: it can */
+    uint8_t source_keeps;      /* enum job_source_keeps */
+    uint8_t source_commits;    /* enum job_source_commits */
+    uint8_t source_pace;       /* enum job_source_pace */
+    bool source_renumbers;     /* a restore may find covered records behind the restored position */
+    nanos source_retention;    /* what was emitted that long ago cannot be read again; 0: it can */
+    bool restarts_at_deadline; /* DOWNTIME_AFTER_WINDOW ends just as a committable expires */
     bool fixed_job_id;
     uint32_t
         checkpoints_before; /* that the job had completed before the run: sinks see ids above it */

@@ -1,4 +1,4 @@
-/* Makes the seeds of a hosted sink count.
+/* Makes few seeds count: those of a hosted sink, and of a scenario with faults.planned_crashes.
  *
  * The swarm leaves each kind of fault out of half the runs, and a crash is rare at any one point. That
  * suits a sink that gets 20,000 runs. Here the seed picks a point for each crash that the scenario allows,
@@ -30,7 +30,7 @@ struct pressure {
 /* Call before the first event. */
 void pressure_init(struct pressure *pressure, struct world *world, uint32_t record_count);
 
-/* Call before each event. */
+/* Call before each event, or at least before each that offers a crash. */
 void pressure_update(struct pressure *pressure, struct world *world);
 
 #endif

@@ -2,8 +2,8 @@
  *
  * A TaskManager that loses contact keeps the records in its buffers, and its chained source goes on
  * reading. When it wakes, it writes them beside its replacement, which replays the same records,
- * perhaps in another order or in other batches. The zombie's records are not in the journal, because no
- * checkpoint can cover them; its requests and their effects are. */
+ * perhaps in another order or in other batches. The journal has each hand-over, but not what
+ * the zombie reports of it, because no checkpoint can cover these records. */
 #include "sim/engine/engine.h"
 
 #define ZOMBIE_RECORDS_MAX 16u
@@ -88,6 +88,11 @@ void zombie_feed(struct job *job)
         writer->record_open = true;
         writer->record = record;
         writer->has_unnoted_records = true;
+        job_note(job,
+                 (struct journal_entry){.kind = HOST_ZOMBIE_RECORD,
+                                        .lane = writer->lane,
+                                        .attempt = writer->attempt,
+                                        .record = record});
         half_step(writer, &event);
     }
 }

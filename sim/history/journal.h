@@ -100,6 +100,8 @@ enum journal_kind {
     WORLD_SECONDARY, /* resource, value, record */
     /* world: from now on a resource exists that another job created */
     WORLD_FOREIGN, /* resource */
+    /* host: a replaced writer that still runs gets a record, which no checkpoint can cover */
+    HOST_ZOMBIE_RECORD, /* record */
     JOURNAL_KIND_COUNT,
 };
 

@@ -73,6 +73,7 @@ struct judge_facts {
     nanos recovery_window;   /* the sink's declared window from staging to last send; 0 none */
     nanos clock_allowance;   /* declared clock error; ns */
     nanos late_effect_max;
+    nanos send_within;      /* the batch delay that a writer promises; 0 none */
     nanos stall_bound;      /* of bounded-stall; 0 none */
     nanos liveness_bound;   /* from the last injected fault's end to the end of all work; ns */
     nanos fault_free_bound; /* from staging to commit in a fault-free run: no excuse within it */

@@ -255,6 +255,7 @@ static void begin_attempt(struct ledger *ledger, uint16_t attempt)
     for (uint32_t kind = 0; kind < LANE_KIND_COUNT; kind++) {
         for (uint32_t index = 0; index < ledger->lane_count; index++) {
             ledger->lanes[index][kind].ended &= ~ledger_attempt_bit(attempt);
+            ledger->lanes[index][kind].fed &= ~ledger_attempt_bit(attempt);
         }
     }
 }
@@ -336,14 +337,19 @@ static void hand_over(struct ledger *ledger, const struct journal_entry *entry)
     }
 }
 
+static void note_fed(struct ledger *ledger, const struct journal_entry *entry)
+{
+    if (ledger->facts->resources.on_demand &&
+        ledger_is_writable(&ledger->log->records[entry->record - 1])) {
+        ledger_lane(ledger, entry->lane)->fed |= ledger_attempt_bit(entry->attempt);
+        ledger_record(ledger, entry->record)->was_fed = true;
+    }
+}
+
 NOINLINE static void note_handed(struct ledger *ledger, const struct journal_entry *entry)
 {
     hand_over(ledger, entry);
-    if (ledger->facts->resources.on_demand &&
-        ledger_is_writable(&ledger->log->records[entry->record - 1])) {
-        struct ledger_lane *writer = ledger_lane(ledger, entry->lane);
-        writer->fed = entry->attempt > writer->fed ? entry->attempt : writer->fed;
-    }
+    note_fed(ledger, entry);
     ledger->plain = is_plain_report(ledger, entry);
 }
 
@@ -703,6 +709,9 @@ void ledger_note(struct ledger *ledger, const struct journal_entry *entry, uint3
         return;
     case HOST_RECORD:
         note_handed(ledger, entry);
+        return;
+    case HOST_ZOMBIE_RECORD:
+        note_fed(ledger, entry);
         return;
     case HOST_ACCEPTED:
         note_accepted(ledger, entry);

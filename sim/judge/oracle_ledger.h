@@ -58,6 +58,7 @@ struct ledger_record {
     uint16_t attempt;    /* that it was last handed to */
     bool deferred;       /* covered as channel state: whether it is owed shows later */
     uint8_t outcome;     /* enum ledger_outcome, of that hand-over */
+    bool was_fed;        /* any writer was handed it, a zombie too, and it can be written */
     bool ambiguous;      /* another record is equal, so an effect may be of either */
     /* of the kin */
     uint32_t dead_letters;    /* at the dead letter service */
@@ -135,9 +136,9 @@ struct ledger_resource {
 struct ledger_lane {
     nanos paused_until; /* injected: what it sends before leaves then */
     uint64_t ended;     /* private: bit per attempt modulo 64 whose half is dead or told to close */
+    uint64_t fed;       /* bit per attempt modulo 64 that was handed a record that can be written */
     uint32_t open;      /* requests without an end, of attempt */
     uint32_t barrier;   /* latest that reached it */
-    uint16_t fed;       /* latest attempt in which it was handed a record that can be written */
     uint16_t attempt;
     bool input_ended;
     bool at_barrier;
@@ -369,6 +370,13 @@ static inline struct ledger_lane *ledger_lane(struct ledger *ledger, lane who)
     const uint32_t index = lane_index_of(who);
     CHECK(index < ledger->lane_count);
     return &ledger->lanes[index][lane_kind_of(who)];
+}
+
+/* Whether a writer was handed a record to write in an attempt. True if that is too long ago to know. */
+static inline bool ledger_was_fed(struct ledger *ledger, lane who, uint16_t attempt)
+{
+    return ledger->attempt - attempt >= 64 ||
+           (ledger_lane(ledger, who)->fed & ledger_attempt_bit(attempt)) != 0;
 }
 
 /* True when this lane's requests are data requests: the sink's own, not the failure policy's. */

@@ -9,8 +9,8 @@
  *
  * A sink that cleans up (struct judge_resources) leaves nothing behind at any of its services, except
  * what existed when a fault, an error or a restart intervened. One that creates on demand creates
- * nothing in a writer, or for a destination, that has had no record to write; this is judged for the
- * running attempt only. No connection is open when an operator has closed.
+ * nothing in a writer, or for a destination, that has had no record to write. No connection is open
+ * when an operator has closed.
  *
  * Claims: BQ-EO-12, TX-2PC-9, TX-2PC-9b. Mutants that must trip it: a record that is held and not given
  * back (m-ct-15); a stream for each checkpoint (m-eo-45).
@@ -132,8 +132,7 @@ static bool is_destination_used(const struct judge *judge, uint32_t resource)
         is_known = true;
         for (uint32_t split = i; split < log->split_count; split += count) {
             for (uint32_t at = log->split_starts[split]; at < log->split_starts[split + 1]; at++) {
-                if (judge->ledger->records[at].outcome != OUTCOME_NONE &&
-                    ledger_is_writable(&log->records[at])) {
+                if (judge->ledger->records[at].was_fed) {
                     return true;
                 }
             }
@@ -149,12 +148,8 @@ static void judge_need(struct judge *judge, const struct journal_entry *entry, u
         (judge->facts->evidence_missing & EVIDENCE_RECORDS) != 0 || request == NULL) {
         return;
     }
-    /* A replaced attempt may be a zombie, whose records are not in the journal. */
-    if (ledger_is_replaced(judge->ledger, entry)) {
-        return;
-    }
     const bool is_idle = lane_kind_of(request->lane) == LANE_WRITER &&
-                         ledger_lane(judge->ledger, request->lane)->fed < request->attempt;
+                         !ledger_was_fed(judge->ledger, request->lane, request->attempt);
     if (is_idle || !is_destination_used(judge, entry->resource)) {
         judge_violation(judge,
                         (struct violation){.class = FINDING_NEEDLESS_RESOURCE,

@@ -161,6 +161,33 @@ static void a_skipped_record_needs_no_resource(void **state)
     }
 }
 
+/* Goal: a replaced attempt is judged by its own input, not by that of its replacement. */
+static void a_replaced_attempt_needs_a_record_of_its_own(void **state)
+{
+    (void)state;
+    for (int is_fed = 0; is_fed < 2; is_fed++) {
+        struct kit kit;
+        kit_init(&kit, &oracle_no_leak);
+        kit.facts.resources.on_demand = true;
+        kit_start(&kit);
+        kit_restart(&kit, 0);
+        kit_host(&kit, HOST_RECORD, 1);
+        struct journal_entry entry = {
+            .kind = HOST_ZOMBIE_RECORD, .lane = kit_writer, .attempt = 1, .record = 2};
+        if (is_fed) {
+            (void)kit_note(&kit, entry);
+        }
+        entry = (struct journal_entry){
+            .kind = WIRE_ISSUED, .lane = kit_writer, .attempt = 1, .request = ++kit.requests};
+        (void)kit_note(&kit, entry);
+        entry.kind = WORLD_CREATED;
+        entry.lane = LANE_SERVICE << 11;
+        entry.resource = 1;
+        (void)kit_note(&kit, entry);
+        assert_int_equal(kit_verdict(&kit), is_fed ? VERDICT_OK : VERDICT_VIOLATION);
+    }
+}
+
 static void without_senders_nothing_is_judged(void **state)
 {
     (void)state;
@@ -176,6 +203,7 @@ TEST_MAIN(oracle_no_leak,
           TEST(created_is_live_and_removed),
           TEST(one_alive_too_many_is_a_violation),
           TEST(created_twice_is_a_violation),
+          TEST(a_replaced_attempt_needs_a_record_of_its_own),
           TEST(one_made_too_many_is_a_violation),
           TEST(data_and_what_others_make_are_not_counted),
           TEST(a_failed_job_may_leave_some),

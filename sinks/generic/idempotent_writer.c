@@ -17,8 +17,8 @@
  * CLOSED         -       -        -             -              -             -            -
  *
  * "!" is a host's broken contract and a CHECK; POLICY_FAILED fails in every state. A batch leaves when
- * it is full, when its first entry has waited for linger, or when a barrier drains; a pause after a
- * failure holds all of them. An entry is decided by its own verdict only: one without a verdict goes
+ * it or the buffer is full, when its first entry has waited for linger, or when a barrier drains; a pause
+ * after a failure holds all of them. An entry is decided by its own verdict only: one without a verdict goes
  * back to where it stood. A batch that is refused as a whole names no offender: its entries go alone,
  * and only what is refused alone is handed to the failure policy. DRAINING waits for what was sent, and
  * for all that waits, too, unless buffer_in_state keeps that in the checkpoint; the end of the input
@@ -47,14 +47,16 @@ struct idempotent_writer {
     const struct allocator *allocator;
     const struct sink_user *user;
     struct idempotent_config config;
-    uint8_t state;      /* enum state */
-    struct list buffer; /* in order of records */
-    struct list sent;   /* with the open request, in its order */
-    struct list handed; /* with the failure policy */
-    uint32_t verdicts;  /* records with the failure policy, those without a block included */
-    uint32_t failures;  /* attempts in a row that decided nothing */
-    uint64_t last;      /* number of the latest request */
-    uint64_t open;      /* number of the one without an answer; 0 none */
+    uint8_t state;       /* enum state */
+    struct list buffer;  /* in order of records */
+    struct list sent;    /* with the open request, in its order */
+    struct list refused; /* by the store, until a step has space to hand them over */
+    struct list handed;  /* with the failure policy */
+    uint32_t verdicts;   /* records with the failure policy, those without a block included */
+    uint32_t stored;     /* entries that the metric does not count yet */
+    uint32_t failures;   /* attempts in a row that decided nothing */
+    uint64_t last;       /* number of the latest request */
+    uint64_t open;       /* number of the one without an answer; 0 none */
     uint64_t barrier;
     bool due;               /* the first entry has waited long enough */
     struct parking parking; /* linger and pause */
@@ -116,7 +118,8 @@ static void fail_request(const struct step *step,
 
 static uint32_t occupied(const struct idempotent_writer *writer)
 {
-    return narrow_u32(writer->buffer.count) + narrow_u32(writer->sent.count) + writer->verdicts;
+    return narrow_u32(writer->buffer.count + writer->sent.count + writer->refused.count) +
+           writer->verdicts;
 }
 
 /* Give a record to the failure policy. */
@@ -237,7 +240,8 @@ static bool is_time(const struct idempotent_writer *writer)
     }
     const struct buffered *first = LIST_ITEM(list_first(&writer->buffer), struct buffered, link);
     return writer->state < STATE_DRAINING &&
-           (writer->due || first->solo || writer->buffer.count >= writer->config.batch_max);
+           (writer->due || first->solo || writer->state == STATE_HOLDING ||
+            writer->buffer.count >= writer->config.batch_max);
 }
 
 static void send_batch(const struct step *step)
@@ -247,8 +251,10 @@ static void send_batch(const struct step *step)
         return;
     }
     fill_batch(writer);
-    parking_remove(&writer->parking, &writer->linger);
-    writer->due = false;
+    if (list_is_empty(&writer->buffer)) { /* else the wait of what stays goes on */
+        parking_remove(&writer->parking, &writer->linger);
+        writer->due = false;
+    }
     writer->request =
         (struct keyed_append_request){.entries = {writer->batch, writer->batch_count}};
     writer->last++;
@@ -287,11 +293,25 @@ static void settle_entry(const struct step *step, struct buffered *entry, uint16
     if (code == PORT_OK) {
         list_remove(&writer->sent, &entry->link);
         buffered_release(writer->allocator, entry);
-        effects_metric(step->effects, IDEMPOTENT_METRIC_ENTRIES_STORED, 1);
+        writer->stored++;
     } else if (entry->restored) {
         fail_text(step, SINK_REASON_REJECTED, "the store refuses an entry of the restored buffer");
     } else {
         list_remove(&writer->sent, &entry->link);
+        list_push_back(&writer->refused, &entry->link);
+    }
+}
+
+/* A response may decide more entries than one step has effects for. */
+static void report_decided(const struct step *step)
+{
+    struct idempotent_writer *writer = step->writer;
+    if (writer->stored > 0) {
+        effects_metric(step->effects, IDEMPOTENT_METRIC_ENTRIES_STORED, writer->stored);
+        writer->stored = 0;
+    }
+    while (!list_is_empty(&writer->refused) && effects_has_space(step->effects)) {
+        struct buffered *entry = LIST_ITEM(list_pop_front(&writer->refused), struct buffered, link);
         list_push_back(&writer->handed, &entry->link);
         route(step, entry->token, SINK_REASON_REJECTED, entry->entry.value);
     }
@@ -443,8 +463,8 @@ static void begin_barrier(const struct step *step, uint64_t checkpoint)
 static bool is_drained(const struct idempotent_writer *writer)
 {
     const bool may_wait = writer->config.buffer_in_state && writer->barrier != SINK_END_OF_INPUT;
-    return list_is_empty(&writer->sent) && writer->verdicts == 0 &&
-           (may_wait || list_is_empty(&writer->buffer));
+    return list_is_empty(&writer->sent) && list_is_empty(&writer->refused) &&
+           writer->verdicts == 0 && (may_wait || list_is_empty(&writer->buffer));
 }
 
 /* The policy is flushed after the drain, which is where rejections come to light. */
@@ -567,6 +587,7 @@ static void close_writer(const struct step *step)
 static void advance(const struct step *step)
 {
     struct idempotent_writer *writer = step->writer;
+    report_decided(step);
     send_batch(step);
     flush_policy_when_drained(step);
     keep_linger(step);
@@ -658,6 +679,7 @@ static void fini(void *state)
     struct idempotent_writer *writer = state;
     release_list(writer, &writer->buffer);
     release_list(writer, &writer->sent);
+    release_list(writer, &writer->refused);
     release_list(writer, &writer->handed);
     forget_piece(writer);
     parking_fini(&writer->parking);
@@ -679,6 +701,7 @@ static enum err init(void *state, const struct sink_env *env)
     parking_init(&writer->parking, env->allocator);
     list_init(&writer->buffer);
     list_init(&writer->sent);
+    list_init(&writer->refused);
     list_init(&writer->handed);
     const enum err err = idempotent_configure(env->options, &writer->config, &complaint);
     if (err != ERR_OK) {
@@ -705,6 +728,7 @@ static uint64_t digest_writer(const void *state)
     digest = digest_fold(digest, parking_digest(&writer->parking));
     digest = digest_fold(digest, buffered_digest(&writer->buffer));
     digest = digest_fold(digest, buffered_digest(&writer->sent));
+    digest = digest_fold(digest, buffered_digest(&writer->refused));
     return digest_fold(digest, buffered_digest(&writer->handed));
 }
 

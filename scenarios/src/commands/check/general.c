@@ -74,7 +74,7 @@ const struct wiring_rule general_rules_first[] = {
             "engine.savepoint.at=-*9|middle|first|last $redeploy=no*4|yes $regions=no*9|yes"},
     {.when = "$plan!=absorb",
      .set = "engine.reversed_restores=-|true engine.fixed_job_id=-*2|true "
-            "engine.repeats_numbers=-|true*3"},
+            "engine.repeats_numbers=-|true*3 engine.restart.at_deadline=-|true"},
     /* Few other faults use up the cap, so that most runs rescale, with work pending in every subtask. */
     {.when = "$plan=recover workload.records>7", .set = "$rescaling=no*2|yes"},
     {.when = "$rescaling=yes",
@@ -85,6 +85,9 @@ const struct wiring_rule general_rules_first[] = {
             "workload.records=12..30 workload.skipped=-*2|1/4 engine.burst=- "
             "engine.record_interval=-|100ms..300ms engine.checkpoint.interval=- "
             "engine.savepoint.at=- $regions=no"},
+    {.when = "$plan=recover", .set = "faults.planned_crashes=-*3|true"},
+    {.when = "$rescaling=yes", .set = "faults.planned_crashes=-|true*3"},
+    {.when = "faults.planned_crashes=true", .set = "faults.random_start=false"},
     {.when = "engine.zombies=true", .set = "engine.zombie_input=-|true"},
     {.when = "engine.savepoint.at!=never", .set = "engine.savepoint.kind=-|stop*3"},
     {.when = "$plan=exhaust",
@@ -92,6 +95,8 @@ const struct wiring_rule general_rules_first[] = {
     {.when = "$plan=exhaust", .set = "faults.failed_allocation=-*3|1..40|1..300"},
     /* A crash would replay the records that a give-up path has just lost. */
     {.when = "$plan=exhaust", .set = "faults.kinds-=crash,zombie,pause|pause"},
+
+    {.when = "$plan!=exhaust workload.records<41", .set = "$extreme=no*14|waits|deadlines"},
 
     {.scope = "restarts",
      .condition = "the job is restarted as often as faults require",
@@ -155,16 +160,20 @@ const struct wiring_rule general_rules_last[] = {
     {.when = "engine.runtime=batch",
      .set = "engine.checkpoint.enabled=false engine.bounded=true engine.rescale_to=- $redeploy=no"},
     {.when = "engine.checkpoint.enabled=false", .set = "engine.bounded=- engine.savepoint.at=-"},
+    /* Nobody can wait for such a deadline, so every request must be answered. */
+    {.when = "$extreme=deadlines",
+     .set = "faults.kinds-=latency,request_lost,answer_lost,applied_later,stream_cut,duplicated,"
+            "outage,zombie,pause engine.downtimes=short"},
     {.set = "budgets.arena_bytes=268435456"},
     {.when = "$plan=absorb", .set = "oracles+=no-needless-restart"},
 
     {.when = "$redeploy=yes", .set = "engine.next_sink.type=@sink.type"},
-    /* These two oracles know the limits of the first deployment only. */
+    /* These oracles know the limits of the first deployment only. */
     {.scope = "redeployed-limits",
-     .condition =
-         "concurrency and retry limits are not judged in a run that may redeploy with others",
+     .condition = "limits on concurrency, retries and batch delay are not judged in a run that may "
+                  "redeploy with others",
      .when = "$redeploy=yes",
-     .set = "oracles-=bounded-concurrency,retry-budget"},
+     .set = "oracles-=bounded-concurrency,retry-budget,timely-send"},
     {.when = "$regions=yes $redeploy=no committer!=global engine.runtime=streaming "
              "engine.routing=forward engine.sources=@engine.subtasks engine.savepoint.at=never "
              "engine.older_restores=false engine.pieces_to_all=false",

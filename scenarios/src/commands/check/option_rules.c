@@ -51,6 +51,13 @@ range(struct text_pool *texts, const struct sink_option *option, uint64_t low, u
                        unit);
 }
 
+/* How long something may lie unused or wait for company: any length is lawful. */
+static bool is_wait(const char *meaning_or_null)
+{
+    return ends_with(meaning_or_null, "_idle_timeout") || ends_with(meaning_or_null, "linger") ||
+           ends_with(meaning_or_null, "_interval") || ends_with(meaning_or_null, "_delay");
+}
+
 static const char *
 durations(struct text_pool *texts, const struct sink_option *option, const char *meaning_or_null)
 {
@@ -64,8 +71,7 @@ durations(struct text_pool *texts, const struct sink_option *option, const char 
         const nanos low = option->fallback > SECONDS(1) ? SECONDS(1) : option->fallback;
         return range(texts, option, low > 0 ? low : SECONDS(1), DURATION_SHORT);
     }
-    if (ends_with(meaning_or_null, "_idle_timeout") || ends_with(meaning_or_null, "linger") ||
-        ends_with(meaning_or_null, "_interval") || ends_with(meaning_or_null, "_delay")) {
+    if (is_wait(meaning_or_null)) {
         /* Equal periods make two timers due at one instant. */
         return text_format(texts,
                            "%s|@engine.record_interval|@engine.checkpoint.interval",
@@ -121,11 +127,33 @@ static void allow_timer_events(struct ruleset *rules, const struct sink_option *
     ruleset_add(rules, &(struct wiring_rule){.when = when, .set = "budgets.events=16000000"});
 }
 
+/* Users write the largest value to mean "never", and adding it to the time may overflow. */
+static void
+add_extremes(struct ruleset *rules, const struct sink_option *option, const char *meaning_or_null)
+{
+    const char *values = text_format(rules->settings->texts,
+                                     "@option.%s|%" PRIu64 "ns*2",
+                                     option->key,
+                                     clamp(option, UINT64_MAX));
+    if (ends_with(meaning_or_null, "request_timeout")) {
+        draw(rules, "$extreme=deadlines", option, values);
+    } else if (is_wait(meaning_or_null) && !ends_with(meaning_or_null, "_interval")) {
+        draw(rules,
+             "$extreme=waits|deadlines",
+             option,
+             text_format(rules->settings->texts, "%s|%" PRIu64 "ns", values, option->min));
+    } else if (is_wait(meaning_or_null) || ends_with(meaning_or_null, "_max_backoff") ||
+               ends_with(meaning_or_null, "_timeout") || ends_with(meaning_or_null, "_duration")) {
+        draw(rules, "$extreme=waits|deadlines", option, values);
+    }
+}
+
 static void
 add_duration(struct ruleset *rules, const struct sink_option *option, const char *meaning_or_null)
 {
     struct text_pool *texts = rules->settings->texts;
     draw(rules, "$tuned=yes", option, durations(texts, option, meaning_or_null));
+    add_extremes(rules, option, meaning_or_null);
     if (meaning_or_null == NULL && option->fallback > DURATION_SHORT) {
         ruleset_add(
             rules,

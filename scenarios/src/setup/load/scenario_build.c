@@ -669,6 +669,7 @@ static enum err build_engine(struct build *build)
     job->zombie_input = build_flag(build, FIELD_ENGINE_ZOMBIE_INPUT);
     job->fixed_job_id = build_flag(build, FIELD_ENGINE_FIXED_JOB_ID);
     job->repeats_numbers = build_flag(build, FIELD_ENGINE_REPEATS_NUMBERS);
+    job->restarts_at_deadline = build_flag(build, FIELD_RESTART_AT_DEADLINE);
     job->reversed_restores = build_flag(build, FIELD_ENGINE_REVERSED_RESTORES);
     job->older_restores = build_flag(build, FIELD_ENGINE_OLDER_RESTORES);
     job->cpu_per_event = build_number(build, FIELD_ENGINE_CPU_PER_EVENT);

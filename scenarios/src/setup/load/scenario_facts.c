@@ -262,6 +262,7 @@ void scenario_build_facts(const struct fields *fields,
     facts->protection_window = windows->protection_window;
     facts->recovery_window = windows->recovery_window;
     facts->clock_allowance = windows->clock_allowance;
+    facts->send_within = windows->send_within;
     facts->late_effect_max = lengths.late_effect;
     facts->expiry_fails = windows->expiry_fails;
     facts->own_identities = windows->own_identities;

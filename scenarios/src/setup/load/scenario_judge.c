@@ -116,6 +116,7 @@ enum err build_faults(struct build *build)
         }
         menu->cap[kind] = (uint8_t)cap.number;
     }
+    build->config->plans_crashes = build_flag(build, FIELD_FAULTS_PLANNED_CRASHES);
     build->config->failed_allocation = build_number(build, FIELD_FAULTS_ALLOCATION);
     build_outages(build);
     const enum err err = build_absorbs(build);

@@ -44,6 +44,8 @@
  *              recover: crashes, restores and any other fault. exhaust: also tiny budgets, long
  *              outages and terminal errors.
  *   $bad       yes: some records are poison or oversize
+ *   $extreme   waits: delays and time limits may be at the ends of their ranges. deadlines: so may
+ *              request_timeout, and no request is lost.
  *   $redeploy  yes: a restore may bring the same sink with the next.KEY options
  *
  * Off unless a service's rules turn them on: sink.extractor, sink.destination, workload.grows_at,
@@ -79,6 +81,12 @@ struct wiring_rule {
     const char *without; /* replaces `set` when the condition is lifted; oracles+= always applies */
     const char *hazard;  /* what is known to happen outside the condition, or NULL */
 };
+
+/* Only the built-in sinks are known to mean their batch delay as a promise. */
+#define RULE_TIMELY_SEND(key)                                                                      \
+    {                                                                                              \
+        .when = "origin=built-in has=" key, .set = "oracles+=timely-send"                          \
+    }
 
 extern const struct wiring_rule bigquery_rules[];
 extern const struct wiring_rule bigtable_rules[];

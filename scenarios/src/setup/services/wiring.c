@@ -87,6 +87,12 @@ prefixed_option(const struct sink_option_table *table, const char *prefix, const
     return wiring_option(table, key, 0);
 }
 
+nanos wiring_linger(const struct sink_option_table *table, const char *key)
+{
+    const nanos delay = wiring_option(table, key, TIME_NEVER);
+    return delay == TIME_NEVER ? 0 : delay + 1;
+}
+
 struct judge_retry wiring_retry(const struct sink_option_table *table, const char *prefix)
 {
     return (struct judge_retry){prefixed_option(table, prefix, "initial_backoff"),

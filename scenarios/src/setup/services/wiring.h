@@ -74,6 +74,7 @@ struct wiring_windows {
     uint64_t declared; /* digest of what the sink may declare of what holds its data; 0: anything */
     uint64_t control_methods; /* bit per method that only reads what the configuration is about */
     const char *secondary_output_or_null; /* that gets every record too */
+    nanos send_within; /* after which an idle writer must send a record; 0: no promise */
     /* for `timing` */
     uint32_t batch_records; /* that one of concurrency_max requests carries; 0: one */
     nanos batch_delay;    /* that a record may wait for its batch; TIME_NEVER: until the barrier */
@@ -176,6 +177,8 @@ struct sink_option_table {
 uint64_t wiring_option(const struct sink_option_table *table, const char *key, uint64_t fallback);
 struct bytes wiring_option_text(const struct sink_option_table *table, const char *key);
 
+/* For send_within: an option that is a batch delay, where 0 means at once. */
+nanos wiring_linger(const struct sink_option_table *table, const char *key);
 /* The options PREFIX_initial_backoff, PREFIX_max_backoff and PREFIX_max_attempts; 0 if absent. */
 struct judge_retry wiring_retry(const struct sink_option_table *table, const char *prefix);
 /* How long all attempts take, each this long, with the longest backoffs between them. */

@@ -46,13 +46,16 @@ const struct wiring_rule bigquery_rules[] = {
     /* The Storage Write API. */
     {.when = "calls!=storage",
      .set = "option.max_append_bytes=-|1*2|40..600*4 option.max_row_bytes=- model.mishaps=-|true "
-            "option.retry_max_attempts=-|1..2*2 option.response_timeout=-*2|10s "
-            "option.max_retry_duration=-*3|1s..10s option.max_in_flight_bytes=-*2|1..600 "
+            "option.retry_max_attempts=-|1..2*2 "
+            "option.response_timeout=-*2|10s|@option.response_timeout "
+            "option.max_retry_duration=-*2|1s..10s|@option.max_retry_duration "
+            "option.max_in_flight_bytes=-*2|1..600 "
             "option.min_connections=1|2 option.max_connections=-|@option.min_connections|3"},
     /* With one row per append, a crash can leave an uncommitted tail of any length. */
     {.when = "calls!=storage $rescaling=yes",
      .set = "option.max_append_bytes=1*7|@option.max_append_bytes "
             "option.destination_idle_timeout=-*3|@option.destination_idle_timeout"},
+    RULE_TIMELY_SEND("flush_interval"),
     /* Transient errors of appends that also have rejected rows. */
     {.when = "model.mishaps=true workload.poison.service>0 $plan!=absorb",
      .set = "$refusals=no|yes"},
@@ -74,7 +77,8 @@ const struct wiring_rule bigquery_rules[] = {
     {.when = "$full=yes option.max_append_bytes=2700 workload.payload_bytes=16 "
              "workload.payload_bytes_max<401",
      .set = "model.append_bytes_max=3000"},
-    {.when = "calls!=storage", .set = "model.connection_idle=-*3|200ms"},
+    {.when = "calls!=storage",
+     .set = "model.connection_idle=-*3|200ms model.stream_names_descend=-|true"},
     {.when = "link.deadline_default=1h", .set = "option.response_timeout=10s"},
     {.when = "calls!=storage option.response_timeout!=10s", .set = "link.deadline_default=-"},
     {.when = "calls!=storage $plan=exhaust", .set = "model.owner=@model.owner*9|revokes"},
@@ -198,6 +202,8 @@ const struct wiring_rule bigquery_rules[] = {
             "model.job_time_max=30s model.location=-|asia-east1 option.location=-|@model.location "
             "option.temp_dataset=-*2|projects/p/datasets/scratch "
             "model.dataset=@option.temp_dataset option.poll_max_backoff=-"},
+    {.when = "calls=storage",
+     .set = "model.storage.other_job=-|@option.staging_path oracles+=other-jobs-unharmed"},
     {.when = "has=location option.location!=''", .set = "model.location=@option.location"},
     {.when = "$redeploy=yes",
      .set = "next.staging_format=avro|parquet "

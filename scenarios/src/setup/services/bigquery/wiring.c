@@ -244,6 +244,7 @@ static void windows_of(const struct wiring_input *input, struct wiring_windows *
     *windows = (struct wiring_windows){
         .request_timeout = wiring_option(&table, "request_timeout", SECONDS(20)),
         .residence = residence_of(&table),
+        .send_within = wiring_option(&table, "flush_interval", 0),
         .last_attempt = connection_of(&table),
         .recovery_window = wiring_option(&model, "buffered_ttl", 0),
         .release_max = wiring_option(&model, "buffered_ttl", 0),

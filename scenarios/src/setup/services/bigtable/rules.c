@@ -58,6 +58,7 @@ const struct wiring_rule bigtable_rules[] = {
     {.when = "has=batch_element_count", .set = "profile=-|observed*2|adversary"},
     {.when = "has=max_in_flight_bytes",
      .set = "option.max_in_flight_bytes=-*5|1..300 option.batch_delay=-*3|0"},
+    RULE_TIMELY_SEND("batch_delay"),
     {.when = "$plan=absorb has=retry_max_attempts", .set = "option.retry_total_timeout==1d"},
     {.when = "option.create_disposition=if_needed",
      .set = "model.table_state=-|missing|incomplete"},

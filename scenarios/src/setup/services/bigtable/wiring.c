@@ -86,6 +86,7 @@ static void windows_of(const struct wiring_input *input, struct wiring_windows *
     *windows = (struct wiring_windows){
         .request_timeout = wiring_option(&sink, "request_timeout", TIMEOUT_DEFAULT),
         .concurrency_max = (uint32_t)wiring_option(&sink, "max_in_flight_entries", requests),
+        .send_within = wiring_option(&sink, "batch_delay", 0),
         .protection_window = marker_age,
         .release_max = nanos_add(marker_age, input->model_options[BT_OPTION_GC_DELAY].number),
         .control_methods = METHOD(get_table) | METHOD(get_app_profile),

@@ -34,6 +34,7 @@ const struct wiring_rule table_rules[] = {
 
 const struct wiring_rule keyed_rules[] = {
     {.set = "model.batch_order=-|any model.validation=-|whole"},
+    RULE_TIMELY_SEND("linger"),
     /* The store rejects an entry without a value: that is what poison.service sends. */
     {.set = "workload.empty=-"},
     {.when = "$bad=yes", .set = "workload.poison.service=-|1/6*2|1/2"},
@@ -52,14 +53,6 @@ const struct wiring_rule keyed_rules[] = {
      .condition = "with buffer_in_state, a restored record that the store rejects stops the job",
      .when = "option.buffer_in_state=true workload.poison.service>0",
      .set = "stop_reasons+=rejected oracles-=checkpoint-durable,dead-letter-complete"},
-    {.scope = "small-batches",
-     .condition = "max_batch_entries is at most 32, since the response to a larger batch can cause "
-                  "more effects than one step allows",
-     .when = "origin=built-in option.max_batch_entries>32",
-     .set = "option.max_batch_entries=32"},
-    {.scope = "small-batches",
-     .when = "origin=built-in next.max_batch_entries>32",
-     .set = "next.max_batch_entries=32"},
     {.scope = "id-window",
      .condition = "the store remembers an id until its last replay",
      .when = "guarantee!=at-least-once",

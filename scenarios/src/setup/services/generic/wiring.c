@@ -143,6 +143,7 @@ static void windows_of_keyed(const struct wiring_input *input, struct wiring_win
         .request_timeout = wiring_option(&table, "request_timeout", TIMEOUT_DEFAULT),
         .residence = residence_of(&table),
         .concurrency_max = 1,
+        .send_within = wiring_linger(&table, "linger"),
         .rejects_empty = true,
         .data_outage = outage_of(&table),
         .data_budget =

@@ -72,6 +72,7 @@ static void windows_of(const struct wiring_input *input, struct wiring_windows *
         .request_timeout = timeout,
         .residence = nanos_add(wait_max, wiring_retry_time(&recovery, timeout)),
         .batch_delay = wiring_option(&sink, "batch_delay", 0),
+        .send_within = wiring_linger(&sink, "batch_delay"),
         .data_budget = budget,
         .data_outage = nanos_sub(budget, timeout),
         .protection_window = wiring_option(&model, "consumer_memory", 0),
@@ -141,6 +142,7 @@ static const struct wiring_rule rules[] = {
      .set = "model.topic=@option.topic{2}*2|@option.topic{7} workload.splits=2..8"},
     {.when = "sink.destination=by_split option.topic=" TOPIC,
      .set = "model.topic=@model.topic*3|'" TOPIC " projects/q/topics/events'"},
+    RULE_TIMELY_SEND("batch_delay"),
     {.when = "policy=dead_letter", .set = "dead_letter_queue.type=-|pubsub*3"},
     {.when = "$plan=absorb",
      .set = "absorbs+=RESOURCE_EXHAUSTED,ABORTED,INTERNAL,UNKNOWN,CANCELLED "

@@ -7,6 +7,7 @@ const struct wiring_rule spanner_rules[] = {
     {.set = "option.database=@model.database model.database=@option.database "
             "model.session_lifetime=-*3|3s..60s $inserts=no "
             "option.batch_delay=-|5ms..2s $limits=no*3|yes"},
+    RULE_TIMELY_SEND("batch_delay"),
     {.when = "policy=dead_letter", .set = "dead_letter_queue.type=-|pubsub"},
     {.when = "$bad=yes", .set = "workload.poison.service=-|1/6*3|1/2"},
     {.when = "$plan=absorb", .set = "absorbs+=RESOURCE_EXHAUSTED,ABORTED"},
@@ -24,6 +25,10 @@ const struct wiring_rule spanner_rules[] = {
     /* A record that is larger than a batch is sent alone. */
     {.when = "$limits=no origin=built-in has=max_batch_bytes has!=ledger_table",
      .set = "option.max_batch_bytes=@option.max_batch_bytes*7|1..100"},
+
+    /* Mutations of several rows. One of them must still fit a commit. */
+    {.set = "model.extra_rows=-*2|1|2..4"},
+    {.when = "model.extra_rows>1 model.max_commit_cells<100", .set = "model.extra_rows=1"},
 
     /* Operations. */
     {.when = "has=operation", .set = "model.rows_exist=-|true"},

@@ -1,25 +1,35 @@
 /* Spanner: a record becomes an insert_or_update of one row (id, size, value).
  *
  * The table is events, keyed by the record's key. For a sink with a ledger it is log, whose key
- * includes the commit timestamp, so that applying a mutation twice is visible as two rows. */
+ * includes the commit timestamp, so that applying a mutation twice is visible as two rows.
+ * With the model's option extra_rows, some mutations have further rows before or behind that one. */
 #include "scenarios/src/setup/services/wiring.h"
 
+#include "models/spanner/spanner.h"
 #include "scenarios/src/setup/services/print.h"
 #include "sinks/base/base64.h"
+#include "sinks/base/digest.h"
 #include "sinks/base/format.h"
 #include "sinks/port/spanner.h"
 #include "sinks/spanner/spanner_sinks.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 #define NUMBER_SIZE 40u
 #define TRACER_TAG  (UINT64_C(1000) << 3) /* a varint field that Mutation does not have */
 
 enum form {
     FORM_APPLIED = 0,
-    FORM_DEAD_LETTER,
+    FORM_SERIALIZED,
     FORM_COUNT,
+};
+
+enum column {
+    COLUMN_ID = 0,
+    COLUMN_VALUE = 2,
+    COLUMNS_MAX = 4,
 };
 
 enum poison {
@@ -33,6 +43,12 @@ static struct sink_option_table sink_table(const struct wiring_input *input)
 {
     return (struct sink_option_table){
         input->sink->options, input->sink->option_count, input->sink_options};
+}
+
+static struct sink_option_table model_table(const struct wiring_input *input)
+{
+    return (struct sink_option_table){
+        input->model->options, input->model->option_count, input->model_options};
 }
 
 /* What the sink's options say it does with the row. */
@@ -86,12 +102,51 @@ static void encode_mutation(const struct spanner_mutation_write *row,
     }
 }
 
+struct extra_row {
+    uint8_t id[sizeof(SPANNER_EXTRA_ROW) + NUMBER_SIZE];
+    struct spanner_value key;
+    const void *cells[COLUMNS_MAX];
+    struct spanner_list_value row;
+};
+
+struct rows {
+    struct extra_row extra[SPANNER_EXTRA_ROWS_MAX];
+    const void *items[SPANNER_EXTRA_ROWS_MAX + 1];
+};
+
+/* A third of the records keep their one row, a third have it first, and a third last. All of that
+ * follows from the row, so that equal records stay equal. */
+static struct port_list
+with_extra_rows(const struct spanner_list_value *row, uint32_t extra_count, struct rows *rows)
+{
+    static const struct spanner_value empty = {.has_string_value = true};
+    const struct spanner_value *id = row->values.items[COLUMN_ID];
+    const struct spanner_value *value = row->values.items[COLUMN_VALUE];
+    const uint64_t digest =
+        digest_mix(digest_bytes(id->string_value) + digest_bytes(value->string_value));
+    const uint32_t count = digest % 3 == 0 ? 0 : extra_count;
+    const uint32_t own = digest % 3 == 1 ? 0 : count;
+    rows->items[own] = row;
+    for (uint32_t i = 0; i < count; i++) {
+        struct extra_row *extra = &rows->extra[i];
+        extra->key = spanner_string(format_into(
+            extra->id, sizeof(extra->id), SPANNER_EXTRA_ROW "%016" PRIx64 "-%" PRIu32, digest, i));
+        memcpy(extra->cells, row->values.items, row->values.count * sizeof(extra->cells[0]));
+        extra->cells[COLUMN_ID] = &extra->key;
+        extra->cells[COLUMN_VALUE] = &empty;
+        extra->row.values = (struct port_list){extra->cells, row->values.count};
+        rows->items[own == 0 ? i + 1 : i] = &extra->row;
+    }
+    return (struct port_list){rows->items, count + 1};
+}
+
 static void encode_record(const struct wiring_input *input,
                           const struct source_record *source,
-                          uint64_t operation,
+                          enum form form,
                           struct byte_writer *writer)
 {
     const struct sink_option_table sink = sink_table(input);
+    const struct sink_option_table model = model_table(input);
     const struct sink_record *record = &source->record;
     const bool appends = wiring_option_text(&sink, "ledger_table").size > 0;
     const enum poison poison = poison_of(input, source);
@@ -119,15 +174,21 @@ static void encode_record(const struct wiring_input *input,
                                     BYTES_LITERAL("committed")};
     const void *const cells[] = {&values[0], &values[1], &values[2], &values[3]};
     const uint32_t count = appends ? 4 : 3;
-    const void *row = &(struct spanner_list_value){{cells, count}};
+    const bool deletes = operation_of(input, record) == SPANNER_DELETE;
+    /* A sink derives a delete from one row only. The model journals each row by itself. */
+    const uint64_t extra_count =
+        deletes || form == FORM_APPLIED ? 0 : wiring_option(&model, "extra_rows", 0);
+    const struct spanner_list_value row = {{cells, count}};
+    struct rows rows;
     const struct spanner_mutation_write write = {
         .table = bytes_of_text(appends ? "log" : "events"),
         .columns = {columns, poison == POISON_MALFORMED ? count - 1 : count},
-        .values = {&row, 1},
+        .values = with_extra_rows(&row, (uint32_t)extra_count, &rows),
     };
-    const bool deletes = operation_of(input, record) == SPANNER_DELETE;
-    encode_mutation(
-        &write, operation, deletes ? (uint64_t)(source - input->log->records) + 1 : 0, writer);
+    encode_mutation(&write,
+                    form == FORM_APPLIED ? operation_of(input, record) : SPANNER_AS_SERIALIZED,
+                    deletes ? (uint64_t)(source - input->log->records) + 1 : 0,
+                    writer);
     free(text);
 }
 
@@ -135,7 +196,7 @@ static void serialize(const struct wiring_input *input,
                       const struct source_record *record,
                       struct byte_writer *writer)
 {
-    encode_record(input, record, SPANNER_AS_SERIALIZED, writer);
+    encode_record(input, record, FORM_SERIALIZED, writer);
 }
 
 static bool keep(const struct wiring_input *input,
@@ -143,21 +204,14 @@ static bool keep(const struct wiring_input *input,
                  uint32_t form,
                  struct byte_writer *writer)
 {
-    if (form == FORM_DEAD_LETTER && input->dead_letter_service == UINT32_MAX) {
+    /* A dead letter, or an entry of the outbox, holds the mutation as it was serialized. */
+    const struct sink_option_table sink = sink_table(input);
+    if (form == FORM_SERIALIZED && input->dead_letter_service == UINT32_MAX &&
+        wiring_option_text(&sink, "outbox_table").size == 0) {
         return false;
     }
-    encode_record(input,
-                  record,
-                  form == FORM_APPLIED ? operation_of(input, &record->record)
-                                       : SPANNER_AS_SERIALIZED,
-                  writer);
+    encode_record(input, record, (enum form)form, writer);
     return true;
-}
-
-static struct sink_option_table model_table(const struct wiring_input *input)
-{
-    return (struct sink_option_table){
-        input->model->options, input->model->option_count, input->model_options};
 }
 
 static struct bytes destinations(const struct wiring_input *input)
@@ -188,6 +242,7 @@ static void windows_of(const struct wiring_input *input, struct wiring_windows *
         .concurrency_max = is_serial ? 1 : transactions,
         .batch_records = (uint32_t)wiring_option(&sink, "max_batch_mutations", 0),
         .batch_delay = delay == 0 ? TIME_NEVER : delay,
+        .send_within = wiring_option(&sink, "commit_at_barrier", 0) ? 0 : delay,
         .batch_reads = transactions > 0,
         .retry_bounds = {{~UINT64_C(0), retry.attempts_max, retry.initial / 4 * 3, false}},
         .secondary_output_or_null =

@@ -86,6 +86,7 @@ static void windows_of(const struct wiring_input *input, struct wiring_windows *
         .residence = nanos_mul(attempt, attempts == 0 ? 8 : attempts),
         .retry = {{wiring_option(&table, "retry_initial_backoff", 0), backoff, (uint32_t)attempts}},
         .resources = {.recovers = true},
+        .send_within = is_staged ? 0 : wiring_option(&table, "linger", 0),
         .commit_requests = is_staged ? 1 : 0,
         .writer_waits = is_staged,
     };
@@ -267,6 +268,7 @@ static const struct wiring_rule database_rules[] = {
     {.when = "$lossy=yes",
      .set = "model.prepared=manual_rollback|heuristic_rollback|lost_on_disconnect"},
     {.set = "oracles+=value-stable"},
+    RULE_TIMELY_SEND("linger committer=none"),
     {.scope = "deterministic-values",
      .condition = "without transactions, a replay must compute the same row",
      .when = "committer=none",
