@@ -52,7 +52,7 @@ struct idempotent_writer {
     struct list sent;    /* with the open request, in its order */
     struct list refused; /* by the store, until a step has space to hand them over */
     struct list handed;  /* with the failure policy */
-    uint32_t verdicts;   /* records with the failure policy, those without a block included */
+    uint32_t verdicts;   /* records refused or with the failure policy, with a block or not */
     uint32_t stored;     /* entries that the metric does not count yet */
     uint32_t failures;   /* attempts in a row that decided nothing */
     uint64_t last;       /* number of the latest request */
@@ -118,8 +118,7 @@ static void fail_request(const struct step *step,
 
 static uint32_t occupied(const struct idempotent_writer *writer)
 {
-    return narrow_u32(writer->buffer.count + writer->sent.count + writer->refused.count) +
-           writer->verdicts;
+    return narrow_u32(writer->buffer.count) + narrow_u32(writer->sent.count) + writer->verdicts;
 }
 
 /* Give a record to the failure policy. */
@@ -299,6 +298,7 @@ static void settle_entry(const struct step *step, struct buffered *entry, uint16
     } else {
         list_remove(&writer->sent, &entry->link);
         list_push_back(&writer->refused, &entry->link);
+        writer->verdicts++;
     }
 }
 
@@ -313,6 +313,7 @@ static void report_decided(const struct step *step)
     while (!list_is_empty(&writer->refused) && effects_has_space(step->effects)) {
         struct buffered *entry = LIST_ITEM(list_pop_front(&writer->refused), struct buffered, link);
         list_push_back(&writer->handed, &entry->link);
+        writer->verdicts--; /* route counts it again */
         route(step, entry->token, SINK_REASON_REJECTED, entry->entry.value);
     }
 }
@@ -463,8 +464,8 @@ static void begin_barrier(const struct step *step, uint64_t checkpoint)
 static bool is_drained(const struct idempotent_writer *writer)
 {
     const bool may_wait = writer->config.buffer_in_state && writer->barrier != SINK_END_OF_INPUT;
-    return list_is_empty(&writer->sent) && list_is_empty(&writer->refused) &&
-           writer->verdicts == 0 && (may_wait || list_is_empty(&writer->buffer));
+    return list_is_empty(&writer->sent) && writer->verdicts == 0 &&
+           (may_wait || list_is_empty(&writer->buffer));
 }
 
 /* The policy is flushed after the drain, which is where rejections come to light. */
@@ -587,7 +588,6 @@ static void close_writer(const struct step *step)
 static void advance(const struct step *step)
 {
     struct idempotent_writer *writer = step->writer;
-    report_decided(step);
     send_batch(step);
     flush_policy_when_drained(step);
     keep_linger(step);
@@ -658,6 +658,7 @@ static void step_writer(void *state,
     }
     handle(&step, event);
     if (is_live(writer)) {
+        report_decided(&step);
         advance(&step);
     }
 }
