@@ -74,7 +74,7 @@ const struct wiring_rule general_rules_first[] = {
             "engine.savepoint.at=-*9|middle|first|last $redeploy=no*4|yes $regions=no*9|yes"},
     {.when = "$plan!=absorb",
      .set = "engine.reversed_restores=-|true engine.fixed_job_id=-*2|true "
-            "engine.repeats_numbers=-|true*3 engine.restart.at_deadline=-|true"},
+            "engine.repeats_numbers=-|true*3"},
     /* Few other faults use up the cap, so that most runs rescale, with work pending in every subtask. */
     {.when = "$plan=recover workload.records>7", .set = "$rescaling=no*2|yes"},
     {.when = "$rescaling=yes",
@@ -160,6 +160,11 @@ const struct wiring_rule general_rules_last[] = {
     {.when = "engine.runtime=batch",
      .set = "engine.checkpoint.enabled=false engine.bounded=true engine.rescale_to=- $redeploy=no"},
     {.when = "engine.checkpoint.enabled=false", .set = "engine.bounded=- engine.savepoint.at=-"},
+    /* Only a true clock reads a deadline to the nanosecond. */
+    {.when = "engine.downtimes=after_window", .set = "$punctual=no|yes"},
+    {.when = "$punctual=yes",
+     .set = "engine.restart.at_deadline=true faults.kinds-=clock faults.planned_crashes=true "
+            "faults.random_start=false"},
     /* Nobody can wait for such a deadline, so every request must be answered. */
     {.when = "$extreme=deadlines",
      .set = "faults.kinds-=latency,request_lost,answer_lost,applied_later,stream_cut,duplicated,"
