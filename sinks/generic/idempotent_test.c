@@ -13,6 +13,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define VERDICTS_MAX 200
+
 static struct generic_user user;
 
 static void reopen(struct host *host)
@@ -66,8 +68,8 @@ static void assert_sent(struct host *host, uint32_t send, const char *positions)
  * - no verdict. */
 static void answer(struct host *host, uint32_t send, const char *codes)
 {
-    static struct keyed_verdict verdicts[16];
-    static const void *items[16];
+    static struct keyed_verdict verdicts[VERDICTS_MAX];
+    static const void *items[VERDICTS_MAX];
     uint32_t count = 0;
     for (uint32_t i = 0; codes[i] != '\0'; i++) {
         if (codes[i] == '-') {
@@ -153,8 +155,23 @@ static void entries_without_a_verdict_go_first_again(void **state)
     host_fire(&host);
     assert_sent(&host, 2, "1234");
     answer(&host, 2, "oooo");
-    host_fire(&host); /* linger of what is left */
-    assert_sent(&host, 3, "5");
+    assert_sent(&host, 3, "5"); /* it has waited for a whole pause */
+    host_fini(&host);
+}
+
+static void a_response_may_reject_more_entries_than_a_step_has_effects(void **state)
+{
+    (void)state;
+    struct host host;
+    char codes[VERDICTS_MAX + 1] = {0};
+    memset(codes, 'i', VERDICTS_MAX);
+    generic_user_init(&user, &generic_idempotent);
+    user.options[IDEMPOTENT_OPTION_MAX_BATCH_ENTRIES].number = VERDICTS_MAX;
+    reopen(&host);
+    put_many(&host, 0, VERDICTS_MAX);
+    answer(&host, 0, codes);
+    host_more(&host);
+    assert_int_equal(host.phases[IDEMPOTENT_PHASE_ROUTED], VERDICTS_MAX);
     host_fini(&host);
 }
 
@@ -526,6 +543,7 @@ TEST_MAIN(idempotent,
           TEST(a_full_batch_leaves_at_once_and_one_at_a_time),
           TEST(an_entry_lingers_for_its_time_only),
           TEST(entries_without_a_verdict_go_first_again),
+          TEST(a_response_may_reject_more_entries_than_a_step_has_effects),
           TEST(a_failure_that_passes_pauses_all_sending),
           TEST(a_request_of_unknown_outcome_is_sent_again),
           TEST(attempts_that_decide_nothing_are_used_up),
