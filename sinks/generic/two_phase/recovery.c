@@ -27,8 +27,9 @@ static bool is_responsible(const struct two_phase_recovery *recovery,
     return state_for(recovery, found->subtask) != NULL;
 }
 
-enum two_phase_ruling two_phase_rule(const struct two_phase_recovery *recovery,
-                                     const struct two_phase_id *found)
+/* For ids whose `job` has only its TWO_PHASE_JOB_ID_BITS. */
+static enum two_phase_ruling rule(const struct two_phase_recovery *recovery,
+                                  const struct two_phase_id *found)
 {
     if (!is_responsible(recovery, found)) {
         return TWO_PHASE_KEEP;
@@ -44,4 +45,29 @@ enum two_phase_ruling two_phase_rule(const struct two_phase_recovery *recovery,
         return found->attempt < recovery->self.attempt ? TWO_PHASE_ABORT : TWO_PHASE_KEEP;
     }
     return took_checkpoint ? TWO_PHASE_ABORT : TWO_PHASE_ABORT_IF_CURRENT;
+}
+
+enum two_phase_ruling two_phase_rule(const struct two_phase_recovery *recovery,
+                                     const struct two_phase_id *found)
+{
+    const struct two_phase_id *restored = state_for(recovery, found->subtask);
+    struct two_phase_id state = restored == NULL ? (struct two_phase_id){0} : *restored;
+    struct two_phase_id id = *found;
+    struct two_phase_recovery view = {.self = recovery->self,
+                                      .restored = recovery->restored,
+                                      .states = &state,
+                                      .state_count = restored == NULL ? 0 : 1};
+    if (state.job != id.job) {
+        state.number = 0; /* the checkpoint owns nothing of another writer's */
+    }
+    state.job &= TWO_PHASE_JOB_ID_BITS;
+    id.job &= TWO_PHASE_JOB_ID_BITS;
+    view.self.job &= TWO_PHASE_JOB_ID_BITS;
+    const enum two_phase_ruling ruling = rule(&view, &id);
+    if (ruling != TWO_PHASE_KEEP || !recovery->can_defer || found->job == recovery->self.job) {
+        return ruling;
+    }
+    /* What looks like a successor's may be of an earlier submission with the same job id. */
+    view.self.attempt = UINT32_MAX;
+    return rule(&view, &id) == TWO_PHASE_ABORT ? TWO_PHASE_ABORT_IF_CURRENT : TWO_PHASE_KEEP;
 }

@@ -13,12 +13,13 @@ struct two_phase_recovery {
     bool restored;
     struct two_phase_id *states; /* the writer state that this subtask was given */
     uint32_t state_count;
+    bool can_defer; /* an abort can wait for the proof that this attempt is current */
 };
 
 enum two_phase_ruling {
     TWO_PHASE_KEEP = 0,
     TWO_PHASE_ABORT,
-    /* Of another submission of the job, which may be an earlier or a later one. */
+    /* Of another submission or attempt, which may be an earlier or a later one. */
     TWO_PHASE_ABORT_IF_CURRENT,
 };
 

@@ -13,10 +13,14 @@
 #define TWO_PHASE_PREFIX_MAX 128u /* leaves room for the longest id */
 #define TWO_PHASE_FRAME_MAX  (TWO_PHASE_NAME_MAX + 31u)
 
+/* The bits of two_phase_id.job that come from the job id. A writer draws the others when it opens,
+ * because a deployment may fix the job id, and each submission counts its attempts from 1 again. */
+#define TWO_PHASE_JOB_ID_BITS UINT64_C(0xffffffff00000000)
+
 /* Unique to one transaction, for ever. As writer state it is the id of the next transaction: the
  * checkpoint owns the lower numbers of the same attempt and subtask. */
 struct two_phase_id {
-    uint64_t job; /* digest of the job id */
+    uint64_t job; /* see TWO_PHASE_JOB_ID_BITS */
     uint32_t attempt;
     uint32_t parallelism;
     uint32_t subtask;

@@ -85,7 +85,9 @@ static void frames_round_trip_and_refuse_damage(void **state)
     }
 }
 
-/* How many subtasks give this ruling, when attempt 4 of job 1 runs at one parallelism and has
+#define JOB (UINT64_C(1) << 32) /* plus what a writer has drawn */
+
+/* How many subtasks give this ruling, when attempt 4 of a job runs at one parallelism and has
  * restored what attempt 2 checkpointed at another, after 5 transactions per subtask. */
 static uint32_t
 rulings(const uint32_t parallelism[2], struct two_phase_id found, enum two_phase_ruling ruling)
@@ -93,10 +95,12 @@ rulings(const uint32_t parallelism[2], struct two_phase_id found, enum two_phase
     uint32_t count = 0;
     for (uint32_t subtask = 0; subtask < parallelism[1]; subtask++) {
         struct two_phase_id states[4];
-        struct two_phase_recovery recovery = {{1, 4, parallelism[1], subtask, 0}, true, states, 0};
+        struct two_phase_recovery recovery = {
+            {JOB + 4, 4, parallelism[1], subtask, 0}, true, states, 0, true};
         for (uint32_t old = 0; old < parallelism[0]; old++) {
             if (old * parallelism[1] / parallelism[0] == subtask) {
-                states[recovery.state_count] = (struct two_phase_id){1, 2, parallelism[0], old, 5};
+                states[recovery.state_count] =
+                    (struct two_phase_id){JOB + 2, 2, parallelism[0], old, 5};
                 recovery.state_count++;
             }
         }
@@ -111,17 +115,19 @@ static void exactly_one_subtask_aborts_each_leftover(void **state)
     for (uint32_t i = 0; i < 4 * 4 * 6; i++) {
         const uint32_t scale[] = {1 + i % 4, 1 + i / 4 % 4};
         const uint32_t subtask = i / 16;
-        const struct two_phase_id checkpointed = {1, 2, scale[0], subtask % scale[0], 4};
-        const struct two_phase_id after_barrier = {1, 2, scale[0], subtask % scale[0], 5};
-        const struct two_phase_id of_failed_rescale = {1, 3, 6, subtask, 0};
-        const struct two_phase_id own = {1, 4, scale[1], subtask % scale[1], 0};
-        const struct two_phase_id of_successor = {1, 5, 6, subtask, 0};
-        const struct two_phase_id of_other_submission = {2, 1, 6, subtask, 0};
+        const struct two_phase_id checkpointed = {JOB + 2, 2, scale[0], subtask % scale[0], 4};
+        const struct two_phase_id after_barrier = {JOB + 2, 2, scale[0], subtask % scale[0], 5};
+        const struct two_phase_id of_failed_rescale = {JOB + 3, 3, 6, subtask, 0};
+        const struct two_phase_id own = {JOB + 4, 4, scale[1], subtask % scale[1], 0};
+        const struct two_phase_id of_successor = {JOB + 5, 5, 6, subtask, 0};
+        const struct two_phase_id of_other_submission = {2 * JOB, 1, 6, subtask, 0};
+        const struct two_phase_id under_the_same_id = {JOB + 9, 2, scale[0], subtask % scale[0], 4};
         assert_int_equal(rulings(scale, checkpointed, TWO_PHASE_KEEP), scale[1]);
         assert_int_equal(rulings(scale, after_barrier, TWO_PHASE_ABORT), 1);
         assert_int_equal(rulings(scale, of_failed_rescale, TWO_PHASE_ABORT), 1);
         assert_int_equal(rulings(scale, own, TWO_PHASE_KEEP), scale[1]);
-        assert_int_equal(rulings(scale, of_successor, TWO_PHASE_KEEP), scale[1]);
+        assert_int_equal(rulings(scale, of_successor, TWO_PHASE_ABORT_IF_CURRENT), 1);
+        assert_int_equal(rulings(scale, under_the_same_id, TWO_PHASE_ABORT), 1);
         assert_int_equal(rulings(scale, of_other_submission, TWO_PHASE_ABORT_IF_CURRENT), 1);
     }
 }

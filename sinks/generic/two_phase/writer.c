@@ -23,6 +23,9 @@ static void on_open(void *state, const struct sink_event *event)
     struct two_phase_recovery *recovery = &writer->recovery;
     const uint32_t count = event->u.open.piece_count;
     writer->must_scan = true;
+    writer->session.next_id.job &= TWO_PHASE_JOB_ID_BITS;
+    writer->session.next_id.job |= op->now.nonce & ~TWO_PHASE_JOB_ID_BITS;
+    recovery->can_defer = writer->session.target->admit == NULL;
     recovery->self = writer->session.next_id;
     recovery->restored = event->u.open.restored;
     recovery->states = count == 0 ? NULL : operator_take(op, count * sizeof(recovery->states[0]));

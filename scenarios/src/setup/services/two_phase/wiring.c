@@ -168,13 +168,6 @@ static const struct wiring_print kafka_print = {.labels = kafka_labels,
 static const struct wiring_rule shared_rules[] = {
     {.set = "model.other_job=-|true oracles+=other-jobs-unharmed"},
     {.when = "committer!=none", .set = "oracles+=handle-safe"},
-    {.scope = "new-job-id",
-     .condition = "each submission of the job has an id of its own",
-     .when = "committer!=none",
-     .set = "engine.fixed_job_id=false",
-     .without = "engine.fixed_job_id=true engine.repeats_numbers=true",
-     .hazard =
-         "of a fixed job id: a new submission repeats the transaction names of the one before"},
     {.when = "committer!=none $plan=recover", .set = "$lossy=no*4|yes"},
     {.scope = "lost-transaction",
      .condition = "a checkpointed transaction that the target has lost stops the job, unless "
@@ -200,6 +193,18 @@ static const struct wiring_rule shared_rules[] = {
          "a request that takes effect after its deadline may leave a transaction or file behind",
      .when = "$late=yes",
      .set = "oracles-=no-leak,no-expiry"},
+    /* Half of the submissions that would repeat a job id while zombies run get a new one. */
+    {.when = "committer!=none engine.fixed_job_id=true faults.kinds=zombie|pause",
+     .set = "$same_id=no|yes"},
+    {.scope = "new-job-id",
+     .condition = "a new submission has a job id of its own, or the old processes have stopped",
+     .when = "$same_id=yes",
+     .set = "faults.kinds-=zombie,pause",
+     .without = "engine.repeats_numbers=true",
+     .hazard = "of a fixed job id: a zombie takes a new submission's attempts for earlier ones"},
+    {.scope = "new-job-id",
+     .when = "committer!=none engine.fixed_job_id=true faults.kinds=zombie|pause $same_id=no",
+     .set = "engine.fixed_job_id=false"},
     {.scope = "no-abandoned-savepoint",
      .condition = "falling back to an earlier checkpoint aborts a savepoint's transactions, so "
                   "that savepoint is not restored afterwards",
@@ -231,14 +236,16 @@ static const struct wiring_rule broker_rules[] = {
      .set =
          "option.retry_max_attempts=- option.retry_initial_backoff=- option.retry_max_backoff=-"},
     {.scope = "one-submission",
-     .condition = "with offsets in the transaction, a job is resubmitted only after its old "
-                  "processes have stopped",
+     .condition = "with offsets in the transaction, a job is resubmitted only under a new id and "
+                  "after its old processes have stopped",
      .when = "sink.type=broker-consume-produce",
      .set = "$resubmit=no|yes"},
     {.scope = "one-submission",
      .when = "sink.type=broker-consume-produce $resubmit=no",
      .set = "$redeploy=no engine.savepoint.at=-"},
-    {.scope = "one-submission", .when = "$resubmit=yes", .set = "faults.kinds-=zombie,pause"},
+    {.scope = "one-submission",
+     .when = "$resubmit=yes",
+     .set = "faults.kinds-=zombie,pause engine.fixed_job_id=false"},
     {.when = "$resubmit=yes $plan!=absorb $bad=no", .set = "engine.stateless_restores=-|beginning"},
     {.when = "engine.stateless_restores=beginning", .set = "$regions=no"},
     {.scope = "discarded-state",
