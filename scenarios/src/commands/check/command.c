@@ -9,6 +9,7 @@
 #include "scenarios/src/commands/check/hosted.h"
 #include "scenarios/src/commands/check/survey.h"
 #include "scenarios/src/commands/check/trial.h"
+#include "scenarios/src/run/hosted/program.h"
 #include "scenarios/src/run/output.h"
 #include "scenarios/src/run/sweep/baseline.h"
 #include "scenarios/src/run/sweep/run_reports.h"
@@ -94,15 +95,34 @@ static enum status check_sink(struct session *session, const struct sink_type *s
     return status;
 }
 
+/* Says why not. */
+static bool may_be_plugin(const char *name)
+{
+    static const char allowed[] = "a name of sinkproof list sinks, the path of a plugin or Python "
+                                  "file, or a Java class with --classpath";
+    const bool is_looked_up = strchr(name, '/') != NULL || strstr(name, ".so") != NULL;
+    if (!file_exists(name)) {
+        if (!is_looked_up) {
+            complain("check: \"%s\": no such sink; allowed: %s", name, allowed);
+        }
+        return is_looked_up;
+    }
+    struct text_pool texts = {0};
+    const char *path = strchr(name, '/') != NULL ? name : text_format(&texts, "./%s", name);
+    const char *refusal = program_refusal(&texts, path);
+    if (refusal != NULL) {
+        complain("check: %s; sinkproof serve tests a program in any language", refusal);
+    }
+    text_pool_fini(&texts);
+    return refusal == NULL;
+}
+
 enum status command_check(const struct options *options)
 {
     const char *name = options->arguments[0];
     const bool is_hosted = hosted_is_named(options, name);
     const struct sink_type *built_in = is_hosted ? NULL : catalogue_sink(bytes_of_text(name));
-    if (built_in == NULL && !is_hosted && strpbrk(name, "/.") == NULL && !file_exists(name)) {
-        complain("check: \"%s\": no such sink; allowed: a name of sinkproof list sinks, the "
-                 "path of a plugin or Python file, or a Java class with --classpath",
-                 name);
+    if (built_in == NULL && !is_hosted && !may_be_plugin(name)) {
         return STATUS_USAGE;
     }
     struct options own = *options;

@@ -6,6 +6,7 @@
 #include "scenarios/src/commands/serve/report.h"
 #include "scenarios/src/commands/serve/server.h"
 #include "scenarios/src/run/hosted/launch.h"
+#include "scenarios/src/run/hosted/program.h"
 #include "scenarios/src/run/sweep/run_reports.h"
 #include "scenarios/src/setup/load/scenario_file.h"
 #include "sinks/hosts/shim/clock_protocol.h"
@@ -121,6 +122,12 @@ static enum status prepare(struct serving *serving)
     };
     if (option_is_given(options, OPTION_VIRTUAL_TIME) && serving->server.shim_or_null == NULL) {
         return usage("--virtual-time: the shim is not built or installed");
+    }
+    const char *refusal = serving->server.shim_or_null == NULL || command[0] == NULL
+                              ? NULL
+                              : program_refusal(texts, command[0]);
+    if (refusal != NULL) {
+        return usage(text_format(texts, "--virtual-time: %s", refusal));
     }
     if (records_read_file(texts, options->expect, &serving->server.expected) &&
         served_settings_declare(serving->settings, options->create)) {

@@ -63,6 +63,7 @@ struct hosted {
     struct processor processor;
     pid_t process; /* of sinkproof, which started the last child */
     uint32_t threads_at_start;
+    uint64_t memory_at_start;
     struct buffer operators; /* struct hosted_operator *, by number - 1 */
     struct buffer endpoints; /* struct endpoint *, likewise */
     struct text_pool scratch;

@@ -296,6 +296,18 @@ const char *guest_log(const struct guest *child, struct text_pool *pool, uint32_
     return first;
 }
 
+uint64_t guest_memory(const struct guest *child)
+{
+    char text[sizeof("18446744073709551615 ") * 2] = {0};
+    (void)snprintf(text, sizeof(text), "/proc/%d/statm", (int)child->pid);
+    const int file = open(text, O_RDONLY | O_CLOEXEC);
+    memset(text, 0, sizeof(text));
+    const ssize_t size = file < 0 ? 0 : read(file, text, sizeof(text) - 1);
+    (void)close(file);
+    const char *second = size <= 0 ? NULL : strchr(text, ' ');
+    return second == NULL ? 0 : strtoull(second, NULL, 10) * (uint64_t)sysconf(_SC_PAGESIZE);
+}
+
 void guest_clear_log(struct guest *child)
 {
     const int error = ftruncate(child->log, 0);

@@ -60,4 +60,7 @@ bool guest_line(struct guest *child, struct bytes *line);
 const char *guest_log(const struct guest *child, struct text_pool *pool, uint32_t line_count);
 void guest_clear_log(struct guest *child);
 
+/* Its resident bytes, or 0 if they cannot be read. */
+uint64_t guest_memory(const struct guest *child);
+
 #endif

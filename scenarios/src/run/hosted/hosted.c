@@ -15,6 +15,7 @@
 #define DRAIN_TIME         HOURS(1)
 #define REPEAT_DEFAULT     32u
 #define THREADS_LEAKED_MAX 200u
+#define MEMORY_GROWTH_MAX  (UINT64_C(768) << 20)
 
 /* Clients poll, some every 100 ms. After a second of silence their deadlines are rounded up to a grid
  * that widens with the silence, by at most this part of it. */
@@ -223,6 +224,7 @@ static json_t *start(struct hosted *hosted)
         return NULL;
     }
     hosted->threads_at_start = child->idle.thread_count;
+    hosted->memory_at_start = guest_memory(child);
     return hello;
 }
 
@@ -399,6 +401,9 @@ static void finish(void *context, struct result *result)
     if (!is_clean && !has_failed(hosted)) {
         hosted_note(hosted,
                     "threads of the sink outlived the run, so its process was started again");
+        stop(hosted);
+    } else if (guest_memory(&hosted->child) > hosted->memory_at_start + MEMORY_GROWTH_MAX) {
+        hosted_note(hosted, "the sink's process kept growing in memory, so it was started again");
         stop(hosted);
     }
     processor_release(&hosted->processor);

@@ -100,6 +100,12 @@ static void the_users_rows_are_compared_by_field(void **state)
                   "--records twice.jsonl --key sku",
                   2);
     workshop_says(*state, "row 3: key \"sku\": row 1 has the same");
+    plant(*state,
+          WRITE,
+          "        self.rows.append(dict(row, payload=row['payload'].encode('ascii', "
+          "'replace').decode()))\n");
+    workshop_must(*state, CHECK_SINK "--shrink-for 0s", 1);
+    workshop_says(*state, " ???\", expected");
     plant(*state, WRITE, "        self.rows.append(dict(row, price=int(row['price'])))\n");
     workshop_must(*state, CHECK_SINK "--records rows.jsonl --key sku", 1);
     workshop_says(*state, "field \"price\" of the row with key 7 is 1, expected 1.25");
@@ -151,6 +157,17 @@ static void a_sink_that_cannot_start_is_bad_usage(void **state)
     workshop_says(*state, "SINKPROOF_PYTHON (/nonexistent) is no program");
     workshop_must(*state, "JAVA_HOME=/nonexistent " RUN "check com.acme.Sink --classpath .", 2);
     workshop_says(*state, "no bin/java in JAVA_HOME");
+    workshop_must(*state, RUN "check com.acme.Sink", 2);
+    workshop_says(*state, "a Java class with --classpath");
+    workshop_must(
+        *state,
+        "echo 'int main(){}' | cc -static -xc - -o static && SINKPROOF_PYTHON=./static " CHECK_SINK,
+        2);
+    workshop_says(*state, "./static is linked statically");
+    workshop_must(*state, RUN "check static", 2);
+    workshop_says(*state, "sinkproof serve tests a program in any language");
+    workshop_must(*state, RUN "serve --virtual-time -- ./static", 2);
+    workshop_says(*state, "virtual time needs a program that loads glibc");
     workshop_must(*state, RUN "check absent.py", 2);
     workshop_says(*state, "absent.py");
     plant(*state, "destination='projects/p/topics/orders'", "destination='orders'");
@@ -159,6 +176,15 @@ static void a_sink_that_cannot_start_is_bad_usage(void **state)
     plant(*state, "SHARED = []", "import no_such_module");
     workshop_must(*state, CHECK_SINK, 2);
     workshop_says(*state, "no_such_module");
+}
+
+static void a_process_that_keeps_memory_is_replaced(void **state)
+{
+    plant(*state,
+          "        return Writer(context)\n",
+          "        SHARED or SHARED.append(b'x' * (800 << 20))\n        return Writer(context)\n");
+    workshop_must(*state, CHECK_SINK "--seeds 1-2", 0);
+    workshop_says(*state, "kept growing in memory, so it was started again (2 runs)");
 }
 
 static void runs_that_differ_are_located(void **state)
@@ -200,6 +226,7 @@ TEST_MAIN(hosted,
           IN_WORKSHOP(a_job_that_never_recovers_is_a_violation),
           IN_WORKSHOP(a_child_that_cannot_go_on_is_a_limit_and_leaves_no_process),
           IN_WORKSHOP(a_sink_that_cannot_start_is_bad_usage),
+          IN_WORKSHOP(a_process_that_keeps_memory_is_replaced),
           IN_WORKSHOP(runs_that_differ_are_located),
           IN_WORKSHOP(a_violation_that_does_not_come_again_keeps_its_trace),
           IN_WORKSHOP(what_sinkproof_lacks_is_not_blamed_on_the_sink))

@@ -4,12 +4,12 @@
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/run/command.h"
 #include "scenarios/src/run/hosted/hosted.h"
+#include "scenarios/src/run/hosted/program.h"
 #include "sinks/hosts/shim/google_hosts.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #define WORDS_MAX  128u
 #define SHIM_FILE  "libsinkproof_shim.so"
@@ -39,7 +39,7 @@ static const char *const quiet_clients[] = {
 };
 
 /* One collector thread and the quick compiler suit many short runs. Pool sizes must not depend on
- * the machine. Flink's own scripts open the same modules. */
+ * the machine, nor the default charset on its locale. Flink's own scripts open the same modules. */
 static const char *const java_flags[] = {
     "-XX:+UseSerialGC",
     "-XX:TieredStopAtLevel=1",
@@ -48,6 +48,7 @@ static const char *const java_flags[] = {
     "-Xmn128m",
     "-XX:ActiveProcessorCount=2",
     "-XX:-OmitStackTraceInFastThrow",
+    "-Dfile.encoding=UTF-8",
     "--enable-native-access=ALL-UNNAMED",
     "--add-opens=java.base/java.lang=ALL-UNNAMED",
     "--add-opens=java.base/java.util=ALL-UNNAMED",
@@ -124,28 +125,12 @@ const char *launch_python_package(struct text_pool *pool)
                                            : text_format(pool, "%s/sinks/hosts/python", source);
 }
 
-/* NULL if there is no such program. */
-static const char *on_path(struct text_pool *pool, const char *name)
-{
-    if (strchr(name, '/') != NULL) {
-        return access(name, X_OK) == 0 ? name : NULL;
-    }
-    for (struct bytes rest = bytes_of_text(variable("PATH")); rest.size > 0;) {
-        const char *path =
-            text_format(pool, "%s/%s", text_copy(pool, words_split(&rest, ':')), name);
-        if (access(path, X_OK) == 0 && !folder_is_readable(path)) {
-            return path;
-        }
-    }
-    return NULL;
-}
-
 static const char *
 prepare_java(struct text_pool *pool, const struct options *options, struct list *words)
 {
     const char *home = variable("JAVA_HOME");
     const char *java =
-        on_path(pool, home[0] == '\0' ? "java" : text_format(pool, "%s/bin/java", home));
+        program_on_path(pool, home[0] == '\0' ? "java" : text_format(pool, "%s/bin/java", home));
     const char *jar = artifact(pool, JAR_FILE);
     if (java == NULL) {
         return home[0] == '\0'
@@ -186,7 +171,7 @@ static const char *prepare_python(struct text_pool *pool,
                                   struct list *variables)
 {
     const char *named = variable("SINKPROOF_PYTHON");
-    const char *python = on_path(pool, named[0] == '\0' ? "python3" : named);
+    const char *python = program_on_path(pool, named[0] == '\0' ? "python3" : named);
     const char *package = launch_python_package(pool);
     if (python == NULL) {
         return named[0] == '\0'
@@ -242,6 +227,7 @@ launch_prepare(struct text_pool *pool, const struct options *options, struct lau
     if (problem != NULL) {
         return problem;
     }
-    return launch->is_python ? prepare_python(pool, options, &words, &variables)
-                             : prepare_java(pool, options, &words);
+    problem = launch->is_python ? prepare_python(pool, options, &words, &variables)
+                                : prepare_java(pool, options, &words);
+    return problem != NULL ? problem : program_refusal(pool, words.items[0]);
 }

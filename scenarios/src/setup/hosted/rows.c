@@ -8,6 +8,9 @@
 #include <inttypes.h>
 
 #define KEY_DIGITS 6u
+/* Characters of two, three and four bytes, for code that takes a count of one for the other. */
+#define WIDE_TEXT  " \u00e9\u20ac\U0001F600"
+#define WIDE_EVERY 5u
 
 static struct bytes quoted(struct text_pool *pool, struct bytes text)
 {
@@ -128,7 +131,8 @@ hosted_row_make(struct text_pool *pool, const struct hosted_type *type, uint32_t
     if (type->has_own_rows || strcmp(type->key.name, HOSTED_DEFAULT_FIELD) == 0) {
         return row;
     }
-    const char *value = text_format(pool, "\"value of row %" PRIu32 "\"", number);
+    const char *value = text_format(
+        pool, "\"value of row %" PRIu32 "%s\"", number, number % WIDE_EVERY == 0 ? WIDE_TEXT : "");
     return replaced(pool, row, json_row_field(row, HOSTED_DEFAULT_FIELD), bytes_of_text(value));
 }
 
