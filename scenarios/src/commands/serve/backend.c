@@ -7,9 +7,11 @@
 #include <stdlib.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
+#include <unistd.h>
 
 /* One request may be copied several times before the limit is looked at again. */
 #define HEADROOM           (SIZE_MAX > UINT32_MAX ? SERVICE_DECODED_MAX * 128 : SERVICE_DECODED_MAX)
+#define PAGES_RETURNED_MIN ((size_t)256 << 10)
 #define NOTES_MAX          100u
 #define TRACE_RING_COUNT   64u
 #define PENDING_EVENTS_MAX (UINT32_C(1) << 24)
@@ -50,6 +52,12 @@ static void *allocate(void *arena, size_t size)
 
 static void release(void *arena, void *memory, size_t size)
 {
+    /* A large block is a table that was outgrown, and its size is seldom asked for again. */
+    if (size >= PAGES_RETURNED_MIN) {
+        const size_t page = (size_t)sysconf(_SC_PAGESIZE);
+        const size_t head = (page - (uintptr_t)memory % page) % page;
+        (void)madvise((char *)memory + head, (size - head) / page * page, MADV_DONTNEED);
+    }
     if (size <= ARENA_RECYCLED_MAX) {
         arena_give_recycled(arena, memory, size);
     }
