@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 
 /**
  * The source of all unseeded randomness. Each calling class has a sequence of its own, which starts
@@ -17,6 +18,14 @@ final class Seeds {
   private static final ThreadLocal<Sequences> REPEATED = new ThreadLocal<>();
   private static final ThreadLocal<ThreadDraws> THREAD_DRAWS = new ThreadLocal<>();
   private static final int OFTEN = 16;
+
+  /**
+   * These threads draw their backoff's jitter anew in each turn of a busy loop, and a garbage
+   * collection changes how many turns fit into an instant. They get one value per millisecond.
+   */
+  private static final Pattern KAFKA_LOOP =
+      Pattern.compile("^kafka-(producer-network|admin-client)-thread");
+
   private static volatile Sequences current = new Sequences(0);
 
   private Seeds() {}
@@ -80,6 +89,8 @@ final class Seeds {
   private static final class ThreadDraws {
     private final Sequences run;
     private final Map<String, Integer> counts = new HashMap<>();
+    private final boolean followsClock =
+        KAFKA_LOOP.matcher(Thread.currentThread().getName()).find();
     private SplittableRandom own;
 
     ThreadDraws(Sequences run) {
@@ -87,6 +98,9 @@ final class Seeds {
     }
 
     long next() {
+      if (followsClock) {
+        return new SplittableRandom(run.seed * MULTIPLIER + System.currentTimeMillis()).nextLong();
+      }
       if (own != null) {
         return own.nextLong();
       }
