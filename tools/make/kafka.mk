@@ -23,11 +23,12 @@ known-bug: known-bug-kafka
 known-bug-kafka: flink-35749 flink-37622
 
 flink-35749: $(call kafka_releases,3.2.0-1.19_1.20.1 3.3.0-1.20_1.20.1) ## check finds FLINK-35749 in KafkaSink 3.2.0, and not in 3.3.0
-	tools/interop/two_phase/kafka-known-bug FLINK-35749 AtLeastOnce 3.2.0-1.19_1.20.1 3.3.0-1.20_1.20.1
+	tools/interop/two_phase/kafka-known-bug FLINK-35749 AtLeastOnce 3.2.0-1.19_1.20.1 3.3.0-1.20_1.20.1 \
+	    Produce
 
 flink-37622: $(call kafka_releases,3.4.0-1.20_1.20.1 4.0.1-2.0_2.0.0)
 	tools/interop/two_phase/kafka-known-bug FLINK-37622 ExactlyOnce 3.4.0-1.20_1.20.1 4.0.1-2.0_2.0.0 \
-	    --set engine.runtime=batch
+	    engine.runtime=batch
 
 kafka-sink: $(call kafka_releases,$(KAFKA_NEWEST)) ## check the newest KafkaSink in its three modes; KAFKA_SEEDS=1-5000
 	status=0; for class in AtLeastOnce ExactlyOnce Pooling; do \
