@@ -21,3 +21,12 @@ CHECK_STEPS += file-sink-conditions
 file-sink: $(FILES_BUILT) ## check the newest FileSink; FILES_SEEDS=1-5000
 	tools/interop/offline build/sinkproof check example.JsonFiles --seeds $(FILES_SEEDS) \
 	    --classpath @build/files/$(FILES_NEWEST)/classpath --out build/files/failures
+
+CHECK_FILES = check example.JsonFiles --classpath @build/files/$(FILES_NEWEST)/classpath \
+    --out build/files/failures --shrink-for 0s --stop-at any
+
+file-sink-conditions: $(FILES_BUILT) ## FileSink loses data outside its conditions; directory syncs replace one
+	tools/interop/two_phase/expect 1 'data loss' $(CHECK_FILES) --without files-kept
+	tools/interop/two_phase/expect 1 'data loss' $(CHECK_FILES) --without durable-names
+	tools/interop/two_phase/expect 0 'holds' $(CHECK_FILES) --without durable-names \
+	    --set sync_directories=true --seeds 1-100

@@ -35,3 +35,15 @@ kafka-sink: $(call kafka_releases,$(KAFKA_NEWEST)) ## check the newest KafkaSink
 	    tools/interop/offline build/sinkproof check example.$$class --seeds $(KAFKA_SEEDS) \
 	        --classpath "$$(cat build/kafka/$(KAFKA_NEWEST)/classpath)" --out build/kafka/$$class || status=1; \
 	done; exit $$status
+
+KAFKA_CLASSPATH = --classpath @build/kafka/$(KAFKA_NEWEST)/classpath --out build/kafka/conditions
+CHECK_KAFKA = check example.ExactlyOnce $(KAFKA_CLASSPATH) --shrink-for 0s --stop-at any
+
+.PHONY: kafka-conditions
+CHECK_STEPS += kafka-conditions
+kafka-conditions: $(call kafka_releases,$(KAFKA_NEWEST)) ## KafkaSink loses data outside its conditions, and timing gives its margin
+	tools/interop/two_phase/expect 1 'data loss' $(CHECK_KAFKA) --without transaction-timeout
+	tools/interop/two_phase/expect 1 'data loss' $(CHECK_KAFKA) --without ordered-inits
+	tools/interop/two_phase/expect 0 ' 179\.99[0-9]* s +transaction_timeout' \
+	    timing $(KAFKA_EXAMPLE)/timeouts.json --sink example.ExactlyOnce $(KAFKA_CLASSPATH) \
+	    --flink-config $(KAFKA_EXAMPLE)/config.yaml

@@ -12,6 +12,6 @@ public final class ExactlyOnce extends KafkaSinkUnderTest {
 
   @Override
   protected void configure(KafkaSinkBuilder<String> builder) {
-    builder.setTransactionalIdPrefix("orders");
+    builder.setTransactionalIdPrefix("orders").setProperty("transaction.timeout.ms", "600000");
   }
 }
