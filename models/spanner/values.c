@@ -4,6 +4,7 @@
 #include "models/values/decimal.h"
 #include "models/values/json_span.h"
 #include "models/values/scan.h"
+#include "sinks/base/base64.h"
 #include "sinks/port/bigquery_time.h"
 
 #define SIGN_BIT          (UINT64_C(1) << 63)
@@ -16,7 +17,6 @@
 #define SECONDS_SIZE      19u /* of a timestamp up to its fraction */
 #define DOUBLE_DIGITS     17u
 #define JSON_DEPTH_MAX    80u
-#define NOT_BASE64        64u
 
 const struct spanner_value sp_null = {.has_null_value = true};
 
@@ -144,20 +144,6 @@ static const struct spanner_value *commit_time(struct spanner *model)
     return model->commit_time;
 }
 
-static uint32_t base64_digit(uint8_t c)
-{
-    if (c >= 'a' && c <= 'z') {
-        return (uint32_t)(c - 'a' + 26);
-    }
-    if (c >= 'A' && c <= 'Z') {
-        return (uint32_t)(c - 'A');
-    }
-    if (c >= '0' && c <= '9') {
-        return (uint32_t)(c - '0' + 52);
-    }
-    return c == '+' ? 62 : c == '/' ? 63 : NOT_BASE64;
-}
-
 static size_t base64_digit_count(struct bytes text)
 {
     size_t count = text.size;
@@ -181,7 +167,7 @@ static bool convert_base64(struct spanner *model, struct bytes *text)
         }
     }
     for (; i < count; i++) {
-        if (base64_digit(text->data[i]) == NOT_BASE64) {
+        if (base64_digit(text->data[i]) < 0 || text->data[i] == '-' || text->data[i] == '_') {
             return false;
         }
     }
@@ -193,16 +179,9 @@ static bool convert_base64(struct spanner *model, struct bytes *text)
 
 struct bytes sp_decode_base64(struct spanner *model, struct bytes text)
 {
-    const size_t count = base64_digit_count(text);
-    struct byte_writer writer = new_text(model, count);
-    uint32_t bits = 0;
-    for (size_t i = 0; i < count; i++) {
-        bits = bits << 6 | base64_digit(text.data[i]);
-        if (i % 4 != 0) {
-            byte_writer_u8(&writer, (uint8_t)(bits >> (6 - 2 * (i % 4))));
-        }
-    }
-    return byte_writer_view(&writer);
+    struct bytes data = {0};
+    (void)base64_decode(text, scratch_take(&model->scratch, text.size + 1), &data);
+    return data;
 }
 
 /* SP-36. No double needs more than 17 digits, so a longer number cannot come back from one. */

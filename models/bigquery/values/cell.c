@@ -5,9 +5,8 @@
 #include "models/values/json_span.h"
 #include "models/values/scan.h"
 #include "models/values/times.h"
+#include "sinks/base/base64.h"
 #include "sinks/base/digest.h"
-
-#include <sodium.h>
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -54,12 +53,6 @@ static bool is_one_of(struct bytes text, const char *words)
         found = bigquery_names_equal(text, bytes_next_word(&rest));
     }
     return found;
-}
-
-const char *cell_type_name(uint32_t type)
-{
-    CHECK(type > BIGQUERY_FIELD_TYPE_NONE && type < BIGQUERY_FIELD_TYPE_END);
-    return types[type].name;
 }
 
 uint32_t cell_type_named(struct bytes name)
@@ -324,11 +317,9 @@ static void print_base64(struct bytes rest, struct byte_writer *writer)
         CHUNK = 48
     }; /* a multiple of 3, so that only the last one is padded */
     while (rest.size > 0) {
-        char text[2 * CHUNK];
+        uint8_t text[2 * CHUNK];
         const struct bytes chunk = scan_bytes(&rest, rest.size < CHUNK ? rest.size : CHUNK);
-        (void)sodium_bin2base64(
-            text, sizeof(text), chunk.data, chunk.size, sodium_base64_VARIANT_ORIGINAL);
-        byte_writer_text(writer, text);
+        byte_writer_bytes(writer, base64_encode(chunk, text));
     }
 }
 

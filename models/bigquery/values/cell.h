@@ -26,9 +26,8 @@ struct cell {
     struct field_error *error;
 };
 
-/* The name of a type in the REST API, and the type of such a name or of its GoogleSQL alias, in
- * any case; BIGQUERY_FIELD_TYPE_NONE if it is unknown. */
-const char *cell_type_name(uint32_t type);
+/* The type of a name in the REST API or of its GoogleSQL alias, in any case;
+ * BIGQUERY_FIELD_TYPE_NONE if it is unknown. */
 uint32_t cell_type_named(struct bytes name);
 
 /* 9 for NUMERIC, 38 for BIGNUMERIC, else 0. */

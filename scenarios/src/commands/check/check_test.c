@@ -221,6 +221,15 @@ static void no_column_is_added_when_the_user_forbids_it(void **state)
                   0);
 }
 
+/* The rules make a sink refuse these jobs, unless the user's setting makes them acceptable again. */
+static void no_refusal_is_expected_of_settings_that_are_sound(void **state)
+{
+    workshop_must(
+        *state, CHECK_SINK "bigquery-exactly-once --seeds 629-728 --set engine.bounded=false", 0);
+    workshop_must(
+        *state, CHECK_SINK "cloudtasks-exactly-once --seeds 1-900 --set name_retention=1h", 0);
+}
+
 static void rare_lawful_runs_cause_no_false_alarm(void **state)
 {
     workshop_must(*state,
@@ -269,6 +278,7 @@ TEST_MAIN(check,
           IN_WORKSHOP(records_whose_keys_leave_the_scope_are_reported),
           IN_WORKSHOP(flink_settings_cause_no_false_alarm),
           IN_WORKSHOP(no_column_is_added_when_the_user_forbids_it),
+          IN_WORKSHOP(no_refusal_is_expected_of_settings_that_are_sound),
           IN_WORKSHOP(rare_lawful_runs_cause_no_false_alarm),
           IN_WORKSHOP(a_baseline_excuses_a_known_failure),
           IN_WORKSHOP(bad_arguments_are_named))

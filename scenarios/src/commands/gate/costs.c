@@ -15,10 +15,9 @@ static const struct {
     uint64_t least;
     uint64_t most;
     uint8_t kind; /* enum cost_kind */
-    const char *sentence;
 } cost_words[COST_COUNT] = {
 #define X(constant, name, count, least, most, kind, sentence)                                      \
-    {(name), (count), (least), (most), (kind), (sentence)},
+    {(name), (count), (least), (most), (kind)},
     COSTS(X)
 #undef X
 };
@@ -27,12 +26,6 @@ const char *cost_name(enum cost_id id)
 {
     CHECK(id < COST_COUNT);
     return cost_words[id].name;
-}
-
-const char *cost_sentence(enum cost_id id)
-{
-    CHECK(id < COST_COUNT);
-    return cost_words[id].sentence;
 }
 
 const char *costs_variant_name(uint32_t variant)

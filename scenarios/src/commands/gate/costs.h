@@ -120,7 +120,6 @@ static inline uint64_t costs_value(const struct costs *costs, enum cost_id id)
 }
 
 const char *cost_name(enum cost_id id);
-const char *cost_sentence(enum cost_id id);
 const char *costs_variant_name(uint32_t variant);
 
 #endif

@@ -93,30 +93,6 @@ static struct bytes enum_names(const struct proto_json *codec, const struct port
 
 /* --- reading ----------------------------------------------------------------------------------- */
 
-/* The mapping allows both alphabets, with or without padding. */
-static bool read_base64(struct text_pool *scratch, struct bytes padding, struct bytes *data)
-{
-    static const char digits[] =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/-_";
-    const struct bytes text = words_split(&padding, '=');
-    struct byte_writer writer;
-    byte_writer_init(&writer, text_memory(scratch, text.size, 1), text.size);
-    uint32_t bits = 0;
-    for (size_t i = 0; i < text.size; i++) {
-        const char *digit = memchr(digits, text.data[i], sizeof(digits) - 1);
-        if (digit == NULL) {
-            return false;
-        }
-        const uint32_t index = (uint32_t)(digit - digits);
-        bits = bits << 6 | (index < 64 ? index : index - 2);
-        if (i % 4 != 0) {
-            byte_writer_u8(&writer, (uint8_t)(bits >> (6 - i % 4 * 2)));
-        }
-    }
-    *data = byte_writer_view(&writer);
-    return text.size % 4 != 1 && (padding.size == 0 || words_equal(padding, "="));
-}
-
 static bool read_number(const struct proto_json *codec,
                         const struct port_field *field,
                         json_t *json,
@@ -202,8 +178,10 @@ read_item(struct proto_json *codec, const struct port_field *field, json_t *json
     if (!field_is_nested(field)) {
         text.data = field->type == PORT_BYTES ? text.data
                                               : (const uint8_t *)text_copy(codec->scratch, text);
-        const bool is_valid = json_is_string(json) && (field->type != PORT_BYTES ||
-                                                       read_base64(codec->scratch, text, &text));
+        const bool is_valid =
+            json_is_string(json) &&
+            (field->type != PORT_BYTES ||
+             base64_decode(text, text_memory(codec->scratch, text.size, 1), &text));
         memcpy(item, &text, sizeof(text));
         return is_valid;
     }

@@ -4,6 +4,7 @@
 #include "scenarios/src/base/seeds.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/setup/services/served.h"
+#include "sinks/base/base64.h"
 #include "sinks/base/list.h"
 
 #include <inttypes.h>
@@ -84,14 +85,9 @@ static const char *percent_encoded(struct text_pool *pool, struct bytes text)
 /* Without padding, as gRPC asks. */
 static const char *base64_encoded(struct text_pool *pool, struct bytes data)
 {
-    static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-    char *result = text_memory(pool, data.size + 1, 2);
-    for (size_t bit = 0; bit < data.size * 8; bit += 6) {
-        const size_t at = bit / 8;
-        const uint32_t pair =
-            (uint32_t)data.data[at] << 8 | (at + 1 < data.size ? data.data[at + 1] : 0u);
-        result[bit / 6] = digits[pair >> (10 - bit % 8) & 63];
-    }
+    char *result = text_memory(pool, base64_size(data.size) + 1, 1);
+    (void)base64_encode(data, (uint8_t *)result);
+    result[strcspn(result, "=")] = '\0';
     return result;
 }
 

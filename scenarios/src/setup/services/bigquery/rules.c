@@ -296,7 +296,8 @@ const struct wiring_rule bigquery_rules[] = {
      .when = "option.write_disposition=write_empty model.table_rows>0",
      .set = "stop_reasons+=service,exhausted"},
     {.when = "$unfit=barriers engine.barriers=at_least_once", .set = "oracles+=refused"},
-    {.when = "$unfit=finish engine.checkpoint.after_finish=false engine.runtime=streaming",
+    {.when = "$unfit=finish engine.checkpoint.after_finish=false engine.runtime=streaming "
+             "engine.bounded=true",
      .set = "oracles+=refused"},
     /* Temporary tables from before and after the change meet in a copy, which fails once. */
     {.scope = "column-during-commit",

@@ -88,7 +88,7 @@ const struct wiring_rule cloudtasks_rules[] = {
     {.when = "$unfit=barriers", .set = "engine.barriers=at_least_once"},
     {.when = "$unfit=policy", .set = "policy=drop"},
     {.when = "$unfit=queue",
-     .set = "option.verify_queue_retention=true option.name_retention=2h "
+     .set = "option.verify_queue_retention=true option.name_retention==2h "
             "model.tombstone_ttl=-|1h|7199s"},
     {.when = "has=name_retention engine.barriers=at_least_once", .set = "oracles+=refused"},
     {.when = "has=name_retention policy!=fail", .set = "oracles+=refused"},
