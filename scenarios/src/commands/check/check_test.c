@@ -230,6 +230,18 @@ static void no_refusal_is_expected_of_settings_that_are_sound(void **state)
         *state, CHECK_SINK "cloudtasks-exactly-once --seeds 1-900 --set name_retention=1h", 0);
 }
 
+/* Staged files live for an hour in some scenarios, so they expire while the restored job loads them. */
+static void a_file_that_expires_in_its_load_job_is_an_allowed_stop(void **state)
+{
+    workshop_must(*state,
+                  CHECK_SINK
+                  "bigquery-file-loads --seeds 1-1500 --set engine.restart.delay=3599s"
+                  " --set workload.records=4 --set faults.planned_crashes=true"
+                  " --set engine.runtime=streaming >report && grep -A 2 'for good' report",
+                  0);
+    workshop_says(*state, "staging-kept");
+}
+
 static void rare_lawful_runs_cause_no_false_alarm(void **state)
 {
     workshop_must(*state,
@@ -279,6 +291,7 @@ TEST_MAIN(check,
           IN_WORKSHOP(flink_settings_cause_no_false_alarm),
           IN_WORKSHOP(no_column_is_added_when_the_user_forbids_it),
           IN_WORKSHOP(no_refusal_is_expected_of_settings_that_are_sound),
+          IN_WORKSHOP(a_file_that_expires_in_its_load_job_is_an_allowed_stop),
           IN_WORKSHOP(rare_lawful_runs_cause_no_false_alarm),
           IN_WORKSHOP(a_baseline_excuses_a_known_failure),
           IN_WORKSHOP(bad_arguments_are_named))
