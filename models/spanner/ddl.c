@@ -454,6 +454,7 @@ backfill(struct spanner *model, struct table *table, const struct column *column
             struct row *filled =
                 sp_make_row(model, row->node.key, sp_list(model, cells, column->position + 1));
             filled->content = row->content;
+            filled->written_at = row->written_at;
             sp_swap_row(model, table, row, filled);
             sp_free_row(model, row);
             row = filled;

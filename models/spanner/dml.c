@@ -238,8 +238,7 @@ static bool insert_row(struct sql_parser *parser,
     model->written_key = (struct bytes){0};
     const bool applied = sp_apply(model, parser->database, &write->mutation);
     if (applied || model->written_key.size > 0) {
-        (void)sp_note_read(
-            model, transaction, dml->table, sp_span_of_prefix(model, model->written_key));
+        sp_note_read(transaction, dml->table, sp_span_of_prefix(model, model->written_key));
     }
     if (!applied) {
         return dml->kind == DML_INSERT_OR_IGNORE && model->error.code == PORT_ALREADY_EXISTS;

@@ -91,6 +91,9 @@ void sp_journal_change(struct spanner *model, const struct change *change)
     const struct row *before = change->before;
     struct row *after = change->after;
     change->table->changed_at = model->last_commit;
+    if (after != NULL) {
+        after->written_at = model->last_commit;
+    }
     if (change->table->role == TABLE_OUTBOX && change->table->column_count >= 2 && after != NULL &&
         !model->env.world->served) {
         note_outbox(model, change);

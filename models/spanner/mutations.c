@@ -408,9 +408,11 @@ void sp_undo(struct spanner *model, struct list *changes)
     }
 }
 
-static void free_replaced(struct spanner *model, const struct change *change)
+static void retire_replaced(struct spanner *model, const struct change *change)
 {
-    sp_free_row(model, change->before);
+    if (change->before != NULL) {
+        sp_retire_row(model, change->table, change->before);
+    }
 }
 
 static void for_each_change(struct spanner *model,
@@ -427,7 +429,7 @@ bool sp_write_end(struct spanner *model, bool succeeded)
     if (succeeded) {
         for_each_change(model, sp_journal_change);
         for_each_change(model, sp_actors_observe);
-        for_each_change(model, free_replaced);
+        for_each_change(model, retire_replaced);
     } else {
         CLAUSE_APPLIES("SP-01");
         sp_undo(model, &model->changes);

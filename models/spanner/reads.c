@@ -224,28 +224,26 @@ static bool read_rows(struct spanner *model,
                       struct spanner_result_set *result)
 {
     const struct column **columns = find_columns(model, table, request->columns);
-    const struct table *source = table;
-    if (columns == NULL) {
+    const struct table *source =
+        columns == NULL ? NULL : sp_table_as_read(model, transaction_or_null, table);
+    if (source == NULL) {
         return false;
     }
     if (request->index.size > 0) {
         const struct index *index = find_index(model, table, request, columns);
-        if (index == NULL ||
-            !sp_note_read(
-                model, transaction_or_null, table, sp_span_of_prefix(model, (struct bytes){0}))) {
+        if (index == NULL) {
             return false;
         }
-        source = index_view(model, table, index);
+        sp_note_read(transaction_or_null, table, sp_span_of_prefix(model, (struct bytes){0}));
+        source = index_view(model, source, index);
     }
     uint32_t span_count = 0;
     struct key_span *spans = sp_spans_of(model, source, request->key_set, &span_count);
     if (spans == NULL) {
         return false;
     }
-    for (uint32_t i = 0; source == table && i < span_count; i++) {
-        if (!sp_note_read(model, transaction_or_null, table, spans[i])) {
-            return false;
-        }
+    for (uint32_t i = 0; request->index.size == 0 && i < span_count; i++) {
+        sp_note_read(transaction_or_null, table, spans[i]);
     }
     sp_set_rows(model,
                 result,

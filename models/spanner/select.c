@@ -2,6 +2,7 @@
  *
  *   SELECT {* | COUNT(*) | expression [[AS] name]}, ... [FROM table [[AS] alias] [WHERE condition]]
  *       [ORDER BY expression [ASC | DESC], ...] [LIMIT count [OFFSET count]] [FOR UPDATE]
+ *   SELECT EXISTS(such a query)
  *
  * A condition that fixes the first parts of the key reads only that range; any other reads the table. */
 #include "models/spanner/sql.h"
@@ -9,6 +10,7 @@
 struct query {
     struct sql_outputs outputs;
     bool counts;
+    bool asks_existence;
     const struct expression *condition_or_null;
     const struct expression *order[KEY_PARTS_MAX];
     bool descending[KEY_PARTS_MAX];
@@ -149,10 +151,12 @@ bool sql_find_rows(struct spanner *model,
 {
     const struct key_span span = span_of(model, table, condition_or_null);
     *rows = (struct sql_rows){0};
-    if (!sp_note_read(model, transaction_or_null, table, span)) {
+    const struct table *source = sp_table_as_read(model, transaction_or_null, table);
+    if (source == NULL) {
         return false;
     }
-    for (struct row *row = NULL; (row = sp_next_row(table, span, row)) != NULL;) {
+    sp_note_read(transaction_or_null, table, span);
+    for (struct row *row = NULL; (row = sp_next_row(source, span, row)) != NULL;) {
         const struct spanner_value *matches =
             condition_or_null == NULL ? sql_bool(true)
                                       : sql_evaluate(model, condition_or_null, row->cells);
@@ -196,7 +200,7 @@ static bool sort_rows(struct spanner *model, const struct query *query, struct s
 static const struct table *list_tables(struct spanner *model, const struct database *database)
 {
     static const char *const names[] = {
-        "TABLE_CATALOG", "TABLE_SCHEMA", "TABLE_NAME", "TABLE_TYPE"};
+        "TABLE_CATALOG", "TABLE_SCHEMA", "TABLE_NAME", "TABLE_TYPE", "SPANNER_STATE"};
     struct table *view = SP_NEW(model, struct table, 1);
     view->name = BYTES_LITERAL("TABLES");
     for (; view->column_count < ARRAY_COUNT(names); view->column_count++) {
@@ -209,7 +213,8 @@ static const struct table *list_tables(struct spanner *model, const struct datab
     }
     for (const struct table *table = tree_from(&database->tables, (struct bytes){0}); table != NULL;
          table = tree_after(&database->tables, table->node.key)) {
-        const struct bytes texts[] = {{0}, {0}, table->name, BYTES_LITERAL("BASE TABLE")};
+        const struct bytes texts[] = {
+            {0}, {0}, table->name, BYTES_LITERAL("BASE TABLE"), BYTES_LITERAL("COMMITTED")};
         const void **cells = SP_NEW(model, const void *, ARRAY_COUNT(texts));
         for (size_t i = 0; i < ARRAY_COUNT(texts); i++) {
             cells[i] = sp_string(model, texts[i]);
@@ -345,6 +350,25 @@ static bool parse_query(struct sql_parser *parser, struct query *query)
     return sql_expect_end(parser);
 }
 
+/* If the statement is SELECT EXISTS(query), leave the parser with just that query. */
+static bool enter_exists(struct sql_parser *parser)
+{
+    struct sql_tokens tokens = parser->tokens;
+    if (!sql_accept(&tokens, "select exists") || !sql_is_at(tokens, "( select") ||
+        sql_after_parentheses(tokens).current.size > 0) {
+        return false;
+    }
+    const uint8_t *start = sql_take(&tokens).data + 1;
+    while (tokens.current.size > 0 && !sql_is_at(tokens, ")")) {
+        tokens = sql_after_parentheses(tokens);
+    }
+    if (tokens.current.size == 0) {
+        return false;
+    }
+    parser->tokens = sql_tokens_of((struct bytes){start, (size_t)(tokens.current.data - start)});
+    return true;
+}
+
 bool sql_run_select(struct sql_parser *parser,
                     struct transaction *transaction_or_null,
                     struct spanner_result_set *result)
@@ -353,6 +377,7 @@ bool sql_run_select(struct sql_parser *parser,
     struct query query = {.limit = INT64_MAX};
     void *blank = &(struct row){.cells = sp_list(model, NULL, 0)};
     struct sql_rows found = {&blank, 1};
+    query.asks_existence = enter_exists(parser);
     if (!parse_query(parser, &query)) {
         return false;
     }
@@ -374,6 +399,14 @@ bool sql_run_select(struct sql_parser *parser,
     for (int64_t i = query.offset; succeeded && i < found.count && rows.count < query.limit; i++) {
         succeeded =
             sql_emit(model, &query.outputs, ((const struct row *)found.items[i])->cells, &rows);
+    }
+    if (succeeded && query.asks_existence) {
+        const struct expression *exists =
+            sql_constant(model, SPANNER_BOOL, sql_bool(rows.count > 0));
+        query.outputs = (struct sql_outputs){0};
+        rows = (struct result_rows){0};
+        succeeded = add_output(model, &query.outputs, exists, (struct bytes){0}) &&
+                    sql_emit(model, &query.outputs, ((const struct row *)blank)->cells, &rows);
     }
     sp_set_rows(model, result, rows, query.outputs.columns, query.outputs.count);
     return succeeded;

@@ -4,7 +4,7 @@
  * increasing timestamps; serializable read-write transactions; sessions; limits. Freedoms: the
  * order, grouping and repetition of mutation groups; aborts; commits that must be resent. Faults:
  * those of any call, broken response streams, key outages, other writers. Not modelled: SQL over
- * more than one table, lock waits, old versions, the PostgreSQL dialect. */
+ * more than one table, lock waits, the PostgreSQL dialect. */
 #include "models/spanner/state.h"
 #include "sinks/base/digest.h"
 

@@ -267,6 +267,46 @@ static void ddl_changes_stored_rows_or_is_refused_by_name(void **state)
     testkit_close(a.kit);
 }
 
+static void write_alone(struct client *client, const char *statement)
+{
+    begin(client);
+    assert_non_null(strchr(sql(client, statement), ':'));
+    assert_int_equal(commit(client), PORT_OK);
+}
+
+static void a_snapshot_keeps_its_rows_for_an_hour(void **state)
+{
+    (void)state;
+    struct client writer = start();
+    struct client reader = connect(writer.kit);
+    writer.kit->world->served = true;
+    write_alone(&writer, "INSERT t (k, n) VALUES (1, 1), (2, 2), (3, 3)");
+    testkit_run_for(writer.kit, SECONDS(1));
+    const struct spanner_transaction_options options = {
+        .read_only = &(struct spanner_transaction_options_read_only){0}};
+    const struct spanner_begin_transaction_request request = {reader.session, &options, NULL};
+    assert_int_equal(testkit_call(reader.kit, &spanner_begin_transaction_method, &request),
+                     PORT_OK);
+    reader.transaction = ((const struct spanner_transaction *)reader.kit->payload)->id;
+    GIVES(&reader, "SELECT k, n FROM t", "1,1 2,2 3,3");
+
+    write_alone(&writer, "UPDATE t SET n = 7 WHERE k = 1");
+    write_alone(&writer, "UPDATE t SET n = 8 WHERE k = 1");
+    write_alone(&writer, "DELETE t WHERE k = 2");
+    write_alone(&writer, "INSERT t (k, n) VALUES (4, 4)");
+    GIVES(&reader, "SELECT k, n FROM t", "1,1 2,2 3,3");
+    GIVES(&writer, "SELECT k, n FROM t", "1,8 3,3 4,4");
+    GIVES(&reader, "SELECT EXISTS(SELECT k FROM t WHERE (k = 2))", "true");
+    GIVES(&writer, "SELECT EXISTS(SELECT k FROM t WHERE (k = 2))", "false");
+
+    for (int i = 0; i < 2; i++) {
+        testkit_run_for(writer.kit, MINUTES(31));
+        write_alone(&writer, "UPDATE t SET n = n + 1 WHERE k = 3");
+        GIVES(&reader, "SELECT k, n FROM t", i == 0 ? "1,1 2,2 3,3" : "FAILED_PRECONDITION");
+    }
+    testkit_close(writer.kit);
+}
+
 static void expressions_follow_googlesql(void **state)
 {
     (void)state;
@@ -358,6 +398,7 @@ TEST_MAIN(spanner_sql,
           TEST_CLAUSES("SP-39", a_batch_stops_at_its_first_error_and_succeeds),
           TEST_CLAUSES("SP-40 SP-41", defaults_generated_columns_and_foreign_keys_hold),
           TEST_CLAUSES("SP-42", ddl_changes_stored_rows_or_is_refused_by_name),
+          TEST_CLAUSES("SP-29", a_snapshot_keeps_its_rows_for_an_hour),
           TEST(expressions_follow_googlesql),
           TEST(an_index_gives_rows_in_its_order),
           TEST(a_damaged_statement_succeeds_or_changes_nothing))

@@ -24,17 +24,13 @@ bool sp_has_conflict(const struct transaction *transaction)
     return false;
 }
 
-bool sp_note_read(struct spanner *model,
-                  struct transaction *transaction_or_null,
+void sp_note_read(struct transaction *transaction_or_null,
                   const struct table *table,
                   struct key_span span)
 {
     struct transaction *transaction = transaction_or_null;
     if (transaction == NULL || transaction->read_only) {
-        return table->changed_at <= model->read_timestamp ||
-               SP_FAIL(model,
-                       PORT_UNIMPLEMENTED,
-                       "A snapshot of a table that has changed since is not modelled.");
+        return;
     }
     struct read_span *read = SCRATCH_NEW(&transaction->memory, struct read_span, 1);
     read->next = transaction->reads;
@@ -42,7 +38,6 @@ bool sp_note_read(struct spanner *model,
     read->span.start = scratch_join(&transaction->memory, span.start, (struct bytes){0});
     read->span.end = scratch_join(&transaction->memory, span.end, (struct bytes){0});
     transaction->reads = read;
-    return true;
 }
 
 void *sp_clone(struct model_scratch *memory, const struct port_message *message, const void *value)

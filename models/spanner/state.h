@@ -118,7 +118,10 @@ struct table {
     struct table *children;
     struct table *sibling;
     struct tree rows;
-    int64_t changed_at;    /* timestamp of the last commit to it */
+    int64_t changed_at;     /* timestamp of the last commit to it */
+    int64_t readable_from;  /* the versions that ended up to then are forgotten */
+    struct old_row *oldest; /* see versions.c; or NULL */
+    struct old_row *newest;
     struct tree addressed; /* keys that option rows_exist has provided a row for */
 };
 
@@ -127,6 +130,7 @@ struct row {
     struct tree_node node; /* by encoded key */
     const struct spanner_list_value *cells;
     uint64_t version;
+    int64_t written_at;           /* timestamp of its commit */
     struct model_content content; /* of the mutation that wrote it; zero for another application */
     size_t block_size;
 };
@@ -370,10 +374,17 @@ void sp_keep_staged(struct spanner *model,
                     struct transaction *transaction,
                     struct port_list mutations);
 void *sp_clone(struct model_scratch *memory, const struct port_message *message, const void *value);
-bool sp_note_read(struct spanner *model,
-                  struct transaction *transaction_or_null,
+void sp_note_read(struct transaction *transaction_or_null,
                   const struct table *table,
                   struct key_span span);
+
+/* versions.c */
+/* Take over a version that the commit at hand has replaced or deleted. */
+void sp_retire_row(struct spanner *model, struct table *table, struct row *row);
+/* The table, or a copy in scratch memory with the rows of model->read_timestamp. */
+const struct table *sp_table_as_read(struct spanner *model,
+                                     const struct transaction *transaction_or_null,
+                                     const struct table *table);
 
 /* reads.c */
 struct result_rows {
