@@ -10,6 +10,9 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+/* Otherwise gRPC for Java asks a name server for TXT and SRV records. */
+#define NO_SERVICE_RECORDS "-Dio.grpc.internal.DnsNameResolverProvider.enable_jndi=false"
+
 /* The variables that name a PEM file of trusted authorities. */
 static const char *const trust_variables[] = {
     "SSL_CERT_FILE", /* OpenSSL, Go */
@@ -80,7 +83,7 @@ static bool publish_all(struct tls *tls,
     add_variable(tls,
                  "JAVA_TOOL_OPTIONS",
                  text_format(&tls->texts,
-                             "%s%s-Djavax.net.ssl.trustStore=%s",
+                             "%s%s" NO_SERVICE_RECORDS " -Djavax.net.ssl.trustStore=%s",
                              flags == NULL ? "" : flags,
                              flags == NULL ? "" : " ",
                              java));
