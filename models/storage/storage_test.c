@@ -335,6 +335,24 @@ static void gcs_11_changes_that_are_too_close_may_be_refused(void **state)
     testkit_close(kit);
 }
 
+static void another_job_has_objects_in_and_beside_the_staging_path(void **state)
+{
+    (void)state;
+    struct testkit *kit = testkit_open(&storage_model, PROFILE_DOCUMENTED);
+    for (size_t i = 0; i < storage_model.option_count; i++) {
+        if (bytes_equal(bytes_of_text(storage_model.options[i].key), BYTES_LITERAL("other_job"))) {
+            kit->options[i].text = BYTES_LITERAL("gs://staging/s");
+        }
+    }
+    testkit_init(kit);
+    assert_int_equal(get(kit, "staging", "s-other/part-0"), PORT_OK);
+    assert_int_equal(delete_named(kit, "s/other-job/part-0"), PORT_OK);
+    assert_int_equal(get(kit, "staging", "s/other-job/part-0"), PORT_NOT_FOUND);
+    assert_int_equal(testkit_count(kit, WORLD_FOREIGN, 0), 2);
+    assert_int_equal(testkit_count(kit, WORLD_REMOVED, 0), 1);
+    testkit_close(kit);
+}
+
 /* Goal: an object that is too old is gone, counted from its latest write, and is missed once. */
 static void gcs_12_a_lifecycle_deletes_by_age(void **state)
 {
@@ -525,5 +543,6 @@ TEST_MAIN(storage,
           TEST(x_05_a_timeout_says_nothing),
           TEST_CLAUSES("GCS-16", gcs_16_a_wrong_checksum_is_refused),
           TEST_CLAUSES("GCS-17", gcs_17_a_listing_is_sorted_folded_and_paged),
+          TEST(another_job_has_objects_in_and_beside_the_staging_path),
           TEST(tables_agree),
           TEST(digest_covers_what_was_done))

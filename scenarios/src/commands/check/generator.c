@@ -285,6 +285,7 @@ static void add_rules(struct generator *generator, const struct wiring *wiring)
         ruleset_add_table(&generator->rules, wiring->shared_rules);
         ruleset_add_table(&generator->rules, wiring->rules);
         option_rules_add_names(&generator->rules);
+        option_rules_add_fast_timers(&generator->rules);
         option_rules_add_budget(&generator->rules);
         ruleset_add_table(&generator->rules, general_rules_last);
     }

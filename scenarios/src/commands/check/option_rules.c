@@ -232,6 +232,37 @@ void option_rules_add_names(struct ruleset *rules)
     }
 }
 
+/* Even the larger budget of allow_timer_events ends at about a million timers, which these would pass
+ * during one pause of two hours. */
+void option_rules_add_fast_timers(struct ruleset *rules)
+{
+    static const char *const bounds[] = {"100ms", "250ms engine.subtasks>7"};
+    const struct settings *settings = rules->settings;
+    bool has_timer = false;
+    for (uint32_t i = 0; i < settings->sink->option_count; i++) {
+        const char *key = settings->sink->options[i].key;
+        if (!ends_with(settings->meanings[i], "flush_interval")) {
+            continue;
+        }
+        has_timer = true;
+        for (size_t k = 0; k < ARRAY_COUNT(bounds); k++) {
+            const char *when =
+                text_format(settings->texts, "option.%s>0 option.%s<%s", key, key, bounds[k]);
+            ruleset_add(rules, &(struct wiring_rule){.when = when, .set = "$fast_timer=yes"});
+        }
+    }
+    if (has_timer) {
+        ruleset_add(rules,
+                    &(struct wiring_rule){
+                        .scope = "fast-flushes",
+                        .condition =
+                            "no process pauses in a run with a flush_interval below 100 ms "
+                            "(250 ms above 7 subtasks), which could not be simulated",
+                        .when = "$fast_timer=yes",
+                        .set = "faults.kinds-=pause"});
+    }
+}
+
 void option_rules_add_budget(struct ruleset *rules)
 {
     struct text_pool *texts = rules->settings->texts;

@@ -14,4 +14,7 @@ void option_rules_add_budget(struct ruleset *rules);
 /* After the service's rules: the condition that text options stay as those rules left them. */
 void option_rules_add_names(struct ruleset *rules);
 
+/* Likewise: no long pause beside a flush timer so fast that the run would never end. */
+void option_rules_add_fast_timers(struct ruleset *rules);
+
 #endif
