@@ -267,6 +267,7 @@ static void bad_arguments_are_named(void **state)
         {"cloudtasks-exactly-once --set retry_max_attempts=0", "retry_max_attempts"},
         {"cloudtasks-exactly-once --set retry_max_attempts", "retry_max_attempts"},
         {"cloudtasks-exactly-once --set engine.barriers=at_least_once", "refuse"},
+        {"bigtable-marker --set engine.runtime=batch --set engine.bounded=false", "engine.bounded"},
         {"cloudtasks-exactly-once --without clock-skew,colour", "colour"},
         {"cloudtasks-exactly-once --records absent.jsonl", "absent.jsonl"},
     };

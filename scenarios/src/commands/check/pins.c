@@ -57,6 +57,15 @@ static bool pin_overlay(struct settings *settings, struct bytes overlay)
     return is_good;
 }
 
+/* Flink refuses such a job, and here it would never end. */
+static bool is_unbounded_batch(const struct settings *settings)
+{
+    const struct setting *runtime = settings_at(settings, "engine.runtime");
+    const struct setting *bounded = settings_at(settings, "engine.bounded");
+    return runtime->pinned && strcmp(runtime->initial.text, "batch") == 0 && bounded->pinned &&
+           bounded->initial.number == 0;
+}
+
 bool pins_apply(struct settings *settings, const struct session *session)
 {
     const struct options *options = session->options;
@@ -69,6 +78,11 @@ bool pins_apply(struct settings *settings, const struct session *session)
         pin_field(settings, "workload.key", options->key);
     for (size_t i = 0; i < options->set_count && is_good; i++) {
         is_good = pin(settings, options->sets[i]);
+    }
+    if (is_good && is_unbounded_batch(settings)) {
+        complain(
+            "check: engine.runtime=batch needs an input that ends, but engine.bounded is false");
+        return false;
     }
     return is_good;
 }

@@ -28,7 +28,7 @@ const struct wiring_rule spanner_rules[] = {
 
     /* Mutations of several rows. One of them must still fit a commit. */
     {.set = "model.extra_rows=-*2|1|2..4"},
-    {.when = "model.extra_rows>1 model.max_commit_cells<100", .set = "model.extra_rows=1"},
+    {.when = "model.extra_rows>1 $limits=yes", .set = "model.extra_rows=1"},
 
     /* Operations. */
     {.when = "has=operation", .set = "model.rows_exist=-|true"},
