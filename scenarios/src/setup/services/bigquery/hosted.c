@@ -26,12 +26,14 @@ static const struct wiring_rule rules[] = {
     /* Sinks that load files name their jobs after Flink's job id and checkpoint numbers. */
     {.when = "committer=global $plan=recover",
      .set = "engine.fixed_job_id=-|true*2 engine.repeats_numbers=true"},
+    /* Any failure during the stop brings the state back, so most runs without it have none. */
     {.scope = "state-kept",
      .condition = "a job that was stopped with a savepoint is not started again without its state",
      .when = "committer=global $plan=recover engine.runtime=streaming",
      .set = "engine.savepoint.discarded=-",
      .without = "engine.savepoint.at=first|middle engine.savepoint.kind=stop "
-                "engine.savepoint.always_resumed=true engine.savepoint.discarded=true"},
+                "engine.savepoint.always_resumed=true engine.savepoint.discarded=true "
+                "faults.kinds=order,latency,restore*3|@faults.kinds"},
     {.scope = "table-kept", .condition = "the table exists, and nobody changes or deletes it"},
     {0},
 };
