@@ -80,8 +80,10 @@ def stream(path: str, request: bytes) -> Iterator[Fields]:
 
 
 def call(path: str, request: bytes) -> Fields:
-    (response,) = stream(path, request)
-    return response
+    try:
+        return parse(CHANNEL.unary_unary(path)(request, timeout=DEADLINE_S))
+    except grpc.RpcError as error:
+        raise Failure(error.code(), error.details()) from None
 
 
 def post(path: str, body: object) -> tuple[int, bytes]:

@@ -294,8 +294,10 @@ static void explore_reaches_the_true_last_call_and_holds_one_write_at_a_time(voi
 static void a_client_may_stop_only_after_a_severe_fault(void **state)
 {
     (void)state;
-    static const char *const scripts[] = {
-        "Publish=refused_unavailable", "Publish=refused_permission", "Publish=outage_past_retries"};
+    static const char *const scripts[] = {"Publish=refused_unavailable",
+                                          "Publish=refused_permission",
+                                          "Publish=outage_past_retries",
+                                          "Publish=silent_applied"};
     for (size_t i = 0; i < ARRAY_COUNT(scripts); i++) {
         struct client client;
         start(&client, "faults", scripts[i], 1);

@@ -246,6 +246,15 @@ text_of(struct fault_plan *plan, const struct fault_draw *draw, const char *name
                        name);
 }
 
+/* Silence lasts until the client's deadline, which may be all the time that it has for retries. */
+static bool is_severe(const struct served_fault *error, const struct served_request *request)
+{
+    return !request->is_write || request->attempt > 0 || error->fate.burst > 0 ||
+           error->obstacle == OBSTACLE_PROFILE ||
+           (error->traits & (TRAIT_LASTING | TRAIT_SILENT)) != 0 ||
+           (error->failure != PEER_INTACT && request->form == FORM_REST);
+}
+
 void fault_plan_note(struct fault_plan *plan,
                      const struct fault_draw *draw,
                      const struct served_fault *fault)
@@ -260,11 +269,7 @@ void fault_plan_note(struct fault_plan *plan,
         .name = fault->name,
         .request = draw->number,
         .kind = fault->kind,
-        .is_severe = fault->family == FAMILY_UNUSUAL ||
-                     (is_error && (!request->is_write || request->attempt > 0 ||
-                                   fault->fate.burst > 0 || fault->obstacle == OBSTACLE_PROFILE ||
-                                   (fault->traits & TRAIT_LASTING) != 0 ||
-                                   (fault->failure != PEER_INTACT && request->form == FORM_REST))),
+        .is_severe = fault->family == FAMILY_UNUSUAL || (is_error && is_severe(fault, request)),
     };
     *BUFFER_ADD(&plan->fired, struct fired_fault) = fired;
     plan->kind_counts[fault->kind]++;
