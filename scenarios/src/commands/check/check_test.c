@@ -228,6 +228,10 @@ static void no_refusal_is_expected_of_settings_that_are_sound(void **state)
         *state, CHECK_SINK "bigquery-exactly-once --seeds 629-728 --set engine.bounded=false", 0);
     workshop_must(
         *state, CHECK_SINK "cloudtasks-exactly-once --seeds 1-900 --set name_retention=1h", 0);
+    workshop_must(*state,
+                  CHECK_SINK "bigtable-marker --seeds 1-20 --set engine.runtime=batch"
+                             " --set engine.bounded=true",
+                  0);
 }
 
 /* Staged files live for an hour in some scenarios, so they expire while the restored job loads them. */

@@ -63,7 +63,7 @@ static bool is_unbounded_batch(const struct settings *settings)
     const struct setting *runtime = settings_at(settings, "engine.runtime");
     const struct setting *bounded = settings_at(settings, "engine.bounded");
     return runtime->pinned && strcmp(runtime->initial.text, "batch") == 0 && bounded->pinned &&
-           bounded->initial.number == 0;
+           strcmp(bounded->initial.text, "false") == 0;
 }
 
 bool pins_apply(struct settings *settings, const struct session *session)
