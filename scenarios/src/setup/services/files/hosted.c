@@ -2,10 +2,11 @@
 #include "scenarios/src/setup/hosted/service.h"
 
 static const struct wiring_rule rules[] = {
+    /* A rename that was undone must take effect again. Other oracles still count its rows. */
     {.scope = "durable-names",
      .condition = "a new or changed name survives a power failure once its call has returned",
      .set = "model.restart_loses=data",
-     .without = "model.restart_loses=names"},
+     .without = "model.restart_loses=names oracles-=idempotent-commit"},
     {.scope = "leases",
      .condition = "once a file is resumed, its earlier writer cannot change it, as on HDFS",
      .set = "model.leases=-",
@@ -13,7 +14,7 @@ static const struct wiring_rule rules[] = {
     {.scope = "files-kept",
      .condition = "nobody else deletes a file before it is committed",
      .set = "model.cleaner=-",
-     .without = "model.cleaner=true"},
+     .without = "model.cleaner=true faults.kinds+=resource"},
     {0},
 };
 
