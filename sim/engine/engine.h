@@ -334,6 +334,7 @@ struct job {
     bool chained;                        /* committers run on their writers' threads */
     struct zombie_queue *zombie_or_null; /* input of the latest zombie writer */
     struct bytes failure_details;        /* of host_attach */
+    uint64_t failure_kind;               /* likewise */
     uint32_t crashes_wanted; /* outcomes of engine.crash that the config offers; 0 not yet known */
 };
 

@@ -368,10 +368,14 @@ static void apply_fail(struct half *half, const struct sink_effect *effect)
                  .text = effect->u.fail.message,
                  .data = half->job->failure_details);
     half->job->failure_details = (struct bytes){0};
-    note_half(half,
-              HOST_HALF_FAILED,
-              (uint8_t)effect->u.fail.reason,
-              port_status_first(&effect->u.fail.status));
+    job_note(half->job,
+             (struct journal_entry){.kind = HOST_HALF_FAILED,
+                                    .code = (uint8_t)effect->u.fail.reason,
+                                    .lane = half->lane,
+                                    .attempt = half->attempt,
+                                    .a = port_status_first(&effect->u.fail.status),
+                                    .b = half->job->failure_kind});
+    half->job->failure_kind = 0;
     if (!is_orphan(half)) {
         job_fail_at(half, STOP_CAUSE_SINK, effect->u.fail.reason);
     }

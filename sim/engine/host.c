@@ -45,7 +45,8 @@ void host_note_call(const struct sink_env *env, const char *call)
         (struct journal_entry){.kind = HOST_CALL, .lane = half->lane, .attempt = half->attempt});
 }
 
-void host_attach(const struct sink_env *env, struct bytes details)
+void host_attach(const struct sink_env *env, struct bytes details, uint64_t kind)
 {
     half_of(env)->job->failure_details = details;
+    half_of(env)->job->failure_kind = kind;
 }

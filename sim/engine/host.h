@@ -43,7 +43,8 @@ bool host_wake(const struct sink_env *env, nanos at);
 /* Note in the journal that a method of the sink is called. The text is for traces. */
 void host_note_call(const struct sink_env *env, const char *call);
 
-/* Attach text, such as a stack trace, to the failure that it reports in this step. Borrowed until then. */
-void host_attach(const struct sink_env *env, struct bytes details);
+/* Attach text, such as a stack trace, to the failure that it reports in this step. Borrowed until then.
+ * Failures with the same `kind` are one failure that recurs; it becomes `b` of the journal's entry. */
+void host_attach(const struct sink_env *env, struct bytes details, uint64_t kind);
 
 #endif

@@ -116,6 +116,7 @@ static void a_job_that_never_recovers_is_a_violation(void **state)
     plant(
         *state,
         "        return Writer(context)\n",
+        "        if context.attempt == 1: raise OSError('only once')\n"
         "        assert context.attempt == 0, 'cannot restore'\n        return Writer(context)\n");
     workshop_must(*state, CHECK_SINK "--shrink-for 0s", 1);
     workshop_says(*state, "shrinking stopped at its time limit");

@@ -22,6 +22,7 @@ struct operator_item {
     enum operator_call call; /* to be made next; CALL_NONE: an effect */
     struct sink_effect effect;
     struct bytes details; /* of a failure */
+    uint64_t kind;        /* of a failure: a digest of the call and the exception's type */
 };
 
 /* --- the queue --------------------------------------------------------------------------------- */
@@ -445,13 +446,15 @@ static void hear_failure(struct hosted_operator *op, json_t *reply)
         SINK_EFFECT_FAIL,
         .u.fail = {.reason = SINK_REASON_EXCEPTION, .message = bytes_of_text(message)}};
     const bool lacks_newline = stack[0] != '\0' && stack[strlen(stack) - 1] != '\n';
-    add_effect(op, effect)->details =
-        bytes_of_text(text_format(memory,
-                                  "%s%s%s%s",
-                                  stack,
-                                  lacks_newline ? "\n" : "",
-                                  log[0] == '\0' ? "" : "last log lines:\n",
-                                  log));
+    struct operator_item *item = add_effect(op, effect);
+    item->kind = digest_fold(digest_bytes(bytes_of_text(call)),
+                             digest_bytes(bytes_of_text(text_of(reply, "type"))));
+    item->details = bytes_of_text(text_format(memory,
+                                              "%s%s%s%s",
+                                              stack,
+                                              lacks_newline ? "\n" : "",
+                                              log[0] == '\0' ? "" : "last log lines:\n",
+                                              log));
 }
 
 void operator_hear(struct hosted_operator *op, json_t *reply)
@@ -505,7 +508,7 @@ static void hand_over(struct hosted_operator *op,
     if (effect.kind == SINK_EFFECT_COMMITTABLES) {
         effect.u.committables = committable_of(op, item->effect.u.piece);
     } else if (effect.kind == SINK_EFFECT_FAIL) {
-        host_attach(op->run.env_or_null, item->details);
+        host_attach(op->run.env_or_null, item->details, item->kind);
     } else if (effect.kind == SINK_EFFECT_SEND && op->run.call == CALL_CLOSE &&
                effect.u.send.payload != NULL) {
         hosted_note(op->hosted,

@@ -89,23 +89,12 @@ static uint32_t last_failure(const struct traced_run *run, uint32_t end)
     return NO_POSITION;
 }
 
-/* Of `fails (exception): "CALL threw CLASS: MESSAGE"`, all but the message. */
-static struct bytes exception_kind(const struct traced_run *run, uint32_t failure)
-{
-    const char *sentence = trace_sentence(run, failure);
-    const char *colon = strchr(sentence, ':');
-    const char *end = colon == NULL ? NULL : strchr(colon + 1, ':');
-    return end == NULL ? bytes_of_text(sentence)
-                       : (struct bytes){(const uint8_t *)sentence, (size_t)(end - sentence)};
-}
-
 static bool is_same_failure(const struct traced_run *run, uint32_t a, uint32_t b)
 {
     const struct journal_entry *first = trace_entry(run, a);
     const struct journal_entry *second = trace_entry(run, b);
     return first->lane == second->lane && first->code == second->code && first->a == second->a &&
-           (first->code != SINK_REASON_EXCEPTION ||
-            bytes_equal(exception_kind(run, a), exception_kind(run, b)));
+           first->b == second->b;
 }
 
 /* Go back to the first round of a restart loop. */

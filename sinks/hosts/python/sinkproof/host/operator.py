@@ -61,8 +61,13 @@ class Operator:
             self._work()
         except BaseException as error:
             self._leave_sink()
-            exception, stack = failures.summary(error), failures.stack(error)
-            self._reply("failed", {"call": self._role.call, "exception": exception, "stack": stack})
+            failure = {
+                "call": self._role.call,
+                "type": type(error).__qualname__,
+                "exception": failures.summary(error),
+                "stack": failures.stack(error),
+            }
+            self._reply("failed", failure)
         self._stopped.wait()
         reply = {}
         try:

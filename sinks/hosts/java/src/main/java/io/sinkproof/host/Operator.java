@@ -138,6 +138,8 @@ final class Operator {
             "failed",
             "call",
             call,
+            "type",
+            failure.getClass().getName(),
             "exception",
             Failures.summary(failure),
             "stack",
