@@ -16,6 +16,7 @@
 struct board_sample {
     uint64_t seed;
     uint64_t digest;
+    bool has_violation;
     uint32_t event_count;
     struct {
         uint32_t digest;   /* of all before the event */

@@ -1,6 +1,7 @@
 #define _DEFAULT_SOURCE /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming): on_exit */
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/run/hosted/driver.h"
+#include "scenarios/src/run/hosted/review.h"
 #include "scenarios/src/run/session.h"
 #include "scenarios/src/run/story/trace_text.h"
 #include "sim/result.h"
@@ -352,27 +353,13 @@ static void excuse_harness(struct hosted *hosted, struct result *result)
     }
 }
 
-static void post_violation(struct hosted *hosted, const struct result *result)
-{
-    const struct world *world = hosted->run.world;
-    const struct traced_run traced = {&hosted->run.texts, world, NULL};
-    const uint32_t count = world->journal->count;
-    const char *trace = text_format(
-        traced.texts, "  %s\n  the end of its journal:\n", result->findings[0].finding.message);
-    for (uint32_t at = count > JOURNAL_CHUNK ? count - JOURNAL_CHUNK : 0; at < count; at++) {
-        if (at >= journal_first(world->journal)) {
-            trace = text_format(traced.texts, "%s    %s\n", trace, trace_line(&traced, at));
-        }
-    }
-    board_add_violation(hosted->board, world->choice->identity, trace);
-}
-
 static void post(struct hosted *hosted, const struct result *result)
 {
     struct board *board = hosted->board;
     struct board_sample *sample = hosted->sample;
     sample->seed = hosted->run.world->choice->identity;
     sample->digest = result->digest;
+    sample->has_violation = result->finding_count > 0;
     if (!board->is_open) {
         return;
     }
@@ -380,7 +367,8 @@ static void post(struct hosted *hosted, const struct result *result)
         board_note(board, *BUFFER_AT(&hosted->run.notes, const char *, i));
     }
     if (result->finding_count > 0) {
-        post_violation(hosted, result);
+        const struct traced_run traced = {&hosted->run.texts, hosted->run.world, NULL};
+        board_add_violation(board, sample->seed, review_violation(&traced, result));
     }
     if (result->verdict != RUN_LIMIT && digest_mix(sample->seed) % board->sample_every == 0) {
         board_add_sample(board, sample);

@@ -204,6 +204,22 @@ static void a_violation_that_does_not_come_again_keeps_its_trace(void **state)
     workshop_must(*state, CHECK_SINK "--set faults.kinds=order", 3);
     workshop_says(*state, "when it was first run");
     workshop_says(*state, "the end of its journal");
+
+    /* Only the process that repeats runs, which is started first, loses a row, and only once. */
+    workshop_write(
+        *state,
+        "sink.py",
+        workshop_edit(
+            *state,
+            workshop_edit(*state,
+                          source,
+                          "SHARED = []",
+                          "SHARED = [] if os.path.exists('first') else [open('first', 'w')]"),
+            WRITE,
+            "        if SHARED:\n            return SHARED.pop().close()\n" WRITE));
+    workshop_must(*state, CHECK_SINK "--set faults.kinds=order --seeds 1-20 --repeat 20", 3);
+    workshop_says(*state, "19 agreed");
+    workshop_says(*state, "failed like this only when it was repeated");
 }
 
 static void what_sinkproof_lacks_is_not_blamed_on_the_sink(void **state)

@@ -126,6 +126,24 @@ static void send_call(void *context,
     (void)add_effect(op, (struct sink_effect){SINK_EFFECT_SEND, .u.send = copy});
 }
 
+static bool is_cancel_above(const struct operator_item *item, uint64_t request)
+{
+    return item->effect.kind == SINK_EFFECT_SEND && item->effect.u.send.kind == PORT_CANCEL &&
+           item->effect.u.send.request > request;
+}
+
+/* A client that closes may cancel its calls in the order of their addresses, so adjacent ones are sorted. */
+static void add_cancel(struct hosted_operator *op, struct port_envelope cancel)
+{
+    struct operator_item *place = add_effect(op, (struct sink_effect){0});
+    const struct operator_item *first =
+        BUFFER_AT(&op->run.queue, struct operator_item, op->run.queue_taken);
+    for (; place > first && is_cancel_above(place - 1, cancel.request); place--) {
+        *place = place[-1];
+    }
+    *place = (struct operator_item){.effect = {SINK_EFFECT_SEND, .u.send = cancel}};
+}
+
 static void cancel_call(void *context, uint64_t number)
 {
     struct hosted_operator *op = context;
@@ -134,7 +152,7 @@ static void cancel_call(void *context, uint64_t number)
         const struct port_envelope cancel = {
             .request = number, .kind = PORT_CANCEL, .method = open->method};
         if (open->request == number && !op->run.is_cut_off && !is_unmodelled(open)) {
-            (void)add_effect(op, (struct sink_effect){SINK_EFFECT_SEND, .u.send = cancel});
+            add_cancel(op, cancel);
         }
     }
 }

@@ -24,6 +24,26 @@ void review_begin(struct session *session, uint64_t seed_count)
     board_open(board, session->options->given[OPTION_REPEAT] ? 1 : by_default);
 }
 
+const char *review_violation(const struct traced_run *run, const struct result *result)
+{
+    const struct journal *journal = run->world->journal;
+    const char *trace = text_format(
+        run->texts, "  %s\n  the end of its journal:\n", result->findings[0].finding.message);
+    for (uint32_t at = journal->count > JOURNAL_CHUNK ? journal->count - JOURNAL_CHUNK : 0;
+         at < journal->count;
+         at++) {
+        trace = text_format(run->texts, "%s    %s\n", trace, trace_line(run, at));
+    }
+    return trace;
+}
+
+/* Each text is about the lowest such seed. */
+struct differences {
+    uint32_t count;
+    const char *where;
+    const char *violation; /* that only the repetition had */
+};
+
 /* Where a repetition, whose journal the reproducer still has, left the first run. */
 static const char *where_it_differs(struct text_pool *texts,
                                     struct reproducer *reproducer,
@@ -45,14 +65,13 @@ static const char *where_it_differs(struct text_pool *texts,
                                                                : "the end of the run");
 }
 
-/* Returns how many differ; *where is about the one with the lowest seed. */
-static uint32_t
-repeat(const struct review *review, struct reproducer *reproducer, const char **where)
+static struct differences repeat(const struct review *review, struct reproducer *reproducer)
 {
     struct session *session = review->session;
     const struct board *board = hosted_board(session->hosted_or_null);
-    uint32_t differing = 0;
+    struct differences found = {0, "", ""};
     uint64_t lowest = UINT64_MAX;
+    uint64_t lowest_violating = UINT64_MAX;
     reproducer_keep_details(reproducer);
     for (uint32_t i = board->sample_count; i > 0; i--) { /* in another order than at first */
         const struct board_sample *first = &board->samples[i - 1];
@@ -63,17 +82,27 @@ repeat(const struct review *review, struct reproducer *reproducer, const char **
         struct run_request request =
             reproducer_seed_request(reproducer_scenario(reproducer), first->seed);
         request.keep_trace = true;
-        if (reproducer_run(reproducer, &request)->digest == first->digest) {
+        const struct result *result = reproducer_run(reproducer, &request);
+        if (result->digest == first->digest) {
             continue;
         }
-        differing++;
+        found.count++;
+        if (result->finding_count > 0 && !first->has_violation && first->seed < lowest_violating) {
+            const struct traced_run traced = reproducer_traced(reproducer, &session->texts);
+            lowest_violating = first->seed;
+            found.violation =
+                text_format(&session->texts,
+                            "seed %" PRIu64 " failed like this only when it was repeated:\n%s",
+                            first->seed,
+                            review_violation(&traced, result));
+        }
         if (first->seed < lowest) {
             lowest = first->seed;
-            *where = where_it_differs(
+            found.where = where_it_differs(
                 &session->texts, reproducer, first, hosted_last_run(session->hosted_or_null));
         }
     }
-    return differing;
+    return found;
 }
 
 static const char *notes_of(struct text_pool *texts, const struct board *board)
@@ -122,8 +151,7 @@ enum status review_finish(const struct review *review, struct report_run *run, c
         complain("no memory to repeat runs with");
         return STATUS_INTERNAL;
     }
-    const char *where = "";
-    const uint32_t differing = repeat(review, reproducer, &where);
+    const struct differences found = repeat(review, reproducer);
     reproducer_destroy(reproducer);
     if (board->failure[0] != '\0') {
         summary_doubt(run, &session->texts, "a repetition of the sampled runs");
@@ -131,13 +159,18 @@ enum status review_finish(const struct review *review, struct report_run *run, c
     }
     *notes =
         text_format(&session->texts,
-                    "%s  repeated %" PRIu32 " runs in another process: %" PRIu32 " agreed%s%s\n",
+                    "%s  repeated %" PRIu32 " runs in another process: %" PRIu32 " agreed%s%s\n%s",
                     *notes,
                     board->sample_count,
-                    board->sample_count - differing,
-                    differing > 0 ? "\n    " : "",
-                    where);
-    if (differing * DIFFERING_SHARE <= board->sample_count) {
+                    board->sample_count - found.count,
+                    found.count > 0 ? "\n    " : "",
+                    found.where,
+                    found.violation);
+    if (found.violation[0] != '\0') {
+        summary_doubt(run, &session->texts, "determinism: a run failed when it was repeated");
+        return STATUS_NONDETERMINISM;
+    }
+    if (found.count * DIFFERING_SHARE <= board->sample_count) {
         return STATUS_OK;
     }
     summary_doubt(
