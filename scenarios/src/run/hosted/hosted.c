@@ -18,6 +18,9 @@
 #define THREADS_LEAKED_MAX 200u
 #define MEMORY_GROWTH_MAX  (UINT64_C(768) << 20)
 
+/* gRPC's C core rounds deadlines differently in the first 2^24 ms of a process, so runs begin later. */
+#define PYTHON_AGE HOURS(5)
+
 /* Clients poll, some every 100 ms. After a second of silence their deadlines are rounded up to a grid
  * that widens with the silence, by at most this part of it. */
 #define SLACK_AFTER   SECONDS(1)
@@ -224,6 +227,7 @@ static json_t *start(struct hosted *hosted)
         json_decref(hello);
         return NULL;
     }
+    child->time.monotonic += hosted->launch.is_python ? (int64_t)PYTHON_AGE : 0;
     hosted->threads_at_start = child->idle.thread_count;
     hosted->memory_at_start = guest_memory(child);
     return hello;

@@ -62,6 +62,7 @@ def main(name: str) -> int:
         routes.install()
         sink_class = loader.load(name)
         randomness.stop_grpc_probes()
+        randomness.start_grpc_clock()
         host.send(loader.describe(sink_class))
     except (loader.Refusal, debugger.Unavailable) as refusal:
         host.send({"op": "refused", "message": str(refusal)})

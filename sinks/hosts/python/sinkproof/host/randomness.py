@@ -75,6 +75,15 @@ def seed(value: int) -> None:
     _root = _Generators(object(), str(value))
 
 
+def start_grpc_clock() -> None:
+    """Make gRPC count its milliseconds from now, and not from the first run.
+
+    It rounds deadlines differently once that count passes 2**24, so sinkproof skips beyond it.
+    """
+    if "grpc" in sys.modules:
+        sys.modules["grpc"].insecure_channel("127.0.0.1:1").close()
+
+
 def stop_grpc_probes() -> None:
     """Switch off gRPC's bandwidth probes, which only tune flow control.
 
