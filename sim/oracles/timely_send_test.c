@@ -19,7 +19,8 @@ static enum verdict verdict_of(nanos busy, nanos idle, bool has_fault)
     if (has_fault) {
         kit_inject(&kit, FAULT_REFUSED, 0);
     }
-    kit_answer(&kit, first);
+    (void)kit_note(
+        &kit, (struct journal_entry){.kind = WIRE_ANSWERED, .lane = kit_writer, .request = first});
     kit_wait(&kit, idle);
     kit_effect(&kit, WORLD_CREATED, 2, 2, kit_send(&kit, kit_writer, 0));
     return kit_verdict(&kit);
