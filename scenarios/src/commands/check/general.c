@@ -168,7 +168,7 @@ const struct wiring_rule general_rules_last[] = {
     /* Nobody can wait for such a deadline, so every request must be answered. */
     {.when = "$extreme=deadlines",
      .set = "faults.kinds-=latency,request_lost,answer_lost,applied_later,stream_cut,duplicated,"
-            "outage,zombie,pause engine.downtimes=short"},
+            "outage,zombie,pause"},
     {.set = "budgets.arena_bytes=268435456"},
     {.when = "$plan=absorb", .set = "oracles+=no-needless-restart"},
 
@@ -184,6 +184,8 @@ const struct wiring_rule general_rules_last[] = {
              "engine.older_restores=false engine.pieces_to_all=false",
      /* The other regions keep running, and days of their timers would use up the events. */
      .set = "engine.restart.region=subtask engine.rescale_to==- engine.downtimes=short,request"},
+    /* The other downtimes would last as long as such a deadline. */
+    {.when = "$extreme=deadlines", .set = "engine.downtimes=short"},
     /* A sink that hardly retries would use up all restarts within one window of a rate limit. */
     {.when = "$plan=exhaust engine.restart.delay<100ms", .set = "engine.restart.delay=100ms"},
     /* When faults end, each region may still wait for a lost request, and restart over it. */
