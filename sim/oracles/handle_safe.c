@@ -12,11 +12,12 @@
  *
  * Claims: BQ-EO-4, BQ-EO-12 (TX-2PC-1). Mutants that must trip it: m-eo-01 to m-eo-04.
  * Not to be flagged: what the service or time removes; names that nobody holds any more; names of which
- * the held one is only a part.
+ * the held one is only a part; what a late request has opened again under a name that was committed since.
  *
  * Cost: a removal walks the checkpoint store; no other entry costs anything. */
 #include "sim/judge/oracle_ledger.h"
 #include "sim/judge/oracle_set.h"
+#include "sim/judge/oracle_table.h"
 
 #include <inttypes.h>
 
@@ -93,7 +94,7 @@ static bool is_named_by(const struct removal *removal, const struct stored_check
 static void
 on_entry(void *state, struct judge *judge, const struct journal_entry *entry, uint32_t position)
 {
-    (void)state;
+    struct oracle_table *committed = state; /* by resource: the latest checkpoint at its commit */
     const struct ledger_request *request = ledger_request(judge->ledger, entry->request);
     if (request == NULL || !ledger_is_sink_lane(request->lane)) {
         return;
@@ -101,7 +102,9 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
     const struct removal removal = {
         judge, request, world_resource_name(judge->world, entry->resource)};
     const struct store *store = judge->store;
-    for (uint32_t number = store->checkpoint_count; number > 0; number--) {
+    const uint32_t *spent_or_null = oracle_table_find(committed, entry->resource);
+    const uint32_t spent = spent_or_null == NULL ? 0 : *spent_or_null;
+    for (uint32_t number = store->checkpoint_count; number > spent; number--) {
         const struct stored_checkpoint *stored = store_get(store, number);
         if (is_named_by(&removal, stored)) {
             judge_violation(judge,
@@ -118,6 +121,10 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
             return;
         }
     }
+    if (lane_kind_of(request->lane) == LANE_COMMITTER) {
+        *(uint32_t *)oracle_table_at(committed, judge->arena, entry->resource, sizeof(uint32_t)) =
+            store->latest_completed;
+    }
 }
 
 static const char *const mutants[] = {"m-eo-01", "m-eo-02", "m-eo-03", "m-eo-04", NULL};
@@ -133,5 +140,6 @@ const struct oracle_type oracle_handle_safe = {
     .marks = marks,
     .needs = EVIDENCE_ALL,
     .kinds = KINDS(WORLD_REMOVED),
+    .state_size = sizeof(struct oracle_table),
     .on_entry = on_entry,
 };

@@ -124,9 +124,27 @@ static void a_committer_may_end_what_it_commits(void **state)
     }
 }
 
+/* A late AddPartitionsToTxn opens an empty transaction under an id that has been committed. */
+static void a_committed_name_is_needed_only_by_later_checkpoints(void **state)
+{
+    (void)state;
+    struct kit kit;
+    prepare(&kit);
+    stage(&kit, BYTES_LITERAL(FRAME));
+    (void)complete(&kit);
+    kit_envelope(&kit, HOST_COMMIT_REQUEST, ENVELOPE);
+    end(&kit, kit_committer, BYTES_LITERAL(NAME));
+    end(&kit, kit_writer, BYTES_LITERAL(NAME));
+    assert_int_equal(kit_verdict(&kit), VERDICT_OK);
+    (void)complete(&kit);
+    end(&kit, kit_writer, BYTES_LITERAL(NAME));
+    assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
+}
+
 TEST_MAIN(oracle_handle_safe,
           TEST(what_a_retained_checkpoint_names_must_stay),
           TEST(what_writer_state_names_must_stay),
           TEST(what_a_pending_envelope_names_must_stay),
           TEST(what_nobody_holds_may_be_ended),
+          TEST(a_committed_name_is_needed_only_by_later_checkpoints),
           TEST(a_committer_may_end_what_it_commits))

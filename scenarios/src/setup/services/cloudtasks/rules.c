@@ -51,14 +51,15 @@ const struct wiring_rule cloudtasks_rules[] = {
             "option.clock_skew_allowance=- option.max_staged_tasks=-*7|1..20 "
             "option.max_staged_bytes=-*7|1000..8000"},
 
-    /* A cap that every checkpoint interval stays within must never be reached. */
+    /* A cap that every checkpoint interval stays within must never be reached. A job of more than 16
+     * subtasks gets larger bursts by default. */
     {.when = "has=max_staged_tasks $plan=absorb", .set = "$paced=no*5|yes"},
     {.when = "$paced=yes",
      .set = "faults.kinds=order engine.sources=- engine.burst=- engine.record_interval=- "
             "engine.barriers=- engine.checkpoint.interval=- engine.checkpoint.duration=- "
             "link.latency=- option.max_staged_tasks=5 option.max_staged_bytes=-|6000"},
     {.when = "$paced=yes engine.checkpoint.interval=1s engine.record_interval=300ms "
-             "engine.sources=1 engine.burst=1 engine.checkpoint.min_pause=0 "
+             "engine.sources=1 engine.subtasks<17 engine.burst=1 engine.checkpoint.min_pause=0 "
              "option.max_staged_tasks>4 option.max_staged_bytes>5999 workload.file=''",
      .set = "$within_cap=yes"},
     {.scope = "staging-limit",
