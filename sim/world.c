@@ -15,7 +15,7 @@ struct resource_name {
 /* Names by number, and an open-addressed index over them that is at most half full. */
 struct world_resources {
     struct arena_array names; /* struct resource_name */
-    uint32_t *index;          /* number of the resource, 0 empty; made anew when it grows */
+    uint32_t *index;          /* see number_mask; 0 empty; made anew when it grows */
     uint32_t count;
     uint32_t capacity; /* names that the index has room for, a power of two: half of its places */
 };
@@ -99,13 +99,20 @@ static uint32_t next_place(const struct world_resources *resources, uint32_t pla
     return (place + 1) & (resources->capacity * 2 - 1);
 }
 
+/* An index entry has the resource's number in its low bits and the high bits of its hash above. */
+static uint32_t number_mask(const struct world_resources *resources)
+{
+    return resources->capacity * 2 - 1;
+}
+
 /* The place of the name, or the empty one where it belongs. */
 static uint32_t place_of(const struct world_resources *resources, uint64_t hash, struct bytes name)
 {
-    uint32_t place = (uint32_t)hash & (resources->capacity * 2 - 1);
+    const uint32_t mask = number_mask(resources);
+    uint32_t place = (uint32_t)hash & mask;
     while (resources->index[place] != 0) {
-        const struct resource_name *known = name_at(resources, resources->index[place]);
-        if (known->hash == hash && bytes_equal(known->name, name)) {
+        if ((resources->index[place] ^ (uint32_t)hash) <= mask &&
+            bytes_equal(name_at(resources, resources->index[place] & mask)->name, name)) {
             break;
         }
         place = next_place(resources, place);
@@ -126,11 +133,12 @@ static void index_grow(struct world_resources *resources, struct arena *arena)
     memset(resources->index, 0, size);
     resources->capacity = new;
     for (uint32_t number = 1; number <= resources->count; number++) {
-        uint32_t place = (uint32_t)name_at(resources, number)->hash & (new * 2 - 1);
+        const uint32_t hash = (uint32_t)name_at(resources, number)->hash;
+        uint32_t place = hash & number_mask(resources);
         while (resources->index[place] != 0) {
             place = next_place(resources, place);
         }
-        resources->index[place] = number;
+        resources->index[place] = (hash & ~number_mask(resources)) | number;
     }
 }
 
@@ -159,12 +167,12 @@ uint32_t world_resource_hashed(struct world *world, struct bytes name, uint64_t 
     const uint32_t place = place_of(resources, hash, name);
     if (resources->index[place] == 0) {
         resources->count++;
-        resources->index[place] = resources->count;
+        resources->index[place] = ((uint32_t)hash & ~number_mask(resources)) | resources->count;
         struct resource_name *added = arena_array_at(
             &resources->names, world->arena, resources->count, sizeof(struct resource_name));
         *added = (struct resource_name){hash, copy_bytes(world->arena, name)};
     }
-    return resources->index[place];
+    return resources->index[place] & number_mask(resources);
 }
 
 uint32_t world_resource_count(const struct world *world)

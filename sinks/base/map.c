@@ -49,17 +49,18 @@ static struct bytes key_of(const struct map_entry *entry)
     return (struct bytes){entry->key, entry->key_size};
 }
 
-/* Live entry of a key, or NULL. Slots are at most half full, so a probe meets an empty one. */
+/* Live entry of a key, or NULL. Slots are at most half full, so a probe meets an empty one. Above
+ * the entry's number a slot holds the high bits of its hash, which spares most cache misses. */
 static struct map_entry *find(const struct map *map, struct bytes key, uint32_t hash)
 {
     const uint32_t mask = map->slot_count - 1;
     for (uint32_t probe = 0; probe < map->slot_count; probe++) {
-        const uint32_t number = map->slots[(hash + probe) & mask];
-        if (number == 0) {
+        const uint32_t slot = map->slots[(hash + probe) & mask];
+        if (slot == 0) {
             return NULL;
         }
-        struct map_entry *entry = &map->entries[number - 1];
-        if (entry->live && entry->hash == hash && bytes_equal(key_of(entry), key)) {
+        struct map_entry *entry = &map->entries[(slot & mask) - 1];
+        if ((slot ^ hash) <= mask && entry->live && bytes_equal(key_of(entry), key)) {
             return entry;
         }
     }
@@ -74,7 +75,7 @@ static void enter(struct map *map, uint32_t hash, uint32_t number)
     while (map->slots[slot] != 0) {
         slot = (slot + 1) & mask;
     }
-    map->slots[slot] = number;
+    map->slots[slot] = (hash & ~mask) | number;
 }
 
 /* Move the live entries to the front of a table, which may be the present one, and enter them anew

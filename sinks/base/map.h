@@ -18,7 +18,7 @@ struct map_entry;
 struct map {
     const struct allocator *allocator; /* private */
     struct map_entry *entries;         /* private: insertion order, removed ones tombstoned */
-    uint32_t *slots;                   /* private: entry index + 1 */
+    uint32_t *slots;                   /* private: high bits of the hash, entry index + 1 */
     uint32_t entry_count;              /* private */
     uint32_t entry_capacity;           /* private */
     uint32_t slot_count;               /* private: power of two */

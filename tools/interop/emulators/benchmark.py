@@ -3,6 +3,7 @@
 Each server gets distinct 100-byte records on one connection with 32 calls in flight: first one
 record per request, then, in a new process, 100 per request. Each load has ten rounds. A rate is
 that of the median round, which leaves out a JVM's warm-up. Every record must be acknowledged.
+The servers take turns at going first, because a virtual machine is slow to provide unused memory.
 Run it under tools/interop/offline. Exit status: 0 all targets are met, 1 not, 77 no emulator.
 """
 
@@ -126,6 +127,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--only", choices=SERVICES)
     parser.add_argument("--records", type=int, default=1_000_000, help="in batches; a fifth as many are sent singly")
+    parser.add_argument("--repetitions", type=int, default=3, help="the median by rate is shown")
     parser.add_argument("--sinkproof", default="build/sinkproof")
     parser.add_argument("--baseline", help="another build of sinkproof, to measure instead of the emulators")
     arguments = parser.parse_args()
@@ -142,9 +144,14 @@ def main() -> int:
         for records, batch in ((arguments.records // 5, 1), (arguments.records, BATCH)):
             print(f"{name}: {records:,} records, {batch} per request")
             print("             ready ms  requests/s  CPU us/request  MiB idle  (private)  halfway  at the end")
+            servers = [("sinkproof", serve, MODEL_PORT), ("baseline" if arguments.baseline else "emulator", emulator, EMULATOR_PORT)]
+            measured: dict[str, list[Result]] = {label: [] for label, _, _ in servers}
+            for repetition in range(arguments.repetitions):
+                for label, command, port in reversed(servers) if repetition % 2 else servers:
+                    measured[label].append(measure(service, command, port, records, batch))
             results = []
-            for label, command, port in (("sinkproof", serve, MODEL_PORT), ("baseline" if arguments.baseline else "emulator", emulator, EMULATOR_PORT)):
-                result = measure(service, command, port, records, batch)
+            for label, repeated in measured.items():
+                result = sorted(repeated, key=lambda one: one.rate)[len(repeated) // 2]
                 idle, half, full = result.memory[:: ROUNDS // 2]
                 print(f"  {label:9} {result.ready_ms:9.0f} {result.rate:11,.0f} {result.cpu_us:15.1f}"
                       f" {idle:9.1f} {result.idle_private:10.1f} {half:8.0f} {full:11.0f}", flush=True)

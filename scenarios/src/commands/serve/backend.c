@@ -12,6 +12,7 @@
 /* One request may be copied several times before the limit is looked at again. */
 #define HEADROOM           (SIZE_MAX > UINT32_MAX ? SERVICE_DECODED_MAX * 128 : SERVICE_DECODED_MAX)
 #define PAGES_RETURNED_MIN ((size_t)256 << 10)
+#define SMALL_PAGES_SIZE   ((size_t)8 << 20)
 #define NOTES_MAX          100u
 #define TRACE_RING_COUNT   64u
 #define PENDING_EVENTS_MAX (UINT32_C(1) << 24)
@@ -35,6 +36,10 @@ bool backend_map_arena(struct arena *arena, size_t soft_cap)
         NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     if (memory == MAP_FAILED) { /* NOLINT(performance-no-int-to-ptr): POSIX defines it so */
         return false;
+    }
+    /* A large run spends a quarter of its time on page faults without this. */
+    if (size > SMALL_PAGES_SIZE) {
+        (void)madvise((char *)memory + SMALL_PAGES_SIZE, size - SMALL_PAGES_SIZE, MADV_HUGEPAGE);
     }
     arena_init(arena, memory, size, soft_cap);
     return true;

@@ -64,12 +64,18 @@ struct fault_track *
 fault_plan_track(struct fault_plan *plan, const char *point, const char *destination_or_null)
 {
     const uint64_t key = fault_plan_key(point, destination_or_null);
-    uint64_t index = BUFFER_COUNT(&plan->tracks, struct fault_track);
+    const uint32_t count = BUFFER_COUNT(&plan->tracks, struct fault_track);
+    uint32_t *recent = &plan->recent_tracks[key % ARRAY_COUNT(plan->recent_tracks)];
+    if (*recent < count && BUFFER_AT(&plan->tracks, struct fault_track, *recent)->key == key) {
+        return BUFFER_AT(&plan->tracks, struct fault_track, *recent);
+    }
+    uint64_t index = count;
     if (!map_get(&plan->track_indexes, as_key(&key), &index)) {
         const enum err err = map_set(&plan->track_indexes, as_key(&key), index);
         CHECK(err == ERR_OK);
-        *BUFFER_ADD(&plan->tracks, struct fault_track) = (struct fault_track){0};
+        *BUFFER_ADD(&plan->tracks, struct fault_track) = (struct fault_track){.key = key};
     }
+    *recent = (uint32_t)index;
     return BUFFER_AT(&plan->tracks, struct fault_track, (size_t)index);
 }
 

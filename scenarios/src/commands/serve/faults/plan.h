@@ -26,6 +26,7 @@ struct fired_fault {
 
 /* A point, at one destination or at all of them. */
 struct fault_track {
+    uint64_t key;            /* of fault_plan_key */
     uint32_t count;          /* how often it was reached */
     uint32_t first_attempts; /* of these */
     uint32_t near_end;       /* of these, under --explore */
@@ -83,7 +84,8 @@ struct fault_plan {
     struct buffer outages;
     struct buffer tracks;
     struct map track_indexes;
-    struct map attempts; /* digest of a faulted payload to its next attempt */
+    uint32_t recent_tracks[256]; /* a cache of that map, by the low bits of the key */
+    struct map attempts;         /* digest of a faulted payload to its next attempt */
     uint32_t kind_counts[FAULT_KIND_COUNT];
     uint32_t near_end_count;   /* faults that hit such requests */
     uint32_t deferred_request; /* whose fault is to come from inside the model */

@@ -58,10 +58,12 @@ struct stream {
 
 /* --- responses --------------------------------------------------------------------------------- */
 
+/* The name is a literal in lower case. */
 static nghttp2_nv header(const char *name, const char *value)
 {
     /* nghttp2 only reads them, but its fields are not const. */
-    nghttp2_nv field = {.namelen = strlen(name), .valuelen = strlen(value)};
+    nghttp2_nv field = {
+        .namelen = strlen(name), .valuelen = strlen(value), .flags = NGHTTP2_NV_FLAG_NO_COPY_NAME};
     memcpy(&field.name, &name, sizeof(name));
     memcpy(&field.value, &value, sizeof(value));
     return field;
@@ -249,11 +251,10 @@ static void take_compressed(struct stream *stream, struct bytes message)
 }
 
 /* The codes are those of https://github.com/grpc/grpc/blob/master/doc/compression.md. */
-static void take_message(struct stream *stream)
+static void take_message(struct stream *stream, struct bytes prefixed)
 {
-    const uint8_t compressed = stream->request.data[0];
-    const struct bytes message = {stream->request.data + PREFIX_SIZE,
-                                  stream->request.size - PREFIX_SIZE};
+    const uint8_t compressed = prefixed.data[0];
+    const struct bytes message = {prefixed.data + PREFIX_SIZE, prefixed.size - PREFIX_SIZE};
     if (compressed == 0) {
         forward(stream, INPUT_MESSAGE, message);
     } else if (stream->encoding == ENCODING_ZLIB) {
@@ -264,7 +265,6 @@ static void take_message(struct stream *stream)
         add_trailer(stream, "grpc-accept-encoding", "identity,gzip,deflate");
         refuse(stream, PORT_UNIMPLEMENTED, "grpc-encoding must be identity, gzip or deflate");
     }
-    edge_release(stream->grpc->edge, &stream->request);
 }
 
 /* Bytes until the end of the prefix, and after that until the end of the message. */
@@ -285,14 +285,20 @@ static int on_data(nghttp2_session *session,
     const struct grpc *grpc = context;
     struct stream *stream = nghttp2_session_get_stream_user_data(session, id);
     while (size > 0 && stream != NULL && !stream->has_ended) {
-        const uint64_t missing = missing_size(&stream->request);
+        const bool is_whole = stream->request.size == 0 && size >= PREFIX_SIZE &&
+                              size - PREFIX_SIZE >= bytes_u32_be(data + 1);
+        const uint64_t missing =
+            is_whole ? PREFIX_SIZE + bytes_u32_be(data + 1) : missing_size(&stream->request);
         const size_t taken = missing < size ? (size_t)missing : size;
-        if (!edge_buffer(grpc->edge, &stream->request, (struct bytes){data, taken})) {
+        if (is_whole) {
+            take_message(stream, (struct bytes){data, taken});
+        } else if (!edge_buffer(grpc->edge, &stream->request, (struct bytes){data, taken})) {
             refuse(stream, PORT_RESOURCE_EXHAUSTED, EDGE_TOO_MUCH);
         } else if (missing_size(&stream->request) > EDGE_MESSAGE_MAX) {
             refuse(stream, PORT_RESOURCE_EXHAUSTED, EDGE_TOO_LARGE);
         } else if (missing_size(&stream->request) == 0) {
-            take_message(stream);
+            take_message(stream, buffer_bytes(&stream->request));
+            edge_release(grpc->edge, &stream->request);
         }
         data += taken;
         size -= taken;
