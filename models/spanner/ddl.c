@@ -116,6 +116,7 @@ static bool parse_computation(struct sql_parser *parser, struct column *column)
     const struct table *scope = parser->table_or_null;
     bool succeeded = false;
     if (scope == NULL) {
+        parser->has_skipped = true;
         succeeded = skip_parentheses(parser);
     } else if (sql_expect(parser, "(")) {
         parser->table_or_null = column->is_generated ? scope : NULL;
@@ -308,14 +309,16 @@ static bool drop_constraint(struct sql_parser *parser, struct table *table)
 static bool parse_table_element(struct sql_parser *parser, struct table *table)
 {
     const bool is_first_pass = parser->table_or_null == NULL;
-    if (is_at_constraint(parser->tokens) && is_first_pass) {
+    const bool is_constraint = is_at_constraint(parser->tokens);
+    if (is_constraint && is_first_pass) {
+        parser->has_skipped = true;
         while (parser->tokens.current.size > 0 && !sql_is_at(parser->tokens, ",") &&
                !sql_is_at(parser->tokens, ")")) {
             parser->tokens = sql_after_parentheses(parser->tokens);
         }
         return true;
     }
-    if (is_at_constraint(parser->tokens)) {
+    if (is_constraint) {
         struct constraint *constraint = parse_constraint(parser, table);
         if (constraint != NULL) {
             constraint->next = table->constraints;
@@ -348,11 +351,32 @@ static bool parse_table_element(struct sql_parser *parser, struct table *table)
 
 static bool parse_table_elements(struct sql_parser *parser, struct table *table)
 {
+    const struct sql_tokens **skipped = NULL;
+    uint32_t count = 0;
     for (bool more = true; !sql_next_is(parser, ")"); more = sql_next_is(parser, ",")) {
+        const struct sql_tokens start = parser->tokens;
+        parser->has_skipped = false;
         if (!(more ? parse_table_element(parser, table) : sql_unexpected(parser, ", or )"))) {
             return false;
         }
+        if (parser->has_skipped) {
+            skipped = scratch_grow(&parser->model->scratch, skipped, count);
+            skipped[count++] =
+                memcpy(SP_NEW(parser->model, struct sql_tokens, 1), &start, sizeof(start));
+        }
     }
+    const struct sql_tokens end = parser->tokens;
+    parser->table_or_null = table;
+    for (uint32_t i = 0; i < count; i++) {
+        parser->tokens = *skipped[i];
+        if (!parse_table_element(parser, table)) {
+            return false;
+        }
+        if (!sql_is_at(parser->tokens, ",") && !sql_is_at(parser->tokens, ")")) {
+            return sql_unexpected(parser, ", or )");
+        }
+    }
+    parser->tokens = end;
     return true;
 }
 
@@ -414,12 +438,6 @@ static bool create_table(struct sql_parser *parser)
     if (!sql_expect_name(parser, &table->name) || !sql_expect(parser, "(")) {
         return false;
     }
-    const struct sql_tokens elements = parser->tokens;
-    if (!parse_table_elements(parser, table)) {
-        return false;
-    }
-    parser->tokens = elements;
-    parser->table_or_null = table;
     bool succeeded = parse_table_elements(parser, table) &&
                      (table->key.count > 0 ||
                       (sql_expect(parser, "primary key") && parse_key(parser, table, &table->key)));
@@ -649,11 +667,14 @@ static bool drop_index(struct sql_parser *parser)
 
 static bool run_statement(struct sql_parser *parser)
 {
-    if (ignored_statement(parser->tokens) != NULL) {
+    if (sql_next_is(parser, "create table")) {
+        return create_table(parser);
+    }
+    if (!sql_is_at(parser->tokens, "create index") && ignored_statement(parser->tokens) != NULL) {
         return true;
     }
     if (sql_next_is(parser, "create")) {
-        return sql_next_is(parser, "table") ? create_table(parser) : create_index(parser);
+        return create_index(parser);
     }
     if (sql_next_is(parser, "drop table")) {
         return drop_table(parser);
@@ -673,11 +694,7 @@ run_statements(struct spanner *model, struct database *database, struct bytes st
         sql_tokens_of(scratch_join(&model->scratch, statements, (struct bytes){0}));
     while (tokens.current.size > 0) {
         struct bytes *text = SP_NEW(model, struct bytes, 1);
-        text->data = tokens.current.data;
-        while (tokens.current.size > 0 && !sql_accept(&tokens, ";")) {
-            const struct bytes token = sql_take(&tokens);
-            text->size = (size_t)(token.data + token.size - text->data);
-        }
+        *text = sql_take_statement(&tokens);
         if (!run_statement(&(struct sql_parser){
                 .model = model, .database = database, .tokens = sql_tokens_of(*text)})) {
             return sql_name_statement(model, *text);

@@ -75,14 +75,19 @@ static struct bytes table_name(const struct spanner *model, enum spanner_model_o
 
 static struct bytes scenario_schema(struct spanner *model)
 {
-    return scratch_format(
-        &model->scratch,
-        "%s; CREATE TABLE `%.*s` (event_id STRING(MAX),"
-        " committed TIMESTAMP OPTIONS (allow_commit_timestamp = true)) PRIMARY KEY (event_id);"
-        "CREATE TABLE `%.*s` (event_id STRING(MAX), payload BYTES(MAX)) PRIMARY KEY (event_id)",
-        data_schema,
-        FORMAT_BYTES(table_name(model, OPTION_LEDGER_TABLE)),
-        FORMAT_BYTES(table_name(model, OPTION_OUTBOX_TABLE)));
+    const struct bytes parts[] = {
+        BYTES_LITERAL("; CREATE TABLE `"),
+        table_name(model, OPTION_LEDGER_TABLE),
+        BYTES_LITERAL("` (event_id STRING(MAX), committed TIMESTAMP OPTIONS"
+                      " (allow_commit_timestamp = true)) PRIMARY KEY (event_id); CREATE TABLE `"),
+        table_name(model, OPTION_OUTBOX_TABLE),
+        BYTES_LITERAL("` (event_id STRING(MAX), payload BYTES(MAX)) PRIMARY KEY (event_id)"),
+    };
+    struct bytes tail = {0};
+    for (size_t i = 0; i < ARRAY_COUNT(parts); i++) {
+        tail = scratch_join(&model->scratch, tail, parts[i]);
+    }
+    return scratch_join(&model->scratch, bytes_of_text(data_schema), tail);
 }
 
 /* A served model starts empty unless its scenario has a schema. */

@@ -73,6 +73,7 @@ struct sql_parser {
     const struct table *table_or_null; /* whose columns are in scope */
     struct bytes alias;
     uint32_t depth;
+    bool has_skipped; /* an expression or constraint of CREATE TABLE, to be read later */
 };
 
 /* The columns of a result, and how each comes from a row. */

@@ -81,11 +81,21 @@ static size_t quoted_size(struct bytes text)
 
 static size_t token_size(struct bytes text)
 {
+    size_t size = 0;
+    if (is_letter(text.data[0])) {
+        while (size < text.size &&
+               (is_word_character(text.data[size]) || text.data[size] >= 0x80)) {
+            size++;
+        }
+        return size == 1 && sql_is_string(text) ? quoted_size(text) : size;
+    }
+    if (text.data[0] >= '(' && text.data[0] <= ',') {
+        return 1;
+    }
     if (sql_is_string(text) || text.data[0] == '`') {
         return quoted_size(text);
     }
     const bool is_number = sql_is_number(text);
-    size_t size = 0;
     for (; size < text.size; size++) {
         const uint8_t c = text.data[size];
         const bool is_exponent_sign =
@@ -115,7 +125,7 @@ struct bytes sql_take(struct sql_tokens *tokens)
     return taken;
 }
 
-bool sql_accept(struct sql_tokens *tokens, const char *expected)
+bool sql_accept_slowly(struct sql_tokens *tokens, const char *expected)
 {
     struct sql_tokens ahead = *tokens;
     do {
@@ -144,9 +154,14 @@ struct bytes sql_take_name(struct sql_tokens *tokens)
     return token.size > 0 && is_letter(token.data[0]) ? sql_take(tokens) : (struct bytes){0};
 }
 
-bool sql_is_at(struct sql_tokens tokens, const char *expected)
+struct bytes sql_take_statement(struct sql_tokens *tokens)
 {
-    return sql_accept(&tokens, expected);
+    struct bytes text = {tokens->current.data, 0};
+    while (tokens->current.size > 0 && !sql_accept(tokens, ";")) {
+        const struct bytes token = sql_take(tokens);
+        text.size = (size_t)(token.data + token.size - text.data);
+    }
+    return text;
 }
 
 struct sql_tokens sql_after_parentheses(struct sql_tokens tokens)

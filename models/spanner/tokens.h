@@ -12,12 +12,26 @@ struct sql_tokens {
 struct sql_tokens sql_tokens_of(struct bytes text);
 /* Return the current token and move on. */
 struct bytes sql_take(struct sql_tokens *tokens);
+/* Return the text up to the next ";" or the end, and move past it. */
+struct bytes sql_take_statement(struct sql_tokens *tokens);
+bool sql_accept_slowly(struct sql_tokens *tokens, const char *expected);
+
 /* Move past these tokens, given in lower case and separated by spaces, if they all come next. */
-bool sql_accept(struct sql_tokens *tokens, const char *expected);
+static inline bool sql_accept(struct sql_tokens *tokens, const char *expected)
+{
+    /* Every run parses a schema, and most attempts fail at the first character. */
+    return tokens->current.size > 0 && (tokens->current.data[0] | 0x20) == (expected[0] | 0x20) &&
+           sql_accept_slowly(tokens, expected);
+}
+
+/* Like sql_accept, without moving. */
+static inline bool sql_is_at(struct sql_tokens tokens, const char *expected)
+{
+    return sql_accept(&tokens, expected);
+}
+
 /* Take a plain or `quoted` identifier; empty if none comes next. */
 struct bytes sql_take_name(struct sql_tokens *tokens);
-/* Like sql_accept, without moving. */
-bool sql_is_at(struct sql_tokens tokens, const char *expected);
 /* Move past one token or, if that is "(", past the matching ")". */
 struct sql_tokens sql_after_parentheses(struct sql_tokens tokens);
 /* Move past "@{...}" if it comes next. */

@@ -123,15 +123,26 @@ static bool convert_timestamp(struct spanner *model, struct bytes *text)
 const struct spanner_value *sp_time(struct spanner *model, int64_t micros)
 {
     const struct civil_time time = civil_of_micros(micros);
-    const struct bytes text = scratch_format(&model->scratch,
-                                             "%04d-%02d-%02dT%02d:%02d:%02d.%06dZ",
-                                             (int)time.year,
-                                             (int)time.month,
-                                             (int)time.day,
-                                             (int)time.hour,
-                                             (int)time.minute,
-                                             (int)time.second,
-                                             (int)time.micro);
+    const uint32_t fields[] = {(uint32_t)time.year,
+                               (uint32_t)time.month,
+                               (uint32_t)time.day,
+                               (uint32_t)time.hour,
+                               (uint32_t)time.minute,
+                               (uint32_t)time.second,
+                               (uint32_t)time.micro};
+    /* Each commit needs one, and printf is slow. The fields are filled from the right. */
+    uint8_t form[] = "0000-00-00T00:00:00.000000Z";
+    const struct bytes text = {form, sizeof(form) - 1};
+    size_t field = ARRAY_COUNT(fields);
+    uint32_t rest = 0;
+    for (size_t i = text.size; i-- > 0;) {
+        if (form[i] == '0') {
+            form[i] = (uint8_t)('0' + rest % 10);
+            rest /= 10;
+        } else if (field > 0) {
+            rest = fields[--field];
+        }
+    }
     return sp_string(model, scratch_join(&model->scratch, sortable_time(text), BYTES_LITERAL("Z")));
 }
 

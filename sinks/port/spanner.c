@@ -41,7 +41,8 @@ bool spanner_names_equal(struct bytes a, struct bytes b)
         return false;
     }
     for (size_t i = 0; i < a.size; i++) {
-        if (spanner_fold_case(a.data[i]) != spanner_fold_case(b.data[i])) {
+        if (a.data[i] != b.data[i] &&
+            spanner_fold_case(a.data[i]) != spanner_fold_case(b.data[i])) {
             return false;
         }
     }
