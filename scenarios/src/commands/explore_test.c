@@ -282,17 +282,14 @@ static void bad_usage_is_one_line_and_status_2(void **state)
 #define WORKSHOP_TEST(function)                                                                    \
     cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
 
-/* Goal: a frontier of 0.1.0 is accepted, and cannot make the search skip runs. Method: the frame of
- * such a file, with no counts that could be taken over. */
-static void a_frontier_of_0_1_0_is_explored_again(void **state)
+/* Goal: a frontier of an earlier release is accepted, and cannot make the search skip runs. Method:
+ * the frame of such a file, with no counts that could be taken over. */
+static void resume_old_frontier(struct workshop *workshop, const char *magic, const char *what)
 {
-    static const char what[] = "cloudtasks/at-least-once-small documented sink= without= "
-                               "crash_points=0 calm=0000000000000001";
-    struct workshop *workshop = *state;
     uint8_t bytes[200];
     struct byte_writer writer;
     byte_writer_init(&writer, bytes, sizeof bytes);
-    byte_writer_text(&writer, "sinkproof-frontier 1\n");
+    byte_writer_text(&writer, magic);
     byte_writer_u64_le(&writer, 4 + strlen(what));
     byte_writer_u32_le(&writer, (uint32_t)strlen(what));
     byte_writer_text(&writer, what);
@@ -306,8 +303,21 @@ static void a_frontier_of_0_1_0_is_explored_again(void **state)
                   "$SINKPROOF explore cloudtasks/at-least-once-small --profile documented "
                   "--deviations 0 --resume old",
                   0);
-    workshop_says(workshop, "has no fingerprint");
     workshop_says(workshop, "1 runs, 1 counted");
+}
+
+static void a_frontier_of_an_earlier_release_is_explored_again(void **state)
+{
+    resume_old_frontier(*state,
+                        "sinkproof-frontier 1\n",
+                        "cloudtasks/at-least-once-small documented sink= without= "
+                        "crash_points=0 calm=0000000000000001");
+    workshop_says(*state, "has no fingerprint");
+    resume_old_frontier(*state,
+                        "sinkproof-frontier 2\n",
+                        "cloudtasks/at-least-once-small documented scenario=1 version=0.2.0/1 "
+                        "build=1 crash_points=0");
+    workshop_says(*state, "was written by 0.2.0");
 }
 
 TEST_MAIN(explore,
@@ -322,4 +332,4 @@ TEST_MAIN(explore,
           WORKSHOP_TEST(crashes_are_tried_at_every_point_and_twice),
           WORKSHOP_TEST(the_states_of_a_system_are_counted_however_the_work_is_cut),
           WORKSHOP_TEST(bad_usage_is_one_line_and_status_2),
-          WORKSHOP_TEST(a_frontier_of_0_1_0_is_explored_again))
+          WORKSHOP_TEST(a_frontier_of_an_earlier_release_is_explored_again))

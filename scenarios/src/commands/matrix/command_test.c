@@ -147,6 +147,15 @@ static void merged_shards_of_a_matrix_leave_the_bytes_of_the_whole(void **state)
                   " \"$SINKPROOF\" merge s1.json odd.json",
                   2);
     workshop_says(workshop, "a matrix of this version and its clauses");
+    /* Shards of 0.2.0 merge with each other only, and the result keeps their version. */
+    workshop_must(
+        workshop,
+        "for n in 1 2; do jq '.made.version = \"0.2.0\" | .made.clauses = \"0x1\"' s$n.json"
+        " >old$n.json; done; \"$SINKPROOF\" merge old1.json old2.json --json old.json &&"
+        " jq -e '.made.version == \"0.2.0\"' old.json",
+        0);
+    workshop_must(workshop, "\"$SINKPROOF\" merge old1.json s2.json", 2);
+    workshop_says(workshop, "\"version\"");
 }
 
 static void a_place_that_cannot_be_written_is_told_before_any_run(void **state)

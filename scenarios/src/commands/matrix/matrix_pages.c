@@ -149,8 +149,8 @@ enum status matrix_pages_write(const struct matrix_pages *pages)
     struct text_pool *texts = &pages->session->texts;
     const struct options *options = pages->session->options;
     struct report_matrix matrix = {
-        .version = SINKPROOF_VERSION,
-        .clauses = catalogue_clause_digest(),
+        .version = pages->version_or_null == NULL ? SINKPROOF_VERSION : pages->version_or_null,
+        .clauses = pages->version_or_null == NULL ? catalogue_clause_digest() : pages->clauses,
         .budget = pages->budget,
         .command = pages->command,
         .inputs_or_null = pages->inputs_or_null,

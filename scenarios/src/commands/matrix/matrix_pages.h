@@ -10,6 +10,8 @@ struct matrix_pages {
     const char *budget;      /* in words, and the command that makes it again */
     const char *command;
     const char *inputs_or_null;
+    const char *version_or_null; /* of the release that ran the claims, if not this one */
+    uint64_t clauses;            /* of that release */
     const struct report_claim *claims;
     const struct report_evidence *evidence; /* one per claim */
     size_t count;

@@ -124,6 +124,8 @@ struct part {
     json_t *evidence;
     const char *budget;
     const char *command; /* without its shard */
+    const char *version_or_null;
+    uint64_t clauses;
     struct shard shard;
 };
 
@@ -166,10 +168,15 @@ static enum status read_part(struct json_input *input, struct part *part)
     part->budget = json_input_text(input, made, "budget");
     split_command(input, json_input_text(input, made, "command"), part);
     /* Shards with a fingerprint are compared by it; those of 0.1.0 are read with a warning. */
-    if (json_object_get(made, "inputs") != NULL &&
-        (strcmp(json_input_text(input, made, "version"), SINKPROOF_VERSION) != 0 ||
-         json_input_number(input, made, "clauses") != catalogue_clause_digest())) {
-        json_input_complain(input, "made", "a matrix of this version and its clauses");
+    if (json_object_get(made, "inputs") != NULL) {
+        part->version_or_null = json_input_text(input, made, "version");
+        part->clauses = json_input_number(input, made, "clauses");
+        if (strcmp(part->version_or_null, "0.2.0") != 0 &&
+            (strcmp(part->version_or_null, SINKPROOF_VERSION) != 0 ||
+             part->clauses != catalogue_clause_digest())) {
+            json_input_complain(
+                input, "made", "a matrix of this version and its clauses, or of 0.2.0");
+        }
     }
     if (json_array_size(part->claims) != json_array_size(part->evidence)) {
         json_input_complain(input, "evidence", "one record per claim");
@@ -188,6 +195,9 @@ static enum status place(struct joining *joining, const struct part *part)
     if (first != NULL &&
         (strcmp(first->command, part->command) != 0 || strcmp(first->budget, part->budget) != 0)) {
         json_input_complain(part->input, "command", first->command);
+    } else if (first != NULL && first->version_or_null != NULL && part->version_or_null != NULL &&
+               strcmp(first->version_or_null, part->version_or_null) != 0) {
+        json_input_complain(part->input, "version", first->version_or_null);
     } else if (mine->input != NULL) {
         json_input_complain(part->input, "shard", "each shard once");
     } else {
@@ -295,6 +305,8 @@ enum status merge_claims(struct session *session, struct json_input *inputs, siz
         .budget = joining.parts[0].budget,
         .command = joining.parts[0].command,
         .inputs_or_null = joining.inputs_or_null,
+        .version_or_null = joining.parts[0].version_or_null,
+        .clauses = joining.parts[0].clauses,
         .claims = joining.claims,
         .evidence = joining.evidence,
         .count = joining.claim_count,

@@ -1,6 +1,7 @@
 #include "scenarios/src/run/search/explore_file.h"
 
 #include "scenarios/src/base/files.h"
+#include "scenarios/src/run/sweep/inputs.h"
 #include "sinks/base/digest.h"
 
 #include <errno.h>
@@ -329,15 +330,16 @@ static enum err read_body(const char *what,
 /* The states of a reference system are the same in every build, so their file goes on. The frontier
  * of a scenario holds draw numbers and trace digests of the build that wrote it: going on from there
  * would skip runs and still say "all". Such a file is accepted, and its runs are made again. */
-static enum err read_version_1(const char *path,
-                               const char *what,
-                               struct explored *explored,
-                               struct byte_reader *body,
-                               char message[EXPLORE_FILE_MESSAGE])
+static enum err read_of_earlier_release(const char *path,
+                                        const char *what,
+                                        bool is_version_1,
+                                        struct explored *explored,
+                                        struct byte_reader *body,
+                                        char message[EXPLORE_FILE_MESSAGE])
 {
     const char *inputs = strstr(what, " scenario=");
     if (inputs == NULL) {
-        return read_body(what, true, explored, body);
+        return read_body(what, is_version_1, explored, body);
     }
     const size_t size = (size_t)(inputs - what) + 1;
     const struct bytes named = byte_reader_bytes(body, byte_reader_u32_le(body));
@@ -346,9 +348,9 @@ static enum err read_version_1(const char *path,
     }
     (void)snprintf(message,
                    EXPLORE_FILE_MESSAGE,
-                   "\"%.200s\": was written by 0.1.0 and has no fingerprint of its inputs; its "
-                   "runs are made again",
-                   path);
+                   "\"%.200s\": was written by %s; its runs are made again",
+                   path,
+                   is_version_1 ? "0.1.0 and has no fingerprint of its inputs" : "0.2.0");
     return ERR_OK;
 }
 
@@ -366,10 +368,15 @@ enum err explore_file_read(const char *path,
     }
     message[0] = '\0';
     if (error == ERR_OK) {
-        error = read_body(what, false, explored, &body);
+        struct byte_reader start = body;
+        error = inputs_are_of_0_2(byte_reader_bytes(&start, byte_reader_u32_le(&start)))
+                    ? read_of_earlier_release(path, what, false, explored, &body, message)
+                    : read_body(what, false, explored, &body);
     } else if (error == ERR_VERSION) {
         error = open_frame((struct bytes){data, size}, FRONTIER_MAGIC_1, &body);
-        error = error == ERR_OK ? read_version_1(path, what, explored, &body, message) : error;
+        error = error == ERR_OK
+                    ? read_of_earlier_release(path, what, true, explored, &body, message)
+                    : error;
     }
     free(data);
     if (error != ERR_OK && error != ERR_NOT_FOUND) {

@@ -167,12 +167,15 @@ static enum status check_inputs(struct reading *reading)
         inputs_warn_missing(reading->path);
         return STATUS_OK;
     }
-    const char *stored = reading->at + strlen("inputs ");
+    const char *start = reading->at + strlen("inputs ");
+    const char *stored = text_format(&session->texts, "%.*s", (int)strcspn(start, "\n"), start);
     const char *part =
-        inputs_difference(&session->texts,
-                          inputs_of(session, reading->run->scenario),
-                          text_format(&session->texts, "%.*s", (int)strcspn(stored, "\n"), stored));
-    if (part != NULL) {
+        inputs_difference(&session->texts, inputs_of(session, reading->run->scenario), stored);
+    if (inputs_are_of_0_2(bytes_of_text(stored))) {
+        complain("warning: %s was written by 0.2.0, so it cannot be checked that it is of the same "
+                 "sink and options",
+                 reading->path);
+    } else if (part != NULL) {
         complain(
             "--resume \"%s\": differs in its %s; allowed: the state of a shrink on the same inputs",
             reading->path,

@@ -2,6 +2,7 @@
 #include "scenarios/src/run/sweep/inputs.h"
 
 #include "scenarios/src/base/files.h"
+#include "scenarios/src/base/words.h"
 #include "scenarios/src/run/command.h"
 #include "scenarios/src/setup/services/catalogue.h"
 #include "sinks/base/digest.h"
@@ -114,6 +115,17 @@ const char *inputs_difference(struct text_pool *texts, const char *a, const char
         part = *a == ' ' ? a + 1 : part;
     }
     return text_format(texts, "%.*s", (int)strcspn(part, "= "), part);
+}
+
+bool inputs_are_of_0_2(struct bytes text)
+{
+    while (text.size > 0) {
+        struct bytes part = words_split(&text, ' ');
+        if (words_skip(&part, "version=0.2.0/")) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void inputs_warn_missing(const char *path)
