@@ -30,8 +30,9 @@ python-clients: release
 	tools/interop/clients/python -c ''
 
 # Status 77: no network namespace can be made here, which the script has said.
-python-quick: python-clients ## a short check of a Python sink, and of a bug planted in it
+python-quick: python-clients ## a short check of a Python sink, also with --tls, and of a bug planted in it
 	$(check_python) docs/examples/python/cloudtasks_sink.py --seeds 1-30 || [ $$? -eq 77 ]
+	$(check_python) docs/examples/python/tls_cloudtasks.py --tls --seeds 1-10 --jobs 1 || [ $$? -eq 77 ]
 	! tools/interop/offline true || $(PYTHON_WITH_CLIENTS) $(PYTHON_HOST)/bugs/score name-drawn
 
 python-examples: python-clients ## the Python example sinks hold; PYTHON_SEEDS=1-3000
