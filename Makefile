@@ -88,10 +88,12 @@ SANITIZE := -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-fra
 
 # Strict C11 is itself a fence: without POSIX macros, clocks and files are undeclared. Only
 # scenarios/ may have them. Tests that expect a failing CHECK leave by longjmp, and gcc's warning
-# about clobbered variables fires inside cmocka's macros for it.
+# about clobbered variables fires inside cmocka's macros for it. Full debug information takes a
+# fifth of the build, so the release has it only for code that a plugin's author steps through.
 LANGUAGE := -std=c11 -pedantic -fno-common -ffp-contract=off -I. $(THIRD_PARTY)
 file_flags = $(if $(filter scenarios/%,$2),-D_POSIX_C_SOURCE=200809L) \
     $(if $(filter release/sinks/%,$1/$2),-fPIC -fvisibility=hidden) \
+    $(if $(filter release,$1),$(if $(filter-out sinks/%,$2)$(filter sinks/port/%,$2),-g1)) \
     $(if $(filter tape tape-asan,$1),$(if $(filter-out sinks/base/%,$(filter sinks/%,$2)),\
     -fsanitize=fuzzer-no-link -fno-sanitize-coverage=trace-cmp)) \
     $(if $(filter GCC,$(call family,$1)),$(if $(filter %_test.c,$2),-Wno-clobbered))
