@@ -384,3 +384,38 @@ void chain_add_calls(const struct traced_run *run, struct chain *chain)
         }
     }
 }
+
+static bool ends_call(const struct journal_entry *call, const struct journal_entry *entry)
+{
+    static const bool ends[] = {[HOST_OPENED] = true,
+                                [HOST_ACCEPTED] = true,
+                                [HOST_SKIPPED] = true,
+                                [HOST_RECORD_FAILED] = true,
+                                [HOST_BARRIER_DONE] = true,
+                                [HOST_COMMIT_RETURNED] = true,
+                                [HOST_CRASHED] = true,
+                                [HOST_CLOSED] = true,
+                                [HOST_HALF_FAILED] = true,
+                                [HOST_ZOMBIE] = true,
+                                [HOST_CALL] = true};
+    return entry->kind == HOST_JOB_STARTED ||
+           (entry->kind < ARRAY_COUNT(ends) && ends[entry->kind] && is_same_operator(entry, call));
+}
+
+uint32_t chain_open_call(const struct traced_run *run, uint32_t end)
+{
+    for (uint32_t position = 0; position < end; position++) {
+        const struct journal_entry *call = trace_entry(run, position);
+        if (call->kind != HOST_CALL) {
+            continue;
+        }
+        uint32_t at = position + 1;
+        while (at < end && !ends_call(call, trace_entry(run, at))) {
+            at++;
+        }
+        if (at == end) {
+            return position;
+        }
+    }
+    return NO_POSITION;
+}

@@ -30,6 +30,9 @@ void chain_add_zombies(const struct traced_run *run, struct chain *chain);
 /* Add the call of a hosted sink during or after which each request, committable or failure came. */
 void chain_add_calls(const struct traced_run *run, struct chain *chain);
 
+/* The first call of a hosted sink that is still in progress at a position, or NO_POSITION. */
+uint32_t chain_open_call(const struct traced_run *run, uint32_t end);
+
 /* Whether effects and requests cannot tell two records apart. */
 bool chain_are_equal(const struct traced_run *run, record_id a, record_id b);
 

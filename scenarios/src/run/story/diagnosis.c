@@ -145,6 +145,32 @@ static uint32_t last_stimulus(const struct inquiry *inquiry)
     return inquiry->diagnosis.position;
 }
 
+/* A client may poll for hours while a call hangs, so the chain ends at the call's last error. */
+static void diagnose_stuck(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const uint32_t call = chain_open_call(run, inquiry->end);
+    if (call == NO_POSITION) {
+        diagnosis->position = last_stimulus(inquiry);
+        return;
+    }
+    diagnosis->position = call;
+    diagnosis->chain.has[call] = true;
+    for (uint32_t at = call; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind == WIRE_ANSWERED && entry->code != PORT_OK &&
+            entry->lane == trace_entry(run, call)->lane) {
+            diagnosis->position = at;
+        }
+    }
+    diagnosis->message = text_format(run->texts,
+                                     "%s; %s %s, which does not return",
+                                     diagnosis->message,
+                                     lane_of(run, call),
+                                     trace_sentence(run, call));
+}
+
 /* --- data loss --------------------------------------------------------------------------------- */
 
 static void say_lost(struct inquiry *inquiry, uint32_t position, const char *how)
@@ -532,7 +558,7 @@ static void explain(struct inquiry *inquiry, enum finding_class class)
     } else if (class == FINDING_DUPLICATE && diagnosis->record != 0) {
         diagnose_duplicate(inquiry);
     } else if (class == FINDING_STUCK) {
-        diagnosis->position = last_stimulus(inquiry);
+        diagnose_stuck(inquiry);
     } else if (has_failed && (class == FINDING_JOB_FAILED || class == FINDING_NEEDLESS_RESTART)) {
         add_failure(inquiry, diagnosis->failure);
         diagnosis->position = diagnosis->failure;

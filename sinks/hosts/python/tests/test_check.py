@@ -3,8 +3,9 @@
 import base64
 import http.client
 import json
+import re
 import time
-from contextlib import closing
+from contextlib import closing, suppress
 from pathlib import Path
 
 import pytest
@@ -54,6 +55,33 @@ class RestSink(sinkproof.Sink):
 class CarelessSink(RestSink):
     def create_writer(self, context: sinkproof.Context) -> RestWriter:
         return CarelessWriter(context.endpoint)
+
+
+class HangingWriter(RestWriter):
+    """Polls for ever after an error."""
+
+    def publish(self) -> bool:
+        if super().publish():
+            return True
+        while True:
+            time.sleep(600)
+            with closing(http.client.HTTPConnection(self.endpoint, timeout=10)) as connection:
+                connection.request("GET", f"/v1/{TOPIC}")
+                with suppress(OSError):
+                    connection.getresponse()
+
+
+class HangingSink(RestSink):
+    def create_writer(self, context: sinkproof.Context) -> RestWriter:
+        return HangingWriter(context.endpoint)
+
+
+def test_a_hang_names_the_call_and_the_error_before_it(tmp_path: Path) -> None:
+    flags = ["--stop-at", "liveness", "--jobs", "1", "--shrink-for", "0s", "--out", tmp_path]
+    with pytest.raises(AssertionError) as failure:
+        check(HangingSink, *flags)
+    assert re.search(r"stuck: .*calls flush\(\w+\), which does not return", str(failure.value))
+    assert re.search(r"decided by: .*Publish .* -> (?!OK)", str(failure.value))
 
 
 def test_a_correct_sink_returns_the_report() -> None:
