@@ -11,7 +11,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define SEEDS_QUICK   2000u
+#define SEEDS_FACTOR  2u /* times those of `run`, which takes fewer for a large scenario */
 #define SINK_MAX      64u
 #define RECORDS_MAX   (MARKS_COUNT + SINK_MAX * 64u)
 #define PHASES_OF_ONE 64u
@@ -80,7 +80,7 @@ static enum status visit(struct survey *survey, const char *name)
     }
     struct sweep_options sweep = {
         .scenario = scenario,
-        .seeds = {1, SEEDS_QUICK},
+        .seeds = {1, SEEDS_FACTOR * scenario->default_seeds},
         .shard = {.index = 1, .count = 1},
         .jobs = options->jobs,
         .hang_after = options->hang_after,
