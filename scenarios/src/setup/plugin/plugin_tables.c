@@ -153,7 +153,10 @@ static enum err compare_method(struct comparison *comparison,
         return differ(comparison, service->name, host->name, "its kind", kinds);
     }
     const enum err err = add(comparison, plugin->request, host->request, host->name);
-    return err != ERR_OK ? err : add(comparison, plugin->response, host->response, host->name);
+    /* A response that the plugin knows as empty is one whose every field it lacks. */
+    return err != ERR_OK || plugin->response == NULL
+               ? err
+               : add(comparison, plugin->response, host->response, host->name);
 }
 
 enum err plugin_tables_check(const struct port_service *plugin,
