@@ -60,6 +60,7 @@ public final class KafkaDriver {
             log.dirs=%s/log
             num.partitions=3
             log.cleaner.enable=false
+            log.retention.ms=-1
             offsets.topic.num.partitions=1
             offsets.topic.replication.factor=1
             transaction.state.log.num.partitions=1
