@@ -361,7 +361,7 @@ enum err explore_file_read(const char *path,
 {
     uint8_t *data = NULL;
     size_t size = 0;
-    struct byte_reader body;
+    struct byte_reader body = {0};
     enum err error = read_file(path, &data, &size);
     if (error == ERR_OK) {
         error = open_frame((struct bytes){data, size}, FRONTIER_MAGIC, &body);
