@@ -23,7 +23,8 @@ virtual-time: build/sinkproof shim build/flink/classpath ## seeds of Python and 
 	tools/interop/clients/python -c ''
 	tools/interop/clients/virtual-time 1-$(CONNECTOR_SEEDS) 1-$(CONNECTOR_SEEDS) '$(ONLY)'
 
-INTEROP_STEPS += flink beam interop-clients virtual-time loads writers zoo emulators interop-bigquery-rows \
+INTEROP_STEPS += flink beam,CONNECTOR_SEEDS=4 interop-clients virtual-time,CONNECTOR_SEEDS=5 loads writers \
+    zoo emulators interop-bigquery-rows \
     interop-two-phase java-bugs python-bugs python-examples,PYTHON_SEEDS=1-100 \
     kafka-sink,KAFKA_SEEDS=1-100 file-sink,FILES_SEEDS=1-100
 
