@@ -193,12 +193,13 @@ static void the_first_seed_reaches_the_last_call_of_a_long_run(void **state)
 static void no_seed_blames_a_correct_client(void **state)
 {
     (void)state;
-    for (uint32_t seed = 1; seed <= 40; seed++) {
+    for (uint32_t seed = 1; seed <= 200; seed++) {
+        const uint32_t records = seed <= 40 ? 30 : 2; /* a short run must get a fault too */
         struct client client;
         char text[8];
         (void)snprintf(text, sizeof(text), "%u", seed);
-        start(&client, "seed", text, 30);
-        const struct served_verdict verdict = write_all(&client, 30, UINT32_MAX);
+        start(&client, "seed", text, records);
+        const struct served_verdict verdict = write_all(&client, records, UINT32_MAX);
         assert_true(verdict.verdict == REPORT_NO_VIOLATION ||
                     (seed % 20 == 14 && verdict.only_lacks_faults));
         stop(&client);

@@ -93,6 +93,12 @@ static const struct served_fault *take_turn(const struct fault_plan *plan,
     return count == 0 ? NULL : candidates[turn % count];
 }
 
+/* A run without a fault shows nothing. */
+static bool is_last_chance(const struct fault_plan *plan, const struct served_request *request)
+{
+    return request->is_near_end && fault_plan_injected(plan) == 0;
+}
+
 static bool is_aimed_at(const struct fault_plan *plan,
                         const struct recipe *recipe,
                         const struct served_request *request,
@@ -110,7 +116,8 @@ static bool is_aimed_at(const struct fault_plan *plan,
     case AIM_SPACED: /* the writes that overtake a late one must not be late themselves */
         return nth % 3 == 1 && (nth <= 3 * EVERY_CALL_UNTIL || random % nth < 12);
     case AIM_SOME: /* each tenfold stretch of a run gets about as many */
-        return random % (nth + 4) < 2 || (is_last && (random >> 32) % 2 == 0);
+        return random % (nth + 4) < 2 || (is_last && (random >> 32) % 2 == 0) ||
+               is_last_chance(plan, request);
     case AIM_FIRST:
         return nth == 1;
     case AIM_LAST:
@@ -147,8 +154,9 @@ static const struct served_fault *seed_call(struct fault_plan *plan,
     }
     /* Whether the model has a fault of its own for this call shows only when it handles the call. */
     const bool is_mixed = (recipe->families & ~(IN_MODEL | QUIET)) != 0;
-    if ((recipe->families & IN_MODEL) != 0 && (!is_mixed || (random >> 40) % 3 == 0) &&
-        track->deferred++ % 4 == 0) {
+    const bool may_defer =
+        !is_mixed || ((random >> 40) % 3 == 0 && !is_last_chance(plan, draw->request));
+    if ((recipe->families & IN_MODEL) != 0 && may_defer && track->deferred++ % 4 == 0) {
         plan->deferred_request = draw->number;
         return NULL;
     }
