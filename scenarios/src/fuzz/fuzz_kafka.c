@@ -41,7 +41,7 @@ static void repair_crcs(uint8_t *request, size_t size)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    json_t *settings = json_pack("{s:s,s:s}", "key", "n", "max-memory", "32");
+    json_t *settings = json_pack("{s:{},s:s,s:s}", "scenario", "key", "n", "max-memory", "32");
     served_settings_stamp(settings, NULL, CLOCK_BASE);
     struct backend *backend = backend_create(settings, "fuzz", NULL, (struct bytes){0});
     CHECK(backend != NULL);
