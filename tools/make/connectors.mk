@@ -21,9 +21,9 @@ known-bug: build/sinkproof ## find the known bugs of published clients and of Ka
 
 virtual-time: build/sinkproof shim build/flink/classpath ## seeds of Python and Java clients repeat under serve; ONLY=java-pubsub
 	tools/interop/clients/python -c ''
-	tools/interop/clients/virtual-time 1-$(CONNECTOR_SEEDS) 1-5 '$(ONLY)'
+	tools/interop/clients/virtual-time 1-$(CONNECTOR_SEEDS) 1-$(CONNECTOR_SEEDS) '$(ONLY)'
 
-INTEROP_STEPS += flink beam,CONNECTOR_SEEDS=4 interop-clients virtual-time loads writers \
+INTEROP_STEPS += flink beam,CONNECTOR_SEEDS=4 interop-clients virtual-time,CONNECTOR_SEEDS=5 loads writers \
     zoo emulators interop-bigquery-rows \
     interop-two-phase java-bugs python-bugs python-examples,PYTHON_SEEDS=1-100 \
     kafka-sink,KAFKA_SEEDS=1-100 file-sink,FILES_SEEDS=1-100
