@@ -42,7 +42,7 @@ N ?= 20
 N_FOREIGN ?= 20
 TIME ?= 0
 FULL_TIME ?= 2
-TEST_SECONDS ?= 300
+TEST_SECONDS ?= 900
 MEMCHECK_SECONDS ?= 3000
 
 # Sanitizers stop at the first finding; the defaults above that are too mild are raised here.
