@@ -10,7 +10,6 @@
 
 /* Bits of glibc's types that no function returns. */
 enum {
-    COND_IS_MONOTONIC = 2,
     ONCE_STATE_MASK = 3,
     ONCE_IN_PROGRESS = 1
 };
@@ -137,6 +136,23 @@ int shim_pthread_cond_clockwait(pthread_cond_t *condition,
                         : REAL(pthread_cond_clockwait)(condition, mutex, clock, instant);
 }
 
+/* No function returns a condition's clock, and the place of its flag differs even between updates of
+ * Debian 12's glibc. So the C library that is running shows which bit it sets. */
+static clockid_t clock_of(const pthread_cond_t *condition)
+{
+    pthread_condattr_t attributes;
+    pthread_cond_t monotonic;
+    pthread_condattr_init(&attributes);
+    pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
+    pthread_cond_init(&monotonic, &attributes);
+    for (size_t i = 0; i < sizeof monotonic; i++) {
+        if ((((const unsigned char *)&monotonic)[i] & ((const unsigned char *)condition)[i]) != 0) {
+            return CLOCK_MONOTONIC;
+        }
+    }
+    return CLOCK_REALTIME;
+}
+
 int shim_pthread_cond_timedwait(pthread_cond_t *condition,
                                 pthread_mutex_t *mutex,
                                 const struct timespec *instant)
@@ -144,9 +160,7 @@ int shim_pthread_cond_timedwait(pthread_cond_t *condition,
     if (self == NULL) {
         return REAL(pthread_cond_timedwait)(condition, mutex, instant);
     }
-    const clockid_t clock =
-        (condition->__data.__wrefs & COND_IS_MONOTONIC) != 0 ? CLOCK_MONOTONIC : CLOCK_REALTIME;
-    return await_signal(condition, mutex, clocks_deadline_at(clock, instant));
+    return await_signal(condition, mutex, clocks_deadline_at(clock_of(condition), instant));
 }
 
 int shim_pthread_cond_signal(pthread_cond_t *condition)
