@@ -140,7 +140,9 @@ static void a_plugin_with_other_tables_is_one_line(void **state)
          "PORT_METHOD(generic, 2, put, \"Put\"",
          "generic.Put: its id is 2; allowed: 1"},
         {"put, \"Put\"", "put, \"Push\"", "generic.Push: the service has no such method"},
-        {"&generic_put_result_message)", "NULL)", "Put is missing in its tables"},
+        {"&generic_put_request_message,", "NULL,", "Put is missing in its tables"},
+        /* A method may have gained its response since the plugin was built. */
+        {"&generic_put_result_message)", "NULL)", NULL},
     };
     struct workshop *workshop = *state;
     workshop_make_kit(workshop);
@@ -155,8 +157,9 @@ static void a_plugin_with_other_tables_is_one_line(void **state)
                       "cc -std=c11 -I. -I\"$ROOT\" -fPIC -fvisibility=hidden -shared sink.c"
                       " sinks/port/generic.c kit.a -o other.so",
                       0);
-        workshop_must(workshop, "\"$SINKPROOF\" run scenario.json --sink other.so", 2);
-        workshop_says(workshop, changes[i].says);
+        const bool fits = changes[i].says == NULL;
+        workshop_must(workshop, "\"$SINKPROOF\" run scenario.json --sink other.so", fits ? 0 : 2);
+        workshop_says(workshop, fits ? "holds" : changes[i].says);
     }
 }
 
