@@ -327,6 +327,8 @@ static void expressions_follow_googlesql(void **state)
         {"SELECT @missing", "INVALID_ARGUMENT"},
         {"SELECT nothing FROM t", "INVALID_ARGUMENT"},
         {"SELECT TIMESTAMP '2024-01-01 00:00:00'", "UNIMPLEMENTED"},
+        {"SELECT TIMESTAMP '9999-12-31 23:00:00-08'", "INVALID_ARGUMENT"},
+        {"SELECT TIMESTAMP '9999-12-31 15:00:00-08'", "9999-12-31T23:00:00Z"},
         {"SELECT * FROM t JOIN c ON TRUE", "UNIMPLEMENTED"},
         {"SELECT 'open", "UNIMPLEMENTED"},
     };

@@ -14,6 +14,7 @@ struct sql_tokens sql_tokens_of(struct bytes text);
 struct bytes sql_take(struct sql_tokens *tokens);
 /* Return the text up to the next ";" or the end, and move past it. */
 struct bytes sql_take_statement(struct sql_tokens *tokens);
+/* The part of sql_accept that is not inline. */
 bool sql_accept_slowly(struct sql_tokens *tokens, const char *expected);
 
 /* Move past these tokens, given in lower case and separated by spaces, if they all come next. */
