@@ -123,10 +123,10 @@ static void reply_results(struct bigquery *state,
         .job_reference = bigquery_job_answer(state, job)->job_reference};
     if (job->state == BIGQUERY_JOB_DONE) {
         static const struct bigquery_table_schema none = {{0}};
-        const struct bigquery_table_data data =
-            job->result_or_null == NULL || !job->result_or_null->exists
-                ? (struct bigquery_table_data){.schema = &none}
-                : bigquery_page_of(state, job->result_or_null, start, count_max);
+        struct bigquery_table_data data = {.schema = &none};
+        if (job->result_or_null != NULL && job->result_or_null->exists) {
+            data = bigquery_page_of(state, job->result_or_null, start, count_max);
+        }
         state->query_answer.rows = data.rows;
         state->query_answer.schema = data.schema;
         state->query_answer.total_rows = data.total_rows;

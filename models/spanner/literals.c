@@ -112,10 +112,9 @@ static const struct expression *parse_string(struct sql_parser *parser)
 /* The value of a text in a type. */
 static struct expression *read_as(struct spanner *model, struct bytes text, uint8_t type)
 {
-    const struct spanner_value *value = sql_cast(model,
-                                                 sp_string(model, text),
-                                                 (struct sql_type){.code = SPANNER_STRING},
-                                                 (struct sql_type){.code = type});
+    const struct sql_type from = {.code = SPANNER_STRING};
+    const struct sql_type to = {.code = type};
+    const struct spanner_value *value = sql_cast(model, sp_string(model, text), from, to);
     if (value == NULL && model->error.code == PORT_OUT_OF_RANGE) {
         model->error.code = PORT_INVALID_ARGUMENT;
     }

@@ -51,7 +51,10 @@ enum two_phase_ruling two_phase_rule(const struct two_phase_recovery *recovery,
                                      const struct two_phase_id *found)
 {
     const struct two_phase_id *restored = state_for(recovery, found->subtask);
-    struct two_phase_id state = restored == NULL ? (struct two_phase_id){0} : *restored;
+    struct two_phase_id state = {0};
+    if (restored != NULL) {
+        state = *restored;
+    }
     struct two_phase_id id = *found;
     struct two_phase_recovery view = {.self = recovery->self,
                                       .restored = recovery->restored,

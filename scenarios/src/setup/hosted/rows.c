@@ -139,7 +139,7 @@ hosted_row_make(struct text_pool *pool, const struct hosted_type *type, uint32_t
 struct bytes
 hosted_row_pad(struct text_pool *pool, struct bytes row, const char *field, size_t length)
 {
-    const struct bytes old = field[0] == '\0' ? (struct bytes){0} : span_member(row, field);
+    const struct bytes old = field[0] == '\0' ? bytes_of_text("") : span_member(row, field);
     if (!span_is(old, '"') || old.size >= length + 2) {
         return row;
     }

@@ -51,21 +51,21 @@ struct creation spanner_creation(struct text_pool *scratch, struct bytes name, s
         text_format(scratch, "%s/instanceConfigs/emulator-config", text_copy(scratch, project));
     const struct spanner_instance *settings =
         POOL_NEW(scratch, struct spanner_instance, .config = bytes_of_text(config));
-    const void *instance = POOL_NEW(scratch,
-                                    struct spanner_create_instance_request,
-                                    .parent = project,
-                                    .instance_id = ids[1],
-                                    .instance = settings);
+    const void *create_instance = POOL_NEW(scratch,
+                                           struct spanner_create_instance_request,
+                                           .parent = project,
+                                           .instance_id = ids[1],
+                                           .instance = settings);
     const char *statement =
         text_format(scratch, "CREATE DATABASE `%s`", text_copy(scratch, ids[2]));
-    const void *database = POOL_NEW(scratch,
-                                    struct spanner_create_database_request,
-                                    .parent = service_parent(name),
-                                    .create_statement = bytes_of_text(statement),
-                                    .extra_statements = split_statements(scratch, schema));
+    const void *create_database = POOL_NEW(scratch,
+                                           struct spanner_create_database_request,
+                                           .parent = service_parent(name),
+                                           .create_statement = bytes_of_text(statement),
+                                           .extra_statements = split_statements(scratch, schema));
     return (struct creation){
-        .steps = {{&spanner_create_instance_method, instance},
-                  {&spanner_create_database_method, database}},
+        .steps = {{&spanner_create_instance_method, create_instance},
+                  {&spanner_create_database_method, create_database}},
         .step_count = 2,
     };
 }
