@@ -1,5 +1,6 @@
 #include "sim/arena.h"
 
+#include "sim/prefetch.h"
 #include "sinks/base/units.h"
 
 #include <string.h>
@@ -127,6 +128,7 @@ static inline void *pop_free(struct arena *arena, uint32_t class)
     struct arena_block *block = arena->free_lists[class];
     if (block != NULL) {
         arena->free_lists[class] = block->next;
+        PREFETCH(block->next);
     }
     return block;
 }

@@ -22,8 +22,7 @@ struct model_content model_content_of(const struct model_env *env, struct bytes 
 
     content.digest = digest_bytes(value);
     if (world->identify != NULL) {
-        content.record =
-            world->identify(world->identify_context, value, content.digest, &world->guesses);
+        content.record = world->identify(world->identify_context, value, content.digest);
     }
     if (UNLIKELY(content.record == 0 && world->keeps_strays) && value.size > 0) {
         keep_stray(world, content.digest, value);

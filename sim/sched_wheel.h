@@ -29,6 +29,7 @@
 #ifndef SIM_SCHED_WHEEL_H
 #define SIM_SCHED_WHEEL_H
 
+#include "sim/prefetch.h"
 #include "sinks/base/check.h"
 #include "sinks/base/units.h"
 
@@ -43,13 +44,6 @@
 #define NODE_FIRST  658u /* sentinels of all lists come before it */
 #define WALK_MAX    12u
 #define NO_NODE     0u
-
-/* Ask for memory ahead of its use; without it, only slower. */
-#if defined(__GNUC__)
-#    define PREFETCH(address) __builtin_prefetch(address)
-#else
-#    define PREFETCH(address) ((void)0)
-#endif
 
 /* What the wheel itself works on, small, so that much of it stays in the nearest caches. A sentinel
  * is the head of a circular list; those of empty slots are not initialised. */

@@ -177,11 +177,9 @@ static void a_mark_is_reached_once_and_for_all(void **state)
 
 /* --- models ------------------------------------------------------------------------------------ */
 
-static record_id
-identify_size(void *context, struct bytes value, uint64_t digest, struct world_guesses *guesses)
+static record_id identify_size(void *context, struct bytes value, uint64_t digest)
 {
     uint64_t *asked = context;
-    (void)guesses;
     *asked = digest;
     return (record_id)value.size;
 }

@@ -443,12 +443,10 @@ static void tables_are_listed_in_pages_and_rows_dropped_by_prefix(void **state)
     testkit_close(kit);
 }
 
-static record_id
-last_byte_of(void *context, struct bytes value, uint64_t digest, struct world_guesses *guesses)
+static record_id last_byte_of(void *context, struct bytes value, uint64_t digest)
 {
     (void)context;
     (void)digest;
-    (void)guesses;
     return value.size == 0 ? 0 : value.data[value.size - 1];
 }
 

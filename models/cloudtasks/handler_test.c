@@ -499,12 +499,10 @@ static void ct_19_an_attempt_may_arrive_after_the_deletion(void **state)
 }
 
 /* A record is known by the length of its value. */
-static record_id
-by_length(void *context, struct bytes value, uint64_t digest, struct world_guesses *guesses)
+static record_id by_length(void *context, struct bytes value, uint64_t digest)
 {
     (void)context;
     (void)digest;
-    (void)guesses;
     return (record_id)value.size;
 }
 

@@ -67,10 +67,10 @@ const struct choice_site keyed_model_sites[] = {
 };
 /* clang-format on */
 
-/* An id that is known under a key: a node of a search tree that branches on the bits of a hash. */
+/* An id that is known under a key. */
 struct known {
-    struct known *children[2];
-    uint64_t key; /* digests */
+    struct known *next; /* in its bucket */
+    uint64_t key;       /* digests */
     uint64_t id;
     nanos at;
 };
@@ -79,8 +79,10 @@ struct keyed {
     struct model_env env;
     enum batch_order order;
     enum validation validation;
-    nanos id_window; /* 0: for ever */
-    struct known *known;
+    nanos id_window;        /* 0: for ever */
+    struct known **buckets; /* a hash table of the known ids */
+    uint32_t bucket_count;  /* 0 or a power of two */
+    uint32_t known_count;
     uint32_t stored;
     uint64_t digest;
     struct keyed_append_result answer; /* borrowed until the link has cloned it */
@@ -105,14 +107,38 @@ static void model_init(void *memory, const struct model_env *env)
 
 /* --- one entry --------------------------------------------------------------------------------- */
 
-/* Where an id is in the tree, or where it belongs. */
+static struct known **bucket_of(const struct keyed *state, uint64_t key, uint64_t id)
+{
+    return &state->buckets[digest_mix(digest_fold(key, id)) & (state->bucket_count - 1)];
+}
+
+static void grow_buckets(struct keyed *state)
+{
+    struct known **old = state->buckets;
+    const uint32_t old_count = state->bucket_count;
+    state->bucket_count = old_count == 0 ? 64 : 4 * old_count;
+    state->buckets =
+        arena_take_zeroed(state->env.world->arena, state->bucket_count * sizeof(struct known *));
+    for (uint32_t i = 0; i < old_count; i++) {
+        while (old[i] != NULL) {
+            struct known *item = old[i];
+            struct known **bucket = bucket_of(state, item->key, item->id);
+            old[i] = item->next;
+            item->next = *bucket;
+            *bucket = item;
+        }
+    }
+}
+
+/* Where an id is in the table, or where it belongs. */
 static struct known **place_of(struct keyed *state, uint64_t key, uint64_t id)
 {
-    struct known **place = &state->known;
-    for (uint64_t bits = digest_mix(digest_fold(key, id));
-         *place != NULL && ((*place)->key != key || (*place)->id != id);
-         bits >>= 1) {
-        place = &(*place)->children[bits & 1];
+    if (state->known_count == state->bucket_count) {
+        grow_buckets(state);
+    }
+    struct known **place = bucket_of(state, key, id);
+    while (*place != NULL && ((*place)->key != key || (*place)->id != id)) {
+        place = &(*place)->next;
     }
     return place;
 }
@@ -139,6 +165,7 @@ store(struct keyed *state, const struct keyed_entry *entry, const struct model_r
     if (*place == NULL) {
         *place = arena_take(state->env.world->arena, sizeof(**place));
         **place = (struct known){.key = key, .id = id};
+        state->known_count++;
     } else {
         CLAUSE_APPLIES("GK-08");
     }

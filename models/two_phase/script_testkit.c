@@ -151,7 +151,8 @@ static record_id replaced_by(const struct journal *journal, uint32_t position)
     const uint32_t resource = journal_at(journal, position)->resource;
     do {
         position--;
-    } while (journal_at(journal, position)->resource != resource);
+    } while (journal_at(journal, position)->resource != resource ||
+             journal_at(journal, position)->kind == WORLD_OVERWRITTEN);
     return journal_at(journal, position)->record;
 }
 
@@ -187,12 +188,10 @@ static void read_values(const struct script *script, struct bytes rest, struct b
     }
 }
 
-static record_id
-identify(void *context, struct bytes value, uint64_t digest, struct world_guesses *guesses)
+static record_id identify(void *context, struct bytes value, uint64_t digest)
 {
     (void)context;
     (void)digest;
-    (void)guesses;
     assert_in_range(number_of(value), 1, VALUE_MAX - 1);
     return (record_id)number_of(value);
 }

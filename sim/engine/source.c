@@ -2,6 +2,7 @@
  * sources, and reads them in rotation. A channel holds records, barriers and the end of input, in
  * order; a full channel stops its source, as back pressure does. */
 #include "sim/engine/engine.h"
+#include "sim/prefetch.h"
 #include "sinks/base/digest.h"
 
 #define BARRIER_ROOM 16u /* items a channel holds beyond its capacity in records */
@@ -149,6 +150,8 @@ static bool emit_one(struct source *source, struct job *job)
         return false;
     }
     uint32_t index = log->split_starts[split] + (uint32_t)job->positions[split];
+    prefetch_ahead(&log->records[index], 2 * sizeof(log->records[0]));
+    prefetch_ahead(&log->records[index], 2 * sizeof(log->records[0]) + CACHE_LINE);
     struct task *task = &job->tasks[source_route(job, index)];
     struct channel *channel = task_channel(task, source->index);
     if (channel->count >= record_capacity(job)) {

@@ -1009,11 +1009,9 @@ static const struct sink_type toy_sinks[] = {
 #define RUN_MEMORY (((size_t)16 << 20) + RUN_HEADROOM)
 static _Alignas(16) uint8_t run_memory[RUN_MEMORY];
 
-static record_id
-identify(void *context, struct bytes value, uint64_t digest, struct world_guesses *guesses)
+static record_id identify(void *context, struct bytes value, uint64_t digest)
 {
     (void)digest;
-    (void)guesses;
     const struct toy *toy = context;
     if (value.size != 16) {
         return 0;

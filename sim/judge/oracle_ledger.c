@@ -2,6 +2,7 @@
 
 #include "sim/judge/oracle.h"
 #include "sim/judge/oracle_ledger_internal.h"
+#include "sim/prefetch.h"
 #include "sinks/base/digest.h"
 
 #include <string.h>
@@ -329,6 +330,7 @@ static void hand_over(struct ledger *ledger, const struct journal_entry *entry)
     }
     record->attempt = entry->attempt;
     record->outcome = OUTCOME_HANDED;
+    prefetch_ahead(record, 2 * sizeof(*record));
     const uint32_t index = entry->record - 1;
     const uint32_t split = ledger->log->records[index].record.split;
     const uint64_t to = (uint64_t)index + 1 - ledger->log->split_starts[split];

@@ -208,7 +208,7 @@ struct ledger {
     struct ledger_identity *identities;
     uint32_t identity_count;
     uint32_t identity_capacity;
-    uint32_t *slots; /* private: index + 1 into identities, open addressing */
+    uint32_t *slots; /* private: lead to identities, open addressing */
     uint32_t slot_count;
     struct arena_array requests;  /* private: struct ledger_request by number */
     struct arena_array resources; /* private: struct ledger_resource by number */

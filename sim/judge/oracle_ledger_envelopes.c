@@ -4,12 +4,32 @@
 /* --- identities -------------------------------------------------------------------------------- */
 
 /* Identities are digests already: their bits need no mixing. */
+static uint32_t hash_of(uint64_t identity)
+{
+    return (uint32_t)(identity ^ identity >> 32);
+}
+
+/* A slot holds the high bits of the hash above the identity's index + 1. */
+static struct ledger_identity *identity_in(const struct ledger *ledger, uint32_t slot)
+{
+    const uint32_t number = ledger->slots[slot] & (ledger->slot_count - 1);
+    return number == 0 ? NULL : &ledger->identities[number - 1];
+}
+
+static void fill_slot(struct ledger *ledger, uint32_t slot, uint32_t index)
+{
+    const uint32_t hash = hash_of(ledger->identities[index].identity);
+    ledger->slots[slot] = (hash & ~(ledger->slot_count - 1)) | (index + 1);
+}
+
 static uint32_t slot_of(const struct ledger *ledger, uint64_t identity)
 {
     const uint32_t mask = ledger->slot_count - 1;
-    uint32_t slot = (uint32_t)(identity ^ identity >> 32) & mask;
+    const uint32_t hash = hash_of(identity);
+    uint32_t slot = hash & mask;
     while (ledger->slots[slot] != 0 &&
-           ledger->identities[ledger->slots[slot] - 1].identity != identity) {
+           ((ledger->slots[slot] ^ hash) > mask ||
+            ledger->identities[(ledger->slots[slot] & mask) - 1].identity != identity)) {
         slot = (slot + 1) & mask;
     }
     return slot;
@@ -21,21 +41,20 @@ static void grow_slots(struct ledger *ledger)
     ledger->slot_count *= 2;
     ledger->slots = arena_take_zeroed(ledger->arena, ledger->slot_count * sizeof(ledger->slots[0]));
     for (uint32_t index = 0; index < ledger->identity_count; index++) {
-        ledger->slots[slot_of(ledger, ledger->identities[index].identity)] = index + 1;
+        fill_slot(ledger, slot_of(ledger, ledger->identities[index].identity), index);
     }
 }
 
 struct ledger_identity *ledger_identity(const struct ledger *ledger, uint64_t identity)
 {
-    const uint32_t index = ledger->slots[slot_of(ledger, identity)];
-    return index == 0 ? NULL : &ledger->identities[index - 1];
+    return identity_in(ledger, slot_of(ledger, identity));
 }
 
 struct ledger_identity *ledger_identity_or_new(struct ledger *ledger, uint64_t identity)
 {
     uint32_t slot = slot_of(ledger, identity);
     if (ledger->slots[slot] != 0) {
-        return &ledger->identities[ledger->slots[slot] - 1];
+        return identity_in(ledger, slot);
     }
     if (ledger->identity_count == ledger->identity_capacity) {
         ledger->identities = ledger_grown(ledger,
@@ -50,8 +69,8 @@ struct ledger_identity *ledger_identity_or_new(struct ledger *ledger, uint64_t i
     }
     struct ledger_identity *item = &ledger->identities[ledger->identity_count];
     *item = (struct ledger_identity){.identity = identity};
+    fill_slot(ledger, slot, ledger->identity_count);
     ledger->identity_count++;
-    ledger->slots[slot] = ledger->identity_count;
     return item;
 }
 

@@ -1,16 +1,12 @@
 #include "sim/search/digest_set.h"
 
+#include "sim/prefetch.h"
+
 #include <string.h>
 
 #define CAPACITY_FIRST UINT64_C(1024)
 #define GOLDEN         UINT64_C(0x9e3779b97f4a7c15)
 #define ENTRY_SIZE     9u /* a digest and its tag */
-
-#if defined(__GNUC__)
-#    define PREFETCH(address) __builtin_prefetch(address)
-#else
-#    define PREFETCH(address) ((void)0)
-#endif
 
 void digest_set_init(struct digest_set *set, const struct allocator *allocator)
 {

@@ -105,8 +105,7 @@ void backend_heal(struct backend *backend);
 uint32_t backend_current_request(const struct backend *backend);
 /* Start afresh with these settings when the current input is done. NULL, or what is wrong. */
 const char *backend_request_reset(struct backend *backend, json_t *json);
-record_id
-identify_value(void *context, struct bytes value, uint64_t digest, struct world_guesses *guesses);
+record_id identify_value(void *context, struct bytes value, uint64_t digest);
 void traffic_init(struct backend *backend);
 choice_policy traffic_pick;
 /* Land the late writes that waited for an entry of the journal from this position on. */

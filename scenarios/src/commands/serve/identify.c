@@ -74,10 +74,8 @@ static record_id identify_batch(struct backend *backend,
     return id;
 }
 
-record_id
-identify_value(void *context, struct bytes value, uint64_t digest, struct world_guesses *guesses)
+record_id identify_value(void *context, struct bytes value, uint64_t digest)
 {
-    (void)guesses;
     struct backend *backend = context;
     struct text_pool scratch = {0};
     const struct stored_record stored = {.service = served_services[backend->active_service],

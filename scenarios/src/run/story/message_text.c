@@ -143,11 +143,10 @@ static void add_record(struct printer *printer, record_id record)
 static bool add_whole_record(struct printer *printer, struct bytes value)
 {
     const struct world *world = printer->context->world;
-    struct world_guesses guesses = {0};
     const record_id whole =
         world->identify == NULL
             ? 0
-            : world->identify(world->identify_context, value, digest_bytes(value), &guesses);
+            : world->identify(world->identify_context, value, digest_bytes(value));
     if (whole != 0) {
         add_record(printer, whole);
     }

@@ -99,10 +99,9 @@ static record_id recognise(const struct recogniser *recogniser,
                            const char **why)
 {
     const char *field = recogniser->key.stored_name;
-    struct world_guesses guesses = {0};
     const struct bytes key = recogniser->type->service->served->record_key(scratch, value, field);
     const record_id id =
-        key.size == 0 ? 0 : record_index_find(&recogniser->keys, digest_bytes(key), &guesses);
+        key.size == 0 ? 0 : record_index_find(&recogniser->keys, digest_bytes(key));
     if (key.size == 0) {
         *why = text_format(scratch, "a stored record lacks the key field \"%s\"", field);
     } else if (id == 0) {
@@ -115,11 +114,9 @@ static record_id recognise(const struct recogniser *recogniser,
     return *why == NULL ? id : 0;
 }
 
-static record_id
-identify(void *context, struct bytes value, uint64_t digest, struct world_guesses *guesses)
+static record_id identify(void *context, struct bytes value, uint64_t digest)
 {
     (void)digest;
-    (void)guesses;
     struct text_pool scratch = {0};
     const char *why = NULL;
     const record_id id = recognise(context, &scratch, value, &why);

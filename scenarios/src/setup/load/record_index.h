@@ -19,10 +19,15 @@ struct record_index_entry {
  * about that in which they are looked for. */
 struct record_index {
     struct record_index_entry *entries; /* private */
-    uint32_t *slots;                    /* private: number of the entry + 1, 0 empty */
-    uint32_t slot_count;                /* private: power of two */
-    uint32_t count;                     /* private: entries */
-    uint32_t count_max;                 /* private */
+    uint32_t *slots; /* private: high bits of the digest and the entry's index + 1; 0 empty */
+    /* private: a cache by digest of the entries that follow those found lately. It spares the visit
+     * to a slot, and no answer depends on it. */
+    uint32_t *expected;
+    uint32_t expected_mask; /* private */
+    uint32_t slot_count;    /* private: power of two */
+    uint32_t count;         /* private: entries */
+    uint32_t entered;       /* private: of these, how many the slots know */
+    uint32_t count_max;     /* private */
 };
 
 /* Prepare for at most so many entries, in the reader's memory. ERR_OK, ERR_LIMIT. */
@@ -32,9 +37,12 @@ record_index_init(struct reader *reader, uint32_t entries, struct record_index *
 /* Add a digest; false when it is there already, and then the first record stays. */
 bool record_index_add(struct record_index *index, uint64_t digest, record_id record);
 
-/* The record of a digest, or 0. Guesses spare the search among the slots where the digest was added
- * next to one that was found lately. */
-record_id
-record_index_find(const struct record_index *index, uint64_t digest, struct world_guesses *guesses);
+/* A faster way to add many digests: append each, then finish before any other call. A repeated digest
+ * counts as an entry, and the first record stays. */
+void record_index_append(struct record_index *index, uint64_t digest, record_id record);
+void record_index_finish(struct record_index *index);
+
+/* The record of a digest, or 0. Not thread-safe. */
+record_id record_index_find(const struct record_index *index, uint64_t digest);
 
 #endif

@@ -61,13 +61,12 @@ static enum err
 note_equal_values(struct reader *reader, struct source_record *records, struct source_log *log)
 {
     struct record_index values = {0};
-    struct world_guesses guesses = {0};
     const enum err err = record_index_init(reader, log->record_count, &values);
     log->equal_payloads = false;
     for (uint32_t i = 0; err == ERR_OK && i < log->record_count; i++) {
         records[i].digest = digest_bytes(records[i].record.value);
         if (!record_index_add(&values, records[i].digest, i + 1)) {
-            const record_id first = record_index_find(&values, records[i].digest, &guesses);
+            const record_id first = record_index_find(&values, records[i].digest);
             records[i].traits = records[first - 1].traits;
             log->equal_payloads = true;
         }

@@ -4,6 +4,7 @@
 
 #include "scenarios/src/setup/load/scenario_reader.h"
 #include "scenarios/src/setup/services/catalogue.h"
+#include "sim/prefetch.h"
 #include "sinks/base/digest.h"
 
 #include <stdio.h>
@@ -59,7 +60,9 @@ static const struct sink_option_value *find_option(const struct sink_option_tabl
                                                    const char *key)
 {
     for (size_t i = 0; i < table->count; i++) {
-        if (strcmp(table->options[i].key, key) == 0) {
+        const char *other = table->options[i].key;
+        /* Some serializers ask for options with every record. */
+        if (other[0] == key[0] && other[1] == key[1] && strcmp(other, key) == 0) {
             return &table->values[i];
         }
     }
@@ -177,6 +180,9 @@ static enum sink_user_result serialize(void *user,
         return SINK_USER_NONE;
     }
     *payload = context->payloads[id - 1];
+    prefetch_ahead(&context->payloads[id - 1], CACHE_LINE);
+    prefetch_ahead(payload->data, payload->size + CACHE_LINE); /* the next ones were made next */
+    prefetch_ahead(payload->data, payload->size + 2 * CACHE_LINE);
     return SINK_USER_OK;
 }
 
@@ -232,15 +238,24 @@ static enum sink_user_result describe(void *user,
     return SINK_USER_OK;
 }
 
+uint64_t wiring_chunk_requests(const struct wiring_context *context, uint64_t chunk_bytes)
+{
+    uint64_t requests = 0;
+    for (uint32_t i = 0; chunk_bytes > 0 && i < context->input.log->record_count; i++) {
+        /* The service may keep little more than half of a chunk. */
+        requests += 2 * (context->payloads[i].size / chunk_bytes);
+    }
+    return requests;
+}
+
 /* --- recognising --------------------------------------------------------------------------------- */
 
 /* Dead letters hold a record's value or its payload: both are in the index. */
-record_id
-wiring_identify(void *context, struct bytes value, uint64_t digest, struct world_guesses *guesses)
+record_id wiring_identify(void *context, struct bytes value, uint64_t digest)
 {
     (void)value;
     const struct wiring_context *wired = context;
-    return record_index_find(&wired->index, digest, guesses);
+    return record_index_find(&wired->index, digest);
 }
 
 /* --- making it ----------------------------------------------------------------------------------- */
@@ -295,7 +310,7 @@ static enum err index_forms(struct reader *reader,
             byte_writer_init(&writer, scratch->data, scratch->size);
             (void)wiring->keep(&context->input, record, form, &writer);
         }
-        (void)record_index_add(&context->index, digest_bytes(byte_writer_view(&writer)), index + 1);
+        record_index_append(&context->index, digest_bytes(byte_writer_view(&writer)), index + 1);
     }
     return ERR_OK;
 }
@@ -316,7 +331,7 @@ make_payloads(struct reader *reader, const struct wiring *wiring, struct wiring_
     /* Equal values are one entry: the first record's. All values stand in a row, for they are what
      * is looked for. */
     for (uint32_t i = 0; err == ERR_OK && i < log->record_count; i++) {
-        (void)record_index_add(&context->index, log->records[i].digest, i + 1);
+        record_index_append(&context->index, log->records[i].digest, i + 1);
     }
     for (uint32_t i = 0; err == ERR_OK && i < log->record_count; i++) {
         err = make_payload(reader, wiring, &context->input, i, &context->payloads[i]);
@@ -328,9 +343,10 @@ make_payloads(struct reader *reader, const struct wiring *wiring, struct wiring_
         const bool is_oversize =
             windows.record_bytes_max > 0 && context->payloads[i].size > windows.record_bytes_max;
         if (err == ERR_OK && (wiring->keep == NULL || is_refused || is_oversize)) {
-            (void)record_index_add(&context->index, digest_bytes(context->payloads[i]), i + 1);
+            record_index_append(&context->index, digest_bytes(context->payloads[i]), i + 1);
         }
     }
+    record_index_finish(&context->index);
     return err;
 }
 

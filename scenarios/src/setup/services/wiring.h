@@ -70,6 +70,7 @@ struct wiring_windows {
     struct judge_resources resources;
     bool rejects_empty;        /* the service takes no empty payload */
     uint64_t record_bytes_max; /* a larger payload may be rejected for its size; 0: none is */
+    uint64_t chunk_bytes;      /* of an upload; 0: each record is sent whole */
     uint32_t forbidden;        /* bits 1 << enum configured: what the sink's options forbid it */
     uint64_t declared; /* digest of what the sink may declare of what holds its data; 0: anything */
     uint64_t control_methods; /* bit per method that only reads what the configuration is about */
@@ -165,8 +166,7 @@ MUST_USE enum err wiring_create(struct reader *reader,
                                 struct wiring_context **context);
 
 /* A world_identify over a struct wiring_context. O(1). */
-record_id
-wiring_identify(void *context, struct bytes value, uint64_t digest, struct world_guesses *guesses);
+record_id wiring_identify(void *context, struct bytes value, uint64_t digest);
 
 /* The value of an option by key, or fallback when the table has none. */
 struct sink_option_table {
@@ -190,5 +190,8 @@ bool wiring_may_lack(const struct sink_option_table *table, const char *key);
 
 /* The number of words in a text, separated by spaces. */
 uint32_t wiring_word_count(struct bytes text);
+
+/* The most requests that whole chunks of the records take; 0 if chunk_bytes is 0. */
+uint64_t wiring_chunk_requests(const struct wiring_context *context, uint64_t chunk_bytes);
 
 #endif

@@ -72,8 +72,7 @@ static void give_back(struct wired *wired)
 
 static record_id identify(const struct wired *wired, struct bytes value)
 {
-    struct world_guesses guesses = {0};
-    return wiring_identify(wired->context, value, digest_bytes(value), &guesses);
+    return wiring_identify(wired->context, value, digest_bytes(value));
 }
 
 static const struct workload_options four = {

@@ -103,15 +103,13 @@ enum err user_table_fill(struct reader *reader, struct user_table *table, struct
         return reader_out_of_memory(reader);
     }
     struct record_index seen = {0};
-    struct world_guesses guesses = {0};
     const enum err err = record_index_init(reader, log->record_count, &seen);
     for (uint32_t i = 0; err == ERR_OK && i < log->record_count; i++) {
         const uint64_t digest = digest_bytes(table->rows[i]);
         if (records[i].flaw_or_null != NULL) {
             log->flawed_count++;
         } else if (!record_index_add(&seen, digest, i + 1)) {
-            const struct source_record *first =
-                &records[record_index_find(&seen, digest, &guesses) - 1];
+            const struct source_record *first = &records[record_index_find(&seen, digest) - 1];
             records[i].record.value = first->record.value;
             records[i].digest = first->digest;
             records[i].traits = first->traits;
