@@ -380,6 +380,7 @@ static void an_upsert_needs_a_unique_key(void **state)
          "set unique_key 0",
          "Upsert - t a:3",
          "read read_committed -> OK 2 2 3 3");
+    PLAY(database_model, "Upsert - t a:1,a:2,a:3", "read read_committed -> OK 3");
 }
 
 static void an_exhausted_epoch_gets_a_new_producer_id(void **state)
