@@ -113,7 +113,7 @@ static void create_run(struct runner *runner,
     run->healed = false;
     run->deadline_passed = false;
     run->crash_points_seen = 0;
-    run->livelock = (struct livelock){.patience = PATIENCE_LEAST +
+    run->livelock = (struct livelock){.patience = PATIENCE_LEAST + config->chunk_requests +
                                                   16 * (uint64_t)config->job.log->record_count +
                                                   4 * (uint64_t)config->link.outage_calls};
     run->next_look = LIVELOCK_LOOK_EVERY;

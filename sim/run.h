@@ -29,11 +29,12 @@ struct run_config {
     const struct oracle_type *oracles[ORACLE_MAX];
     uint32_t oracle_count;
     struct judge_facts facts;
-    nanos safety_bound;    /* heal at the latest then */
-    uint64_t events_max;   /* event budget; 0: 1 << 20 */
-    size_t arena_soft_cap; /* bytes; 0: 8 MiB */
-    size_t arena_headroom; /* what one event may take above the cap, beyond RUN_HEADROOM */
-    uint32_t choices_max;  /* tape budget; 0: 4096 */
+    nanos safety_bound;      /* heal at the latest then */
+    uint64_t events_max;     /* event budget; 0: 1 << 20 */
+    size_t arena_soft_cap;   /* bytes; 0: 8 MiB */
+    size_t arena_headroom;   /* what one event may take above the cap, beyond RUN_HEADROOM */
+    uint32_t choices_max;    /* tape budget; 0: 4096 */
+    uint64_t chunk_requests; /* that a sink may need to upload all records in chunks */
     world_identify *identify;
     void *identify_context;
     const struct choice_registry *registry;

@@ -204,6 +204,17 @@ static void records_whose_keys_leave_the_scope_are_reported(void **state)
     workshop_says(*state, "NOT ENSURED");
 }
 
+/* Thousands of chunks of one record are no livelock. */
+static void large_records_cause_no_false_alarm(void **state)
+{
+    workshop_must(*state,
+                  "echo '[{\"name\": \"a\", \"type\": \"STRING\"}]' >schema.json &&"
+                  " printf '{\"a\": \"%0600000d\"}\\n' 1 2 >rows.jsonl &&"
+                  " " CHECK_SINK "bigquery-file-loads --schema schema.json --records rows.jsonl"
+                  " --seeds 1-2",
+                  0);
+}
+
 /* A longer interval fills staging caps that the default one never reaches. */
 static void flink_settings_cause_no_false_alarm(void **state)
 {
@@ -293,6 +304,7 @@ TEST_MAIN(check,
           IN_WORKSHOP(shards_merge_to_the_result_of_one_process),
           IN_WORKSHOP(a_pass_names_its_scope_and_needs_a_written_record),
           IN_WORKSHOP(records_whose_keys_leave_the_scope_are_reported),
+          IN_WORKSHOP(large_records_cause_no_false_alarm),
           IN_WORKSHOP(flink_settings_cause_no_false_alarm),
           IN_WORKSHOP(no_column_is_added_when_the_user_forbids_it),
           IN_WORKSHOP(no_refusal_is_expected_of_settings_that_are_sound),

@@ -520,6 +520,7 @@ static enum err wire(struct build *build, struct wiring_windows *windows)
             config->facts.destination_count = context->destination_count;
         }
         wiring->windows(&input, windows);
+        config->chunk_requests = wiring_chunk_requests(context, windows->chunk_bytes);
         build->scenario->warning_or_null = wiring->warning == NULL ? NULL : wiring->warning(&input);
     }
     return err;

@@ -86,6 +86,7 @@ static struct lengths lengths_of(const struct run_config *config,
     lengths.work = nanos_mul(windows->residence, lengths.waves);
     const nanos trip =
         nanos_add(nanos_mul(config->link.latency_least, 4), config->link.service_time);
+    lengths.work = nanos_add(lengths.work, nanos_mul(trip, config->chunk_requests));
     lengths.fault_free = nanos_add(nanos_mul(lengths.pace, 2), nanos_mul(trip, lengths.waves));
     lengths.fault_free = nanos_add(lengths.fault_free, nanos_add(windows->residence, SECONDS(1)));
     lengths.fault_free = nanos_add(lengths.fault_free, longest_delay(job));

@@ -220,6 +220,7 @@ static void windows_of_loads(const struct wiring_input *input, struct wiring_win
         .last_attempt = timeout,
         .recovery_window = lifetime == 0 ? retention : lifetime,
         .release_max = retention,
+        .chunk_bytes = wiring_option(&table, "upload_chunk_bytes", 0),
         .own_identities = true, /* those of jobs */
         .writer_waits = true,
         .forbidden = forbidden_by(&table, &model),
