@@ -112,21 +112,22 @@ if_accepted = $(if $(shell $(GCC) $1 -fsyntax-only -x c /dev/null 2>&1 || echo n
 TUNING := -fno-tree-vectorize -fno-plt \
     $(call if_accepted,-mmemset-strategy=$(COPYING) -mmemcpy-strategy=$(COPYING))
 
+# -g1 is enough for the stack traces of sanitizers; CFLAGS=-g adds the rest.
 VARIANT_release := GCC 0 -O2 -g $(TUNING)
 VARIANT_debug := GCC 1 -O0 -g
-VARIANT_clang := CLANG 0 -O2 -g
-VARIANT_asan := CLANG 1 -O1 -g $(SANITIZE)
-VARIANT_coverage := GCC 1 -O0 -g --coverage
-VARIANT_fuzz := CLANG 1 -O1 -g $(SANITIZE) -fsanitize=fuzzer-no-link
+VARIANT_clang := CLANG 0 -O2 -g1
+VARIANT_asan := CLANG 1 -O1 -g1 $(SANITIZE)
+VARIANT_coverage := GCC 1 -O0 --coverage
+VARIANT_fuzz := CLANG 1 -O1 -g1 $(SANITIZE) -fsanitize=fuzzer-no-link
 # The tape fuzzer: what it is to reach is the sink's code, so only that is instrumented. What the rest
 # does is told by marks (scenarios/src/fuzz/fuzz_tape.c). No byte of a tape is ever compared by a sink, so
 # that its comparisons tell nothing.
-VARIANT_tape := CLANG 0 -O2 -g
-VARIANT_tape-asan := CLANG 1 -O1 -g $(SANITIZE)
-VARIANT_pattern := GCC 0 -O2 -g -ftrivial-auto-var-init=pattern
-VARIANT_aarch64 := GCC 0 -O2 -g $(call foreign_options,aarch64,aarch64-linux-gnu)
-VARIANT_i686 := GCC 0 -O2 -g -Wno-psabi $(call foreign_options,i686,i386-linux-gnu)
-VARIANT_s390x := GCC 0 -O2 -g $(call foreign_options,s390x,s390x-linux-gnu)
+VARIANT_tape := CLANG 0 -O2 -g1
+VARIANT_tape-asan := $(VARIANT_asan)
+VARIANT_pattern := GCC 0 -O1 -ftrivial-auto-var-init=pattern
+VARIANT_aarch64 := GCC 0 -O0 $(call foreign_options,aarch64,aarch64-linux-gnu)
+VARIANT_i686 := GCC 0 -O1 -Wno-psabi $(call foreign_options,i686,i386-linux-gnu)
+VARIANT_s390x := GCC 0 -O1 $(call foreign_options,s390x,s390x-linux-gnu)
 TRIPLET_aarch64 := aarch64-linux-gnu-
 TRIPLET_i686 := i686-linux-gnu-
 TRIPLET_s390x := s390x-linux-gnu-
@@ -147,6 +148,9 @@ ldflags = $(call options,$1) -Wl,--as-needed $(LDFLAGS)
 LIBRARIES := -ljansson -lsodium -lyaml -lz -lzstd -ldl
 LIBRARIES += $(if $(filter 0,$(SERVER)),,-lnghttp2)
 TEST_LIBRARIES := -lcmocka -lavro $(LIBRARIES)
+# Unit tests and mutants link hundreds of times, and gold takes half as long.
+QUICK_LINKER := $(if $(shell command -v ld.gold),-fuse-ld=gold)
+LINKER ?=
 
 # --- Helpers -----------------------------------------------------------------------------------
 
@@ -196,7 +200,7 @@ build/%.o: $$(call module_of,$$*).c build/$$(call variant_of,$$*)/flags | $$(@D)
 
 build/%/sinkproof: build/%/product $$(call objects,$$*,$$(PRODUCT))
 	$(say) LINK $@
-	$(quiet)$(call compiler,$*) $(call ldflags,$*) @$< $(LIBRARIES) -o $@
+	$(quiet)$(call compiler,$*) $(call ldflags,$*) $(LINKER) @$< $(LIBRARIES) -o $@
 
 build/sinkproof: build/release/sinkproof
 	$(quiet)ln -f $< $@
@@ -251,7 +255,7 @@ build/%/core.a: build/%/product $$(call objects,$$*,$$(CORE))
 build/%_test: $$(call test_objects,$$*_test) build/$$(call variant_of,$$*)/core.a
 	$(say) LINK $@
 	$(quiet)$(call compiler,$(call variant_of,$*)) $(call ldflags,$(call variant_of,$*)) \
-	    $^ $(TEST_LIBRARIES) -o $@
+	    $(QUICK_LINKER) $^ $(TEST_LIBRARIES) -o $@
 
 # A run never fails here, so that one failure does not hide the next: tools/tally judges the logs.
 build/%_test.log: build/%_test $$(call test_binary,$$*_test) FORCE
@@ -262,11 +266,15 @@ build/%_test.log: build/%_test $$(call test_binary,$$*_test) FORCE
 UNIT_VARIANTS := debug asan
 logs_of = $(foreach variant,$(UNIT_VARIANTS),$(patsubst %,build/$(variant)/%.log,$1))
 
-.PHONY: unit unit-quick unit-one fences
-unit: $(call logs_of,$(TESTS)) ## all unit tests, with gcc -O0 and with clang's sanitizers
-	@tools/tally build/unit.tally $^
-
 QUICK_LOGS := $(TESTS:%=build/debug/%.log)
+ASAN_LOGS := $(TESTS:%=build/asan/%.log)
+
+.PHONY: unit unit-quick unit-asan unit-one fences
+unit: unit-quick unit-asan ## all unit tests, with gcc -O0 and with clang's sanitizers
+
+unit-asan: $(ASAN_LOGS) ## all unit tests with clang's sanitizers
+	@tools/tally build/unit-asan.tally $^
+
 unit-quick: release ## all unit tests with gcc -O0; those of the command line run the release binary
 	+@$(MAKE) --no-print-directory TESTED=release $(QUICK_LOGS)
 	@tools/tally build/unit-quick.tally $(QUICK_LOGS)
@@ -333,9 +341,9 @@ matrix: build/sinkproof ## every claim at the quick budget, and scenarios/claims
 guarantees: build/sinkproof ## write scenarios/claims/guarantees.md again
 	tools/guarantees
 
-html-check: build/sinkproof ## the page of the matrix in headless Chromium; screenshots in build/html
+html-check: build/sinkproof ## `matrix`, and its page in headless Chromium; screenshots in build/html
 	$(quiet)mkdir -p build/html
-	build/sinkproof matrix --quick --html build/html --json build/html/matrix.json
+	tools/guarantees --check --html build/html --json build/html/matrix.json
 	tools/page-check build/html/index.html build/html/matrix.json
 	tools/schema-check docs/schema/matrix.json build/html/matrix.json
 	tools/html-check build/html/index.html build/html
@@ -391,8 +399,10 @@ $(READER_TARGETS): %: %.o build/fuzz/product $(call objects,fuzz,$(FUZZ_PARTS))
 	$(say) LINK $@
 	$(quiet)$(call fuzz_link,fuzz)
 
-$(TAPE_TARGETS): build/%: build/%.o build/$$(call variant_of,$$*)/product \
-    $$(call objects,$$(call variant_of,$$*),$(MUTATOR) $(FUZZ_PARTS))
+build/tape/$(TAPE_FUZZER): $(call objects,tape,$(MUTATOR) $(FUZZ_PARTS))
+build/tape-asan/$(TAPE_FUZZER): $(call objects,tape-asan,$(filter sinks/%,$(FUZZ_PARTS))) \
+    $(call objects,asan,$(MUTATOR) $(filter-out sinks/%,$(FUZZ_PARTS)))
+$(TAPE_TARGETS): build/%: build/%.o build/$$(call variant_of,$$*)/product
 	$(say) LINK $@
 	$(quiet)$(call fuzz_link,$(call variant_of,$*))
 
@@ -459,8 +469,8 @@ bench: build/fast/sinkproof ## speed of the packaged binary against the referenc
 
 # tools/gates makes one step after the other, goes on after a failed one, and closes with a count.
 TEST_STEPS := format-check patches unit-quick symbols quick interop-quick
-CHECK_STEPS := format-check patches headers fences symbols ports scenario-schema unit matrix \
-    html-check reports marks mutants regress \
+CHECK_STEPS := format-check patches headers fences symbols ports scenario-schema unit-quick \
+    unit-asan html-check reports marks mutants regress \
     controls all-scenarios report-check check-sinks old-plugins interop-quick x1 determinism fuzz-smoke corpus lint tidy cppcheck coverage
 
 # Targets of one topic each: comparisons with real services, packages, scores. They may add steps.
