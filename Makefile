@@ -341,18 +341,25 @@ matrix: build/sinkproof ## every claim at the quick budget, and scenarios/claims
 guarantees: build/sinkproof ## write scenarios/claims/guarantees.md again
 	tools/guarantees
 
-html-check: build/sinkproof ## `matrix`, and its page in headless Chromium; screenshots in build/html
-	$(quiet)mkdir -p build/html
-	tools/guarantees --check --html build/html --json build/html/matrix.json
-	tools/page-check build/html/index.html build/html/matrix.json
-	tools/schema-check docs/schema/matrix.json build/html/matrix.json
-	tools/html-check build/html/index.html build/html
+PAGE_FLAGS := --html build/html --json build/matrix.json
+define check_page
+tools/page-check build/html/index.html build/matrix.json
+tools/schema-check docs/schema/matrix.json build/matrix.json
+tools/html-check build/html/index.html build/html
+endef
 
-matrix-full: build/sinkproof ## every claim at the full budget: 20,000 counted seeds
-	build/sinkproof matrix --json build/matrix.json
+html-check: build/sinkproof | build/html/. ## `matrix`, and its page in headless Chromium; screenshots in build/html
+	tools/guarantees --check $(PAGE_FLAGS)
+	$(check_page)
 
-gate: build/sinkproof ## the performance decision rule over its small cells, 3 repetitions
-	build/sinkproof gate --quick
+MATRIX_SEEDS ?=
+matrix-full: build/fast/sinkproof | build/html/. ## every claim at 20,000 counted seeds or MATRIX_SEEDS=1-4000, and the page
+	$< matrix $(MATRIX_SEEDS:%=--seeds %) $(PAGE_FLAGS)
+	$(check_page)
+
+GATE_SEEDS ?= 1-3
+gate: build/sinkproof ## the performance decision rule over its small cells; a repetition for each of GATE_SEEDS=1-3
+	build/sinkproof gate --quick --seeds $(GATE_SEEDS)
 
 gate-full: build/sinkproof ## the performance gate over all 108 cells, 30 repetitions; takes hours
 	build/sinkproof gate --json build/gate.json
@@ -371,8 +378,11 @@ controls: build/sinkproof ## scenarios of no claim, and the manual's hazards, en
 	tools/controls
 	tools/hazards
 
-marks: build/sinkproof ## every behaviour mark is reached by some scenario at the quick budget
-	build/sinkproof marks
+# A command that lists the scenarios whose runs are short.
+SHORT_SCENARIOS := build/sinkproof list scenarios | awk '$$1 !~ /-large$$|-tm-/ { print $$1 }'
+
+marks: build/sinkproof ## every coverage point is reached by the first 200 seeds of some scenario
+	build/sinkproof marks --seeds 1-200 $$($(SHORT_SCENARIOS))
 
 # An hour or more. It goes on where it was stopped.
 searches: build/sinkproof build/tape/$(TAPE_FUZZER) ## which search finds each planted bug, in how many runs
@@ -421,9 +431,10 @@ $(REPLAYERS): build/%: build/%.o build/$$(call variant_of,$$*)/product \
 corpus: $(REPLAYERS) ## every fuzz target over its corpus, without libFuzzer
 	$(quiet)tools/corpus $^
 
-COVERAGE_TESTS := $(TESTS:%=build/coverage/%)
-coverage: build/coverage/sinkproof $(COVERAGE_TESTS) ## lines of sinks, sim, models: at least 90 %
-	$(quiet)TEST_SECONDS=$(TEST_SECONDS) tools/coverage build/coverage $(COVERAGE_TESTS)
+IN_PROCESS_TESTS := $(filter-out $(patsubst %:binary,%,$(filter %:binary,$(TEST_LINKS))),$(TESTS))
+COVERAGE_TESTS := $(IN_PROCESS_TESTS:%=build/coverage/%)
+coverage: build/sinkproof build/coverage/sinkproof $(COVERAGE_TESTS) ## lines of sinks, sim, models: at least 90 %
+	$(quiet)$(SHORT_SCENARIOS) | TEST_SECONDS=$(TEST_SECONDS) tools/coverage build/coverage $(COVERAGE_TESTS)
 
 CROSS_OBJECTS := $(foreach v,$(CROSS_VARIANTS),$(call objects,$v,$(SYMBOL_MODULES)))
 cross: $(CROSS_OBJECTS) ## compile sinks, sim, models for aarch64, i686 and s390x (big-endian)
@@ -431,7 +442,7 @@ cross: $(CROSS_OBJECTS) ## compile sinks, sim, models for aarch64, i686 and s390
 # One log per test, and a mark for the one that passed: what was killed goes on where it was. A finding
 # hides no other; it is shown when its test ends.
 # Tests of the command line are left out: valgrind would not see the program that they start.
-MEMCHECKED := $(filter-out $(patsubst %:binary,%,$(filter %:binary,$(TEST_LINKS))),$(TESTS))
+MEMCHECKED := $(IN_PROCESS_TESTS)
 MEMCHECKS := $(MEMCHECKED:%=build/memcheck/%.ok)
 $(MEMCHECKS): build/memcheck/%.ok: build/debug/% | $$(@D)/.
 	$(say) MEMCHK $*
@@ -455,8 +466,10 @@ x1-l: build/sinkproof ## the same in its large size: 20 million states, about 1 
 # One that is to fail is done with its first failure: where a broken job restarts for ever, a run of it
 # has thousands of places for a second deviation. It may take more than two: that it fails is for its claim
 # to show.
-explore: build/sinkproof ## all runs with at most two deviations of every small scenario
-	@status=0; for scenario in $$(build/sinkproof list scenarios | awk '$$1 ~ /-small$$/ { print $$1 }'); do \
+EXPLORE_EVERY ?= 1
+explore: build/sinkproof ## all runs with at most two deviations of every small scenario; EXPLORE_EVERY=5: of every fifth
+	@status=0; for scenario in $$(build/sinkproof list scenarios | \
+	    awk '$$1 ~ /-small$$/ && n++ % $(EXPLORE_EVERY) == 0 { print $$1 }'); do \
 	    build/sinkproof explore $$scenario --deviations 2 --stop-at any; was=$$?; \
 	    [ $$was -eq 0 ] || { [ $$was -eq 1 ] && \
 	        build/sinkproof show $$scenario | grep -q '"expect": "fails"'; } || status=1; \
