@@ -76,7 +76,7 @@ INVALID: dict[str, list[Any]] = {
     "DATE": ["2023-02-29"],
     "TIMESTAMP": ["2024-01-01T00:00:00+01:00"],
     "NUMERIC": ["1e40", "0.0000000001"],
-    "FLOAT32": [True],
+    "FLOAT32": ["one"],  # the emulator of Cloud SDK 528 accepts a boolean
     "JSON": ["{"],
     "ARRAY<INT64>": ["1", ["x"]],
     "ARRAY<STRING(2)>": [["abc"]],
