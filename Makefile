@@ -440,20 +440,21 @@ CROSS_OBJECTS := $(foreach v,$(CROSS_VARIANTS),$(call objects,$v,$(SYMBOL_MODULE
 cross: $(CROSS_OBJECTS) ## compile sinks, sim, models for aarch64, i686 and s390x (big-endian)
 
 # One log per test, and a mark for the one that passed: what was killed goes on where it was. A finding
-# hides no other; it is shown when its test ends.
-# Tests of the command line are left out: valgrind would not see the program that they start.
-MEMCHECKED := $(IN_PROCESS_TESTS)
-MEMCHECKS := $(MEMCHECKED:%=build/memcheck/%.ok)
-$(MEMCHECKS): build/memcheck/%.ok: build/debug/% | $$(@D)/.
+# hides no other test's. Tests of the command line are left out: valgrind would not see the program that
+# they start. A test that uses up MEMCHECK_CPU seconds is cut off (status 152), and its mark says so.
+MEMCHECK_CPU ?= unlimited
+MEMCHECKS := $(IN_PROCESS_TESTS:%=build/memcheck/$(MEMCHECK_CPU)/%.ok)
+$(MEMCHECKS): build/memcheck/$(MEMCHECK_CPU)/%.ok: build/debug/% | $$(@D)/.
 	$(say) MEMCHK $*
-	$(quiet)timeout $(MEMCHECK_SECONDS) \
-	    valgrind -q --error-exitcode=9 --leak-check=full $< >$(@:.ok=.log) 2>&1 || \
-	    { status=$$?; cat $(@:.ok=.log); echo "memcheck: $*: exit status $$status"; exit 1; }
-	$(quiet)touch $@
+	$(quiet)ulimit -c 0; ulimit -S -t $(MEMCHECK_CPU); timeout $(MEMCHECK_SECONDS) valgrind -q \
+	    --error-exitcode=9 --exit-on-first-error=yes --leak-check=full $< >$(@:.ok=.log) 2>&1; \
+	    status=$$?; case $$status in 0) echo whole ;; 152) echo cut ;; \
+	    *) { cat $(@:.ok=.log); echo "memcheck: $*: exit status $$status"; } >&2; exit 1 ;; esac >$@
 
-memcheck: ## unit tests under valgrind
+memcheck: ## unit tests under valgrind; MEMCHECK_CPU=6 cuts each off after six seconds
 	+$(quiet)$(MAKE) --no-print-directory -k $(MEMCHECKS)
-	@echo "memcheck: $(words $(MEMCHECKED)) unit tests without a finding"
+	@echo "memcheck: no finding in $(words $(MEMCHECKS)) unit tests;" \
+	    "$$(cat $(MEMCHECKS) | grep -c cut) were cut off by MEMCHECK_CPU=$(MEMCHECK_CPU)"
 
 # Every state of the reference workload: in a second it is part of the unit tests.
 .PHONY: x1 x1-l explore
