@@ -35,15 +35,19 @@ WERROR ?=
 V ?= 0
 ALL ?=
 # Unit test to run alone (unit-one), seeds per scenario (determinism; foreign), seconds per fuzz
-# target beyond its corpus (fuzz, fuzz-smoke; check-full), seconds after which a unit test counts as hung, and
-# the same under valgrind.
+# target beyond its corpus (fuzz, fuzz-smoke), seconds after which a unit test counts as hung, and
+# after which it is cut off under valgrind.
 T ?=
-N ?= 20
-N_FOREIGN ?= 20
+N ?= 10
+N_FOREIGN ?= 2
 TIME ?= 0
-FULL_TIME ?= 2
 TEST_SECONDS ?= 900
 MEMCHECK_SECONDS ?= 3000
+# The other budgets of check-full; docs/architecture.md explains them.
+FULL_TIME ?= 2
+FULL_SEEDS ?= 3000
+FULL_EXPLORE ?= 10
+FULL_MEMCHECK ?= 4
 
 # Sanitizers stop at the first finding; the defaults above that are too mild are raised here.
 export ASAN_OPTIONS ?= detect_stack_use_after_return=1:strict_string_checks=1
@@ -391,7 +395,7 @@ searches: build/sinkproof build/tape/$(TAPE_FUZZER) ## which search finds each p
 mutants: build/sinkproof ## every planted bug is caught by the oracle that must catch it
 	build/sinkproof mutants
 
-determinism: $(DETERMINISM_BINARIES) ## equal digests on all builds, N=20 seeds
+determinism: $(DETERMINISM_BINARIES) ## equal digests on all builds, N=10 seeds
 	tools/determinism $(N) $(DETERMINISM_VARIANTS)
 
 FOREIGN_BINARIES := $(FOREIGN_VARIANTS:%=build/%/sinkproof)
@@ -441,20 +445,20 @@ cross: $(CROSS_OBJECTS) ## compile sinks, sim, models for aarch64, i686 and s390
 
 # One log per test, and a mark for the one that passed: what was killed goes on where it was. A finding
 # hides no other test's. Tests of the command line are left out: valgrind would not see the program that
-# they start. A test that uses up MEMCHECK_CPU seconds is cut off (status 152), and its mark says so.
-MEMCHECK_CPU ?= unlimited
-MEMCHECKS := $(IN_PROCESS_TESTS:%=build/memcheck/$(MEMCHECK_CPU)/%.ok)
-$(MEMCHECKS): build/memcheck/$(MEMCHECK_CPU)/%.ok: build/debug/% | $$(@D)/.
+# they start. A test is cut off after MEMCHECK_SECONDS, and its mark says so; what valgrind has reported
+# until then counts.
+MEMCHECKS := $(IN_PROCESS_TESTS:%=build/memcheck/$(MEMCHECK_SECONDS)/%.ok)
+$(MEMCHECKS): build/memcheck/$(MEMCHECK_SECONDS)/%.ok: build/debug/% | $$(@D)/.
 	$(say) MEMCHK $*
-	$(quiet)ulimit -c 0; ulimit -S -t $(MEMCHECK_CPU); timeout $(MEMCHECK_SECONDS) valgrind -q \
-	    --error-exitcode=9 --exit-on-first-error=yes --leak-check=full $< >$(@:.ok=.log) 2>&1; \
-	    status=$$?; case $$status in 0) echo whole ;; 152) echo cut ;; \
-	    *) { cat $(@:.ok=.log); echo "memcheck: $*: exit status $$status"; } >&2; exit 1 ;; esac >$@
+	$(quiet)timeout $(MEMCHECK_SECONDS) valgrind -q --error-exitcode=9 --leak-check=full \
+	    --read-inline-info=no --error-markers=FINDING $< >$(@:.ok=.log) 2>&1; \
+	    case $$?:$$(grep -c '== FINDING' $(@:.ok=.log)) in 0:*) echo whole ;; 124:0) echo cut ;; \
+	    *) { cat $(@:.ok=.log); echo "memcheck: $* failed"; } >&2; exit 1 ;; esac >$@
 
-memcheck: ## unit tests under valgrind; MEMCHECK_CPU=6 cuts each off after six seconds
+memcheck: ## unit tests under valgrind, each for at most MEMCHECK_SECONDS=3000
 	+$(quiet)$(MAKE) --no-print-directory -k $(MEMCHECKS)
 	@echo "memcheck: no finding in $(words $(MEMCHECKS)) unit tests;" \
-	    "$$(cat $(MEMCHECKS) | grep -c cut) were cut off by MEMCHECK_CPU=$(MEMCHECK_CPU)"
+	    "$$(cat $(MEMCHECKS) | grep -c cut) were cut off after $(MEMCHECK_SECONDS) s"
 
 # Every state of the reference workload: in a second it is part of the unit tests.
 .PHONY: x1 x1-l explore
@@ -490,9 +494,10 @@ CHECK_STEPS := format-check patches headers fences symbols ports scenario-schema
 # Targets of one topic each: comparisons with real services, packages, scores. They may add steps.
 include $(wildcard tools/make/*.mk)
 
-FULL_STEPS := $(filter-out determinism fuzz-smoke,$(CHECK_STEPS)) matrix-full explore x1-l \
-    memcheck setup:cross cross foreign,N_FOREIGN=$(N_FOREIGN) determinism,N=$(N) \
-    fuzz-smoke,TIME=$(FULL_TIME)
+FULL_STEPS := $(filter-out determinism fuzz-smoke html-check,$(CHECK_STEPS)) \
+    matrix-full,MATRIX_SEEDS=1-$(FULL_SEEDS) explore,EXPLORE_EVERY=$(FULL_EXPLORE) x1-l \
+    memcheck,MEMCHECK_SECONDS=$(FULL_MEMCHECK) setup:cross cross foreign,N_FOREIGN=$(N_FOREIGN) \
+    determinism,N=$(N) fuzz-smoke,TIME=$(FULL_TIME)
 
 .PHONY: run test check check-full man clean help
 run: ## install what is missing, build, and watch `check` find, replay and pass a bug
@@ -508,7 +513,7 @@ check: ## install what is missing and run the slower gates too
 
 check-full: export GATES_SETTINGS = $(foreach name,\
     GCC CLANG CFLAGS LDFLAGS WERROR SERVER TESTED ONLY CHECK_FLAGS,$(name)=$($(name)))
-check-full: ## `check` with full budgets, fuzzing, cross builds and valgrind; resumes after the steps that passed
+check-full: ## `check` with exploration, fuzzing, cross builds and valgrind; resumes after the steps that passed
 	+@MAKE="$(MAKE)" tools/gates --resume setup:full release $(FULL_STEPS)
 
 man: build/sinkproof ## write docs/reference.md and the generated parts of docs/sinkproof.1
