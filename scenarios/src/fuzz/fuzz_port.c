@@ -102,10 +102,10 @@ check_field_texts(struct visits *visits, const struct port_field *field, const u
     struct port_texts texts = {0};
     struct port_list list = {0};
     const void *inner = NULL;
-    if (field->type == PORT_TEXT) {
+    if (field->type == PORT_TEXT && (field->flags & PORT_FLAG_REPEATED) == 0) {
         memcpy(&text, value + field->offset, sizeof text);
         CHECK(bytes_is_utf8(text));
-    } else if (field->type == PORT_TEXTS) {
+    } else if (field->type == PORT_TEXT || field->type == PORT_TEXTS) {
         memcpy(&texts, value + field->offset, sizeof texts);
         for (uint32_t i = 0; i < texts.count; i++) {
             CHECK(bytes_is_utf8(texts.items[i]));
