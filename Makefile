@@ -361,9 +361,8 @@ matrix-full: build/fast/sinkproof | build/html/. ## every claim at 20,000 counte
 	$< matrix $(MATRIX_SEEDS:%=--seeds %) $(PAGE_FLAGS)
 	$(check_page)
 
-GATE_SEEDS ?= 1-3
-gate: build/sinkproof ## the performance decision rule over its small cells; a repetition for each of GATE_SEEDS=1-3
-	build/sinkproof gate --quick --seeds $(GATE_SEEDS)
+gate: build/sinkproof ## the performance decision rule over its small cells, 3 repetitions
+	build/sinkproof gate --quick
 
 gate-full: build/sinkproof ## the performance gate over all 108 cells, 30 repetitions; takes hours
 	build/sinkproof gate --json build/gate.json

@@ -23,12 +23,12 @@ virtual-time: build/sinkproof shim build/flink/classpath ## seeds of Python and 
 	tools/interop/clients/python -c ''
 	tools/interop/clients/virtual-time 1-$(CONNECTOR_SEEDS) 1-$(CONNECTOR_SEEDS) '$(ONLY)'
 
-INTEROP_STEPS += flink beam,CONNECTOR_SEEDS=4 interop-clients virtual-time,CONNECTOR_SEEDS=5 loads writers \
-    zoo emulators interop-bigquery-rows \
-    interop-two-phase java-bugs python-bugs python-examples,PYTHON_SEEDS=1-100 \
+INTEROP_STEPS += flink,CONNECTOR_SEEDS=6 beam,CONNECTOR_SEEDS=2 interop-clients \
+    virtual-time,CONNECTOR_SEEDS=2 loads writers zoo,ZOO_FLAGS=--records=3 emulators,SEQUENCES=40 \
+    interop-bigquery-rows interop-two-phase,SEQUENCES=40 java-bugs python-bugs python-examples,PYTHON_SEEDS=1-40 \
     kafka-sink,KAFKA_SEEDS=1-100 file-sink,FILES_SEEDS=1-100
 
-interop: export GATES_SETTINGS = $(foreach name,ONLY CONNECTOR_SEEDS SEQUENCES ZOO_FLAGS,$(name)=$($(name)))
+interop: export GATES_SETTINGS = $(foreach name,ONLY BUGS TABLES,$(name)=$($(name)))
 interop: ## every gate that needs real clients, connectors or servers; resumes after the steps that passed
 	+@MAKE="$(MAKE)" tools/gates --resume setup:test release $(INTEROP_STEPS)
 

@@ -1,7 +1,7 @@
 # Long checks of verdicts and failure reports.
 
 ONLY ?=
-CHECK_STEPS += gate,GATE_SEEDS=1-1
+CHECK_STEPS += gate
 
 .PHONY: report-check all-scenarios
 report-check: build/sinkproof ## reports of the mutants that lose or duplicate name the right event; ONLY=regex
