@@ -449,9 +449,9 @@ cross: $(CROSS_OBJECTS) ## compile sinks, sim, models for aarch64, i686 and s390
 MEMCHECKS := $(IN_PROCESS_TESTS:%=build/memcheck/$(MEMCHECK_SECONDS)/%.ok)
 $(MEMCHECKS): build/memcheck/$(MEMCHECK_SECONDS)/%.ok: build/debug/% | $$(@D)/.
 	$(say) MEMCHK $*
-	$(quiet)timeout $(MEMCHECK_SECONDS) valgrind -q --error-exitcode=9 --leak-check=full \
+	$(quiet)timeout -k 1 $(MEMCHECK_SECONDS) valgrind -q --error-exitcode=9 --leak-check=full \
 	    --read-inline-info=no --error-markers=FINDING $< >$(@:.ok=.log) 2>&1; \
-	    case $$?:$$(grep -c '== FINDING' $(@:.ok=.log)) in 0:*) echo whole ;; 124:0) echo cut ;; \
+	    case $$?:$$(grep -c '== FINDING' $(@:.ok=.log)) in 0:*) echo whole ;; 124:0 | 137:0) echo cut ;; \
 	    *) { cat $(@:.ok=.log); echo "memcheck: $* failed"; } >&2; exit 1 ;; esac >$@
 
 memcheck: ## unit tests under valgrind, each for at most MEMCHECK_SECONDS=3000
