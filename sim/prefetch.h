@@ -11,7 +11,7 @@
 #    define PREFETCH(address) ((void)(address))
 #endif
 
-#define CACHE_LINE 64u
+#define CACHE_LINE ((size_t)64)
 
 /* Prefetch at an offset that may lie beyond the object. Each split walks the arrays of records in
  * order, but a processor's own prefetcher follows only a few dozen such walks. */
