@@ -330,7 +330,9 @@ tidy: $(PRODUCT:%=build/tidy/%.ok) ## clang-tidy over product code
 CPPCHECK_FLAGS := -q --std=c11 --enable=warning,portability,performance,information \
     --suppress=missingIncludeSystem --inline-suppr --error-exitcode=1 -I. -DCHECK_SLOW_ON=0 \
     --cppcheck-build-dir=build/cppcheck
+# With every file in its cache, cppcheck would call the suppression of missingIncludeSystem unmatched.
 cppcheck: | build/cppcheck/. ## cppcheck over product code
+	$(quiet)rm -f build/cppcheck/bytes.a[0-9]*
 	$(if $(PRODUCT),$(quiet)cppcheck $(CPPCHECK_FLAGS) $(PRODUCT:%=%.c))
 
 # --- Gates that run what was built -------------------------------------------------------------
