@@ -447,17 +447,17 @@ cross: $(CROSS_OBJECTS) ## compile sinks, sim, models for aarch64, i686 and s390
 # One log per test, and a mark for the one that passed: what was killed goes on where it was. A finding
 # hides no other test's. Tests of the command line are left out: valgrind would not see the program that
 # they start. A test is cut off after MEMCHECK_SECONDS, and its mark says so; what valgrind has reported
-# until then counts.
+# until then counts. After any signal but KILL, valgrind would call the test's live memory a leak.
 MEMCHECKS := $(IN_PROCESS_TESTS:%=build/memcheck/$(MEMCHECK_SECONDS)/%.ok)
 $(MEMCHECKS): build/memcheck/$(MEMCHECK_SECONDS)/%.ok: build/debug/% | $$(@D)/.
 	$(say) MEMCHK $*
-	$(quiet)timeout -k 1 $(MEMCHECK_SECONDS) valgrind -q --error-exitcode=9 --leak-check=full \
+	$(quiet)timeout -s KILL $(MEMCHECK_SECONDS) valgrind -q --error-exitcode=9 --leak-check=full \
 	    --read-inline-info=no --error-markers=FINDING $< >$(@:.ok=.log) 2>&1; \
-	    case $$?:$$(grep -c '== FINDING' $(@:.ok=.log)) in 0:*) echo whole ;; 124:0 | 137:0) echo cut ;; \
+	    case $$?:$$(grep -c '== FINDING' $(@:.ok=.log)) in 0:*) echo whole ;; 137:0) echo cut ;; \
 	    *) { cat $(@:.ok=.log); echo "memcheck: $* failed"; } >&2; exit 1 ;; esac >$@
 
 memcheck: ## unit tests under valgrind, each for at most MEMCHECK_SECONDS=3000
-	+$(quiet)$(MAKE) --no-print-directory -k $(MEMCHECKS)
+	+$(quiet)$(MAKE) --no-print-directory -s -k $(MEMCHECKS)
 	@echo "memcheck: no finding in $(words $(MEMCHECKS)) unit tests;" \
 	    "$$(cat $(MEMCHECKS) | grep -c cut) were cut off after $(MEMCHECK_SECONDS) s"
 
