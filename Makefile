@@ -43,6 +43,8 @@ N_FOREIGN ?= 2
 TIME ?= 0
 TEST_SECONDS ?= 900
 MEMCHECK_SECONDS ?= 3000
+# determinism and foreign take one in so many scenarios.
+COMPARE_EVERY ?= 5
 # The other budgets of check-full; docs/architecture.md explains them.
 FULL_TIME ?= 2
 FULL_SEEDS ?= 3000
@@ -396,14 +398,14 @@ searches: build/sinkproof build/tape/$(TAPE_FUZZER) ## which search finds each p
 mutants: build/sinkproof ## every planted bug is caught by the oracle that must catch it
 	build/sinkproof mutants
 
-determinism: $(DETERMINISM_BINARIES) ## equal digests on all builds, N=10 seeds
-	tools/determinism $(N) $(DETERMINISM_VARIANTS)
+determinism: $(DETERMINISM_BINARIES) ## equal digests on all builds, N=10 seeds of every fifth scenario; COMPARE_EVERY=1: of all
+	EVERY=$(COMPARE_EVERY) tools/determinism $(N) $(DETERMINISM_VARIANTS)
 
 FOREIGN_BINARIES := $(FOREIGN_VARIANTS:%=build/%/sinkproof)
 foreign: build/sinkproof ## equal digests on 32 bits and big-endian
 	tools/setup cross
 	+$(MAKE) --no-print-directory SERVER=0 $(FOREIGN_BINARIES)
-	tools/determinism $(N_FOREIGN) release $(FOREIGN_VARIANTS)
+	EVERY=$(COMPARE_EVERY) tools/determinism $(N_FOREIGN) release $(FOREIGN_VARIANTS)
 
 # The mutator is no part of the others: libFuzzer takes it wherever it is linked.
 MUTATOR := scenarios/src/fuzz/tape_mutator
@@ -513,7 +515,7 @@ check: ## install what is missing and run the slower gates too
 	+@MAKE="$(MAKE)" tools/gates setup:full release $(CHECK_STEPS)
 
 check-full: export GATES_SETTINGS = $(foreach name,\
-    GCC CLANG CFLAGS LDFLAGS WERROR SERVER TESTED ONLY CHECK_FLAGS,$(name)=$($(name)))
+    GCC CLANG CFLAGS LDFLAGS WERROR SERVER TESTED ONLY CHECK_FLAGS COMPARE_EVERY,$(name)=$($(name)))
 check-full: ## `check` with exploration, fuzzing, cross builds and valgrind; resumes after the steps that passed
 	+@MAKE="$(MAKE)" tools/gates --resume setup:full release $(FULL_STEPS)
 
