@@ -450,12 +450,15 @@ cross: $(CROSS_OBJECTS) ## compile sinks, sim, models for aarch64, i686 and s390
 # hides no other test's. Tests of the command line are left out: valgrind would not see the program that
 # they start. A test is cut off after MEMCHECK_SECONDS, and its mark says so; what valgrind has reported
 # until then counts. After any signal but KILL, valgrind would call the test's live memory a leak.
+# Without a limit from the caller, a test that reaches the default one has hung, and fails.
+CUT_CASE := 137:0) echo cut ;;
+MEMCHECK_CUT := $(if $(filter file,$(origin MEMCHECK_SECONDS)),,$(CUT_CASE))
 MEMCHECKS := $(IN_PROCESS_TESTS:%=build/memcheck/$(MEMCHECK_SECONDS)/%.ok)
 $(MEMCHECKS): build/memcheck/$(MEMCHECK_SECONDS)/%.ok: build/debug/% | $$(@D)/.
 	$(say) MEMCHK $*
 	$(quiet)timeout -s KILL $(MEMCHECK_SECONDS) valgrind -q --error-exitcode=9 --leak-check=full \
 	    --read-inline-info=no --error-markers=FINDING $< >$(@:.ok=.log) 2>&1; \
-	    case $$?:$$(grep -c '== FINDING' $(@:.ok=.log)) in 0:*) echo whole ;; 137:0) echo cut ;; \
+	    case $$?:$$(grep -c '== FINDING' $(@:.ok=.log)) in 0:*) echo whole ;; $(MEMCHECK_CUT) \
 	    *) { cat $(@:.ok=.log); echo "memcheck: $* failed"; } >&2; exit 1 ;; esac >$@
 
 memcheck: ## unit tests under valgrind, each for at most MEMCHECK_SECONDS=3000
@@ -497,7 +500,7 @@ CHECK_STEPS := format-check patches headers fences symbols ports scenario-schema
 # Targets of one topic each: comparisons with real services, packages, scores. They may add steps.
 include $(wildcard tools/make/*.mk)
 
-FULL_STEPS := $(filter-out determinism fuzz-smoke html-check,$(CHECK_STEPS)) \
+FULL_STEPS := $(filter-out determinism fuzz-smoke html-check,$(CHECK_STEPS)) matrix \
     matrix-full,MATRIX_SEEDS=1-$(FULL_SEEDS) explore,EXPLORE_EVERY=$(FULL_EXPLORE) x1-l \
     memcheck,MEMCHECK_SECONDS=$(FULL_MEMCHECK) setup:cross cross foreign,N_FOREIGN=$(N_FOREIGN) \
     determinism,N=$(N) fuzz-smoke,TIME=$(FULL_TIME)
