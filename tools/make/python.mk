@@ -23,7 +23,9 @@ PYTHON_VENV := $${SINKPROOF_VENV:-build/interop/venv}
 PYTHON_WITH_CLIENTS := SINKPROOF_PYTHON=$(PYTHON_VENV)/bin/python \
     PYTHONPYCACHEPREFIX=$(PYTHON_VENV)/cache PYTHONDONTWRITEBYTECODE=
 PYTHON_SEEDS ?= 1-3000
-check_python = $(PYTHON_WITH_CLIENTS) tools/interop/offline build/sinkproof check
+# glibc then overwrites freed memory, so that a use after free in a client's C code always shows.
+SPOIL_FREED := MALLOC_PERTURB_=165 GLIBC_TUNABLES=glibc.malloc.tcache_count=0
+check_python = $(SPOIL_FREED) $(PYTHON_WITH_CLIENTS) tools/interop/offline build/sinkproof check
 
 python-clients: release
 	tools/setup packages iproute2

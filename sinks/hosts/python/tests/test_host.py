@@ -160,6 +160,14 @@ def test_a_loop_without_an_interruptible_wait_ends_later(writer: Parent) -> None
     assert writer.advance(40) == [CLOSED]
 
 
+def test_an_interrupt_passes_over_the_start_of_a_thread(writer: Parent) -> None:
+    writer.run("lock = threading.Lock(); lock.acquire()")
+    start = "threading.Thread(target=int).start()"
+    writer.run(f"lock.acquire(timeout=7); {start}; on_close = '1 / 0'; time.sleep(600)")
+    assert writer.send("kill") == []
+    assert writer.advance(7) == [{**CLOSED, "exception": "ZeroDivisionError: division by zero"}]
+
+
 def test_only_a_crash_interrupts_close(writer: Parent) -> None:
     writer.run("on_close = 'while True: time.sleep(1)'")
     assert writer.send("close") + writer.advance(100) == []

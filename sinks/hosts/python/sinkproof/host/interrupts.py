@@ -2,6 +2,9 @@
 
 Two waits are replaced: time.sleep, and Condition.wait, on which events, futures, queues and
 semaphores are built. Raising only there leaves the locks of libraries intact.
+
+Thread.start waits too, but is never interrupted, as in Java. gRPC calls it from C to get a call's
+credentials; an exception there makes gRPC free the request that the new thread then answers.
 """
 
 import contextlib
@@ -19,6 +22,7 @@ class InterruptibleThread(threading.Thread):
     def __init__(self, target: Callable[[], None], name: str) -> None:
         super().__init__(target=target, name=name)
         self._is_interrupted = False
+        self.is_starting_thread = False
         self._may_raise_anywhere = False
         self._waiter: LockType | None = None
 
@@ -32,6 +36,8 @@ class InterruptibleThread(threading.Thread):
     def interrupt_anywhere(self) -> None:
         """Raise at the thread's next instruction, for a loop that has no interruptible wait."""
         self.interrupt()
+        if self.is_starting_thread:
+            return
         self._may_raise_anywhere = True
         ident = ctypes.c_ulong(self.ident or 0)
         ctypes.pythonapi.PyThreadState_SetAsyncExc(ident, ctypes.py_object(Interrupted))
@@ -69,12 +75,15 @@ def _held_lock() -> LockType:
 def _interruptible_thread() -> InterruptibleThread | None:
     # threading.current_thread would register a foreign thread, which itself takes a Condition.
     thread = vars(threading)["_active"].get(threading.get_ident())
-    return thread if isinstance(thread, InterruptibleThread) else None
+    if isinstance(thread, InterruptibleThread) and not thread.is_starting_thread:
+        return thread
+    return None
 
 
 def install() -> None:
     """Call before the sink is imported, since modules bind `time.sleep` when they load."""
     plain_sleep, plain_wait = time.sleep, threading.Condition.wait
+    plain_start = threading.Thread.start
 
     def sleep(seconds: Any, /) -> None:
         thread = _interruptible_thread()
@@ -100,5 +109,16 @@ def install() -> None:
             with contextlib.suppress(ValueError):  # notify has removed it
                 self._waiters.remove(waiter)
 
+    def start(self: threading.Thread) -> None:
+        thread = _interruptible_thread()
+        if thread is None:
+            return plain_start(self)
+        try:
+            thread.is_starting_thread = True
+            return plain_start(self)
+        finally:
+            thread.is_starting_thread = False
+
     time.sleep = sleep
+    setattr(threading.Thread, "start", start)  # noqa: B010
     setattr(threading.Condition, "wait", wait)  # noqa: B010
