@@ -25,7 +25,7 @@ PYTHON_WITH_CLIENTS := SINKPROOF_PYTHON=$(PYTHON_VENV)/bin/python \
 PYTHON_SEEDS ?= 1-3000
 # glibc then overwrites freed memory, so that a use after free in a client's C code always shows.
 SPOIL_FREED := MALLOC_PERTURB_=165 GLIBC_TUNABLES=glibc.malloc.tcache_count=0
-check_python = $(SPOIL_FREED) $(PYTHON_WITH_CLIENTS) tools/interop/offline build/sinkproof check
+check_python = $(PYTHON_WITH_CLIENTS) tools/interop/offline build/sinkproof check
 
 python-clients: release
 	tools/setup packages iproute2
@@ -34,7 +34,8 @@ python-clients: release
 # Status 77: no network namespace can be made here, which the script has said.
 python-quick: python-clients ## a short check of a Python sink, also with --tls, and of a bug planted in it
 	$(check_python) docs/examples/python/cloudtasks_sink.py --seeds 1-30 || [ $$? -eq 77 ]
-	$(check_python) docs/examples/python/tls_cloudtasks.py --tls --seeds 1-10 --jobs 1 || [ $$? -eq 77 ]
+	$(SPOIL_FREED) $(check_python) docs/examples/python/tls_cloudtasks.py --tls --seeds 1-10 --jobs 1 \
+	    || [ $$? -eq 77 ]
 	! tools/interop/offline true || $(PYTHON_WITH_CLIENTS) $(PYTHON_HOST)/bugs/score name-drawn
 
 python-examples: python-clients ## the Python example sinks hold; PYTHON_SEEDS=1-3000

@@ -220,3 +220,20 @@ def test_threads_draw_the_same_values_in_any_order(host: Parent) -> None:
         return notes
 
     assert draws((1, 2)) == draws((2, 1))[::-1]
+
+
+def test_threads_of_c_libraries_do_not_change_what_operators_draw(host: Parent) -> None:
+    def draws(foreign_threads: int) -> list[object]:
+        host.send("run", seed="1")
+        host.open(operator=2)
+        start = "_thread.start_new_thread(lambda: threading.Thread(target=int).start(), ())"
+        code = f"import _thread\nfor _ in range({foreign_threads}): {start}"
+        host.call("write", 2, row=json.dumps({"code": code}), timestamp=0)
+        host.open()
+        host.run("note(uuid.uuid4().hex)")
+        notes = host.notes()
+        host.call("close")
+        host.call("close", 2)
+        return notes
+
+    assert draws(0) == draws(2)

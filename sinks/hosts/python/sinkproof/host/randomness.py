@@ -32,15 +32,20 @@ class _Generators:
 
 
 _root = _Generators(object(), "")
+# For threads that this run did not start. Which of a library's pool does a job depends on earlier
+# runs, so they must not take children from the root, whose children are the operators.
+_outside = _Generators(_root.run, "outside")
 
 
 def _current() -> _Generators:
     thread = vars(threading)["_active"].get(threading.get_ident())
-    if thread is None or thread is threading.main_thread():
+    if thread is threading.main_thread():
         return _root
+    if thread is None or isinstance(thread, threading._DummyThread):  # of a C library
+        return _outside
     generators: _Generators | None = vars(thread).get("_sinkproof_generators")
     if generators is None or generators.run is not _root.run:  # it is older than this run
-        generators = vars(thread)["_sinkproof_generators"] = _root.child()
+        generators = vars(thread)["_sinkproof_generators"] = _outside.child()
     return generators
 
 
@@ -71,8 +76,9 @@ def install() -> None:
 
 
 def seed(value: int) -> None:
-    global _root
+    global _root, _outside
     _root = _Generators(object(), str(value))
+    _outside = _Generators(_root.run, f"outside {value}")
 
 
 def start_grpc_clock() -> None:
