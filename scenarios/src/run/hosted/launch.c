@@ -18,11 +18,15 @@
 #define WHEEL_FILE "sinkproof-" SINKPROOF_VERSION "-py3-none-any.whl"
 #define JAR_FILE   "sinkproof-flink.jar"
 
-/* One collector thread and the quick compiler suit many short runs. Pool sizes must not depend on
- * the machine, nor the default charset on its locale. Flink's own scripts open the same modules. */
+/* One collector thread, an early start of the quick compiler, and huge pages where the kernel has
+ * them, suit many short runs. Pool sizes must not depend on the machine, nor the default charset on
+ * its locale. Flink's own scripts open the same modules. */
 static const char *const java_flags[] = {
     "-XX:+UseSerialGC",
     "-XX:TieredStopAtLevel=1",
+    "-XX:CompileThresholdScaling=0.3",
+    "-XX:+UseTransparentHugePages",
+    "-Xlog:pagesize=off",
     "-XX:-UsePerfData",
     "-Xshare:auto",
     "-Xmn128m",
