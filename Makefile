@@ -274,12 +274,20 @@ CORE := $(filter sim/% models/% sinks/base/% sinks/port/% $(basename $(wildcard 
 build/%/core.a: build/%/product $$(call objects,$$*,$$(CORE))
 	$(quiet)rm -f $@ && ar qcsDT $@ $(filter %.o,$^)
 
-# gold warns of several hundred symbols in the runtime of ASan, which no test needs to export.
-build/%_test: $$(call test_objects,$$*_test) build/$$(call variant_of,$$*)/core.a
+# A test is linked again only for the members of the archive that it took, which the linker's trace
+# names. gold warns of several hundred symbols in the runtime of ASan, which no test needs to export.
+core_of = build/$(call variant_of,$1)/core.a
+members_of = $(if $(wildcard build/$1.members),\
+    $(filter $(call objects,$(call variant_of,$1),$(CORE)),$(file <build/$1.members)),$(core_of))
+build/%_test: $$(call test_objects,$$*_test) $$(call members_of,$$*_test) \
+    build/$$(call variant_of,$$*)/product | $$(call core_of,$$*)
 	$(say) LINK $@
-	$(quiet)$(call compiler,$(call variant_of,$*)) $(call ldflags,$(call variant_of,$*)) \
-	    $(QUICK_LINKER) $^ $(TEST_LIBRARIES) -o $@ 2>$@.link; status=$$?; \
-	    grep -v "Cannot export local symbol '__asan_" $@.link >&2; exit $$status
+	$(quiet)rm -f $@.members $@.link; \
+	trace=$$($(call compiler,$(call variant_of,$*)) $(call ldflags,$(call variant_of,$*)) \
+	    $(QUICK_LINKER) $(call test_objects,$*_test) $(call core_of,$*) $(TEST_LIBRARIES) \
+	    -Wl,--trace,--trace -o $@ 2>$@.link); status=$$?; \
+	grep -v "Cannot export local symbol '__asan_" $@.link >&2; \
+	[ $$status -eq 0 ] && echo "$$trace" | grep -o 'build/[^()]*\.o' >$@.members
 
 # A run never fails here, so that one failure does not hide the next: tools/tally judges the logs.
 # The cache decides whether a test runs.
@@ -333,7 +341,7 @@ format: ## rewrite every source in the project's format (clang-format 14)
 
 format-check: ## fail on a source that `make format` would change
 	$(quiet)if $(has_format_14); then \
-	    echo $(FORMATTED) | xargs -n 100 -P $$(nproc) $(CLANG_FORMAT) --dry-run -Werror; \
+	    $(CACHED) format $(CLANG_FORMAT) $(FORMATTED); \
 	else echo "format-check: NOT CHECKED: set CLANG_FORMAT to a clang-format 14"; exit 77; fi
 
 # A header must compile alone, and twice in a row.

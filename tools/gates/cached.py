@@ -2,6 +2,7 @@
 """Run a command, unless it has passed with the same inputs. Then print what it printed.
 
 usage: cached.py tidy SOURCE CLANG CLANG_TIDY FLAG...
+       cached.py format CLANG_FORMAT SOURCE...
        cached.py test SECONDS TEST_BINARY OBJECT... [-- PROGRAM...]
 
 Only passes are kept, and only if the inputs did not change during the run.
@@ -18,6 +19,7 @@ from pathlib import Path
 import inputs
 
 UNUSED_DAYS_MAX = 30
+OBJECTS_AT_ONCE = 30
 # A test whose objects call none of these depends only on its own binary and its libraries.
 OUTSIDE_CALLS = re.compile(
     r" U _*(f?open|freopen|opendir|[fl]?stat|access|system|popen|fork|exec|posix_spawn|dlopen|getenv)"
@@ -39,7 +41,7 @@ def remember(key: str, result: str) -> None:
 
 def forget_unused() -> None:
     if (cache := inputs.cache_folder()) is not None:
-        for path in cache.glob("results/*"):
+        for path in cache.glob("*/*"):
             if (
                 "." not in path.name
                 and path.stat().st_mtime < time.time() - UNUSED_DAYS_MAX * 86400
@@ -74,6 +76,33 @@ def tidy(source: str, clang: str, clang_tidy: str, *flags: str) -> int:
     return run([clang_tidy, "--quiet", source, "--", *flags], digest)
 
 
+def check_format(clang_format: str, *sources: str) -> int:
+    tool = inputs.of_program(clang_format, libraries=True) + inputs.of_file(Path(".clang-format"))
+
+    def key(source: str) -> str:
+        return inputs.combine(["format", tool, source, inputs.of_file(Path(source))])
+
+    keys = {source: key(source) for source in sources}
+    new = [source for source in sources if recall(keys[source]) is None]
+    if new and subprocess.run([clang_format, "--dry-run", "-Werror", *new]).returncode != 0:
+        return 1
+    for source in new:
+        if key(source) == keys[source]:
+            remember(keys[source], "")
+    return 0
+
+
+def calls_outside(objects: list[str]) -> bool:
+    """Such calls are most likely in scenarios/, so that comes first."""
+    ordered = sorted(objects, key=lambda path: "/scenarios/" not in path)
+    return any(
+        OUTSIDE_CALLS.search(
+            subprocess.check_output(["nm", "-u", *ordered[at : at + OBJECTS_AT_ONCE]], text=True)
+        )
+        for at in range(0, len(ordered), OBJECTS_AT_ONCE)
+    )
+
+
 def split(words: tuple[str, ...]) -> tuple[list[str], list[str]]:
     at = words.index("--") if "--" in words else len(words)
     return list(words[:at]), list(words[at + 1 :])
@@ -81,11 +110,10 @@ def split(words: tuple[str, ...]) -> tuple[list[str], list[str]]:
 
 def test(seconds: str, binary: str, *rest: str) -> int:
     objects, programs = split(rest)
-    calls = subprocess.run(["nm", "-u", *objects], capture_output=True, text=True, check=True)
-    reaches_outside = bool(programs) or OUTSIDE_CALLS.search(calls.stdout) is not None
+    reaches_outside = bool(programs) or calls_outside(objects)
 
     def digest() -> str:
-        parts = [inputs.of_file(Path(path)) for path in (binary, *programs)]
+        parts = [inputs.of_installed_file(Path(path)) for path in (binary, *programs)]
         parts += [inputs.of_libraries(Path(binary)), inputs.of_settings()]
         if reaches_outside:
             parts += [inputs.of_tree(Path()), inputs.of_machine()]
@@ -95,7 +123,7 @@ def test(seconds: str, binary: str, *rest: str) -> int:
 
 
 if __name__ == "__main__":
-    KINDS: dict[str, Callable[..., int]] = {"tidy": tidy, "test": test}
+    KINDS: dict[str, Callable[..., int]] = {"tidy": tidy, "format": check_format, "test": test}
     if len(sys.argv) < 4 or sys.argv[1] not in KINDS:
         sys.exit(__doc__)
     sys.exit(KINDS[sys.argv[1]](*sys.argv[2:]))

@@ -6,18 +6,18 @@ import os
 import re
 import shutil
 import subprocess
-from collections.abc import Iterable, Sequence
+import time
+from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 
 # What builds, editors and failed checks leave in a checkout.
-NOT_SOURCES = re.compile(
-    r"\.git|build|target|__pycache__|\.\w+_cache|sinkproof-failures|.*\.swp|.*~"
-)
+NOT_SOURCES = ".git build target __pycache__ .*_cache sinkproof-failures *.swp *~".split()
 # Programs that need not come from a Debian package.
 PROGRAMS = "make cc gcc clang ld java javac mvn python3 node go".split()
 SETTING_PREFIXES = ("SINKPROOF", "JAVA_", "PYTHON", "ASAN_", "UBSAN_")
 SCRIPT_SETTINGS = {"CC", "SEEDS", "EVERY", "MIRROR"}
 LARGE_FILE_BYTES = 1 << 20
+SETTLED_SECONDS = 1
 
 
 def cache_folder() -> Path | None:
@@ -48,29 +48,43 @@ def of_file(path: Path) -> str:
         return "missing"
 
 
-def of_installed_file(path: Path) -> str:
-    """Large files are read again only when their inode has changed."""
+def memoized(signature: Iterable[object], changed_at: float, compute: Callable[[], str]) -> str:
+    """The signature has the files' times of change. Two changes within a tick of the clock get the
+    same time, so nothing is kept for files that have just changed."""
     cache = cache_folder()
-    if cache is None or not path.exists() or path.stat().st_size < LARGE_FILE_BYTES:
-        return of_file(path)
-    stat = path.stat()
-    note = cache / "files" / combine(map(str, (path, stat.st_ino, stat.st_size, stat.st_ctime_ns)))
+    if cache is None or changed_at > time.time() - SETTLED_SECONDS:
+        return compute()
+    note = cache / "files" / combine(map(str, signature))
     if not note.exists():
-        write_whole(note, of_file(path))
+        write_whole(note, compute())
     return note.read_text()
 
 
+def of_installed_file(path: Path) -> str:
+    """Large files are read again only when their inode has changed."""
+    if not path.exists() or (stat := path.stat()).st_size < LARGE_FILE_BYTES:
+        return of_file(path)
+    signature = (path.resolve(), stat.st_ino, stat.st_size, stat.st_ctime_ns)
+    return memoized(signature, stat.st_ctime, lambda: of_file(path))
+
+
 def of_tree(root: Path, unread: Sequence[str] = ()) -> str:
-    """All sources below root, except those whose paths match a pattern of `unread`."""
-    skip = re.compile("|".join(map(fnmatch.translate, unread)) or "(?!)")
-    parts = []
-    for folder, folders, names in os.walk(root):
-        folders[:] = sorted(name for name in folders if not NOT_SOURCES.fullmatch(name))
-        prefix = Path(folder).relative_to(root)
-        for name in sorted(names):
-            if not NOT_SOURCES.fullmatch(name) and not skip.match(str(prefix / name)):
-                parts += [str(prefix / name), of_file(Path(folder, name))]
-    return combine(parts)
+    """All sources below root, except those whose paths match a pattern of `unread`. They are read
+    again only when an inode has changed."""
+    pruned = [word for name in NOT_SOURCES for word in ("-name", name, "-prune", "-o")]
+    listing = ["!", "-type", "d", "-printf", r"%C@ %i %s %P\0"]
+    found = subprocess.run(
+        ["find", ".", *pruned, *listing], cwd=root, stdout=subprocess.PIPE, check=True
+    )
+    lines = os.fsdecode(found.stdout).split("\0")[:-1]
+
+    def read() -> str:
+        skip = re.compile("|".join(map(fnmatch.translate, unread)) or "(?!)")
+        paths = sorted(line.split(" ", 3)[3] for line in lines)
+        return combine(f"{path} {of_file(root / path)}" for path in paths if not skip.match(path))
+
+    changed_at = float(max(lines, default="0").split()[0])
+    return memoized((root.resolve(), *unread, *lines), changed_at, read)
 
 
 def of_libraries(program: Path) -> str:

@@ -6,6 +6,7 @@ import sys
 import time
 from pathlib import Path
 
+import inputs
 import pytest
 import soak
 from soak_jobs import Job
@@ -131,6 +132,41 @@ def test_a_header_tool_flag_or_configuration_repeats_clang_tidy():
     assert ran()
     script("../bin/tidy", "echo tidy 2 >>../made")
     assert ran()
+
+
+def test_a_tree_is_read_again_when_a_file_changes_but_keeps_its_size_and_date(monkeypatch):
+    monkeypatch.setattr(inputs, "SETTLED_SECONDS", 0.02)
+
+    def settled():
+        time.sleep(0.05)
+        return inputs.of_tree(Path())
+
+    first, date = settled(), Path("source").stat().st_mtime_ns
+    with monkeypatch.context() as patch:
+        patch.delattr(inputs, "of_file")
+        assert settled() == first
+    Path("source").write_text("2\n")
+    os.utime("source", ns=(date, date))
+    assert settled() != first
+    Path("source").write_text("1\n")
+    assert settled() == first
+
+
+def test_only_changed_files_are_formatted_again_unless_the_style_or_tool_changed():
+    def checked():
+        return tool("cached.py", "format", "../bin/format", "a.c", "b.c")[::2]
+
+    script("../bin/format", 'shift 2; echo "$@" >>../made; ! grep -q bad "$@"')
+    Path("a.c").write_text("good")
+    Path("b.c").write_text("good")
+    assert (checked(), checked()) == ((0, ["a.c", "b.c"]), (0, []))
+    Path("b.c").write_text("bad")
+    assert checked() == checked() == (1, ["b.c"])
+    Path("b.c").write_text("good")
+    Path(".clang-format").write_text("ColumnLimit: 1")
+    assert checked() == (0, ["a.c", "b.c"])
+    script("../bin/format", 'shift 2; echo "$@" >>../made')
+    assert checked() == (0, ["a.c", "b.c"])
 
 
 @pytest.mark.parametrize(("call", "reads_files"), [("0", False), ('!fopen("source", "r")', True)])
