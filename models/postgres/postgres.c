@@ -422,6 +422,13 @@ static void create_tables(struct postgres *model, struct arena *arena, struct by
     model->schema_error = create_schema(model, ddl);
 }
 
+struct bytes postgres_create(void *state, struct bytes ddl)
+{
+    struct postgres *model = state;
+    target_enter(&model->target, NULL);
+    return create_schema(model, scratch_keep(&model->work.scratch, ddl));
+}
+
 struct bytes postgres_check_schema(struct arena *arena, struct bytes ddl, struct bytes tables)
 {
     struct postgres *model = arena_take_zeroed(arena, sizeof(*model));

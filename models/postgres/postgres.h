@@ -8,6 +8,9 @@ extern const struct model_type postgres_model;
 
 bool postgres_has_lock_waits(const void *state);
 
+/* Run further CREATE statements, without faults. Returns the error, or nothing. */
+struct bytes postgres_create(void *state, struct bytes ddl);
+
 /* What is wrong with these values of the options `ddl` and `tables`; empty if nothing is. The text
  * and all work are in the arena. */
 struct bytes postgres_check_schema(struct arena *arena, struct bytes ddl, struct bytes tables);

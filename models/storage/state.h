@@ -5,6 +5,7 @@
 #include "models/scratch.h"
 #include "models/storage/content.h"
 #include "models/storage/storage.h"
+#include "models/two_phase/file_rows.h"
 #include "sinks/port/storage.h"
 
 #define OUTCOME(constant, name, weight, kind, clause) constant
@@ -41,6 +42,8 @@ struct object {
     nanos changed;
     uint32_t crc32c; /* for real clients */
     struct content content;
+    struct file_rows rows;      /* under `check` */
+    struct model_content shown; /* under `serve` */
 };
 
 struct storage {
@@ -86,6 +89,12 @@ struct object *storage_find(struct storage *state, uint32_t resource);
 /* Its metadata, until the next request. */
 struct storage_object *
 storage_describe(struct storage *state, uint32_t resource, const struct object *object);
+
+/* rows.c: journal what a change of the object's content means for readers of a destination. */
+void storage_show_rows(struct storage *state,
+                       uint32_t resource,
+                       struct object *object,
+                       const struct model_request *request_or_null);
 
 /* copies.c */
 void storage_compose_object(struct storage *state,

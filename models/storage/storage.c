@@ -11,7 +11,7 @@
  * Entries. An object that appears is WORLD_CREATED, or WORLD_REPLACED where one lay: resource
  * "gs://bucket/object", value the digest of its bytes. WORLD_REMOVED when it is deleted, WORLD_EXPIRED when
  * it is first missed after the lifecycle took it. For real clients there are no such entries: what they
- * stage is not a record until a load job has stored it. */
+ * stage is not a record until a load job has stored it, and rows.c follows their destinations. */
 #include "models/clause_probe.h"
 #include "models/storage/state.h"
 #include "models/values/crc32c.h"
@@ -143,6 +143,7 @@ static void remove_object(struct storage *state,
     note(state, &effect);
     object->is_there = false;
     content_release(state->env.world->arena, &object->content);
+    storage_show_rows(state, resource, object, request_or_null);
     state->digest = digest_fold(state->digest, (uint64_t)resource << 8 | kind);
 }
 
@@ -275,6 +276,7 @@ static void publish(struct storage *state,
     object->content = *content;
     object->crc32c = state->env.world->served ? crc32c_of(content_view(content)) : 0;
     *content = (struct content){0};
+    storage_show_rows(state, resource, object, request);
     state->digest = digest_fold(state->digest, (uint64_t)resource << 8 | effect.kind);
     state->digest = digest_fold(state->digest, digest_bytes(effect.value));
 }
@@ -824,6 +826,9 @@ static const struct fate_menu fates[] = {
     {&storage_delete_object_method, &storage_model_sites[SITE_DELETE], delete_fates},
     {&storage_compose_object_method, &storage_model_sites[SITE_COPY], copy_fates},
     {&storage_rewrite_object_method, &storage_model_sites[SITE_COPY], copy_fates},
+    {&storage_read_object_method, &storage_model_sites[SITE_GET], get_fates},
+    {&storage_list_objects_method, &storage_model_sites[SITE_GET], get_fates},
+    {&storage_delete_objects_method, &storage_model_sites[SITE_DELETE], delete_fates},
 };
 
 static const struct sink_option options[] = {

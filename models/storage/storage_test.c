@@ -406,7 +406,7 @@ static void x_05_a_timeout_says_nothing(void **state)
         for (uint32_t k = 0; k < menu->site->outcome_count; k++) {
             actions |= UINT32_C(1) << menu->fates[k].action;
         }
-        const bool is_look = menu->method == &storage_get_object_method;
+        const bool is_look = strcmp(menu->site->name, "storage.get_object.fate") == 0;
         assert_true((actions >> FATE_REQUEST_LOST & 1) != 0);
         assert_true((actions >> FATE_REFUSED & 1) != 0);
         assert_true(is_look || (actions >> FATE_ANSWER_LOST & 1) != 0);

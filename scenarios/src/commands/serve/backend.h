@@ -39,7 +39,8 @@ struct backend {
     struct map notes; /* text to count: unimplemented and refused requests */
     uint32_t request_count;
     struct calls calls;
-    bool expects_faults; /* a run without any does not count */
+    bool expects_faults;      /* a run without any does not count */
+    uint32_t services_called; /* a bit for each index */
     bool has_seen_write;
     bool has_unserved; /* a request was refused, or not fully understood */
     bool has_refused_control;

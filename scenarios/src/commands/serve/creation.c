@@ -1,5 +1,6 @@
 /* Creates the destinations that the user declares. The models are called directly, so these calls
  * meet no fault and are not counted. */
+#include "models/postgres/postgres.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/commands/serve/backend.h"
 
@@ -35,6 +36,13 @@ static const char *call_model(struct backend *backend,
 
 static const char *create(struct backend *backend, struct bytes name, struct bytes schema)
 {
+    if (words_equal(name, postgres_model.name)) {
+        const struct bytes problem =
+            schema.size == 0
+                ? BYTES_LITERAL("it needs CREATE statements, as in postgres=@FILE")
+                : postgres_create(backend->services[SERVED_INDEX_postgres].state, schema);
+        return problem.size == 0 ? NULL : words_printable(&backend->scratch, problem);
+    }
     for (uint32_t i = 0; i < SERVED_COUNT; i++) {
         const struct creation creation =
             served_services[i]->create == NULL
@@ -52,7 +60,8 @@ static const char *create(struct backend *backend, struct bytes name, struct byt
             return problem;
         }
     }
-    return "allowed after projects/P/: topics/T, locations/L/queues/Q, datasets/D/tables/T, "
+    return "allowed: postgres, or after projects/P/: topics/T, locations/L/queues/Q, "
+           "datasets/D/tables/T, "
            "instances/I/tables/T, instances/I/databases/D";
 }
 

@@ -7,6 +7,11 @@
 static struct served_destination destination_of(const struct backend *backend,
                                                 const struct journal_entry *entry)
 {
+    if (entry->service == SERVED_INDEX_storage && backend->settings->judges_objects) {
+        /* Its model journals no other objects. */
+        return (struct served_destination){
+            .path = bytes_of_text(backend->settings->destination_or_null)};
+    }
     const struct served_service *service = served_services[entry->service];
     const struct served_request *request = backend_request(backend, entry->request);
     const struct bytes resource = entry->resource == 0

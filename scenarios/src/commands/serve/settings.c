@@ -82,6 +82,8 @@ bool served_settings_declare(json_t *json, const char *list_or_null)
     bool is_valid = true;
     for (const char *at = list_or_null; is_valid && at != NULL;) {
         const char *end = strstr(at, ",projects/");
+        const char *postgres = strstr(at, ",postgres=");
+        end = postgres != NULL && (end == NULL || postgres < end) ? postgres : end;
         is_valid = declare_one(
             list,
             (struct bytes){(const uint8_t *)at, end == NULL ? strlen(at) : (size_t)(end - at)});
@@ -186,7 +188,6 @@ static enum err read_flags(struct reader *reader, struct served_settings *settin
     settings->draws_faults = faults == NULL && text_of(json, "seed") != NULL;
     settings->faults = faults == NULL || strcmp(faults, "none") == 0 ? "" : faults;
     settings->key_or_null = text_of(json, "key");
-    settings->destination_or_null = text_of(json, "destination");
     settings->order_by_or_null = text_of(json, "order-by");
     settings->has_virtual_time = text_of(json, "virtual-time") != NULL;
     settings->allows_unjudged = text_of(json, "allow-unjudged") != NULL;
@@ -236,6 +237,9 @@ read_model(struct reader *reader, json_t *models, uint32_t index, struct served_
         if (strcmp(model->options[i].key, "as_in_0_3") == 0) {
             (void)json_object_set_new(options, "as_in_0_3", json_true());
         }
+    }
+    if (index == SERVED_INDEX_storage && settings->judges_objects) {
+        put_text(options, "destinations", settings->destination_or_null);
     }
     for (size_t i = 0; i < json_array_size(models); i++) {
         const json_t *item = json_array_get(models, i);
@@ -326,6 +330,9 @@ enum err served_settings_init(struct served_settings *settings,
     settings->is_replay = history != NULL;
     settings->is_of_0_2 = history != NULL && strcmp(history, "1") == 0;
     settings->is_of_0_3 = history != NULL && text_of(json, "revision") == NULL;
+    settings->destination_or_null = text_of(json, "destination");
+    settings->judges_objects = settings->destination_or_null != NULL &&
+                               strncmp(settings->destination_or_null, "gs://", 5) == 0;
     struct reader reader = {.name = name, .fault = fault, .memory = &settings->memory};
     if (!json_is_object(json_object_get(json, "scenario"))) {
         return reader_say(&reader, ERR_INVALID, "", "the settings are missing");

@@ -20,6 +20,7 @@ struct served_settings {
     struct field_names compared;
     bool compares_all; /* then the first of `compared` is that word */
     bool allows_unjudged;
+    bool judges_objects; /* the destination is in Cloud Storage */
     bool has_virtual_time;
     bool is_replay; /* of a history, which holds the faults that its seed chose */
     bool is_of_0_2; /* the history was written by 0.2.0 */

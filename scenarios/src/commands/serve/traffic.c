@@ -133,6 +133,14 @@ static uint32_t put_on_link(struct backend *backend, const struct port_envelope 
         backend->world.link, backend->client_node, SENDER, lane_make(LANE_WRITER, 0), 1, envelope);
 }
 
+/* An object that is staged for a load job is no record yet. */
+static bool
+is_write(const struct backend *backend, uint32_t service, const struct port_method *method)
+{
+    return (service != SERVED_INDEX_storage || backend->settings->judges_objects) &&
+           words_contain(served_services[service]->write_methods, bytes_of_text(method->name));
+}
+
 static void send_call(void *context,
                       const struct port_envelope *envelope,
                       const struct call_target *target_or_null)
@@ -152,8 +160,7 @@ static void send_call(void *context,
         .form = target_or_null->is_kafka  ? FORM_KAFKA
                 : target_or_null->is_rest ? FORM_REST
                                           : FORM_GRPC,
-        .is_write = words_contain(served_services[target_or_null->service]->write_methods,
-                                  bytes_of_text(method->name)),
+        .is_write = is_write(backend, target_or_null->service, method),
         .has_short_deadline =
             target_or_null->has_deadline && envelope->deadline <= SHORT_DEADLINE_MAX,
     };
@@ -168,6 +175,7 @@ static void send_call(void *context,
            &request,
            sizeof(request));
     backend->request_count++;
+    backend->services_called |= UINT32_C(1) << request.service;
     backend->has_seen_write |= request.is_write;
 }
 

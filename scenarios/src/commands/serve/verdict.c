@@ -20,6 +20,10 @@ static const char *why_unusable(const struct backend *backend,
     if (backend->request_count == 0) {
         return "no request reached the server";
     }
+    if (!settings->judges_objects && backend->services_called == UINT32_C(1)
+                                                                     << SERVED_INDEX_storage) {
+        return "objects in Cloud Storage are judged only with --destination gs://BUCKET/PATH";
+    }
     /* It may have tried to write in a way that is not served. */
     if (!backend->has_seen_write &&
         (backend->records.expected.size == 0 || backend->has_unserved)) {

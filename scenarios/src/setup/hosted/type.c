@@ -61,6 +61,9 @@ bool hosted_has_form(const char *text, const char *pattern)
     bool matches = name.size > 0 && is_one_word && name.data[name.size - 1] != '/';
     while (matches && form.size > 0) {
         const struct bytes wanted = words_split(&form, '/');
+        if (words_equal(wanted, "[PATH]")) {
+            return true;
+        }
         const struct bytes segment = words_split(&name, '/');
         matches = isupper(wanted.data[0]) ? segment.size > 0 : bytes_equal(segment, wanted);
     }

@@ -4,7 +4,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal, get_args
 
-Service = Literal["bigquery", "bigtable", "cloudtasks", "kafka", "postgres", "pubsub", "spanner"]
+Service = Literal[
+    "bigquery", "bigtable", "cloudtasks", "kafka", "postgres", "pubsub", "spanner", "storage"
+]
 Guarantee = Literal["at-least-once", "effectively-once", "exactly-once"]
 Changelog = Literal["upserts", "retractions"]
 FailurePolicy = Literal["fail", "drop", "dead-letter"]

@@ -431,7 +431,27 @@ static void the_text_of_a_double_reads_back_as_the_same_number(void **state)
     testkit_close(kit);
 }
 
+static void tables_can_be_declared(void **state)
+{
+    (void)state;
+    struct server server;
+    start(&server, "none");
+    json_t *flag = json_object();
+    assert_true(served_settings_declare(
+        flag,
+        "projects/p/topics/top,postgres=CREATE TABLE u (id text, n int); CREATE TABLE v (k int)"));
+    json_object_update_new(server.settings, flag);
+    assert_null(creation_of_settings(server.backend));
+    EXPECT(0, "INSERT INTO u VALUES ('a', 1); INSERT INTO v VALUES (1)", "INSERT 0 1,INSERT 0 1,I");
+    const char *problem =
+        creation_of_one(server.backend, LITERAL("postgres"), LITERAL("DROP TABLE u"));
+    assert_non_null(strstr(problem, "expected CREATE"));
+    assert_non_null(creation_of_one(server.backend, LITERAL("postgres"), LITERAL("")));
+    stop(&server);
+}
+
 TEST_MAIN(postgres,
+          TEST(tables_can_be_declared),
           TEST(the_verdict_follows_what_was_committed),
           TEST(a_lost_connection_leaves_a_commit_in_doubt),
           TEST(a_late_commit_lands_when_a_retry_waits_for_its_locks),

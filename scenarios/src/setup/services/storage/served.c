@@ -1,4 +1,4 @@
-/* Serves Cloud Storage, where files wait for load jobs. Objects are not records. */
+/* Serves Cloud Storage. Only the objects of a destination hold records; others wait for load jobs. */
 #include "models/storage/storage.h"
 #include "scenarios/src/edge/rest/storage.h"
 #include "scenarios/src/setup/services/service.h"
@@ -11,7 +11,7 @@ const struct served_service served_storage = {
     .host_variable = "STORAGE_EMULATOR_HOST",
     .host_prefix = "http://",
     .default_options = "{}",
-    .write_methods = "",
+    .write_methods = "WriteObject ComposeObject RewriteObject",
     .destination_segments = 2,
     .record_key = service_json_key,
     .record_field = service_json_field,

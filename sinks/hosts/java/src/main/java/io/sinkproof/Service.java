@@ -17,5 +17,7 @@ public enum Service {
   /** {@code projects/P/instances/I/databases/D/tables/T} */
   SPANNER,
   /** {@code TABLE} */
-  POSTGRES
+  POSTGRES,
+  /** Cloud Storage: {@code gs://BUCKET/PATH} */
+  STORAGE
 }

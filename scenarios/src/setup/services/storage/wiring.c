@@ -1,0 +1,35 @@
+/* How traces show calls of Cloud Storage. No sink in C has it as its destination. */
+#include "scenarios/src/setup/services/wiring.h"
+
+#include "sinks/port/storage.h"
+
+static void serialize(const struct wiring_input *input,
+                      const struct source_record *source,
+                      struct byte_writer *writer)
+{
+    (void)input;
+    byte_writer_bytes(writer, source->record.value);
+}
+
+static struct bytes destinations(const struct wiring_input *input)
+{
+    (void)input;
+    return BYTES_LITERAL("gs://out");
+}
+
+static void windows_of(const struct wiring_input *input, struct wiring_windows *windows)
+{
+    (void)input;
+    *windows = (struct wiring_windows){.request_timeout = SECONDS(60), .residence = MINUTES(10)};
+}
+
+static const struct print_label labels[] = {{"crc32c", NULL}, {"create_time_ms", NULL}, {0}};
+static const struct wiring_print print = {.labels = labels, .records = "rows"};
+
+const struct wiring wiring_storage = {
+    .service = &storage_service,
+    .print = &print,
+    .serialize = serialize,
+    .destinations = destinations,
+    .windows = windows_of,
+};
