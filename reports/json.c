@@ -250,6 +250,46 @@ static json_t *policy_json(const struct report_policy *policy, bool *ok)
     return builder.object;
 }
 
+static json_t *tried_json(const struct report_tried *tried, bool *ok)
+{
+    const struct builder builder = builder_in(ok);
+    put_count(&builder, "rows", tried->rows);
+    put_count(&builder, "subtasks", tried->subtasks);
+    put_count(&builder, "outage_ms", tried->outage_ns / UINT64_C(1000000));
+    put_count(&builder, "crashes", tried->crashes);
+    put_count(&builder, "rescales", tried->rescales);
+    put_count(&builder, "rejections", tried->rejections);
+    return builder.object;
+}
+
+static json_t *never_ran_json(const struct report_scope *scope, bool *ok)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < scope->never_ran_count; i++) {
+        const struct builder builder = builder_in(ok);
+        put_text(&builder, "file", scope->never_ran[i].file);
+        put_count(&builder, "first", scope->never_ran[i].first);
+        put_count(&builder, "last", scope->never_ran[i].last);
+        put_text(&builder, "text", scope->never_ran[i].words);
+        append(list, builder.object, ok);
+    }
+    return list;
+}
+
+static json_t *check_json(const struct report_scope *scope, bool *ok)
+{
+    const struct builder builder = builder_in(ok);
+    put_text(&builder, "guarantee", scope->guarantee);
+    put(&builder, "tried", tried_json(&scope->tried, ok));
+    put(&builder, "never_ran", never_ran_json(scope, ok));
+    put_optional(&builder, "never_ran_remark", scope->coverage_remark_or_null);
+    put_texts(&builder, "cautions", scope->cautions, scope->caution_count);
+    put(&builder, "notes", counts_json(scope->notes, scope->note_count, ok));
+    put_count(&builder, "repeated", scope->repeated);
+    put_count(&builder, "agreed", scope->agreed);
+    return builder.object;
+}
+
 /* What was checked, and of which inputs. Files of 0.1.0 have none of these keys. */
 static void put_scope(const struct builder *builder, const struct report_run *run)
 {
@@ -293,6 +333,9 @@ static json_t *evidence_json(const struct report_run *run, bool *ok)
     put_lines(&builder, "notes", run->notes, run->note_count);
     if (run->condition_count > 0) {
         put(&builder, "conditions", conditions_json(run, ok));
+    }
+    if (run->scope_or_null != NULL) {
+        put(&builder, "check", check_json(run->scope_or_null, ok));
     }
     put(&builder, "policy", run->policy.name == NULL ? json_null() : policy_json(&run->policy, ok));
     put(&builder, "details", details_json(run, ok));

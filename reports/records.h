@@ -72,6 +72,8 @@ struct report_condition {
     const char *state; /* "assumed", "lifted" or "not ensured" */
     uint64_t runs;     /* that used it */
     uint64_t stops;    /* of these, runs in which it excused a permanent stop */
+    bool is_exception;
+    const char *breach_or_null; /* how the sink's own requests broke it */
 };
 
 /* How often something was seen, and how often it had to be. */
@@ -100,6 +102,45 @@ struct report_policy {
     uint64_t bound;    /* one run hits a bug of that depth with a probability of 1 / bound at least;
                           0: no order was drawn; UINT64_MAX: it is no less */
     uint32_t permille; /* and one of all, in so many of a thousand sweeps at least */
+};
+
+/* How large the runs of a check were. */
+struct report_tried {
+    /* the most in one run */
+    uint64_t rows;
+    uint64_t subtasks;
+    uint64_t outage_ns;
+    /* in all runs */
+    uint64_t crashes;
+    uint64_t rescales;
+    uint64_t rejections; /* of a row; one that is sent again counts again */
+};
+
+/* Consecutive lines of a sink's own code that no run reached. */
+struct report_unreached {
+    const char *file;
+    uint32_t first;
+    uint32_t last;
+    const char *words; /* "OrdersWriter.java:88-94 (flush: catch IOException)" */
+};
+
+/* What a check covered. */
+struct report_scope {
+    const char *guarantee;
+    struct report_tried tried;
+    const char *const *untested;
+    size_t untested_count;
+    const struct report_unreached *never_ran; /* the most telling first */
+    size_t never_ran_count;
+    const char *coverage_remark_or_null; /* why there is no such list, or why it is empty */
+    const char *const *cautions;         /* such as that only keys were compared */
+    size_t caution_count;
+    const struct report_count *restarts; /* that the sink caused, by call and exception */
+    size_t restart_count;
+    const struct report_count *notes; /* with the runs that each is about, or 0 */
+    size_t note_count;
+    uint32_t repeated; /* runs, in another process */
+    uint32_t agreed;
 };
 
 /* One scenario swept over seeds. */
@@ -162,6 +203,7 @@ struct report_run {
     size_t note_count;
     const struct report_condition *conditions;
     size_t condition_count;
+    const struct report_scope *scope_or_null; /* of a check */
 };
 
 /* What a sweep found of what an earlier one had found. */

@@ -2,6 +2,7 @@
 
 #include "reports/escape.h"
 #include "reports/failure.h"
+#include "reports/pass.h"
 #include "sinks/base/check.h"
 
 #include <inttypes.h>
@@ -283,9 +284,8 @@ static void print_unfired(FILE *file, const struct report_run *run)
     (void)fputs(any ? "\n" : "", file);
 }
 
-void report_text_run(FILE *file, const struct report_run *run, enum report_style style)
+static void print_sweep(FILE *file, const struct report_run *run, enum report_style style)
 {
-    print_verdict(file, run, style);
     (void)fprintf(file,
                   "  seeds %s, profile %s: %" PRIu64 " runs, %" PRIu64 " counted, %" PRIu64
                   " vacuous, %" PRIu64 " with a violation, digest 0x%016" PRIx64 "\n",
@@ -300,6 +300,45 @@ void report_text_run(FILE *file, const struct report_run *run, enum report_style
     print_policy(file, &run->policy);
     print_unfired(file, run);
     print_findings(file, run, style);
+}
+
+void report_text_run(FILE *file, const struct report_run *run, enum report_style style)
+{
+    print_verdict(file, run, style);
+    print_sweep(file, run, style);
+}
+
+void report_text_check(FILE *file,
+                       const struct report_run *run,
+                       enum report_style style,
+                       bool is_verbose)
+{
+    const bool holds = run->verdict == REPORT_HOLDS;
+    if (holds) {
+        (void)fprintf(file, "%s: ", run->scenario);
+        print_in(file, style, GREEN, report_verdict_name(run->verdict));
+        (void)fputs(": ", file);
+        report_pass_claim(file, run);
+        (void)fputc('\n', file);
+    } else {
+        print_verdict(file, run, style);
+    }
+    if (is_verbose) {
+        report_pass_tried(file, run->scope_or_null);
+        print_sweep(file, run, style);
+    } else if (holds) {
+        report_pass_lines(file, run);
+    } else {
+        (void)fprintf(file,
+                      "  declares %s; seeds %s: %" PRIu64 " run%s, %" PRIu64 " with a violation\n",
+                      run->scope_or_null->guarantee,
+                      run->seeds,
+                      run->runs,
+                      run->runs == 1 ? "" : "s",
+                      run->violating);
+        report_pass_not_ensured(file, run);
+        print_findings(file, run, style);
+    }
 }
 
 static void print_levels(FILE *file, const struct report_explored *explored)

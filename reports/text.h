@@ -15,6 +15,12 @@ enum report_style {
 /* One line per sweep, with failures and what is missing below it. */
 void report_text_run(FILE *file, const struct report_run *run, enum report_style style);
 
+/* The same for a check, whose run has a scope. Without `is_verbose`, a pass is a summary. */
+void report_text_check(FILE *file,
+                       const struct report_run *run,
+                       enum report_style style,
+                       bool is_verbose);
+
 /* The same for an exploration, with its certificate: what was made within which bound. */
 void report_text_explored(FILE *file,
                           const struct report_explored *explored,

@@ -74,6 +74,13 @@ struct world_outputs_seen {
     uint32_t other_count;
 };
 
+/* How far a run went, for reports. Nothing in the run depends on it. */
+struct world_extent {
+    uint32_t subtasks; /* the most at one time */
+    uint32_t rescales;
+    nanos outage; /* the longest, from its first call to its last */
+};
+
 struct world {
     struct arena *arena;
     struct choice *choice;
@@ -99,6 +106,7 @@ struct world {
     void *identify_context;
     const struct outputs *outputs_or_null;
     struct world_outputs_seen outputs_seen;
+    struct world_extent extent;
     struct world_resources *resources; /* private: interned names */
     struct marks marks;                /* read: what the run reached */
 };

@@ -144,6 +144,7 @@ static void start_attempt(struct job *job)
     job->sources_dead = false;
     job->covering = 0;
     job->last_completed_at = 0;
+    const uint32_t subtasks_before = job->subtasks;
     if (job->attempt > 1) {
         job->crashes += job->stop_cause == STOP_CAUSE_CRASH ? 1 : 0;
         start_choose(job);
@@ -157,6 +158,9 @@ static void start_attempt(struct job *job)
         fail_for_good(job);
         return;
     }
+    struct world_extent *extent = &job->world->extent;
+    extent->rescales += job->subtasks != subtasks_before ? 1u : 0u;
+    extent->subtasks = job->subtasks > extent->subtasks ? job->subtasks : extent->subtasks;
     restart_number(job);
     restart_positions(job, stored);
     job_note(job,

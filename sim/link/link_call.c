@@ -331,6 +331,14 @@ static struct fate error_fate(const struct link *link, const struct link_call *c
     return (struct fate){.action = cuts ? FATE_CUT_NOT_APPLIED : FATE_REFUSED, .code = code};
 }
 
+static void note_outage(struct link *link, struct link_call *call)
+{
+    const nanos length = world_now(link->world) - call->known->outage_since;
+    nanos *longest = &link->world->extent.outage;
+    *longest = length > *longest ? length : *longest;
+    note_injected(link, call, FAULT_OUTAGE, 0);
+}
+
 static bool meets_error_code(struct link *link, struct link_call *call)
 {
     struct link_method *known = call->known;
@@ -343,13 +351,18 @@ static bool meets_error_code(struct link *link, struct link_call *call)
             link->options.outage_calls > 0 ? CHOICE_ALL : ~(UINT32_C(1) << ERROR_LASTING);
         error = fault_pick(link->world->fault, &link_sites[LINK_SITE_ERROR], call->lane, wanted);
         known->outage_left = error == ERROR_LASTING ? link->options.outage_calls : 0;
+        known->outage_since = world_now(link->world);
     }
     if (error == ERROR_NONE) {
         return false;
     }
     known->outage_left -= error == ERROR_LASTING ? 1 : 0;
     call->fate = error_fate(link, call);
-    note_injected(link, call, error == ERROR_LASTING ? FAULT_OUTAGE : FAULT_REFUSED, 0);
+    if (error == ERROR_LASTING) {
+        note_outage(link, call);
+    } else {
+        note_injected(link, call, FAULT_REFUSED, 0);
+    }
     return true;
 }
 
@@ -375,6 +388,7 @@ static bool meets_outage(struct link *link, struct link_call *call)
             link->world->fault, &link_sites[LINK_SITE_OUTAGE], call->lane, CHOICE_ALL);
         known->outage_left = known->outage == OUTAGE_NONE ? 0 : length;
         known->outage_payload = call->payload_digest;
+        known->outage_since = world_now(link->world);
     }
     if (known->outage_left == 0 ||
         (known->outage == OUTAGE_ONE_REQUEST && known->outage_payload != call->payload_digest)) {
@@ -385,7 +399,7 @@ static bool meets_outage(struct link *link, struct link_call *call)
     if (is_message && known->outage == OUTAGE_UNAVAILABLE) {
         call->fate.action = FATE_CUT_NOT_APPLIED;
     }
-    note_injected(link, call, FAULT_OUTAGE, 0);
+    note_outage(link, call);
     return true;
 }
 

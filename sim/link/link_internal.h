@@ -78,8 +78,9 @@ struct link_method {
     uint16_t service;  /* of the world */
     struct fate burst; /* what burst_left further calls meet without a draw */
     uint32_t burst_left;
-    uint8_t outage;          /* enum link_outage */
-    uint32_t outage_left;    /* calls that it will still hit */
+    uint8_t outage;       /* enum link_outage */
+    uint32_t outage_left; /* calls that it will still hit */
+    nanos outage_since;
     uint64_t outage_payload; /* digest of the request that began it */
 };
 

@@ -30,7 +30,7 @@
         OPTION_PROFILE, OPTION_WITHOUT_ORACLE, OPTION_FOR, OPTION_SEED_FROM, OPTION_STOP_AT,       \
         OPTION_JUNIT, OPTION_SARIF, OPTION_SUMMARY, OPTION_BASELINE, OPTION_WITHOUT,               \
         OPTION_IGNORE_UNKNOWN_VALUES, OPTION_CLASSPATH, OPTION_TLS, OPTION_REPEAT,                 \
-        OPTION_SHRINK_FOR, SQL_OPTIONS
+        OPTION_SHRINK_FOR, OPTION_VERBOSE, SQL_OPTIONS
 #define SOURCE_OF_RUN                                                                              \
     OPTION_SEED, OPTION_TAPE, OPTION_FUZZ, OPTION_HANG_AFTER, OPTION_POLICY, OPTION_DEPTH
 #define REJUDGE_OPTIONS                                                                            \

@@ -97,7 +97,7 @@ static const char *allowed_values(enum option_id id)
     case OPTION_DEVIATIONS:
         return "a number from 0 to 8";
     case OPTION_REPEAT:
-        return "a number from 1 to 10000";
+        return "a number from 0 to 10000";
     case OPTION_SHRINK_FOR:
     case OPTION_FAIL_UNDER:
         return "0s, or a number with ms, s, m or h, as in 90s";
@@ -118,6 +118,11 @@ static const char *allowed_values(enum option_id id)
     case OPTION_SEARCHES:
     case OPTION_MARKDOWN:
     case OPTION_HTML:
+    case OPTION_VERBOSE:
+    case OPTION_COVERAGE:
+    case OPTION_NO_COVERAGE:
+    case OPTION_PROGRESS:
+    case OPTION_SAVED_FIRST:
     case OPTION_WITHOUT_ORACLE:
     case OPTION_STOP_AT:
     case OPTION_TAPE:
@@ -249,6 +254,8 @@ static bool take(struct options *options, enum option_id id, const char *value)
         return take_text(value, &options->markdown);
     case OPTION_HTML:
         return take_text(value, &options->html);
+    case OPTION_COVERAGE:
+        return take_text(value, &options->coverage);
     case OPTION_HANG_AFTER:
         return duration_parse(value, &options->hang_after) == ERR_OK;
     case OPTION_WITHOUT_ORACLE:
@@ -322,7 +329,7 @@ static bool take(struct options *options, enum option_id id, const char *value)
     case OPTION_SHRINK_FOR:
         return take_margin(value, &options->shrink_for);
     case OPTION_REPEAT:
-        return number_within(value, 1, REPEAT_MAX, &options->repeat);
+        return number_within(value, 0, REPEAT_MAX, &options->repeat);
     case OPTION_COSTS:
         return take_text(value, &options->costs);
     case OPTION_CELL:
@@ -353,6 +360,10 @@ static bool take(struct options *options, enum option_id id, const char *value)
     case OPTION_TLS:
     case OPTION_STRICT:
     case OPTION_TRACE:
+    case OPTION_VERBOSE:
+    case OPTION_NO_COVERAGE:
+    case OPTION_PROGRESS:
+    case OPTION_SAVED_FIRST:
     case OPTION_ALLOW_UNJUDGED:
     case OPTION_NO_REDUCE:
     case OPTION_BREAK:

@@ -77,7 +77,7 @@ static void a_verdict_does_not_depend_on_the_names_of_options(void **state)
         source = workshop_edit(workshop, source, keys[i][0], keys[i][1]);
     }
     workshop_build(workshop, "correct", source);
-    workshop_must(workshop, CHECK_SINK "./correct.so --seeds 1-400", 0);
+    workshop_must(workshop, CHECK_SINK "./correct.so --seeds 1-400 --verbose", 0);
     workshop_says(workshop,
                   "retry_max_attempts=max_sends,max_in_flight=retries,request_timeout=a,retry_"
                   "initial_backoff=b,retry_max_backoff=c");
@@ -129,7 +129,8 @@ static void steering_does_not_depend_on_workers_or_shards(void **state)
     workshop_must(
         *state,
         "part() { " CHECK_SINK "database-upsert --seeds 1-2400 \"$@\"; };"
-        " part --jobs 1 | grep digest >whole && part --jobs 3 --shard 1/2 --json 1.json &&"
+        " part --jobs 1 --verbose | grep digest >whole && part --jobs 3 --shard 1/2 --json 1.json "
+        "&&"
         " part --jobs 2 --shard 2/2 --json 2.json && \"$SINKPROOF\" merge 1.json 2.json | grep -Ff "
         "whole",
         0);
@@ -166,7 +167,7 @@ static void shards_merge_to_the_result_of_one_process(void **state)
     workshop_must(
         *state,
         "part() { " CHECK_SINK "pubsub-at-least-once --seeds 1-200 \"$@\"; };"
-        " part --jobs 1 | grep digest >whole && part --shard 1/2 --json 1.json &&"
+        " part --jobs 1 --verbose | grep digest >whole && part --shard 1/2 --json 1.json &&"
         " part --shard 2/2 --json 2.json && \"$SINKPROOF\" merge 1.json 2.json | grep -Ff whole &&"
         " part --shard 2/2 --json other.json --set engine.subtasks=1",
         0);
@@ -175,14 +176,31 @@ static void shards_merge_to_the_result_of_one_process(void **state)
 
 static void a_pass_names_its_scope_and_needs_a_written_record(void **state)
 {
-    workshop_must(*state, CHECK_SINK "bigquery-exactly-once --seeds 1-100", 0);
+    workshop_must(
+        *state,
+        CHECK_SINK
+        "bigquery-exactly-once --seeds 1-100 --json j >report && cat report && "
+        "test $(wc -l <report) -le 12 && head -n 1 report | grep ': holds: exactly-once, "
+        "in 100 runs' &&"
+        " grep -Eq 'tried: +up to [0-9]{2,} rows, [0-9]+ subtasks and outages of [0-9].*; "
+        "[1-9][0-9]* crashes, [1-9][0-9]* rescale' report &&"
+        " grep -q '\"rescales\": [1-9]' j",
+        0);
+    workshop_says(*state, "assumes:    the job restores its latest checkpoint");
+    workshop_must(
+        *state,
+        CHECK_SINK
+        "bigquery-exactly-once --seeds 1-20 --set faults.kinds=order --set engine.subtasks=2",
+        0);
+    workshop_says(*state, " rows and 2 subtasks; 0 crashes, 0 rescales");
+    workshop_must(*state, CHECK_SINK "bigquery-exactly-once --seeds 1-100 --verbose", 0);
     workshop_says(*state, "no-zombies: a replaced attempt");
 
     workshop_must(*state,
                   CHECK_SINK
                   "bigquery-exactly-once --seeds 1-200 --set create_disposition=create_never",
                   0);
-    workshop_says(*state, "runs in which the job stopped for good: missing-table ");
+    workshop_says(*state, " runs as missing-table allows");
     workshop_must(*state,
                   CHECK_SINK "cloudtasks-exactly-once --seeds 1-100 --set workload.skipped=1/1"
                              " --set workload.empty=0/1",
@@ -248,12 +266,13 @@ static void no_refusal_is_expected_of_settings_that_are_sound(void **state)
 /* Staged files live for an hour in some scenarios, so they expire while the restored job loads them. */
 static void a_file_that_expires_in_its_load_job_is_an_allowed_stop(void **state)
 {
-    workshop_must(*state,
-                  CHECK_SINK
-                  "bigquery-file-loads --seeds 1-1500 --set engine.restart.delay=3599s"
-                  " --set workload.records=4 --set faults.planned_crashes=true"
-                  " --set engine.runtime=streaming >report && grep -A 2 'for good' report",
-                  0);
+    workshop_must(
+        *state,
+        CHECK_SINK
+        "bigquery-file-loads --seeds 1-1500 --set engine.restart.delay=3599s"
+        " --set workload.records=4 --set faults.planned_crashes=true"
+        " --set engine.runtime=streaming --verbose >report && grep -A 2 'for good' report",
+        0);
     workshop_says(*state, "staging-kept");
 }
 

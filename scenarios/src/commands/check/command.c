@@ -7,6 +7,7 @@
 #include "scenarios/src/commands/check/each.h"
 #include "scenarios/src/commands/check/findings.h"
 #include "scenarios/src/commands/check/hosted.h"
+#include "scenarios/src/commands/check/scope.h"
 #include "scenarios/src/commands/check/survey.h"
 #include "scenarios/src/commands/check/trial.h"
 #include "scenarios/src/run/hosted/program.h"
@@ -28,12 +29,28 @@ static uint64_t stop_oracles_of(const struct options *options)
     return is_whole ? summary_stop_oracles(options->stop_at) : SUMMARY_ORACLES_ALL;
 }
 
+static void print_result(const struct generator *generator,
+                         const struct summary *summary,
+                         const struct report_run *run,
+                         const char *hosted_notes)
+{
+    const bool is_verbose = generator->session->options->given[OPTION_VERBOSE];
+    report_text_check(stdout, run, output_style(), is_verbose);
+    if (is_verbose || run->verdict != REPORT_HOLDS) {
+        (void)fputs(generator->breaches, stdout);
+        survey_print_counts(generator, summary, run, stdout);
+        (void)fputs(hosted_notes, stdout);
+    }
+    if (is_verbose) {
+        survey_print_scope(generator, stdout);
+    }
+}
+
 static enum status check(struct generator *generator, struct baseline *baseline_or_null)
 {
     struct session *session = generator->session;
     struct sweep *sweep = text_memory(&session->texts, 1, sizeof *sweep);
     struct report_run run;
-    survey_print_scope(generator, stdout);
     const struct seed_range seeds = trial_seeds(generator, 1);
     hosted_before_sweep(generator, shard_seed_count(session->options->shard, seeds));
     enum status status =
@@ -63,9 +80,8 @@ static enum status check(struct generator *generator, struct baseline *baseline_
         baseline_compare(baseline_or_null, NULL, &run);
         compared = baseline_record(baseline_or_null);
     }
-    report_text_run(stdout, &run, output_style());
-    survey_print_counts(generator, &sweep->summary, &run, stdout);
-    (void)fputs(hosted_notes, stdout);
+    run.scope_or_null = scope_of(generator, &sweep->summary, &run);
+    print_result(generator, &sweep->summary, &run, hosted_notes);
     if (compared != NULL) {
         report_text_baseline(stdout, compared);
     }

@@ -128,13 +128,13 @@ const char *hosted_untested(const struct generator *generator)
     }
     return text_format(
         settings->texts,
-        "%s\ndata races, since threads switch only where they block\n"
+        "%s%sdata races, since threads switch only where they block\n"
         "leaks of memory or at the service\nleaks of threads or connections at fewer than %d "
-        "checkpoints\n%s%s",
-        extremes_limits(settings, generator->records.window_max),
-        PROCESS_GROWTH_MAX,
+        "checkpoints\n%s\n",
+        untested_lines(&generator->rules),
         can_pad(generator, type) ? "" : "large rows, since the contract has no padding field\n",
-        untested_lines(&generator->rules));
+        PROCESS_GROWTH_MAX,
+        extremes_limits(settings, generator->records.window_max));
 }
 
 void hosted_before_sweep(struct generator *generator, uint64_t seed_count)
@@ -171,15 +171,18 @@ const char *hosted_weigh_breaches(const struct generator *generator,
             const uint64_t runs = breach->count < condition->runs ? breach->count : condition->runs;
             const bool is_most = 2 * runs > condition->runs;
             condition->runs -= runs;
+            condition->breach_or_null = text_format(&session->texts,
+                                                    "%s (%" PRIu64 " run%s)",
+                                                    breach->detail,
+                                                    runs,
+                                                    runs == 1 ? "" : "s");
             condition->state = is_most ? "not ensured" : condition->state;
             lines = text_format(&session->texts,
-                                "%s  %s %s: %s (%" PRIu64 " run%s)\n",
+                                "%s  %s %s: %s\n",
                                 lines,
                                 is_most ? "NOT ENSURED:" : "outside the condition",
                                 condition->name,
-                                breach->detail,
-                                runs,
-                                runs == 1 ? "" : "s");
+                                condition->breach_or_null);
         }
     }
     return lines;

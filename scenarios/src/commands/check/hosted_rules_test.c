@@ -59,15 +59,17 @@ static void an_exception_from_close_restarts_a_job_that_has_finished(void **stat
           "    def close(self): assert self.context.attempt > 0\n",
           UNDISTURBED "--set engine.subtasks=1 --set engine.savepoint.at=never",
           0);
-    workshop_says(*state, " 5  close threw AssertionError\n");
+    workshop_says(*state, "the sink caused 5, 5 of them when close threw AssertionError\n");
 }
 
 static void an_exception_from_close_is_ignored_in_a_cancelled_task(void **state)
 {
-    check(*state, "    def close(self): assert not self.rows\n", "--seeds 1-30", 0);
+    check(*state, "    def close(self): assert not self.rows\n", "--seeds 1-30 --verbose", 0);
     workshop_says(*state, "flush threw OSError");
     workshop_must(
-        *state, "! \"$SINKPROOF\" check sink.py:Orders --seeds 1-30 | grep 'close threw'", 0);
+        *state,
+        "! \"$SINKPROOF\" check sink.py:Orders --seeds 1-30 --verbose | grep 'close threw'",
+        0);
 }
 
 static void no_two_rows_see_the_same_time(void **state)
@@ -78,7 +80,7 @@ static void no_two_rows_see_the_same_time(void **state)
           "        assert time.time_ns() != self.last\n"
           "        self.last = time.time_ns()\n"
           "        self.rows.append(row)\n",
-          UNDISTURBED "--set engine.burst=4",
+          UNDISTURBED "--set engine.burst=4 --verbose",
           0);
     workshop_says(*state, "restarts that the sink caused: none");
 }
@@ -167,8 +169,8 @@ static void a_declared_retry_budget_forbids_needless_restarts(void **state)
 
 static void what_is_not_tested_is_named_and_cannot_be_set_in_vain(void **state)
 {
-    check(*state, "    pass\n", "--seeds 1-2", 0);
-    workshop_says(*state, "not tested: more than 4200 rows");
+    check(*state, "    pass\n", "--seeds 1-2 --verbose", 0);
+    workshop_says(*state, "more than 4200 rows");
     workshop_says(*state, "schema changes");
     check(
         *state,
@@ -177,6 +179,8 @@ static void what_is_not_tested_is_named_and_cannot_be_set_in_vain(void **state)
         "        rows=[{'id': 'a', 'payload': 'b'}])\n",
         "--seeds 1-2",
         0);
+    workshop_says(*state, "caution:    only keys were compared");
+    workshop_must(*state, "\"$SINKPROOF\" check sink.py:Orders --seeds 1 --verbose", 0);
     workshop_says(*state, "not judged: value-intact: only keys were compared");
     workshop_says(*state, "large rows");
     check(*state, "    pass\n", "--set workload.grows_at=3", 2);

@@ -21,7 +21,7 @@ enum {
 };
 static_assert(TALLY_JUDGED + ORACLE_MAX <= SUMMARY_TALLY_MAX, "each count has a tally");
 
-/* --- before the runs --------------------------------------------------------------------------- */
+/* --- conditions -------------------------------------------------------------------------------- */
 
 static void print_conditions(const struct ruleset *rules, bool exceptions, FILE *file)
 {
@@ -57,7 +57,6 @@ void survey_print_scope(const struct generator *generator, FILE *file)
                       generator->records.window_max,
                       generator->records.file.count);
     }
-    (void)fflush(file);
 }
 
 /* --- counting ---------------------------------------------------------------------------------- */
@@ -149,6 +148,7 @@ void survey_fill(struct generator *generator, const struct summary *summary, str
                                                              : "assumed",
             .runs = summary->tallies[TALLY_APPLIED + i],
             .stops = summary->tallies[TALLY_STOPPED + i],
+            .is_exception = condition->is_exception,
         };
     }
     generator->breaches = hosted_weigh_breaches(generator, conditions, rules->condition_count);
@@ -205,7 +205,6 @@ void survey_print_counts(const struct generator *generator,
                          FILE *file)
 {
     const struct ruleset *rules = &generator->rules;
-    (void)fputs(generator->breaches, file);
     if (run->verdict != REPORT_HOLDS) {
         return;
     }

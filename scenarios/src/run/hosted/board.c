@@ -124,7 +124,7 @@ void board_add_sample(struct board *board, const struct board_sample *sample)
     if (board->sample_count < board->sample_capacity) {
         board->samples[board->sample_count] = *sample;
         board->sample_count++;
-    } else if (sample->seed < highest->seed) {
+    } else if (board->sample_count > 0 && sample->seed < highest->seed) {
         *highest = *sample;
     }
     unlock(board);

@@ -53,6 +53,8 @@ struct board {
     /* Why the child cannot go on. Once it is set, no further run is made. */
     char failure[BOARD_NOTE_SIZE];
     bool cannot_judge; /* that failure is a payload that cannot be read */
+    uint32_t repeated; /* of the samples, by review_finish */
+    uint32_t agreed;
     uint32_t sample_capacity;
     uint32_t sample_count;
     struct board_sample samples[];

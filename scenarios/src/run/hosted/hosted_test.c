@@ -46,15 +46,18 @@ static void plant(struct workshop *workshop, const char *old, const char *new)
 static void a_correct_sink_holds_alike_in_any_number_of_processes(void **state)
 {
     workshop_write(*state, "sink.py", source);
-    workshop_must(*state, CHECK_SINK "--seeds 1-60 | tee report && grep digest report >whole", 0);
+    workshop_must(
+        *state, CHECK_SINK "--seeds 1-60 --verbose | tee report && grep digest report >whole", 0);
     workshop_says(*state, "check/Orders: holds");
     workshop_says(*state, "runs in another process");
     workshop_says(*state, "not judged: quiescent-at-barrier");
-    workshop_must(
-        *state,
-        RUN "check sink.py --seeds 1-60 --jobs 2 --repeat 41 | tee report && grep -Ff whole report",
-        0);
+    workshop_must(*state,
+                  RUN "check sink.py --seeds 1-60 --jobs 2 --repeat 41 --verbose | tee report && "
+                      "grep -Ff whole report",
+                  0);
     workshop_says(*state, "repeated 41 runs in another process: 41 agreed");
+    workshop_must(
+        *state, CHECK_SINK "--seeds 1-3 --repeat 0 --verbose >report && ! grep repeated report", 0);
     workshop_must(*state,
                   CHECK_SINK "--seeds 1-60 --shard 1/2 --json 1.json && " CHECK_SINK
                              "--seeds 1-60 --shard 2/2 --json 2.json && " RUN

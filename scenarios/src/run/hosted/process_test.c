@@ -82,7 +82,7 @@ static void each_process_has_a_temporary_folder_that_is_removed(void **state)
 static void holds(struct workshop *workshop, const char *source)
 {
     write_sink(workshop, source);
-    workshop_must(workshop, CHECK_SINK "--seeds 1-20 --repeat 10", 0);
+    workshop_must(workshop, CHECK_SINK "--seeds 1-20 --repeat 10 --verbose", 0);
     workshop_says(workshop, "10 agreed");
 }
 
@@ -174,7 +174,8 @@ static void threads_that_close_leaves_are_noted(void **state)
                                  "        return super().create_writer(context)\n"
                                  "    def close(self): self.done.set()\n";
     write_sink(*state, source);
-    workshop_must(*state, CHECK_SINK "--seeds 1-20 >report && ! grep 'after close' report", 0);
+    workshop_must(
+        *state, CHECK_SINK "--seeds 1-20 --verbose >report && ! grep 'after close' report", 0);
     write_sink(*state, workshop_edit(*state, source, "self.done.set()", "pass"));
     workshop_must(*state, CHECK_SINK "--seeds 1-20", 0);
     workshop_says(*state, "still ran an hour after close");

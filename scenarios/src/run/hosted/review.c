@@ -18,8 +18,8 @@ void review_begin(struct session *session, uint64_t seed_count)
         return;
     }
     struct board *board = hosted_board(session->hosted_or_null);
-    const uint64_t every =
-        (seed_count < SEEDS_SAMPLED ? seed_count : SEEDS_SAMPLED) / board->sample_capacity;
+    const uint64_t sampled = seed_count < SEEDS_SAMPLED ? seed_count : SEEDS_SAMPLED;
+    const uint64_t every = board->sample_capacity == 0 ? 1 : sampled / board->sample_capacity;
     const uint64_t by_default = every < SAMPLE_EVERY_MIN ? SAMPLE_EVERY_MIN : every;
     board_open(board, session->options->given[OPTION_REPEAT] ? 1 : by_default);
 }
@@ -168,6 +168,8 @@ enum status review_finish(const struct review *review, struct report_run *run, c
     }
     const struct differences found = repeat(review, reproducer);
     reproducer_destroy(reproducer);
+    board->repeated = board->sample_count;
+    board->agreed = board->sample_count - found.count;
     if (board->failure[0] != '\0') {
         summary_doubt(run, &session->texts, "a repetition of the sampled runs");
         return STATUS_INTERNAL;

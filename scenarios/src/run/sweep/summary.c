@@ -187,6 +187,39 @@ void summary_add_limit(struct summary *summary, uint64_t seed, const char *messa
     count_limit(summary, seed, message);
 }
 
+static void join_tried(struct report_tried *tried, const struct report_tried *more)
+{
+    tried->rows = more->rows > tried->rows ? more->rows : tried->rows;
+    tried->subtasks = more->subtasks > tried->subtasks ? more->subtasks : tried->subtasks;
+    tried->outage_ns = more->outage_ns > tried->outage_ns ? more->outage_ns : tried->outage_ns;
+    tried->crashes += more->crashes;
+    tried->rescales += more->rescales;
+    tried->rejections += more->rejections;
+}
+
+void summary_add_extent(struct summary *summary,
+                        const struct scenario *scenario,
+                        const struct world *world,
+                        const struct result *result)
+{
+    if (result->verdict == RUN_LIMIT || result->verdict == RUN_REFUSED) {
+        return;
+    }
+    const uint32_t rows = scenario->config.job.log->record_count;
+    const uint32_t written = world->kind_counts[HOST_RECORD]; /* a job may stop before its end */
+    const uint32_t rejections = world->outputs_seen.rejections;
+    join_tried(
+        &summary->tried,
+        &(struct report_tried){
+            .rows = written < rows ? written : rows,
+            .subtasks = world->extent.subtasks,
+            .outage_ns = world->extent.outage,
+            .crashes = result->crashes,
+            .rescales = world->extent.rescales,
+            .rejections = rejections > 0 ? rejections : world->kind_counts[HOST_RECORD_FAILED],
+        });
+}
+
 void summary_join(struct summary *summary, const struct summary *later)
 {
     summary->runs += later->runs;
@@ -204,6 +237,7 @@ void summary_join(struct summary *summary, const struct summary *later)
         summary->violating_by[oracle] += later->violating_by[oracle];
     }
     summary->events += later->events;
+    join_tried(&summary->tried, &later->tried);
     summary->digest += later->digest;
     summary->completing += later->completing;
     summary->crash_runs += later->crash_runs;

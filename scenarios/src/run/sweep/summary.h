@@ -58,6 +58,7 @@ struct summary {
     uint64_t crash_points_hit;
     uint64_t crash_points_seen;
     uint64_t kind_runs[FAULT_KIND_COUNT];
+    struct report_tried tried;
     uint64_t tallies[SUMMARY_TALLY_MAX]; /* whatever the caller of a sweep counts */
     struct behaviour behaviour;          /* of counted runs */
     uint64_t limit_seed;
@@ -82,6 +83,12 @@ void summary_marks_of(const struct run_config *config, struct summary_marks *mar
 
 /* Add a run. Returns the bits of the oracles it broke. */
 uint64_t summary_add(struct summary *summary, uint64_t seed, const struct result *result);
+
+/* Add how far a run went. */
+void summary_add_extent(struct summary *summary,
+                        const struct scenario *scenario,
+                        const struct world *world,
+                        const struct result *result);
 
 /* Add a run that took its process with it: oracle is SUMMARY_ORACLE_CRASH or _HANG. */
 void summary_add_lost(struct summary *summary, uint64_t seed, uint8_t oracle, const char *message);

@@ -79,6 +79,10 @@ static bool work(void *context, void *state, void *memory, uint64_t item)
     const struct result *result = reproducer_run(reproducer, &request);
     const uint64_t broken = summary_add(&slot->summary, seed, result);
     note_schedule(&slot->summary, reproducer_pct(reproducer));
+    const struct world *world = reproducer_world(reproducer);
+    if (world != NULL) {
+        summary_add_extent(&slot->summary, reproducer_scenario(reproducer), world, result);
+    }
     if (options->tally != NULL) {
         options->tally(options->context, result, slot->summary.tallies);
     }

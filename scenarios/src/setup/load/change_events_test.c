@@ -115,7 +115,7 @@ static void check_sends_changes_and_first_rows(void **state)
 {
     assert_int_equal(workshop_open(state), 0);
     struct workshop *workshop = *state;
-#define CHECK_SINK "\"$SINKPROOF\" check bigquery-at-least-once --jobs 1 --seeds 1-300 "
+#define CHECK_SINK "\"$SINKPROOF\" check bigquery-at-least-once --jobs 1 --seeds 1-300 --verbose "
     workshop_write(workshop,
                    "s.json",
                    "[{\"name\":\"id\",\"type\":\"INT64\"},{\"name\":\"v\",\"type\":\"STRING\"}]");

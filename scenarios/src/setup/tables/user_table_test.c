@@ -8,7 +8,8 @@
 #include "sinks/base/test.h"
 
 #define COPY_EXAMPLE "cp \"$ROOT\"/docs/examples/bigquery/* ."
-#define CHECK_TABLE  "\"$SINKPROOF\" check --schema schema.json --records rows.jsonl --jobs 1 "
+#define CHECK_TABLE                                                                                \
+    "\"$SINKPROOF\" check --schema schema.json --records rows.jsonl --jobs 1 --verbose "
 
 static void check_holds(struct workshop *workshop, unsigned seeds)
 {

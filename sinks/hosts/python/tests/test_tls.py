@@ -35,7 +35,7 @@ class HttpsSink(RestSink):
 
 def test_under_check_each_request_has_the_same_sender_as_in_plaintext() -> None:
     def digest(sink: type[sinkproof.Sink], *flags: str) -> list[str]:
-        report = check(sink, "--seeds", "1-8", "--jobs", "1", *flags)
+        report = check(sink, "--seeds", "1-8", "--jobs", "1", "--verbose", *flags)
         return re.findall(r"0 with a violation, digest (\w+)", report)
 
     assert digest(HttpsSink, "--tls") == digest(RestSink) != []

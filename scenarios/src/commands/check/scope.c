@@ -1,0 +1,140 @@
+#include "scenarios/src/commands/check/scope.h"
+
+#include "scenarios/src/base/buffer.h"
+#include "scenarios/src/base/words.h"
+#include "scenarios/src/commands/check/hosted.h"
+#include "sim/judge/oracle_set.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* Move the items of a buffer to the pool. */
+static void *keep(struct text_pool *texts, struct buffer *items)
+{
+    void *kept = text_memory(texts, items->size + 1, 1);
+    if (items->size > 0) {
+        memcpy(kept, items->data, items->size);
+    }
+    buffer_fini(items);
+    return kept;
+}
+
+static void fill_untested(struct generator *generator, struct report_scope *scope)
+{
+    struct text_pool *texts = &generator->session->texts;
+    struct buffer lines = {0};
+    for (struct bytes rest = bytes_of_text(hosted_untested(generator)); rest.size > 0;) {
+        *BUFFER_ADD(&lines, const char *) = text_copy(texts, words_split(&rest, '\n'));
+    }
+    scope->untested_count = BUFFER_COUNT(&lines, const char *);
+    scope->untested = keep(texts, &lines);
+}
+
+static void
+fill_cautions(struct generator *generator, const struct report_run *run, struct report_scope *scope)
+{
+    struct text_pool *texts = &generator->session->texts;
+    struct buffer lines = {0};
+    const char *keys_only = hosted_not_judged(generator, &oracle_value_intact);
+    if (keys_only != NULL) {
+        *BUFFER_ADD(&lines, const char *) = keys_only;
+    }
+    if (generator->session->options->without_oracle != NULL) {
+        *BUFFER_ADD(&lines, const char *) =
+            text_format(texts, "%s was switched off", generator->session->options->without_oracle);
+    }
+    for (size_t i = 0; i < run->condition_count; i++) {
+        const struct report_condition *condition = &run->conditions[i];
+        if (condition->breach_or_null != NULL && strcmp(condition->state, "not ensured") != 0) {
+            *BUFFER_ADD(&lines, const char *) = text_format(
+                texts, "outside the condition %s: %s", condition->name, condition->breach_or_null);
+        }
+    }
+    scope->caution_count = BUFFER_COUNT(&lines, const char *);
+    scope->cautions = keep(texts, &lines);
+}
+
+/* The most frequent first: a note on every run is about the check as a whole. */
+static int compare_notes(const void *a, const void *b)
+{
+    const struct report_count *left = a;
+    const struct report_count *right = b;
+    return left->count != right->count ? (left->count > right->count ? -1 : 1)
+                                       : strcmp(left->name, right->name);
+}
+
+static void add_needless_restarts(const struct report_run *run, struct buffer *notes)
+{
+    static const char *const causes[][2] = {
+        {"engine.restart_after_cut", "one cut connection cost a restart"},
+        {"engine.restart_after_timeout", "one lost request or response cost a restart"},
+    };
+    for (size_t i = 0; i < run->reached_count; i++) {
+        for (size_t k = 0; k < ARRAY_COUNT(causes); k++) {
+            if (strcmp(run->reached[i].name, causes[k][0]) == 0) {
+                *BUFFER_ADD(notes, struct report_count) =
+                    (struct report_count){.name = causes[k][1], .count = run->reached[i].count};
+            }
+        }
+    }
+}
+
+static void fill_notes(struct generator *generator,
+                       const struct board *board_or_null,
+                       const struct report_run *run,
+                       struct report_scope *scope)
+{
+    struct text_pool *texts = &generator->session->texts;
+    struct buffer notes = {0};
+    for (uint32_t i = 0; board_or_null != NULL && i < board_or_null->note_count; i++) {
+        *BUFFER_ADD(&notes, struct report_count) = (struct report_count){
+            .name = text_copy(texts, bytes_of_text(board_or_null->notes[i].text)),
+            .count = board_or_null->notes[i].runs,
+        };
+    }
+    if (notes.size > 0) {
+        qsort(notes.data,
+              BUFFER_COUNT(&notes, struct report_count),
+              sizeof(struct report_count),
+              compare_notes);
+    }
+    add_needless_restarts(run, &notes);
+    for (struct bytes rest = bytes_of_text(generator->remarks); rest.size > 0;) {
+        *BUFFER_ADD(&notes, struct report_count) =
+            (struct report_count){.name = text_copy(texts, words_split(&rest, '\n'))};
+    }
+    scope->note_count = BUFFER_COUNT(&notes, struct report_count);
+    scope->notes = keep(texts, &notes);
+}
+
+static void
+fill_restarts(struct text_pool *texts, const struct board *board, struct report_scope *scope)
+{
+    struct report_count *restarts = text_memory(texts, board->restarts.count + 1, sizeof *restarts);
+    for (uint32_t i = 0; i < board->restarts.count; i++) {
+        restarts[i].name = text_copy(texts, bytes_of_text(board->restarts.items[i].subject));
+        restarts[i].count = board->restarts.items[i].count;
+    }
+    scope->restarts = restarts;
+    scope->restart_count = board->restarts.count;
+}
+
+struct report_scope *
+scope_of(struct generator *generator, const struct summary *summary, const struct report_run *run)
+{
+    struct session *session = generator->session;
+    const struct board *board =
+        session->hosted_or_null == NULL ? NULL : hosted_board(session->hosted_or_null);
+    struct report_scope *scope = text_memory(&session->texts, 1, sizeof *scope);
+    scope->guarantee = settings_at(&generator->settings, "guarantee")->initial.text;
+    scope->tried = summary->tried;
+    fill_untested(generator, scope);
+    fill_cautions(generator, run, scope);
+    fill_notes(generator, board, run, scope);
+    if (board != NULL) {
+        fill_restarts(&session->texts, board, scope);
+        scope->repeated = board->repeated;
+        scope->agreed = board->agreed;
+    }
+    return scope;
+}
