@@ -41,7 +41,7 @@ def remember(key: str, result: str) -> None:
 
 def forget_unused() -> None:
     if (cache := inputs.cache_folder()) is not None:
-        for path in cache.glob("*/*"):
+        for path in [*cache.glob("results/*"), *cache.glob("files/*")]:
             if (
                 "." not in path.name
                 and path.stat().st_mtime < time.time() - UNUSED_DAYS_MAX * 86400

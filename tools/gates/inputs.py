@@ -74,7 +74,10 @@ def of_tree(root: Path, unread: Sequence[str] = ()) -> str:
     pruned = [word for name in NOT_SOURCES for word in ("-name", name, "-prune", "-o")]
     listing = ["!", "-type", "d", "-printf", r"%C@ %i %s %P\0"]
     found = subprocess.run(
-        ["find", ".", *pruned, *listing], cwd=root, stdout=subprocess.PIPE, check=True
+        ["find", ".", "-ignore_readdir_race", *pruned, *listing],
+        cwd=root,
+        stdout=subprocess.PIPE,
+        check=True,
     )
     lines = os.fsdecode(found.stdout).split("\0")[:-1]
 

@@ -6,6 +6,7 @@ import sys
 import time
 from pathlib import Path
 
+import cached
 import inputs
 import pytest
 import soak
@@ -150,6 +151,17 @@ def test_a_tree_is_read_again_when_a_file_changes_but_keeps_its_size_and_date(mo
     assert settled() != first
     Path("source").write_text("1\n")
     assert settled() == first
+
+
+def test_old_results_are_forgotten_and_the_state_of_a_soak_is_not():
+    cache = inputs.cache_folder()
+    for name in ("results/old", "files/old", "soak/lock", "soak/logs/job", "results/new"):
+        inputs.write_whole(cache / name, "")
+    for name in ("results/old", "files/old", "soak/lock", "soak/logs"):
+        os.utime(cache / name, (0, 0))
+    cached.forget_unused()
+    left = sorted(str(path.relative_to(cache)) for path in cache.glob("*/*"))
+    assert left == ["results/new", "soak/lock", "soak/logs"]
 
 
 def test_only_changed_files_are_formatted_again_unless_the_style_or_tool_changed():
