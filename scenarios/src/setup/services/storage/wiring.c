@@ -24,7 +24,7 @@ static void windows_of(const struct wiring_input *input, struct wiring_windows *
 }
 
 static const struct print_label labels[] = {{"crc32c", NULL}, {"create_time_ms", NULL}, {0}};
-static const struct wiring_print print = {.labels = labels, .records = "rows"};
+static const struct wiring_print print = {.labels = labels};
 
 const struct wiring wiring_storage = {
     .service = &storage_service,
