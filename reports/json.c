@@ -262,27 +262,13 @@ static json_t *tried_json(const struct report_tried *tried, bool *ok)
     return builder.object;
 }
 
-static json_t *never_ran_json(const struct report_scope *scope, bool *ok)
-{
-    json_t *list = json_array();
-    for (size_t i = 0; i < scope->never_ran_count; i++) {
-        const struct builder builder = builder_in(ok);
-        put_text(&builder, "file", scope->never_ran[i].file);
-        put_count(&builder, "first", scope->never_ran[i].first);
-        put_count(&builder, "last", scope->never_ran[i].last);
-        put_text(&builder, "text", scope->never_ran[i].words);
-        append(list, builder.object, ok);
-    }
-    return list;
-}
-
 static json_t *check_json(const struct report_scope *scope, bool *ok)
 {
     const struct builder builder = builder_in(ok);
     put_text(&builder, "guarantee", scope->guarantee);
     put(&builder, "tried", tried_json(&scope->tried, ok));
-    put(&builder, "never_ran", never_ran_json(scope, ok));
-    put_optional(&builder, "never_ran_remark", scope->coverage_remark_or_null);
+    put_texts(&builder, "not_tested", scope->untested, scope->untested_count);
+    put(&builder, "restarts", counts_json(scope->restarts, scope->restart_count, ok));
     put_texts(&builder, "cautions", scope->cautions, scope->caution_count);
     put(&builder, "notes", counts_json(scope->notes, scope->note_count, ok));
     put_count(&builder, "repeated", scope->repeated);

@@ -99,7 +99,6 @@ struct options {
     uint64_t debug_port;
     const char *create;
     const char *order_by;
-    const char *coverage;
     uint64_t repeat;
     int64_t shrink_for; /* ns */
 };

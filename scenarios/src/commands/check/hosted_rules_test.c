@@ -57,9 +57,11 @@ static void an_exception_from_close_restarts_a_job_that_has_finished(void **stat
     workshop_says(*state, "liveness");
     check(*state,
           "    def close(self): assert self.context.attempt > 0\n",
-          UNDISTURBED "--set engine.subtasks=1 --set engine.savepoint.at=never",
+          UNDISTURBED "--set engine.subtasks=1 --set engine.savepoint.at=never --json j",
           0);
     workshop_says(*state, "the sink caused 5, 5 of them when close threw AssertionError\n");
+    workshop_must(*state, "jq -c '.. | .check? // empty | .restarts' j", 0);
+    workshop_says(*state, "close threw AssertionError");
 }
 
 static void an_exception_from_close_is_ignored_in_a_cancelled_task(void **state)
@@ -169,9 +171,12 @@ static void a_declared_retry_budget_forbids_needless_restarts(void **state)
 
 static void what_is_not_tested_is_named_and_cannot_be_set_in_vain(void **state)
 {
-    check(*state, "    pass\n", "--seeds 1-2 --verbose", 0);
+    check(*state, "    pass\n", "--seeds 1-2 --verbose --json j", 0);
     workshop_says(*state, "more than 4200 rows");
     workshop_says(*state, "schema changes");
+    workshop_must(*state,
+                  "jq -e '.. | .not_tested? // empty | any(startswith(\"more than 4200 rows\"))' j",
+                  0);
     check(
         *state,
         "    contract = sinkproof.Contract(service='pubsub', guarantee='at-least-once', key='id',\n"

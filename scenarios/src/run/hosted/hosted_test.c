@@ -56,8 +56,10 @@ static void a_correct_sink_holds_alike_in_any_number_of_processes(void **state)
                       "grep -Ff whole report",
                   0);
     workshop_says(*state, "repeated 41 runs in another process: 41 agreed");
-    workshop_must(
-        *state, CHECK_SINK "--seeds 1-3 --repeat 0 --verbose >report && ! grep repeated report", 0);
+    workshop_must(*state,
+                  CHECK_SINK "--seeds 1-3 --repeat 0 --verbose --json j >report &&"
+                             " ! grep 'in another process' report && grep '\"repeated\": 0' j",
+                  0);
     workshop_must(*state,
                   CHECK_SINK "--seeds 1-60 --shard 1/2 --json 1.json && " CHECK_SINK
                              "--seeds 1-60 --shard 2/2 --json 2.json && " RUN

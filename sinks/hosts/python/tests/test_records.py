@@ -273,7 +273,7 @@ def test_an_unreadable_payload_is_not_judged(
 
 
 def test_a_report_says_when_only_keys_were_compared(tmp_path: Path) -> None:
-    assert "only keys were compared" in run(OnlyKeyInAttribute, tmp_path)
+    assert "caution:    only keys were compared" in run(OnlyKeyInAttribute, tmp_path)
 
 
 def test_a_timestamp_key_stays_a_timestamp_in_generated_rows(tmp_path: Path) -> None:
