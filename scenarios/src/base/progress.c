@@ -2,10 +2,13 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <time.h>
 #include <unistd.h>
 
 #define SHOW_EVERY_MS 200
+#define LINE_EVERY_MS 5000
 
 uint64_t wall_milliseconds(void)
 {
@@ -21,8 +24,12 @@ uint64_t rate_per_second(uint64_t count, uint64_t milliseconds)
 
 void progress_start(struct progress *progress, const char *label, uint64_t total)
 {
+    const char *asked =
+        getenv("SINKPROOF_PROGRESS"); /* NOLINT(concurrency-mt-unsafe): one thread */
+    const bool in_lines = asked != NULL && strcmp(asked, "1") == 0;
     *progress = (struct progress){
-        .on = isatty(STDERR_FILENO) == 1,
+        .on = in_lines || isatty(STDERR_FILENO) == 1,
+        .in_lines = in_lines,
         .label = label,
         .total = total,
         .started_ms = wall_milliseconds(),
@@ -32,26 +39,36 @@ void progress_start(struct progress *progress, const char *label, uint64_t total
 void progress_show(struct progress *progress, uint64_t done)
 {
     const uint64_t now = wall_milliseconds();
-    if (!progress->on || now - progress->shown_ms < SHOW_EVERY_MS) {
+    if (!progress->on ||
+        now - progress->shown_ms < (progress->in_lines ? LINE_EVERY_MS : SHOW_EVERY_MS)) {
         return;
     }
     const uint64_t elapsed = now - progress->started_ms;
     const uint64_t rate = elapsed == 0 ? 0 : done * 1000 / elapsed;
     progress->shown_ms = now;
-    (void)fprintf(stderr, "\r\033[K%s: %" PRIu64, progress->label, done);
+    (void)fprintf(stderr,
+                  "%s%s: %" PRIu64,
+                  progress->in_lines ? "sinkproof: progress: " : "\r\033[K",
+                  progress->label,
+                  done);
     if (progress->total > 0) {
         (void)fprintf(stderr, " of %" PRIu64, progress->total);
     }
-    (void)fprintf(stderr, " runs, %" PRIu64 " per s", rate);
-    if (progress->total > done && rate > 0) {
-        (void)fprintf(stderr, ", %" PRIu64 " s left", (progress->total - done) / rate + 1);
+    (void)fputs(done == 1 && progress->total == 0 ? " run" : " runs", stderr);
+    if (rate > 0) {
+        (void)fprintf(stderr, ", %" PRIu64 " per s", rate);
     }
+    if (progress->total > done && done > 0) {
+        (void)fprintf(
+            stderr, ", %" PRIu64 " s left", (progress->total - done) * elapsed / done / 1000 + 1);
+    }
+    (void)fputs(progress->in_lines ? "\n" : "", stderr);
     (void)fflush(stderr);
 }
 
 void progress_end(struct progress *progress)
 {
-    if (progress->on && progress->shown_ms > 0) {
+    if (progress->on && !progress->in_lines && progress->shown_ms > 0) {
         (void)fprintf(stderr, "\r\033[K");
         (void)fflush(stderr);
     }

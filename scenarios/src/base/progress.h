@@ -1,5 +1,6 @@
 /* How far long work has come, on a terminal: runs done, runs per second, time left. Silent when
- * standard error is no terminal. */
+ * standard error is no terminal, unless $SINKPROOF_PROGRESS is 1: that asks for a whole line, which
+ * begins with "sinkproof: progress: ", every few seconds. */
 #ifndef SCENARIOS_SRC_BASE_PROGRESS_H
 #define SCENARIOS_SRC_BASE_PROGRESS_H
 
@@ -8,6 +9,7 @@
 
 struct progress {
     bool on;
+    bool in_lines;
     const char *label;
     uint64_t total; /* 0: unknown */
     uint64_t started_ms;

@@ -39,6 +39,8 @@ struct chunk {
     uint64_t last;
 };
 
+#define CONCLUSION ((struct chunk){.first = 1, .last = 0}) /* an empty chunk asks for `conclude` */
+
 struct worker {
     pid_t pid;
     int socket; /* to the worker; -1: none */
@@ -118,6 +120,10 @@ work_until_end(const struct workers_options *options, int socket, struct slot_he
     }
     while (read_all(socket, &chunk, sizeof chunk)) {
         const uint8_t done = 1;
+        if (chunk.first > chunk.last) {
+            options->conclude(options->context, slot->results);
+            break;
+        }
         work_chunk(options, state, slot, &chunk);
         if (write(socket, &done, 1) != 1) {
             break;
@@ -261,6 +267,9 @@ static void pool_park(struct pool *pool, const struct worker *worker)
 static void worker_finish_chunk(struct pool *pool, struct worker *worker)
 {
     worker->busy = false;
+    if (worker->slot->stopped) {
+        pool->next_item = pool->options->count; /* later chunks would not be taken */
+    }
     if (worker->chunk_number == pool->taken) {
         pool_take(pool,
                   chunk_items(pool, worker->chunk_number),
@@ -406,17 +415,34 @@ static void pool_loop(struct pool *pool)
     }
 }
 
+static void worker_conclude(const struct pool *pool, struct worker *worker)
+{
+    const struct workers_options *options = pool->options;
+    if (pool->error == ERR_OK && options->wants_conclusion != NULL &&
+        options->wants_conclusion(options->context, worker->slot->results)) {
+        worker->chunk = CONCLUSION;
+        (void)worker_send(worker);
+    }
+    (void)worker_reap(worker);
+}
+
 /* Idle workers leave by themselves as their connection closes; busy ones are not needed any more. */
 static void pool_end(struct pool *pool)
 {
+    struct worker *last = NULL;
     for (uint32_t i = 0; i < pool->worker_count; i++) {
         struct worker *worker = &pool->workers[i];
         if (worker->pid > 0 && worker->busy) {
             (void)kill(worker->pid, SIGKILL);
         }
-        if (worker->pid > 0) {
+        if (worker->pid > 0 && !worker->busy && last == NULL) {
+            last = worker;
+        } else if (worker->pid > 0) {
             (void)worker_reap(worker);
         }
+    }
+    if (last != NULL) {
+        worker_conclude(pool, last);
     }
     while (pool->parcels != NULL) {
         struct parcel *next = pool->parcels->next;

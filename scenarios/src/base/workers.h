@@ -44,6 +44,10 @@ struct workers_options {
     bool (*go_on)(void *context);
     /* In the parent, every now and then, with the number of items done; or NULL. */
     void (*tick)(void *context, uint64_t done);
+    /* In the parent, after the last take: fill a slot and return true to have `conclude` called with
+     * it, without a time limit, in a worker that has warmed up. That call is not certain. Or NULL. */
+    bool (*wants_conclusion)(void *context, void *slot);
+    void (*conclude)(void *context, const void *slot);
 };
 
 /* Do all items. ERR_OK; ERR_SYSTEM (no process or memory to be had); ERR_LIMIT (a worker could not

@@ -7,6 +7,7 @@
 #include "scenarios/src/commands/check/each.h"
 #include "scenarios/src/commands/check/findings.h"
 #include "scenarios/src/commands/check/hosted.h"
+#include "scenarios/src/commands/check/minimize.h"
 #include "scenarios/src/commands/check/scope.h"
 #include "scenarios/src/commands/check/survey.h"
 #include "scenarios/src/commands/check/trial.h"
@@ -53,6 +54,7 @@ static enum status check(struct generator *generator, struct baseline *baseline_
     struct report_run run;
     const struct seed_range seeds = trial_seeds(generator, 1);
     hosted_before_sweep(generator, shard_seed_count(session->options->shard, seeds));
+    minimize_reserve(generator);
     enum status status =
         trial_run(generator, seeds, stop_oracles_of(session->options), sweep, &run);
     if (status != STATUS_OK) {
@@ -61,6 +63,7 @@ static enum status check(struct generator *generator, struct baseline *baseline_
     const char *hosted_notes = "";
     const enum status repeated = hosted_after_sweep(generator, &run, &hosted_notes);
     status = findings_collect(generator, &sweep->summary, &run);
+    minimize_release(generator);
     if (status == STATUS_NONDETERMINISM) {
         hosted_print_unrepeated(generator, stdout);
     }

@@ -200,6 +200,23 @@ static const struct summary_finding *leading_finding(const struct summary *summa
     return leading;
 }
 
+/* A run that several oracles reject is one failure. */
+static bool begins_run(const struct summary *summary, uint32_t index)
+{
+    return index == 0 || summary->findings[index].seed != summary->findings[index - 1].seed;
+}
+
+void findings_shrink_early(void *context, const struct summary *summary)
+{
+    struct generator *generator = context;
+    board_close(hosted_board(generator->session->hosted_or_null));
+    for (uint32_t i = 0; i < summary->finding_count; i++) {
+        if (begins_run(summary, i)) {
+            minimize_early(generator, leading_finding(summary, i), i);
+        }
+    }
+}
+
 enum status
 findings_collect(struct generator *generator, const struct summary *summary, struct report_run *run)
 {
@@ -208,8 +225,7 @@ findings_collect(struct generator *generator, const struct summary *summary, str
     enum status status = STATUS_OK;
     run->violations = violations;
     for (uint32_t i = 0; i < summary->finding_count; i++) {
-        /* A run that several oracles reject is one failure. */
-        if (i == 0 || summary->findings[i].seed != summary->findings[i - 1].seed) {
+        if (begins_run(summary, i)) {
             const enum status one = collect_one(
                 generator, leading_finding(summary, i), violations, &run->violation_count);
             status = status_worse(status, one);

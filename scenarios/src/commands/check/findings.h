@@ -11,6 +11,9 @@ MUST_USE enum status findings_collect(struct generator *generator,
                                       const struct summary *summary,
                                       struct report_run *run);
 
+/* The `conclude` of a sweep whose context is the generator: shrink what findings_collect will report. */
+void findings_shrink_early(void *context, const struct summary *summary);
+
 /* Save the scenario of a seed under --out. Returns its path, or NULL with a line on standard error. */
 const char *findings_save_seed(struct generator *generator, uint64_t seed);
 

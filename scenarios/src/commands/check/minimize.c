@@ -39,6 +39,8 @@ struct search {
     struct culprit culprit;
     struct reproducer *reproducer;
     struct scenario *scenario; /* of the best recipe */
+    struct progress progress;
+    uint64_t runs;
     uint64_t events;
     uint64_t best_events; /* of one run of the best */
     uint64_t deadline_ms; /* on wall_milliseconds; 0: none */
@@ -101,6 +103,7 @@ static bool fails(struct search *search, struct run_request request)
     const struct tape recorded = reproducer_recorded(search->reproducer);
     struct best *best = search->best;
     search->events += events;
+    progress_show(&search->progress, ++search->runs);
     if (!shows || recorded.count > ENTRIES_MAX) {
         return false;
     }
@@ -130,6 +133,7 @@ static void shrink_tape(struct search *search)
     reproducer_use(search->reproducer, search->scenario);
     shrinking_run(shrinking, search->reproducer, &search->best->tape, &search->culprit, &limits);
     search->events += is_hosted(search) ? shrinking->result.attempts * search->best_events : 0;
+    search->runs += shrinking->result.attempts;
     (void)fails(search, reproducer_tape_request(&shrinking->result.tape));
     shrinking_free(shrinking);
     free(shrinking);
@@ -239,6 +243,7 @@ static bool work(void *context, void *state, void *slot, uint64_t item)
     struct search *search = context;
     struct best *best = search->best;
     search->reproducer = state;
+    progress_start(&search->progress, "shrinking a failure", 0);
     search->scenario = generator_derive(search->generator, best->finding.seed, best->recipe);
     reproducer_use(search->reproducer, search->scenario);
     best->is_reproduced =
@@ -252,6 +257,7 @@ static bool work(void *context, void *state, void *slot, uint64_t item)
     } else if (shrinks && search->culprit.oracle != SUMMARY_ORACLE_HANG) {
         simplify(search);
     }
+    progress_end(&search->progress);
     if (is_late(search)) {
         complain("shrinking stopped at its time limit (--shrink-for); `sinkproof shrink` continues "
                  "from the saved file");
@@ -281,10 +287,9 @@ static void *copy(struct text_pool *texts, const void *source, size_t size)
     return memcpy(text_memory(texts, size + 1, 1), source, size);
 }
 
-static enum status run_search(struct search *search, struct minimal *minimal)
+static bool search_in_worker(struct search *search)
 {
-    struct session *session = search->generator->session;
-    const struct best *best = search->best;
+    const struct session *session = search->generator->session;
     const struct workers_options pool = {
         .jobs = 1,
         .slot_size = 1,
@@ -298,10 +303,13 @@ static enum status run_search(struct search *search, struct minimal *minimal)
         .take = take,
     };
     uint64_t done = 0;
-    if (workers_run(&pool, &done) != ERR_OK) {
-        complain("no processes or memory to shrink with");
-        return STATUS_INTERNAL;
-    }
+    return workers_run(&pool, &done) == ERR_OK;
+}
+
+static enum status
+take_best(struct generator *generator, const struct best *best, struct minimal *minimal)
+{
+    struct session *session = generator->session;
     if (!best->is_reproduced) {
         complain("seed %" PRIu64 " violated %s once but not when it was run again: %s",
                  best->finding.seed,
@@ -310,7 +318,7 @@ static enum status run_search(struct search *search, struct minimal *minimal)
         return STATUS_NONDETERMINISM;
     }
     *minimal = (struct minimal){
-        .recipe = copy(&session->texts, best->recipe, generator_recipe_size(search->generator)),
+        .recipe = copy(&session->texts, best->recipe, generator_recipe_size(generator)),
         .tape = best->tape,
         .finding = best->finding,
         .deviations_found = best->deviations_found,
@@ -321,24 +329,79 @@ static enum status run_search(struct search *search, struct minimal *minimal)
     return STATUS_OK;
 }
 
-enum status minimize(struct generator *generator,
-                     const struct summary_finding *finding,
-                     struct minimal *minimal)
+static size_t best_size(const struct generator *generator)
 {
-    const size_t size = sizeof(struct best) + generator_recipe_size(generator);
-    struct search search = {
+    return sizeof(struct best) + generator_recipe_size(generator);
+}
+
+static struct search
+search_for(struct generator *generator, const struct summary_finding *finding, struct best *best)
+{
+    best->finding = *finding;
+    return (struct search){
         .generator = generator,
-        .best = workers_memory(size),
+        .best = best,
         .culprit = {.oracle = finding->oracle,
                     .subject_kind = finding->subject_kind,
                     .subject = CULPRIT_ANY_RECORD},
     };
-    if (search.best == NULL) {
+}
+
+void minimize_reserve(struct generator *generator)
+{
+    if (generator->session->hosted_or_null != NULL) {
+        generator->shrunk_or_null = workers_memory(SUMMARY_FINDING_MAX * best_size(generator));
+    }
+}
+
+void minimize_release(struct generator *generator)
+{
+    if (generator->shrunk_or_null != NULL) {
+        workers_memory_free(generator->shrunk_or_null, SUMMARY_FINDING_MAX * best_size(generator));
+        generator->shrunk_or_null = NULL;
+    }
+}
+
+static struct best *early_best(const struct generator *generator, uint32_t index)
+{
+    CHECK(index < SUMMARY_FINDING_MAX);
+    return (void *)((uint8_t *)generator->shrunk_or_null + index * best_size(generator));
+}
+
+void minimize_early(struct generator *generator,
+                    const struct summary_finding *finding,
+                    uint32_t index)
+{
+    struct search search = search_for(generator, finding, early_best(generator, index));
+    struct reproducer *reproducer = start(&search);
+    if (reproducer != NULL) {
+        (void)work(&search, reproducer, NULL, 0);
+        reproducer_destroy(reproducer);
+    }
+}
+
+enum status minimize(struct generator *generator,
+                     const struct summary_finding *finding,
+                     struct minimal *minimal)
+{
+    for (uint32_t i = 0; generator->shrunk_or_null != NULL && i < SUMMARY_FINDING_MAX; i++) {
+        const struct best *early = early_best(generator, i);
+        if (early->is_reproduced && early->finding.seed == finding->seed) {
+            return take_best(generator, early, minimal);
+        }
+    }
+    struct best *best = workers_memory(best_size(generator));
+    if (best == NULL) {
         complain("no memory to shrink with");
         return STATUS_INTERNAL;
     }
-    search.best->finding = *finding;
-    const enum status status = run_search(&search, minimal);
-    workers_memory_free(search.best, size);
+    struct search search = search_for(generator, finding, best);
+    enum status status = STATUS_INTERNAL;
+    if (search_in_worker(&search)) {
+        status = take_best(generator, best, minimal);
+    } else {
+        complain("no processes or memory to shrink with");
+    }
+    workers_memory_free(best, best_size(generator));
     return status;
 }

@@ -19,4 +19,14 @@ MUST_USE enum status minimize(struct generator *generator,
                               const struct summary_finding *finding,
                               struct minimal *minimal);
 
+/* The process of a hosted sink needs about 100 runs to warm up, so a worker of the sweep shrinks what
+ * the sweep found. Between these two calls, it can leave results that `minimize` then returns. */
+void minimize_reserve(struct generator *generator);
+void minimize_release(struct generator *generator);
+
+/* In that worker. Each finding has an index of its own, counted from 0. */
+void minimize_early(struct generator *generator,
+                    const struct summary_finding *finding,
+                    uint32_t index);
+
 #endif

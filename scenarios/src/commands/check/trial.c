@@ -2,6 +2,7 @@
 
 #include "reports/text.h"
 #include "scenarios/src/base/interrupt.h"
+#include "scenarios/src/commands/check/findings.h"
 #include "scenarios/src/commands/check/hosted.h"
 #include "scenarios/src/commands/check/survey.h"
 #include "scenarios/src/run/output.h"
@@ -104,6 +105,7 @@ enum status trial_run(struct generator *generator,
         .scenario = generator->simplest,
         .scenario_of = generator_scenario_of,
         .tally = survey_tally,
+        .conclude = generator->shrunk_or_null != NULL ? findings_shrink_early : NULL,
         .context = generator,
         .seeds = seeds,
         .shard = options->shard,

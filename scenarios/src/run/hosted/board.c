@@ -58,6 +58,13 @@ void board_open(struct board *board, uint64_t sample_every)
     board->violation_trace[0] = '\0';
     board->sample_every = sample_every;
     board->is_open = true;
+    board->awaits_review = true;
+}
+
+void board_close(struct board *board)
+{
+    board->is_open = false;
+    atomic_flag_clear(&board->lock); /* a worker may have been killed while it held the lock */
 }
 
 void board_note(struct board *board, const char *text)

@@ -39,6 +39,7 @@ struct board {
     atomic_flag lock;
     /* set while no worker runs */
     bool is_open;          /* runs leave notes, samples and violations */
+    bool awaits_review;    /* from board_open to review_finish */
     uint64_t sample_every; /* about one run in this many is sampled */
     /* read once the workers have ended */
     struct {
@@ -66,6 +67,9 @@ void board_destroy(struct board *board);
 
 /* Forget the last sweep, and have the runs of the next leave their notes, samples and violations. */
 void board_open(struct board *board, uint64_t sample_every);
+
+/* Later runs are no part of the sweep. No other worker may be running. */
+void board_close(struct board *board);
 
 /* Count one more run for a note. */
 void board_note(struct board *board, const char *text);

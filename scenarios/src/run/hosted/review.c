@@ -149,10 +149,11 @@ enum status review_finish(const struct review *review, struct report_run *run, c
         return STATUS_OK;
     }
     struct board *board = hosted_board(session->hosted_or_null);
-    if (!board->is_open) {
+    if (!board->awaits_review) {
         return STATUS_OK;
     }
-    board->is_open = false;
+    board->awaits_review = false;
+    board_close(board);
     *notes = notes_of(&session->texts, board);
     if (board->cannot_judge) {
         summary_doubt(run, &session->texts, "a payload cannot be read");

@@ -402,7 +402,9 @@ static bool examine(void *context, void *state, void *memory, uint64_t item)
         .slot = memory,
     };
     struct run_space_replay replay = {.step_count = 0};
-    const struct run_request first = first_request(&examination, &replay);
+    struct run_request first = first_request(&examination, &replay);
+    first.keep_trace = collector->options->is_shrunk;
+    reproducer_keep_details(examination.reproducer);
     struct tape tape;
     examination.slot->reproduced = show(&examination, &first);
     examination.slot->wrote = true;
@@ -415,8 +417,7 @@ static bool examine(void *context, void *state, void *memory, uint64_t item)
     shrink(&examination, &tape);
     struct run_request last = reproducer_tape_request(&tape);
     last.keep_trace = true;
-    reproducer_keep_details(examination.reproducer);
-    if (examination.finding->oracle != SUMMARY_ORACLE_HANG) {
+    if (examination.finding->oracle != SUMMARY_ORACLE_HANG && !first.keep_trace) {
         examination.slot->reproduced = show(&examination, &last);
     }
     write_slot_tape(&examination, &tape);
@@ -563,6 +564,23 @@ static size_t select_findings(const struct failures_options *options,
     return count;
 }
 
+/* A hosted sink cannot take this process with it, and a worker would have to start it again. */
+static enum err examine_here(struct collector *collector, size_t count)
+{
+    struct reproducer *reproducer = start(collector);
+    if (reproducer == NULL) {
+        return ERR_LIMIT;
+    }
+    for (size_t i = 0; i < count; i++) {
+        struct slot *slot = memory_take(sizeof *slot);
+        (void)examine(collector, reproducer, slot, i);
+        take(collector, slot);
+        free(slot);
+    }
+    reproducer_destroy(reproducer);
+    return ERR_OK;
+}
+
 enum status failures_collect(struct session *session,
                              const struct failures_options *options,
                              const struct summary *summary,
@@ -589,7 +607,9 @@ enum status failures_collect(struct session *session,
         .take = take,
     };
     uint64_t done = 0;
-    if (workers_run(&pool, &done) != ERR_OK) {
+    const bool is_here = options->scenario->config.job.host_or_null != NULL && count == 1 &&
+                         findings[0]->oracle < SUMMARY_ORACLE_CRASH;
+    if ((is_here ? examine_here(&collector, count) : workers_run(&pool, &done)) != ERR_OK) {
         complain("no processes or memory to shrink with");
         return STATUS_INTERNAL;
     }

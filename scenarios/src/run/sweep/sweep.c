@@ -122,6 +122,7 @@ static void take(void *context, const void *memory)
     summary_join(&sweeper->sweep->summary, &slot->summary);
     sweeper->sweep->last_digest = slot->last_digest;
     sweeper->sweep->alignment = slot->alignment;
+    sweeper->sweep->elapsed_ms = wall_milliseconds() - sweeper->started_ms;
 }
 
 static bool go_on(void *context)
@@ -139,8 +140,32 @@ static void tick(void *context, uint64_t done)
     }
 }
 
+static bool wants_conclusion(void *context, void *memory)
+{
+    const struct sweeper *sweeper = context;
+    struct slot *slot = memory;
+    if (sweeper->options->conclude == NULL || sweeper->sweep->summary.finding_count == 0) {
+        return false;
+    }
+    if (sweeper->options->progress_or_null != NULL) {
+        progress_end(sweeper->options->progress_or_null);
+    }
+    slot->summary = sweeper->sweep->summary;
+    return true;
+}
+
+static void conclude(void *context, const void *memory)
+{
+    const struct sweeper *sweeper = context;
+    const struct slot *slot = memory;
+    sweeper->options->conclude(sweeper->options->context, &slot->summary);
+}
+
 static uint32_t chunk_of(const struct sweep_options *options, uint64_t count)
 {
+    if (options->scenario->config.job.host_or_null != NULL) {
+        return 1; /* a hosted run costs far more than handing it out */
+    }
     if (options->duration > 0) {
         return TIMED_CHUNK;
     }
@@ -174,12 +199,13 @@ enum err sweep_run(const struct sweep_options *options, struct sweep *sweep)
         .take = take,
         .go_on = go_on,
         .tick = tick,
+        .wants_conclusion = wants_conclusion,
+        .conclude = conclude,
     };
     uint64_t items = 0;
     const enum err error = workers_run(&pool, &items);
     sweep->seeds_taken = sweep->summary.runs;
     sweep->last_seed =
         sweep->seeds_taken > 0 ? seed_of(options, sweep->seeds_taken - 1) : options->seeds.first;
-    sweep->elapsed_ms = wall_milliseconds() - sweeper.started_ms;
     return error;
 }

@@ -13,6 +13,8 @@ struct sweep_options {
     const struct scenario *(*scenario_of)(void *context, uint64_t seed);
     /* Called after each run, to add to the summary's tallies; or NULL. */
     void (*tally)(void *context, const struct result *result, uint64_t *tallies);
+    /* If the sweep has findings, a worker calls this at its end; or NULL. It may be left out. */
+    void (*conclude)(void *context, const struct summary *summary);
     void *context;
     struct seed_range seeds;
     struct shard shard;
