@@ -1,6 +1,5 @@
 #include "models/two_phase/file_rows.h"
 
-#include "models/scratch.h"
 #include "models/values/json_span.h"
 #include "sim/reading.h"
 #include "sinks/base/digest.h"
@@ -23,16 +22,23 @@ note(const struct file_change *change, uint8_t kind, uint32_t index, struct mode
     model_note(change->env, &effect);
 }
 
-static struct bytes joined(struct model_scratch *scratch, const struct file_change *change)
+size_t file_pieces_size(const struct bytes *pieces, uint32_t count)
 {
     size_t size = 0;
-    for (uint32_t i = 0; i < change->piece_count; i++) {
-        size += change->pieces[i].size;
+    for (uint32_t i = 0; i < count; i++) {
+        size += pieces[i].size;
     }
+    return size;
+}
+
+struct bytes
+file_pieces_join(struct model_scratch *scratch, const struct bytes *pieces, uint32_t count)
+{
+    const size_t size = file_pieces_size(pieces, count);
     struct byte_writer writer;
     byte_writer_init(&writer, scratch_take(scratch, size), size);
-    for (uint32_t i = 0; i < change->piece_count; i++) {
-        byte_writer_bytes(&writer, change->pieces[i]);
+    for (uint32_t i = 0; i < count; i++) {
+        byte_writer_bytes(&writer, pieces[i]);
     }
     return byte_writer_view(&writer);
 }
@@ -81,7 +87,7 @@ void file_rows_update(struct file_rows *rows, const struct file_change *change)
         rows->unreadable_or_null = NULL;
     }
     struct model_scratch scratch = {.arena = world->arena};
-    const struct bytes value = joined(&scratch, change);
+    const struct bytes value = file_pieces_join(&scratch, change->pieces, change->piece_count);
     struct model_content content =
         value.size == 0 ? (struct model_content){0}
                         : reading_content_of(change->env, value, digest_bytes(value));

@@ -3,6 +3,7 @@
 #ifndef MODELS_TWO_PHASE_FILE_ROWS_H
 #define MODELS_TWO_PHASE_FILE_ROWS_H
 
+#include "models/scratch.h"
 #include "sim/model.h"
 
 /* Zeroed, there are none. */
@@ -21,6 +22,10 @@ struct file_change {
     uint32_t piece_count;
     bool is_being_written; /* so what cannot be read yet may become readable */
 };
+
+size_t file_pieces_size(const struct bytes *pieces, uint32_t count);
+struct bytes
+file_pieces_join(struct model_scratch *scratch, const struct bytes *pieces, uint32_t count);
 
 /* Whether a file that starts with this line must be read as a whole. */
 bool file_rows_are_needed(const struct model_env *env, struct bytes first_line);

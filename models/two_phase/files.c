@@ -5,20 +5,18 @@
  * power also fails between two attempts of the job, and takes those lines, or them and all changes
  * to a directory that was not synced (FS-12). Faults: a copy may stop halfway (FS-08), by option a
  * cleaner deletes a temporary file (FS-10), and those of any call (FS-09). Not modelled:
- * permissions, holes, multipart uploads, and the creation of directories, which all exist.
+ * permissions, holes and multipart uploads. For sinks in C, all directories exist.
  *
  * A line is WORLD_CREATED when it is in a file with a final name, and WORLD_HIDDEN when it is
- * overwritten or that name goes away. A file of a Java sink that is not JSON Lines keeps its bytes,
- * and the same holds for the rows in them (file_rows.h). */
+ * overwritten or that name goes away. A file of a Java sink that is not JSON Lines is read as a
+ * whole, and the same holds for its rows (file_rows.h). */
 #include "sinks/port/files.h"
 
 #include "models/clause_probe.h"
 #include "models/other_job.h"
-#include "models/scratch.h"
-#include "models/two_phase/file_rows.h"
-#include "models/two_phase/target.h"
+#include "models/two_phase/files_state.h"
+#include "sim/reading.h"
 #include "sinks/base/digest.h"
-#include "sinks/base/list.h"
 
 #include <string.h>
 
@@ -57,7 +55,13 @@ enum option {
     OPTION_CLEANER,
     OPTION_OTHER_JOB,
     OPTION_RESTART_LOSES,
-    OPTION_LEASES
+    OPTION_LEASES,
+    OPTION_RENAME
+};
+
+enum rename {
+    RENAME_POSIX = 0,
+    RENAME_HDFS
 };
 
 enum loss {
@@ -72,27 +76,6 @@ enum reader {
     READER_MANIFEST
 };
 
-struct contents {
-    struct model_content *lines;
-    struct bytes *pieces_or_null; /* the bytes of each line, if it is read as a whole */
-    uint32_t count;
-    uint32_t capacity;
-    uint32_t synced;  /* lines from the start that are durable */
-    uint32_t *listed; /* of a manifest: the resources of its files */
-    uint32_t listed_count;
-};
-
-struct file {
-    struct list_link link; /* while it exists */
-    uint32_t resource;
-    uint8_t initial; /* the first character of its name */
-    bool exists;
-    uint16_t lessee;    /* the attempt of the job that last truncated it */
-    uint32_t manifests; /* that list this path */
-    struct contents contents;
-    struct file_rows rows;
-};
-
 /* A change to a directory that has not been synced since. */
 struct name_change {
     struct name_change *earlier;
@@ -100,23 +83,10 @@ struct name_change {
     struct file *renamed_from_or_null;
     bool had_contents; /* the name was in use */
     struct contents old_contents;
+    uint32_t entry; /* the path that has changed in its directory: the file, or one above it */
 };
 
-struct files {
-    struct target target;
-    struct arena_array paths; /* by resource: struct file * */
-    struct list temporary;    /* kept apart, so that a recovery scan does not walk all output */
-    struct list lasting;
-    bool has_begun;   /* a temporary file */
-    uint16_t attempt; /* the latest that has made a call */
-    struct name_change *last_change;
-    union {
-        struct files_list_response list;
-        struct files_stat_response stat;
-    } response;
-};
-
-static size_t name_start(struct bytes path)
+size_t files_name_start(struct bytes path)
 {
     size_t start = path.size;
     while (start > 0 && path.data[start - 1] != '/') {
@@ -127,8 +97,21 @@ static size_t name_start(struct bytes path)
 
 static uint8_t initial_of(struct bytes path)
 {
-    const size_t start = name_start(path);
+    const size_t start = files_name_start(path);
     return start < path.size ? path.data[start] : 0;
+}
+
+/* Readers do not enter hidden directories either, unless they start in one. */
+static bool is_skipped(struct bytes path)
+{
+    for (size_t i = 0; i < path.size; i++) {
+        const bool is_initial = i == 0 ? files_name_start(path) == 0 : path.data[i - 1] == '/';
+        if (is_initial &&
+            (path.data[i] == FILES_TEMPORARY_MARK || path.data[i] == FILES_METADATA_MARK)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static struct file *file_at(struct files *files, uint32_t resource)
@@ -139,13 +122,15 @@ static struct file *file_at(struct files *files, uint32_t resource)
         *place = target_take(&files->target, sizeof(**place));
         (*place)->resource = resource;
         (*place)->initial = initial_of(world_resource_name(world, resource));
+        (*place)->is_skipped = is_skipped(world_resource_name(world, resource));
     }
     return *place;
 }
 
-static struct file *file_named(struct files *files, struct bytes path)
+struct file *files_named(struct files *files, struct bytes path)
 {
-    return file_at(files, world_resource(files->target.env.world, path));
+    return path.size == 0 ? &files->root
+                          : file_at(files, world_resource(files->target.env.world, path));
 }
 
 /* --- what readers see ------------------------------------------------------------------------- */
@@ -168,16 +153,11 @@ static void show_to(const struct files *files,
     model_note(&files->target.env, &effect);
 }
 
-static bool has_final_name(const struct file *file)
-{
-    return file->initial != FILES_TEMPORARY_MARK && file->initial != FILES_METADATA_MARK;
-}
-
 /* For a file that is read as a whole, of which so many lines now count. */
 static void
 show_rows(const struct files *files, struct file *file, uint32_t lines, bool is_being_written)
 {
-    if (file->contents.pieces_or_null != NULL && has_final_name(file)) {
+    if (file->contents.is_read_whole && !file->is_skipped) {
         const struct file_change change = {
             .env = &files->target.env,
             .request_or_null = files->target.request_or_null,
@@ -194,11 +174,15 @@ show_rows(const struct files *files, struct file *file, uint32_t lines, bool is_
 static void
 show_line(const struct files *files, const struct file *file, uint32_t line, bool visible)
 {
-    if (file->contents.pieces_or_null != NULL) {
+    const struct world *world = files->target.env.world;
+    if (file->contents.is_read_whole) {
         return;
     }
-    if (has_final_name(file)) {
+    if (!file->is_skipped) {
         show_to(files, file, line, READER_FINAL_NAMES, visible);
+    } else if (world->reading_or_null != NULL &&
+               reading_has_stray(world, &file->contents.lines[line])) {
+        return; /* the sink's own metadata */
     }
     show_to(files, file, line, READER_ALL_PATHS, visible);
     for (uint32_t i = 0; i < file->manifests; i++) {
@@ -227,6 +211,7 @@ static void show_file(struct files *files, struct file *file, bool visible)
 static void link_file(struct files *files, struct file *file, struct contents contents)
 {
     const bool is_temporary = file->initial == FILES_TEMPORARY_MARK;
+    (void)files_make_parents(files, file);
     file->exists = true;
     file->contents = contents;
     list_push_back(is_temporary ? &files->temporary : &files->lasting, &file->link);
@@ -268,7 +253,7 @@ static void remember_name(struct files *files, struct file *file, struct file *f
     if (files->target.env.options[OPTION_RESTART_LOSES].number == LOSS_NAMES) {
         struct name_change *change = target_take(&files->target, sizeof(*change));
         *change = (struct name_change){
-            files->last_change, file, from_or_null, file->exists, file->contents};
+            files->last_change, file, from_or_null, file->exists, file->contents, file->resource};
         files->last_change = change;
     }
 }
@@ -354,8 +339,8 @@ static void add_other_job(struct files *files, struct bytes path)
 static enum port_code create_file(struct files *files, const void *payload)
 {
     const struct files_create_request *request = payload;
-    struct file *file = file_named(files, request->path);
-    if (file->exists) {
+    struct file *file = files_named(files, request->path);
+    if (file->exists || file->is_directory || !files_make_parents(files, file)) {
         CLAUSE_APPLIES("FS-01");
         return PORT_ALREADY_EXISTS;
     }
@@ -364,11 +349,13 @@ static enum port_code create_file(struct files *files, const void *payload)
         add_other_job(files, request->path);
     }
     const struct contents contents = {
+        .pieces_or_null = files->target.env.world->served ? target_take(&files->target, 1) : NULL,
+        .modified = world_now(files->target.env.world),
         .listed = target_take(&files->target, request->manifest.count * sizeof(uint32_t) + 1),
         .listed_count = request->manifest.count,
     };
     for (uint32_t i = 0; i < contents.listed_count; i++) {
-        contents.listed[i] = file_named(files, request->manifest.items[i])->resource;
+        contents.listed[i] = files_named(files, request->manifest.items[i])->resource;
     }
     remember_name(files, file, NULL);
     link_file(files, file, contents);
@@ -381,12 +368,9 @@ content_of_line(struct files *files, struct contents *contents, struct bytes val
 {
     const struct model_env *env = &files->target.env;
     if (contents->count == 0) {
-        contents->pieces_or_null =
-            file_rows_are_needed(env, value)
-                ? target_take(&files->target, (contents->capacity + 1) * sizeof(struct bytes))
-                : NULL;
+        contents->is_read_whole = file_rows_are_needed(env, value);
     }
-    if (contents->pieces_or_null != NULL) {
+    if (contents->is_read_whole) {
         return (struct model_content){.digest = digest_bytes(value)};
     }
     value.size -= env->world->served && value.size > 0 && value.data[value.size - 1] == '\n';
@@ -433,7 +417,7 @@ static bool is_fenced(const struct files *files, const struct file *file)
 static enum port_code write_file(struct files *files, const void *payload)
 {
     const struct files_write_request *request = payload;
-    struct file *file = file_named(files, request->path);
+    struct file *file = files_named(files, request->path);
     if (!file->exists) {
         return PORT_NOT_FOUND;
     }
@@ -447,6 +431,7 @@ static enum port_code write_file(struct files *files, const void *payload)
         const struct files_line *line = request->lines.items[i];
         write_line(files, file, narrow_u32(request->offset + i), line->value);
     }
+    file->contents.modified = world_now(files->target.env.world);
     show_rows(files, file, file->contents.count, true);
     return PORT_OK;
 }
@@ -454,7 +439,7 @@ static enum port_code write_file(struct files *files, const void *payload)
 static enum port_code truncate_file(struct files *files, const void *payload)
 {
     const struct files_truncate_request *request = payload;
-    struct file *file = file_named(files, request->path);
+    struct file *file = files_named(files, request->path);
     if (!file->exists) {
         return PORT_NOT_FOUND;
     }
@@ -473,9 +458,8 @@ static enum port_code sync_directory(struct files *files, const void *payload)
 {
     const struct files_path_request *request = payload;
     for (struct name_change **link = &files->last_change; *link != NULL;) {
-        const struct bytes path =
-            world_resource_name(files->target.env.world, (*link)->file->resource);
-        const size_t start = name_start(path);
+        const struct bytes path = world_resource_name(files->target.env.world, (*link)->entry);
+        const size_t start = files_name_start(path);
         if (bytes_equal(request->path, (struct bytes){path.data, start == 0 ? 0 : start - 1})) {
             *link = (*link)->earlier;
         } else {
@@ -488,7 +472,7 @@ static enum port_code sync_directory(struct files *files, const void *payload)
 static enum port_code sync_file(struct files *files, const void *payload)
 {
     const struct files_path_request *request = payload;
-    struct file *file = file_named(files, request->path);
+    struct file *file = files_named(files, request->path);
     file->contents.synced = file->contents.count;
     return file->exists ? PORT_OK : PORT_NOT_FOUND;
 }
@@ -513,58 +497,95 @@ static void risk_cleaner(struct files *files, struct file *file)
     }
 }
 
-/* Rename (FS-02 to FS-04, FS-09) and Copy (FS-08). */
-static enum port_code move_file(struct files *files, const void *payload)
+void files_relink(struct files *files,
+                  struct file *from,
+                  struct file *to,
+                  const struct file *target)
 {
-    const struct files_move_request *request = payload;
-    struct file *from = file_named(files, request->from);
-    struct file *to = file_named(files, request->to);
-    risk_cleaner(files, from);
-    if (!from->exists) {
-        CLAUSE_APPLIES("FS-04");
-        COVER(files->target.env.world, FILES_SOURCE_GONE);
-        return PORT_NOT_FOUND;
+    CLAUSE_APPLIES("FS-02");
+    remember_name(files, to, from);
+    if (files->last_change != NULL) {
+        files->last_change->entry = target->resource;
     }
-    if (to->exists && !request->replace) {
-        CLAUSE_APPLIES("FS-03");
-        return PORT_ALREADY_EXISTS;
+    if (to->exists) {
+        unlink_file(files, to, TARGET_ABORTED);
     }
-    if (from == to) {
+    risk_power_loss(files, from);
+    const struct contents contents = from->contents;
+    unlink_file(files, from, TARGET_COMMITTED);
+    link_file(files, to, contents);
+}
+
+/* FS-09: the status of a rename that was done. */
+static enum port_code risk_retransmission(struct files *files)
+{
+    if (target_pick(&files->target, &sites[SITE_RETRANSMIT], CHOICE_ALL) != RETRANSMIT_FAILS) {
         return PORT_OK;
     }
-    const bool is_rename = files->target.request_or_null->method == &files_rename_method;
-    remember_name(files, to, is_rename ? from : NULL);
+    model_note_partial_fault(
+        &files->target.env, files->target.request_or_null, FAULT_AMBIGUOUS, PORT_NOT_FOUND);
+    return PORT_NOT_FOUND;
+}
+
+/* FS-08. */
+static enum port_code copy_file(struct files *files, struct file *from, struct file *to)
+{
+    remember_name(files, to, NULL);
     if (to->exists) {
         unlink_file(files, to, TARGET_ABORTED);
     }
     risk_power_loss(files, from);
     struct contents contents = from->contents;
     enum port_code code = PORT_OK;
-    if (is_rename) {
-        CLAUSE_APPLIES("FS-02");
-        unlink_file(files, from, TARGET_COMMITTED);
-        if (target_pick(&files->target, &sites[SITE_RETRANSMIT], CHOICE_ALL) == RETRANSMIT_FAILS) {
-            model_note_partial_fault(
-                &files->target.env, files->target.request_or_null, FAULT_AMBIGUOUS, PORT_NOT_FOUND);
-            code = PORT_NOT_FOUND;
-        }
-    } else {
-        if (contents.count > 1 &&
-            target_pick(&files->target, &sites[SITE_COPY], CHOICE_ALL) == COPY_HALF) {
-            contents.count /= 2;
-            code = PORT_UNAVAILABLE;
-        }
-        contents.synced = 0;
-        reallocate(files, &contents);
+    if (contents.count > 1 &&
+        target_pick(&files->target, &sites[SITE_COPY], CHOICE_ALL) == COPY_HALF) {
+        contents.count /= 2;
+        code = PORT_UNAVAILABLE;
     }
+    contents.synced = 0;
+    reallocate(files, &contents);
     link_file(files, to, contents);
     return code;
+}
+
+/* Rename (FS-02 to FS-04) and Copy. */
+static enum port_code move_file(struct files *files, const void *payload)
+{
+    const struct files_move_request *request = payload;
+    struct file *from = files_named(files, request->from);
+    struct file *to = files_named(files, request->to);
+    const bool is_rename = files->target.request_or_null->method == &files_rename_method;
+    const bool takes_directories = is_rename && request->rules != FILES_RENAME_BY_FLAG;
+    risk_cleaner(files, from);
+    if (!from->exists && !(from->is_directory && takes_directories)) {
+        CLAUSE_APPLIES("FS-04");
+        COVER(files->target.env.world, FILES_SOURCE_GONE);
+        return PORT_NOT_FOUND;
+    }
+    if (takes_directories) {
+        const bool is_hdfs = request->rules == FILES_RENAME_HDFS ||
+                             files->target.env.options[OPTION_RENAME].number == RENAME_HDFS;
+        const enum port_code code = files_rename_path(files, from, to, is_hdfs);
+        return code != PORT_OK || is_hdfs || from == to ? code : risk_retransmission(files);
+    }
+    if (to->is_directory || (to->exists && !request->replace) || !files_make_parents(files, to)) {
+        CLAUSE_APPLIES("FS-03");
+        return PORT_ALREADY_EXISTS;
+    }
+    if (from == to) {
+        return PORT_OK;
+    }
+    if (!is_rename) {
+        return copy_file(files, from, to);
+    }
+    files_relink(files, from, to, to);
+    return risk_retransmission(files);
 }
 
 static enum port_code delete_file(struct files *files, const void *payload)
 {
     const struct files_path_request *request = payload;
-    struct file *file = file_named(files, request->path);
+    struct file *file = files_named(files, request->path);
     if (!file->exists) {
         return PORT_NOT_FOUND;
     }
@@ -596,7 +617,7 @@ static enum port_code list_files(struct files *files, const void *payload)
 static enum port_code stat_file(struct files *files, const void *payload)
 {
     const struct files_path_request *request = payload;
-    const struct file *file = file_named(files, request->path);
+    const struct file *file = files_named(files, request->path);
     files->response.stat.lines = file->contents.count;
     return file->exists ? PORT_OK : PORT_NOT_FOUND;
 }
@@ -607,6 +628,8 @@ static void model_init(void *state, const struct model_env *env)
 {
     struct files *files = state;
     files->target.env = *env;
+    files->scratch.arena = env->world->arena;
+    files->root.is_directory = true;
     list_init(&files->temporary);
     list_init(&files->lasting);
 }
@@ -615,16 +638,22 @@ static void
 model_handle(void *state, const struct model_request *request, struct model_replies *replies)
 {
     /* In the order of the method ids. */
-    static enum port_code (*const handlers[])(struct files *, const void *) = {create_file,
-                                                                               write_file,
-                                                                               sync_file,
-                                                                               move_file,
-                                                                               move_file,
-                                                                               delete_file,
-                                                                               list_files,
-                                                                               stat_file,
-                                                                               truncate_file,
-                                                                               sync_directory};
+    static enum port_code (*const handlers[])(struct files *,
+                                              const void *) = {create_file,
+                                                               write_file,
+                                                               sync_file,
+                                                               move_file,
+                                                               move_file,
+                                                               delete_file,
+                                                               list_files,
+                                                               stat_file,
+                                                               truncate_file,
+                                                               sync_directory,
+                                                               files_read,
+                                                               files_status,
+                                                               files_status,
+                                                               files_make_directory,
+                                                               files_remove_directory};
     struct files *files = state;
     if (request->attempt > files->attempt &&
         files->target.env.options[OPTION_RESTART_LOSES].number != LOSS_NOTHING) {
@@ -632,18 +661,21 @@ model_handle(void *state, const struct model_request *request, struct model_repl
         target_enter(&files->target, NULL);
         risk_power_loss_at_restart(files);
     }
+    scratch_reset(&files->scratch);
     target_enter(&files->target, request);
     const enum port_code code = handlers[request->method->id - 1](files, request->payload);
     target_reply(&files->target, replies, code, &files->response);
 }
 
+/* A real client may use one temporary name for all its commits. */
 static uint64_t model_identity(const struct port_method *method, const void *payload)
 {
     const struct files_move_request *move = payload;
-    return method == &files_rename_method || method == &files_copy_method ? digest_bytes(move->from)
-                                                                          : 0;
+    const bool is_move = method == &files_rename_method || method == &files_copy_method;
+    return is_move && move->rules == FILES_RENAME_BY_FLAG ? digest_bytes(move->from) : 0;
 }
 
+static const char *const rename_names[] = {"posix", "hdfs", NULL};
 static const char *const loss_names[] = {"nothing", "data", "names", NULL};
 
 static const struct sink_option options[] = {
@@ -665,6 +697,12 @@ static const struct sink_option options[] = {
                        .max = 1,
                        .sentence =
                            "Whether truncating a file keeps earlier attempts from changing it."},
+    [OPTION_RENAME] = {.key = "rename",
+                       .type = SINK_OPTION_ENUM,
+                       .max = RENAME_HDFS,
+                       .names = rename_names,
+                       .sentence = "Whose rules a Java sink's rename follows: POSIX replaces the "
+                                   "target, and HDFS keeps it."},
 };
 
 static const char *const readers[] = {"final_names", "all_paths", "manifest", NULL};
@@ -680,6 +718,11 @@ static const struct fate_menu fates[] = {
     {&files_delete_method, &sites[SITE_DELETE], delete_fates},
     {&files_list_method, &sites[SITE_READ], read_fates},
     {&files_stat_method, &sites[SITE_READ], read_fates},
+    {&files_read_method, &sites[SITE_READ], read_fates},
+    {&files_get_status_method, &sites[SITE_READ], read_fates},
+    {&files_list_status_method, &sites[SITE_READ], read_fates},
+    {&files_make_directory_method, &sites[SITE_CREATE], create_fates},
+    {&files_remove_directory_method, &sites[SITE_DELETE], delete_fates},
 };
 
 static const struct clause clauses[] = {

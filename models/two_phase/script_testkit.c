@@ -100,7 +100,11 @@ print_field(const struct port_field *field, const void *message, struct byte_wri
         return;
     }
     byte_writer_u8(out, ' ');
-    if (field->type == PORT_BOOL) {
+    if (field->type == PORT_BYTES) {
+        byte_writer_bytes(out, *(const struct bytes *)place);
+    } else if (field->type == PORT_LIST) {
+        byte_writer_decimal(out, ((const struct port_list *)place)->count);
+    } else if (field->type == PORT_BOOL) {
         byte_writer_decimal(out, *(const bool *)place);
     } else {
         byte_writer_decimal(
@@ -214,6 +218,8 @@ const char *script_run(struct script *script, struct bytes line)
         read_values(script, line, &out);
     } else if (is(verb, "wait")) {
         testkit_run_for(script->kit, MS(number_of(line)));
+    } else if (is(verb, "real-client")) {
+        script->kit->world->served = true;
     } else if (is(verb, "restart")) {
         script->attempt++;
     } else if (is(verb, "zombie")) {

@@ -340,6 +340,50 @@ static void a_heuristic_commit_publishes_the_rows(void **state)
          "read read_committed -> OK 1 2");
 }
 
+/* The last word of each Rename is FILES_RENAME_NATIVE. */
+#define STAGED_DIRECTORY                                                                           \
+    "real-client", "Create d/_t/p/a", "Write d/_t/p/a 0 1,2", "Create d/b", "Write d/b 0 3",       \
+        "read final_names -> OK 3"
+
+static void a_posix_rename_replaces_its_own_kind(void **state)
+{
+    (void)state;
+    PLAY(files_model,
+         STAGED_DIRECTORY,
+         "Rename d/_t d/b 0 1 -> ALREADY_EXISTS",
+         "Rename d/_t/p d 0 1 -> ALREADY_EXISTS",
+         "Rename d/_t d/_t/p/q 0 1 -> FAILED_PRECONDITION",
+         "Rename d/_t d/b/c 0 1 -> FAILED_PRECONDITION",
+         "Rename d/_t d/x/y 0 1",
+         "read final_names -> OK 1 2 3",
+         "GetStatus d/_t/p -> NOT_FOUND",
+         "Rename d/x/y/p/a d/b 0 1",
+         "Read d/b -> OK 12",
+         "read final_names -> OK 1 2",
+         "ListStatus d -> OK 2",
+         "RemoveDirectory d/x/y -> FAILED_PRECONDITION",
+         "RemoveDirectory d/x/y/p",
+         "ListStatus d/x/y -> OK 0");
+}
+
+static void an_hdfs_rename_keeps_its_target(void **state)
+{
+    (void)state;
+    PLAY(files_model,
+         "set rename 1",
+         STAGED_DIRECTORY,
+         "Rename d/_t/p/a d/b 0 1 -> ALREADY_EXISTS",
+         "Read d/b -> OK 3",
+         "Rename d/_t/p d/x/y 0 1 -> FAILED_PRECONDITION",
+         "MakeDirectory d/b/c -> ALREADY_EXISTS",
+         "MakeDirectory d/x/y",
+         "Create d/x -> ALREADY_EXISTS",
+         "Rename d/_t/p d/x/y 0 1",
+         "Read d/x/y/a -> NOT_FOUND",
+         "Read d/x/y/p/a -> OK 12",
+         "read final_names -> OK 1 2 3");
+}
+
 static void a_disconnect_rolls_back(void **state)
 {
     (void)state;
@@ -503,6 +547,8 @@ TEST_MAIN(targets,
           TEST_CLAUSES("FS-05", a_restart_may_lose_unsynced_lines),
           TEST_CLAUSES("FS-12", only_names_in_synced_directories_survive_a_power_loss),
           TEST_CLAUSES("FS-13", a_truncation_takes_the_lease),
+          TEST_CLAUSES("FS-14", an_hdfs_rename_keeps_its_target),
+          TEST_CLAUSES("FS-15", a_posix_rename_replaces_its_own_kind),
           TEST_CLAUSES("FS-07", a_manifest_decides_what_its_readers_see),
           TEST_CLAUSES("FS-10", a_cleaner_deletes_temporary_files),
           TEST_CLAUSES("FS-08", a_copy_is_not_atomic),

@@ -18,6 +18,13 @@
 #define FILES_TEMPORARY_MARK '.'
 #define FILES_METADATA_MARK  '_'
 
+/* What a Rename does with a target that exists, and with directories. */
+enum files_rename_rules {
+    FILES_RENAME_BY_FLAG = 0, /* it moves one file, as `replace` says */
+    FILES_RENAME_NATIVE,      /* the model's option `rename` decides */
+    FILES_RENAME_HDFS,
+};
+
 extern const struct port_service files_service;
 
 #endif

@@ -1,7 +1,7 @@
 # Flink's published FileSink under `check`.
 
 FILES_EXAMPLE := docs/examples/files
-FILES_SOURCES := $(wildcard $(FILES_EXAMPLE)/src/main/java/example/*.java)
+FILES_SOURCES := $(wildcard $(FILES_EXAMPLE)/src/main/java/*/*.java)
 
 # build/files/FLINK/classpath has the example's classes and the jars of that version.
 build/files/%/classpath: $(FILES_EXAMPLE)/pom.xml $(FILES_SOURCES) | java-host

@@ -56,6 +56,19 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <!-- For ModelHadoopFileSystem, which is loaded only if a user's class names it. -->
+      <groupId>org.apache.hadoop</groupId>
+      <artifactId>hadoop-client-api</artifactId>
+      <version>3.4.1</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- These four are for io.sinkproof.sql, which is loaded only for a SQL file. -->
     <dependency>
       <groupId>org.apache.flink</groupId>

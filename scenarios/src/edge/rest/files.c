@@ -2,8 +2,9 @@
  * in pieces, called lines, that end with a newline or with the end of a Write.
  *
  * A call is POST /files/v1/METHOD. Its body is a line with the path, a line with the method's number
- * or second path, and for Write the lines to write. The response to Stat is the number of lines, to
- * List a path on each line, and to a failed call the name of its status. */
+ * or second path, and for Write the lines to write. For Rename, a third line "hdfs" asks for its rules.
+ * The response to Stat is the number of lines, to List a path on each line, to Read the file, and to a
+ * failed call the name of its status. GetStatus and ListStatus give lines of "KIND SIZE TIME PATH". */
 #include "scenarios/src/edge/rest/files.h"
 
 #include "scenarios/src/base/words.h"
@@ -11,7 +12,8 @@
 
 #include <inttypes.h>
 
-#define LINES_MAX (UINT32_C(1) << 20) /* in one call */
+#define LINES_MAX     (UINT32_C(1) << 20) /* in one call */
+#define PATH_SIZE_MAX 4096u
 
 /* False unless the text is a decimal number of 32 bits. */
 static bool parse_count(struct bytes text, uint64_t *count)
@@ -56,8 +58,10 @@ static void read_arguments(struct text_pool *scratch, struct bytes body, struct 
     uint64_t count = 0;
     struct port_list lines = {0};
     call->resource = path;
-    if ((method == &files_write_method || method == &files_truncate_method) &&
-        !parse_count(argument, &count)) {
+    if (path.size > PATH_SIZE_MAX || argument.size > PATH_SIZE_MAX) {
+        call->error_or_null = "a path may have 4,096 bytes";
+    } else if ((method == &files_write_method || method == &files_truncate_method) &&
+               !parse_count(argument, &count)) {
         call->error_or_null = "the second line of the body must be a number of lines";
     } else if (method == &files_write_method) {
         call->error_or_null =
@@ -68,8 +72,13 @@ static void read_arguments(struct text_pool *scratch, struct bytes body, struct 
         call->payload =
             POOL_NEW(scratch, struct files_truncate_request, .path = path, .lines = count);
     } else if (method->request == &files_move_request_message) {
-        call->payload = POOL_NEW(
-            scratch, struct files_move_request, .from = path, .to = argument, .replace = true);
+        const uint32_t rules = words_equal(body, "hdfs") ? FILES_RENAME_HDFS : FILES_RENAME_NATIVE;
+        call->payload = POOL_NEW(scratch,
+                                 struct files_move_request,
+                                 .from = path,
+                                 .to = argument,
+                                 .replace = method == &files_copy_method,
+                                 .rules = rules);
     } else if (method == &files_create_method) {
         call->payload = POOL_NEW(scratch, struct files_create_request, .path = path);
     } else if (method == &files_list_method) {
@@ -111,6 +120,21 @@ static struct bytes join_lines(struct text_pool *scratch, struct port_texts line
     return byte_writer_view(&writer);
 }
 
+static struct bytes join_entries(struct text_pool *scratch, struct port_list entries)
+{
+    struct bytes *lines = text_memory(scratch, entries.count + (size_t)1, sizeof(*lines));
+    for (uint32_t i = 0; i < entries.count; i++) {
+        const struct files_entry *entry = entries.items[i];
+        lines[i] = bytes_of_text(text_format(scratch,
+                                             "%s %" PRIu64 " %" PRIu64 " %s",
+                                             entry->is_directory ? "directory" : "file",
+                                             entry->size,
+                                             entry->modified_ms,
+                                             text_copy(scratch, entry->path)));
+    }
+    return join_lines(scratch, (struct port_texts){lines, entries.count});
+}
+
 struct http_response files_rest_reply(struct text_pool *scratch,
                                       const struct port_answer *answer,
                                       const struct rpc_status *status,
@@ -127,6 +151,12 @@ struct http_response files_rest_reply(struct text_pool *scratch,
     } else if (answer->method == &files_list_method) {
         const struct files_list_response *list = answer->payload;
         response.body = join_lines(scratch, list->paths);
+    } else if (answer->method == &files_read_method) {
+        const struct files_read_response *read = answer->payload;
+        response.body = read->data;
+    } else if (answer->method->response == &files_status_response_message) {
+        const struct files_status_response *found = answer->payload;
+        response.body = join_entries(scratch, found->entries);
     }
     return response;
 }

@@ -2,11 +2,11 @@
 #include "scenarios/src/setup/hosted/service.h"
 
 static const struct wiring_rule rules[] = {
-    /* A rename that was undone must take effect again. Other oracles still count its rows. */
+    {.set = "model.rename=-|hdfs"},
     {.scope = "durable-names",
      .condition = "a new or changed name survives a power failure once its call has returned",
      .set = "model.restart_loses=data",
-     .without = "model.restart_loses=names oracles-=idempotent-commit"},
+     .without = "model.restart_loses=names"},
     {.scope = "leases",
      .condition = "once a file is resumed, its earlier writer cannot change it, as on HDFS",
      .set = "model.leases=-",
@@ -15,6 +15,9 @@ static const struct wiring_rule rules[] = {
      .condition = "nobody else deletes a file before it is committed",
      .set = "model.cleaner=-",
      .without = "model.cleaner=true faults.kinds+=resource"},
+    {.scope = "posix-or-hdfs",
+     .condition =
+         "the files are on a POSIX file system or HDFS, not on gs:// or another object store"},
     {0},
 };
 

@@ -127,8 +127,12 @@ print_effect(const struct journal_entry *entry, const char *resource, struct byt
     }
 }
 
-static const struct print_label labels[] = {
-    {"transactional_id", "id"}, {"transactional_ids", "ids"}, {"producer_id", NULL}, {NULL, NULL}};
+static const struct print_label labels[] = {{"transactional_id", "id"},
+                                            {"transactional_ids", "ids"},
+                                            {"producer_id", NULL},
+                                            {"rules", NULL},
+                                            {"modified_ms", NULL},
+                                            {NULL, NULL}};
 static const struct wiring_print print = {.labels = labels, .effect = print_effect};
 
 /* Each partition of a response, as "orders/2: NOT_LEADER_OR_FOLLOWER". */

@@ -1,14 +1,8 @@
 package io.sinkproof.files;
 
 import io.sinkproof.Setup;
-import io.sinkproof.host.Unsupported;
-import java.io.FileNotFoundException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.URI;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import org.apache.flink.core.fs.BlockLocation;
 import org.apache.flink.core.fs.FSDataInputStream;
 import org.apache.flink.core.fs.FSDataOutputStream;
@@ -18,17 +12,13 @@ import org.apache.flink.core.fs.FileSystemFactory;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.core.fs.RecoverableWriter;
 
-/**
- * The file system {@code sinkproof:/}, whose files are in sinkproof's model. A file holds any
- * bytes. Files cannot be read back, and have no length or times.
- */
+/** Flink's file system {@code sinkproof:/}, whose files are in sinkproof's model. */
 public final class ModelFileSystem extends FileSystem {
-  private static final URI ROOT = URI.create("sinkproof:/");
+  static final URI ROOT = URI.create("sinkproof:/");
+  static final long BLOCK_SIZE = 128 << 20;
 
   /** Paths end up in checkpoints, so the endpoint goes with the operator's threads instead. */
   private static final ThreadLocal<Mount> MOUNT = new InheritableThreadLocal<>();
-
-  private static final Map<String, Mount> BY_ENDPOINT = new ConcurrentHashMap<>();
 
   private ModelFileSystem() {}
 
@@ -53,16 +43,11 @@ public final class ModelFileSystem extends FileSystem {
    *     Flink's local file system does not do
    */
   public static Path mount(Setup setup, boolean syncsDirectories) {
-    Mount mount = new Mount(new InetSocketAddress(setup.host(), setup.port()), syncsDirectories);
-    Mount ofEarlierRun = BY_ENDPOINT.put(setup.endpoint(), mount);
-    if (ofEarlierRun != null) {
-      ofEarlierRun.disconnect();
-    }
-    MOUNT.set(mount);
+    MOUNT.set(Mount.open(setup, syncsDirectories));
     return new Path(ROOT);
   }
 
-  private static Mount mounted() throws IOException {
+  static Mount mounted() throws IOException {
     Mount mount = MOUNT.get();
     if (mount == null) {
       throw new IOException("call ModelFileSystem.mount before using " + ROOT);
@@ -77,80 +62,46 @@ public final class ModelFileSystem extends FileSystem {
 
   @Override
   public FSDataOutputStream create(Path path, WriteMode mode) throws IOException {
-    String name = Mount.nameOf(path);
-    if (mode == WriteMode.OVERWRITE) {
-      mounted().delete(name);
-    }
-    mounted().create(name);
-    mounted().syncDirectoryOf(name);
-    return new LineStream(mounted(), name, 0, 0);
+    return mounted().create(Mount.nameOf(path), mode == WriteMode.OVERWRITE);
   }
 
-  /** Replaces the target. Only a file can be renamed. */
+  /** Follows POSIX or HDFS, as drawn for the run. */
   @Override
   public boolean rename(Path from, Path to) throws IOException {
-    try {
-      mounted().rename(Mount.nameOf(from), Mount.nameOf(to));
-    } catch (FileNotFoundException e) {
-      return false;
-    }
-    mounted().syncDirectoryOf(Mount.nameOf(to));
-    return true;
+    return mounted().tryRename(Mount.nameOf(from), Mount.nameOf(to), false);
   }
 
   @Override
   public boolean delete(Path path, boolean recursive) throws IOException {
-    String name = Mount.nameOf(path);
-    if (mounted().delete(name)) {
-      mounted().syncDirectoryOf(name);
-      return true;
-    }
-    String[] below = mounted().list(name);
-    if (below.length > 0 && !recursive) {
-      throw new IOException("the directory " + path + " is not empty");
-    }
-    for (String file : below) {
-      mounted().delete(file);
-      mounted().syncDirectoryOf(file);
-    }
-    return below.length > 0;
+    return mounted().delete(Mount.nameOf(path), recursive);
   }
 
-  /** A directory is there when a file lies below it. */
   @Override
-  public boolean mkdirs(Path path) {
+  public boolean mkdirs(Path path) throws IOException {
+    mounted().makeDirectory(Mount.nameOf(path));
     return true;
   }
 
   @Override
   public FileStatus getFileStatus(Path path) throws IOException {
-    String name = Mount.nameOf(path);
-    boolean isFile = mounted().countLines(name) >= 0;
-    if (!isFile && mounted().list(name).length == 0) {
-      throw new FileNotFoundException(path.toString());
-    }
-    return new Status(path, !isFile);
+    return Status.of(mounted().status(Mount.nameOf(path)));
   }
 
   @Override
-  public FileStatus[] listStatus(Path directory) throws IOException {
-    String name = Mount.nameOf(directory);
-    Map<String, FileStatus> children = new TreeMap<>();
-    for (String file : mounted().list(name)) {
-      String[] segments = file.substring(name.isEmpty() ? 0 : name.length() + 1).split("/", 2);
-      children.put(segments[0], new Status(new Path(directory, segments[0]), segments.length > 1));
-    }
-    return children.values().toArray(FileStatus[]::new);
+  public FileStatus[] listStatus(Path path) throws IOException {
+    return mounted().listIfPresent(Mount.nameOf(path)).stream()
+        .map(Status::of)
+        .toArray(FileStatus[]::new);
   }
 
   @Override
-  public FSDataInputStream open(Path path, int bufferSize) {
+  public FSDataInputStream open(Path path, int bufferSize) throws IOException {
     return open(path);
   }
 
   @Override
-  public FSDataInputStream open(Path path) {
-    throw unsupported("reading");
+  public FSDataInputStream open(Path path) throws IOException {
+    return mounted().read(Mount.nameOf(path));
   }
 
   @Override
@@ -178,19 +129,16 @@ public final class ModelFileSystem extends FileSystem {
     return true;
   }
 
-  private static UnsupportedOperationException unsupported(String what) {
-    return new Unsupported("sinkproof's file system does not support " + what);
-  }
-
-  private record Status(Path getPath, boolean isDir) implements FileStatus {
-    @Override
-    public long getLen() {
-      throw unsupported("lengths");
+  private record Status(Path getPath, boolean isDir, long getLen, long getModificationTime)
+      implements FileStatus {
+    static Status of(Mount.Entry entry) {
+      Path path = new Path(ROOT.getScheme(), null, "/" + entry.name());
+      return new Status(path, entry.isDirectory(), entry.size(), entry.modifiedMs());
     }
 
     @Override
     public long getBlockSize() {
-      throw unsupported("blocks");
+      return BLOCK_SIZE;
     }
 
     @Override
@@ -199,13 +147,8 @@ public final class ModelFileSystem extends FileSystem {
     }
 
     @Override
-    public long getModificationTime() {
-      throw unsupported("times");
-    }
-
-    @Override
     public long getAccessTime() {
-      throw unsupported("times");
+      return getModificationTime;
     }
   }
 }

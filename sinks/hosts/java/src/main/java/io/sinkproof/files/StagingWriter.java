@@ -11,7 +11,8 @@ import org.apache.flink.core.memory.DataOutputSerializer;
 
 /**
  * Follows the protocol of Flink's writers for local files and HDFS: write to a hidden file, sync it
- * to persist, truncate it to resume, and rename it to commit.
+ * to persist, truncate it to resume, and rename it to commit. Like the one for HDFS, it does not
+ * notice when a rename keeps an existing target.
  */
 final class StagingWriter implements RecoverableWriter {
   private final Mount mount;
@@ -135,7 +136,7 @@ final class StagingWriter implements RecoverableWriter {
       if (mount.countLines(staged.hidden()) != staged.lines()) {
         throw new IOException(staged.hidden() + " has changed since it was closed");
       }
-      mount.rename(staged.hidden(), staged.target());
+      mount.rename(staged.hidden(), staged.target(), false);
       mount.syncDirectoryOf(staged.target());
     }
 
@@ -147,7 +148,7 @@ final class StagingWriter implements RecoverableWriter {
         if (lines != staged.lines()) {
           mount.truncate(staged.hidden(), staged.lines());
         }
-        mount.rename(staged.hidden(), staged.target());
+        mount.rename(staged.hidden(), staged.target(), false);
       }
       mount.syncDirectoryOf(staged.target());
     }

@@ -146,6 +146,59 @@ class ModelFileSystemTest {
     assertTrue(files.getFileStatus(new Path(root, "d")).isDir());
   }
 
+  /** Creates, renames, deletes and reads at random, among so few paths that they collide. */
+  private static List<String> shuffle(long seed, Path top) throws IOException {
+    Random random = new Random(seed);
+    FileSystem system = top.getFileSystem();
+    List<String> log = new ArrayList<>();
+    for (int step = 0; step < 60; step++) {
+      Path directory = new Path(top, "d" + random.nextInt(3));
+      Path file = new Path(directory, "f" + random.nextInt(2));
+      byte[] bytes = new byte[1 + random.nextInt(600)];
+      random.nextBytes(bytes);
+      int choice = random.nextInt(9);
+      try {
+        Object result =
+            switch (choice) {
+              case 0 -> system.mkdirs(directory);
+              case 1 -> system.rename(file, new Path(directory, "f0"));
+              case 2 -> system.rename(directory, new Path(top, "d0"));
+              case 3 -> system.delete(directory, random.nextBoolean());
+              case 4 -> system.getFileStatus(file).getLen();
+              case 5, 6 -> {
+                try (var in = system.open(file)) {
+                  in.seek(1);
+                  yield Arrays.hashCode(in.readAllBytes());
+                }
+              }
+              default -> {
+                try (var out = system.create(file, FileSystem.WriteMode.OVERWRITE)) {
+                  out.write(bytes);
+                  yield out.getPos();
+                }
+              }
+            };
+        log.add(choice + ": " + result);
+      } catch (IOException e) {
+        log.add(choice + " failed");
+      }
+      // Flink's local rename makes the target's directory even if the source is missing.
+      if (choice == 1) {
+        system.mkdirs(directory);
+      }
+    }
+    return log;
+  }
+
+  @Test
+  void bytesAndDirectoriesAgreeWithFlinksLocalFileSystem(@TempDir File local) throws IOException {
+    for (long seed = 1; seed <= 8; seed++) {
+      assertEquals(
+          shuffle(seed, Path.fromLocalFile(new File(local, "t" + seed))),
+          shuffle(seed, new Path(root, "t" + seed)));
+    }
+  }
+
   @Test
   void aNumberThatIsNoCountIsRefused() throws IOException {
     observer.create("a");
