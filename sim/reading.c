@@ -58,3 +58,33 @@ bool reading_has_stray(const struct world *world, const struct model_content *co
     }
     return has;
 }
+
+bool reading_is_left_to_reader(const struct model_env *env)
+{
+    const struct reading_state *reading = env->world->reading_or_null;
+    return reading != NULL && reading->conclude_or_null != NULL &&
+           env->service == reading->rules->service;
+}
+
+bool reading_is_reader_calling(const struct world *world)
+{
+    return world->reading_or_null != NULL && world->reading_or_null->is_reader_calling;
+}
+
+void reading_see_request(const struct model_env *env, const struct model_request *request)
+{
+    struct reading_state *reading = env->world->reading_or_null;
+    if (reading_is_left_to_reader(env) && !reading->is_reader_calling) {
+        reading->has_new_request = true;
+        reading->last_request = *request;
+        reading->last_request.payload = NULL;
+    }
+}
+
+void reading_conclude(const struct world *world)
+{
+    const struct reading_state *reading = world->reading_or_null;
+    if (reading != NULL && reading->conclude_or_null != NULL) {
+        reading->conclude_or_null(reading->conclude_context);
+    }
+}

@@ -32,6 +32,12 @@ struct reading_state {
     /* read */
     const struct reading_rules *rules;
     const char *unreadable_or_null; /* of the first such value that was journalled as data */
+    /* Where the user's reader says which rows a destination has, its model journals none. */
+    void (*conclude_or_null)(void *context); /* set if so: reads a last time, before the verdict */
+    void *conclude_context;
+    bool is_reader_calling;            /* the model, which then draws nothing */
+    bool has_new_request;              /* until the reader's driver has seen it */
+    struct model_request last_request; /* of the sink to that model, without its payload */
     /* private */
     struct arena_array packs;
     uint32_t pack_count;
@@ -52,5 +58,15 @@ struct reading_pack reading_pack_of(const struct world *world, const struct mode
 
 /* Whether a row of the content is no record. */
 bool reading_has_stray(const struct world *world, const struct model_content *content);
+
+/* Whether the user's reader, and not this model, finds the rows in what is stored. */
+bool reading_is_left_to_reader(const struct model_env *env);
+bool reading_is_reader_calling(const struct world *world);
+
+/* A model that can have such a reader calls this for each request. */
+void reading_see_request(const struct model_env *env, const struct model_request *request);
+
+/* Before the verdict of any run. */
+void reading_conclude(const struct world *world);
 
 #endif

@@ -15,6 +15,7 @@
 #include "models/clause_probe.h"
 #include "models/storage/state.h"
 #include "models/values/crc32c.h"
+#include "sim/reading.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/format.h"
 
@@ -79,6 +80,9 @@ void storage_refuse_as_gone(struct storage *state,
 
 uint32_t storage_draw(struct storage *state, enum storage_site site)
 {
+    if (reading_is_reader_calling(state->env.world)) {
+        return 0;
+    }
     return fault_pick(state->env.world->fault, &storage_model_sites[site], state->lane, CHOICE_ALL);
 }
 
@@ -212,9 +216,7 @@ static bool is_too_often(struct storage *state, const struct object *object)
 {
     const nanos age = nanos_sub(world_now(state->env.world), object->changed);
     if (!object->was_changed || age >= option(state, OPTION_MUTATION_PAUSE) ||
-        fault_pick(
-            state->env.world->fault, &storage_model_sites[SITE_RATE], state->lane, CHOICE_ALL) ==
-            RATE_TAKEN) {
+        storage_draw(state, SITE_RATE) == RATE_TAKEN) {
         return false;
     }
     COVER(state->env.world, STORAGE_TOO_OFTEN);
@@ -472,19 +474,13 @@ static bool add_chunk(struct storage *state,
 {
     struct bytes data =
         content_news(&upload->content, (uint64_t)write->write_offset, data_of(write));
-    const bool is_cut = data.size > 0 && state->env.world->served &&
-                        fault_pick(state->env.world->fault,
-                                   &storage_model_sites[SITE_UPLOAD],
-                                   state->lane,
-                                   CHOICE_ALL) == UPLOAD_CUT;
+    const bool is_cut =
+        data.size > 0 && state->env.world->served && storage_draw(state, SITE_UPLOAD) == UPLOAD_CUT;
     data.size = is_cut ? data.size / 2 : data.size;
     if (is_cut || !write->finish_write) {
         data = content_whole_units(&upload->content, data, (size_t)option(state, OPTION_CHUNK));
         if (data.size > option(state, OPTION_CHUNK) &&
-            fault_pick(state->env.world->fault,
-                       &storage_model_sites[SITE_PERSISTED],
-                       state->lane,
-                       CHOICE_ALL) == PERSISTED_PART) {
+            storage_draw(state, SITE_PERSISTED) == PERSISTED_PART) {
             data.size -= (size_t)option(state, OPTION_CHUNK);
         }
     }
@@ -783,6 +779,7 @@ static void
 model_handle(void *memory, const struct model_request *request, struct model_replies *replies)
 {
     struct storage *state = memory;
+    reading_see_request(&state->env, request);
     scratch_reset(&state->scratch);
     if (state->generations == 0 && state->env.options[OPTION_OTHER_JOB].text.size > 0) {
         add_other_job(state, state->env.options[OPTION_OTHER_JOB].text);

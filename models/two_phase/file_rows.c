@@ -6,7 +6,8 @@
 
 bool file_rows_are_needed(const struct model_env *env, struct bytes first_line)
 {
-    return env->world->reading_or_null != NULL && !span_is(span_parse(first_line), '{');
+    return env->world->reading_or_null != NULL &&
+           (reading_is_left_to_reader(env) || !span_is(span_parse(first_line), '{'));
 }
 
 static void
@@ -82,6 +83,9 @@ doubt(struct file_rows *rows, const struct file_change *change, struct model_con
 void file_rows_update(struct file_rows *rows, const struct file_change *change)
 {
     struct world *world = change->env->world;
+    if (reading_is_left_to_reader(change->env)) {
+        return;
+    }
     if (rows->unreadable_or_null != NULL) {
         world->reading_or_null->unreadable_or_null = NULL;
         rows->unreadable_or_null = NULL;

@@ -661,6 +661,7 @@ model_handle(void *state, const struct model_request *request, struct model_repl
         target_enter(&files->target, NULL);
         risk_power_loss_at_restart(files);
     }
+    reading_see_request(&files->target.env, request);
     scratch_reset(&files->scratch);
     target_enter(&files->target, request);
     const enum port_code code = handlers[request->method->id - 1](files, request->payload);

@@ -1,6 +1,7 @@
 /* Journalling, listings and replies for the models of two-phase commit targets. */
 #include "models/two_phase/target.h"
 
+#include "sim/reading.h"
 #include "sinks/base/digest.h"
 
 #include <string.h>
@@ -42,6 +43,9 @@ uint32_t target_child(const struct target *target, struct bytes parent, struct b
 uint32_t target_pick(struct target *target, const struct choice_site *site, uint32_t wanted)
 {
     struct world *world = target->env.world;
+    if (reading_is_reader_calling(world)) {
+        return 0;
+    }
     const uint32_t outcome =
         fault_pick(world->fault, site, world->nodes[target->env.node].lane, wanted);
     target->digest = digest_fold(target->digest, outcome);

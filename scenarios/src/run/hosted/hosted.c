@@ -4,6 +4,7 @@
 #include "scenarios/src/run/hosted/driver.h"
 #include "scenarios/src/run/hosted/quirks.h"
 #include "scenarios/src/run/hosted/review.h"
+#include "scenarios/src/run/hosted/user_reader.h"
 #include "scenarios/src/run/session.h"
 #include "scenarios/src/run/story/trace_text.h"
 #include "sim/reading.h"
@@ -66,6 +67,7 @@ void hosted_note(struct hosted *hosted, const char *text)
 void hosted_say(struct hosted *hosted, json_t *command)
 {
     process_prepare(hosted, command);
+    user_reader_see_command(hosted, command);
     char *line = json_dumps(command, JSON_COMPACT);
     CHECK(line != NULL);
     guest_say(&hosted->child, bytes_of_text(line));
@@ -303,6 +305,7 @@ static void sample_event(struct hosted *hosted)
 static bool run_until(void *context, nanos due)
 {
     struct hosted *hosted = context;
+    user_reader_follow(hosted);
     sample_event(hosted);
     pressure_update(&hosted->run.pressure, hosted->run.world);
     const nanos now = world_now(hosted->run.world);
@@ -448,6 +451,7 @@ static void finish(void *context, struct result *result)
     note_other_resources(hosted);
     const bool is_clean = drain(hosted);
     process_end_run(hosted);
+    user_reader_end_run(hosted);
     if (has_failed(hosted) && result->finding_count == 0) {
         make_limit(result, hosted->board->failure);
     }
@@ -491,6 +495,7 @@ static enum status describe(struct hosted *hosted, const struct options *options
     if (problem != NULL) {
         complain("%s: %s", hosted->name, problem);
     }
+    user_reader_attach(hosted);
     decoder_attach(&hosted->type.terms, &hosted->launch, hosted->hang_after);
     struct sink_type *sink = &hosted->type.sink;
     sink->writer = &operator_writer;
@@ -528,6 +533,7 @@ enum status hosted_open(const struct options *options, struct hosted **hosted)
 void hosted_close(struct hosted *hosted)
 {
     stop(hosted);
+    user_reader_detach(hosted);
     decoder_detach(&hosted->type.terms);
     temporary_folder_remove(&hosted->launch.folders);
     process_fini(&hosted->shared);

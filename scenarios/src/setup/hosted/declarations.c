@@ -87,8 +87,12 @@ static const char *read_changelog(struct text_pool *pool, json_t *hello, struct 
     if (declared->changelog == CHANGELOG_NONE) {
         return NULL;
     }
-    if (!type->service->has_rows_by_key) {
-        return not_for_service(pool, type, "a changelog");
+    if (!type->service->has_rows_by_key && !type->terms.declares_reader) {
+        return not_for_service(pool,
+                               type,
+                               type->service->read_methods_or_null == NULL
+                                   ? "a changelog"
+                                   : "without a reader of the destination, a changelog");
     }
     if (!is_compared(type, declared->version)) {
         return text_format(
@@ -305,6 +309,9 @@ hosted_declarations_read(struct text_pool *pool, json_t *hello, struct hosted_ty
 {
     static const char *(*const steps[])(struct text_pool *, json_t *, struct hosted_type *) = {
         read_changelog, read_order, read_routes, read_policy, read_growth, read_patience};
+    if (type->terms.declares_reader && type->service->read_methods_or_null == NULL) {
+        return "a reader of the destination needs the service files or storage";
+    }
     const char *problem = NULL;
     for (size_t i = 0; problem == NULL && i < ARRAY_COUNT(steps); i++) {
         problem = steps[i](pool, hello, type);

@@ -60,6 +60,7 @@ struct hosted_service {
     bool has_rows_by_key;                /* it can hold the state of a changelog */
     bool keeps_order;
     const char *missing_or_null; /* the terms of a rule under which the destinations do not exist */
+    const char *read_methods_or_null; /* that the user's reader may call; NULL: it can have none */
     hosted_value_test *is_delete_or_null;
     hosted_value_test *is_unordered_or_null; /* the service will not keep its order */
     /* ERR_OK, or the reader's error. */

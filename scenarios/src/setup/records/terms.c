@@ -8,6 +8,7 @@ const char *record_terms_read(struct text_pool *pool, json_t *hello, struct reco
     *terms = (struct record_terms){
         .added = {names, json_array_size(added)},
         .declares_decoder = json_is_true(json_object_get(hello, "decodes")),
+        .declares_reader = json_is_true(json_object_get(hello, "reads")),
     };
     if (key == NULL || key[0] == '\0') {
         return "it names no key field";

@@ -13,6 +13,8 @@ struct record_terms {
     bool declares_decoder;
     record_decoder *decode_or_null; /* the driver's to set, with its context */
     void *decode_context;
+    bool declares_reader; /* of whole destinations */
+    void *reader_context; /* the driver's */
 };
 
 /* Read a host's first line. Returns NULL, or what is wrong with it. */

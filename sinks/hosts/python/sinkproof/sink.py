@@ -146,3 +146,23 @@ class Sink(ABC):
         in a process of its own. An exception means that the payload cannot be judged.
         """
         raise NotImplementedError
+
+
+class DestinationReader(ABC):
+    """A second base class for a `Sink` whose metadata decides which objects' rows are visible.
+
+    Both methods run in a process of their own. Their endpoint has no faults, and the job stands
+    still meanwhile.
+    """
+
+    def prepare(self, endpoint: str, destination: str) -> None:
+        """Create what must exist before the job starts, such as an empty table."""
+        return
+
+    @abstractmethod
+    def read(self, endpoint: str, destination: str) -> Iterable[Row]:
+        """Return all rows that a reader sees now, in any order.
+
+        It is called at the start, whenever something that it has read changes, and at the end. It
+        must not write, nor keep anything between calls.
+        """

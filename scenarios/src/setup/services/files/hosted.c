@@ -31,5 +31,6 @@ static enum err prepare(struct reader *reader, struct hosted_model *model)
 const struct hosted_service hosted_files = {
     .destination_form = "DIRECTORY",
     .rules = rules,
+    .read_methods_or_null = "Read GetStatus ListStatus Stat List",
     .prepare = prepare,
 };

@@ -20,5 +20,6 @@ static enum err prepare(struct reader *reader, struct hosted_model *model)
 const struct hosted_service hosted_storage = {
     .destination_form = "gs://BUCKET/[PATH]",
     .rules = rules,
+    .read_methods_or_null = "GetObject ReadObject ListObjects GetBucket",
     .prepare = prepare,
 };

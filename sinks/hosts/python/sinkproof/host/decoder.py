@@ -8,7 +8,7 @@ import json
 import os
 import socket
 import sys
-from collections.abc import Mapping
+from collections.abc import Callable, Iterable, Mapping
 from datetime import date, time
 from decimal import Decimal
 from uuid import UUID
@@ -29,27 +29,30 @@ def _as_json(value: object) -> object:
     raise TypeError(f"a row has a value of type {type(value).__name__}")
 
 
+def rows_reply(rows: Iterable[object]) -> Message:
+    return {"rows": [json.dumps(row, default=_as_json) for row in rows]}
+
+
 def reply(sink: Sink, payload: bytes) -> Message:
     try:
         result = sink.decode(payload)
-        rows = [result] if isinstance(result, Mapping) else result
-        return {"rows": [json.dumps(row, default=_as_json) for row in rows]}
+        return rows_reply([result] if isinstance(result, Mapping) else result)
     except Exception as error:
         return {"exception": failures.summary(error)}
 
 
-def main(name: str) -> None:
+def serve(name: str, answer: Callable[[Sink, bytes], Message]) -> None:
     parent = socket.socket(fileno=os.dup(0))
     with open(os.devnull, "rb") as nothing:
         os.dup2(nothing.fileno(), 0)
     sink = loader.Subject(name).sink_class()
     for line in parent.makefile("rb"):
-        text = json.dumps(reply(sink, base64.b64decode(line)), ensure_ascii=False)
+        text = json.dumps(answer(sink, line), ensure_ascii=False)
         parent.sendall(text.encode(errors="replace") + b"\n")
 
 
 if __name__ == "__main__":
     if len(sys.argv) != 2:
         sys.exit(__doc__)
-    main(sys.argv[1])
+    serve(sys.argv[1], lambda sink, line: reply(sink, base64.b64decode(line)))
     os._exit(0)  # without waiting for the sink's threads

@@ -13,7 +13,7 @@ from sinkproof.contract import Bytes, Choice, Contract, Duration, Flag, Option
 from sinkproof.host import failures
 from sinkproof.host.own_code import OwnCode
 from sinkproof.host.roles import Message, has_committer
-from sinkproof.sink import Sink
+from sinkproof.sink import DestinationReader, Sink
 
 PROTOCOL = 1
 
@@ -139,6 +139,7 @@ def describe(sink_class: type[Sink]) -> Message:
         "fields": contract.fields and list(contract.fields),
         "added": list(contract.added) or None,
         "decodes": sink_class.decode is not Sink.decode or None,
+        "reads": issubclass(sink_class, DestinationReader) or None,
         "schema": contract.schema,
         "rows": _describe_rows("rows", contract.rows),
         "padding": contract.padding,

@@ -7,6 +7,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Connects a {@link Host} to the socket on descriptor 0. */
@@ -50,7 +51,7 @@ public final class Main {
     String message;
     try {
       requireFlink();
-      return greet(Entry.load(className));
+      return greet(Entry.load(className), Reader.isDeclaredBy(className));
     } catch (Refusal e) {
       message = e.getMessage();
     } catch (Exception | LinkageError e) {
@@ -64,12 +65,14 @@ public final class Main {
     return null;
   }
 
-  private static Host greet(Entry entry) throws Exception {
+  private static Host greet(Entry entry, boolean reads) throws Exception {
     try {
-      send(entry.hello());
+      Map<String, Object> hello = new LinkedHashMap<>(entry.hello());
+      hello.put("reads", reads);
+      send(hello);
       return new Host(entry, Main::send);
     } catch (Topology.NeedsTasks e) {
-      return greet(((Subject<?>) entry).onTasks());
+      return greet(((Subject<?>) entry).onTasks(), reads);
     }
   }
 
