@@ -29,6 +29,7 @@
 #include <sys/timerfd.h>
 #include <sys/uio.h>
 #include <sys/wait.h>
+#include <threads.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -172,6 +173,30 @@ static void child_a_timerfd_counts_virtual_periods(void)
     sleep(2);
     timerfd_settime(fd, 0, &(struct itimerspec){0}, NULL);
     EXPECT_AFTER(9, poll(&(struct pollfd){fd, POLLIN, 0}, 1, 9000) == 0);
+}
+
+static int signal_later(void *condition)
+{
+    EXPECT(thrd_sleep(&(struct timespec){.tv_sec = 70}, NULL) == 0);
+    EXPECT(cnd_signal(condition) == thrd_success);
+    return -3;
+}
+
+static void child_c11_threads_wait_in_virtual_time(void)
+{
+    mtx_t lock;
+    cnd_t changed;
+    thrd_t thread;
+    int result = 0;
+    EXPECT(mtx_init(&lock, mtx_timed) == thrd_success && cnd_init(&changed) == thrd_success);
+    EXPECT(thrd_create(&thread, signal_later, &changed) == thrd_success);
+    EXPECT(mtx_lock(&lock) == thrd_success);
+    EXPECT_AFTER(10, mtx_timedlock(&lock, in_seconds(CLOCK_REALTIME, 10)) == thrd_timedout);
+    EXPECT_AFTER(20,
+                 cnd_timedwait(&changed, &lock, in_seconds(CLOCK_REALTIME, 20)) == thrd_timedout);
+    EXPECT_AFTER(40,
+                 cnd_timedwait(&changed, &lock, in_seconds(CLOCK_REALTIME, 99)) == thrd_success);
+    EXPECT(thrd_join(thread, &result) == thrd_success && result == -3);
 }
 
 static pthread_rwlock_t shared_lock = PTHREAD_RWLOCK_INITIALIZER;
@@ -401,6 +426,7 @@ static struct test tests[] = {
     {TEST(timed_waits_end_at_their_deadline), 0, 0, SHIM_ORDER_FIRST_READY},
     {TEST(polls_end_at_an_event_or_their_timeout), 0, 0, SHIM_ORDER_FIRST_READY},
     {TEST(a_timerfd_counts_virtual_periods), 0, 0, SHIM_ORDER_FIRST_READY},
+    {TEST(c11_threads_wait_in_virtual_time), 0, 0, SHIM_ORDER_FIRST_READY},
     {TEST(threads_run_one_at_a_time_in_order), 0, 0, SHIM_ORDER_FIRST_READY},
     {TEST(the_parent_sets_the_order_of_threads), 0, 0, SHIM_ORDER_LAST_READY},
     {TEST(the_parent_sets_the_order_of_threads), 0, 0, SHIM_ORDER_YOUNGEST},
