@@ -40,7 +40,7 @@ java-test: build/sinkproof shim build/java/tests.ok $(JAVA_TEST_PATHS) ## the Ja
 
 JAVA_EXAMPLES := BigQueryAtLeastOnce BigQueryExactlyOnce BigQueryBuffered BigtableAtLeastOnce \
     BigtableExactlyOnce CloudTasksAtLeastOnce CloudTasksExactlyOnce PubSubAtLeastOnce PubSubAsync \
-    SpannerEffectivelyOnce
+    SpannerEffectivelyOnce SpannerUpserts PubSubOrdered BigQueryRouted
 BUGS ?=
 JAVA_SEEDS ?= 1-100
 EXAMPLES_BUILT := build/sinkproof shim build/flink/classpath
