@@ -53,7 +53,8 @@ static void list_other(struct world *world, struct bytes name)
 void outputs_classify(struct world *world, struct journal_entry *entry)
 {
     const struct outputs *outputs = world->outputs_or_null;
-    if ((entry->record == 0 && entry->value == 0) || entry->resource == 0) {
+    if (outputs->rejects_or_null != NULL || (entry->record == 0 && entry->value == 0) ||
+        entry->resource == 0) {
         return;
     }
     const struct bytes name = world_resource_name(world, entry->resource);
@@ -68,6 +69,7 @@ void outputs_classify(struct world *world, struct journal_entry *entry)
         entry->kind = WORLD_SECONDARY;
         entry->code = SECONDARY_DEAD_LETTER;
         entry->record = letter_of(world, entry);
+        world->reading_or_null->has_unnamed_letter |= entry->record == 0;
         return;
     }
     if (is_write && entry->request != 0 && entry->service != outputs->staging_service) {
@@ -92,14 +94,18 @@ static bool has_trait(const struct source_log *log, uint32_t from, uint32_t to, 
 bool outputs_may_reject(const struct model_env *env)
 {
     const struct outputs *outputs = env->world->outputs_or_null;
-    return outputs != NULL && outputs->log->has_rejected && env->service == outputs->service;
+    return outputs != NULL && (outputs->rejects_or_null != NULL ||
+                               (outputs->log->has_rejected && env->service == outputs->service));
 }
 
 bool outputs_rejects(const struct model_env *env, struct bytes resource, struct bytes value)
 {
     struct world *world = env->world;
-    if (!outputs_may_reject(env) ||
-        !is_destination(world->outputs_or_null, env->service, resource)) {
+    const struct outputs *outputs = world->outputs_or_null;
+    if (outputs != NULL && outputs->rejects_or_null != NULL) {
+        return outputs->rejects_or_null(outputs->context, resource, value);
+    }
+    if (!outputs_may_reject(env) || !is_destination(outputs, env->service, resource)) {
         return false;
     }
     const struct model_content content = model_content_of(env, value);
@@ -107,8 +113,7 @@ bool outputs_rejects(const struct model_env *env, struct bytes resource, struct 
     bool rejects = false;
     for (uint32_t i = 0; i < pack.count; i++) {
         const record_id id = pack.rows[i].record;
-        rejects |=
-            id != 0 && has_trait(world->outputs_or_null->log, id - 1, id, RECORD_POISON_SERVICE);
+        rejects |= id != 0 && has_trait(outputs->log, id - 1, id, RECORD_POISON_SERVICE);
     }
     world->outputs_seen.rejections += rejects ? 1u : 0u;
     return rejects;

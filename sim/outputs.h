@@ -28,6 +28,9 @@ struct outputs {
     bool stops_at_bad;     /* a record that the serializer refuses may end the job */
     bool may_stop;         /* so may one that the service rejects */
     bool may_retry;        /* also by being sent again and again */
+    /* A server has no source log, and sorts its journal out afterwards. It sets only these two. */
+    bool (*rejects_or_null)(void *context, struct bytes resource, struct bytes value);
+    void *context;
 };
 
 /* Change the entry of an effect that lies outside the destinations. */

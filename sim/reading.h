@@ -38,6 +38,7 @@ struct reading_state {
     bool is_reader_calling;            /* the model, which then draws nothing */
     bool has_new_request;              /* until the reader's driver has seen it */
     struct model_request last_request; /* of the sink to that model, without its payload */
+    bool has_unnamed_letter;           /* a dead letter in which no key was found */
     /* private */
     struct arena_array packs;
     uint32_t pack_count;

@@ -268,7 +268,7 @@ static const struct bigquery_table_schema *news_of(struct bigquery *state,
 {
     const struct table *table = connection->stream->table;
     const struct bigquery_table_schema *known =
-        bigquery_known_schema(table, world_now(state->env.world));
+        bigquery_known_schema(state, table, world_now(state->env.world));
     if (known == connection->told ||
         bigquery_match_columns(connection->told->fields, known->fields) == COLUMNS_EQUAL ||
         bigquery_draw(state, SITE_UPDATED_SCHEMA) == UPDATED_SCHEMA_SILENT) {

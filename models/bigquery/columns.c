@@ -76,11 +76,14 @@ void bigquery_default_columns(struct bigquery *state, struct table *table)
     add_version(state, table, state->initial_columns, 0);
 }
 
-const struct bigquery_table_schema *bigquery_known_schema(const struct table *table, nanos at)
+const struct bigquery_table_schema *
+bigquery_known_schema(const struct bigquery *state, const struct table *table, nanos at)
 {
     static const struct bigquery_table_schema none = {{0}};
     const struct schema_version *version = table->schemas;
-    while (version != NULL && version->known_from > at) {
+    const bool knows_all = state->healed && at >= state->healed_at &&
+                           bigquery_option(state, OPTION_SCHEMAS_KNOWN_AT_HEAL) != 0;
+    while (!knows_all && version != NULL && version->known_from > at) {
         version = version->older;
     }
     return version == NULL ? &none : &version->schema;

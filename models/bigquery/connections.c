@@ -139,7 +139,7 @@ static void attach(struct bigquery *state, struct connection *connection, struct
 {
     connection->stream = stream;
     connection->opened_at = world_now(state->env.world);
-    connection->told = bigquery_known_schema(stream->table, connection->opened_at);
+    connection->told = bigquery_known_schema(state, stream->table, connection->opened_at);
     connection->descriptor = NULL;
     meet(state, connection);
 }

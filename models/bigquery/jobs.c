@@ -145,7 +145,8 @@ static bool is_id(struct bytes id)
 
 /* A configuration is of one kind, and writes to a table of a dataset that is there. */
 static enum bigquery_reason configuration_error(struct bigquery *state,
-                                                const struct bigquery_insert_job_request *insert)
+                                                const struct bigquery_insert_job_request *insert,
+                                                struct bytes *problem)
 {
     const struct bigquery_job_configuration *configuration = insert->job->configuration;
     if (configuration == NULL || (configuration->load != NULL) + (configuration->copy != NULL) +
@@ -163,7 +164,8 @@ static enum bigquery_reason configuration_error(struct bigquery *state,
         return BIGQUERY_REASON_NOT_FOUND;
     }
     if (configuration->load != NULL) {
-        return bigquery_load_error(state, configuration->load, insert->has_media);
+        *problem = bigquery_load_problem(state, configuration->load, insert->has_media);
+        return problem->size > 0 ? BIGQUERY_REASON_INVALID : BIGQUERY_REASON_NONE;
     }
     return configuration->copy != NULL ? bigquery_copy_error(state, configuration->copy)
                                        : BIGQUERY_REASON_NONE;
@@ -352,9 +354,10 @@ static bool is_taken(const struct bigquery *state, const struct job *job_or_null
 
 /* What keeps a job of a free id from beginning. */
 static enum bigquery_reason refusal_of(struct bigquery *state,
-                                       const struct bigquery_insert_job_request *insert)
+                                       const struct bigquery_insert_job_request *insert,
+                                       struct bytes *problem)
 {
-    const enum bigquery_reason reason = configuration_error(state, insert);
+    const enum bigquery_reason reason = configuration_error(state, insert, problem);
     if (reason == BIGQUERY_REASON_NONE && is_too_many(state, insert->job->configuration)) {
         COVER(state->env.world, BIGQUERY_JOB_LIMIT);
         return BIGQUERY_REASON_QUOTA_EXCEEDED;
@@ -490,9 +493,13 @@ const struct job *bigquery_submit_job(struct bigquery *state,
     if (named == NULL) {
         return NULL;
     }
-    const enum bigquery_reason reason = refusal_of(state, insert);
+    struct bytes problem = {0};
+    const enum bigquery_reason reason = refusal_of(state, insert, &problem);
     if (reason != BIGQUERY_REASON_NONE) {
         refuse(state, request, reason, replies);
+        if (problem.size > 0) {
+            bigquery_explain(replies, "Invalid load job: ", problem);
+        }
         return NULL;
     }
     struct job *job = enter(state, named, insert);
@@ -676,6 +683,7 @@ void bigquery_jobs_heal(struct bigquery *state)
 {
     state->healed = true;
     const nanos now = world_now(state->env.world);
+    state->healed_at = now;
     const nanos usual = bigquery_option(state, OPTION_JOB_TIME);
     for (struct job *job = state->unfinished; job != NULL; job = job->next) {
         if (bigquery_option(state, OPTION_JOBS_END_AT_HEAL) != 0) {

@@ -37,36 +37,42 @@ static bool takes_updates(const struct bigquery_job_configuration_load *load)
 }
 
 /* A new column that is REQUIRED is refused before the job begins (BQJ-31). */
-static bool adds_required(struct bigquery *state, struct port_list columns, struct port_list wanted)
-{
-    struct merge merge = {.scratch = &state->scratch, .rules = {.adds = true, .relaxes = true}};
-    return !bigquery_merge_columns(&merge, wanted, &columns) &&
-           strcmp(merge.error.problem, BIGQUERY_ADDS_REQUIRED) == 0;
-}
-
-enum bigquery_reason bigquery_load_error(struct bigquery *state,
-                                         const struct bigquery_job_configuration_load *load,
-                                         bool has_media)
+static struct bytes schema_problem(struct bigquery *state,
+                                   const struct bigquery_job_configuration_load *load)
 {
     const struct table *table =
         bigquery_table_kept(state, &(struct bigquery_job_configuration){.load = load});
-    struct field_error error;
+    struct merge merge = {.scratch = &state->scratch, .rules = {.adds = true, .relaxes = true}};
+    if (load->schema == NULL) {
+        return (struct bytes){0};
+    }
+    struct port_list columns = table != NULL ? table->columns : load->schema->fields;
+    const bool is_refused = !bigquery_check_columns(load->schema->fields, &merge.error) ||
+                            (!bigquery_merge_columns(&merge, load->schema->fields, &columns) &&
+                             strcmp(merge.error.problem, BIGQUERY_ADDS_REQUIRED) == 0);
+    return is_refused ? bigquery_error_text(state, &merge.error) : ((struct bytes){0});
+}
+
+struct bytes bigquery_load_problem(struct bigquery *state,
+                                   const struct bigquery_job_configuration_load *load,
+                                   bool has_media)
+{
+    const struct bytes of_schema = schema_problem(state, load);
     if (load->source_uris.count > bigquery_option(state, OPTION_LOAD_URIS)) {
         COVER(state->env.world, BIGQUERY_JOB_LIMIT);
-        return BIGQUERY_REASON_INVALID;
+        return BYTES_LITERAL("sourceUris has too many entries");
     }
-    if ((load->source_uris.count == 0 && !has_media) ||
-        load->source_format == BIGQUERY_FORMAT_NONE ||
-        load->source_format == BIGQUERY_SOURCE_FORMAT_END || load->source_format > BIGQUERY_CSV ||
-        load->write_disposition >= BIGQUERY_WRITE_DISPOSITION_END ||
-        (load->schema != NULL && !bigquery_check_columns(load->schema->fields, &error)) ||
-        (load->schema_update_options != 0 && !takes_updates(load))) {
-        return BIGQUERY_REASON_INVALID;
+    if (load->source_uris.count == 0 && !has_media) {
+        return BYTES_LITERAL("sourceUris is empty, and nothing was uploaded");
     }
-    return table != NULL && load->schema != NULL &&
-                   adds_required(state, table->columns, load->schema->fields)
-               ? BIGQUERY_REASON_INVALID
-               : BIGQUERY_REASON_NONE;
+    if (load->source_format == BIGQUERY_FORMAT_NONE ||
+        load->source_format == BIGQUERY_SOURCE_FORMAT_END || load->source_format > BIGQUERY_CSV) {
+        return BYTES_LITERAL("sourceFormat is not AVRO, PARQUET, CSV or NEWLINE_DELIMITED_JSON");
+    }
+    if (load->schema_update_options != 0 && !takes_updates(load)) {
+        return BYTES_LITERAL("schemaUpdateOptions needs WRITE_APPEND or WRITE_TRUNCATE_DATA");
+    }
+    return of_schema;
 }
 
 /* Settle the columns by which the job stores its rows. False: the load may not have them. */
@@ -104,17 +110,21 @@ struct binding *loading_bind(struct loading *loading, struct port_list columns)
     if (loading->asked.count == 0 && !loading_adopt(loading, columns)) {
         return NULL;
     }
+    struct field_error error;
     struct binding *binding =
         binding_of_file(&loading->state->scratch,
                         (struct file_columns){loading->job->columns,
                                               loading->asked,
                                               columns,
-                                              loading->load->source_format == BIGQUERY_PARQUET});
+                                              loading->load->source_format == BIGQUERY_PARQUET},
+                        &error);
     if (binding == NULL) {
-        (void)loading_fail(
-            loading,
-            "Provided Schema does not match the file: a field has changed type or mode",
-            (struct bytes){0});
+        /* A job's error is part of a response, which an old history must get again. */
+        (void)loading_fail(loading,
+                           "Provided Schema does not match the file: ",
+                           bigquery_option(loading->state, OPTION_AS_IN_0_3) != 0
+                               ? BYTES_LITERAL("a field has changed type or mode")
+                               : bigquery_error_text(loading->state, &error));
     }
     return binding;
 }

@@ -260,8 +260,11 @@ void bigquery_patch_table(struct bigquery *state,
     bigquery_count_change(state, table);
     if (patch->table->schema != NULL) {
         CLAUSE_APPLIES("BQT-03");
-        const nanos known = nanos_add(world_now(state->env.world), propagation(state));
-        bigquery_set_columns(state, table, columns, known);
+        const nanos delay = propagation(state);
+        if (delay > 0 && bigquery_option(state, OPTION_SCHEMAS_KNOWN_AT_HEAL) != 0) {
+            model_note_slow(&state->env, delay);
+        }
+        bigquery_set_columns(state, table, columns, nanos_add(world_now(state->env.world), delay));
     }
     if (patch->table->max_staleness.size > 0) {
         table->told = bigquery_keep(state, patch->table->max_staleness); /* and no more (BQC-06) */

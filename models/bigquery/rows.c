@@ -35,7 +35,9 @@ static void take_descriptor(struct bigquery *state,
 }
 
 /* A connection outlives the columns of a table that is replaced or made anew. */
-static void bind(struct connection *connection, const struct model_request *request)
+static void bind(const struct bigquery *state,
+                 struct connection *connection,
+                 const struct model_request *request)
 {
     const struct table *table = connection->stream->table;
     connection->bound_to = table->schemas;
@@ -48,7 +50,7 @@ static void bind(struct connection *connection, const struct model_request *requ
     connection->binding =
         binding_of_descriptor(&connection->binder,
                               table->columns,
-                              bigquery_known_schema(table, connection->opened_at)->fields);
+                              bigquery_known_schema(state, table, connection->opened_at)->fields);
 }
 
 /* Which columns get their default where a row leaves a field out (BQT-07, BQW-24). */
@@ -90,7 +92,7 @@ enum schema_fit bigquery_take_schema(struct bigquery *state,
         return SCHEMA_WRONG;
     }
     if (connection->bound_to != connection->stream->table->schemas) {
-        bind(connection, request);
+        bind(state, connection, request);
     }
     choose_defaults(connection, append);
     return connection->binder.fit;

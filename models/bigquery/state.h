@@ -262,6 +262,7 @@ struct bigquery {
     uint32_t unfinished_count;
     uint32_t jobs_named; /* by the service */
     bool healed;         /* no more random refusals, and no more failed or slow jobs */
+    nanos healed_at;
     struct quota loads;
     struct quota copies;
     struct quota creations; /* of streams */
@@ -541,10 +542,10 @@ bool bigquery_same_layout(struct layout a, struct layout b);
 struct merge_rules bigquery_update_rules(uint32_t options);
 
 /* load.c */
-/* What forbids a load from the start. */
-enum bigquery_reason bigquery_load_error(struct bigquery *state,
-                                         const struct bigquery_job_configuration_load *load,
-                                         bool has_media);
+/* What forbids a load from the start; empty if nothing does. It lasts until the next request. */
+struct bytes bigquery_load_problem(struct bigquery *state,
+                                   const struct bigquery_job_configuration_load *load,
+                                   bool has_media);
 /* Read the objects into the job's rows. */
 enum bigquery_reason bigquery_load_read(struct bigquery *state, struct job *job);
 enum bigquery_reason bigquery_load_end(struct bigquery *state, struct job *job);
@@ -604,7 +605,8 @@ void bigquery_set_columns(struct bigquery *state,
 /* The primary key goes with them. */
 void bigquery_drop_columns(struct table *table);
 /* What the write API knew at an instant. */
-const struct bigquery_table_schema *bigquery_known_schema(const struct table *table, nanos at);
+const struct bigquery_table_schema *
+bigquery_known_schema(const struct bigquery *state, const struct table *table, nanos at);
 
 #define BIGQUERY_ADDS_REQUIRED "cannot be added as REQUIRED"
 

@@ -210,7 +210,7 @@ static void reply_stream(struct bigquery *state,
         .commit_time =
             stream->type == BIGQUERY_COMMITTED ? created : bigquery_commit_time(state, stream),
         .table_schema = view == BIGQUERY_VIEW_FULL
-                            ? bigquery_known_schema(table, world_now(state->env.world))
+                            ? bigquery_known_schema(state, table, world_now(state->env.world))
                             : NULL,
         .location = table->dataset->location,
     };

@@ -3,6 +3,7 @@
 #include "models/bigquery/state.h"
 #include "models/bigquery/values/cell.h"
 #include "models/bigquery/values/row_json.h"
+#include "models/clause_probe.h"
 #include "sim/outputs.h"
 
 #define NUMERIC_NAMES_MAX 4096u /* bytes; further columns are compared as text */
@@ -83,6 +84,7 @@ bool bigquery_rejects_row(struct bigquery *state,
             &state->env, world_resource_name(state->env.world, table->resource), *json)) {
         return false;
     }
+    CLAUSE_APPLIES("BQW-17");
     const struct bigquery_table_field_schema *column =
         table->columns.items[table->columns.count - 1];
     *error = (struct field_error){

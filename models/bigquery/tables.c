@@ -172,6 +172,17 @@ void bigquery_note_table(struct bigquery *state,
     model_note(&state->env, &effect);
 }
 
+static void refuse_for_rate(struct bigquery *state,
+                            const struct model_request *request,
+                            struct model_replies *replies)
+{
+    bigquery_refuse(
+        state, request, PORT_PERMISSION_DENIED, BIGQUERY_REASON_RATE_LIMIT_EXCEEDED, replies);
+    bigquery_explain(replies,
+                     "Exceeded rate limits: ",
+                     BYTES_LITERAL("too many table update operations for this table"));
+}
+
 /* Of several who create a table at once, one is first, and some of the others hear of a rate (BQJ-18). */
 static void refuse_second(struct bigquery *state,
                           const struct table *table,
@@ -190,8 +201,7 @@ static void refuse_second(struct bigquery *state,
     }
     COVER(state->env.world, BIGQUERY_CREATION_RACE);
     if (how == CREATION_RACE_RATE_LIMIT) {
-        bigquery_refuse(
-            state, request, PORT_PERMISSION_DENIED, BIGQUERY_REASON_RATE_LIMIT_EXCEEDED, replies);
+        refuse_for_rate(state, request, replies);
     } else {
         bigquery_refuse(state, request, PORT_RESOURCE_EXHAUSTED, BIGQUERY_REASON_NONE, replies);
     }
@@ -250,6 +260,11 @@ void bigquery_insert_table(struct bigquery *state,
     if (!is_valid(given, &error)) {
         bigquery_refuse(state, request, PORT_INVALID_ARGUMENT, BIGQUERY_REASON_NONE, replies);
         bigquery_explain(replies, "Invalid table: ", bigquery_error_text(state, &error));
+        return;
+    }
+    if (bigquery_option(state, OPTION_CREATIONS_LIMITED) != 0 && !state->healed &&
+        bigquery_draw(state, SITE_CREATION_LIMIT) == CREATION_LIMIT_RATE) {
+        refuse_for_rate(state, request, replies);
         return;
     }
     table = bigquery_make_table(state, reference, request);

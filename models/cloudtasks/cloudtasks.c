@@ -165,6 +165,28 @@ static uint32_t resource_of(struct cloudtasks *state,
                : world_resource_hashed(state->env.world, name, request->identity);
 }
 
+/* NULL if the task is well-formed. */
+static const char *problem_of(struct cloudtasks *state,
+                              const struct queue *queue,
+                              const struct cloudtasks_task *task_or_null,
+                              nanos wall)
+{
+    if (task_or_null == NULL) {
+        return "task is missing";
+    }
+    const char *problem = cloudtasks_task_problem(task_or_null, wall);
+    if (problem != NULL) {
+        return problem;
+    }
+    if (!size_is_valid(state, task_or_null)) {
+        return "Task size too large";
+    }
+    return task_or_null->name.size == 0 ||
+                   cloudtasks_task_name_is_valid(task_or_null->name, queue->name)
+               ? NULL
+               : "name must be QUEUE/tasks/ID, with an id of up to 500 letters, digits, - and _";
+}
+
 /* The order of the checks is the decision table of the clause catalogue. *task_or_null is what has
  * the name, also where that is the reason to refuse. */
 static enum port_code create_one(struct cloudtasks *state,
@@ -174,8 +196,7 @@ static enum port_code create_one(struct cloudtasks *state,
                                  struct task **task_or_null)
 {
     const nanos wall = cloudtasks_wall(state);
-    if (asked == NULL || !cloudtasks_task_is_valid(asked, wall) || !size_is_valid(state, asked) ||
-        (asked->name.size > 0 && !cloudtasks_task_name_is_valid(asked->name, queue->name)) ||
+    if (asked == NULL || problem_of(state, queue, asked, wall) != NULL ||
         (outputs_may_reject(&state->env) && cloudtasks_task_is_rejected(state, queue, asked))) {
         CLAUSE_APPLIES("T11");
         return PORT_INVALID_ARGUMENT;
@@ -246,6 +267,11 @@ static void create_task(struct cloudtasks *state,
         cloudtasks_admin_created(state, queue);
     } else {
         cloudtasks_refuse(state, request, task == NULL ? 0 : task->resource, code, replies);
+    }
+    if (code == PORT_INVALID_ARGUMENT) {
+        const char *problem = problem_of(state, queue, asked->task, cloudtasks_wall(state));
+        replies->count--;
+        (void)model_fail(replies, code, "%s", problem != NULL ? problem : "the task is invalid");
     }
     replies->items[0].after = state->answer_after;
 }

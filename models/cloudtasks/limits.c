@@ -134,42 +134,49 @@ static bool method_takes_body(uint32_t method, uint32_t methods_with_body)
     return method == CLOUDTASKS_HTTP_METHOD_NONE || (methods_with_body >> method & 1) != 0;
 }
 
-static bool headers_are_valid(struct port_list headers)
+static const char *headers_problem(struct port_list headers)
 {
     size_t size = 0;
     for (uint32_t i = 0; i < headers.count; i++) {
         const struct cloudtasks_header *header = headers.items[i];
         size += header->key.size + header->value.size;
     }
-    return size < HEADERS_LIMIT;
+    return size < HEADERS_LIMIT ? NULL : "headers must be smaller than 80 KB";
 }
 
-static bool http_is_valid(const struct cloudtasks_http_request *http)
+static const char *http_problem(const struct cloudtasks_http_request *http)
 {
     struct bytes url = http->url;
-    if (url.size > URL_MAX || !method_is_valid(http->http_method)) {
-        return false;
+    if (url.size > URL_MAX ||
+        (!take_literal(&url, BYTES_LITERAL("https://")) &&
+         !take_literal(&url, BYTES_LITERAL("http://"))) ||
+        url.size == 0) {
+        return "url must begin with http:// or https://, and have at most 2083 characters";
     }
-    if (!take_literal(&url, BYTES_LITERAL("https://")) &&
-        !take_literal(&url, BYTES_LITERAL("http://"))) {
-        return false;
+    if (!method_is_valid(http->http_method)) {
+        return "http_method is unknown";
     }
     const uint32_t with_body =
         METHOD_BIT(CLOUDTASKS_POST) | METHOD_BIT(CLOUDTASKS_PUT) | METHOD_BIT(CLOUDTASKS_PATCH);
-    return url.size > 0 && headers_are_valid(http->headers) &&
-           (http->body.size == 0 || method_takes_body(http->http_method, with_body));
+    return http->body.size == 0 || method_takes_body(http->http_method, with_body)
+               ? headers_problem(http->headers)
+               : "body is allowed only if http_method is POST, PUT or PATCH";
 }
 
-static bool app_engine_is_valid(const struct cloudtasks_app_engine_http_request *http)
+static const char *app_engine_problem(const struct cloudtasks_app_engine_http_request *http)
 {
     const struct bytes uri = http->relative_uri;
-    if (uri.size > URL_MAX || (uri.size > 0 && memchr(uri.data, ' ', uri.size) != NULL) ||
-        !method_is_valid(http->http_method)) {
-        return false;
+    if (uri.size > URL_MAX ||
+        (uri.size > 0 && (uri.data[0] != '/' || memchr(uri.data, ' ', uri.size) != NULL))) {
+        return "relative_uri must begin with /, and have no spaces and at most 2083 characters";
+    }
+    if (!method_is_valid(http->http_method)) {
+        return "http_method is unknown";
     }
     const uint32_t with_body = METHOD_BIT(CLOUDTASKS_POST) | METHOD_BIT(CLOUDTASKS_PUT);
-    return (uri.size == 0 || uri.data[0] == '/') && headers_are_valid(http->headers) &&
-           (http->body.size == 0 || method_takes_body(http->http_method, with_body));
+    return http->body.size == 0 || method_takes_body(http->http_method, with_body)
+               ? headers_problem(http->headers)
+               : "body is allowed only if http_method is POST or PUT";
 }
 
 /* Saturating; what is negative counts as 0. */
@@ -232,16 +239,19 @@ bool cloudtasks_task_fits(const struct cloudtasks_task *task, size_t size_max)
            port_encoded_size(&cloudtasks_task_message, task) <= size_max;
 }
 
-bool cloudtasks_task_is_valid(const struct cloudtasks_task *task, nanos wall)
+const char *cloudtasks_task_problem(const struct cloudtasks_task *task, nanos wall)
 {
     if ((task->http_request == NULL) == (task->app_engine_http_request == NULL)) {
-        return false;
+        return "exactly one of http_request and app_engine_http_request must be set";
     }
-    if (!deadline_is_valid(task) || !schedule_is_valid(task, wall)) {
-        return false;
+    if (!deadline_is_valid(task)) {
+        return "dispatch_deadline must be 15 s to 30 min, or to 24 h 15 s for App Engine";
     }
-    return task->http_request != NULL ? http_is_valid(task->http_request)
-                                      : app_engine_is_valid(task->app_engine_http_request);
+    if (!schedule_is_valid(task, wall)) {
+        return "schedule_time must be a valid time at most 30 days ahead";
+    }
+    return task->http_request != NULL ? http_problem(task->http_request)
+                                      : app_engine_problem(task->app_engine_http_request);
 }
 
 nanos cloudtasks_due_wall(const struct cloudtasks_task *task, nanos wall)

@@ -347,7 +347,8 @@ bool cloudtasks_location_is_valid(struct bytes name);
 bool cloudtasks_task_name_is_valid(struct bytes name, struct bytes queue);
 
 /* Whether a task may be created at wall time wall, its size aside. */
-bool cloudtasks_task_is_valid(const struct cloudtasks_task *task, nanos wall);
+/* NULL, or the field that is invalid and its rule. */
+const char *cloudtasks_task_problem(const struct cloudtasks_task *task, nanos wall);
 
 /* Whether the wire form of a task has at most size_max bytes. */
 bool cloudtasks_task_fits(const struct cloudtasks_task *task, size_t size_max);

@@ -6,7 +6,8 @@
  * attempt.
  *
  * A real client does not say what it drops. Its bad records need a letter, and no other may get one. Where
- * a letter may wait in opaque state or in a committable, it is needed only when all work is done.
+ * a letter may wait in opaque state or in a committable, it is needed only when all work is done. A letter
+ * that names no record, as when the serializer failed, can stand for any one bad record.
  *
  * Claims: EA-6 (O7). Mutants that must trip it: the policy is flushed before the drain finds the
  * failures (m-ct-11).
@@ -14,6 +15,7 @@
  * record that fails after a restore and did not before. Nothing is judged under other policies. */
 #include "sim/judge/oracle_ledger.h"
 #include "sim/judge/oracle_set.h"
+#include "sim/judge/oracle_table.h"
 #include "sim/outputs.h"
 
 #include <inttypes.h>
@@ -31,8 +33,30 @@ static bool is_bad(const struct judge *judge, record_id record)
     return judge->log->by_key && (traits & (RECORD_POISON_SERIALIZER | RECORD_POISON_SERVICE)) != 0;
 }
 
-static void on_letter(struct judge *judge, const struct journal_entry *entry, uint32_t position)
+struct letters {
+    uint32_t unnamed;            /* that do not stand for a record yet */
+    struct oracle_table matched; /* the records that one of those stands for */
+};
+
+static bool find_letter(struct letters *letters, struct judge *judge, record_id record)
 {
+    if (has_letter(judge->ledger, record) || oracle_table_find(&letters->matched, record) != NULL) {
+        return true;
+    }
+    if (letters->unnamed == 0) {
+        return false;
+    }
+    letters->unnamed--;
+    (void)oracle_table_at(&letters->matched, judge->arena, record, sizeof(bool));
+    return true;
+}
+
+static void on_letter(struct letters *letters,
+                      struct judge *judge,
+                      const struct journal_entry *entry,
+                      uint32_t position)
+{
+    letters->unnamed += entry->code == SECONDARY_DEAD_LETTER && entry->record == 0 ? 1u : 0u;
     if (entry->code == SECONDARY_DEAD_LETTER && entry->record != 0 &&
         !is_bad(judge, entry->record)) {
         judge_violation(judge,
@@ -45,9 +69,8 @@ static void on_letter(struct judge *judge, const struct journal_entry *entry, ui
 
 static void at_end(void *state, struct judge *judge)
 {
-    (void)state;
     for (record_id id = 1; judge->end == RUN_END_COMPLETE && id <= judge->log->record_count; id++) {
-        if (is_bad(judge, id) && !has_letter(judge->ledger, id)) {
+        if (is_bad(judge, id) && !find_letter(state, judge, id)) {
             judge_violation(
                 judge,
                 (struct violation){
@@ -60,10 +83,9 @@ static void at_end(void *state, struct judge *judge)
 static void
 on_entry(void *state, struct judge *judge, const struct journal_entry *entry, uint32_t position)
 {
-    (void)state;
     const struct ledger *ledger = judge->ledger;
     if (entry->kind == WORLD_SECONDARY) {
-        on_letter(judge, entry, position);
+        on_letter(state, judge, entry, position);
         return;
     }
     const bool may_wait =
@@ -74,7 +96,7 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
         const bool is_letter = record->outcome == OUTCOME_DROPPED ||
                                record->outcome == OUTCOME_FAILED ||
                                (!may_wait && is_bad(judge, ledger->batch[index]));
-        if (is_letter && !has_letter(ledger, ledger->batch[index])) {
+        if (is_letter && !find_letter(state, judge, ledger->batch[index])) {
             judge_violation(judge,
                             (struct violation){.class = FINDING_DISCARDED,
                                                .position = position,
@@ -108,6 +130,7 @@ const struct oracle_type oracle_dead_letter_complete = {
     .needs = EVIDENCE_SENDERS | EVIDENCE_CHECKPOINTS | EVIDENCE_RECORDS,
     .obstacle = obstacle,
     .kinds = KINDS(HOST_CHECKPOINT_COMPLETED, WORLD_SECONDARY),
+    .state_size = sizeof(struct letters),
     .on_entry = on_entry,
     .at_end = at_end,
 };

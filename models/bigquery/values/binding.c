@@ -308,7 +308,9 @@ static bool parquet_loads_as(uint32_t file, uint32_t table)
            (file == BIGQUERY_FIELD_BYTES && table == BIGQUERY_FIELD_STRING);
 }
 
-struct binding *binding_of_file(struct model_scratch *scratch, struct file_columns columns)
+struct binding *binding_of_file(struct model_scratch *scratch,
+                                struct file_columns columns,
+                                struct field_error *error)
 {
     struct binding *binding = make_binding(scratch, columns.table);
     for (uint32_t i = 0; i < columns.file.count; i++) {
@@ -325,6 +327,8 @@ struct binding *binding_of_file(struct model_scratch *scratch, struct file_colum
                           (columns.is_parquet && parquet_loads_as(from->type, to->type));
         if (!fits || !assign(binding, index, i + 1) ||
             (from->mode == BIGQUERY_FIELD_REPEATED) != (to->mode == BIGQUERY_FIELD_REPEATED)) {
+            (void)field_error_set(error, fits ? "has changed mode" : "has changed type");
+            (void)field_error_within(error, from->name);
             return NULL;
         }
         binding->bound[index].file_type = (uint8_t)from->type;
@@ -334,8 +338,9 @@ struct binding *binding_of_file(struct model_scratch *scratch, struct file_colum
                 bigquery_children(bigquery_column(columns.load, asked)),
                 bigquery_children(from),
                 columns.is_parquet};
-            binding->bound[index].record_or_null = binding_of_file(scratch, nested);
+            binding->bound[index].record_or_null = binding_of_file(scratch, nested, error);
             if (binding->bound[index].record_or_null == NULL) {
+                (void)field_error_within(error, from->name);
                 return NULL;
             }
         }

@@ -67,7 +67,9 @@ struct file_columns {
 };
 
 /* Bind rows that are stored by a file's columns. NULL: a column has another type there. */
-struct binding *binding_of_file(struct model_scratch *scratch, struct file_columns columns);
+struct binding *binding_of_file(struct model_scratch *scratch,
+                                struct file_columns columns,
+                                struct field_error *error);
 
 /* The slot that has a field number, or the empty one where it belongs. */
 uint32_t *binding_slot(const struct binding *binding, uint64_t number);

@@ -80,8 +80,9 @@ check_row(struct model_scratch *scratch, const struct bigquery_schema *schema, s
         avro_write_header(schema->table, sync, &whole);
         avro_write_block(1, byte_writer_view(&data), sync, &whole);
         CHECK(avro_open(&file, byte_writer_view(&whole)) == ERR_OK);
-        binding =
-            binding_of_file(scratch, (struct file_columns){columns, columns, file.columns, false});
+        binding = binding_of_file(scratch,
+                                  (struct file_columns){columns, columns, file.columns, false},
+                                  &(struct field_error){0});
         CHECK(binding != NULL);
         const bool is_loaded = avro_next(&file, &loaded, &found) == ERR_OK &&
                                binding_convert(binding, &converter, loaded, &loaded);

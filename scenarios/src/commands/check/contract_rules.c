@@ -25,9 +25,17 @@ static const struct wiring_rule order_rules[] = {
     {0},
 };
 
+/* Several subtasks get their first rows at once, and so race to create the destination. */
+static const struct wiring_rule race_rules[] = {
+    {.when = "$missing=yes $plan=requests $scale=no",
+     .set = "engine.subtasks=@engine.subtasks|2..4*2 workload.splits=4 "
+            "engine.sources=@engine.subtasks"},
+    {0},
+};
+
 /* A job that may stop at a bad row tests little after it, so it gets one less often. */
 #define SHARES_IF_STOPPING "-*14|1/7|1/3"
-#define SHARES             "-*2|1/7|1/3"
+#define SHARES             "-*4|1/7*2|1/3*2|4/5"
 #define ALLOW_STOP         "excuses+=final_stop engine.restart.after_declared_stop=false"
 
 /* A policy that has bad rows may be only about those, as that of a serializer is. */
@@ -102,11 +110,23 @@ static void add_creation(struct ruleset *rules, const struct hosted_type *type)
     if (type->declared.creates_destination) {
         ruleset_add(rules, &(struct wiring_rule){.set = "$missing=no|yes*3"});
         ruleset_add(rules, &(struct wiring_rule){.when = "$missing=yes", .set = missing});
+        ruleset_add_table(rules, race_rules);
     } else if (missing != NULL) {
         ruleset_add(rules,
                     &(struct wiring_rule){.scope = "destination-exists",
                                           .condition = "the destination exists when the job starts",
                                           .without = missing});
+    }
+}
+
+static void add_alteration(struct ruleset *rules, const struct hosted_type *type)
+{
+    if (type->service->altered_or_null != NULL) {
+        ruleset_add(rules,
+                    &(struct wiring_rule){
+                        .scope = "same-schema",
+                        .condition = "a table that exists at the start has the declared schema",
+                        .without = type->service->altered_or_null});
     }
 }
 
@@ -118,6 +138,7 @@ void contract_add_rules(struct generator *generator)
     const bool is_changelog = declared->changelog != CHANGELOG_NONE;
     const bool is_ordered = declared->order_by[0] != '\0';
     ruleset_add(rules, &(struct wiring_rule){.scope = "valid-rows", .condition = valid_rows(type)});
+    add_creation(rules, type);
     if (is_changelog) {
         ruleset_add_table(rules, changelog_rules);
     }
@@ -134,5 +155,5 @@ void contract_add_rules(struct generator *generator)
         ruleset_add(rules, &(struct wiring_rule){.set = "workload.grows_at=-|1..8*3"});
     }
     add_bad_rows(rules, type);
-    add_creation(rules, type);
+    add_alteration(rules, type);
 }

@@ -395,6 +395,9 @@ static void judge_reading(struct hosted *hosted, struct result *result)
     if (reading->rules->note_or_null != NULL) {
         hosted_note(hosted, reading->rules->note_or_null);
     }
+    if (reading->has_unnamed_letter) {
+        hosted_note(hosted, "dead letters without the key of a row were only counted");
+    }
     if (reading->unreadable_or_null != NULL) {
         if (board_fail(hosted->board, reading->unreadable_or_null)) {
             hosted->board->cannot_judge = true;

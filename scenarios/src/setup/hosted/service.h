@@ -61,6 +61,8 @@ struct hosted_service {
     bool keeps_order;
     const char *missing_or_null; /* the terms of a rule under which the destinations do not exist */
     const char *read_methods_or_null; /* that the user's reader may call; NULL: it can have none */
+    const char
+        *altered_or_null; /* and under which they have another schema than the declared one */
     hosted_value_test *is_delete_or_null;
     hosted_value_test *is_unordered_or_null; /* the service will not keep its order */
     /* ERR_OK, or the reader's error. */

@@ -8,6 +8,8 @@
 
 static const struct wiring_rule rules[] = {
     {.set = "model.mishaps=-*3|true model.stream_names_descend=-|true"},
+    /* A sink may spend hundreds of calls on the longest delay, so few runs allow it. */
+    {.set = "model.schemas_known_at_heal=true model.schema_propagation_max=2m*15|-"},
     /* To a sink that keeps track of streams or jobs, these codes say how far it has come. */
     {.when = "$errors=own committer=none guarantee=at-least-once",
      .set = "faults.error_code=NOT_FOUND|FAILED_PRECONDITION"},
@@ -93,7 +95,9 @@ const struct hosted_service hosted_bigquery = {
     .rules = rules,
     .rejects_rows = true,
     .has_rows_by_key = true,
-    .missing_or_null = "model.table_exists=false model.location=-|asia-east1",
+    .missing_or_null = "model.table_exists=false model.location=-|asia-east1 "
+                       "model.creations_limited=-|true",
+    .altered_or_null = "model.column_default=other",
     .prepare = prepare,
     .sample_or_null = bigquery_sample_row,
     .infer_schema = infer_schema,

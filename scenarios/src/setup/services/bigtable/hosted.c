@@ -40,6 +40,7 @@ const struct hosted_service hosted_bigtable = {
     .rejects_rows = true,
     .has_rows_by_key = true,
     .missing_or_null = "model.table_state=missing",
+    .altered_or_null = "model.table_state=incomplete",
     .is_delete_or_null = is_delete,
     .prepare = prepare,
 };
