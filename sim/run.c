@@ -2,6 +2,7 @@
 
 #include "sim/engine/job.h"
 #include "sim/engine/pressure.h"
+#include "sim/engine/slot.h"
 #include "sim/judge/oracle_ledger.h"
 #include "sim/livelock.h"
 #include "sim/reading.h"
@@ -337,6 +338,9 @@ NOINLINE static bool run_host(struct run *run)
 {
     const struct job_host *host = run->config->job.host_or_null;
     if (job_restarts(run->job) >= HOST_RESTARTS_BEFORE_HEAL) {
+        heal(run);
+    }
+    if (slot_drain_if_due(run->job)) {
         heal(run);
     }
     if (!host->run_until(host->context, sched_next_due(&run->sched))) {

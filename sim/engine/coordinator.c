@@ -53,7 +53,8 @@ struct pending_checkpoint *coordinator_pending(struct job *job, uint32_t checkpo
 static uint32_t parts_of(const struct job *job, enum store_kind kind)
 {
     const bool unaligned = barrier_mode(job, kind) == JOB_BARRIERS_UNALIGNED;
-    return job->subtasks * (unaligned ? 2 : 1) + (job_is_chained(job) ? 0 : job->committer_count);
+    const uint32_t each = (unaligned ? 2u : 1u) + (job_has_slots(job) ? 1u : 0u);
+    return job->subtasks * each + (job_is_chained(job) ? 0 : job->committer_count);
 }
 
 /* Where no barrier waits for another, it shows when each source sends its own. */

@@ -141,7 +141,7 @@ static nanos oldest_of(nanos oldest, const struct stored_request *const *request
 /* When the oldest envelope was staged that a restore may have to send; now when there is none. */
 static nanos oldest_staged(const struct job *job)
 {
-    nanos oldest = world_now(job->world);
+    nanos oldest = slot_oldest_staged(job);
     for (uint32_t i = 0; i < job->committer_count; i++) {
         const struct committer *committer = &job->committers[i];
         oldest = oldest_of(oldest,

@@ -6,6 +6,7 @@
  *   crash.c        crashes, and processes that fall silent
  *   zombie.c       input for a writer that was replaced but still runs
  *   host.c         hooks for operators that run outside the engine's thread
+ *   slot.c         subtasks that run Flink's own tasks
  *   source.c       sources, channels, barrier alignment
  *   half.c         the host of one half of a sink: events in, effects out
  *   task.c         a subtask's thread: what may be delivered when
@@ -82,6 +83,7 @@ struct half {
     uint32_t subtask;
     uint16_t attempt;
     lane lane;
+    lane acting;  /* of its requests and failures: its own, or that of a slot's committer */
     uint8_t role; /* enum half_role */
     bool of_next_sink;
     /* half_is_idle asks for all of these: as bits of one word, which is one comparison. */
@@ -258,6 +260,15 @@ struct region {
     nanos zombie_for;
 };
 
+/* Of a job whose subtasks are slots (slot.h). */
+struct slots {
+    struct arena_array committables;
+    uint32_t highest_number;
+    uint32_t first_covering; /* the first checkpoint that covered an unbounded input */
+    bool are_drained;
+    bool are_regions;
+};
+
 struct job {
     struct world *world;
     const struct job_config *config;
@@ -337,6 +348,7 @@ struct job {
     struct bytes failure_details;        /* of host_attach */
     uint64_t failure_kind;               /* likewise */
     uint32_t crashes_wanted; /* outcomes of engine.crash that the config offers; 0 not yet known */
+    struct slots slots;
 };
 
 /* half.c */
@@ -374,7 +386,22 @@ void task_mail(struct half *policy, enum sink_event_kind kind, uint64_t token, u
 bool task_take_mail(struct task *task, struct sink_event *event); /* false when there is none */
 bool task_is_idle(const struct task *task); /* may get a delivery, and has none */
 bool task_is_done(const struct task *task);
-bool task_awaits_final_notice(const struct task *task); /* the same at the end of its input */
+
+/* host.c */
+struct half *half_of(const struct sink_env *env);
+
+/* slot.c */
+/* Any operator may commit when it is notified, so a slot needs a checkpoint after the end of input. */
+bool task_awaits_final_notice(const struct task *task);
+nanos slot_oldest_staged(const struct job *job); /* of the pending committables; else now */
+static inline bool job_has_slots(const struct job *job)
+{
+    return job->config->host_or_null != NULL && job->config->host_or_null->has_slots;
+}
+static inline bool job_input_ends(const struct job *job)
+{
+    return job->config->bounded || job->slots.are_drained;
+}
 
 /* async.c */
 struct async_queue *async_create(struct job *job);
@@ -587,6 +614,12 @@ static inline bool job_is_live(const struct job *job)
 static inline bool region_is_live(const struct region *region, const struct job *job)
 {
     return job_is_live(job) && region->stop <= STOP_NOTICING;
+}
+/* What an orphan does still reaches the wire, but no longer the engine. */
+static inline bool half_is_orphan(const struct half *half)
+{
+    return half->zombie || half->attempt != half->region->attempt ||
+           !region_is_live(half->region, half->job);
 }
 /* Nothing of it is known to have died: what is not open yet may still open. */
 static inline bool region_is_whole(const struct region *region, const struct job *job)

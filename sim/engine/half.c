@@ -72,6 +72,7 @@ struct half *half_create(struct job *job,
     half->region = region_of(job, subtask);
     half->attempt = half->region->attempt;
     half->lane = lane_make(lane_of_role[role], subtask);
+    half->acting = half->lane;
     half->env = (struct sink_env){.allocator = &job->allocator,
                                   .options = job->options,
                                   .user = user_of(job->config, half->attempt),
@@ -99,13 +100,6 @@ struct half *half_create(struct job *job,
         half->state = NULL;
     }
     return half;
-}
-
-/* What an orphan does still reaches the wire, but no longer the engine. */
-static bool is_orphan(const struct half *half)
-{
-    return half->zombie || half->attempt != half->region->attempt ||
-           !region_is_live(half->region, half->job);
 }
 
 static record_id record_of_token(const struct half *half, uint64_t token)
@@ -183,8 +177,8 @@ static void apply_send(struct half *half, const struct port_envelope *envelope)
     }
     note_reuse(half, envelope);
     half->calls_open += envelope->kind == PORT_CALL || envelope->kind == PORT_OPEN ? 1 : 0;
-    (void)link_send(job->link, half->node, half->number, half->lane, half->attempt, envelope);
-    if (!is_orphan(half)) {
+    (void)link_send(job->link, half->node, half->number, half->acting, half->attempt, envelope);
+    if (!half_is_orphan(half)) {
         job_watch_pause(job, half);
     }
 }
@@ -258,7 +252,7 @@ static void apply_piece(struct half *half, struct bytes piece)
                                     .attempt = half->attempt,
                                     .checkpoint = (uint32_t)half->barrier,
                                     .value = digest_bytes(piece)});
-    if (!is_orphan(half)) {
+    if (!half_is_orphan(half)) {
         coordinator_piece(half->job, (uint32_t)half->barrier, half->subtask, piece);
     }
 }
@@ -276,7 +270,7 @@ static void apply_committables(struct half *half, struct sink_committable *first
 {
     if (!half->barrier_open) {
         half_broke(half, CONTRACT_STATE_OUTSIDE_BARRIER, 0);
-    } else if (!is_orphan(half)) {
+    } else if (!half_is_orphan(half)) {
         task_stage(half->task_or_null, first);
     }
     release_committables(half, first);
@@ -297,7 +291,7 @@ static void apply_barrier_done(struct half *half, uint64_t checkpoint)
                                     .lane = half->lane,
                                     .attempt = half->attempt,
                                     .checkpoint = (uint32_t)checkpoint});
-    if (!is_orphan(half)) {
+    if (!half_is_orphan(half)) {
         task_barrier_done(half->task_or_null, checkpoint);
     }
 }
@@ -313,12 +307,12 @@ static void apply_commit(struct half *half, const struct sink_effect *effect)
         /* A zombie's result does not reach the collection. Were it idle again, it would be given
          * the same commit until its loss is noticed. */
         half->commit_running = half->zombie;
-        if (!is_orphan(half)) {
+        if (!half_is_orphan(half)) {
             committer_returned(committer);
         }
         return;
     }
-    if (is_orphan(half)) {
+    if (half_is_orphan(half)) {
         COVER(half->job->world, ENGINE_COMMIT_OF_THE_DEAD);
         return; /* its collection belongs to the replacement */
     }
@@ -377,12 +371,12 @@ static void apply_fail(struct half *half, const struct sink_effect *effect)
     job_note(half->job,
              (struct journal_entry){.kind = HOST_HALF_FAILED,
                                     .code = (uint8_t)reason,
-                                    .lane = half->lane,
+                                    .lane = half->acting,
                                     .attempt = half->attempt,
                                     .a = port_status_first(&effect->u.fail.status),
                                     .b = half->job->failure_kind});
     half->job->failure_kind = 0;
-    if (!is_orphan(half)) {
+    if (!half_is_orphan(half)) {
         job_fail_at(half, STOP_CAUSE_SINK, reason);
     } else if (is_hosted(half) && host_failure_restarts(&half->env)) {
         /* StreamTask.afterInvoke: a task has finished only once its operators have closed. */
@@ -420,7 +414,7 @@ static void mark_phase(struct half *half, uint16_t phase)
  * From then on no request leaves. */
 static bool stops_retrying(struct half *half)
 {
-    if (half->failed || is_orphan(half) || !outputs_take_give_up(half->job->world)) {
+    if (half->failed || half_is_orphan(half) || !outputs_take_give_up(half->job->world)) {
         return half->job->world->outputs_seen.gave_up;
     }
     const struct sink_effect failure = {

@@ -2,7 +2,7 @@
 
 #include "sim/engine/engine.h"
 
-static struct half *half_of(const struct sink_env *env)
+struct half *half_of(const struct sink_env *env)
 {
     /* NOLINTNEXTLINE(performance-no-int-to-ptr): the engine owns the half that it lent as const */
     return (struct half *)((uintptr_t)env - offsetof(struct half, env));
@@ -73,7 +73,7 @@ void host_note_call(const struct sink_env *env, const char *call)
     WORLD_DETAIL(half->job->world, .text = bytes_of_text(call));
     job_note(
         half->job,
-        (struct journal_entry){.kind = HOST_CALL, .lane = half->lane, .attempt = half->attempt});
+        (struct journal_entry){.kind = HOST_CALL, .lane = half->acting, .attempt = half->attempt});
 }
 
 void host_attach(const struct sink_env *env, struct bytes details, uint64_t kind)

@@ -22,9 +22,7 @@ struct job_host {
     bool (*run_until)(void *context, nanos due);
     /* After the last operator has gone. May turn the result into a limit, and say which. */
     void (*finish)(void *context, struct result *result);
-    /* Its writers may commit when they are notified. So the job ends only when each has been notified
-     * of a checkpoint that follows the end of its input. */
-    bool needs_final_notice;
+    bool has_slots; /* see slot.h */
 };
 
 /* Restarts that a hosted sink may cause before faults end. A run is too dear to wait for more. */

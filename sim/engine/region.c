@@ -113,7 +113,8 @@ void region_fail(struct region *region, struct job *job, enum stop_cause cause, 
     if (!region_is_live(region, job)) {
         return;
     }
-    if (cause != STOP_CAUSE_CRASH && !job_may_restart(job, reason)) {
+    const bool is_connected = job_has_slots(job) && !job->slots.are_regions;
+    if (is_connected || (cause != STOP_CAUSE_CRASH && !job_may_restart(job, reason))) {
         job_fail(job, cause, reason);
         return;
     }

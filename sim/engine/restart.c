@@ -117,7 +117,7 @@ void restart_take(struct job *job, uint32_t outcome)
 
 bool restart_is_matched(const struct job *job)
 {
-    return job->config->allow_non_restored || job->restored == 0 ||
+    return job->config->allow_non_restored || job->restored == 0 || job_has_slots(job) ||
            job->sink->committer_or_null != NULL ||
            store_get(job->store, job->restored)->collection_count == 0;
 }
@@ -161,7 +161,7 @@ void restart_note_left(struct job *job)
     if (job->left != 0) {
         note_left(job, store_get(job->store, job->left));
         job->left = 0;
-    } else if (job->restored != 0 && job->sink->committer_or_null == NULL) {
+    } else if (job->restored != 0 && job->sink->committer_or_null == NULL && !job_has_slots(job)) {
         note_left(job, store_get(job->store, job->restored));
     }
 }

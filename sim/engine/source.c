@@ -224,7 +224,7 @@ void source_emit(struct source *source, struct job *job)
         return;
     }
     if (next_split(source, job) == job->config->log->split_count) {
-        if (job->config->bounded && !source->end_sent) {
+        if (job_input_ends(job) && !source->end_sent) {
             source->end_sent = true;
             broadcast(source, job, ITEM(ITEM_END, 0));
         }

@@ -475,10 +475,10 @@ void task_barrier_done(struct task *task, uint64_t checkpoint)
 {
     if (checkpoint != SINK_END_OF_INPUT) {
         pass_barrier(task, (uint32_t)checkpoint);
-    } else if (job_is_batch(task->job)) {
+    } else if (job_is_batch(task->job) && !job_has_slots(task->job)) {
         half_close(task->writer);
         half_close(task->policy);
-    } else if (!task->job->config->checkpointing) {
+    } else if (job_is_batch(task->job) || !task->job->config->checkpointing) {
         pass_barrier(task, checkpoint_of(task, checkpoint));
     }
 }
@@ -491,13 +491,6 @@ void task_half_ended(struct task *task)
         pass_barrier(task, coordinator_stage(task->job));
         task_schedule(task);
     }
-}
-
-bool task_awaits_final_notice(const struct task *task)
-{
-    const struct job_host *host = task->job->config->host_or_null;
-    return host != NULL && host->needs_final_notice &&
-           (!task->end_delivered || task->noticed <= task->barrier_before_end);
 }
 
 bool task_is_done(const struct task *task)

@@ -104,9 +104,6 @@ const char *oracle_not_judged(const struct oracle_type *type,
 const char *oracle_needs_committer(const struct judge_facts *facts, const struct source_log *log)
 {
     (void)log;
-    if (facts->runs_tasks) {
-        return "committables stay inside Flink's tasks";
-    }
     return facts->staged || facts->next_staged ? NULL : "the sink has no committer";
 }
 

@@ -179,8 +179,11 @@ void ledger_expect_restored(struct ledger *ledger,
             struct ledger_envelope *envelope = &ledger->envelopes[at - 1];
             identity->envelope = at;
             if (envelope->expected != attempt) {
+                /* A region of Flink's own tasks can fail again before it has read its state. */
+                const bool is_counted = envelope->expected >= ledger->started &&
+                                        envelope->place_attempt < envelope->expected;
                 envelope->expected = attempt;
-                ledger->expected++;
+                ledger->expected += is_counted ? 0 : 1;
             }
             if (envelope->record != 0) {
                 ledger_record(ledger, envelope->record)->envelope = at;

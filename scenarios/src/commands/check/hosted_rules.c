@@ -214,11 +214,16 @@ void hosted_add_rules(struct generator *generator)
                     &(struct wiring_rule){
                         .set = "engine.object_reuse=-*3|true engine.timestamps=-*3|false"});
     }
+    if (type->tasks.needs_streaming) {
+        ruleset_add(&generator->rules, &tasks_streaming_rule);
+    }
     if (type->runs_tasks) {
         ruleset_add_table(&generator->rules, tasks_rules);
-    } else {
-        ruleset_add_table(&generator->rules, region_rules);
     }
+    if (type->tasks.needs_unbounded) {
+        ruleset_add(&generator->rules, &tasks_unbounded_rule);
+    }
+    ruleset_add_table(&generator->rules, region_rules);
     extremes_add_sizes(&generator->rules);
     ruleset_add_table(&generator->rules, last_rules);
 }

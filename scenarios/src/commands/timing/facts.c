@@ -313,7 +313,7 @@ void timing_facts_of(const struct scenario *scenario, struct timing_facts *facts
         .configured = job->checkpoint_duration,
         .clock_error =
             nanos_mul(nanos_add((nanos)job->clock_offset_max, (nanos)job->clock_jump), 2),
-        .staged = job->sink->committer_or_null != NULL,
+        .staged = scenario->config.facts.staged,
     };
     add_budgets(scenario, facts);
     facts->outage = outage_of(scenario);

@@ -221,7 +221,7 @@ static enum err simulate_calm(const struct scenario *scenario, struct timing_fig
     if (result->verdict != RUN_REFUSED && result->verdict != RUN_LIMIT) {
         const struct journal *journal = reproducer_world(reproducer)->journal;
         struct measure *measure = measure_create(&scenario->config);
-        const bool staged = scenario->config.job.sink->committer_or_null != NULL;
+        const bool staged = scenario->config.facts.staged;
         measure_journal(measure, journal);
         simulate_latencies(measure,
                            scenario->config.facts.reader_class,

@@ -56,6 +56,10 @@ struct hosted_operator {
         struct buffer queue; /* struct operator_item */
         uint32_t queue_taken;
         struct text_pool queue_memory;
+        /* Of a slot. */
+        uint32_t committer_calls; /* in progress */
+        bool acts_as_committer;
+        struct buffer committer_requests; /* uint64_t: the requests and streams of those calls */
     } run;
 };
 
@@ -129,13 +133,7 @@ void operator_command(struct hosted_operator *op,
                       enum operator_call call,
                       json_t *arguments,
                       const char *shown_or_null);
-
-/* slot.c */
-/* Send the command for an event. False if a slot takes this event as a writer does. */
-bool slot_tell(struct hosted_operator *op,
-               const struct sink_event *event,
-               struct sink_effects *effects);
-/* Note a call that a task has announced, and let the task make it. */
-void slot_proceed(struct hosted_operator *op, const char *call);
+json_int_t operator_timestamp(nanos event_time);                   /* in ms since 1970 */
+uint8_t operator_signal(struct hosted_operator *op, json_t *name); /* an enum sink_signal */
 
 #endif

@@ -5,7 +5,7 @@
  * engine steps this one. A barrier is three calls, each in a step of its own, so that the journal shows
  * which requests each caused. */
 #include "scenarios/src/base/words.h"
-#include "scenarios/src/run/hosted/driver.h"
+#include "scenarios/src/run/hosted/slot.h"
 #include "scenarios/src/setup/services/service.h"
 #include "sim/engine/job.h"
 #include "sinks/base/base64.h"
@@ -21,8 +21,8 @@
 #define MESSAGE_NUMBERS (UINT64_C(1) << 62) /* apart from those of calls */
 
 struct operator_item {
-    enum operator_call call;       /* to be made next; CALL_NONE: an effect */
-    const char *announced_or_null; /* instead of either: a call that a task waits to make */
+    enum operator_call call; /* to be made next; CALL_NONE: an effect */
+    json_t *reply_or_null;   /* instead of either: a reply for slot_hear, which the item owns */
     struct sink_effect effect;
     struct bytes details; /* of a failure */
     uint64_t kind;        /* of a failure: a digest of the call and the exception's type */
@@ -219,6 +219,9 @@ void operator_command(struct hosted_operator *op,
     }
     (void)json_object_set_new(arguments, "op", json_string(names[call]));
     (void)json_object_set_new(arguments, "operator", json_integer(op->number));
+    if (op->hosted->type.runs_tasks) {
+        slot_extend(op, call, arguments);
+    }
     if (shown_or_null != NULL) {
         host_note_call(op->run.env_or_null,
                        op->hosted->launch.is_python
@@ -257,7 +260,7 @@ static void open_operator(struct hosted_operator *op, const struct sink_event *e
     }
     /* clang-format off */
     json_t *arguments = json_pack("{s:s,s:i,s:i,s:i,s:s,s:s,s:b,s:o,s:o,s:o}",
-        "role", is_slot ? "slot" : op->run.is_writer ? "writer" : "committer",
+        "role", op->run.is_writer ? "writer" : "committer",
         "subtask", (int)env->subtask,
         "parallelism", op->run.is_writer || op->hosted->type.sink.committer_kind != SINK_COMMITTER_GLOBAL ? (int)env->parallelism : 1,
         "attempt", (int)env->attempt - 1,
@@ -281,11 +284,16 @@ static void open_operator(struct hosted_operator *op, const struct sink_event *e
         op,
         CALL_OPEN,
         arguments,
-        is_slot              ? "open()"
+        is_slot              ? NULL
         : !op->run.is_writer ? "createCommitter()"
         : restored == 0
             ? "createWriter()"
             : text_format(scratch, "restoreWriter(%" PRIu32 " states)", event->u.open.piece_count));
+}
+
+json_int_t operator_timestamp(nanos event_time)
+{
+    return (json_int_t)(nanos_add(CLOCK_BASE, event_time % CLOCK_BASE) / NANOS_PER_MS);
 }
 
 static void write_record(struct hosted_operator *op, const struct sink_record *record)
@@ -296,8 +304,7 @@ static void write_record(struct hosted_operator *op, const struct sink_record *r
         return;
     }
     op->run.token = record->token;
-    const json_int_t time_ms =
-        (json_int_t)(nanos_add(CLOCK_BASE, record->event_time % CLOCK_BASE) / NANOS_PER_MS);
+    const json_int_t time_ms = operator_timestamp(record->event_time);
     operator_command(
         op,
         CALL_WRITE,
@@ -376,7 +383,8 @@ static void tell(struct hosted_operator *op, const struct sink_event *event)
 {
     const uint8_t kind = event->kind;
     op->run.had_finished |= kind == SINK_EVENT_OPEN && op->run.is_writer &&
-                            op->run.env_or_null->job->batch && event->u.open.restored;
+                            !op->hosted->type.runs_tasks && op->run.env_or_null->job->batch &&
+                            event->u.open.restored;
     if (op->run.had_finished) {
         stand_in(op, event);
     } else if (kind == SINK_EVENT_OPEN) {
@@ -422,18 +430,23 @@ static void add_data(struct hosted_operator *op, json_t *reply, enum sink_effect
     }
 }
 
-static void add_signals(struct hosted_operator *op, json_t *list)
+uint8_t operator_signal(struct hosted_operator *op, json_t *name)
 {
     static const char *const names[] = {"committed", "already_committed", "retry_later", "failed"};
-    for (uint32_t i = 0; i < op->run.commit_count; i++) {
-        uint8_t how = 0;
-        while (how < ARRAY_COUNT(names) &&
-               !words_equal(json_string_bytes(json_array_get(list, i)), names[how])) {
-            how++;
+    for (size_t how = 0; how < ARRAY_COUNT(names); how++) {
+        if (words_equal(json_string_bytes(name), names[how])) {
+            return (uint8_t)how;
         }
-        if (how == ARRAY_COUNT(names)) {
-            hosted_fail(op->hosted, "the host did not send a known signal for each committable");
-        } else if (how != SINK_SIGNAL_NONE) {
+    }
+    hosted_fail(op->hosted, "the host did not send a known signal for each committable");
+    return SINK_SIGNAL_NONE;
+}
+
+static void add_signals(struct hosted_operator *op, json_t *list)
+{
+    for (uint32_t i = 0; i < op->run.commit_count; i++) {
+        const uint8_t how = operator_signal(op, json_array_get(list, i));
+        if (how != SINK_SIGNAL_NONE) {
             (void)add_effect(op, (struct sink_effect){SINK_EFFECT_SIGNAL, .u.signal = {i, how}});
         }
     }
@@ -476,7 +489,6 @@ static void hear_return(struct hosted_operator *op, json_t *reply)
         return;
     case CALL_BARRIER:
     case CALL_END:
-        add_data(op, reply, SINK_EFFECT_STATE_PIECE);
         (void)add_effect(
             op, (struct sink_effect){SINK_EFFECT_BARRIER_DONE, .u.checkpoint = op->run.barrier});
         return;
@@ -562,11 +574,10 @@ void operator_hear(struct hosted_operator *op, json_t *reply)
         return; /* it crossed the command to kill */
     } else if (strcmp(kind, "returned") == 0) {
         hear_return(op, reply);
-    } else if (strcmp(kind, "calling") == 0) {
-        add_effect(op, (struct sink_effect){0})->announced_or_null =
-            text_copy(&op->run.queue_memory, bytes_of_text(text_of(reply, "call")));
     } else if (strcmp(kind, "failed") == 0) {
         hear_failure(op, reply);
+    } else if (op->hosted->type.runs_tasks) {
+        add_effect(op, (struct sink_effect){0})->reply_or_null = json_incref(reply);
     } else {
         hosted_fail(op->hosted, "the host sent a reply that the protocol does not have");
     }
@@ -611,6 +622,9 @@ static void hand_over(struct hosted_operator *op,
                                 "close() sent %s, which Flink allows",
                                 effect.u.send.method->name));
     }
+    if (effect.kind == SINK_EFFECT_SEND) {
+        slot_see_request(op, &effect.u.send);
+    }
     effects->items[effects->count++] = effect;
 }
 
@@ -630,10 +644,10 @@ static void step(void *state,
         tell(op, event);
     }
     hosted_settle(op->hosted, now->monotonic, op);
-    while (operator_has_news(op)) {
+    while (operator_has_news(op) && !effects->more) {
         const struct operator_item item =
             *BUFFER_AT(&op->run.queue, struct operator_item, op->run.queue_taken);
-        const bool is_effect = item.call == CALL_NONE && item.announced_or_null == NULL;
+        const bool is_effect = item.call == CALL_NONE && item.reply_or_null == NULL;
         if (effects->count >= (is_effect ? effects->send_room : 1)) {
             effects->more = true;
             return;
@@ -641,8 +655,9 @@ static void step(void *state,
         op->run.queue_taken++;
         if (is_effect) {
             hand_over(op, &item, effects);
-        } else if (item.announced_or_null != NULL) {
-            slot_proceed(op, item.announced_or_null);
+        } else if (item.reply_or_null != NULL) {
+            effects->more = !slot_hear(op, item.reply_or_null);
+            json_decref(item.reply_or_null);
             hosted_settle(op->hosted, now->monotonic, op);
         } else if (op->run.call != CALL_CLOSE && !op->run.has_failed) {
             make_call(op, item.call);
@@ -721,6 +736,11 @@ void operator_end_run(struct hosted_operator *op)
 {
     endpoint_disconnect(op->endpoint);
     calls_fini(&op->run.calls);
+    for (uint32_t i = op->run.queue_taken; i < BUFFER_COUNT(&op->run.queue, struct operator_item);
+         i++) {
+        json_decref(BUFFER_AT(&op->run.queue, struct operator_item, i)->reply_or_null);
+    }
+    buffer_fini(&op->run.committer_requests);
     buffer_fini(&op->run.open);
     buffer_fini(&op->run.queue);
     text_pool_fini(&op->run.queue_memory);

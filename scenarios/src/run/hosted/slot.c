@@ -1,23 +1,88 @@
-/* A slot of Flink's own tasks, as the engine sees it: a writer without a committer.
- *
- * It runs a subtask of each vertex of the user's job graph. Its input goes to the first of them, a barrier
- * is done when all have acknowledged it, and a notification keeps it busy until all have handled it. */
-#include "scenarios/src/run/hosted/driver.h"
+#include "scenarios/src/run/hosted/slot.h"
 
-#include <inttypes.h>
+#include "scenarios/src/base/words.h"
+#include "scenarios/src/setup/hosted/sites.h"
+#include "sim/engine/job.h"
+#include "sim/engine/slot.h"
 
-static void command_for_checkpoint(struct hosted_operator *op,
-                                   enum operator_call call,
-                                   uint64_t checkpoint,
-                                   const char *shown_or_null)
+/* --- whose a request is -------------------------------------------------------------------------
+ * A slot has one endpoint. While its committer is in a call, a request counts as the committer's unless
+ * it follows input, a call of another operator, or the response to another operator's request. */
+
+static void act_as_committer(struct hosted_operator *op, bool is_committer)
 {
-    operator_command(
-        op,
-        call,
-        json_pack("{s:I}", "checkpoint", (json_int_t)checkpoint),
-        shown_or_null == NULL
-            ? NULL
-            : text_format(&op->hosted->scratch, "%s(%" PRIu64 ")", shown_or_null, checkpoint));
+    op->run.acts_as_committer = is_committer && op->run.committer_calls > 0;
+    slot_act_as_committer(op->run.env_or_null, op->run.acts_as_committer);
+}
+
+void slot_see_request(struct hosted_operator *op, const struct port_envelope *request)
+{
+    if (op->run.acts_as_committer) {
+        *BUFFER_ADD(&op->run.committer_requests, uint64_t) =
+            request->stream != 0 ? request->stream : request->request;
+    }
+}
+
+static bool is_for_committer(const struct hosted_operator *op, const struct sink_event *event)
+{
+    if (event->kind != SINK_EVENT_ANSWER && event->kind != SINK_EVENT_STREAM_MESSAGE &&
+        event->kind != SINK_EVENT_STREAM_END) {
+        return event->kind == SINK_EVENT_MORE;
+    }
+    const struct port_answer *answer = &event->u.answer;
+    const uint64_t number = answer->stream != 0 ? answer->stream : answer->request;
+    for (size_t i = BUFFER_COUNT(&op->run.committer_requests, uint64_t); i > 0; i--) {
+        if (*BUFFER_AT(&op->run.committer_requests, uint64_t, i - 1) == number) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* --- commands ---------------------------------------------------------------------------------- */
+
+static json_t *deployment_keys(const struct sink_env *env)
+{
+    const struct job_config *job = host_job(env);
+    /* clang-format off */
+    return json_pack("{s:s,s:i,s:i,s:b,s:b,s:b}",
+        "role", "slot",
+        "snapshot", (int)slot_restored(env),
+        "highest_parallelism", (int)job_subtasks_max(job),
+        "checkpoints", job->checkpointing && !env->job->batch,
+        "aligns", job->barriers != JOB_BARRIERS_AT_LEAST_ONCE,
+        "reverses_state", job->reversed_restores);
+    /* clang-format on */
+}
+
+void slot_extend(const struct hosted_operator *op, enum operator_call call, json_t *command)
+{
+    const struct sink_env *env = op->run.env_or_null;
+    if (call == CALL_OPEN) {
+        (void)json_object_update_new(command, deployment_keys(env));
+    } else if ((call == CALL_WRITE || call == CALL_BARRIER) && !env->job->batch &&
+               !host_job(env)->lacks_timestamps) {
+        const nanos earliest = slot_earliest_input(env);
+        if (earliest != TIME_NEVER) {
+            (void)json_object_set_new(
+                command, "watermark", json_integer(operator_timestamp(earliest) - 1));
+        }
+    }
+}
+
+static void send_barrier(struct hosted_operator *op, uint64_t checkpoint)
+{
+    static const char *const kinds[] = {
+        [STORE_CHECKPOINT] = "checkpoint", [STORE_SAVEPOINT] = "savepoint", [STORE_STOP] = "stop"};
+    const struct stored_checkpoint *stored = slot_barrier(op->run.env_or_null);
+    op->run.barrier = checkpoint;
+    /* clang-format off */
+    json_t *arguments = json_pack("{s:I,s:i,s:s}",
+        "checkpoint", (json_int_t)checkpoint,
+        "snapshot", (int)stored->number,
+        "kind", kinds[stored->kind]);
+    /* clang-format on */
+    operator_command(op, CALL_BARRIER, arguments, NULL);
 }
 
 bool slot_tell(struct hosted_operator *op,
@@ -25,28 +90,115 @@ bool slot_tell(struct hosted_operator *op,
                struct sink_effects *effects)
 {
     const uint8_t kind = event->kind;
+    op->run.committer_calls = kind == SINK_EVENT_CLOSE ? 0 : op->run.committer_calls;
+    act_as_committer(op, is_for_committer(op, event));
     if (kind == SINK_EVENT_BARRIER) {
-        op->run.barrier = event->u.checkpoint;
-        command_for_checkpoint(op, CALL_BARRIER, event->u.checkpoint, NULL);
+        send_barrier(op, event->u.checkpoint);
     } else if (kind == SINK_EVENT_END_OF_INPUT) {
         op->run.barrier = SINK_END_OF_INPUT;
         operator_command(op, CALL_END, json_object(), NULL);
     } else if (kind == SINK_EVENT_CHECKPOINT_COMPLETE || kind == SINK_EVENT_CHECKPOINT_ABORTED) {
         const bool is_complete = kind == SINK_EVENT_CHECKPOINT_COMPLETE;
+        const bool is_final = is_complete && slot_notice_is_final(op->run.env_or_null);
         /* Not through the queue, where it could wait behind requests. */
         effects->items[effects->count++] = (struct sink_effect){.kind = SINK_EFFECT_BUSY};
-        command_for_checkpoint(op,
-                               is_complete ? CALL_NOTIFY_COMPLETE : CALL_NOTIFY_ABORTED,
-                               event->u.checkpoint,
-                               is_complete ? NULL : "notifyCheckpointAborted");
+        operator_command(
+            op,
+            is_complete ? CALL_NOTIFY_COMPLETE : CALL_NOTIFY_ABORTED,
+            json_pack(
+                "{s:I,s:b}", "checkpoint", (json_int_t)event->u.checkpoint, "final", is_final),
+            NULL);
     } else {
         return false;
     }
     return true;
 }
 
-void slot_proceed(struct hosted_operator *op, const char *call)
+/* --- replies ----------------------------------------------------------------------------------- */
+
+static uint64_t number_of(json_t *reply, const char *key)
 {
-    host_note_call(op->run.env_or_null, call);
-    hosted_say(op->hosted, json_pack("{s:s,s:i}", "op", "proceed", "operator", (int)op->number));
+    return (uint64_t)json_integer_value(json_object_get(reply, key));
+}
+
+static struct slot_committables committables_of(struct hosted_operator *op, json_t *reply)
+{
+    json_t *list = json_object_get(reply, "committables");
+    const uint32_t count = (uint32_t)json_array_size(list);
+    uint32_t *numbers = text_memory(&op->run.queue_memory, count + 1, sizeof(*numbers));
+    for (uint32_t i = 0; i < count; i++) {
+        numbers[i] = (uint32_t)json_integer_value(json_array_get(list, i));
+    }
+    return (struct slot_committables){numbers, count};
+}
+
+static void proceed(struct hosted_operator *op, int delay_ms)
+{
+    hosted_say(
+        op->hosted,
+        json_pack(
+            "{s:s,s:i,s:i}", "op", "proceed", "operator", (int)op->number, "delay", delay_ms));
+}
+
+static void hear_call(struct hosted_operator *op, json_t *reply, struct slot_committables list)
+{
+    const bool is_committer = json_is_true(json_object_get(reply, "committer"));
+    const struct bytes call = json_string_bytes(json_object_get(reply, "call"));
+    op->run.committer_calls += is_committer ? 1 : 0;
+    act_as_committer(op, is_committer);
+    slot_commit(op->run.env_or_null, list);
+    host_note_call(op->run.env_or_null, text_copy(&op->run.queue_memory, call));
+    proceed(op, 0);
+}
+
+static void
+hear_committer_return(struct hosted_operator *op, json_t *reply, struct slot_committables list)
+{
+    uint8_t *signals = text_memory(&op->run.queue_memory, list.count + 1, 1);
+    for (uint32_t i = 0; i < list.count; i++) {
+        signals[i] = operator_signal(op, json_array_get(json_object_get(reply, "signals"), i));
+    }
+    slot_commit_returned(op->run.env_or_null, list, signals);
+    if (op->run.committer_calls > 0 && --op->run.committer_calls == 0) {
+        op->run.committer_requests.size = 0;
+    }
+    act_as_committer(op, true);
+    op->hosted->run.world->dirty = true; /* a crash may follow createCommitter too */
+}
+
+static void delay_channel(struct hosted_operator *op)
+{
+    static const int delays_ms[] = {0, 1, 100, 700}; /* the outcomes of host.channel */
+    const lane task = lane_make(LANE_TASK, op->run.env_or_null->subtask);
+    const uint32_t outcome = fault_pick(
+        op->hosted->run.world->fault, &hosted_sites[HOSTED_SITE_CHANNEL], task, CHOICE_ALL);
+    CHECK(outcome < ARRAY_COUNT(delays_ms));
+    proceed(op, delays_ms[outcome]);
+}
+
+bool slot_hear(struct hosted_operator *op, json_t *reply)
+{
+    const struct sink_env *env = op->run.env_or_null;
+    const struct bytes kind = json_string_bytes(json_object_get(reply, "op"));
+    const struct slot_committables list = committables_of(op, reply);
+    if (words_equal(kind, "calling")) {
+        hear_call(op, reply, list);
+    } else if (words_equal(kind, "committer_returned")) {
+        hear_committer_return(op, reply, list);
+        return false;
+    } else if (words_equal(kind, "received")) {
+        slot_receive(env, list, number_of(reply, "checkpoint"));
+    } else if (words_equal(kind, "restored")) {
+        slot_restore(env, list);
+    } else if (words_equal(kind, "acknowledged")) {
+        const bool has_state = json_is_true(json_object_get(reply, "state"));
+        slot_acknowledge(env, (uint32_t)number_of(reply, "snapshot"), list, has_state);
+    } else if (words_equal(kind, "emitted")) {
+        delay_channel(op);
+    } else if (words_equal(kind, "isolated")) {
+        slot_allow_regions(env);
+    } else {
+        hosted_fail(op->hosted, "the host sent a reply that the protocol does not have");
+    }
+    return true;
 }

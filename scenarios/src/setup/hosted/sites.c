@@ -24,6 +24,20 @@ static const char *const thread_words[] = {
     "of the threads that are ready, the youngest runs first",
 };
 
+static const struct choice_outcome channel_outcomes[] = {
+    {"at_once", 24, FAULT_NONE, NULL},
+    {"after_others", 3, FAULT_ORDER, NULL},
+    {"buffered", 2, FAULT_ORDER, NULL},
+    {"late", 1, FAULT_ORDER, NULL},
+};
+
+static const char *const channel_words[] = {
+    "what a task has emitted reaches the next task at once",
+    "what a task has emitted reaches the next task after 1 ms",
+    "what a task has emitted reaches the next task after 100 ms",
+    "what a task has emitted reaches the next task after 700 ms",
+};
+
 const struct choice_site hosted_sites[HOSTED_SITE_COUNT] = {
     [HOSTED_SITE_PROCESS] = {0x0500,
                              ARRAY_COUNT(process_outcomes),
@@ -35,6 +49,12 @@ const struct choice_site hosted_sites[HOSTED_SITE_COUNT] = {
                              "host.threads",
                              thread_outcomes,
                              "which ready thread of a Java or Python sink runs first"},
+    [HOSTED_SITE_CHANNEL] = {0x0510,
+                             ARRAY_COUNT(channel_outcomes),
+                             "host.channel",
+                             channel_outcomes,
+                             "how long a channel between two of Flink's tasks takes"},
 };
 
-const char *const *const hosted_site_words[HOSTED_SITE_COUNT] = {process_words, thread_words};
+const char *const *const hosted_site_words[HOSTED_SITE_COUNT] = {
+    process_words, thread_words, channel_words};

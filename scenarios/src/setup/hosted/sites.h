@@ -7,6 +7,7 @@
 enum hosted_site {
     HOSTED_SITE_PROCESS = 0,
     HOSTED_SITE_THREADS, /* its outcomes are those of enum shim_order */
+    HOSTED_SITE_CHANNEL,
     HOSTED_SITE_COUNT,
 };
 

@@ -240,6 +240,9 @@ const char *hosted_type_read(struct text_pool *pool, json_t *hello, struct hoste
     };
     const json_int_t protocol = json_integer_value(json_object_get(hello, "protocol"));
     type->runs_tasks = protocol == PROTOCOL_TASKS;
+    type->tasks.has_committer = json_is_true(json_object_get(hello, "has_committer"));
+    type->tasks.needs_streaming = json_is_true(json_object_get(hello, "needs_streaming"));
+    type->tasks.needs_unbounded = json_is_true(json_object_get(hello, "needs_unbounded"));
     type->is_on_flink = json_is_true(json_object_get(hello, "flink"));
     if (protocol != PROTOCOL_OPERATORS && protocol != PROTOCOL_TASKS) {
         return "its host speaks another version of the protocol; allowed: 1, 2";

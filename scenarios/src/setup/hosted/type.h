@@ -29,6 +29,11 @@ struct hosted_type {
     bool has_own_rows;
     bool
         runs_tasks; /* Flink's own, in slots. Then committer_kind only tells the rules of `check`. */
+    struct {
+        bool has_committer; /* that of a Sink V2 */
+        bool needs_streaming;
+        bool needs_unbounded;
+    } tasks;
     bool is_on_flink; /* it knows object reuse, and records without a timestamp */
     struct hosted_declarations declared;
 };

@@ -156,6 +156,8 @@ enum err hosted_wire(struct build *build, struct wiring_windows *windows)
     config->job.user = &no_user;
     config->facts.evidence_missing = EVIDENCE_INTENT;
     config->facts.runs_tasks = type->runs_tasks;
+    config->facts.staged |= type->tasks.has_committer;
+    config->facts.next_staged |= type->tasks.has_committer;
     enum err err = hosted_workload_make(build, type, maker.key);
     err = err == ERR_OK ? recogniser_attach(build, type, maker.key) : err;
     err = err == ERR_OK ? make_destination(build, &maker, windows) : err;

@@ -259,7 +259,7 @@ void scenario_build_facts(const struct fields *fields,
     const struct lengths lengths = lengths_of(config, windows);
     scenario_scale_budgets(fields, lengths.emission, config);
     struct judge_facts *facts = &config->facts;
-    facts->staged = config->job.sink->committer_or_null != NULL;
+    facts->staged |= config->job.sink->committer_or_null != NULL;
     facts->concurrency_max = windows->concurrency_max;
     facts->resources_made_max = windows->resources_made_max;
     facts->request_timeout = windows->request_timeout;

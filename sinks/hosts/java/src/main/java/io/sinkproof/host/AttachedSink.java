@@ -6,36 +6,45 @@ import io.sinkproof.Setup;
 import io.sinkproof.SinkUnderTest;
 import io.sinkproof.StreamUnderTest;
 import org.apache.flink.api.common.typeinfo.TypeInformation;
+import org.apache.flink.api.connector.sink2.Sink;
+import org.apache.flink.api.java.typeutils.GenericTypeInfo;
 import org.apache.flink.api.java.typeutils.TypeExtractor;
 import org.apache.flink.streaming.api.datastream.DataStream;
 
-/** Runs a {@link SinkUnderTest} on Flink's own tasks. */
-record AttachedSink<T>(SinkUnderTest<T> user) implements StreamUnderTest<T> {
+/** A {@link SinkUnderTest} at the end of the stream. */
+record AttachedSink<T>(SinkUnderTest<T> user, TypeInformation<T> type)
+    implements StreamUnderTest<T> {
+  AttachedSink(SinkUnderTest<T> user) {
+    this(user, typeOf(user));
+  }
+
   @Override
   public Contract contract() {
     return user.contract();
   }
 
   @Override
-  public TypeInformation<T> type() {
-    if (user instanceof Planned<T> sql) {
-      return sql.type();
-    }
-    return TypeExtractor.<Object, Object, T>createTypeInfo(
-        SinkUnderTest.class, user.getClass(), 0, null, null);
-  }
-
-  @Override
   public void attach(DataStream<T> records, Setup setup) throws Exception {
-    if (user instanceof Planned<T> sql) {
-      sql.attach(records, setup);
-    } else {
-      records.sinkTo(user.sink(setup)).uid("sink");
+    Sink<T> sink = user.sink(setup);
+    if (sink == null) {
+      throw new Refusal(user.getClass().getName() + ".sink returned null");
     }
+    records.sinkTo(sink).uid("sink");
   }
 
   @Override
   public T record(Row row) throws Exception {
     return user.record(row);
+  }
+
+  /** Only a pre-write topology needs to know more of the type than that Kryo can write it. */
+  @SuppressWarnings("unchecked") // Every record is an Object.
+  private static <T> TypeInformation<T> typeOf(SinkUnderTest<T> user) {
+    try {
+      return TypeExtractor.<Object, Object, T>createTypeInfo(
+          SinkUnderTest.class, user.getClass(), 0, null, null);
+    } catch (RuntimeException | LinkageError e) {
+      return new GenericTypeInfo<>((Class<T>) Object.class);
+    }
   }
 }

@@ -1,88 +1,99 @@
 package io.sinkproof.host;
 
-import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.concurrent.Callable;
+import org.apache.flink.api.common.eventtime.Watermark;
 import org.apache.flink.api.common.state.CheckpointListener;
 import org.apache.flink.api.connector.sink2.Committer;
+import org.apache.flink.api.connector.sink2.CommitterInitContext;
 import org.apache.flink.api.connector.sink2.CommittingSinkWriter;
+import org.apache.flink.api.connector.sink2.Sink;
 import org.apache.flink.api.connector.sink2.SinkWriter;
 import org.apache.flink.api.connector.sink2.StatefulSinkWriter;
+import org.apache.flink.api.connector.sink2.SupportsWriterState;
+import org.apache.flink.api.connector.sink2.WriterInitContext;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
 import org.apache.flink.runtime.state.FunctionSnapshotContext;
 import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
+import org.apache.flink.util.function.FunctionWithException;
+import org.apache.flink.util.function.RunnableWithException;
 
 /**
- * Announces the calls that Flink's operators make to the user's code, so that reports can name
- * them. {@link CallPatcher} sends each through the public method of the same name.
+ * The calls that Flink's operators make to the user's code. {@link CallPatcher} sends each through
+ * the public method of the same name, so that reports can name it.
  */
 public final class Calls {
-  private static final ThreadLocal<Consumer<String>> LISTENER = new ThreadLocal<>();
-
   private Calls() {}
 
-  /** Sets who hears of the calls of this thread. */
-  static void listen(Consumer<String> listener) {
-    LISTENER.set(listener);
+  public static SinkWriter<?> createWriter(Sink<?> sink, WriterInitContext context)
+      throws Exception {
+    return Caller.announced(sink, "createWriter", "", () -> sink.createWriter(context));
   }
 
-  /** Announces and makes the call. */
-  public static void flush(SinkWriter<?> writer, boolean endOfInput)
-      throws IOException, InterruptedException {
-    announce(writer, "flush(" + endOfInput + ")");
-    writer.flush(endOfInput);
+  public static <S> StatefulSinkWriter<?, S> restoreWriter(
+      SupportsWriterState<?, S> sink, WriterInitContext context, Collection<S> states)
+      throws Exception {
+    String count = states.size() + " states";
+    return Caller.announced(
+        sink, "restoreWriter", count, () -> sink.restoreWriter(context, states));
   }
 
-  /** Announces and makes the call. */
-  public static Collection<?> prepareCommit(CommittingSinkWriter<?, ?> writer)
-      throws IOException, InterruptedException {
-    announce(writer, "prepareCommit()");
-    return writer.prepareCommit();
+  public static <T> void write(SinkWriter<T> writer, T record, SinkWriter.Context context)
+      throws Exception {
+    Caller.quiet(writer, "write", run(() -> writer.write(record, context)));
   }
 
-  /** Announces and makes the call. */
-  public static List<?> snapshotState(StatefulSinkWriter<?, ?> writer, long checkpoint)
-      throws IOException {
-    announce(writer, "snapshotState(" + checkpoint + ")");
-    return writer.snapshotState(checkpoint);
+  public static void writeWatermark(SinkWriter<?> writer, Watermark watermark) throws Exception {
+    Caller.quiet(writer, "writeWatermark", run(() -> writer.writeWatermark(watermark)));
   }
 
-  /** Announces and makes the call. */
+  public static void flush(SinkWriter<?> writer, boolean endOfInput) throws Exception {
+    Caller.announced(writer, "flush", endOfInput, run(() -> writer.flush(endOfInput)));
+  }
+
+  public static Collection<?> prepareCommit(CommittingSinkWriter<?, ?> writer) throws Exception {
+    return Caller.announced(writer, "prepareCommit", "", writer::prepareCommit);
+  }
+
+  public static List<?> snapshotState(StatefulSinkWriter<?, ?> writer, long id) throws Exception {
+    return Caller.announced(writer, "snapshotState", id, () -> writer.snapshotState(id));
+  }
+
   public static void snapshotState(CheckpointedFunction function, FunctionSnapshotContext context)
       throws Exception {
-    announce(function, "snapshotState(" + context.getCheckpointId() + ")");
-    function.snapshotState(context);
+    long id = context.getCheckpointId();
+    Caller.announced(function, "snapshotState", id, run(() -> function.snapshotState(context)));
   }
 
-  /** Announces and makes the call. */
+  /** CommitterOperator has createCommitter as such a function. */
+  public static Object apply(FunctionWithException<Object, ?, Exception> function, Object argument)
+      throws Exception {
+    return argument instanceof CommitterInitContext
+        ? Caller.committing(null, "createCommitter", List.of(), () -> function.apply(argument))
+        : function.apply(argument);
+  }
+
   public static <C> void commit(
-      Committer<C> committer, Collection<Committer.CommitRequest<C>> requests)
-      throws IOException, InterruptedException {
-    int count = requests.size();
-    announce(committer, "commit(" + count + (count == 1 ? " committable)" : " committables)"));
-    committer.commit(requests);
+      Committer<C> committer, Collection<Committer.CommitRequest<C>> requests) throws Exception {
+    Caller.committing(committer, "commit", requests, run(() -> committer.commit(requests)));
   }
 
-  /** Announces and makes the call. */
   public static void initializeState(
       CheckpointedFunction function, FunctionInitializationContext context) throws Exception {
-    announce(function, "initializeState()");
-    function.initializeState(context);
+    Caller.announced(function, "initializeState", "", run(() -> function.initializeState(context)));
   }
 
-  /** Announces and makes the call. */
-  public static void notifyCheckpointComplete(CheckpointListener listener, long checkpoint)
+  public static void notifyCheckpointComplete(CheckpointListener listener, long id)
       throws Exception {
-    announce(listener, "notifyCheckpointComplete(" + checkpoint + ")");
-    listener.notifyCheckpointComplete(checkpoint);
+    Caller.announced(
+        listener, "notifyCheckpointComplete", id, run(() -> listener.notifyCheckpointComplete(id)));
   }
 
-  private static void announce(Object receiver, String call) {
-    Consumer<String> listener = LISTENER.get();
-    if (listener != null) {
-      String name = receiver.getClass().getName();
-      listener.accept(name.substring(name.lastIndexOf('.') + 1) + "." + call);
-    }
+  private static Callable<Void> run(RunnableWithException action) {
+    return () -> {
+      action.run();
+      return null;
+    };
   }
 }

@@ -41,17 +41,17 @@ final class Coordinators {
   private int attempt;
 
   Coordinators(Plan plan) {
-    exist = plan.vertices().stream().anyMatch(each -> !each.getOperatorCoordinators().isEmpty());
+    exist = plan.vertices().stream().anyMatch(each -> !plan.coordinators(each).isEmpty());
   }
 
   /** Creates them, and serves them until the thread is interrupted. Takes null for no state. */
   void serve(Slot slot, Plan plan, Snapshot restored) throws Exception {
     owner = slot;
     attempt = slot.attempt;
-    Calls.listen(slot::announce);
+    new Caller(slot.reporter, new Committables(slot.job, slot.reporter), true).enter();
     CoordinatorStore store = new CoordinatorStoreImpl();
     for (JobVertex vertex : plan.vertices()) {
-      for (var serialized : vertex.getOperatorCoordinators()) {
+      for (var serialized : plan.coordinators(vertex)) {
         var provider = serialized.deserializeValue(slot.userCode.asClassLoader());
         OperatorID id = provider.getOperatorId();
         OperatorCoordinator coordinator = provider.create(context(id, vertex, store));
@@ -62,7 +62,7 @@ final class Coordinators {
         coordinator.start();
       }
     }
-    while (exist && slot.isConnected()) {
+    while (exist && slot.reporter.isConnected()) {
       work.take().run();
     }
   }
@@ -130,6 +130,7 @@ final class Coordinators {
             if (isComplete) {
               Calls.notifyCheckpointComplete(each.coordinator(), checkpoint);
             } else {
+              each.gateways().forEach(gateway -> gateway.abort(checkpoint));
               each.coordinator().notifyCheckpointAborted(checkpoint);
             }
           }
@@ -174,7 +175,7 @@ final class Coordinators {
   }
 
   private void fail(Throwable failure) {
-    owner.fail(Slot.COORDINATOR, failure);
+    owner.reporter.fail(Slot.COORDINATOR, failure);
   }
 
   private OperatorCoordinator.Context context(

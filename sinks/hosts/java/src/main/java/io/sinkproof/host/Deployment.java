@@ -4,10 +4,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.flink.runtime.jobgraph.JobEdge;
 import org.apache.flink.runtime.jobgraph.JobVertex;
 import org.apache.flink.runtime.jobgraph.JobVertexID;
+import org.apache.flink.util.concurrent.FutureUtils;
 
 /** The channels between the tasks of one attempt of the job. It is also the lock of all gates. */
 final class Deployment {
@@ -15,25 +18,52 @@ final class Deployment {
 
   private record Producer(JobVertexID consumer, int input, int index) {}
 
+  private record Waiter(List<Gate> gates, CompletableFuture<Void> idle) {}
+
+  final boolean isBatch;
+  final boolean aligns;
+
+  /** The restored committables that a task has found in its state, by number. */
+  final Set<Long> claimed = ConcurrentHashMap.newKeySet();
+
+  /** Its checkpoints, by the numbers that the tasks see. */
+  final Map<Long, Snapshot> snapshots = new ConcurrentHashMap<>();
+
+  private final Deployment written;
   private final Map<Subtask, Gate> gates = new HashMap<>();
+  private final Map<Subtask, CompletableFuture<Void>> finished = new HashMap<>();
   private final Map<Producer, List<Gate.Channel>> outputs = new HashMap<>();
-  private final List<CompletableFuture<Void>> awaitingIdle = new ArrayList<>();
+  private final List<Waiter> waiters = new ArrayList<>();
   private List<String> outline;
   private Coordinators coordinators;
+  private boolean isolatesSlots;
+
+  /** Takes the attempt of a batch job whose writers have finished, or null. */
+  Deployment(Command open, Deployment written) {
+    this.written = written;
+    isBatch = open.flag("batch");
+    aligns = open.flag("aligns");
+  }
 
   /** Each slot has a plan of its own, for its endpoint. The first one shapes the channels. */
   synchronized void join(Plan plan) throws Refusal {
     if (outline == null) {
       outline = plan.outline();
       coordinators = new Coordinators(plan);
+      isolatesSlots = plan.isolatesSlots();
       for (JobVertex vertex : plan.vertices()) {
         for (int index = 0; index < vertex.getParallelism(); index++) {
-          connect(vertex, index);
+          connect(plan, vertex, index);
         }
       }
     } else if (!outline.equals(plan.outline())) {
-      throw new Refusal("attach gave other operators or uids when it was called again");
+      throw new Refusal("the job had other operators or uids when it was built again");
     }
+  }
+
+  /** In batch mode, Flink does not run a task again whose results are still there. */
+  boolean runs(Plan plan, JobVertex vertex) {
+    return written == null || plan.commits(vertex);
   }
 
   synchronized Coordinators coordinators() {
@@ -44,43 +74,68 @@ final class Deployment {
     return gates.get(new Subtask(vertex.getID(), index));
   }
 
+  /** Returns a future that completes when the task has closed its operators without a failure. */
+  synchronized CompletableFuture<Void> finished(JobVertex vertex, int index) {
+    return finished.get(new Subtask(vertex.getID(), index));
+  }
+
+  /** Likewise for all subtasks of these vertices. */
+  CompletableFuture<Void> finished(List<JobVertex> vertices) {
+    List<CompletableFuture<Void>> all = new ArrayList<>();
+    for (JobVertex vertex : vertices) {
+      for (int index = 0; index < vertex.getParallelism(); index++) {
+        all.add(finished(vertex, index));
+      }
+    }
+    return FutureUtils.waitForAll(all);
+  }
+
   /** Returns a producer's channels on an edge, in the order of the consumers. */
   synchronized List<Gate.Channel> output(JobEdge edge, int producer) {
     return outputs.get(producerOf(edge, producer));
   }
 
-  /** Returns a future that completes when no task has input left that it could process. */
-  CompletableFuture<Void> idle() {
+  /** Returns a future that completes when no task of these gates' region has input to process. */
+  CompletableFuture<Void> idle(List<Gate> ofSlot) {
     CompletableFuture<Void> idle = new CompletableFuture<>();
     synchronized (this) {
-      awaitingIdle.add(idle);
+      waiters.add(new Waiter(isolatesSlots ? ofSlot : List.copyOf(gates.values()), idle));
     }
     noteIdle();
     return idle;
   }
 
   void noteIdle() {
-    List<CompletableFuture<Void>> due;
+    List<Waiter> due;
     synchronized (this) {
-      if (awaitingIdle.isEmpty() || !gates.values().stream().allMatch(Gate::isIdle)) {
+      if (waiters.isEmpty()) {
         return;
       }
-      due = List.copyOf(awaitingIdle);
-      awaitingIdle.clear();
+      due = waiters.stream().filter(each -> each.gates().stream().allMatch(Gate::isIdle)).toList();
+      waiters.removeAll(due);
     }
-    due.forEach(each -> each.complete(null));
+    due.forEach(each -> each.idle().complete(null));
   }
 
-  private void connect(JobVertex vertex, int index) {
+  private void connect(Plan plan, JobVertex vertex, int index) {
+    Subtask subtask = new Subtask(vertex.getID(), index);
+    if (!runs(plan, vertex)) {
+      finished.put(subtask, CompletableFuture.completedFuture(null));
+      return;
+    }
     Gate gate = new Gate(this);
-    gates.put(new Subtask(vertex.getID(), index), gate);
-    for (JobEdge edge : vertex.getInputs()) {
-      JobVertex from = edge.getSource().getProducer();
+    gates.put(subtask, gate);
+    finished.put(subtask, new CompletableFuture<>());
+    for (JobEdge edge : plan.inputs(vertex)) {
+      JobVertex from = Plan.producer(edge);
       for (int producer = 0; producer < from.getParallelism(); producer++) {
-        if (!from.isInputVertex() && Plan.joins(edge, producer, index)) {
-          outputs
-              .computeIfAbsent(producerOf(edge, producer), key -> new ArrayList<>())
-              .add(gate.addChannel());
+        if (Plan.joins(edge, producer, index)) {
+          Gate.Channel channel = gate.addChannel();
+          var all = outputs.computeIfAbsent(producerOf(edge, producer), key -> new ArrayList<>());
+          if (!runs(plan, from)) {
+            written.output(edge, producer).get(all.size()).partition().forEach(channel::send);
+          }
+          all.add(channel);
         }
       }
     }

@@ -1,40 +1,55 @@
 package io.sinkproof.host;
 
 import java.util.concurrent.CompletableFuture;
+import org.apache.flink.api.common.typeutils.TypeSerializer;
 import org.apache.flink.core.memory.DataInputDeserializer;
+import org.apache.flink.runtime.checkpoint.CheckpointException;
+import org.apache.flink.runtime.checkpoint.CheckpointFailureReason;
 import org.apache.flink.runtime.checkpoint.CheckpointMetaData;
 import org.apache.flink.runtime.checkpoint.CheckpointMetricsBuilder;
 import org.apache.flink.runtime.checkpoint.channel.ChannelStateWriter;
 import org.apache.flink.runtime.execution.Environment;
+import org.apache.flink.runtime.io.network.api.CancelCheckpointMarker;
 import org.apache.flink.runtime.io.network.api.CheckpointBarrier;
+import org.apache.flink.runtime.io.network.api.StopMode;
+import org.apache.flink.streaming.api.graph.StreamConfig;
 import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
 import org.apache.flink.streaming.api.watermark.Watermark;
 import org.apache.flink.streaming.runtime.io.DataInputStatus;
+import org.apache.flink.streaming.runtime.io.RecordProcessorUtils;
 import org.apache.flink.streaming.runtime.io.StreamInputProcessor;
 import org.apache.flink.streaming.runtime.streamrecord.StreamElement;
 import org.apache.flink.streaming.runtime.streamrecord.StreamElementSerializer;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.apache.flink.streaming.runtime.tasks.StreamTask;
 import org.apache.flink.util.function.RunnableWithException;
+import org.apache.flink.util.function.ThrowingConsumer;
 
 /** Flink's own task, with its chain, mailbox, timers and snapshots. Its input is a {@link Gate}. */
 final class DrivenTask extends StreamTask<Object, OneInputStreamOperator<Object, Object>> {
+  /** The first byte of a watermark in the format of StreamElementSerializer. */
+  private static final byte WATERMARK_TAG = 2;
+
+  private final Execution execution;
   private final Gate gate;
-  private final Runnable onEndOfData;
+  private ThrowingConsumer<StreamRecord<Object>, Exception> firstOperator;
   private StreamElementSerializer<Object> serializer;
+  private SortedInput sorted;
   private long watermark = Long.MIN_VALUE;
 
-  /** Calls {@code onEndOfData} when all operators have finished their input. */
-  DrivenTask(Environment environment, Gate gate, Runnable onEndOfData) throws Exception {
+  DrivenTask(Environment environment, Execution execution) throws Exception {
     super(environment);
-    this.gate = gate;
-    this.onEndOfData = onEndOfData;
+    this.execution = execution;
+    gate = execution.gate;
+  }
+
+  static boolean isWatermark(Object item) {
+    return item instanceof byte[] bytes && bytes[0] == WATERMARK_TAG;
   }
 
   /** Passes a record to the first operator. Call it on the task's thread. */
   void process(StreamRecord<Object> record) throws Exception {
-    mainOperator.setKeyContextElement1(record);
-    mainOperator.processElement(record);
+    firstOperator.accept(record);
   }
 
   /** Like {@link #process}, for a watermark. */
@@ -47,34 +62,77 @@ final class DrivenTask extends StreamTask<Object, OneInputStreamOperator<Object,
 
   @Override
   protected void init() {
-    ClassLoader loader = getUserCodeClassLoader();
-    serializer = new StreamElementSerializer<>(configuration.getTypeSerializerIn(0, loader));
+    if (execution.hasChannels()) {
+      ClassLoader loader = getUserCodeClassLoader();
+      var input = (StreamConfig.NetworkInputConfig) configuration.getInputs(loader)[0];
+      @SuppressWarnings("unchecked") // It is that of the first operator's input.
+      var type = (TypeSerializer<Object>) input.getTypeSerializer();
+      serializer = new StreamElementSerializer<>(type);
+      sorted = StreamConfig.requiresSorting(input) ? new SortedInput(configuration, loader) : null;
+    }
+    firstOperator = RecordProcessorUtils.getRecordProcessor(mainOperator);
+    for (var wrapper : operatorChain.getAllOperators()) {
+      execution.committables.watch(wrapper.getStreamOperator());
+    }
     inputProcessor = new Input();
   }
 
-  private DataInputStatus deliver(Gate.Delivery delivery) throws Exception {
-    Object item = delivery.item();
-    if (item == Gate.Event.END_OF_PARTITION) {
-      return DataInputStatus.END_OF_INPUT;
-    } else if (item == Gate.Event.END_OF_DATA) {
-      operatorChain.endInput(1);
-      gate.give((RunnableWithException) onEndOfData::run);
-      return DataInputStatus.END_OF_DATA;
-    } else if (item instanceof RunnableWithException action) {
+  private DataInputStatus deliver(Object item, Gate.Channel channel) throws Exception {
+    if (item instanceof RunnableWithException action) {
       action.run();
+    } else if (item instanceof byte[] bytes) {
+      take(serializer.deserialize(new DataInputDeserializer(bytes)), channel);
+    } else if (item == Gate.Event.EMITTED) {
+      delay(channel, execution.reporter.askDelay());
     } else if (item instanceof CheckpointBarrier barrier) {
       checkpoint(barrier);
-    } else if (item instanceof byte[] bytes) {
-      StreamElement element = serializer.deserialize(new DataInputDeserializer(bytes));
-      if (element.isRecord()) {
-        process(element.asRecord());
-      } else if (element.isWatermark()) {
-        advance(gate.advance(delivery.channel(), element.asWatermark().getTimestamp()));
-      }
+    } else if (item instanceof CancelCheckpointMarker marker) {
+      abortCheckpointOnBarrier(
+          marker.getCheckpointId(),
+          new CheckpointException(
+              CheckpointFailureReason.CHECKPOINT_DECLINED_ON_CANCELLATION_BARRIER));
+    } else if (item instanceof StopMode mode) {
+      return end(mode);
+    } else if (item == Gate.Event.END_OF_PARTITION) {
+      return DataInputStatus.END_OF_INPUT;
     } else {
       throw new Refusal("an operator sent the event " + item + ", which is not supported");
     }
     return DataInputStatus.MORE_AVAILABLE;
+  }
+
+  private void take(StreamElement element, Gate.Channel channel) throws Exception {
+    if (element.isRecord() && sorted != null) {
+      sorted.add(element.asRecord());
+    } else if (element.isRecord()) {
+      process(element.asRecord());
+    } else if (element.isWatermark() && sorted == null) {
+      advance(gate.advance(channel, element.asWatermark().getTimestamp()));
+    }
+  }
+
+  private void delay(Gate.Channel channel, long millis) {
+    if (millis == 0) {
+      channel.arrive();
+    } else {
+      long due = systemTimerService.getCurrentProcessingTime() + millis;
+      systemTimerService.registerTimer(due, time -> channel.arrive());
+    }
+  }
+
+  private DataInputStatus end(StopMode mode) throws Exception {
+    if (mode == StopMode.NO_DRAIN) {
+      return DataInputStatus.STOPPED;
+    }
+    if (sorted != null) {
+      for (StreamRecord<Object> record : sorted.all()) {
+        process(record);
+      }
+      advance(Long.MAX_VALUE);
+    }
+    operatorChain.endInput(1);
+    gate.run(() -> execution.ended.complete(null));
+    return DataInputStatus.END_OF_DATA;
   }
 
   private void checkpoint(CheckpointBarrier barrier) throws Exception {
@@ -90,7 +148,9 @@ final class DrivenTask extends StreamTask<Object, OneInputStreamOperator<Object,
     @Override
     public DataInputStatus processInput() throws Exception {
       Gate.Delivery next = gate.poll();
-      return next == null ? DataInputStatus.NOTHING_AVAILABLE : deliver(next);
+      return next == null
+          ? DataInputStatus.NOTHING_AVAILABLE
+          : deliver(next.item(), next.channel());
     }
 
     @Override

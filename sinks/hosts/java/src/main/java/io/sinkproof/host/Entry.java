@@ -3,6 +3,7 @@ package io.sinkproof.host;
 import io.sinkproof.SinkUnderTest;
 import io.sinkproof.StreamUnderTest;
 import io.sinkproof.sql.SqlFile;
+import java.io.IOException;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -18,11 +19,14 @@ interface Entry {
   Attempt create(
       Command open, UserCode userCode, ThreadGroup group, Consumer<Map<String, Object>> replies);
 
-  static Entry load(String className) throws Refusal, ReflectiveOperationException {
+  static Entry load(String className) throws Refusal, ReflectiveOperationException, IOException {
+    FlinkVersions.requireSupported();
+    if (Agent.instrumentation() != null) {
+      CallPatcher.install(Agent.instrumentation());
+    }
     if (className.endsWith(".sql")) {
       Planned<?> sql = SqlFile.load(className);
-      Subject<?> subject = new Subject<>(sql);
-      return prefersTasks() || !sql.isSingleSink() ? subject.onTasks() : subject;
+      return new Job<>(sql, sql.name());
     }
     Class<?> type;
     try {

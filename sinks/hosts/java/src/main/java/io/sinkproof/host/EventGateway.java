@@ -3,7 +3,10 @@ package io.sinkproof.host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.apache.flink.runtime.executiongraph.ExecutionAttemptID;
 import org.apache.flink.runtime.jobgraph.OperatorID;
@@ -24,8 +27,12 @@ final class EventGateway implements OperatorCoordinator.SubtaskGateway {
   private final Execution task;
   private final OperatorID operator;
   private final Queue<Waiting> waiting = new ArrayDeque<>();
+  private final Set<Long> aborted = new HashSet<>();
+
+  /** The checkpoints that have the coordinator's snapshot, and not yet the operator's. */
+  private final TreeSet<Long> closed = new TreeSet<>();
+
   private long coordinatorSnapshot;
-  private long operatorSnapshot;
 
   EventGateway(Execution task, OperatorID operator) {
     this.task = task;
@@ -36,11 +43,21 @@ final class EventGateway implements OperatorCoordinator.SubtaskGateway {
   /** Notes the coordinator's snapshot. */
   synchronized void close(long checkpoint) {
     coordinatorSnapshot = checkpoint;
+    if (!aborted.contains(checkpoint)) {
+      closed.add(checkpoint);
+    }
+  }
+
+  /** The operator may never take this snapshot. */
+  synchronized void abort(long checkpoint) {
+    aborted.add(checkpoint);
+    closed.remove(checkpoint);
+    deliver();
   }
 
   /** Notes the operator's snapshot. */
   synchronized void open(long checkpoint) {
-    operatorSnapshot = checkpoint;
+    closed.headSet(checkpoint, true).clear();
     deliver();
   }
 
@@ -68,7 +85,7 @@ final class EventGateway implements OperatorCoordinator.SubtaskGateway {
 
   private synchronized void deliver() {
     while (task.created.isDone() && !waiting.isEmpty()) {
-      if (waiting.element().after() > operatorSnapshot) {
+      if (closed.floor(waiting.element().after()) != null) {
         return;
       }
       Waiting next = waiting.remove();

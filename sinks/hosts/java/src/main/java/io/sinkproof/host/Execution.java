@@ -1,62 +1,32 @@
 package io.sinkproof.host;
 
-import java.io.File;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.apache.flink.api.common.JobID;
-import org.apache.flink.api.common.JobInfoImpl;
-import org.apache.flink.api.common.TaskInfoImpl;
-import org.apache.flink.configuration.Configuration;
-import org.apache.flink.runtime.accumulators.AccumulatorRegistry;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.apache.flink.runtime.checkpoint.JobManagerTaskRestore;
 import org.apache.flink.runtime.checkpoint.TaskStateSnapshot;
 import org.apache.flink.runtime.execution.Environment;
 import org.apache.flink.runtime.executiongraph.ExecutionAttemptID;
 import org.apache.flink.runtime.executiongraph.ExecutionGraphID;
-import org.apache.flink.runtime.externalresource.ExternalResourceInfoProvider;
-import org.apache.flink.runtime.io.AvailabilityProvider;
-import org.apache.flink.runtime.io.network.api.writer.ResultPartitionWriter;
-import org.apache.flink.runtime.io.network.partition.consumer.IndexedInputGate;
-import org.apache.flink.runtime.jobgraph.IntermediateDataSet;
-import org.apache.flink.runtime.jobgraph.JobEdge;
-import org.apache.flink.runtime.jobgraph.JobGraph;
+import org.apache.flink.runtime.io.network.api.StopMode;
 import org.apache.flink.runtime.jobgraph.JobVertex;
-import org.apache.flink.runtime.jobgraph.OperatorID;
-import org.apache.flink.runtime.jobgraph.tasks.TaskOperatorEventGateway;
-import org.apache.flink.runtime.memory.MemoryManager;
-import org.apache.flink.runtime.metrics.groups.UnregisteredMetricGroups;
-import org.apache.flink.runtime.operators.coordination.OperatorEvent;
-import org.apache.flink.runtime.query.KvStateRegistry;
 import org.apache.flink.runtime.scheduler.strategy.ExecutionVertexID;
-import org.apache.flink.runtime.state.LocalRecoveryConfig;
-import org.apache.flink.runtime.state.TaskExecutorStateChangelogStoragesManager;
-import org.apache.flink.runtime.state.TaskLocalStateStore;
-import org.apache.flink.runtime.state.TaskStateManager;
-import org.apache.flink.runtime.state.TaskStateManagerImpl;
-import org.apache.flink.runtime.state.storage.JobManagerCheckpointStorage;
-import org.apache.flink.runtime.taskexecutor.GlobalAggregateManager;
-import org.apache.flink.runtime.taskmanager.CheckpointResponder;
-import org.apache.flink.runtime.taskmanager.TaskManagerActions;
-import org.apache.flink.runtime.taskmanager.TaskManagerRuntimeInfo;
-import org.apache.flink.streaming.api.graph.StreamConfig;
-import org.apache.flink.util.SerializedValue;
-import org.apache.flink.util.function.RunnableWithException;
+import org.apache.flink.streaming.runtime.tasks.ExceptionInChainedOperatorException;
+import org.apache.flink.streaming.runtime.tasks.TimerException;
+import org.apache.flink.util.ExceptionUtils;
+import org.apache.flink.util.concurrent.FutureUtils;
 
 /** One attempt of a subtask: a thread that runs a {@link DrivenTask}, as Flink's Task does. */
 final class Execution {
-  private static final MemoryManager MEMORY = MemoryManager.create(64 << 20, 32 << 10);
-  private static final TaskExecutorStateChangelogStoragesManager CHANGELOGS =
-      new TaskExecutorStateChangelogStoragesManager();
-
   final JobVertex vertex;
   final int index;
   final ExecutionAttemptID id;
   final Gate gate;
+  final Reporter reporter;
+  final Committables committables;
   final List<EventGateway> gateways = new CopyOnWriteArrayList<>();
 
   /** Completes when its task can take mails. */
@@ -71,12 +41,17 @@ final class Execution {
   private final Slot slot;
   private final Thread thread;
   private final Environment environment;
+  private final Caller caller;
+  private final boolean hasChannels;
+  private BiConsumer<Long, TaskStateSnapshot> onSnapshot;
+  private boolean hasEndOfData;
   private volatile DrivenTask task;
   private volatile boolean canceled;
-  private volatile Throwable closeFailure;
+  private volatile boolean isClosing;
+  private volatile Throwable failure;
 
   /** Takes null for a task that starts without state. */
-  Execution(Slot slot, JobGraph job, JobVertex vertex, int index, JobManagerTaskRestore state)
+  Execution(Slot slot, Plan plan, JobVertex vertex, int index, Snapshot restored)
       throws IOException, ClassNotFoundException {
     this.slot = slot;
     this.vertex = vertex;
@@ -85,14 +60,73 @@ final class Execution {
         new ExecutionAttemptID(
             new ExecutionGraphID(), new ExecutionVertexID(vertex.getID(), index), slot.attempt);
     gate = slot.deployment.gate(vertex, index);
-    environment = environment(job, state);
+    hasChannels = !plan.inputs(vertex).isEmpty();
+    reporter = slot.reporter;
+    committables = new Committables(slot.job, reporter);
+    caller = new Caller(reporter, committables, !slot.job.isSink());
+    JobManagerTaskRestore state = null;
+    if (restored != null) {
+      state = restored.share(vertex, index, slot.reversesState);
+      committables.expect(
+          operator -> restored.committables(operator, vertex, index), slot.deployment.claimed);
+    }
+    environment = new TaskEnvironment(slot, this, vertex, index).build(plan, state);
     thread = new Thread(this::run, environment.getTaskInfo().getTaskNameWithSubtasks());
   }
 
+  static CompletableFuture<Void> all(
+      List<Execution> executions, Function<Execution, CompletableFuture<Void>> step) {
+    return FutureUtils.waitForAll(executions.stream().map(step).toList());
+  }
+
   void start() {
-    gate.give((RunnableWithException) () -> running.complete(null));
-    slot.deployment.coordinators().register(this);
-    thread.start();
+    if (reporter.isConnected()) {
+      slot.deployment.coordinators().register(this);
+      thread.start();
+    }
+  }
+
+  /** Returns whether other tasks feed it. Otherwise sinkproof does. */
+  boolean hasChannels() {
+    return hasChannels;
+  }
+
+  boolean takesRecords() {
+    return !hasChannels && !hasEndOfData;
+  }
+
+  /** Passes on the watermark of a command, if it has one. */
+  void advance(Command command) {
+    if (takesRecords()) {
+      command.optionalNumber("watermark").ifPresent(time -> gate.run(() -> task.advance(time)));
+    }
+  }
+
+  /** Ends sinkproof's input. A source that is drained first emits the highest watermark. */
+  void endData(StopMode mode) {
+    if (takesRecords()) {
+      hasEndOfData = true;
+      if (mode == StopMode.DRAIN) {
+        gate.run(() -> task.advance(Long.MAX_VALUE));
+      }
+      gate.give(mode);
+    }
+  }
+
+  /** Sets who gets the checkpoint and the state of each snapshot, on the task's thread. */
+  void onSnapshot(BiConsumer<Long, TaskStateSnapshot> listener) {
+    onSnapshot = listener;
+  }
+
+  void acknowledge(long checkpoint, TaskStateSnapshot state) {
+    gateways.forEach(gateway -> gateway.open(checkpoint));
+    onSnapshot.accept(checkpoint, state);
+  }
+
+  /** Lets the task close its operators after the end of its data. */
+  void finish() {
+    isClosing = true;
+    gate.give(Gate.Event.END_OF_PARTITION);
   }
 
   /** Returns the task, once it is created. */
@@ -121,182 +155,59 @@ final class Execution {
     return thread;
   }
 
-  /** Returns what an operator threw at the normal end of the task, or null. */
-  Throwable closeFailure() {
-    return closeFailure;
+  /** Returns the first failure, or null. */
+  Throwable failure() {
+    return failure;
+  }
+
+  /** Names the failure after the user's method if it is known, and otherwise after the task. */
+  void fail(Throwable thrown) {
+    if (canceled) {
+      return;
+    }
+    Caller.Thrown cause = caller.causeOf(thrown).orElseGet(() -> unwrap(thrown));
+    failure = failure == null ? cause.failure() : failure;
+    reporter.fail(cause.call(), cause.failure());
+  }
+
+  private Caller.Thrown unwrap(Throwable thrown) {
+    if (slot.job.isSink() && thrown.getCause() instanceof TimerException timer) {
+      return new Caller.Thrown("onProcessingTime", timer.getCause());
+    }
+    return new Caller.Thrown(
+        isClosing ? "close" : vertex.getName(),
+        ExceptionUtils.stripException(thrown, ExceptionInChainedOperatorException.class));
   }
 
   private void run() {
-    Throwable failure = null;
-    Calls.listen(slot::announce);
+    Throwable thrown = null;
+    caller.enter();
     try {
-      task = new DrivenTask(environment, gate, () -> ended.complete(null));
+      if (!slot.job.isSink() && !vertex.isInputVertex()) {
+        reporter.announce("open(" + vertex.getName() + ")");
+      }
+      task = new DrivenTask(environment, this);
       created.complete(null);
       if (!canceled) {
         task.restore();
+        committables.endRestore();
+        running.complete(null);
         task.invoke();
       }
     } catch (Throwable e) {
-      failure = e;
+      thrown = e;
       fail(e);
+      slot.stopped.join(); // The journal must have the failure before the requests of close.
     }
     try {
       if (task != null) {
-        task.cleanUp(failure);
+        task.cleanUp(thrown);
       }
     } catch (Throwable e) {
       fail(e);
     }
-  }
-
-  private void fail(Throwable failure) {
-    if (!canceled) {
-      closeFailure = closeFailure == null ? failure : closeFailure;
-      slot.fail(vertex.getName(), failure);
+    if (reporter.isConnected()) {
+      slot.deployment.finished(vertex, index).complete(null);
     }
-  }
-
-  private Environment environment(JobGraph job, JobManagerTaskRestore state)
-      throws IOException, ClassNotFoundException {
-    JobID jobId = slot.jobId;
-    ClassLoader loader = slot.userCode.asClassLoader();
-    ResultPartitionWriter[] writers = writers();
-    return new Facade<>(Environment.class)
-        .returns("getJobID", jobId)
-        .returns("getJobType", job.getJobType())
-        .returns("getJobInfo", new JobInfoImpl(jobId, "sinkproof"))
-        .returns("getJobConfiguration", job.getJobConfiguration())
-        .returns("getExecutionConfig", job.getSerializedExecutionConfig().deserializeValue(loader))
-        .returns("getJobVertexId", vertex.getID())
-        .returns("getExecutionId", id)
-        .returns("getTaskConfiguration", configuration())
-        .returns(
-            "getTaskInfo",
-            new TaskInfoImpl(
-                vertex.getName(),
-                Plan.maxParallelism(vertex),
-                index,
-                vertex.getParallelism(),
-                slot.attempt))
-        .returns("getTaskManagerInfo", taskManager())
-        .returns("getTaskManagerActions", new Facade<>(TaskManagerActions.class).build())
-        .returns("getUserCodeClassLoader", slot.userCode)
-        .returns("getMetricGroup", UnregisteredMetricGroups.createUnregisteredTaskMetricGroup())
-        .returns("getMemoryManager", MEMORY)
-        .returns("getDistributedCacheEntries", Map.of())
-        .returns("getAccumulatorRegistry", new AccumulatorRegistry(jobId, id))
-        .returns(
-            "getExternalResourceInfoProvider", ExternalResourceInfoProvider.NO_EXTERNAL_RESOURCES)
-        .returns("getGlobalAggregateManager", new Facade<>(GlobalAggregateManager.class).build())
-        .returns("getOperatorCoordinatorEventGateway", eventGateway())
-        .returns(
-            "getTaskKvStateRegistry",
-            new KvStateRegistry().createTaskRegistry(jobId, vertex.getID()))
-        .returns("getTaskStateManager", stateManager(state))
-        .returns("getAllInputGates", new IndexedInputGate[0])
-        .returns("getAllWriters", writers)
-        .computes("getWriter", arguments -> writers[(int) arguments[0]])
-        .keeps("MainMailboxExecutor")
-        .keeps("AsyncOperationsThreadPool")
-        .keeps("CheckpointStorageAccess")
-        .keeps("ChannelStateWriter")
-        .does("failExternally", arguments -> fail((Throwable) arguments[0]))
-        .does("declineCheckpoint", arguments -> fail((Throwable) arguments[1]))
-        .build();
-  }
-
-  /** State stays in memory as bytes, without the limit on its size that Flink has there. */
-  private Configuration configuration() {
-    StreamConfig configuration = new StreamConfig(new Configuration(vertex.getConfiguration()));
-    configuration.setCheckpointStorage(new JobManagerCheckpointStorage(Integer.MAX_VALUE));
-    configuration.serializeAllConfigs();
-    return configuration.getConfiguration();
-  }
-
-  private static TaskManagerRuntimeInfo taskManager() {
-    String temporary = System.getProperty("java.io.tmpdir");
-    return new Facade<>(TaskManagerRuntimeInfo.class)
-        .returns("getConfiguration", new Configuration())
-        .returns("getTmpDirectories", new String[] {temporary})
-        .returns("getTmpWorkingDirectory", new File(temporary))
-        .returns("shouldExitJvmOnOutOfMemoryError", false)
-        .build();
-  }
-
-  private TaskStateManager stateManager(JobManagerTaskRestore state) {
-    TaskLocalStateStore local =
-        new Facade<>(TaskLocalStateStore.class)
-            .returns("getLocalRecoveryConfig", LocalRecoveryConfig.BACKUP_AND_RECOVERY_DISABLED)
-            .returns("retrieveLocalState", null)
-            .build();
-    CheckpointResponder responder =
-        new Facade<>(CheckpointResponder.class)
-            .does(
-                "acknowledgeCheckpoint",
-                arguments -> {
-                  gateways.forEach(gateway -> gateway.open((long) arguments[2]));
-                  slot.acknowledge(this, (TaskStateSnapshot) arguments[4]);
-                })
-            .build();
-    return new TaskStateManagerImpl(
-        slot.jobId, id, local, null, null, CHANGELOGS, state, responder);
-  }
-
-  @SuppressWarnings("unchecked") // Facade passes the arguments as objects.
-  private TaskOperatorEventGateway eventGateway() {
-    Coordinators coordinators = slot.deployment.coordinators();
-    return new Facade<>(TaskOperatorEventGateway.class)
-        .does(
-            "sendOperatorEventToCoordinator",
-            arguments -> {
-              if (slot.isConnected()) {
-                var event = (SerializedValue<OperatorEvent>) arguments[1];
-                coordinators.receive(this, (OperatorID) arguments[0], event);
-              }
-            })
-        .computes(
-            "sendRequestToCoordinator",
-            arguments ->
-                coordinators.request((OperatorID) arguments[0], (SerializedValue<?>) arguments[1]))
-        .build();
-  }
-
-  private ResultPartitionWriter[] writers() {
-    List<ResultPartitionWriter> writers = new ArrayList<>();
-    for (IntermediateDataSet output : vertex.getProducedDataSets()) {
-      writers.add(writer(output.getConsumers().get(0)));
-    }
-    return writers.toArray(ResultPartitionWriter[]::new);
-  }
-
-  /** Flink's partitioner picks the channel. */
-  private ResultPartitionWriter writer(JobEdge edge) {
-    List<Gate.Channel> all = slot.deployment.output(edge, index);
-    return new Facade<>(ResultPartitionWriter.class)
-        .returns("getNumberOfSubpartitions", all.size())
-        .returns("getNumTargetKeyGroups", Plan.maxParallelism(edge.getTarget()))
-        .returns("getAvailableFuture", AvailabilityProvider.AVAILABLE)
-        .returns("getAllDataProcessedFuture", CompletableFuture.completedFuture(null))
-        .does(
-            "emitRecord",
-            arguments -> send(List.of(all.get((int) arguments[1])), payload(arguments[0])))
-        .does("broadcastRecord", arguments -> send(all, payload(arguments[0])))
-        .does("broadcastEvent", arguments -> send(all, arguments[0]))
-        .does("notifyEndOfData", arguments -> send(all, Gate.Event.END_OF_DATA))
-        .build();
-  }
-
-  private void send(List<Gate.Channel> channels, Object item) {
-    if (slot.isConnected()) {
-      channels.forEach(channel -> channel.send(item));
-    }
-  }
-
-  /** Returns a serialized element without the length that precedes it. */
-  private static byte[] payload(Object serialized) {
-    ByteBuffer buffer = ((ByteBuffer) serialized).duplicate();
-    byte[] bytes = new byte[buffer.getInt()];
-    buffer.get(bytes);
-    return bytes;
   }
 }

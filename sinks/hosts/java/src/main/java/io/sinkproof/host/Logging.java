@@ -17,6 +17,9 @@ final class Logging {
   private static final String PROVIDERS = "META-INF/services/org.slf4j.spi.SLF4JServiceProvider";
   private static final String BINDER = "org/slf4j/impl/StaticLoggerBinder.class";
 
+  /** Flink's committer registers one gauge again and again. Loggers are only weakly held. */
+  private static final Logger METRICS = Logger.getLogger("org.apache.flink.metrics.MetricGroup");
+
   private Logging() {}
 
   static void install() throws IOException {
@@ -24,6 +27,7 @@ final class Logging {
         && System.getProperty("java.util.logging.config.class") == null) {
       Logger root = Logger.getLogger("");
       root.setLevel(Level.WARNING);
+      METRICS.setLevel(Level.SEVERE);
       for (Handler handler : root.getHandlers()) {
         handler.setFormatter(new OneLine());
       }

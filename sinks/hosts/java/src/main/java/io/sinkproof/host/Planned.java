@@ -1,37 +1,30 @@
 package io.sinkproof.host;
 
 import io.sinkproof.Setup;
-import io.sinkproof.SinkUnderTest;
-import org.apache.flink.api.common.typeinfo.TypeInformation;
-import org.apache.flink.api.connector.sink2.Sink;
-import org.apache.flink.streaming.api.datastream.DataStream;
+import io.sinkproof.StreamUnderTest;
 
 /**
- * A sink that comes from Flink's planner instead of a class of the user's.
+ * Operators that come from Flink's planner instead of a class of the user's. Their plan may be kept
+ * for later attempts and runs, so {@link #attach} has no other effect.
  *
- * @param <T> the sink's record type
+ * @param <T> the record type
  */
-public interface Planned<T> extends SinkUnderTest<T> {
+public interface Planned<T> extends StreamUnderTest<T> {
   /** The protocol's limit for {@link #name}. */
   int NAME_LENGTH_MAX = 64;
 
   /** Returns the name for reports. */
   String name();
 
-  /** Returns the type of the records. */
-  TypeInformation<T> type();
+  /** Called for each attempt of a slot, on the thread that starts its tasks. */
+  void enter(Setup setup) throws Refusal;
 
-  /** Returns whether every row reaches one Sink V2 unchanged, so that {@link #sink} will do. */
-  boolean isSingleSink() throws Refusal;
+  /** Returns whether the plan depends on the endpoint. */
+  boolean usesEndpoint() throws Refusal;
 
-  /** Its random values are the same in all runs, so it may keep a plan for later ones. */
-  Sink<T> sink(Setup setup, boolean batch, boolean reusesObjects) throws Refusal;
+  /** Returns whether it cannot be planned in batch mode. */
+  boolean needsStreaming();
 
-  @Override
-  default Sink<T> sink(Setup setup) throws Refusal {
-    return sink(setup, false, false);
-  }
-
-  /** Attaches all operators of the plan. */
-  void attach(DataStream<T> records, Setup setup) throws Refusal;
+  /** Returns whether it keeps its guarantee in streaming mode only while the input goes on. */
+  boolean needsUnboundedInput();
 }

@@ -1,6 +1,7 @@
 package io.sinkproof.host;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,15 +21,24 @@ import org.apache.flink.runtime.state.KeyGroupRange;
 import org.apache.flink.runtime.state.KeyGroupRangeAssignment;
 import org.apache.flink.runtime.state.KeyedStateHandle;
 import org.apache.flink.runtime.state.OperatorStateHandle;
+import org.apache.flink.runtime.state.StreamStateHandle;
 
 /** The serialized state of all operators at one checkpoint. Flink's own code redistributes it. */
 final class Snapshot {
+  private final long number;
   private final long id;
   private final Map<OperatorID, Map<Integer, OperatorSubtaskState>> states = new HashMap<>();
   private final Map<OperatorID, byte[]> coordinators = new HashMap<>();
+  private final Map<OperatorID, Map<Integer, List<Committables.Held>>> held = new HashMap<>();
 
-  Snapshot(long id) {
+  /** Takes its number in the journal, and that which the tasks see. A later job may reuse that. */
+  Snapshot(long number, long id) {
+    this.number = number;
     this.id = id;
+  }
+
+  long number() {
+    return number;
   }
 
   long id() {
@@ -43,21 +53,41 @@ final class Snapshot {
     return coordinators.get(operator);
   }
 
-  /** Adds a task's state, which may be null. Returns whether it could hold a record. */
-  synchronized boolean add(JobVertex vertex, int index, TaskStateSnapshot task) {
+  /**
+   * Adds a task's state, which may be null. Returns whether anything but its committables could
+   * hold a record.
+   */
+  synchronized boolean add(
+      JobVertex vertex,
+      int index,
+      TaskStateSnapshot task,
+      Map<OperatorID, List<Committables.Held>> committables) {
+    committables.forEach(
+        (owner, list) -> held.computeIfAbsent(owner, key -> new TreeMap<>()).put(index, list));
     boolean holdsData = coordinators.values().stream().anyMatch(it -> it != null && it.length > 0);
     for (OperatorIDPair ids : vertex.getOperatorIDs()) {
       OperatorID operator = ids.getGeneratedOperatorID();
       OperatorSubtaskState state = task == null ? null : task.getSubtaskStateByOperatorID(operator);
       state = state == null ? OperatorSubtaskState.builder().build() : state;
       states.computeIfAbsent(operator, key -> new TreeMap<>()).put(index, state);
-      holdsData |= holdsData(state);
+      holdsData |= !committables.containsKey(operator) && holdsData(state);
     }
     return holdsData;
   }
 
-  /** Returns the share of one subtask, at the parallelism that the vertex has now. */
-  synchronized JobManagerTaskRestore share(JobVertex vertex, int index) {
+  /** Returns the committables that a subtask may get: its own, or any after rescaling. */
+  synchronized List<Committables.Held> committables(OperatorID owner, JobVertex vertex, int index) {
+    Map<Integer, List<Committables.Held>> old = held.getOrDefault(owner, Map.of());
+    return old.size() == vertex.getParallelism()
+        ? old.get(index)
+        : old.values().stream().flatMap(List::stream).toList();
+  }
+
+  /**
+   * Returns the share of one subtask, at the parallelism that the vertex has now. Flink promises no
+   * order among the states of several former subtasks, so it may be reversed.
+   */
+  synchronized JobManagerTaskRestore share(JobVertex vertex, int index, boolean reversed) {
     KeyGroupRange keys =
         KeyGroupRangeAssignment.computeKeyGroupRangeForOperatorIndex(
             Plan.maxParallelism(vertex), vertex.getParallelism(), index);
@@ -73,9 +103,9 @@ final class Snapshot {
           operator,
           OperatorSubtaskState.builder()
               .setManagedOperatorState(
-                  split(old, OperatorSubtaskState::getManagedOperatorState, now, index))
+                  split(old, OperatorSubtaskState::getManagedOperatorState, now, index, reversed))
               .setRawOperatorState(
-                  split(old, OperatorSubtaskState::getRawOperatorState, now, index))
+                  split(old, OperatorSubtaskState::getRawOperatorState, now, index, reversed))
               .setManagedKeyedState(select(old, OperatorSubtaskState::getManagedKeyedState, keys))
               .setRawKeyedState(select(old, OperatorSubtaskState::getRawKeyedState, keys))
               .build());
@@ -108,13 +138,21 @@ final class Snapshot {
       List<OperatorSubtaskState> old,
       Function<OperatorSubtaskState, StateObjectCollection<OperatorStateHandle>> kind,
       int parallelism,
-      int index) {
+      int index,
+      boolean reversed) {
     var handles = old.stream().map(state -> kind.apply(state).asList()).toList();
-    return new StateObjectCollection<>(
+    List<OperatorStateHandle> share =
         new ArrayList<>(
             RoundRobinOperatorStateRepartitioner.INSTANCE
                 .repartitionState(handles, old.size(), parallelism)
-                .get(index)));
+                .get(index));
+    // Flink leaves them in the hash order of random names.
+    List<StreamStateHandle> streams =
+        handles.stream().flatMap(List::stream).map(it -> it.getDelegateStateHandle()).toList();
+    Comparator<OperatorStateHandle> order =
+        Comparator.comparingInt(handle -> streams.indexOf(handle.getDelegateStateHandle()));
+    share.sort(reversed ? order.reversed() : order);
+    return new StateObjectCollection<>(share);
   }
 
   private static StateObjectCollection<KeyedStateHandle> select(

@@ -40,7 +40,7 @@ record Subject<T>(SinkUnderTest<T> user, Handover handover) implements Entry {
   }
 
   private String name() {
-    return user instanceof Planned<T> sql ? sql.name() : user.getClass().getSimpleName();
+    return user.getClass().getSimpleName();
   }
 
   @Override
@@ -106,10 +106,6 @@ record Subject<T>(SinkUnderTest<T> user, Handover handover) implements Entry {
    * builder draws at random. Here each endpoint needs a build of its own, which repeats the draws.
    */
   Deployed<T> deploy(Setup setup, boolean batch, boolean reusesObjects) throws Exception {
-    if (user instanceof Planned<T> planned) {
-      Sink<T> sink = Seeds.withFixedDraws(() -> planned.sink(setup, batch, reusesObjects));
-      return Seeds.withRepeatedDraws(() -> deployed(sink, batch));
-    }
     return Seeds.withRepeatedDraws(
         () -> {
           Sink<T> sink = user.sink(setup);
@@ -127,9 +123,6 @@ record Subject<T>(SinkUnderTest<T> user, Handover handover) implements Entry {
 
   @SuppressWarnings("unchecked") // A writer asks for the serializer of its own input.
   <I> TypeSerializer<I> inputSerializer() {
-    if (user instanceof Planned<T> planned) {
-      return (TypeSerializer<I>) planned.type().createSerializer(new SerializerConfigImpl());
-    }
     return TypeExtractor.<Object, Object, I>createTypeInfo(
             SinkUnderTest.class, user.getClass(), 0, null, null)
         .createSerializer(new SerializerConfigImpl());

@@ -26,6 +26,7 @@ import java.util.Set;
  *   <li>message_key: the options that put columns into a message's key, and their stored names
  *   <li>changelog: whether a table with a primary key takes updates and deletes
  *   <li>stored_key: the key's name at the service, if it is not the column's
+ *   <li>commits_at_end: whether a streaming job commits at the end of input, without a checkpoint
  *   <li>small_rows: whether the client refuses large rows by default
  * </ul>
  */

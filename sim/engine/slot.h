@@ -1,0 +1,60 @@
+/* Slots: subtasks whose host runs a whole job graph of Flink's own tasks.
+ *
+ * The engine's writer is the first task of a slot. The tasks that it feeds run beside it, so a slot
+ * acknowledges a checkpoint apart from its writer's barrier. Flink's committer keeps the committables.
+ * The host reports what happens to them by number, and the engine keeps the journal and the checkpoint
+ * store as it does for its own committers. What a replaced attempt reports is ignored. */
+#ifndef SIM_ENGINE_SLOT_H
+#define SIM_ENGINE_SLOT_H
+
+#include "sim/history/store.h"
+
+/* Committables of a run, by their numbers from 1. */
+struct slot_committables {
+    const uint32_t *numbers;
+    uint32_t count;
+};
+
+/* The checkpoint of the barrier that its writer has just been given. */
+const struct stored_checkpoint *slot_barrier(const struct sink_env *env);
+
+/* The journal's number of the checkpoint that it is restored from; 0 if there is none. */
+uint32_t slot_restored(const struct sink_env *env);
+
+/* Whether the job may end or stop after the notification that its writer has just been given. */
+bool slot_notice_is_final(const struct sink_env *env);
+
+/* The earliest event time of the records that it may still get; TIME_NEVER if there are none. */
+nanos slot_earliest_input(const struct sink_env *env);
+
+/* No edge or coordinator joins the slots, so each is a failover region. */
+void slot_allow_regions(const struct sink_env *env);
+
+/* Whether the calls, requests and failures that follow are those of its committer. */
+void slot_act_as_committer(const struct sink_env *env, bool is_committer);
+
+/* `checkpoint` is the number that the sink sees. */
+void slot_receive(const struct sink_env *env, struct slot_committables list, uint64_t checkpoint);
+void slot_restore(const struct sink_env *env, struct slot_committables list);
+void slot_commit(const struct sink_env *env, struct slot_committables list);
+
+/* `signals` has an enum sink_signal for each committable. */
+void slot_commit_returned(const struct sink_env *env,
+                          struct slot_committables list,
+                          const uint8_t *signals);
+
+/* All its tasks have taken their snapshots. `checkpoint` is the journal's number; in batch mode it is
+ * ignored. `has_state`: something other than these committables could hold a record. */
+void slot_acknowledge(const struct sink_env *env,
+                      uint32_t checkpoint,
+                      struct slot_committables list,
+                      bool has_state);
+
+struct job;
+
+/* Operators may keep records in their state for as long as the input goes on. So a job with unbounded
+ * input is drained in the end, once two checkpoints have covered all records. Returns true when that
+ * begins, and faults must end. */
+bool slot_drain_if_due(struct job *job);
+
+#endif
