@@ -10,7 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CHOICE_LINES 6
+#define CHOICE_LINES   6
+#define SUSPECTS_SHOWN 3u
 
 /* --- lines ------------------------------------------------------------------------------------- */
 
@@ -157,12 +158,38 @@ static void take_list(const char *heading_or_null,
     }
 }
 
+void failure_code_lines(const struct report_violation *violation, void *context, failure_line *take)
+{
+    struct line line = {0};
+    if (violation->harm_or_null != NULL) {
+        add(&line, "    the call: %s", violation->harm_or_null);
+        finish(&line, FAILURE_PART_PLAIN, context, take);
+    }
+    if (violation->source_or_null != NULL) {
+        add(&line, "    look at: %s", violation->source_or_null->words);
+        finish(&line, FAILURE_PART_PLAIN, context, take);
+    }
+    for (size_t i = 0; i < violation->suspect_count && i < SUSPECTS_SHOWN; i++) {
+        add(&line,
+            "%s %s",
+            i == 0 ? "    ran only in the failing run:" : ",",
+            violation->suspects[i].words);
+    }
+    if (violation->suspect_count > SUSPECTS_SHOWN) {
+        add(&line, ", and %zu more", violation->suspect_count - SUSPECTS_SHOWN);
+    }
+    if (violation->suspect_count > 0) {
+        finish(&line, FAILURE_PART_PLAIN, context, take);
+    }
+}
+
 /* Lines: verdict, subject with message, a heading, up to CHOICE_LINES choices, the decisive event,
  * the command. */
 void failure_lines(const struct report_violation *violation, void *context, failure_line *take)
 {
     struct line line = {0};
     take_broken(violation, context, take);
+    failure_code_lines(violation, context, take);
     if (violation->settings_or_null != NULL) {
         add(&line, "    with: %s", violation->settings_or_null);
         finish(&line, FAILURE_PART_PLAIN, context, take);

@@ -21,6 +21,11 @@ typedef void failure_line(void *context, enum failure_part part, const char *lin
 
 void failure_lines(const struct report_violation *violation, void *context, failure_line *take);
 
+/* Only the lines about the sink's own code. */
+void failure_code_lines(const struct report_violation *violation,
+                        void *context,
+                        failure_line *take);
+
 /* The same in one line, where there are too many. */
 void failure_brief(const struct report_violation *violation, void *context, failure_line *take);
 

@@ -327,6 +327,13 @@ static void draw_words(const struct picture *picture, size_t row)
     const struct report_row *what = &picture->timeline->rows[row];
     const char *rest = what->words;
     int y = row_y(picture, row) + 4;
+    if (what->is_subject) {
+        (void)fprintf(picture->file,
+                      "<path class=\"wy\" d=\"M%d %dv%d\"/>",
+                      picture->words_x - 6,
+                      picture->top[row],
+                      ROW_PADDING + LINE_HEIGHT * words_lines(rest));
+    }
     for (int line = 0; line < WORDS_LINES && *rest != '\0'; line++) {
         const size_t end = line_end(rest);
         char text[WORDS_COLUMN + 4];

@@ -135,6 +135,12 @@ static const char *const style[] = {
     "fill:var(--card)}.pl{stroke:var(--pin);stroke-dasharray:1 3;fill:none}",
     ".de{fill:var(--fails-bg)}.en{fill:var(--holds-bg)}.ba{fill:var(--broken-bg)}",
     ".ga{stroke:var(--line);stroke-dasharray:2 4}.pa{stroke:var(--pin);stroke-dasharray:6 4}",
+    ".wy{stroke:var(--accent);stroke-width:3;fill:none}",
+    /* a failure */
+    ".result h1{font-size:clamp(1.5rem,4vw,2.25rem);overflow-wrap:anywhere}",
+    ".result section{display:grid;gap:1.25rem;grid-template-columns:minmax(0,1fr);margin-top:2rem}",
+    ".result h2{font-size:1.25rem;margin:0;overflow-wrap:anywhere;text-wrap:wrap}",
+    ".result .facts{margin-top:0}",
     /* foot */
     "footer{padding-bottom:5rem;margin-top:4rem;border-top:1px solid var(--line)}",
     "footer section{margin-top:2.5rem}footer h2{font-size:1.375rem}",
@@ -213,7 +219,7 @@ static const struct sign signs[] = {
     {"<path class=\"rq\" d=\"M2 8L26 12\"/>", "a request on its way to the service"},
     {"<path class=\"ef\" d=\"M14 4l6 6l-6 6l-6 -6z\"/>", "what the service really did"},
     {"<path class=\"ef no\" d=\"M14 4l6 6l-6 6l-6 -6z\"/>", "the service did nothing"},
-    {"<path class=\"an\" d=\"M26 8L2 12\"/>", "the answer on its way back"},
+    {"<path class=\"an\" d=\"M26 8L2 12\"/>", "the response on its way back"},
     {"<path class=\"rq\" d=\"M2 10H17\"/><path class=\"lo\" d=\"M14 6l8 8m0 -8l-8 8\"/>",
      "lost on the way"},
     {"<circle class=\"kn\" cx=\"14\" cy=\"10\" r=\"7\"/><text class=\"ks\" x=\"14\" y=\"14\">"
@@ -230,6 +236,7 @@ static const struct sign signs[] = {
      "a choice of the tape, by its number"},
     {"<rect class=\"de\" x=\"2\" y=\"3\" width=\"24\" height=\"14\" rx=\"4\"/>",
      "the event that decides"},
+    {"<path class=\"wy\" d=\"M14 2V18\"/>", "the way of the record, or of what else is followed"},
 };
 
 static void write_lines(FILE *file, const char *const *lines, size_t count)

@@ -192,6 +192,25 @@ static void put_optional(const struct builder *builder, const char *key, const c
     }
 }
 
+static json_t *source_json(const struct report_source *source, bool *ok)
+{
+    const struct builder builder = builder_in(ok);
+    put_text(&builder, "file", source->file);
+    put_count(&builder, "first_line", source->first);
+    put_count(&builder, "last_line", source->last);
+    put_text(&builder, "text", source->words);
+    return builder.object;
+}
+
+static json_t *sources_json(const struct report_source *sources, size_t count, bool *ok)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < count; i++) {
+        append(list, source_json(&sources[i], ok), ok);
+    }
+    return list;
+}
+
 static json_t *details_json(const struct report_run *run, bool *ok)
 {
     char fingerprint[FAILURE_FINGERPRINT_SIZE];
@@ -215,6 +234,15 @@ static json_t *details_json(const struct report_run *run, bool *ok)
         put_lines(&builder, "notes", violation->notes, violation->note_count);
         put_lines(&builder, "exception", violation->exception, violation->exception_count);
         put_lines(&builder, "stack", violation->stack, violation->stack_count);
+        put_optional(&builder, "call", violation->harm_or_null);
+        if (violation->source_or_null != NULL) {
+            put(&builder, "source", source_json(violation->source_or_null, ok));
+        }
+        if (violation->suspect_count > 0) {
+            put(&builder,
+                "ran_only_here",
+                sources_json(violation->suspects, violation->suspect_count, ok));
+        }
         append(details, builder.object, ok);
     }
     return details;
@@ -268,6 +296,9 @@ static json_t *check_json(const struct report_scope *scope, bool *ok)
     put_text(&builder, "guarantee", scope->guarantee);
     put(&builder, "tried", tried_json(&scope->tried, ok));
     put_texts(&builder, "not_tested", scope->untested, scope->untested_count);
+    if (scope->never_ran != NULL) {
+        put(&builder, "never_ran", sources_json(scope->never_ran, scope->never_ran_count, ok));
+    }
     put(&builder, "restarts", counts_json(scope->restarts, scope->restart_count, ok));
     put_texts(&builder, "cautions", scope->cautions, scope->caution_count);
     put(&builder, "notes", counts_json(scope->notes, scope->note_count, ok));

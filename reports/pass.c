@@ -88,7 +88,7 @@ static void finish(const struct line *line)
 void report_pass_claim(FILE *file, const struct report_run *run)
 {
     (void)fprintf(file, "%s, in ", run->scope_or_null->guarantee);
-    print_count(file, run->runs - run->limited - run->refused, "run", "s");
+    print_count(file, run->runs - run->limited - run->refused - run->vacuous, "run", "s");
 }
 
 void report_pass_tried(FILE *file, const struct report_scope *scope)
@@ -109,8 +109,8 @@ void report_pass_tried(FILE *file, const struct report_scope *scope)
     (void)fputs(", ", file);
     print_count(file, tried->rescales, "rescale", "s");
     (void)fputs(", ", file);
-    print_count(file, tried->rejections, "rejection", "s");
-    (void)fputs(" of rows\n", file);
+    print_count(file, tried->rejections, "rejected row", "s");
+    (void)fputc('\n', file);
 }
 
 static void print_untested(FILE *file, const struct report_run *run)
@@ -130,9 +130,9 @@ static void print_untested(FILE *file, const struct report_run *run)
 
 static void print_not_judged(FILE *file, const struct report_run *run)
 {
-    struct line line = {.file = file, .label = "not judged", .separator = ","};
+    struct line line = {.file = file, .label = "not judged", .separator = ";"};
     for (size_t i = 0; i < run->not_judged_count; i++) {
-        add(&line, "%.*s", (int)strcspn(run->not_judged[i], ":"), run->not_judged[i]);
+        add(&line, "%s", run->not_judged[i]);
     }
     finish(&line);
 }
@@ -147,6 +147,18 @@ static void print_never_ran(FILE *file, const struct report_scope *scope)
         add(&line, "%s", scope->never_ran[i].words);
     }
     finish(&line);
+}
+
+void report_pass_never_ran(FILE *file, const struct report_scope *scope)
+{
+    if (scope->never_ran_count == 0) {
+        print_never_ran(file, scope);
+    }
+    for (size_t i = 0; i < scope->never_ran_count; i++) {
+        (void)fputs(i == 0 ? "  never ran:\n    " : "    ", file);
+        (void)escape_terminal(file, scope->never_ran[i].words, ITEM_MAX);
+        (void)fputc('\n', file);
+    }
 }
 
 static bool is_in_state(const struct report_condition *condition, const char *state)

@@ -21,4 +21,7 @@ void report_pass_not_ensured(FILE *file, const struct report_run *run);
 /* All lines below the verdict. */
 void report_pass_lines(FILE *file, const struct report_run *run);
 
+/* All the code that never ran, a line for each place. */
+void report_pass_never_ran(FILE *file, const struct report_scope *scope);
+
 #endif

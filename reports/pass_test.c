@@ -40,8 +40,8 @@ static void a_plain_pass_says_what_it_tried_and_assumes(void **state)
         .runs = 1000, .conditions = conditions, .condition_count = 3, .scope_or_null = &scope};
     char *text = lines_of(&run);
     assert_string_equal(text,
-                        "  tried:      up to 5,000 rows, 16 subtasks and outages of 2 h 0 min; "
-                        "2,310 crashes, 1 rescale, 96 rejections of rows\n"
+                        "  tried:      up to 5,000 rows, 16 subtasks and outages of 2 h; "
+                        "2,310 crashes, 1 rescale, 96 rejected rows\n"
                         "  assumes:    it restores; 1 more condition and 1 exception\n"
                         "  --verbose and --json have the rest.\n");
     free(text);
@@ -53,7 +53,7 @@ static void all_that_limits_a_verdict_fits_a_dozen_lines(void **state)
     (void)state;
     const char *words[MANY];
     struct report_count counts[MANY];
-    struct report_unreached unreached[MANY];
+    struct report_source unreached[MANY];
     struct report_condition conditions[MANY];
     for (size_t i = 0; i < MANY; i++) {
         words[i] = "a line\nthat is so long that no second one fits beside it: why";
@@ -98,7 +98,7 @@ static void all_that_limits_a_verdict_fits_a_dozen_lines(void **state)
     assert_int_equal(lines, REPORT_PASS_LINES);
     static const char *const parts[] = {
         "; and 39 more\n  not judged: ",
-        ", and 36 more\n  never ran: ",
+        "; and 36 more\n  never ran: ",
         ", and 38 more\n  assumes: ",
         "3 LIFTED",
         "NOT ENSURED: some: ",

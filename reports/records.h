@@ -32,6 +32,16 @@ enum report_novelty {
 /* "new", "known". */
 const char *report_novelty_name(enum report_novelty novelty);
 
+/* Consecutive lines of a sink's own code. */
+struct report_source {
+    const char *file;
+    uint32_t first;
+    uint32_t last;
+    const char *words; /* "OrdersWriter.java:88-94 (flush: catch IOException)" */
+};
+
+struct report_timeline;
+
 /* A first violation: of one oracle on one kind of subject, at its lowest seed. */
 struct report_violation {
     const char *const *oracles; /* the one it stands for, then others that the same run broke */
@@ -63,6 +73,12 @@ struct report_violation {
     size_t exception_count;
     const char *const *stack; /* of a hosted sink that is stuck: where its threads are blocked */
     size_t stack_count;
+    const char *harm_or_null;                   /* which call of a hosted sink did what */
+    const struct report_source *source_or_null; /* of that call, or of the exception */
+    const struct report_source *suspects; /* ran here, but not in the nearest run that passes */
+    size_t suspect_count;
+    const struct report_timeline *failing_or_null; /* diagrams, for --html */
+    const struct report_timeline *passing_or_null;
 };
 
 /* A named condition under which a guarantee was checked. */
@@ -116,21 +132,13 @@ struct report_tried {
     uint64_t rejections; /* of a row; one that is sent again counts again */
 };
 
-/* Consecutive lines of a sink's own code that no run reached. */
-struct report_unreached {
-    const char *file;
-    uint32_t first;
-    uint32_t last;
-    const char *words; /* "OrdersWriter.java:88-94 (flush: catch IOException)" */
-};
-
 /* What a check covered. */
 struct report_scope {
     const char *guarantee;
     struct report_tried tried;
     const char *const *untested;
     size_t untested_count;
-    const struct report_unreached *never_ran; /* the most telling first */
+    const struct report_source *never_ran; /* the most telling first */
     size_t never_ran_count;
     const char *coverage_remark_or_null; /* why there is no such list, or why it is empty */
     const char *const *cautions;         /* such as that only keys were compared */
@@ -203,7 +211,8 @@ struct report_run {
     size_t note_count;
     const struct report_condition *conditions;
     size_t condition_count;
-    const struct report_scope *scope_or_null; /* of a check */
+    const struct report_scope *scope_or_null;      /* of a check */
+    const struct report_timeline *diagram_or_null; /* of a single run without a violation */
 };
 
 /* What a sweep found of what an earlier one had found. */

@@ -103,23 +103,29 @@ static json_t *tool_json(const struct report_sarif *sarif, bool *ok)
 
 /* --- places ------------------------------------------------------------------------------------ */
 
-static json_t *artifact_json(const struct report_run *run, bool *ok)
+static json_t *artifact_json(const char *file, bool *ok)
 {
     char path[URI_SIZE];
     char uri[URI_SIZE + 8];
-    escape_uri_path(run->file, path, sizeof path);
+    escape_uri_path(file, path, sizeof path);
     (void)snprintf(uri, sizeof uri, "%s%s", path[0] == '/' ? "file://" : "", path);
     return one("uri", text(uri), ok);
 }
 
-/* A scenario has no line of its own that is to blame: its file stands for it. */
-static json_t *location_json(const struct report_run *run, const char *words_or_null, bool *ok)
+/* Where no line of the sink is known, the scenario's file stands for it. */
+static json_t *location_json(const struct report_run *run,
+                             const struct report_source *source_or_null,
+                             const char *words_or_null,
+                             bool *ok)
 {
     const struct object location = object_in(ok);
-    if (run->file[0] != '\0') {
+    const struct report_source place = source_or_null != NULL
+                                           ? *source_or_null
+                                           : (struct report_source){.file = run->file, .first = 1};
+    if (place.file[0] != '\0') {
         const struct object physical = object_in(ok);
-        put(physical, "artifactLocation", artifact_json(run, ok));
-        put(physical, "region", one("startLine", json_integer(1), ok));
+        put(physical, "artifactLocation", artifact_json(place.file, ok));
+        put(physical, "region", one("startLine", json_integer(place.first), ok));
         put(location, "physicalLocation", physical.json);
     }
     json_t *logical = json_array();
@@ -131,10 +137,11 @@ static json_t *location_json(const struct report_run *run, const char *words_or_
     return location.json;
 }
 
-static json_t *locations_json(const struct report_run *run, bool *ok)
+static json_t *
+locations_json(const struct report_run *run, const struct report_source *source_or_null, bool *ok)
 {
     json_t *locations = json_array();
-    append(locations, location_json(run, NULL, ok), ok);
+    append(locations, location_json(run, source_or_null, NULL, ok), ok);
     return locations;
 }
 
@@ -147,7 +154,9 @@ static json_t *step_json(const struct report_run *run,
 {
     const struct object step = object_in(ok);
     const bool decides = index + 1 == violation->story_decisive;
-    put(step, "location", location_json(run, violation->story[index], ok));
+    put(step,
+        "location",
+        location_json(run, violation->source_or_null, violation->story[index], ok));
     put(step, "executionOrder", json_integer((json_int_t)index + 1));
     put(step, "importance", text(decides ? "essential" : "important"));
     return step.json;
@@ -182,13 +191,14 @@ static void put_novelty(struct object result, enum report_novelty novelty)
 static struct object result_in(const struct report_sarif *sarif,
                                const struct report_run *run,
                                const char *rule,
+                               const struct report_source *source_or_null,
                                bool *ok)
 {
     const struct object result = object_in(ok);
     const size_t index = rule_index(sarif, rule);
     put(result, "ruleId", text(index == sarif->rule_count ? REPORT_RULE_VERDICT : rule));
     put(result, "ruleIndex", json_integer((json_int_t)index));
-    put(result, "locations", locations_json(run, ok));
+    put(result, "locations", locations_json(run, source_or_null, ok));
     return result;
 }
 
@@ -227,7 +237,8 @@ static json_t *violation_json(const struct report_sarif *sarif,
 {
     char fingerprint[FAILURE_FINGERPRINT_SIZE];
     char *lines = NULL;
-    const struct object result = result_in(sarif, run, violation->oracles[0], ok);
+    const struct object result =
+        result_in(sarif, run, violation->oracles[0], violation->source_or_null, ok);
     failure_lines(violation, &lines, take_line);
     put(result, "level", text("error"));
     put(result, "message", message(lines == NULL ? "" : lines, ok));
@@ -255,7 +266,7 @@ static json_t *
 verdict_json(const struct report_sarif *sarif, const struct report_run *run, bool *ok)
 {
     char words[512];
-    const struct object result = result_in(sarif, run, REPORT_RULE_VERDICT, ok);
+    const struct object result = result_in(sarif, run, REPORT_RULE_VERDICT, NULL, ok);
     (void)snprintf(words,
                    sizeof words,
                    "%s, expected %s: %.400s",

@@ -326,6 +326,7 @@ void report_text_check(FILE *file,
     if (is_verbose) {
         report_pass_tried(file, run->scope_or_null);
         print_sweep(file, run, style);
+        report_pass_never_ran(file, run->scope_or_null);
     } else if (holds) {
         report_pass_lines(file, run);
     } else {

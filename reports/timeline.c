@@ -14,7 +14,7 @@ size_t report_timeline_parting(const struct report_timeline *a, const struct rep
     const size_t least = a->row_count < b->row_count ? a->row_count : b->row_count;
     size_t at = 0;
     while (at < least && a->rows[at].time_ns == b->rows[at].time_ns &&
-           a->rows[at].lane == b->rows[at].lane &&
+           strcmp(a->lanes[a->rows[at].lane], b->lanes[b->rows[at].lane]) == 0 &&
            strcmp(a->rows[at].words, b->rows[at].words) == 0) {
         at++;
     }
@@ -25,7 +25,9 @@ void report_duration(uint64_t duration_ns, char text[REPORT_DURATION_SIZE])
 {
     const uint64_t ms = duration_ns / NS_PER_MS;
     const uint64_t s = ms / MS_PER_S;
-    if (s >= S_PER_HOUR) {
+    if (s >= S_PER_HOUR && s % S_PER_HOUR < S_PER_MIN) {
+        (void)snprintf(text, REPORT_DURATION_SIZE, "%" PRIu64 " h", s / S_PER_HOUR);
+    } else if (s >= S_PER_HOUR) {
         (void)snprintf(text,
                        REPORT_DURATION_SIZE,
                        "%" PRIu64 " h %" PRIu64 " min",

@@ -30,7 +30,8 @@
         OPTION_PROFILE, OPTION_WITHOUT_ORACLE, OPTION_FOR, OPTION_SEED_FROM, OPTION_STOP_AT,       \
         OPTION_JUNIT, OPTION_SARIF, OPTION_SUMMARY, OPTION_BASELINE, OPTION_WITHOUT,               \
         OPTION_IGNORE_UNKNOWN_VALUES, OPTION_CLASSPATH, OPTION_TLS, OPTION_REPEAT,                 \
-        OPTION_SHRINK_FOR, OPTION_VERBOSE, SQL_OPTIONS
+        OPTION_SHRINK_FOR, OPTION_VERBOSE, OPTION_HTML, OPTION_COVERAGE, OPTION_NO_COVERAGE,       \
+        SQL_OPTIONS
 #define SOURCE_OF_RUN                                                                              \
     OPTION_SEED, OPTION_TAPE, OPTION_FUZZ, OPTION_HANG_AFTER, OPTION_POLICY, OPTION_DEPTH
 #define REJUDGE_OPTIONS                                                                            \
@@ -38,7 +39,8 @@
         OPTION_WITHOUT_ORACLE, OPTION_HANG_AFTER
 #define REPLAY_OPTIONS                                                                             \
     SELECTION_OPTIONS, SOURCE_OF_RUN, OPTION_STRICT, OPTION_TRACE, OPTION_ONLY, OPTION_ORACLE,     \
-        OPTION_UNTIL, OPTION_BREAK, OPTION_PLOTS, OPTION_DEBUG_PORT
+        OPTION_UNTIL, OPTION_BREAK, OPTION_PLOTS, OPTION_DEBUG_PORT, OPTION_HTML,                  \
+        OPTION_NO_COVERAGE
 #define DIGESTS_OPTIONS                                                                            \
     SELECTION_OPTIONS, OPTION_SEEDS, OPTION_TAPE, OPTION_HANG_AFTER, OPTION_UNTIL, OPTION_POLICY,  \
         OPTION_DEPTH, OPTION_ORACLE, OPTION_TRACE
@@ -94,7 +96,7 @@ static const struct command commands[] = {
      OPTIONS(OPTION_NONE),
      command_schema},
     {"check",
-     "SINK|PLUGIN.so|CLASS|FILE.py",
+     "SINK|PLUGIN.so|CLASS|FILE.py|FILE.sql",
      "test the guarantee that a sink declares, on generated scenarios",
      1,
      1,
@@ -358,6 +360,9 @@ run_command(const struct command *command, const char *program, size_t count, co
         complain("%s: --%s: allowed only if the sink is a SQL file", command->name, misplaced);
         return STATUS_USAGE;
     }
+    /* Only these two commands report lines of the sink. */
+    options.given[OPTION_NO_COVERAGE] |=
+        command->run != command_check && command->run != command_replay;
     hosted_adjust(&options, sink);
     return command->run(&options);
 }

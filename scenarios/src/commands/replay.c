@@ -2,12 +2,14 @@
 #include "reports/failure.h"
 #include "reports/text.h"
 #include "scenarios/src/commands/plots/recovery_plots.h"
+#include "scenarios/src/commands/replay_inspect.h"
 #include "scenarios/src/run/command.h"
 #include "scenarios/src/run/session.h"
 #include "scenarios/src/run/story/story.h"
 #include "scenarios/src/run/story/subject.h"
 #include "scenarios/src/run/sweep/entry.h"
 #include "scenarios/src/run/sweep/reproducer.h"
+#include "scenarios/src/run/sweep/result_page.h"
 #include "scenarios/src/run/sweep/steady.h"
 #include "scenarios/src/run/sweep/summary.h"
 
@@ -16,6 +18,7 @@
 #include <string.h>
 
 #define LINE_SIZE 400
+#define STALE     "the tape no longer fits the sink, so some of its faults were not injected"
 
 /* The arena is filled with another byte for each of the two runs, so that a read of memory that
  * nobody wrote shows as a difference. */
@@ -83,6 +86,13 @@ static const char *verdict_name(const struct result *result)
     UNREACHABLE();
 }
 
+static bool is_stale(const struct replay *replay, const struct result *result)
+{
+    return replay->has_tape && !replay->is_kept && replay->session->options->fuzz == NULL &&
+           (result->verdict == RUN_OK || result->verdict == RUN_VACUOUS) &&
+           !reproducer_tape_fitted(replay->reproducer);
+}
+
 static void print_finding(const struct replay *replay, const struct result *result, uint32_t index)
 {
     const struct finding *finding = &result->findings[index].finding;
@@ -113,7 +123,9 @@ static void print_finding(const struct replay *replay, const struct result *resu
 
 static void print_result(const struct replay *replay, const struct result *result)
 {
-    (void)printf("%s: %s\n", replay->scenario->name, verdict_name(result));
+    (void)printf("%s: %s\n",
+                 replay->scenario->name,
+                 is_stale(replay, result) ? "inconclusive: " STALE : verdict_name(result));
     if (result->message[0] != '\0') {
         (void)printf("  %s\n", result->message);
     }
@@ -203,6 +215,9 @@ static enum status status_of(const struct replay *replay, const struct result *r
         (void)printf("  the tape is out of step with the run, and strict replay was asked for\n");
         return STATUS_BROKEN;
     }
+    if (is_stale(replay, result) && replay->session->options->tape == NULL) {
+        return STATUS_BROKEN; /* a saved failure; for --tape, --strict decides */
+    }
     if (result->verdict == RUN_LIMIT) {
         return STATUS_INTERNAL;
     }
@@ -268,6 +283,9 @@ static enum status run_guarded(const struct replay *replay, uint64_t *digest)
         return STATUS_INTERNAL;
     }
     print_last(replay);
+    if (options->html != NULL) {
+        complain("--html: no page was written, because the run did not end");
+    }
     print_trace(replay);
     return STATUS_BROKEN;
 }
@@ -317,7 +335,9 @@ static enum status replay_twice(const struct replay *replay)
         return STATUS_NONDETERMINISM;
     }
     const enum status judged = status_of(replay, result);
-    return status_worse(judged, check_steadiness(replay));
+    const enum status inspected = replay_inspect(
+        replay->session, replay->reproducer, is_stale(replay, result) ? STALE : NULL);
+    return status_worse(status_worse(judged, inspected), check_steadiness(replay));
 }
 
 /* How many of --seed, --tape and --fuzz are given. */
@@ -348,6 +368,10 @@ static enum status choose_source(struct replay *replay)
         complain("replay: --only \"%s\": allowed: record N, identity 0xN, request N, resource N, "
                  "checkpoint N, or a lane such as writer0",
                  options->only);
+        return STATUS_USAGE;
+    }
+    if (options->html != NULL && options->until_event > 0) {
+        complain("replay: --html draws a whole run; give it without --until");
         return STATUS_USAGE;
     }
     replay->strict = option_is_given(options, OPTION_STRICT);
@@ -421,6 +445,9 @@ enum status command_replay(const struct options *options)
     }
     if (status == STATUS_OK) {
         status = choose_source(&replay);
+    }
+    if (status == STATUS_OK) {
+        status = result_page_check(&session);
     }
     if (status == STATUS_OK) {
         replay.reproducer = reproducer_create(replay.scenario);

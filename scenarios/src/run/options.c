@@ -118,6 +118,8 @@ static const char *allowed_values(enum option_id id)
     case OPTION_SEARCHES:
     case OPTION_MARKDOWN:
     case OPTION_HTML:
+    case OPTION_COVERAGE:
+    case OPTION_NO_COVERAGE:
     case OPTION_VERBOSE:
     case OPTION_WITHOUT_ORACLE:
     case OPTION_STOP_AT:
@@ -250,6 +252,8 @@ static bool take(struct options *options, enum option_id id, const char *value)
         return take_text(value, &options->markdown);
     case OPTION_HTML:
         return take_text(value, &options->html);
+    case OPTION_COVERAGE:
+        return take_text(value, &options->coverage);
     case OPTION_HANG_AFTER:
         return duration_parse(value, &options->hang_after) == ERR_OK;
     case OPTION_WITHOUT_ORACLE:
@@ -355,6 +359,7 @@ static bool take(struct options *options, enum option_id id, const char *value)
     case OPTION_STRICT:
     case OPTION_TRACE:
     case OPTION_VERBOSE:
+    case OPTION_NO_COVERAGE:
     case OPTION_ALLOW_UNJUDGED:
     case OPTION_NO_REDUCE:
     case OPTION_BREAK:

@@ -53,6 +53,7 @@ struct options {
     const char *searches;
     const char *markdown;
     const char *html;
+    const char *coverage;
     nanos hang_after; /* default 20 s */
     const char *without_oracle;
     const char *stop_at;

@@ -66,6 +66,7 @@ static enum status check_paths(const struct options *options)
         {"--sarif", options->sarif},
         {"--summary", options->summary},
         {"--markdown", options->markdown},
+        {"--html", options->html},
         {"-o", options->output},
         {"--resume", options->resume},
         {"--sink", options->sink},

@@ -14,20 +14,27 @@
 #include "scenarios/src/run/hosted/program.h"
 #include "scenarios/src/run/output.h"
 #include "scenarios/src/run/sweep/baseline.h"
+#include "scenarios/src/run/sweep/result_page.h"
 #include "scenarios/src/run/sweep/run_reports.h"
 #include "scenarios/src/setup/services/catalogue.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #define OUT_DEFAULT "sinkproof-failures"
 
 /* The first failure is enough, unless the user chose the budget or may compare or merge results. */
+static bool is_whole(const struct options *options)
+{
+    return options->given[OPTION_SEEDS] || options->given[OPTION_FOR] ||
+           options->given[OPTION_SHARD] || options->given[OPTION_JSON] ||
+           options->given[OPTION_BASELINE] || options->given[OPTION_STOP_AT] ||
+           options->given[OPTION_COVERAGE];
+}
+
 static uint64_t stop_oracles_of(const struct options *options)
 {
-    const bool is_whole = options->given[OPTION_SEEDS] || options->given[OPTION_FOR] ||
-                          options->given[OPTION_SHARD] || options->given[OPTION_JSON] ||
-                          options->given[OPTION_BASELINE] || options->given[OPTION_STOP_AT];
-    return is_whole ? summary_stop_oracles(options->stop_at) : SUMMARY_ORACLES_ALL;
+    return is_whole(options) ? summary_stop_oracles(options->stop_at) : SUMMARY_ORACLES_ALL;
 }
 
 static void print_result(const struct generator *generator,
@@ -43,47 +50,91 @@ static void print_result(const struct generator *generator,
         (void)fputs(hosted_notes, stdout);
     }
     if (is_verbose) {
+        for (size_t i = 0; i < run->scope_or_null->caution_count; i++) {
+            (void)printf("  caution: %s\n", run->scope_or_null->cautions[i]);
+        }
         survey_print_scope(generator, stdout);
     }
+}
+
+/* What a sweep that has ended found. */
+static enum status examine(struct generator *generator,
+                           const struct summary *summary,
+                           struct report_run *run,
+                           const char **hosted_notes)
+{
+    struct session *session = generator->session;
+    const enum status repeated = hosted_after_sweep(generator, run, hosted_notes);
+    enum status status = findings_collect(generator, summary, run);
+    if (status == STATUS_NONDETERMINISM) {
+        hosted_print_unrepeated(generator, stdout);
+    }
+    status = status_worse(status, repeated);
+    if (session->hosted_or_null == NULL && session_sink(session) != NULL &&
+        !interrupt_is_pending() && !summary_breaks(summary, UINT64_C(1) << SUMMARY_ORACLE_HANG)) {
+        status = status_worse(status, findings_check_determinism(generator, run));
+    }
+    if (run->limited > 0) {
+        const char *path = findings_save_seed(generator, summary->limit_seed);
+        run->limit =
+            path == NULL ? run->limit : text_format(&session->texts, "%s (%s)", run->limit, path);
+    }
+    return status;
+}
+
+/* Leaves run->scenario NULL if no run could be made. */
+static enum status search(struct generator *generator,
+                          struct saved *saved,
+                          struct sweep *sweep,
+                          struct report_run *run,
+                          const char **hosted_notes)
+{
+    struct session *session = generator->session;
+    const struct options *options = session->options;
+    enum status status = saved_replay(generator, saved);
+    if (options->baseline == NULL && summary_breaks(&saved->summary, stop_oracles_of(options))) {
+        const uint64_t seed = saved->violations[0].seed;
+        sweep->summary = saved->summary;
+        trial_record(generator,
+                     sweep,
+                     text_format(&session->texts, "%" PRIu64 "-%" PRIu64, seed, seed),
+                     run);
+    } else {
+        const struct seed_range seeds = trial_seeds(generator, 1);
+        hosted_before_sweep(generator, shard_seed_count(options->shard, seeds));
+        minimize_reserve(generator);
+        const enum status swept = trial_run(generator, seeds, stop_oracles_of(options), sweep, run);
+        status = swept != STATUS_OK
+                     ? swept
+                     : status_worse(status, examine(generator, &sweep->summary, run, hosted_notes));
+        minimize_release(generator);
+    }
+    saved_join(&session->texts, saved, run);
+    return status;
 }
 
 static enum status check(struct generator *generator, struct baseline *baseline_or_null)
 {
     struct session *session = generator->session;
     struct sweep *sweep = text_memory(&session->texts, 1, sizeof *sweep);
-    struct report_run run;
-    const struct seed_range seeds = trial_seeds(generator, 1);
-    hosted_before_sweep(generator, shard_seed_count(session->options->shard, seeds));
-    minimize_reserve(generator);
-    enum status status =
-        trial_run(generator, seeds, stop_oracles_of(session->options), sweep, &run);
-    if (status != STATUS_OK) {
-        return status;
-    }
+    struct saved *saved = text_memory(&session->texts, 1, sizeof *saved);
+    struct report_run run = {0};
     const char *hosted_notes = "";
-    const enum status repeated = hosted_after_sweep(generator, &run, &hosted_notes);
-    status = findings_collect(generator, &sweep->summary, &run);
-    minimize_release(generator);
-    if (status == STATUS_NONDETERMINISM) {
-        hosted_print_unrepeated(generator, stdout);
-    }
-    status = status_worse(status, repeated);
-    if (session->hosted_or_null == NULL && session_sink(session) != NULL &&
-        !interrupt_is_pending() &&
-        !summary_breaks(&sweep->summary, UINT64_C(1) << SUMMARY_ORACLE_HANG)) {
-        status = status_worse(status, findings_check_determinism(generator, &run));
-    }
-    if (run.limited > 0) {
-        const char *path = findings_save_seed(generator, sweep->summary.limit_seed);
-        run.limit =
-            path == NULL ? run.limit : text_format(&session->texts, "%s (%s)", run.limit, path);
+    enum status status = search(generator, saved, sweep, &run, &hosted_notes);
+    if (run.scenario == NULL) {
+        return status;
     }
     const struct report_baseline *compared = NULL;
     if (baseline_or_null != NULL) {
         baseline_compare(baseline_or_null, NULL, &run);
         compared = baseline_record(baseline_or_null);
     }
-    run.scope_or_null = scope_of(generator, &sweep->summary, &run);
+    struct report_scope *scope = scope_of(generator, &sweep->summary, &run);
+    scope_add_saved(&session->texts, scope, saved);
+    if (run.verdict == REPORT_HOLDS || session->options->coverage != NULL) {
+        status = status_worse(status, scope_add_never_ran(session, scope));
+    }
+    run.scope_or_null = scope;
     print_result(generator, &sweep->summary, &run, hosted_notes);
     if (compared != NULL) {
         report_text_baseline(stdout, compared);
@@ -92,7 +143,25 @@ static enum status check(struct generator *generator, struct baseline *baseline_
     if (generator_lifts_each(generator) && status == STATUS_OK) {
         status = each_lift(generator, &run);
     }
+    status = status_worse(status, result_page_write(session, &run));
     return status_worse(status, run_reports_write(session, &run, 1, compared));
+}
+
+static enum status check_outputs(struct session *session)
+{
+    const struct options *options = session->options;
+    const char *problem =
+        options->coverage == NULL                  ? NULL
+        : session->hosted_or_null == NULL          ? "allowed only for a Java, SQL or Python sink"
+        : options->given[OPTION_NO_COVERAGE]       ? "not allowed with --no-coverage"
+        : folder_make(options->coverage) != ERR_OK ? "the folder cannot be created"
+                                                   : NULL;
+    if (problem != NULL) {
+        complain("--coverage \"%s\": %s", options->coverage, problem);
+        return STATUS_USAGE;
+    }
+    const enum status status = result_page_check(session);
+    return status == STATUS_OK ? run_reports_check(options) : status;
 }
 
 static enum status check_sink(struct session *session, const struct sink_type *sink)
@@ -102,7 +171,7 @@ static enum status check_sink(struct session *session, const struct sink_type *s
     enum status status = generator_open(&generator, session, sink);
     session->flink_overlay = (struct bytes){0}; /* saved scenarios contain these settings */
     if (status == STATUS_OK) {
-        status = run_reports_check(session->options);
+        status = check_outputs(session);
     }
     if (status == STATUS_OK && session->options->baseline != NULL) {
         status = baseline_read(session, session->options->baseline, &baseline);

@@ -4,6 +4,7 @@
 
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/commands/check/minimize.h"
+#include "scenarios/src/commands/check/saved.h"
 #include "scenarios/src/run/sweep/failures.h"
 #include "scenarios/src/run/sweep/steady.h"
 
@@ -109,10 +110,10 @@ static const char *describe(struct generator *generator, const struct pick *reci
     return words[0] == '\0' ? "one record, default settings" : words + strlen(", ");
 }
 
-static enum status report_saved(struct generator *generator,
-                                const struct minimal *minimal,
-                                const char *path,
-                                struct report_run *one)
+enum status findings_report_saved(struct generator *generator,
+                                  const struct summary_finding *finding,
+                                  const char *path,
+                                  struct report_run *one)
 {
     struct session *session = generator->session;
     struct scenario *scenario = NULL;
@@ -121,7 +122,7 @@ static enum status report_saved(struct generator *generator,
         return status;
     }
     struct summary *summary = text_memory(&session->texts, 1, sizeof *summary);
-    summary->findings[summary->finding_count++] = minimal->finding;
+    summary->findings[summary->finding_count++] = *finding;
     (void)snprintf(scenario->name, sizeof scenario->name, "%s", generator->settings.sink->name);
     const struct failures_options options = {
         .scenario = scenario,
@@ -130,6 +131,7 @@ static enum status report_saved(struct generator *generator,
         .oracles = SUMMARY_ORACLES_ALL,
         .last_seed = UINT64_MAX,
         .is_shrunk = true,
+        .simplest_or_null = generator->simplest,
     };
     status = failures_collect(session, &options, summary, one);
     scenario_destroy(scenario);
@@ -173,8 +175,11 @@ static enum status collect_one(struct generator *generator,
     const char *tape =
         failures_tape_text(&generator->session->texts, generator->simplest, &minimal.tape);
     json_object_set_new(json, "tape", lines_of(tape));
+    const char *settings = describe(generator, minimal.recipe);
+    saved_stamp(generator, json, settings, finding->seed);
     const char *path = save(generator, json, summary_oracle_name(finding->oracle), finding->seed);
-    status = path == NULL ? STATUS_USAGE : report_saved(generator, &minimal, path, &one);
+    status = path == NULL ? STATUS_USAGE
+                          : findings_report_saved(generator, &minimal.finding, path, &one);
     if (one.violation_count > 0 || status != STATUS_OK) {
         struct report_violation *violation = &violations[(*count)++];
         *violation = one.violation_count > 0
@@ -182,22 +187,11 @@ static enum status collect_one(struct generator *generator,
                          : unsaved_violation(&generator->session->texts, &minimal, tape);
         violation->run_or_null = NULL;
         violation->deviations_found = minimal.deviations_found;
-        violation->settings_or_null = describe(generator, minimal.recipe);
+        violation->settings_or_null = settings;
         violation->notes =
             conditions_notes(&generator->rules, minimal.recipe, &violation->note_count);
     }
     return status;
-}
-
-/* The finding to report of those of one run: the first of the most severe class. */
-static const struct summary_finding *leading_finding(const struct summary *summary, uint32_t first)
-{
-    const struct summary_finding *findings = summary->findings;
-    const struct summary_finding *leading = &findings[first];
-    for (uint32_t i = first; i < summary->finding_count && findings[i].seed == leading->seed; i++) {
-        leading = findings[i].class < leading->class ? &findings[i] : leading;
-    }
-    return leading;
 }
 
 /* A run that several oracles reject is one failure. */
@@ -212,7 +206,7 @@ void findings_shrink_early(void *context, const struct summary *summary)
     board_close(hosted_board(generator->session->hosted_or_null));
     for (uint32_t i = 0; i < summary->finding_count; i++) {
         if (begins_run(summary, i)) {
-            minimize_early(generator, leading_finding(summary, i), i);
+            minimize_early(generator, summary_leading_finding(summary, i), i);
         }
     }
 }
@@ -227,7 +221,7 @@ findings_collect(struct generator *generator, const struct summary *summary, str
     for (uint32_t i = 0; i < summary->finding_count; i++) {
         if (begins_run(summary, i)) {
             const enum status one = collect_one(
-                generator, leading_finding(summary, i), violations, &run->violation_count);
+                generator, summary_leading_finding(summary, i), violations, &run->violation_count);
             status = status_worse(status, one);
         }
     }

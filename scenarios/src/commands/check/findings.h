@@ -14,6 +14,12 @@ MUST_USE enum status findings_collect(struct generator *generator,
 /* The `conclude` of a sweep whose context is the generator: shrink what findings_collect will report. */
 void findings_shrink_early(void *context, const struct summary *summary);
 
+/* Fill one->violations from a saved file that shows this finding. The same statuses. */
+MUST_USE enum status findings_report_saved(struct generator *generator,
+                                           const struct summary_finding *finding,
+                                           const char *path,
+                                           struct report_run *one);
+
 /* Save the scenario of a seed under --out. Returns its path, or NULL with a line on standard error. */
 const char *findings_save_seed(struct generator *generator, uint64_t seed);
 

@@ -3,6 +3,7 @@
 #include "scenarios/src/base/buffer.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/commands/check/hosted.h"
+#include "scenarios/src/run/hosted/line_coverage.h"
 #include "sim/judge/oracle_set.h"
 
 #include <stdlib.h>
@@ -137,4 +138,49 @@ scope_of(struct generator *generator, const struct summary *summary, const struc
         scope->agreed = board->agreed;
     }
     return scope;
+}
+
+void scope_add_saved(struct text_pool *texts, struct report_scope *scope, const struct saved *saved)
+{
+    const char **cautions =
+        text_memory(texts, scope->caution_count + saved->caution_count + 1, sizeof *cautions);
+    memcpy(cautions, scope->cautions, scope->caution_count * sizeof *cautions);
+    memcpy(
+        cautions + scope->caution_count, saved->cautions, saved->caution_count * sizeof *cautions);
+    scope->cautions = cautions;
+    scope->caution_count += saved->caution_count;
+    if (saved->passed > 0) {
+        struct report_count *notes = text_memory(texts, scope->note_count + 1, sizeof *notes);
+        notes[0] = (struct report_count){.name = "saved failures were replayed, and now pass",
+                                         .count = saved->passed};
+        memcpy(notes + 1, scope->notes, scope->note_count++ * sizeof *notes);
+        scope->notes = notes;
+    }
+}
+
+enum status scope_add_never_ran(struct session *session, struct report_scope *scope)
+{
+    const struct options *options = session->options;
+    if (session->hosted_or_null == NULL) {
+        return STATUS_OK;
+    }
+    const struct code code =
+        line_coverage_of_sweep(session->hosted_or_null, &session->texts, options->coverage);
+    if (code.count > 0) {
+        scope->never_ran_count = code_never_ran(&session->texts, &code, &scope->never_ran);
+        scope->coverage_remark_or_null =
+            scope->never_ran_count == 0 ? "nothing that the sink's calls can reach" : NULL;
+    } else {
+        scope->coverage_remark_or_null = text_format(
+            &session->texts,
+            "not measured (%s)",
+            options->given[OPTION_NO_COVERAGE] ? "--no-coverage"
+            : code.error_or_null != NULL       ? code.error_or_null
+                                               : "no code of the sink with line numbers was found");
+    }
+    if (options->coverage != NULL && code.error_or_null != NULL) {
+        complain("--coverage \"%s\": %s", options->coverage, code.error_or_null);
+        return STATUS_USAGE;
+    }
+    return STATUS_OK;
 }

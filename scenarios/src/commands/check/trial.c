@@ -130,21 +130,33 @@ enum status trial_run(struct generator *generator,
     }
     const struct seed_range taken = {
         plan.seeds.first, sweep->seeds_taken < count ? sweep->last_seed : plan.seeds.last};
+    trial_record(
+        generator,
+        sweep,
+        text_format(&generator->session->texts, "%" PRIu64 "-%" PRIu64, taken.first, taken.last),
+        run);
+    return STATUS_OK;
+}
+
+void trial_record(struct generator *generator,
+                  const struct sweep *sweep,
+                  const char *seeds,
+                  struct report_run *run)
+{
+    const struct options *options = generator->session->options;
     *run = (struct report_run){
         .scenario = generator->name,
         .file = "",
         .profile =
             profile_name(options->given[OPTION_PROFILE] ? options->profile : PROFILE_OBSERVED),
         .inputs_or_null = fingerprint(generator),
-        .seeds = text_format(
-            &generator->session->texts, "%" PRIu64 "-%" PRIu64, taken.first, taken.last),
+        .seeds = seeds,
         .elapsed_ms = sweep->elapsed_ms,
         .runs_per_s = rate_per_second(sweep->summary.runs, sweep->elapsed_ms),
         .events_per_s = rate_per_second(sweep->summary.events, sweep->elapsed_ms),
-        .shard_index = plan.shard.index,
-        .shard_count = plan.shard.count,
+        .shard_index = options->shard.index,
+        .shard_count = options->shard.count,
     };
     judge(generator, sweep, run);
     survey_fill(generator, &sweep->summary, run);
-    return STATUS_OK;
 }

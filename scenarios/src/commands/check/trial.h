@@ -16,4 +16,10 @@ MUST_USE enum status trial_run(struct generator *generator,
                                struct sweep *sweep,
                                struct report_run *run);
 
+/* Judge a sweep, whose seeds are given as text. */
+void trial_record(struct generator *generator,
+                  const struct sweep *sweep,
+                  const char *seeds,
+                  struct report_run *run);
+
 #endif

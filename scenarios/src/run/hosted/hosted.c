@@ -2,6 +2,7 @@
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/run/hosted/decoder.h"
 #include "scenarios/src/run/hosted/driver.h"
+#include "scenarios/src/run/hosted/line_coverage.h"
 #include "scenarios/src/run/hosted/quirks.h"
 #include "scenarios/src/run/hosted/review.h"
 #include "scenarios/src/run/hosted/user_reader.h"
@@ -264,14 +265,19 @@ static json_t *start(struct hosted *hosted)
 
 /* --- the hooks of a run ------------------------------------------------------------------------ */
 
-static void begin(void *context, struct world *world)
+void hosted_ensure_started(struct hosted *hosted)
 {
-    struct hosted *hosted = context;
     const bool is_old =
         hosted->child.time.monotonic > SHIM_NEVER / 8; /* its clock would overflow */
     if ((!guest_is_own(&hosted->child) || is_old) && !has_failed(hosted)) {
         json_decref(start(hosted));
     }
+}
+
+static void begin(void *context, struct world *world)
+{
+    struct hosted *hosted = context;
+    hosted_ensure_started(hosted);
     processor_share(&hosted->processor, hosted->child.pid);
     struct shim_time *time = &hosted->child.time;
     const uint64_t seed = digest_mix(world->choice->identity) >> 1 | 1;
@@ -454,6 +460,7 @@ static void finish(void *context, struct result *result)
     note_other_resources(hosted);
     const bool is_clean = drain(hosted);
     process_end_run(hosted);
+    line_coverage_save(hosted);
     user_reader_end_run(hosted);
     if (has_failed(hosted) && result->finding_count == 0) {
         make_limit(result, hosted->board->failure);

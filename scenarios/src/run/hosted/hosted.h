@@ -30,6 +30,9 @@ void hosted_adjust(struct options *options, const char *name_or_null);
 MUST_USE enum status hosted_open(const struct options *options, struct hosted **hosted);
 void hosted_close(struct hosted *hosted);
 
+/* Between runs: start a child, unless this process has a usable one or the check has failed. */
+void hosted_ensure_started(struct hosted *hosted);
+
 const struct sink_type *hosted_sink(const struct hosted *hosted);
 struct board *hosted_board(const struct hosted *hosted);
 

@@ -215,6 +215,9 @@ launch_prepare(struct text_pool *pool, const struct options *options, struct lau
     if (temporary_folder_make(&launch->folders, NULL) != 0) {
         return "no temporary folder can be made; TMPDIR names another place for it";
     }
+    launch->has_coverage =
+        !options->given[OPTION_NO_COVERAGE] && !options->given[OPTION_DEBUG_PORT];
+    add(&variables, launch->has_coverage ? "SINKPROOF_COVERAGE=1" : "SINKPROOF_COVERAGE");
     for (size_t i = 0; i < quirks_variable_count; i++) {
         add(&variables, quirks_variables[i]);
     }

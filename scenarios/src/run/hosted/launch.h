@@ -9,6 +9,7 @@
 
 struct launch {
     bool is_python;
+    bool has_coverage; /* the host records which lines of the sink run */
     const char *shim;
     const char *const *words;     /* the program's path and its arguments; ends with NULL */
     const char *const *variables; /* NAME=VALUE, or NAME to remove it; ends with NULL */

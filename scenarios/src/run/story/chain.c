@@ -375,14 +375,20 @@ void chain_add_calls(const struct traced_run *run, struct chain *chain)
                                       step->kind != HOST_HALF_FAILED)) {
             continue;
         }
-        for (uint32_t at = position; at > 0; at--) {
-            const struct journal_entry *entry = trace_entry(run, at - 1);
-            if (entry->kind == HOST_CALL && is_same_operator(entry, step)) {
-                chain->has[at - 1] = true;
-                break;
-            }
+        const uint32_t call = chain_call_before(run, position);
+        chain->has[call == NO_POSITION ? position : call] = true;
+    }
+}
+
+uint32_t chain_call_before(const struct traced_run *run, uint32_t position)
+{
+    for (uint32_t at = position; at > 0; at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        if (entry->kind == HOST_CALL && is_same_operator(entry, trace_entry(run, position))) {
+            return at - 1;
         }
     }
+    return NO_POSITION;
 }
 
 static bool ends_call(const struct journal_entry *call, const struct journal_entry *entry)

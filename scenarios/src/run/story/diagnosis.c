@@ -1,6 +1,7 @@
 /* Each sentence here states only what the journal shows, never what the sink meant to do. */
 #include "scenarios/src/run/story/diagnosis.h"
 
+#include "scenarios/src/run/story/harm.h"
 #include "scenarios/src/run/story/message_text.h"
 #include "sim/judge/oracle_ledger.h"
 
@@ -211,13 +212,19 @@ static bool are_requests_legible(const struct inquiry *inquiry)
     return inquiry->run->world->kind_counts[WIRE_ISSUED] == 0;
 }
 
+static bool is_sent_later(const struct inquiry *inquiry)
+{
+    return last_write(inquiry, inquiry->run->world->journal->count) != NO_POSITION;
+}
+
 static void diagnose_unsent(struct inquiry *inquiry)
 {
     const uint32_t staged = last_of(inquiry, HOST_STAGED);
     const uint32_t finalised = last_of(inquiry, HOST_FINALISED);
     const bool is_staged = staged != NO_POSITION && trace_entry(inquiry->run, staged)->record != 0;
-    const char *unsent =
-        are_requests_legible(inquiry) ? "it was never sent" : "no request is known to carry it";
+    const char *unsent = is_sent_later(inquiry)          ? "it had not been sent yet"
+                         : are_requests_legible(inquiry) ? "it was never sent"
+                                                         : "no request is known to carry it";
     if (!is_staged) {
         say_lost(inquiry,
                  inquiry->from,
@@ -619,5 +626,14 @@ struct diagnosis diagnose(const struct traced_run *run, const struct finding *fi
     }
     explain(&inquiry, (enum finding_class)finding->class);
     widen_chain(run, finding, &inquiry.diagnosis);
+    const struct harmful_call harm = harm_find(run, finding, &inquiry.diagnosis);
+    if (harm.position != NO_POSITION) {
+        inquiry.diagnosis.chain.has[harm.position] = true;
+        inquiry.diagnosis.call_or_null = harm.call;
+        inquiry.diagnosis.harm_or_null = harm.sentence;
+        if (trace_entry(run, inquiry.diagnosis.position)->kind == HOST_RECORD) {
+            inquiry.diagnosis.position = harm.position;
+        }
+    }
     return inquiry.diagnosis;
 }

@@ -14,6 +14,8 @@ struct diagnosis {
     const char *chain_of;     /* which of these, in words; empty: of its one record */
     uint32_t failure;         /* of the operator that last stopped the job, or NO_POSITION */
     uint32_t repeats;         /* restarts after it that ended in the same failure */
+    const char *call_or_null; /* of a hosted sink, which did the harm */
+    const char *harm_or_null; /* what that call did */
 };
 
 /* The run must have kept its whole journal. */

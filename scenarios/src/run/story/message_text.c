@@ -74,10 +74,13 @@ const char *message_short_name(struct text_pool *texts, struct bytes name, uint3
         const char *part =
             end - start <= NAME_PART_MAX
                 ? escaped(texts, name.data + start, end - start)
-                : text_format(texts,
-                              "%s..%s",
-                              escaped(texts, name.data + start, NAME_END_SIZE),
-                              escaped(texts, name.data + end - NAME_END_SIZE, NAME_END_SIZE));
+                : text_format(
+                      texts,
+                      "%s.[%04x].%s", /* a digest keeps two names distinct */
+                      escaped(texts, name.data + start, NAME_END_SIZE),
+                      (unsigned)(digest_bytes((struct bytes){name.data + start, end - start}) &
+                                 0xffff),
+                      escaped(texts, name.data + end - NAME_END_SIZE, NAME_END_SIZE));
         text = text_format(texts, "%s%s%s", part, i == 0 ? "" : "/", text);
         end = start == 0 ? 0 : start - 1;
     }

@@ -1,6 +1,5 @@
 #include "scenarios/src/run/story/swimlane.h"
 
-#include "scenarios/src/run/story/chain.h"
 #include "scenarios/src/run/story/swimlane_words.h"
 #include "scenarios/src/setup/services/catalogue.h"
 
@@ -9,6 +8,7 @@
 
 /* Of a longer story the middle is left out. */
 #define ROWS_FIRST     36u
+#define ROWS_NEAR      8u /* but for these on each side of the decisive row */
 #define ROWS_LAST      16u
 #define REQUESTS_SHOWN 8u /* where the story is about no record */
 #define LIVES_MAX      64u
@@ -59,8 +59,13 @@ static void find_chain(struct maker *maker)
 {
     const struct culprit *culprit = maker->options->culprit;
     const struct traced_run run = reproducer_traced(maker->reproducer, maker->texts);
-    maker->chain =
-        chain_of_record(&run, chain_subject(&run, culprit->subject_kind, culprit->subject));
+    if (maker->options->chain_or_null != NULL) {
+        maker->chain = *maker->options->chain_or_null;
+    } else {
+        maker->chain =
+            chain_of_record(&run, chain_subject(&run, culprit->subject_kind, culprit->subject));
+        chain_add_calls(&run, &maker->chain);
+    }
     for (uint32_t i = 0; i < maker->journal->count; i++) {
         const uint32_t request = journal_at(maker->journal, i)->request;
         maker->request_count = request >= maker->request_count ? request + 1 : maker->request_count;
@@ -189,6 +194,30 @@ static bool joins_checkpoints(struct maker *maker, const struct journal_entry *e
     return true;
 }
 
+/* Replace the rows from `first` to before `end` with one that counts them. */
+static void leave_out(struct maker *maker, uint32_t first, uint32_t end)
+{
+    if (end > first + 1) {
+        maker->shown[first].left_out = end - first;
+        memmove(&maker->shown[first + 1],
+                &maker->shown[end],
+                (maker->shown_count - end) * sizeof *maker->shown);
+        maker->shown_count -= end - first - 1;
+    }
+}
+
+static void shorten(struct maker *maker)
+{
+    uint32_t end = maker->shown_count - ROWS_LAST;
+    for (uint32_t at = ROWS_FIRST; at < end; at++) {
+        if (maker->shown[at].position == maker->options->decisive) {
+            leave_out(maker, at + ROWS_NEAR + 1, end);
+            end = at - ROWS_NEAR;
+        }
+    }
+    leave_out(maker, ROWS_FIRST, end);
+}
+
 /* Where a line with a choice or the decision stands, the row must be its own. */
 static void select_rows(struct maker *maker)
 {
@@ -204,12 +233,7 @@ static void select_rows(struct maker *maker)
         }
     }
     if (maker->shown_count > ROWS_FIRST + ROWS_LAST + 1) {
-        const uint32_t left_out = maker->shown_count - ROWS_FIRST - ROWS_LAST;
-        maker->shown[ROWS_FIRST].left_out = left_out;
-        memmove(&maker->shown[ROWS_FIRST + 1],
-                &maker->shown[maker->shown_count - ROWS_LAST],
-                ROWS_LAST * sizeof *maker->shown);
-        maker->shown_count = ROWS_FIRST + 1 + ROWS_LAST;
+        shorten(maker);
     }
 }
 
@@ -234,7 +258,7 @@ static void note_request(struct maker *maker, const struct journal_entry *entry,
 {
     struct report_request *request = &maker->requests[entry->request];
     if (entry->kind == WIRE_ISSUED) {
-        request->from = swimlane_column(&maker->columns, entry->lane);
+        request->from = maker->rows[row].lane;
         request->to = swimlane_service_column(&maker->columns, entry->service);
         request->sent = row;
     } else if (is_world(entry->kind) && request->effect == REPORT_NO_ROW) {
@@ -302,37 +326,39 @@ static void end_life(struct maker *maker, uint32_t column, uint32_t row, bool is
 
 static void begin_life(struct maker *maker, uint32_t column, uint32_t row, bool is_zombie)
 {
-    if (maker->timeline->life_count < LIVES_MAX && life_in(maker, column) == NULL) {
+    if (column != SWIMLANE_NO_COLUMN && maker->timeline->life_count < LIVES_MAX &&
+        life_in(maker, column) == NULL) {
         maker->lives[maker->timeline->life_count++] = (struct report_life){
             .lane = column, .from = row, .to = REPORT_NO_ROW, .is_zombie = is_zombie};
     }
 }
 
 /* The lanes of subtasks live while the job runs. row: the next one. */
-static void note_life(struct maker *maker, const struct journal_entry *entry, uint32_t row)
+static void note_life(struct maker *maker, uint32_t position, uint32_t row)
 {
+    const struct journal_entry *entry = journal_at(maker->journal, position);
     const uint32_t last = row > 0 ? row - 1 : 0;
     const struct swimlane_columns *columns = &maker->columns;
     switch (entry->kind) {
     case HOST_OPENED:
     case HOST_RECORD:
-        begin_life(maker, swimlane_column(columns, entry->lane), last, false);
+        begin_life(maker, swimlane_column(columns, position), last, false);
         return;
     case HOST_CRASHED:
-        end_life(maker, swimlane_column(columns, entry->lane), last, true);
+        end_life(maker, swimlane_column(columns, position), last, true);
         return;
     case HOST_ZOMBIE:
-        end_life(maker, swimlane_column(columns, entry->lane), last, false);
-        begin_life(maker, swimlane_column(columns, entry->lane), last, true);
+        end_life(maker, swimlane_column(columns, position), last, false);
+        begin_life(maker, swimlane_column(columns, position), last, true);
         return;
     case HOST_ZOMBIE_ENDED:
-        end_life(maker, swimlane_column(columns, entry->lane), last, false);
+        end_life(maker, swimlane_column(columns, position), last, false);
         return;
     case HOST_JOB_STOPPED:
     case HOST_JOB_FAILED:
     case HOST_JOB_FINISHED:
-        for (uint32_t i = 0; i < columns->subtask_count; i++) {
-            end_life(maker, columns->subtask_first + i, last, false);
+        for (uint32_t i = 0; i < columns->count; i++) {
+            end_life(maker, i, last, false);
         }
         return;
     default:
@@ -383,7 +409,7 @@ static void make_row(struct maker *maker, uint32_t at)
     *row = (struct report_row){
         .time_ns = entry->time,
         .kind = row_kind(entry->kind),
-        .lane = swimlane_column(&maker->columns, entry->lane),
+        .lane = swimlane_column(&maker->columns, shown->position),
         .is_subject = is_of_subject(maker, shown->position) ||
                       (entry->request != 0 && maker->is_followed[entry->request]),
         .is_decisive = shown->position == maker->options->decisive,
@@ -437,7 +463,7 @@ static void walk(struct maker *maker)
             }
             row++;
         }
-        note_life(maker, entry, row);
+        note_life(maker, i, row);
     }
 }
 
@@ -470,10 +496,13 @@ void swimlane_make(struct text_pool *texts,
     };
     *timeline = (struct report_timeline){.title = options->title};
     maker.end = options->last < maker.journal->count ? options->last + 1 : maker.journal->count;
-    swimlane_columns_make(texts, reproducer, maker.end, &maker.columns);
     find_chain(&maker);
     follow_requests(&maker);
     select_rows(&maker);
+    swimlane_columns_init(&maker.columns, reproducer_traced(reproducer, texts), maker.shown_count);
+    for (uint32_t i = 0; i < maker.shown_count; i++) {
+        swimlane_columns_add(&maker.columns, maker.shown[i].position);
+    }
     maker.rows = text_memory(texts, (size_t)maker.shown_count + 1, sizeof *maker.rows);
     maker.lives = text_memory(texts, LIVES_MAX, sizeof *maker.lives);
     maker.requests = text_memory(texts, (size_t)maker.request_count + 1, sizeof *maker.requests);

@@ -3,6 +3,7 @@
 #define SCENARIOS_SRC_RUN_STORY_SWIMLANE_H
 
 #include "reports/timeline.h"
+#include "scenarios/src/run/story/chain.h"
 #include "scenarios/src/run/sweep/reproducer.h"
 
 struct swimlane_options {
@@ -13,6 +14,7 @@ struct swimlane_options {
     uint32_t decisive;             /* line; UINT32_MAX: none */
     const uint32_t *choices;       /* lines that come next when the choices are made, ascending */
     uint32_t choice_count;
+    const struct chain *chain_or_null; /* to follow, instead of that of the culprit's record */
 };
 
 void swimlane_make(struct text_pool *texts,

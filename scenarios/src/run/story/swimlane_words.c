@@ -23,7 +23,7 @@ static bool is_outside(enum lane_kind kind)
 }
 
 /* "Cloud Tasks" is what a model's sentence calls it before its colon; else its name. */
-static const char *service_name(struct text_pool *texts, const struct model_type *type)
+const char *swimlane_service_name(struct text_pool *texts, const struct model_type *type)
 {
     const char *colon = strchr(type->sentence, ':');
     const size_t size = colon == NULL ? 0 : (size_t)(colon - type->sentence);
@@ -32,61 +32,98 @@ static const char *service_name(struct text_pool *texts, const struct model_type
                : text_copy(texts, (struct bytes){(const uint8_t *)type->sentence, size});
 }
 
-void swimlane_columns_make(struct text_pool *texts,
-                           const struct reproducer *reproducer,
-                           uint32_t lines,
-                           struct swimlane_columns *columns)
+/* The lane that stands for several. */
+static lane shown_lane(lane who)
 {
-    const struct world *world = reproducer_world(reproducer);
-    bool has_outside = false;
-    *columns = (struct swimlane_columns){.subtask_first = 1, .service_count = world->service_count};
-    for (uint32_t i = 0; i < lines; i++) {
-        const struct journal_entry *entry = journal_at(world->journal, i);
-        const enum lane_kind kind = lane_kind_of(entry->lane);
-        const uint32_t index = lane_index_of(entry->lane);
-        if (is_part_of_subtask(kind) && index >= columns->subtask_count) {
-            columns->subtask_count = index + 1;
+    const enum lane_kind kind = lane_kind_of(who);
+    if (kind == LANE_TASK || kind == LANE_POLICY) {
+        return lane_make(LANE_WRITER, lane_index_of(who));
+    }
+    if (is_part_of_subtask(kind) || kind == LANE_SERVICE) {
+        return who;
+    }
+    return lane_make(is_outside(kind)      ? LANE_ACTOR
+                     : kind == LANE_SOURCE ? LANE_SOURCE
+                                           : LANE_COORDINATOR,
+                     0);
+}
+
+/* The coordinator stands between the operators and the services. */
+static uint32_t place_of(lane who)
+{
+    const enum lane_kind kind = lane_kind_of(who);
+    return (uint32_t)(kind == LANE_COORDINATOR ? LANE_TASK : kind) << 16 | lane_index_of(who);
+}
+
+static const char *name_of(const struct traced_run *run, lane who)
+{
+    const enum lane_kind kind = lane_kind_of(who);
+    if (kind == LANE_SERVICE) {
+        return swimlane_service_name(run->texts, run->world->services[lane_index_of(who)].type);
+    }
+    if (!is_part_of_subtask(kind)) {
+        return kind == LANE_SOURCE ? "source" : kind == LANE_ACTOR ? "outside" : "coordinator";
+    }
+    char name[LANE_NAME_SIZE];
+    lane_name(who, name);
+    return text_format(run->texts, "%s", name);
+}
+
+static uint32_t find(const struct swimlane_columns *columns, lane who)
+{
+    for (uint32_t i = 0; i < columns->count; i++) {
+        if (columns->lanes[i] == who) {
+            return i;
         }
-        has_outside = has_outside || is_outside(kind);
     }
-    columns->coordinator = columns->subtask_first + columns->subtask_count;
-    columns->service_first = columns->coordinator + 1;
-    columns->count = columns->service_first + columns->service_count + (has_outside ? 1 : 0);
-    const char **names = text_memory(texts, columns->count, sizeof *names);
-    names[0] = "source";
-    for (uint32_t i = 0; i < columns->subtask_count; i++) {
-        names[columns->subtask_first + i] = text_format(texts, "subtask %" PRIu32, i);
+    return SWIMLANE_NO_COLUMN;
+}
+
+static void add(struct swimlane_columns *columns, lane who)
+{
+    if (find(columns, who) != SWIMLANE_NO_COLUMN) {
+        return;
     }
-    names[columns->coordinator] = "coordinator";
-    for (uint32_t i = 0; i < columns->service_count; i++) {
-        names[columns->service_first + i] = service_name(texts, world->services[i].type);
+    uint32_t at = columns->count++;
+    for (; at > 0 && place_of(columns->lanes[at - 1]) > place_of(who); at--) {
+        columns->lanes[at] = columns->lanes[at - 1];
+        columns->names[at] = columns->names[at - 1];
     }
-    if (has_outside) {
-        names[columns->count - 1] = "outside";
+    columns->lanes[at] = who;
+    columns->names[at] = name_of(&columns->run, who);
+}
+
+void swimlane_columns_init(struct swimlane_columns *columns,
+                           struct traced_run run,
+                           uint32_t entries)
+{
+    const size_t room = 2 * (size_t)entries + 2;
+    *columns = (struct swimlane_columns){
+        .run = run,
+        .names = text_memory(run.texts, room, sizeof(char *)),
+        .lanes = text_memory(run.texts, room, sizeof(lane)),
+    };
+    add(columns, lane_make(LANE_SOURCE, 0));
+    add(columns, lane_make(LANE_SERVICE, 0));
+}
+
+void swimlane_columns_add(struct swimlane_columns *columns, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(&columns->run, position);
+    add(columns, shown_lane(entry->lane));
+    if (entry->kind == WIRE_ISSUED) {
+        add(columns, lane_make(LANE_SERVICE, entry->service));
     }
-    columns->names = names;
 }
 
 uint32_t swimlane_service_column(const struct swimlane_columns *columns, uint32_t service)
 {
-    CHECK(service < columns->service_count);
-    return columns->service_first + service;
+    return find(columns, lane_make(LANE_SERVICE, service));
 }
 
-uint32_t swimlane_column(const struct swimlane_columns *columns, lane who)
+uint32_t swimlane_column(const struct swimlane_columns *columns, uint32_t position)
 {
-    const enum lane_kind kind = lane_kind_of(who);
-    const uint32_t index = lane_index_of(who);
-    if (is_part_of_subtask(kind)) {
-        return columns->subtask_first + index;
-    }
-    if (kind == LANE_SERVICE) {
-        return swimlane_service_column(columns, index);
-    }
-    if (is_outside(kind)) {
-        return columns->count - 1;
-    }
-    return kind == LANE_SOURCE ? 0 : columns->coordinator;
+    return find(columns, shown_lane(trace_entry(&columns->run, position)->lane));
 }
 
 /* --- words --------------------------------------------------------------------------------------- */

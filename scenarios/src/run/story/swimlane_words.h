@@ -4,25 +4,30 @@
 
 #include "scenarios/src/run/sweep/reproducer.h"
 
-/* The source, each subtask with all its halves, the coordinator, each service, and what is outside. */
+#define SWIMLANE_NO_COLUMN UINT32_MAX
+
+/* The source, each operator, the coordinator, each service, and what is outside. */
 struct swimlane_columns {
-    const char *const *names;
+    struct traced_run run;
+    const char **names;
+    lane *lanes;
     uint32_t count;
-    uint32_t subtask_first;
-    uint32_t subtask_count;
-    uint32_t coordinator;
-    uint32_t service_first;
-    uint32_t service_count;
 };
 
-/* For the lanes in the first lines of the journal. */
-void swimlane_columns_make(struct text_pool *texts,
-                           const struct reproducer *reproducer,
-                           uint32_t lines,
-                           struct swimlane_columns *columns);
+/* Begin with the source, and room for so many calls of swimlane_columns_add. */
+void swimlane_columns_init(struct swimlane_columns *columns,
+                           struct traced_run run,
+                           uint32_t entries);
 
-uint32_t swimlane_column(const struct swimlane_columns *columns, lane who);
+/* Add the columns that an entry of the journal needs. This may move the others. */
+void swimlane_columns_add(struct swimlane_columns *columns, uint32_t position);
+
+/* The column of an entry, and that of the service to which it sends; or SWIMLANE_NO_COLUMN. */
+uint32_t swimlane_column(const struct swimlane_columns *columns, uint32_t position);
 uint32_t swimlane_service_column(const struct swimlane_columns *columns, uint32_t service);
+
+/* What a diagram calls a service. */
+const char *swimlane_service_name(struct text_pool *texts, const struct model_type *type);
 
 /* What a line of the journal tells. */
 const char *

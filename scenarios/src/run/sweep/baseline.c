@@ -141,6 +141,12 @@ static bool is_as_expected(const struct old_run *old)
     return strcmp(old->expected, old->verdict) == 0;
 }
 
+/* `check` shrinks for a limited time, so its tapes do not identify a failure. */
+static bool is_of_check(const struct old_run *old)
+{
+    return strncmp(old->scenario, "check/", strlen("check/")) == 0;
+}
+
 /* Its place in a list, or the list's length. */
 static size_t find_alike(const struct old_run *old,
                          const struct report_violation *wanted,
@@ -154,11 +160,13 @@ static size_t find_alike(const struct old_run *old,
     for (; i < count; i++) {
         failure_fingerprint(old->scenario, &list[i], right);
         /* Another version may shrink the same failing seed to another tape. */
-        const bool is_same_run =
-            wanted->seed != 0 && wanted->seed == list[i].seed &&
+        const bool is_same_kind =
             strcmp(wanted->oracles[0], list[i].oracles[0]) == 0 &&
             run_record_subject_kind(wanted->subject) == run_record_subject_kind(list[i].subject);
-        if (strcmp(left, right) == 0 || (old->inputs_or_null == NULL && is_same_run)) {
+        const bool is_same_run = wanted->seed != 0 && wanted->seed == list[i].seed && is_same_kind;
+        if (is_of_check(old) && old->inputs_or_null != NULL
+                ? is_same_kind /* is_worse looks for a second bug of that kind */
+                : strcmp(left, right) == 0 || (old->inputs_or_null == NULL && is_same_run)) {
             break;
         }
     }

@@ -6,6 +6,7 @@
 #include "scenarios/src/run/search/shrinking.h"
 #include "scenarios/src/run/story/story.h"
 #include "scenarios/src/run/sweep/entry.h"
+#include "scenarios/src/run/sweep/inspection.h"
 #include "scenarios/src/setup/services/catalogue.h"
 
 #include <inttypes.h>
@@ -564,19 +565,27 @@ static size_t select_findings(const struct failures_options *options,
     return count;
 }
 
-/* A hosted sink cannot take this process with it, and a worker would have to start it again. */
-static enum err examine_here(struct collector *collector, size_t count)
+/* For a single finding. A worker would have to start a hosted sink again, and could return no diagram. */
+static enum err examine_here(struct collector *collector)
 {
     struct reproducer *reproducer = start(collector);
     if (reproducer == NULL) {
         return ERR_LIMIT;
     }
-    for (size_t i = 0; i < count; i++) {
-        struct slot *slot = memory_take(sizeof *slot);
-        (void)examine(collector, reproducer, slot, i);
-        take(collector, slot);
-        free(slot);
+    struct slot *slot = memory_take(sizeof *slot);
+    inspection_prepare(collector->session);
+    (void)examine(collector, reproducer, slot, 0);
+    take(collector, slot);
+    if (collector->options->is_shrunk) {
+        const struct culprit culprit = culprit_of(
+            &(struct examination){.collector = collector, .finding = collector->findings[0]});
+        inspection_add(collector->session,
+                       reproducer,
+                       &culprit,
+                       collector->options->simplest_or_null,
+                       collector->violations);
     }
+    free(slot);
     reproducer_destroy(reproducer);
     return ERR_OK;
 }
@@ -607,9 +616,10 @@ enum status failures_collect(struct session *session,
         .take = take,
     };
     uint64_t done = 0;
-    const bool is_here = options->scenario->config.job.host_or_null != NULL && count == 1 &&
-                         findings[0]->oracle < SUMMARY_ORACLE_CRASH;
-    if ((is_here ? examine_here(&collector, count) : workers_run(&pool, &done)) != ERR_OK) {
+    const bool is_drawn = options->is_shrunk && session->options->html != NULL;
+    const bool is_here = (options->scenario->config.job.host_or_null != NULL || is_drawn) &&
+                         count == 1 && findings[0]->oracle < SUMMARY_ORACLE_CRASH;
+    if ((is_here ? examine_here(&collector) : workers_run(&pool, &done)) != ERR_OK) {
         complain("no processes or memory to shrink with");
         return STATUS_INTERNAL;
     }

@@ -22,6 +22,7 @@ struct failures_options {
     bool any_record;    /* shrink to whatever record the same oracle finds: a witness */
     bool is_claim; /* profile and oracles are a claim's, so the replay command must name them */
     const struct explore_counts *explored_or_null; /* of an exploration: what its findings are */
+    const struct scenario *simplest_or_null;       /* see inspection_add */
 };
 
 /* Fill run->violations, sorted by seed: STATUS_OK; STATUS_NONDETERMINISM when a run did not come

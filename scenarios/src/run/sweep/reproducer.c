@@ -276,6 +276,12 @@ enum reproducer_end reproducer_run_twice_guarded(struct reproducer *reproducer,
     return end;
 }
 
+bool reproducer_tape_fitted(const struct reproducer *reproducer)
+{
+    /* A choice whose menu has only grown has drifted, and is still made. */
+    return reproducer_recorded(reproducer).count >= reproducer->result.alignment.entries;
+}
+
 const struct pct *reproducer_pct(const struct reproducer *reproducer)
 {
     return reproducer->is_scheduled ? &reproducer->pct : NULL;

@@ -62,6 +62,9 @@ enum reproducer_end reproducer_run_twice_guarded(struct reproducer *reproducer,
                                                  nanos hang_after,
                                                  uint64_t digests[2]);
 
+/* Whether the last run made every choice of the tape that it replayed. */
+bool reproducer_tape_fitted(const struct reproducer *reproducer);
+
 /* The schedule of the last run; NULL when it had none. */
 const struct pct *reproducer_pct(const struct reproducer *reproducer);
 

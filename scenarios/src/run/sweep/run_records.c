@@ -75,6 +75,16 @@ void run_record_violation(struct json_input *input,
     violation->notes = optional_texts(input, detail, "notes", &violation->note_count);
     violation->exception = optional_texts(input, detail, "exception", &violation->exception_count);
     violation->stack = optional_texts(input, detail, "stack", &violation->stack_count);
+    violation->harm_or_null = optional_text(input, detail, "call");
+    json_t *place = json_object_get(detail, "source");
+    if (place != NULL) {
+        struct report_source *source = text_memory(input->texts, 1, sizeof *source);
+        source->file = json_input_text(input, place, "file");
+        source->first = (uint32_t)json_input_number(input, place, "first_line");
+        source->last = (uint32_t)json_input_number(input, place, "last_line");
+        source->words = json_input_text(input, place, "text");
+        violation->source_or_null = source;
+    }
     violation->choice_count = failures_choices(input->texts, violation->tape, &violation->choices);
     uint8_t oracle = 0;
     if (violation->oracle_count == 0 ||

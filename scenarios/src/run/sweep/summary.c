@@ -260,6 +260,16 @@ void summary_join(struct summary *summary, const struct summary *later)
     }
 }
 
+const struct summary_finding *summary_leading_finding(const struct summary *summary, uint32_t first)
+{
+    const struct summary_finding *findings = summary->findings;
+    const struct summary_finding *leading = &findings[first];
+    for (uint32_t i = first; i < summary->finding_count && findings[i].seed == leading->seed; i++) {
+        leading = findings[i].class < leading->class ? &findings[i] : leading;
+    }
+    return leading;
+}
+
 bool summary_breaks(const struct summary *summary, uint64_t oracles)
 {
     for (uint32_t i = 0; i < summary->finding_count; i++) {

@@ -105,6 +105,11 @@ void summary_add_limit(struct summary *summary, uint64_t seed, const char *messa
 /* Add a later summary. */
 void summary_join(struct summary *summary, const struct summary *later);
 
+/* The finding to report of those of the run whose first finding has this index: the first of the most
+ * severe class. */
+const struct summary_finding *summary_leading_finding(const struct summary *summary,
+                                                      uint32_t first);
+
 /* Whether any run broke one of these oracles. */
 bool summary_breaks(const struct summary *summary, uint64_t oracles);
 

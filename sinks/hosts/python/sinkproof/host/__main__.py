@@ -8,7 +8,7 @@ import sys
 import threading
 import traceback
 
-from sinkproof.host import debugger, interrupts, loader, quirks, randomness, routes
+from sinkproof.host import debugger, interrupts, listing, loader, probes, quirks, randomness, routes
 from sinkproof.host.operator import Operator
 from sinkproof.host.roles import CommitterRole, Message, WriterRole
 
@@ -52,6 +52,12 @@ class Host:
             elif command["op"] == "stacks":
                 stacks = {number: each.stack() for number, each in self._operators.items()}
                 self.send({"op": "stacks", "stacks": stacks})
+            elif command["op"] == "reset_coverage":
+                probes.reset()
+            elif command["op"] == "save_coverage":
+                probes.save(command["file"])
+            elif command["op"] == "list_code":
+                self.send(listing.reply(command))
             elif command["op"] == "open":
                 routes.enter(command["endpoint"])
                 role = WriterRole if command["role"] == "writer" else CommitterRole

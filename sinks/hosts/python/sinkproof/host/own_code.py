@@ -14,7 +14,7 @@ from importlib.machinery import ModuleSpec
 from pathlib import Path
 from types import CodeType, ModuleType
 
-from sinkproof.host import quirks
+from sinkproof.host import probes, quirks
 
 _LIBRARY_FOLDERS = {"site-packages", "dist-packages"}
 
@@ -94,9 +94,14 @@ class _Loader(importlib.machinery.SourceFileLoader):
 
     def get_code(self, fullname: str) -> CodeType | None:
         if self.path not in self._own.code:
-            self._own.code[self.path] = super().get_code(fullname)
+            self._own.code[self.path] = (
+                probes.compile_module(self.get_data(self.path), self.path)
+                if probes.is_enabled()
+                else super().get_code(fullname)
+            )
         return self._own.code[self.path]
 
     def exec_module(self, module: ModuleType) -> None:
         vars(module).setdefault("hash", self._own.hash)
+        probes.attach(module, self.path)
         super().exec_module(module)

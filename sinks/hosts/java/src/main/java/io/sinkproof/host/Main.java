@@ -36,11 +36,12 @@ public final class Main {
   }
 
   private static void serve(String className) throws IOException {
+    CoverageCommands coverage = new CoverageCommands(Main::send);
     ProcessCommands process = new ProcessCommands(className, Main::send);
     Host host = start(className);
     CommandReader reader = new CommandReader(new FileInputStream(FileDescriptor.in));
     for (Command command = reader.next(); command != null; command = reader.next()) {
-      if (host != null && !process.accept(command)) {
+      if (host != null && !coverage.accept(command) && !process.accept(command)) {
         host.accept(command);
       }
     }

@@ -170,7 +170,8 @@ final class StaticFieldPatcher implements ClassFileTransformer {
       return new MethodVisitor(ASM9, code) {
         @Override
         public void visitFieldInsn(int opcode, String owner, String field, String fieldType) {
-          if ((opcode == GETSTATIC || opcode == PUTSTATIC) && isOwn(owner)) {
+          boolean isProbe = field.startsWith("$jacoco");
+          if ((opcode == GETSTATIC || opcode == PUTSTATIC) && !isProbe && isOwn(owner)) {
             visitLdcInsn(Type.getObjectType(owner));
             String fields = Type.getInternalName(StaticFields.class);
             visitMethodInsn(INVOKESTATIC, fields, "use", "(Ljava/lang/Class;)V", false);

@@ -1,0 +1,189 @@
+#include "reports/html_result.h"
+
+#include "reports/failure.h"
+#include "reports/html.h"
+#include "reports/pass.h"
+
+#include <inttypes.h>
+
+#define ID_SIZE 40
+
+static void write_element(FILE *file, const char *tag, const char *text)
+{
+    (void)fprintf(file, "<%s>", tag);
+    html_text(file, text);
+    (void)fprintf(file, "</%s>\n", tag);
+}
+
+/* Item `index` of a term of a description list that has `count` items. */
+static void write_item(FILE *file, const char *term, size_t index, size_t count, const char *text)
+{
+    if (index == 0) {
+        (void)fprintf(file, "<dt>%s</dt><dd>", term);
+    }
+    write_element(file, "div", text);
+    (void)fputs(index + 1 == count ? "</dd>\n" : "", file);
+}
+
+static void write_items(FILE *file, const char *term, const char *const *texts, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        write_item(file, term, i, count, texts[i]);
+    }
+}
+
+static void write_fact(FILE *file, const char *term, const char *text_or_null)
+{
+    if (text_or_null != NULL && text_or_null[0] != '\0') {
+        write_item(file, term, 0, 1, text_or_null);
+    }
+}
+
+static void
+write_sources(FILE *file, const char *term, const struct report_source *sources, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        write_item(file, term, i, count, sources[i].words);
+    }
+}
+
+static void write_block(FILE *file, const char *heading, const char *const *lines, size_t count)
+{
+    if (count == 0 || lines[0][0] == '\0') {
+        return;
+    }
+    (void)fprintf(file, "<h3>%s</h3><pre tabindex=\"0\">", heading);
+    for (size_t i = 0; i < count; i++) {
+        html_text(file, lines[i]);
+        (void)fputc('\n', file);
+    }
+    (void)fputs("</pre>\n", file);
+}
+
+static void write_diagrams(FILE *file, const struct report_violation *violation, size_t index)
+{
+    char id[ID_SIZE];
+    if (violation->failing_or_null == NULL) {
+        write_block(file, "What happened", violation->story, violation->story_count);
+        return;
+    }
+    (void)fputs("<div class=\"pair\">", file);
+    (void)snprintf(id, sizeof id, "fails-%zu", index);
+    html_timeline(file, violation->failing_or_null, id, "fails");
+    if (violation->passing_or_null != NULL) {
+        (void)snprintf(id, sizeof id, "passes-%zu", index);
+        html_timeline(file, violation->passing_or_null, id, "passes");
+    } else {
+        (void)fputs("<p class=\"aside\">No similar run that passes was found.</p>", file);
+    }
+    (void)fputs("</div>\n", file);
+}
+
+static void write_violation(FILE *file, const struct report_violation *violation, size_t index)
+{
+    (void)fputs("<section class=\"story\">\n", file);
+    write_element(file, "h2", violation->message);
+    (void)fputs("<dl class=\"facts\">\n", file);
+    write_fact(file, "The call", violation->harm_or_null);
+    write_sources(file, "Look at", violation->source_or_null, violation->source_or_null != NULL);
+    write_sources(
+        file, "Ran only in the failing run", violation->suspects, violation->suspect_count);
+    write_fact(file, "Decided by", violation->decisive);
+    write_fact(file, "Oracle", violation->oracles[0]);
+    write_fact(file, "Settings", violation->settings_or_null);
+    write_items(file, "Faults and other choices", violation->choices, violation->choice_count);
+    write_items(file, "Notes", violation->notes, violation->note_count);
+    (void)fputs("</dl>\n", file);
+    write_diagrams(file, violation, index);
+    write_block(file, "The sink's exception", violation->exception, violation->exception_count);
+    write_block(file, "The sink's blocked thread", violation->stack, violation->stack_count);
+    write_block(file, "To repeat it", &violation->command, 1);
+    (void)fputs("</section>\n", file);
+}
+
+static void write_conditions(FILE *file, const struct report_run *run)
+{
+    for (size_t i = 0; i < run->condition_count; i++) {
+        const struct report_condition *condition = &run->conditions[i];
+        write_element(file, "dt", condition->name);
+        (void)fputs("<dd>", file);
+        write_element(file, "strong", condition->state);
+        html_text(file, condition->sentence);
+        if (condition->breach_or_null != NULL) {
+            write_element(file, "div", condition->breach_or_null);
+        }
+        (void)fputs("</dd>\n", file);
+    }
+}
+
+static void write_scope(FILE *file, const struct report_run *run)
+{
+    const struct report_scope *scope = run->scope_or_null;
+    (void)fputs("<section class=\"story\">\n", file);
+    if (scope != NULL) {
+        (void)fputs("<p>", file);
+        report_pass_tried(file, scope);
+        (void)fputs("</p>\n", file);
+    }
+    (void)fputs("<dl class=\"facts\">\n", file);
+    write_items(file, "No verdict", run->shortfalls, run->shortfall_count);
+    if (scope != NULL) {
+        write_items(file, "Caution", scope->cautions, scope->caution_count);
+        write_items(file, "Not tested", scope->untested, scope->untested_count);
+        write_fact(file, "Never ran", scope->coverage_remark_or_null);
+        write_sources(file, "Never ran", scope->never_ran, scope->never_ran_count);
+    }
+    write_items(file, "Not judged", run->not_judged, run->not_judged_count);
+    write_items(file, "Notes", run->notes, run->note_count);
+    write_conditions(file, run);
+    (void)fputs("</dl>\n", file);
+    if (run->diagram_or_null != NULL) {
+        html_timeline(file, run->diagram_or_null, "run", "passes");
+    }
+    (void)fputs("</section>\n", file);
+}
+
+static void write_verdict(FILE *file, const char *tag, const struct report_run *run)
+{
+    (void)fprintf(file, "<%s>", tag);
+    html_text(file, run->scenario);
+    (void)fprintf(file, ": %s</%s>\n", report_verdict_name(run->verdict), tag);
+}
+
+bool report_html_result(FILE *file, const struct report_run *run)
+{
+    (void)fputs("<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
+                "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n",
+                file);
+    write_verdict(file, "title", run);
+    html_style(file);
+    (void)fputs("</head>\n<body class=\"result\">\n<header class=\"top\"><p "
+                "class=\"brand\">sinkproof</p>\n",
+                file);
+    write_verdict(file, "h1", run);
+    (void)fprintf(file,
+                  "<p class=\"lead\">%" PRIu64 " of %" PRIu64 " run%s had a violation.",
+                  run->violating,
+                  run->runs,
+                  run->runs == 1 ? "" : "s");
+    if (run->scope_or_null != NULL) {
+        (void)fputs(" The sink declares ", file);
+        html_text(file, run->scope_or_null->guarantee);
+        (void)fputc('.', file);
+    }
+    (void)fputs("</p></header>\n<main>\n", file);
+    for (size_t i = 0; i < run->violation_count; i++) {
+        if (!failure_repeats(run->violations, i)) {
+            write_violation(file, &run->violations[i], i);
+        }
+    }
+    if (run->violation_count == 0) {
+        write_scope(file, run);
+    }
+    (void)fputs("</main>\n<footer>\n", file);
+    if (run->violation_count > 0 || run->diagram_or_null != NULL) {
+        html_legend(file);
+    }
+    (void)fputs("</footer>\n</body>\n</html>\n", file);
+    return ferror(file) == 0;
+}

@@ -1,0 +1,197 @@
+#include "scenarios/src/commands/check/saved.h"
+
+#include "scenarios/src/base/files.h"
+#include "scenarios/src/base/text_file.h"
+#include "scenarios/src/commands/check/findings.h"
+#include "scenarios/src/run/sweep/inputs.h"
+#include "scenarios/src/run/sweep/reproducer.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* The lines of a saved file's "about". */
+enum about_line {
+    ABOUT_INPUTS = 0,
+    ABOUT_SETTINGS,
+    ABOUT_SEED,
+};
+static const char *const about_labels[] = {"saved by check with ", "needs: ", "first seed: "};
+
+/* The fingerprint up to the sink's code and the version, which may change. */
+static const char *stamp_of(struct generator *generator)
+{
+    const char *inputs = inputs_of(generator->session, generator->simplest);
+    return text_format(
+        &generator->session->texts, "%.*s", (int)(strstr(inputs, " sink=") - inputs), inputs);
+}
+
+void saved_stamp(struct generator *generator, json_t *scenario, const char *settings, uint64_t seed)
+{
+    const char *const texts[] = {
+        [ABOUT_INPUTS] =
+            generator->focus_or_null == NULL ? stamp_of(generator) : "a lifted condition",
+        [ABOUT_SETTINGS] = bytes_is_utf8(bytes_of_text(settings)) ? settings : "",
+        [ABOUT_SEED] = text_format(&generator->session->texts, "%" PRIu64, seed),
+    };
+    json_t *about = json_array();
+    for (size_t i = 0; i < ARRAY_COUNT(texts); i++) {
+        (void)json_array_append_new(about, json_sprintf("%s%s", about_labels[i], texts[i]));
+    }
+    (void)json_object_set_new(scenario, "about", about);
+}
+
+static const char *about(json_t *scenario, enum about_line line)
+{
+    const char *text = json_string_value(json_array_get(json_object_get(scenario, "about"), line));
+    const size_t size = strlen(about_labels[line]);
+    return text != NULL && strncmp(text, about_labels[line], size) == 0 ? text + size : "";
+}
+
+struct replaying {
+    struct generator *generator;
+    struct saved *saved;
+    const char *path;
+    json_t *json;
+};
+
+static void caution(const struct replaying *file, const char *what)
+{
+    file->saved->cautions[file->saved->caution_count++] =
+        text_format(&file->generator->session->texts, "the saved failure %s %s", file->path, what);
+}
+
+static enum status report(const struct replaying *file, const struct summary *summary)
+{
+    struct text_pool *texts = &file->generator->session->texts;
+    const struct summary_finding *finding = summary_leading_finding(summary, 0);
+    if (strcmp(about(file->json, ABOUT_INPUTS), stamp_of(file->generator)) != 0) {
+        caution(file, "still fails, but is of other flags, another contract or another release");
+        return STATUS_OK;
+    }
+    if (summary_breaks(&file->saved->summary, UINT64_C(1) << finding->oracle)) {
+        return STATUS_OK;
+    }
+    struct report_run one = {0};
+    const enum status status = findings_report_saved(file->generator, finding, file->path, &one);
+    if (one.violation_count > 0) {
+        struct report_violation *violation =
+            &file->saved->violations[file->saved->violation_count++];
+        *violation = one.violations[0];
+        violation->run_or_null =
+            text_format(texts, "the saved failure of seed %" PRIu64, finding->seed);
+        violation->settings_or_null = text_format(texts, "%s", about(file->json, ABOUT_SETTINGS));
+        summary_join(&file->saved->summary, summary);
+    }
+    return status;
+}
+
+static enum status judge(const struct replaying *file, struct reproducer *reproducer)
+{
+    struct session *session = file->generator->session;
+    const struct run_request request =
+        reproducer_tape_request(&reproducer_scenario(reproducer)->tape);
+    const uint64_t seed = strtoull(about(file->json, ABOUT_SEED), NULL, 10);
+    struct summary *summary = text_memory(&session->texts, 1, sizeof *summary);
+    int detail = 0;
+    const enum reproducer_end end =
+        reproducer_run_guarded(reproducer, &request, session->options->hang_after, &detail);
+    const struct result *result = reproducer_result(reproducer);
+    if (end == REPRODUCER_CRASHED || end == REPRODUCER_HUNG) {
+        char message[ORACLE_MESSAGE_SIZE];
+        summary_loss_message(message, end == REPRODUCER_HUNG, detail, session->options->hang_after);
+        summary_add_lost(summary,
+                         seed,
+                         end == REPRODUCER_HUNG ? SUMMARY_ORACLE_HANG : SUMMARY_ORACLE_CRASH,
+                         message);
+        return report(file, summary);
+    }
+    if (end == REPRODUCER_DONE && summary_add(summary, seed, result) != 0) {
+        return report(file, summary);
+    }
+    if (end != REPRODUCER_DONE || result->verdict == RUN_LIMIT || result->verdict == RUN_REFUSED) {
+        caution(file, "could not be run");
+    } else if (!reproducer_tape_fitted(reproducer)) {
+        caution(file, "no longer fits the sink, so it tests nothing");
+    } else {
+        file->saved->passed++;
+    }
+    return STATUS_OK;
+}
+
+static enum status replay(const struct replaying *file)
+{
+    struct scenario *scenario = NULL;
+    if (session_scenario(file->generator->session, file->path, &scenario) != STATUS_OK) {
+        caution(file, "cannot be loaded for this sink");
+        return STATUS_OK;
+    }
+    struct reproducer *reproducer = reproducer_create(scenario);
+    enum status status = STATUS_INTERNAL;
+    if (reproducer == NULL) {
+        complain("no memory for a run");
+    } else {
+        status = judge(file, reproducer);
+        reproducer_destroy(reproducer);
+    }
+    scenario_destroy(scenario);
+    return status;
+}
+
+enum status saved_replay(struct generator *generator, struct saved *saved)
+{
+    struct text_pool *texts = &generator->session->texts;
+    const struct options *options = generator->session->options;
+    const char *const *names = NULL;
+    /* A shard's result must depend on its seeds alone. */
+    const size_t count = options->shard.count > 1 ? 0 : folder_names(texts, options->out, &names);
+    saved->violations = text_memory(texts, count + 1, sizeof *saved->violations);
+    saved->cautions = text_memory(texts, count + 1, sizeof *saved->cautions);
+    enum status status = STATUS_OK;
+    for (size_t i = 0; i < count; i++) {
+        const char *ending = strrchr(names[i], '.');
+        if (ending == NULL || strcmp(ending, ".json") != 0 ||
+            strstr(names[i], "-without-") != NULL) {
+            continue;
+        }
+        struct replaying file = {
+            generator, saved, text_format(texts, "%s/%s", options->out, names[i]), NULL};
+        struct bytes text = {0};
+        if (file_read_text(texts, file.path, &text) == ERR_OK) {
+            file.json = json_loadb((const char *)text.data, text.size, JSON_ALLOW_NUL, NULL);
+        }
+        const char *sink =
+            json_string_value(json_object_get(json_object_get(file.json, "sink"), "type"));
+        if (file.json == NULL && strstr(names[i], "-seed") != NULL) {
+            caution(&file, "is not valid JSON");
+        } else if (sink != NULL && strcmp(sink, generator->settings.sink->name) == 0 &&
+                   json_object_get(file.json, "tape") != NULL) {
+            status = status_worse(status, replay(&file));
+        }
+        json_decref(file.json);
+        text_file_release(file.path); /* this command may write a file of that name */
+    }
+    return status;
+}
+
+void saved_join(struct text_pool *texts, const struct saved *saved, struct report_run *run)
+{
+    struct report_violation *all =
+        text_memory(texts, run->violation_count + saved->violation_count + 1, sizeof *all);
+    const size_t found = run->violation_count;
+    for (size_t i = 0; i < found; i++) {
+        all[i] = run->violations[i];
+    }
+    run->violations = all;
+    for (size_t i = 0; i < saved->violation_count; i++) {
+        bool is_found = false;
+        for (size_t k = 0; k < found; k++) {
+            is_found |= strcmp(all[k].oracles[0], saved->violations[i].oracles[0]) == 0;
+        }
+        if (!is_found) {
+            all[run->violation_count++] = saved->violations[i];
+            run->verdict = REPORT_FAILS;
+            run->as_expected = false;
+        }
+    }
+}

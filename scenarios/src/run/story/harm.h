@@ -1,0 +1,17 @@
+/* Which call of a hosted sink did the harm, as far as the journal shows. */
+#ifndef SCENARIOS_SRC_RUN_STORY_HARM_H
+#define SCENARIOS_SRC_RUN_STORY_HARM_H
+
+#include "scenarios/src/run/story/diagnosis.h"
+
+struct harmful_call {
+    uint32_t position;    /* of the call, or NO_POSITION; the texts are then NULL */
+    const char *call;     /* "flush(false)" */
+    const char *sentence; /* "flush(false) of writer0 returned before record 5 was sent; ..." */
+};
+
+struct harmful_call harm_find(const struct traced_run *run,
+                              const struct finding *finding,
+                              const struct diagnosis *diagnosis);
+
+#endif

@@ -1,0 +1,232 @@
+#include "scenarios/src/run/sweep/inspection.h"
+
+#include "scenarios/src/run/hosted/line_coverage.h"
+#include "scenarios/src/run/story/story.h"
+#include "scenarios/src/run/story/swimlane.h"
+#include "scenarios/src/run/story/words.h"
+
+#define REMOVALS_MAX  8u  /* a longer tape has not been shrunk */
+#define ADDITIONS_MAX 24u /* that are tried */
+#define OFFERS_MAX    4096u
+
+struct inspection {
+    struct session *session;
+    struct reproducer *reproducer;
+    struct tape tape; /* of the failing run, with room for one more entry */
+};
+
+void inspection_prepare(struct session *session)
+{
+    if (session->hosted_or_null != NULL) {
+        line_coverage_reset(session->hosted_or_null);
+    }
+}
+
+static struct code code_of_last_run(struct session *session)
+{
+    return session->hosted_or_null == NULL
+               ? (struct code){0}
+               : line_coverage_since_reset(session->hosted_or_null, &session->texts);
+}
+
+/* --- the nearest run that passes --------------------------------------------------------------- */
+
+static struct tape copy_without(struct text_pool *texts, const struct tape *tape, uint32_t left_out)
+{
+    struct tape copy = {.entries =
+                            text_memory(texts, (size_t)tape->count + 1, sizeof *tape->entries),
+                        .capacity = tape->count + 1,
+                        .identity = tape->identity};
+    for (uint32_t i = 0; i < tape->count; i++) {
+        if (i != left_out) {
+            copy.entries[copy.count++] = tape->entries[i];
+        }
+    }
+    return copy;
+}
+
+static bool passes(const struct inspection *inspection, const struct tape *tape)
+{
+    struct run_request request = reproducer_tape_request(tape);
+    int detail = 0;
+    request.keep_trace = true;
+    inspection_prepare(inspection->session);
+    return reproducer_run_guarded(inspection->reproducer,
+                                  &request,
+                                  inspection->session->options->hang_after,
+                                  &detail) == REPRODUCER_DONE &&
+           reproducer_result(inspection->reproducer)->verdict == RUN_OK;
+}
+
+/* Each search returns how the run differs, which the reproducer then holds; or NULL. The later a
+ * choice is, the more the two runs share. */
+static const char *pass_by_removal(const struct inspection *inspection)
+{
+    struct text_pool *texts = &inspection->session->texts;
+    const struct tape *tape = &inspection->tape;
+    for (uint32_t i = tape->count <= REMOVALS_MAX ? tape->count : 0; i > 0; i--) {
+        const struct tape shorter = copy_without(texts, tape, i - 1);
+        if (passes(inspection, &shorter)) {
+            return text_format(texts, "without %s", words_of_line(texts, &tape->entries[i - 1]));
+        }
+    }
+    return NULL;
+}
+
+static const char *pass_without_faults(const struct inspection *inspection)
+{
+    struct tape empty = inspection->tape;
+    empty.count = 0;
+    return passes(inspection, &empty) ? "without faults" : NULL;
+}
+
+static const char *pass_by_addition(const struct inspection *inspection)
+{
+    struct text_pool *texts = &inspection->session->texts;
+    struct tape_entry *offers = text_memory(texts, OFFERS_MAX, sizeof *offers);
+    const uint32_t listed =
+        reproducer_deviations(inspection->reproducer, &inspection->tape, 0, offers, OFFERS_MAX);
+    const uint32_t count = listed < OFFERS_MAX ? listed : OFFERS_MAX;
+    for (uint32_t back = 0; back < count; back += count / ADDITIONS_MAX + 1) {
+        struct tape longer = inspection->tape;
+        longer.entries[longer.count++] = offers[count - 1 - back];
+        if (passes(inspection, &longer)) {
+            return text_format(texts, "with %s", words_of_line(texts, &offers[count - 1 - back]));
+        }
+    }
+    return NULL;
+}
+
+/* --- diagrams ---------------------------------------------------------------------------------- */
+
+struct report_timeline *inspection_draw_pass(struct text_pool *texts,
+                                             struct reproducer *reproducer,
+                                             record_id record,
+                                             const char *title)
+{
+    struct report_timeline *timeline = text_memory(texts, 1, sizeof *timeline);
+    const struct culprit followed = {.subject_kind = record == 0 ? SUBJECT_JOB : SUBJECT_RECORD,
+                                     .subject = record};
+    const struct swimlane_options options = {
+        .title = title,
+        .culprit = &followed,
+        .last = POSITION_END,
+        .ending = "the run ends without a violation",
+        .decisive = UINT32_MAX,
+    };
+    swimlane_make(texts, reproducer, &options, timeline);
+    return timeline;
+}
+
+static struct report_timeline *draw_failure(const struct inspection *inspection,
+                                            const struct finding *finding,
+                                            const struct diagnosis *diagnosis)
+{
+    struct text_pool *texts = &inspection->session->texts;
+    struct report_timeline *timeline = text_memory(texts, 1, sizeof *timeline);
+    const struct culprit followed = {.subject_kind = finding->subject_kind,
+                                     .subject = finding->subject};
+    const struct swimlane_options options = {
+        .title = "The run that fails",
+        .culprit = &followed,
+        .last = finding->position,
+        .ending = diagnosis->message,
+        .decisive = diagnosis->position,
+        .chain_or_null = &diagnosis->chain,
+    };
+    swimlane_make(texts, inspection->reproducer, &options, timeline);
+    return timeline;
+}
+
+static struct report_timeline *draw_simplest(const struct inspection *failing,
+                                             const struct scenario *simplest)
+{
+    const struct inspection other = {failing->session, reproducer_create(simplest), failing->tape};
+    if (other.reproducer == NULL) {
+        return NULL;
+    }
+    reproducer_keep_details(other.reproducer);
+    struct report_timeline *timeline =
+        pass_without_faults(&other) == NULL
+            ? NULL
+            : inspection_draw_pass(&other.session->texts,
+                                   other.reproducer,
+                                   1,
+                                   "The nearest run that passes: with the simplest settings");
+    reproducer_destroy(other.reproducer);
+    return timeline;
+}
+
+/* --- all --------------------------------------------------------------------------------------- */
+
+static const struct report_source *
+locate(const struct traced_run *run, const struct code *code, const struct diagnosis *diagnosis)
+{
+    const uint32_t with_stack =
+        diagnosis->position == diagnosis->failure ? diagnosis->failure : run->world->journal->count;
+    const struct report_source *frame =
+        code_find_frame(run->texts, code, trace_attachment(run, with_stack, UINT32_MAX));
+    return frame != NULL || diagnosis->call_or_null == NULL
+               ? frame
+               : code_find_call(run->texts, code, diagnosis->call_or_null);
+}
+
+static uint32_t crashes_of(const struct reproducer *reproducer)
+{
+    return reproducer_world(reproducer)->kind_counts[HOST_CRASHED];
+}
+
+void inspection_add(struct session *session,
+                    struct reproducer *reproducer,
+                    const struct culprit *culprit,
+                    const struct scenario *simplest_or_null,
+                    struct report_violation *violation)
+{
+    struct text_pool *texts = &session->texts;
+    const struct finding *finding = culprit_find(culprit, reproducer_result(reproducer));
+    if (finding == NULL) {
+        return;
+    }
+    const struct tape recorded = reproducer_recorded(reproducer);
+    const struct inspection inspection = {
+        session, reproducer, copy_without(texts, &recorded, UINT32_MAX)};
+    const struct traced_run run = reproducer_traced(reproducer, texts);
+    const struct diagnosis diagnosis = diagnose(&run, finding);
+    const struct code code = code_of_last_run(session);
+    const uint32_t crashes = crashes_of(reproducer);
+    violation->harm_or_null = diagnosis.harm_or_null;
+    violation->source_or_null = locate(&run, &code, &diagnosis);
+    struct report_timeline *failing =
+        session->options->html == NULL ? NULL : draw_failure(&inspection, finding, &diagnosis);
+    violation->failing_or_null = failing;
+
+    const bool compares = code.count > 0 && !(session->options->given[OPTION_SHRINK_FOR] &&
+                                              session->options->shrink_for == 0);
+    const char *difference = compares || failing != NULL ? pass_by_removal(&inspection) : NULL;
+    /* The threads of a crashed attempt unwind through handlers that a real crash would not run. */
+    if (difference != NULL && crashes_of(reproducer) == crashes) {
+        const struct code other = code_of_last_run(session);
+        violation->suspect_count = code_ran_only(texts, &code, &other, &violation->suspects);
+    }
+    if (failing == NULL) {
+        return;
+    }
+    difference = difference == NULL && inspection.tape.count > 1 ? pass_without_faults(&inspection)
+                                                                 : difference;
+    if (difference == NULL && simplest_or_null != NULL) {
+        violation->passing_or_null = draw_simplest(&inspection, simplest_or_null);
+    }
+    difference = difference == NULL && violation->passing_or_null == NULL
+                     ? pass_by_addition(&inspection)
+                     : difference;
+    if (difference != NULL) {
+        struct report_timeline *passing =
+            inspection_draw_pass(texts,
+                                 reproducer,
+                                 diagnosis.record,
+                                 text_format(texts, "The nearest run that passes: %s", difference));
+        failing->parting = report_timeline_parting(failing, passing);
+        passing->parting = failing->parting;
+        violation->passing_or_null = passing;
+    }
+}

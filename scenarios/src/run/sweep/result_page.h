@@ -1,0 +1,15 @@
+/* The page of --html for `check`, `replay` and `serve`. Without that flag, nothing is done. */
+#ifndef SCENARIOS_SRC_RUN_SWEEP_RESULT_PAGE_H
+#define SCENARIOS_SRC_RUN_SWEEP_RESULT_PAGE_H
+
+#include "reports/records.h"
+#include "scenarios/src/run/session.h"
+
+/* Before long work: whether it can be written. STATUS_OK, or STATUS_USAGE with a line on standard
+ * error. */
+MUST_USE enum status result_page_check(struct session *session);
+
+/* Write it, and print a link to it if it shows a violation. The same statuses. */
+MUST_USE enum status result_page_write(struct session *session, const struct report_run *run);
+
+#endif

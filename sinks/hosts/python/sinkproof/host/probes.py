@@ -1,0 +1,89 @@
+"""Records which lines of the sink's own modules run.
+
+A statement that sets a flag is compiled in before each statement. coverage.py's trace function
+would also run in every call of a client library, where an interrupt could hit it.
+"""
+
+import ast
+import json
+import os
+from pathlib import Path
+from types import CodeType, ModuleType
+
+_FLAGS = "__sinkproof_ran__"
+
+_flags: dict[str, bytearray] = {}  # by path and line
+_saved: dict[str, int] = {}  # the number of flags in each file
+
+
+def is_enabled() -> bool:
+    return "SINKPROOF_COVERAGE" in os.environ
+
+
+def has_probe(node: ast.AST) -> bool:
+    """Docstrings and future imports must stay first, and declarations are not executed."""
+    if isinstance(node, ast.Expr):
+        return not isinstance(node.value, ast.Constant)
+    if isinstance(node, ast.ImportFrom):
+        return node.module != "__future__"
+    is_declaration = isinstance(node, ast.Global | ast.Nonlocal)
+    return isinstance(node, ast.stmt | ast.ExceptHandler) and not is_declaration
+
+
+def _probe(line: int) -> ast.stmt:
+    flag = ast.Subscript(ast.Name(_FLAGS, ast.Load()), ast.Constant(line), ast.Store())
+    return ast.Assign(
+        [flag], ast.Constant(1), lineno=line, end_lineno=line, end_col_offset=0, col_offset=0
+    )
+
+
+def _with_probes(block: list[ast.stmt]) -> list[ast.stmt]:
+    result: list[ast.stmt] = []
+    for statement in block:
+        if has_probe(statement):
+            heads = [*getattr(statement, "decorator_list", ()), statement]
+            result += [_probe(head.lineno) for head in heads]
+        result.append(statement)
+    return result
+
+
+def compile_module(source: bytes, path: str) -> CodeType:
+    tree = ast.parse(source, path)
+    for node in list(ast.walk(tree)):
+        for field in ("body", "orelse", "finalbody"):
+            if isinstance(block := getattr(node, field, None), list):
+                setattr(node, field, _with_probes(block))
+        if isinstance(node, ast.ExceptHandler):
+            node.body.insert(0, _probe(node.lineno))
+        elif isinstance(node, ast.match_case):
+            node.body.insert(0, _probe(node.pattern.lineno))
+    _flags_of(path)[:] = bytes(len(source.splitlines()) + 1)
+    return compile(ast.fix_missing_locations(tree), path, "exec", dont_inherit=True)
+
+
+def _flags_of(path: str) -> bytearray:
+    return _flags.setdefault(os.path.abspath(path), bytearray())
+
+
+def attach(module: ModuleType, path: str) -> None:
+    vars(module)[_FLAGS] = _flags_of(path)
+
+
+def lines_run() -> dict[str, list[int]]:
+    return {path: [line for line, ran in enumerate(flags) if ran] for path, flags in _flags.items()}
+
+
+def reset() -> None:
+    _saved.clear()
+    for flags in _flags.values():
+        flags[:] = bytes(len(flags))
+
+
+def save(file: str) -> None:
+    """Replace the file if more code has run. The process may be killed at any time."""
+    count = sum(flags.count(1) for flags in _flags.values())
+    if _saved.get(file) != count:
+        partial = Path(file).with_name(f".{Path(file).name}")
+        partial.write_text(json.dumps(lines_run()))
+        partial.replace(file)
+        _saved[file] = count
