@@ -331,6 +331,23 @@ static void an_upload_goes_on_from_what_arrived(void **state)
     jobs_close(&jobs);
 }
 
+static void an_upload_refuses_small_chunks_and_may_be_lost(void **state)
+{
+    (void)state;
+    struct jobs_kit jobs;
+    struct testkit *kit = start(&jobs, NULL, NULL);
+    const struct bigquery_insert_job_request insert_job = {.project_id = P};
+    struct bigquery_upload_request chunk = {TEXT("upload-1"), 0, TEXT(A), false};
+    assert_int_equal(testkit_call(kit, &bigquery_start_upload_method, &insert_job), PORT_OK);
+    assert_int_equal(testkit_call(kit, &bigquery_upload_method, &chunk), PORT_INVALID_ARGUMENT);
+    struct testkit_pin *lost = testkit_pin(kit, "bigquery.upload_session", "lost");
+    chunk.is_last = true;
+    assert_int_equal(testkit_call(kit, &bigquery_upload_method, &chunk), PORT_NOT_FOUND);
+    lost->value = 0;
+    assert_int_equal(testkit_call(kit, &bigquery_upload_method, &chunk), PORT_NOT_FOUND);
+    jobs_close(&jobs);
+}
+
 /* Goal: a client that exits without waiting is judged by what its job does. */
 static void a_job_that_is_to_fail_still_does_at_the_end_of_a_served_run(void **state)
 {
@@ -421,6 +438,7 @@ TEST_MAIN(bigquery_rest,
           TEST_CLAUSES("BQJ-40", csv_options_decide_what_a_bad_record_is),
           TEST_CLAUSES("BQJ-41 BQJ-42", a_file_may_bring_its_own_schema),
           TEST_CLAUSES("BQJ-37", an_avro_string_may_become_an_interval),
+          TEST_CLAUSES("BQJ-45 BQJ-46", an_upload_refuses_small_chunks_and_may_be_lost),
           TEST_CLAUSES("BQJ-43", an_upload_goes_on_from_what_arrived),
           TEST(a_job_that_is_to_fail_still_does_at_the_end_of_a_served_run),
           TEST_CLAUSES("BQJ-44", a_select_keeps_its_result),

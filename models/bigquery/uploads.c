@@ -14,6 +14,7 @@ struct upload {
     struct bigquery_insert_job_request *insert;
     struct content content;
     const struct job *job_or_null;
+    bool is_lost;
 };
 
 static void reply_upload(struct bigquery *state,
@@ -59,6 +60,14 @@ static bool take_chunk(struct bigquery *state,
         bigquery_explain(replies, CONTENT_TOO_LARGE, (struct bytes){0});
         return false;
     }
+    if (!chunk->is_last && chunk->data.size > 0 && chunk->data.size < CHUNK_UNIT &&
+        bigquery_option(state, OPTION_AS_IN_0_3) == 0) {
+        CLAUSE_APPLIES("BQJ-46");
+        bigquery_refuse(state, request, PORT_INVALID_ARGUMENT, BIGQUERY_REASON_INVALID, replies);
+        bigquery_explain(
+            replies, "Only the last chunk may have fewer than 262144 bytes", (struct bytes){0});
+        return false;
+    }
     const bool is_cut = data.size > 0 && bigquery_draw(state, SITE_UPLOAD) == UPLOAD_CUT;
     data.size = is_cut ? data.size / 2 : data.size;
     if (is_cut || !chunk->is_last) {
@@ -90,6 +99,19 @@ static bool finish(struct bigquery *state,
     return upload->job_or_null != NULL;
 }
 
+/* BQJ-45. A session that has started its job is kept. */
+static bool
+is_lost(struct bigquery *state, struct upload *upload, const struct model_request *request)
+{
+    if (!upload->is_lost && upload->job_or_null == NULL &&
+        bigquery_draw(state, SITE_UPLOAD_SESSION) == UPLOAD_SESSION_LOST) {
+        model_note_partial_fault(&state->env, request, FAULT_REFUSED, PORT_NOT_FOUND);
+        content_release(state->env.world->arena, &upload->content);
+        upload->is_lost = true;
+    }
+    return upload->is_lost;
+}
+
 void bigquery_upload(struct bigquery *state,
                      const struct model_request *request,
                      struct model_replies *replies)
@@ -98,7 +120,8 @@ void bigquery_upload(struct bigquery *state,
     struct bytes id = chunk->upload_id;
     int64_t number = 0;
     if (!scan_text(&id, UPLOAD_NAME) || !scan_number(&id, 9, &number) || id.size > 0 ||
-        number < 1 || number > state->upload_count) {
+        number < 1 || number > state->upload_count ||
+        is_lost(state, upload_at(state, (uint32_t)number), request)) {
         bigquery_refuse(state, request, PORT_NOT_FOUND, BIGQUERY_REASON_NOT_FOUND, replies);
         bigquery_explain(replies, "Not found: Upload ", chunk->upload_id);
         return;
