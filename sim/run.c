@@ -573,6 +573,7 @@ void runner_finish(struct runner *runner, struct result *result)
         job_dispose(run->job);
     }
     if (end != RUN_END_NONE) {
+        reading_conclude(&run->world);
         judge_end(&run->judge, end);
     }
     fill_result(run, end, result);

@@ -282,6 +282,7 @@ static bool find_unsynced(struct files *files, const struct list *list, bool dro
         struct file *file = LIST_ITEM(link, struct file, link);
         found |= file->contents.synced < file->contents.count;
         if (drops_them) {
+            file->contents.has_lost_lines |= file->contents.synced < file->contents.count;
             cut_file(files, file, file->contents.synced);
         }
     }
@@ -449,6 +450,7 @@ static enum port_code truncate_file(struct files *files, const void *payload)
     if (request->lines > file->contents.count) {
         return PORT_OUT_OF_RANGE;
     }
+    file->contents.has_lost_lines = false;
     file->lessee = files->target.request_or_null->attempt;
     cut_file(files, file, narrow_u32(request->lines));
     return PORT_OK;
@@ -469,10 +471,14 @@ static enum port_code sync_directory(struct files *files, const void *payload)
     return PORT_OK;
 }
 
+/* A writer that has outlived a power failure, as in another region, learns of its loss here. */
 static enum port_code sync_file(struct files *files, const void *payload)
 {
     const struct files_path_request *request = payload;
     struct file *file = files_named(files, request->path);
+    if (file->contents.has_lost_lines) {
+        return PORT_DATA_LOSS;
+    }
     file->contents.synced = file->contents.count;
     return file->exists ? PORT_OK : PORT_NOT_FOUND;
 }

@@ -12,6 +12,7 @@ struct contents {
     struct model_content *lines;
     struct bytes *pieces_or_null; /* the bytes of each line of a real client */
     bool is_read_whole;           /* its rows are not its lines */
+    bool has_lost_lines;          /* in a power failure, and has not been resumed since */
     nanos modified;
     uint32_t count;
     uint32_t capacity;

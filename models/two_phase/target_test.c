@@ -340,6 +340,22 @@ static void a_heuristic_commit_publishes_the_rows(void **state)
          "read read_committed -> OK 1 2");
 }
 
+static void a_sync_reports_lost_lines(void **state)
+{
+    (void)state;
+    PLAY(files_model,
+         "set restart_loses 1",
+         TEMPORARY_FILE,
+         "pin files.restart power_lost",
+         "restart",
+         "Stat d/.a -> OK 0",
+         "zombie",
+         "Sync d/.a -> DATA_LOSS",
+         "restart",
+         "Truncate d/.a 0",
+         "Sync d/.a");
+}
+
 /* The last word of each Rename is FILES_RENAME_NATIVE. */
 #define STAGED_DIRECTORY                                                                           \
     "real-client", "Create d/_t/p/a", "Write d/_t/p/a 0 1,2", "Create d/b", "Write d/b 0 3",       \
@@ -547,6 +563,7 @@ TEST_MAIN(targets,
           TEST_CLAUSES("FS-05", a_restart_may_lose_unsynced_lines),
           TEST_CLAUSES("FS-12", only_names_in_synced_directories_survive_a_power_loss),
           TEST_CLAUSES("FS-13", a_truncation_takes_the_lease),
+          TEST(a_sync_reports_lost_lines),
           TEST_CLAUSES("FS-14", an_hdfs_rename_keeps_its_target),
           TEST_CLAUSES("FS-15", a_posix_rename_replaces_its_own_kind),
           TEST_CLAUSES("FS-07", a_manifest_decides_what_its_readers_see),
