@@ -13,11 +13,12 @@
 #include <inttypes.h>
 
 /* FW14: Flink does not flush a writer at barriers after the end of input. The engine delivers them
- * for the snapshot, so a record that is first written there would be lost in a real job. */
+ * for the snapshot, so a record that is first written there would be lost in a real job. A hosted
+ * sink gets only snapshotState there, as it does in Flink. */
 static void on_effect(struct judge *judge, const struct journal_entry *entry, uint32_t position)
 {
     const struct ledger_request *request = ledger_request(judge->ledger, entry->request);
-    if (entry->record == 0 || request == NULL || !request->after_end) {
+    if (entry->record == 0 || request == NULL || !request->after_end || judge->world->served) {
         return;
     }
     const struct ledger_record *equal = ledger_kin(judge->ledger, entry->record);

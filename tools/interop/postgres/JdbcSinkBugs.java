@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.OptionalLong;
 import javax.sql.XAConnection;
 import javax.transaction.xa.XAResource;
@@ -14,15 +15,19 @@ import javax.transaction.xa.Xid;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.common.JobInfoImpl;
 import org.apache.flink.api.common.TaskInfoImpl;
+import org.apache.flink.api.connector.sink2.Committer;
 import org.apache.flink.api.connector.sink2.CommittingSinkWriter;
 import org.apache.flink.api.connector.sink2.SinkWriter;
 import org.apache.flink.api.connector.sink2.StatefulSinkWriter;
 import org.apache.flink.api.connector.sink2.WriterInitContext;
+import org.apache.flink.connector.jdbc.core.datastream.sink.JdbcSink;
+import org.apache.flink.connector.jdbc.core.datastream.sink.committer.JdbcCommitable;
+import org.apache.flink.connector.jdbc.core.datastream.sink.writer.JdbcWriterState;
 import org.apache.flink.connector.jdbc.datasource.transactions.xa.domain.TransactionId;
 import org.apache.flink.util.ExceptionUtils;
 import org.postgresql.xa.PGXADataSource;
 
-/** Shows two bugs of JdbcSink's exactly-once writer on a real server. Usage: JdbcSinkBugs HOST:PORT. */
+/** Shows four bugs of JdbcSink's exactly-once mode on a real server. Usage: JdbcSinkBugs HOST:PORT. */
 public final class JdbcSinkBugs {
   private JdbcSinkBugs() {}
 
@@ -84,6 +89,46 @@ public final class JdbcSinkBugs {
     }
   }
 
+  /** In batch mode no snapshot is taken, and a committer that is not chained gets a copy. */
+  @SuppressWarnings("unchecked") // The proxy is a request for that copy.
+  private static <T> boolean ignoresCommittable(
+      SinkUnderTest<T> test, Setup setup, Connection reader) throws Exception {
+    JdbcSink<T> sink = (JdbcSink<T>) test.sink(setup);
+    var serializer = sink.getCommittableSerializer();
+    byte[] bytes;
+    try (var writer = sink.createWriter(context(new JobID()))) {
+      writer.write(test.record(new Row("{\"id\": \"c\", \"item\": \"tea\", \"quantity\": 1}")), null);
+      writer.flush(true);
+      bytes = serializer.serialize(writer.prepareCommit().iterator().next());
+    }
+    JdbcCommitable copy = serializer.deserialize(serializer.getVersion(), bytes);
+    Object request =
+        Proxy.newProxyInstance(
+            JdbcSinkBugs.class.getClassLoader(),
+            new Class<?>[] {Committer.CommitRequest.class},
+            (proxy, method, arguments) -> copy);
+    try (var committer = ((JdbcSink<T>) test.sink(setup)).createCommitter(null)) {
+      committer.commit(List.of((Committer.CommitRequest<JdbcCommitable>) request));
+    }
+    boolean isStored =
+        reader.createStatement().executeQuery("SELECT id FROM orders WHERE id = 'c'").next();
+    System.out.println("the row is there after the commit of a copy: " + isStored);
+    return !isStored;
+  }
+
+  /** After a scale-down, one writer gets the states of several. */
+  private static boolean refusesScaleDown(Setup setup) throws Exception {
+    JdbcSink<?> sink = (JdbcSink<?>) new ExactlyOnce().sink(setup);
+    var states = List.of(JdbcWriterState.empty(), JdbcWriterState.empty());
+    try {
+      sink.restoreWriter(context(new JobID()), states).close();
+      return false;
+    } catch (IllegalStateException e) {
+      System.out.println("a writer with two states: " + e.getMessage());
+      return true;
+    }
+  }
+
   public static void main(String[] arguments) throws Exception {
     Setup setup = new Setup(arguments[0], new ExactlyOnce().contract().defaults());
     String server = "jdbc:postgresql://" + arguments[0];
@@ -94,7 +139,12 @@ public final class JdbcSinkBugs {
     String url = server + "/shop?user=shop";
     try (Connection reader = DriverManager.getConnection(url)) {
       reader.createStatement().execute("CREATE TABLE orders (id text, item text, quantity bigint)");
-      System.exit(commitsEarly(setup, reader) && keepsLeftover(setup, url) ? 0 : 1);
+      boolean areShown =
+          commitsEarly(setup, reader)
+              && keepsLeftover(setup, url)
+              && ignoresCommittable(new ExactlyOnce(), setup, reader)
+              && refusesScaleDown(setup);
+      System.exit(areShown ? 0 : 1);
     }
   }
 }
