@@ -9,13 +9,19 @@
 #define S_PER_MIN  UINT64_C(60)
 #define S_PER_HOUR UINT64_C(3600)
 
+/* A decisive row has a remark at its end. */
+static bool has_same_words(const struct report_row *a, const struct report_row *b)
+{
+    return strncmp(a->words, b->words, strlen(b->words) + (a->is_decisive ? 0 : 1)) == 0;
+}
+
 size_t report_timeline_parting(const struct report_timeline *a, const struct report_timeline *b)
 {
     const size_t least = a->row_count < b->row_count ? a->row_count : b->row_count;
     size_t at = 0;
     while (at < least && a->rows[at].time_ns == b->rows[at].time_ns &&
            strcmp(a->lanes[a->rows[at].lane], b->lanes[b->rows[at].lane]) == 0 &&
-           strcmp(a->rows[at].words, b->rows[at].words) == 0) {
+           has_same_words(&a->rows[at], &b->rows[at])) {
         at++;
     }
     return at;

@@ -70,6 +70,12 @@ struct creation {
 typedef struct creation
 service_creator(struct text_pool *scratch, struct bytes name, struct bytes schema);
 
+/* How an idempotent producer numbered a request. */
+struct served_sequence {
+    uint32_t first;
+    uint32_t digest; /* equal for a request that the service takes for a retry; 0: not numbered */
+};
+
 struct served_service {
     const struct model_type *model;
     const struct served_api *apis; /* ends with a zeroed one */
@@ -103,6 +109,7 @@ struct served_service {
     const char *(*request_note)(struct text_pool *scratch,
                                 const struct port_method *method,
                                 const void *payload);
+    struct served_sequence (*sequence_of)(const struct port_method *method, const void *payload);
     void (*add_details)(struct text_pool *scratch,
                         uint16_t reason,
                         struct bytes resource,

@@ -2,6 +2,7 @@
  * but only makes the whole inconclusive if no other run counts. */
 #include "scenarios/src/commands/serve/report.h"
 
+#include "scenarios/src/run/sweep/result_page.h"
 #include "scenarios/src/run/sweep/run_reports.h"
 
 #include <inttypes.h>
@@ -172,6 +173,22 @@ print_summary(const struct served_report *report, enum report_verdict verdict, c
     (void)printf("\n");
 }
 
+static const struct report_timeline *
+draw(const struct served_verdict *verdict, bool fails, struct text_pool *pool)
+{
+    const char *faults =
+        verdict->faults.count == 0
+            ? "without faults"
+            : text_format(pool, "with %s", lines_join(verdict->faults, pool, ", "));
+    const struct diagram_frame frame = {
+        .title = fails ? "The run that fails"
+                       : text_format(pool, "The nearest run that passes: %s", faults),
+        .violation_or_null = fails ? verdict->message : NULL,
+        .request_count = verdict->requests,
+    };
+    return verdict->requests == 0 ? NULL : diagram_draw(&verdict->diagram, &frame, pool);
+}
+
 static struct report_violation violation_of(const struct served_report *report)
 {
     const struct served_verdict *failure = &report->example;
@@ -191,6 +208,10 @@ static struct report_violation violation_of(const struct served_report *report)
         .choice_count = lines.count,
         .story = failure->story.items,
         .story_count = failure->story.count,
+        .failing_or_null = draw(report->reduced.requests > 0 ? &report->reduced : failure,
+                                true,
+                                &report->session->texts),
+        .passing_or_null = draw(&report->nearest, false, &report->session->texts),
     };
 }
 
@@ -248,7 +269,8 @@ write_files(const struct served_report *report, enum report_verdict verdict, con
         .notes = notes.items,
         .note_count = notes.count,
     };
-    return run_reports_write(report->session, &run, 1, NULL);
+    const enum status page = result_page_write(report->session, &run);
+    return status_worse(page, run_reports_write(report->session, &run, 1, NULL));
 }
 
 enum status served_report_finish(const struct served_report *report)

@@ -21,9 +21,12 @@ struct served_report {
     const char *doubt_or_null; /* the first inconclusive run that had faults to offer */
     struct served_verdict
         example; /* the first failure, else the first give-up, else what judged least */
-    struct reduction reduction;  /* of that failure */
-    const char *command_or_null; /* that repeats it */
-    const char *history_or_null; /* that holds it */
+    struct reduction reduction;    /* of that failure */
+    const char *command_or_null;   /* that repeats it */
+    const char *history_or_null;   /* that holds it */
+    struct served_verdict reduced; /* the last run of the reduction that failed; else zeroed */
+    struct served_verdict
+        nearest; /* of those that passed, the last with the most faults; likewise */
     struct lines notes;
     struct lines coverage;
 };

@@ -2,6 +2,7 @@
 #include "scenarios/src/commands/serve/timeline.h"
 
 #include "scenarios/src/commands/serve/effects.h"
+#include "scenarios/src/run/story/swimlane_words.h"
 
 #include <inttypes.h>
 
@@ -13,6 +14,8 @@ struct step {
     record_id first;
     record_id second;
     uint32_t answered_at; /* position in the journal */
+    uint32_t issued_at;
+    uint32_t stored_at;
     uint8_t code;
     bool is_answered;
     bool stores_subject;
@@ -61,6 +64,7 @@ static void add_writes(struct timeline *timeline, record_id subject)
         if (effect_stores_record(&effect)) {
             step->first = step->write_count == 0 ? record : step->first;
             step->second = step->write_count++ == 1 ? record : step->second;
+            step->stored_at = effect.position;
             step->is_late = step->is_answered && step->answered_at < effect.position;
             step->stores_subject |= record == subject;
             timeline->has_subject |= record == subject;
@@ -85,8 +89,11 @@ static struct timeline summarise(const struct backend *backend, record_id subjec
     for (uint32_t i = 0; i < journal->count; i++) {
         const struct journal_entry *entry = journal_at(journal, i);
         if (entry->kind == WIRE_ANSWERED) {
-            timeline.steps[entry->request] =
-                (struct step){.is_answered = true, .answered_at = i, .code = entry->code};
+            timeline.steps[entry->request].is_answered = true;
+            timeline.steps[entry->request].answered_at = i;
+            timeline.steps[entry->request].code = entry->code;
+        } else if (entry->kind == WIRE_ISSUED) {
+            timeline.steps[entry->request].issued_at = i;
         }
     }
     add_writes(&timeline, subject);
@@ -124,40 +131,114 @@ static const char *short_name(const char *resource)
     return resource;
 }
 
+/* The earlier request that stored records under the same sequence numbers, or 0. */
+static uint32_t original_of(const struct timeline *timeline, uint32_t number)
+{
+    const uint32_t digest = backend_request(timeline->backend, number)->sequence.digest;
+    const struct step *step = &timeline->steps[number];
+    const bool is_ignored = digest != 0 && step->write_count == 0 && step->code == PORT_OK;
+    for (uint32_t earlier = is_ignored ? number - 1 : 0; earlier > 0; earlier--) {
+        if (backend_request(timeline->backend, earlier)->sequence.digest == digest &&
+            timeline->steps[earlier].write_count > 0) {
+            return earlier;
+        }
+    }
+    return 0;
+}
+
+static const char *call_of(const struct served_request *request, struct text_pool *pool)
+{
+    return text_format(pool,
+                       "%s#%" PRIu32 "%s%s%s%s",
+                       request->method->name,
+                       request->occurrence.at_destination,
+                       request->resource[0] == '\0' ? "" : " ",
+                       short_name(request->resource),
+                       request->offset < 0 ? ""
+                                           : text_format(pool, " offset=%" PRId64, request->offset),
+                       request->sequence.digest == 0
+                           ? ""
+                           : text_format(pool, " sequence=%" PRIu32, request->sequence.first));
+}
+
+/* What the service did with the records of a request, or NULL. */
+static const char *
+effect_of(const struct timeline *timeline, uint32_t number, struct text_pool *pool)
+{
+    const struct step *step = &timeline->steps[number];
+    const uint32_t original = original_of(timeline, number);
+    if (original != 0) {
+        return text_format(pool,
+                           "taken for a retry of %s, and not stored",
+                           call_of(backend_request(timeline->backend, original), pool));
+    }
+    if (step->write_count == 0) {
+        return NULL;
+    }
+    const char *text = text_format(
+        pool, "%sstored %s", step->is_late ? "later " : "", label_of(timeline, step->first, pool));
+    if (step->write_count > 1) {
+        text = text_format(pool, "%s, %s", text, label_of(timeline, step->second, pool));
+    }
+    return step->write_count > 2
+               ? text_format(pool, "%s and %" PRIu32 " more", text, step->write_count - 2)
+               : text;
+}
+
 static const char *
 line_of(const struct timeline *timeline, const struct journal_entry *issued, struct text_pool *pool)
 {
-    const struct served_request *request = backend_request(timeline->backend, issued->request);
     const struct step *step = &timeline->steps[issued->request];
-    const char *line = text_format(
-        pool,
-        "%3" PRIu64 ".%03" PRIu64 " s  %s#%" PRIu32 "%s%s%s -> %s",
-        issued->time / SECONDS(1),
-        issued->time % SECONDS(1) / MS(1),
-        request->method->name,
-        request->occurrence.at_destination,
-        request->resource[0] == '\0' ? "" : " ",
-        short_name(request->resource),
-        request->offset < 0 ? "" : text_format(pool, " offset=%" PRId64, request->offset),
-        step->is_answered ? port_code_name(step->code) : "no response");
+    const char *line =
+        text_format(pool,
+                    "%3" PRIu64 ".%03" PRIu64 " s  %s -> %s",
+                    issued->time / SECONDS(1),
+                    issued->time % SECONDS(1) / MS(1),
+                    call_of(backend_request(timeline->backend, issued->request), pool),
+                    step->is_answered ? port_code_name(step->code) : "no response");
     const struct lines faults = faults_of(timeline->backend, issued->request, pool);
     for (size_t i = 0; i < faults.count; i++) {
         line = text_format(pool, "%s [%s]", line, strrchr(faults.items[i], '=') + 1);
     }
-    if (step->write_count > 0) {
-        line = text_format(pool,
-                           "%s, %sstored %s",
-                           line,
-                           step->is_late ? "later " : "",
-                           label_of(timeline, step->first, pool));
-    }
-    if (step->write_count > 1) {
-        line = text_format(pool, "%s, %s", line, label_of(timeline, step->second, pool));
-    }
-    if (step->write_count > 2) {
-        line = text_format(pool, "%s and %" PRIu32 " more", line, step->write_count - 2);
-    }
-    return line;
+    const char *effect = effect_of(timeline, issued->request, pool);
+    return effect == NULL ? line : text_format(pool, "%s, %s", line, effect);
+}
+
+static struct diagram_moment
+moment_at(const struct timeline *timeline, uint32_t position, const char *words_or_null)
+{
+    return (struct diagram_moment){
+        position, journal_at(timeline->backend->world.journal, position)->time, words_or_null};
+}
+
+static void add_to_diagram(const struct timeline *timeline,
+                           uint32_t number,
+                           struct text_pool *pool,
+                           struct diagram *diagram)
+{
+    const struct served_request *request = backend_request(timeline->backend, number);
+    const struct step *step = &timeline->steps[number];
+    const struct lines faults = faults_of(timeline->backend, number, pool);
+    const char *injected = faults.count == 0
+                               ? NULL
+                               : text_format(pool, "injected: %s", lines_join(faults, pool, ", "));
+    const char *call = call_of(request, pool);
+    const struct diagram_request drawn = {
+        .service = swimlane_service_name(pool, served_services[request->service]->model),
+        .sent = moment_at(timeline, step->issued_at, text_format(pool, "sends %s", call)),
+        .fault = moment_at(timeline, step->issued_at, injected),
+        .effect = moment_at(timeline,
+                            step->write_count > 0 ? step->stored_at : step->issued_at,
+                            effect_of(timeline, number, pool)),
+        .response = moment_at(timeline,
+                              step->answered_at,
+                              step->is_answered
+                                  ? text_format(pool, "%s -> %s", call, port_code_name(step->code))
+                                  : NULL),
+        .learnt = step->code == PORT_OK ? REPORT_LEARNT_OK : REPORT_LEARNT_ERROR,
+        .took_effect = step->write_count > 0,
+    };
+    diagram_add(diagram, pool, &drawn);
 }
 
 static void add_step(const struct timeline *timeline,
@@ -167,6 +248,7 @@ static void add_step(const struct timeline *timeline,
 {
     const struct buffer *fired = &timeline->backend->plan.fired;
     lines_add(&verdict->story, pool, line_of(timeline, issued, pool));
+    add_to_diagram(timeline, issued->request, pool, &verdict->diagram);
     for (uint32_t i = 0; i < BUFFER_COUNT(fired, struct fired_fault); i++) {
         const struct fired_fault *fault = BUFFER_AT(fired, struct fired_fault, i);
         if (fault->request == issued->request) {
@@ -217,7 +299,7 @@ is_about(const struct timeline *timeline, uint32_t number, uint32_t carrier, boo
         return number > carrier &&
                request->resource == backend_request(timeline->backend, carrier)->resource;
     }
-    return (step->code != PORT_OK || request->is_faulted) &&
+    return (step->code != PORT_OK || request->is_faulted || original_of(timeline, number) != 0) &&
            (!is_narrow ||
             (number >= timeline->before_subject && number <= timeline->after_subject));
 }
@@ -232,6 +314,7 @@ void timeline_of_record(const struct backend *backend,
     const uint32_t carrier = subject->next != 0 ? 0 : subject->last_request;
     struct timeline timeline = summarise(backend, record);
     uint32_t count = 0;
+    verdict->record = verdict->record == 0 ? record : verdict->record;
     for (uint32_t pass = 0; pass < 2 && count == 0; pass++) {
         for (uint32_t i = 0; i < journal->count && count <= STORY_MAX; i++) {
             const struct journal_entry *entry = journal_at(journal, i);

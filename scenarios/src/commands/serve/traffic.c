@@ -164,6 +164,10 @@ static void send_call(void *context,
         .has_short_deadline =
             target_or_null->has_deadline && envelope->deadline <= SHORT_DEADLINE_MAX,
     };
+    const struct served_service *service = served_services[request.service];
+    if (service->sequence_of != NULL) {
+        request.sequence = service->sequence_of(method, envelope->payload);
+    }
     backend->plan.expects_records = backend->records.expected.size > 0;
     request.is_near_end = request.is_write && is_near_end(backend, envelope);
     request.occurrence = fault_plan_reach(&backend->plan, method->name, request.destination);

@@ -5,6 +5,7 @@
 
 #include "reports/records.h"
 #include "scenarios/src/commands/serve/backend.h"
+#include "scenarios/src/commands/serve/diagram.h"
 #include "scenarios/src/commands/serve/lines.h"
 
 struct served_verdict {
@@ -28,6 +29,8 @@ struct served_verdict {
     struct lines faults;
     struct lines suspects; /* the faults that hit requests which wrote the subject */
     struct lines story;
+    struct diagram diagram; /* of the same requests */
+    record_id record;       /* that they are about; 0: none */
     struct lines notes;
 };
 

@@ -305,14 +305,18 @@ static const char *summary_or(const struct message_context *context,
                               const void *value,
                               const char *fields)
 {
-    uint8_t buffer[FIELDS_SIZE];
+    uint8_t buffer[2 * FIELDS_SIZE];
     struct byte_writer writer;
     byte_writer_init(&writer, buffer, sizeof(buffer));
     if (context->print->summary != NULL) {
         context->print->summary(message, value, &writer);
     }
+    const size_t size = byte_writer_view(&writer).size;
     return writer.size == 0 ? fields
-                            : escaped(context->texts, buffer, byte_writer_view(&writer).size);
+                            : text_format(context->texts,
+                                          "%s%s",
+                                          escaped(context->texts, buffer, size),
+                                          writer.size > size ? " ..." : "");
 }
 
 struct printed_message message_print(const struct message_context *context,

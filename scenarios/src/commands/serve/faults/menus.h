@@ -4,6 +4,7 @@
 
 #include "scenarios/src/commands/serve/settings.h"
 #include "scenarios/src/edge/input.h"
+#include "scenarios/src/edge/served.h"
 #include "scenarios/src/setup/services/service.h"
 
 struct occurrence {
@@ -23,6 +24,7 @@ struct served_request {
     const char *resource;
     const char *destination; /* the queue, table or topic of the resource */
     int64_t offset;          /* negative: none */
+    struct served_sequence sequence;
     struct occurrence occurrence;
     uint32_t payload_digest;
     uint8_t service;

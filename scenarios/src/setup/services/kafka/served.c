@@ -2,6 +2,7 @@
 #include "models/two_phase/target.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/setup/services/service.h"
+#include "sinks/base/digest.h"
 #include "sinks/port/kafka.h"
 
 /* "@key", "@value", or the last header of that name. */
@@ -46,6 +47,29 @@ record_field(struct text_pool *scratch, struct bytes value, const char *field)
                         : service_json_field(scratch, record->value, field);
 }
 
+static struct served_sequence sequence_of(const struct port_method *method, const void *payload)
+{
+    const struct kafka_produce_request *request = payload;
+    struct served_sequence sequence = {0};
+    for (uint32_t i = method->request == &kafka_produce_request_message ? request->batches.count
+                                                                        : 0;
+         i > 0;
+         i--) {
+        const struct kafka_batch *batch = request->batches.items[i - 1];
+        const uint64_t parts[] = {digest_bytes(batch->topic),
+                                  batch->partition,
+                                  batch->producer_id,
+                                  batch->epoch,
+                                  batch->sequence,
+                                  batch->records.count};
+        for (size_t k = 0; k < ARRAY_COUNT(parts) && batch->producer_id != 0; k++) {
+            sequence.digest = (uint32_t)digest_mix(digest_fold(sequence.digest, parts[k])) | 1;
+        }
+        sequence.first = batch->sequence;
+    }
+    return sequence;
+}
+
 static const struct served_api no_grpc[] = {{0}};
 
 /* Flink's KafkaSink asks for a transaction timeout of one hour, which a default broker refuses. */
@@ -57,6 +81,7 @@ const struct served_service served_kafka = {
     .default_options = "{\"transaction_max_timeout_ms\": 3600000}",
     .write_methods = "Produce EndTxn InitProducerId AddPartitionsToTxn",
     .destination_segments = 1,
+    .sequence_of = sequence_of,
     .record_key = record_key,
     .record_field = record_field,
 };

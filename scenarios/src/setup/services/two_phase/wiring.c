@@ -135,10 +135,35 @@ static const struct print_label labels[] = {{"transactional_id", "id"},
                                             {NULL, NULL}};
 static const struct wiring_print print = {.labels = labels, .effect = print_effect};
 
+/* Sequence number 0 matters, and would be left out as a default. */
+static void summarize_produce(const struct kafka_produce_request *request,
+                              struct byte_writer *writer)
+{
+    for (uint32_t i = 0; i < request->batches.count; i++) {
+        const struct kafka_batch *batch = request->batches.items[i];
+        if (i == 0 && batch->producer_id != 0) {
+            format_append(writer,
+                          " producer_id=%" PRIu64 " epoch=%" PRIu32,
+                          batch->producer_id,
+                          batch->epoch);
+        }
+        format_append(writer, " %.*s/%" PRIu32, FORMAT_BYTES(batch->topic), batch->partition);
+        if (batch->producer_id != 0) {
+            format_append(writer, " sequence=%" PRIu32, batch->sequence);
+        }
+    }
+    if (request->transactional_id.size > 0) {
+        format_append(writer, " id=%.*s", FORMAT_BYTES(request->transactional_id));
+    }
+}
+
 /* Each partition of a response, as "orders/2: NOT_LEADER_OR_FOLLOWER". */
 static void
 summarize_kafka(const struct port_message *message, const void *value, struct byte_writer *writer)
 {
+    if (message == &kafka_produce_request_message) {
+        summarize_produce(value, writer);
+    }
     const struct kafka_results *results = value;
     for (uint32_t i = 0; message == &kafka_results_message && i < results->partitions.count; i++) {
         const struct kafka_result *result = results->partitions.items[i];
