@@ -66,7 +66,8 @@ java-examples: $(EXAMPLES_BUILT) ## check every example sink in Java; JAVA_SEEDS
 # The first Maven run fetches what the second one needs.
 java-template: build/sinkproof shim $(JAVA_HOST) ## a new Java sink builds and passes its check and its JUnit test
 	rm -rf build/java/new && build/sinkproof new-sink --language java build/java/new
-	cd build/java/new && $(MAVEN) test -Dgroups=none && $(MAKE) target/classpath
+	cd build/java/new && $(MAVEN) test -Dgroups=none && \
+	    $(MAKE) target/classpath SINKPROOF=$(abspath build/sinkproof)
 	tools/interop/offline $(MAKE) -j1 -C build/java/new check test \
 	    SINKPROOF=$(abspath build/sinkproof) FLAGS='--seeds $(JAVA_SEEDS)'
 	SINKPROOF=$(abspath build/sinkproof) tools/interop/offline tools/readme-report build/java/new

@@ -29,18 +29,24 @@ install_tree = umask 022 && mkdir -p "$(ROOT)/$2" && cp --parents --no-preserve=
 
 # Python imports the host straight from this wheel, and pip installs it.
 WHEEL = build/hosts/sinkproof-$(VERSION)-py3-none-any.whl
-build/hosts/%.whl: sinks/hosts/python/pyproject.toml $(shell find sinks/hosts/python/sinkproof -name '*.py')
+# Users of 0.3.0 name their wheel by its path, or as the only one in its folder. So today's code is also
+# installed there, under that version.
+WHEEL_0_3 := build/hosts/sinkproof-0.3.0-py3-none-any.whl
+build/hosts/sinkproof-%-py3-none-any.whl: sinks/hosts/python/pyproject.toml \
+    $(shell find sinks/hosts/python/sinkproof -name '*.py')
 	tools/setup packages flit
-	rm -f build/hosts/*.whl
-	/usr/bin/python3 -m flit_core.wheel --outdir $(@D) $(<D) >/dev/null
+	work=$$(mktemp -d build/wheel.XXXXXX) && cp -r $(<D)/sinkproof $$work && \
+	    sed 's/^version = .*/version = "$*"/' $< >$$work/$(<F) && \
+	    /usr/bin/python3 -m flit_core.wheel --outdir $(@D) $$work >/dev/null && rm -r $$work
 
 # JAVA=0 leaves out the Java host, which needs Maven to build.
 JAVA ?= 1
 INSTALLED_JAVA = $(if $(filter 0,$(JAVA)),,$(JAVA_HOST))
 
-install: $(BINARY) $(ARCHIVES) $$(SHIM) $$(WHEEL) $$(INSTALLED_JAVA) ## under PREFIX=/usr/local: binary, hosts, docs, scenarios, what plugins need
-	rm -f "$(ROOT)"/lib/sinkproof/*.whl
-	install -D -m 644 -t "$(ROOT)/lib/sinkproof" $(SHIM) $(WHEEL) $(INSTALLED_JAVA) $(INSTALLED_JAVA:.jar=.pom)
+install: $(BINARY) $(ARCHIVES) $$(SHIM) $$(WHEEL) $(WHEEL_0_3) $$(INSTALLED_JAVA) ## under PREFIX=/usr/local: binary, hosts, docs, scenarios, what plugins need
+	rm -f "$(ROOT)"/lib/sinkproof/python/*.whl
+	install -D -m 644 -t "$(ROOT)/lib/sinkproof/python" $(WHEEL)
+	install -D -m 644 -t "$(ROOT)/lib/sinkproof" $(SHIM) $(WHEEL_0_3) $(INSTALLED_JAVA) $(INSTALLED_JAVA:.jar=.pom)
 	install -D -m 755 $(BINARY) "$(ROOT)/bin/sinkproof"
 	install -D -m 644 docs/sinkproof.1 "$(ROOT)/share/man/man1/sinkproof.1"
 	install -D -m 644 tools/package/completion.bash "$(ROOT)/share/bash-completion/completions/sinkproof"

@@ -7,8 +7,8 @@ PYTHON_TOOLS := build/linters/bin
 TEST_STEPS += python-host python-quick
 CHECK_STEPS += python-host python-quick
 
-build/linters/pytest-installed: build/linters/installed
-	$(PYTHON_TOOLS)/pip install -q --disable-pip-version-check pytest==9.2.0 debugpy==1.8.23
+build/linters/pytest-installed: build/linters/installed tools/make/python.mk
+	$(PYTHON_TOOLS)/pip install -q --disable-pip-version-check pytest==9.2.0 debugpy==1.8.23 coverage==7.18.0
 	touch $@
 
 python-host: release shim build/linters/pytest-installed ## the Python host: ruff, mypy --strict and its unit tests

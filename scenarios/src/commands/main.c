@@ -3,6 +3,7 @@
 #include "scenarios/src/base/interrupt.h"
 #include "scenarios/src/base/text.h"
 #include "scenarios/src/run/command.h"
+#include "scenarios/src/run/hosted/launch.h"
 #include "scenarios/src/run/hosted/sql.h"
 #include "scenarios/src/run/session.h"
 #include "scenarios/src/setup/services/catalogue.h"
@@ -60,7 +61,7 @@
 #define JUDGING_OPTIONS                                                                            \
     OPTION_EXPECT, OPTION_ORDER_BY, OPTION_KEY, OPTION_COMPARE, OPTION_ALLOW_UNJUDGED,             \
         OPTION_GUARANTEE, OPTION_DESTINATION, OPTION_MAX_MEMORY, OPTION_JSON, OPTION_JUNIT,        \
-        OPTION_SARIF, OPTION_SUMMARY
+        OPTION_HTML, OPTION_SARIF, OPTION_SUMMARY
 #define SERVE_OPTIONS                                                                              \
     JUDGING_OPTIONS, OPTION_SEED, OPTION_SEEDS, OPTION_FAULTS, OPTION_PROFILE, OPTION_HOST,        \
         OPTION_PORT, OPTION_HISTORY, OPTION_OUT, OPTION_ATTEMPTS, OPTION_NO_REDUCE,                \
@@ -255,7 +256,9 @@ static void print_overview(FILE *file)
         }
     }
     (void)fprintf(file,
-                  "  %-16s %s\n  %-16s %s\n  %-16s %s\n\n"
+                  "  %-16s %s\n  %-16s %s\n  %-16s %s\n"
+                  "  --print-jar, --print-python-package\n"
+                  "                   the library for a project in Java or Python\n\n"
                   "exit status: 0 as expected; 1 a claim or expectation broken, or inconclusive;\n"
                   "2 usage or bad input; 3 nondeterminism; 4 a limit or an internal error\n",
                   "help",
@@ -282,18 +285,30 @@ static enum status print_version(void)
     return STATUS_OK;
 }
 
-static enum status print_include(void)
+/* Where the parts of this installation are, for the build of a user's project. */
+static const struct {
+    const char *flag;
+    const char *(*find)(struct text_pool *pool);
+    const char *missing;
+} places[] = {
+    {"--print-include",
+     include_folder,
+     "neither ../include/sinkproof nor a source tree beside the binary"},
+    {"--print-jar", launch_jar, "the Java host is missing; in a checkout, run make java-host"},
+    {"--print-python-package", launch_python_package, "the Python host is missing"},
+};
+
+static enum status print_place(size_t index)
 {
     struct text_pool texts = {0};
-    const char *folder = include_folder(&texts);
-    if (folder == NULL) {
-        complain(
-            "--print-include: neither ../include/sinkproof nor a source tree beside the binary");
+    const char *path = places[index].find(&texts);
+    if (path == NULL) {
+        complain("%s: %s", places[index].flag, places[index].missing);
     } else {
-        (void)printf("%s\n", folder);
+        (void)printf("%s\n", path);
     }
     text_pool_fini(&texts);
-    return folder == NULL ? STATUS_USAGE : STATUS_OK;
+    return path == NULL ? STATUS_USAGE : STATUS_OK;
 }
 
 static enum status unknown_command(const char *name)
@@ -376,8 +391,10 @@ static enum status dispatch(size_t count, const char **words, const char *progra
     if (strcmp(words[0], "--version") == 0) {
         return print_version();
     }
-    if (strcmp(words[0], "--print-include") == 0) {
-        return print_include();
+    for (size_t i = 0; i < ARRAY_COUNT(places); i++) {
+        if (strcmp(words[0], places[i].flag) == 0) {
+            return print_place(i);
+        }
     }
     if (strcmp(words[0], "help") == 0 || strcmp(words[0], "--help") == 0 ||
         strcmp(words[0], "-h") == 0) {

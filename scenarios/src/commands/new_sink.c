@@ -143,11 +143,7 @@ static size_t find_mark(struct bytes text,
 
 static bool write_filled(FILE *stream, const struct new_sink *made, struct bytes text)
 {
-    const char *hosts = launch_hosts_folder(made->texts);
-    const char *package = launch_python_package(made->texts);
     const struct placeholder placeholders[] = {
-        {"@HOSTS@", hosts != NULL ? hosts : ""},
-        {"@PYTHON_PACKAGE@", package != NULL ? package : ""},
         {"@NAME@", made->name},
         {"@LIBRARY@", made->library},
     };
@@ -167,7 +163,8 @@ static bool write_filled(FILE *stream, const struct new_sink *made, struct bytes
     return complete;
 }
 
-/* In the name of a template, "__" stands for a slash. Makes the folders on the way. */
+/* In the name of a template, "__" stands for a slash, and gitignore lacks its dot. Makes the folders on
+ * the way. */
 static const char *target_of(const struct new_sink *made, const char *template)
 {
     const char *folder = made->folder;
@@ -177,8 +174,12 @@ static const char *target_of(const struct new_sink *made, const char *template)
     }
     const enum err error = folder_make(folder);
     (void)error; /* writing the file then fails */
-    return text_format(
-        made->texts, "%s/%.*s", folder, (int)(strlen(template) - strlen(ENDING)), template);
+    return text_format(made->texts,
+                       "%s/%s%.*s",
+                       folder,
+                       strcmp(template, "gitignore" ENDING) == 0 ? "." : "",
+                       (int)(strlen(template) - strlen(ENDING)),
+                       template);
 }
 
 /* Make one file from its template. */
@@ -227,6 +228,23 @@ static enum status make_files(const struct new_sink *made)
     return status;
 }
 
+/* So that Maven and an IDE work at once. The project's Makefile renews the copy, or makes it if the jar
+ * is not built yet. */
+static enum status copy_java_host(const struct new_sink *made)
+{
+    const char *jar = launch_jar(made->texts);
+    const char *folder = text_format(made->texts, "%s/.sinkproof", made->folder);
+    struct bytes content = {0};
+    if (jar == NULL ||
+        (file_read(made->texts, jar, &content) == ERR_OK && folder_make(folder) == ERR_OK &&
+         file_write(text_format(made->texts, "%s/%s", folder, last_part(made->texts, jar)),
+                    content) == ERR_OK)) {
+        return STATUS_OK;
+    }
+    complain("new-sink: %s cannot be copied to %s", jar, folder);
+    return STATUS_USAGE;
+}
+
 static void say_what_is_next(const struct new_sink *made, const char *program)
 {
     const char *sinkproof = text_shell_word(made->texts, program);
@@ -260,6 +278,9 @@ enum status command_new_sink(const struct options *options)
     enum status status = choose(&made, options);
     if (status == STATUS_OK) {
         status = make_files(&made);
+    }
+    if (status == STATUS_OK && made.language == language_of("java")) {
+        status = copy_java_host(&made);
     }
     if (status == STATUS_OK) {
         say_what_is_next(&made, options->program);

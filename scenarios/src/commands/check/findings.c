@@ -76,6 +76,7 @@ const char *findings_save_seed(struct generator *generator, uint64_t seed)
 static bool is_telling(const struct setting *setting)
 {
     return setting->place != SETTING_VARIABLE && setting->type != FIELD_TYPE_NAMES &&
+           strncmp(setting->path, "engine.zombie", strlen("engine.zombie")) != 0 &&
            strncmp(setting->path, "budgets.", strlen("budgets.")) != 0 &&
            strncmp(setting->path, "faults.cap", strlen("faults.cap")) != 0;
 }

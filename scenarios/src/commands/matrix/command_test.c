@@ -147,6 +147,11 @@ static void merged_shards_of_a_matrix_leave_the_bytes_of_the_whole(void **state)
                   " \"$SINKPROOF\" merge s1.json odd.json",
                   2);
     workshop_says(workshop, "a matrix of this version and its clauses");
+    workshop_must(*state,
+                  "for n in 1 2; do jq '.made.version = \"0.3.0\" | .made.clauses = \"0x1\"' "
+                  "s$n.json >p$n.json;"
+                  " done && \"$SINKPROOF\" merge p1.json p2.json",
+                  0);
     /* Shards of 0.2.0 merge with each other only, and the result keeps their version. */
     workshop_must(
         workshop,

@@ -15,7 +15,7 @@
 
 #define WORDS_MAX  128u
 #define SHIM_FILE  "libsinkproof_shim.so"
-#define WHEEL_FILE "sinkproof-" SINKPROOF_VERSION "-py3-none-any.whl"
+#define WHEEL_FILE "python/sinkproof-" SINKPROOF_VERSION "-py3-none-any.whl"
 #define JAR_FILE   "sinkproof-flink.jar"
 
 /* One collector thread, an early start of the quick compiler, and huge pages where the kernel has
@@ -80,7 +80,7 @@ static const char *installed_folder(struct text_pool *pool)
     return file_exists(folder) ? folder : NULL;
 }
 
-const char *launch_hosts_folder(struct text_pool *pool)
+static const char *hosts_folder(struct text_pool *pool)
 {
     const char *installed = installed_folder(pool);
     const char *source = source_folder(pool);
@@ -90,7 +90,7 @@ const char *launch_hosts_folder(struct text_pool *pool)
 
 static const char *artifact(struct text_pool *pool, const char *name)
 {
-    const char *folder = launch_hosts_folder(pool);
+    const char *folder = hosts_folder(pool);
     const char *path = folder == NULL ? NULL : text_format(pool, "%s/%s", folder, name);
     return path != NULL && file_exists(path) ? path : NULL;
 }
@@ -98,6 +98,11 @@ static const char *artifact(struct text_pool *pool, const char *name)
 const char *launch_shim(struct text_pool *pool)
 {
     return artifact(pool, SHIM_FILE);
+}
+
+const char *launch_jar(struct text_pool *pool)
+{
+    return artifact(pool, JAR_FILE);
 }
 
 const char *launch_python_package(struct text_pool *pool)
@@ -115,7 +120,7 @@ prepare_java(struct text_pool *pool, const struct options *options, struct list 
     const char *home = variable("JAVA_HOME");
     const char *java =
         program_on_path(pool, home[0] == '\0' ? "java" : text_format(pool, "%s/bin/java", home));
-    const char *jar = artifact(pool, JAR_FILE);
+    const char *jar = launch_jar(pool);
     if (java == NULL) {
         return home[0] == '\0'
                    ? "there is no java on PATH; install a JDK 17 or later, or set JAVA_HOME"

@@ -28,7 +28,7 @@ const char *launch_shim(struct text_pool *pool);
 /* The wheel or folder of the Python package, for pip and PYTHONPATH, or NULL. */
 const char *launch_python_package(struct text_pool *pool);
 
-/* The folder of the hosts' artifacts, or NULL. */
-const char *launch_hosts_folder(struct text_pool *pool);
+/* The Java host, or NULL. */
+const char *launch_jar(struct text_pool *pool);
 
 #endif

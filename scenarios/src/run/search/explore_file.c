@@ -350,7 +350,7 @@ static enum err read_of_earlier_release(const char *path,
                    EXPLORE_FILE_MESSAGE,
                    "\"%.200s\": was written by %s; its runs are made again",
                    path,
-                   is_version_1 ? "0.1.0 and has no fingerprint of its inputs" : "0.2.0");
+                   is_version_1 ? "0.1.0 and has no fingerprint of its inputs" : "0.2.0 or 0.3.0");
     return ERR_OK;
 }
 
@@ -369,9 +369,10 @@ enum err explore_file_read(const char *path,
     message[0] = '\0';
     if (error == ERR_OK) {
         struct byte_reader start = body;
-        error = inputs_are_of_0_2(byte_reader_bytes(&start, byte_reader_u32_le(&start)))
-                    ? read_of_earlier_release(path, what, false, explored, &body, message)
-                    : read_body(what, false, explored, &body);
+        error =
+            inputs_earlier_release(byte_reader_bytes(&start, byte_reader_u32_le(&start))) != NULL
+                ? read_of_earlier_release(path, what, false, explored, &body, message)
+                : read_body(what, false, explored, &body);
     } else if (error == ERR_VERSION) {
         error = open_frame((struct bytes){data, size}, FRONTIER_MAGIC_1, &body);
         error = error == ERR_OK

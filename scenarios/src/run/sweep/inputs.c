@@ -117,15 +117,20 @@ const char *inputs_difference(struct text_pool *texts, const char *a, const char
     return text_format(texts, "%.*s", (int)strcspn(part, "= "), part);
 }
 
-bool inputs_are_of_0_2(struct bytes text)
+const char *inputs_earlier_release(struct bytes text)
 {
+    static const char *const releases[] = {"0.2.0", "0.3.0"};
     while (text.size > 0) {
         struct bytes part = words_split(&text, ' ');
-        if (words_skip(&part, "version=0.2.0/")) {
-            return true;
+        const struct bytes version =
+            words_skip(&part, "version=") ? words_split(&part, '/') : BYTES_LITERAL("");
+        for (size_t i = 0; i < ARRAY_COUNT(releases); i++) {
+            if (words_equal(version, releases[i])) {
+                return releases[i];
+            }
         }
     }
-    return false;
+    return NULL;
 }
 
 void inputs_warn_missing(const char *path)

@@ -18,8 +18,8 @@ uint64_t inputs_file_digest(const char *path_or_null);
 /* The name of the first part that differs, such as "sink", or NULL. */
 const char *inputs_difference(struct text_pool *texts, const char *a, const char *b);
 
-/* Whether a text has a fingerprint of 0.2.0. No part of it can be compared with today's. */
-bool inputs_are_of_0_2(struct bytes text);
+/* The earlier release whose fingerprint a text has, or NULL. No part of it can be compared with today's. */
+const char *inputs_earlier_release(struct bytes text);
 
 /* Warn that a file was written without a fingerprint, as by 0.1.0. */
 void inputs_warn_missing(const char *path);

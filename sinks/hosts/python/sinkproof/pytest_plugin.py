@@ -1,10 +1,12 @@
-"""The `served` fixture, which pytest loads once this package is installed."""
+"""The `served` fixture and the progress of checks. pytest loads this from the installed package."""
 
 from collections.abc import Generator, Iterator, Mapping
+from contextlib import nullcontext
 from typing import Any
 
 import pytest
 
+from sinkproof import _progress
 from sinkproof.server import Server
 
 
@@ -13,6 +15,17 @@ def pytest_configure(config: pytest.Config) -> None:
         "markers",
         "sinkproof(seeds=, create=, guarantee=, key=, ...): settings of the `served` fixture",
     )
+
+    def show_progress(line: str) -> None:
+        terminal = config.pluginmanager.get_plugin("terminalreporter")
+        capture = config.pluginmanager.get_plugin("capturemanager")
+        if terminal is not None:
+            with capture.global_and_fixture_disabled() if capture else nullcontext():
+                terminal.write_line(line)
+                terminal.flush()
+
+    _progress.listeners.append(show_progress)
+    config.add_cleanup(lambda: _progress.listeners.remove(show_progress))
 
 
 def _settings(node: Any) -> dict[str, Any]:

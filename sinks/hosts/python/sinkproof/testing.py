@@ -5,7 +5,9 @@ import os
 import shutil
 import subprocess
 import sys
+from pathlib import Path
 
+from sinkproof import _progress
 from sinkproof.sink import Sink
 
 _VIOLATION = 1
@@ -20,12 +22,41 @@ def program() -> str:
     return path
 
 
+def _value_of(flag: str, words: list[str]) -> str | None:
+    for word, following in zip(words, [*words[1:], ""], strict=False):
+        if word == flag or word.startswith(f"{flag}="):
+            return following if word == flag else word.partition("=")[2]
+    return None
+
+
+def _run(command: list[str], environment: dict[str, str]) -> tuple[int, str]:
+    report = []
+    with subprocess.Popen(
+        command,
+        env={**environment, "SINKPROOF_PROGRESS": "1"},
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        encoding="utf-8",
+        errors="replace",
+    ) as process:
+        try:
+            for line in process.stdout or ():
+                if line.startswith(_progress.PREFIX):
+                    _progress.show(line.rstrip())
+                else:
+                    report.append(line)
+            return process.wait(), "".join(report)
+        finally:
+            process.kill()
+
+
 def check(sink: type[Sink] | str | os.PathLike[str], *flags: str | os.PathLike[str]) -> str:
     """Check a sink, given as its class or as FILE.py[:CLASS], and return the report.
 
     `flags` are those of `sinkproof check`. The sink runs in this interpreter's environment. Raises
     AssertionError with the report unless the guarantee holds, and RuntimeError if the check could
-    not be made.
+    not be made. The report of a violation links to its diagram.
     """
     __tracebackhide__ = True
     if isinstance(sink, type):
@@ -34,20 +65,16 @@ def check(sink: type[Sink] | str | os.PathLike[str], *flags: str | os.PathLike[s
         sink = f"{inspect.getfile(sink)}:{sink.__name__}"
     # Test runners extend sys.path, and the sink's imports may rely on that.
     search_path = os.pathsep.join(entry for entry in sys.path if entry)
-    result = subprocess.run(
-        [program(), "check", sink, *flags],
-        env={"SINKPROOF_PYTHON": sys.executable, **os.environ, "PYTHONPATH": search_path},
-        stdin=subprocess.DEVNULL,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        encoding="utf-8",
-        errors="replace",
-        check=False,
+    words = [os.fspath(flag) for flag in flags]
+    if _value_of("--html", words) is None:
+        name = Path(sink).name.replace(".py", "").replace(":", "-")
+        words.append(f"--html={_value_of('--out', words) or 'sinkproof-failures'}/{name}.html")
+    status, report = _run(
+        [program(), "check", os.fspath(sink), *words],
+        {"SINKPROOF_PYTHON": sys.executable, **os.environ, "PYTHONPATH": search_path},
     )
-    if result.returncode == _VIOLATION:
-        raise AssertionError(f"sinkproof check {os.fspath(sink)} failed:\n{result.stdout}")
-    if result.returncode != 0:
-        raise RuntimeError(
-            f"sinkproof check ended with status {result.returncode}:\n{result.stdout}"
-        )
-    return result.stdout
+    if status == _VIOLATION:
+        raise AssertionError(f"sinkproof check {os.fspath(sink)} failed:\n{report}")
+    if status != 0:
+        raise RuntimeError(f"sinkproof check ended with status {status}:\n{report}")
+    return report

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Runs sinkproof from a test. The program is named by the system property {@code sinkproof} or the
@@ -16,11 +17,14 @@ import java.util.List;
  */
 public final class Sinkproof {
   private static final int VIOLATION = 1;
+  private static final String PROGRESS = "sinkproof: progress: ";
+  private static final long POLL_MS = 200;
 
   private Sinkproof() {}
 
   /**
    * Runs {@code sinkproof check} with the test's own class path and JVM, and returns its report.
+   * Progress goes to standard error, and the report of a violation links to its diagram.
    *
    * @param flags further arguments, such as {@code "--seeds", "1-200"}
    * @throws AssertionError with the report, if the sink breaks its guarantee
@@ -43,12 +47,17 @@ public final class Sinkproof {
         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     ProcessBuilder command = command(List.of("check", sink.getName(), "--classpath", classPath));
     command.command().addAll(List.of(flags));
+    if (valueOf("--html", flags, null) == null) {
+      String folder = valueOf("--out", flags, "sinkproof-failures");
+      command.command().add("--html=" + Path.of(folder, sink.getSimpleName() + ".html"));
+    }
+    command.environment().put("SINKPROOF_PROGRESS", "1");
     command.environment().put("JAVA_HOME", System.getProperty("java.home"));
     try {
       Path output = Files.createTempFile("sinkproof-", ".log");
       try {
-        int status = waitFor(start(command.redirectOutput(output.toFile())));
-        return verdict(status, new String(Files.readAllBytes(output), StandardCharsets.UTF_8));
+        int status = waitFor(start(command.redirectOutput(output.toFile())), output);
+        return verdict(status, String.join("\n", linesOf(output, false)) + "\n");
       } finally {
         Files.delete(output);
       }
@@ -74,9 +83,36 @@ public final class Sinkproof {
     }
   }
 
-  private static int waitFor(Process process) throws InterruptedException {
+  private static String valueOf(String flag, String[] flags, String otherwise) {
+    for (int i = 0; i < flags.length; i++) {
+      if (flags[i].startsWith(flag + "=")) {
+        return flags[i].substring(flag.length() + 1);
+      } else if (flags[i].equals(flag) && i + 1 < flags.length) {
+        return flags[i + 1];
+      }
+    }
+    return otherwise;
+  }
+
+  /** Returns the whole lines that do or do not report progress. */
+  private static List<String> linesOf(Path output, boolean ofProgress) throws IOException {
+    String text = new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
+    String whole = ofProgress ? text.substring(0, text.lastIndexOf('\n') + 1) : text;
+    return whole.lines().filter(line -> line.startsWith(PROGRESS) == ofProgress).toList();
+  }
+
+  /** Polls a file, because a read from a pipe cannot be interrupted by a test's timeout. */
+  private static int waitFor(Process process, Path output)
+      throws IOException, InterruptedException {
     try {
-      return process.waitFor();
+      int shown = 0;
+      for (boolean hasEnded = false; !hasEnded; ) {
+        hasEnded = process.waitFor(POLL_MS, TimeUnit.MILLISECONDS);
+        List<String> progress = linesOf(output, true);
+        progress.subList(shown, progress.size()).forEach(System.err::println);
+        shown = progress.size();
+      }
+      return process.exitValue();
     } finally {
       process.destroy();
     }
