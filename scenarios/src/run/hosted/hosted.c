@@ -2,6 +2,7 @@
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/run/hosted/decoder.h"
 #include "scenarios/src/run/hosted/driver.h"
+#include "scenarios/src/run/hosted/holders.h"
 #include "scenarios/src/run/hosted/line_coverage.h"
 #include "scenarios/src/run/hosted/quirks.h"
 #include "scenarios/src/run/hosted/review.h"
@@ -108,6 +109,8 @@ static void hear_lines(struct hosted *hosted)
                 text_copy(&hosted->scratch, json_string_bytes(json_object_get(reply, "text"))));
         } else if (words_equal(kind, "stacks")) {
             keep_stacks(hosted, json_object_get(reply, "stacks"));
+        } else if (words_equal(kind, "holders")) {
+            holders_hear(hosted, reply);
         } else if (number >= 1 && number <= hosted->run.operator_count) {
             operator_hear(operator_at(hosted, (uint32_t)number - 1), reply);
         } else {
@@ -457,6 +460,7 @@ static void finish(void *context, struct result *result)
         hosted->shared.has_stacks) { /* before the operators are killed */
         (void)guest_say_first(&hosted->child, BYTES_LITERAL("{\"op\":\"stacks\"}\n"));
     }
+    holders_ask(hosted, result);
     note_other_resources(hosted);
     const bool is_clean = drain(hosted);
     process_end_run(hosted);

@@ -550,6 +550,17 @@ static void diagnose_held_up(struct inquiry *inquiry)
     diagnosis->chain = chain_of_record(inquiry->run, 0);
 }
 
+/* A host of Flink's tasks may have said whose state last had the record. */
+static void add_holder(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const char *holder = transcript_at(run->transcript_or_null, run->world->journal->count)->text;
+    if (holder[0] != '\0' && run->world->kind_counts[HOST_CALL] > 0) {
+        inquiry->diagnosis.message =
+            text_format(run->texts, "%s; %s", inquiry->diagnosis.message, holder);
+    }
+}
+
 static void explain(struct inquiry *inquiry, enum finding_class class)
 {
     struct diagnosis *diagnosis = &inquiry->diagnosis;
@@ -558,6 +569,7 @@ static void explain(struct inquiry *inquiry, enum finding_class class)
         diagnose_held_up(inquiry);
     } else if (class == FINDING_LOSS && diagnosis->record != 0 && !diagnose_equal_loss(inquiry)) {
         diagnose_loss(inquiry);
+        add_holder(inquiry);
         if (has_failed &&
             trace_find(inquiry->run, HOST_JOB_FAILED, 0, inquiry->end) != NO_POSITION) {
             add_failure(inquiry, diagnosis->failure);

@@ -203,6 +203,10 @@ static struct harmful_call blame_loss(const struct search *search)
     if (write == NO_POSITION && run->world->kind_counts[HOST_STATE_PIECE] > 0) {
         return blame_state(search, handed, state);
     }
+    /* It was written and then kept in a state, whose operator the diagnosis names. */
+    if (state == NULL && call_at(run, run->world->journal->count)[0] != '\0') {
+        return (struct harmful_call){.position = NO_POSITION};
+    }
     return blame_barrier(search, handed, state != NULL ? state : unstored);
 }
 

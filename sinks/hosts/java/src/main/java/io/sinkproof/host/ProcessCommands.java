@@ -40,6 +40,13 @@ final class ProcessCommands {
       replies.accept(Map.of("op", "stacks", "stacks", stacks()));
       return true;
     }
+    if (command.op().equals("holders")) {
+      replies.accept(StateHolders.find(command));
+      return true;
+    }
+    if (command.op().equals("run")) {
+      StateHolders.clear();
+    }
     if (command.op().equals("run") || command.op().equals("reload")) {
       StaticFields.discard(text -> replies.accept(Map.of("op", "note", "text", text)));
     }

@@ -104,6 +104,7 @@ final class StreamingMode implements Mode {
   /** The state stays here. sinkproof learns its committables, and whether it holds more. */
   private synchronized void acknowledge(Execution task, long checkpoint, TaskStateSnapshot state) {
     Snapshot snapshot = slot.deployment.snapshots.get(checkpoint);
+    StateHolders.add(snapshot.number(), task.vertex, state);
     Pending sum = pending.computeIfAbsent(checkpoint, key -> new Pending());
     var held = task.committables.update();
     sum.hasState |= snapshot.add(task.vertex, task.index, state, held);
