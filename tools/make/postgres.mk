@@ -7,11 +7,7 @@ POSTGRES_SCRIPTS ?= 100
 compare_postgres = tools/interop/offline /usr/bin/python3 -B tools/interop/postgres/compare.py $(POSTGRES_SCRIPTS)
 
 build/jdbc/classpath: $(JDBC_EXAMPLE)/pom.xml $(JDBC_SOURCES) | java-host
-	rm -rf $(@D) && mkdir -p $(@D)
-	$(MAVEN) -f $< org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath \
-	    -Dmdep.outputFile=$(abspath $(@D))/jars
-	javac -proc:none -encoding UTF-8 -d $(@D)/classes -cp "$$(cat $(@D)/jars)" $(JDBC_SOURCES)
-	echo "$(abspath $(@D))/classes:$$(cat $(@D)/jars)" >$@
+	$(call example_classpath,)
 
 .PHONY: postgres-clients
 interop-postgres: postgres-clients

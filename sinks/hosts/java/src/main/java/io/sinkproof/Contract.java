@@ -22,7 +22,7 @@ public final class Contract {
    *     sink stores it under another name. Separate several fields with commas.
    */
   public Contract(Service service, Guarantee guarantee, String destination, String key) {
-    entries.put("service", service.name().toLowerCase(Locale.ROOT));
+    entries.put("service", modelOf(service, destination).name().toLowerCase(Locale.ROOT));
     entries.put("guarantee", guarantee.name().toLowerCase(Locale.ROOT).replace('_', '-'));
     entries.put("destination", destination);
     entries.put("key", key);
@@ -188,6 +188,18 @@ public final class Contract {
     Map<String, Object> defaults = new LinkedHashMap<>();
     options.forEach((name, option) -> defaults.put(name, option.get("default")));
     return defaults;
+  }
+
+  /** Flink's files on gs:// are objects of Cloud Storage. */
+  private static Service modelOf(Service service, String destination) {
+    if (service != Service.FILES || destination == null || !destination.startsWith("gs://")) {
+      return service;
+    }
+    if (ClassLoader.getSystemResource("org/apache/flink/fs/gs/GSFileSystem.class") == null) {
+      throw new IllegalArgumentException(
+          "files on gs:// need the jar of flink-gs-fs-hadoop on the class path");
+    }
+    return Service.STORAGE;
   }
 
   private Contract range(String name, String type, long byDefault, long min, long max) {

@@ -52,6 +52,7 @@ public final class Main {
     String message;
     try {
       requireFlink();
+      GsFileSystem.install();
       return greet(Entry.load(className), Reader.isDeclaredBy(className));
     } catch (Refusal e) {
       message = e.getMessage();

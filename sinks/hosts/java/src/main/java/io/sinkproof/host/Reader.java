@@ -18,6 +18,7 @@ public final class Reader {
   public static void main(String[] args) throws Exception {
     System.setIn(InputStream.nullInputStream());
     Logging.install();
+    GsFileSystem.install();
     Class<?> type = Class.forName(args[0]);
     OutputStream replies = new FileOutputStream(FileDescriptor.in);
     CommandReader commands = new CommandReader(new FileInputStream(FileDescriptor.in));
@@ -35,6 +36,7 @@ public final class Reader {
 
   private static Map<String, Object> reply(Class<?> type, Command command) {
     Seeds.restart(Long.parseUnsignedLong(command.text("seed")));
+    Routes.enter(command.text("endpoint"));
     Setup setup = new Setup(command.text("endpoint"), command.options());
     try {
       DestinationReader user = (DestinationReader) type.getConstructor().newInstance();

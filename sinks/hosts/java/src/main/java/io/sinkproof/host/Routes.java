@@ -33,6 +33,11 @@ final class Routes {
     }
   }
 
+  /** Returns the endpoint of the caller's operator, or one that nobody serves. */
+  static String endpoint() {
+    return "127.0.0.1:" + (PORT.get() == null ? 1 : PORT.get());
+  }
+
   /** Takes a gRPC target, a URL or a socket address, and returns one of the same type. */
   static Object route(Object address) {
     if (address instanceof String target) {

@@ -68,11 +68,12 @@ final class Seeds {
   }
 
   private static <V> V withDraws(long seed, Callable<V> action) throws Exception {
+    Sequences outer = REPEATED.get();
     REPEATED.set(new Sequences(seed));
     try {
       return action.call();
     } finally {
-      REPEATED.remove();
+      REPEATED.set(outer);
     }
   }
 
