@@ -1,13 +1,13 @@
 package io.sinkproof.host;
 
 import static org.objectweb.asm.Opcodes.ASM9;
-import static org.objectweb.asm.Opcodes.INVOKEINTERFACE;
+import static org.objectweb.asm.Opcodes.INVOKESPECIAL;
 import static org.objectweb.asm.Opcodes.INVOKESTATIC;
-import static org.objectweb.asm.Opcodes.INVOKEVIRTUAL;
 
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.security.ProtectionDomain;
 import java.util.HashSet;
 import java.util.Set;
@@ -23,17 +23,19 @@ import org.objectweb.asm.Type;
  * their finalizers, which would run at times that no seed decides. The user's code is not changed.
  */
 final class CallPatcher implements ClassFileTransformer {
-  private static final String STREAMING = "org/apache/flink/streaming/";
+  private static final String FLINK = "org/apache/flink/";
 
   private final Pattern callers;
   private final String target;
   private final Set<String> replacements = new HashSet<>();
 
   private CallPatcher(Class<?> target, String... callers) {
-    this.callers = Pattern.compile(STREAMING + "(" + String.join("|", callers) + ")");
+    this.callers = Pattern.compile(FLINK + "(" + String.join("|", callers) + ")");
     this.target = Type.getInternalName(target);
-    for (Method method : target.getMethods()) {
-      replacements.add(method.getName() + Type.getMethodDescriptor(method));
+    for (Method method : target.getDeclaredMethods()) {
+      if (Modifier.isPublic(method.getModifiers())) {
+        replacements.add(method.getName() + Type.getMethodDescriptor(method));
+      }
     }
   }
 
@@ -42,21 +44,24 @@ final class CallPatcher implements ClassFileTransformer {
     jvm.addTransformer(
         new CallPatcher(
             Calls.class,
-            "runtime/operators/sink/.*",
-            "api/operators/AbstractUdfStreamOperator",
-            "util/functions/StreamingFunctionUtils"));
+            "streaming/runtime/operators/sink/.*",
+            "streaming/api/operators/AbstractUdfStreamOperator",
+            "streaming/util/functions/StreamingFunctionUtils"));
     jvm.addTransformer(
         new CallPatcher(
             TaskCalls.class,
-            "runtime/tasks/StreamTask",
-            "runtime/tasks/SubtaskCheckpointCoordinatorImpl",
-            "runtime/tasks/SystemProcessingTimeService"));
+            "runtime/state/memory/MemCheckpointStreamFactory.*",
+            "streaming/runtime/tasks/StreamTask",
+            "streaming/runtime/tasks/AsyncCheckpointRunnable",
+            "streaming/runtime/tasks/mailbox/TaskMailboxImpl",
+            "streaming/runtime/tasks/SubtaskCheckpointCoordinatorImpl",
+            "streaming/runtime/tasks/SystemProcessingTimeService"));
   }
 
   @Override
   public byte[] transform(
       ClassLoader loader, String name, Class<?> owner, ProtectionDomain domain, byte[] bytes) {
-    if (name == null || !name.startsWith(STREAMING) || !callers.matcher(name).matches()) {
+    if (name == null || !name.startsWith(FLINK) || !callers.matcher(name).matches()) {
       return null;
     }
     ClassWriter writer = new ClassWriter(0);
@@ -82,10 +87,9 @@ final class CallPatcher implements ClassFileTransformer {
     @Override
     public void visitMethodInsn(
         int opcode, String owner, String method, String type, boolean isInterface) {
-      String withReceiver = "(L" + owner + ";" + type.substring(1);
-      if ((opcode == INVOKEINTERFACE || opcode == INVOKEVIRTUAL)
-          && replacements.contains(method + withReceiver)) {
-        mv.visitMethodInsn(INVOKESTATIC, target, method, withReceiver, false);
+      String asStatic = opcode == INVOKESTATIC ? type : "(L" + owner + ";" + type.substring(1);
+      if (opcode != INVOKESPECIAL && replacements.contains(method + asStatic)) {
+        mv.visitMethodInsn(INVOKESTATIC, target, method, asStatic, false);
       } else {
         mv.visitMethodInsn(opcode, owner, method, type, isInterface);
       }
