@@ -3,6 +3,7 @@
 #include "sinks/hosts/shim/calls.h"
 #include "sinks/hosts/shim/scheduler.h"
 
+#include <dlfcn.h>
 #include <fcntl.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -55,6 +56,16 @@ int shim_getentropy(void *data, size_t size)
     }
     shim_getrandom(data, size, 0);
     return 0;
+}
+
+/* librdkafka seeds its jitter and its choice of partitions with the address of a thread. */
+int shim_rand_r(unsigned *seed)
+{
+    Dl_info caller;
+    const bool is_kafka = scheduler_is_active() &&
+                          dladdr(__builtin_return_address(0), &caller) != 0 &&
+                          strstr(caller.dli_fname, "librdkafka") != NULL;
+    return is_kafka ? (int)(next_word() % RAND_MAX) : REAL(rand_r)(seed);
 }
 
 bool randomness_is_device(int fd)
