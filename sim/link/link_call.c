@@ -445,6 +445,10 @@ static void draw_fate(struct link *link, struct link_call *call)
     if (value == 0) {
         return;
     }
+    /* A hosted sink gets only the outer code, which would call a valid row invalid. */
+    if (link->world->reading_or_null != NULL && call->fate.outer == PORT_INVALID_ARGUMENT) {
+        call->fate.outer = PORT_OK;
+    }
     note_injected(link, call, (enum fault_kind)menu->site->outcomes[value].kind, 0);
     known->burst = call->fate;
     known->burst_left = call->fate.burst;

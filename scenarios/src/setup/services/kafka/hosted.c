@@ -9,9 +9,10 @@ static const struct wiring_rule rules[] = {
     {.set = "model.partitions=1..4 model.marker_lag=-|1ms..1s model.transaction_max_timeout=20d"},
     /* Generated rows may have 2 MB. The user's own meet the limit of a default broker. */
     {.when = "workload.file=''", .set = "model.message_max=33554432"},
-    /* Only a final error gets past the producer's own retries and reaches the sink. */
-    {.set = "model.rejects_batches=-*5|true"},
-    {.when = "$plan=requests", .set = "model.rejects_batches=-|true*3"},
+    /* Only a final error gets past the producer's own retries and reaches the sink. It is not
+     * INVALID_RECORD, after which a sink may drop the row. */
+    {.set = "faults.terminal_errors=-*5|true"},
+    {.when = "$plan=requests", .set = "faults.terminal_errors=-|true*3"},
     {.scope = "transaction-timeout",
      .condition = "the job commits each transaction before its transaction.timeout.ms has passed "
                   "(here, a shorter one counts as one hour)",
