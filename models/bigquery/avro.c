@@ -123,6 +123,10 @@ static bool take_branch(struct byte_reader *reader, uint8_t null_branch)
 /* NOLINTBEGIN(misc-no-recursion): valid columns are at most BIGQUERY_NESTING_MAX deep */
 static bool
 take_record(struct avro_file *file, struct port_list columns, struct byte_writer *writer);
+static bool take_field(struct avro_file *file,
+                       struct port_list columns,
+                       uint32_t index,
+                       struct byte_writer *writer);
 
 static bool
 take_value(struct avro_file *file, const struct avro_column *column, const struct cell *cell)
@@ -134,6 +138,15 @@ take_value(struct avro_file *file, const struct avro_column *column, const struc
         return take_record(file, cell->column->fields, cell->writer) &&
                cell_end_record(cell, start);
     }
+    case ENCODED_UNION: {
+        const uint64_t branch = (uint64_t)take_long(reader);
+        const size_t start = row_begin_message(cell->writer, cell->number);
+        return branch < cell->column->fields.count &&
+               take_field(file, cell->column->fields, (uint32_t)branch, cell->writer) &&
+               cell_end_record(cell, start);
+    }
+    case ENCODED_NULL:
+        return true;
     case ENCODED_BOOLEAN:
         return cell_put_integer(cell, byte_reader_u8(reader));
     case ENCODED_INT:
@@ -169,18 +182,27 @@ static bool take_array(struct avro_file *file, const struct avro_column *column,
     return true;
 }
 
+static bool take_field(struct avro_file *file,
+                       struct port_list columns,
+                       uint32_t index,
+                       struct byte_writer *writer)
+{
+    struct field_error error;
+    const struct avro_column *column = columns.items[index];
+    const struct cell cell = {&column->column, index + 1, writer, &error};
+    if (!take_branch(&file->block, column->null_branch)) {
+        return true;
+    }
+    return cell.column->mode == BIGQUERY_FIELD_REPEATED ? take_array(file, column, cell)
+                                                        : take_value(file, column, &cell);
+}
+
 static bool
 take_record(struct avro_file *file, struct port_list columns, struct byte_writer *writer)
 {
-    struct field_error error;
     bool ok = true;
     for (uint32_t i = 0; ok && i < columns.count; i++) {
-        const struct avro_column *column = columns.items[i];
-        const struct cell cell = {&column->column, i + 1, writer, &error};
-        if (take_branch(&file->block, column->null_branch)) {
-            ok = cell.column->mode == BIGQUERY_FIELD_REPEATED ? take_array(file, column, cell)
-                                                              : take_value(file, column, &cell);
-        }
+        ok = take_field(file, columns, i, writer);
     }
     return ok && !file->block.failed;
 }

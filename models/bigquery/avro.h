@@ -1,7 +1,8 @@
 /* Reads object containers of Avro 1.11 as a load job does (BQJ-34): the schema becomes columns, and
  * each record a row that is stored by them (values/cell.h). Bytes may be hostile.
  *
- * Codecs: null, deflate, snappy and zstandard. Not read: unions other than one type with null. */
+ * Codecs: null, deflate, snappy and zstandard. A load does not read unions other than one type with null,
+ * nor arrays of arrays, maps or nulls. */
 #ifndef MODELS_BIGQUERY_AVRO_H
 #define MODELS_BIGQUERY_AVRO_H
 
@@ -14,8 +15,9 @@ struct avro_file {
     struct model_scratch *scratch; /* set before open: all memory comes from here */
     bool ignores_logical_types;    /* set before open */
     bool ignores_lists;            /* set before open: they come out empty */
-    struct port_list columns;      /* read; the items are struct avro_column */
-    struct byte_reader reader;     /* private, as all that follows */
+    bool wraps_values; /* set before open: to read those too, unions and items become records */
+    struct port_list columns;  /* read; the items are struct avro_column */
+    struct byte_reader reader; /* private, as all that follows */
     struct byte_reader block;
     uint64_t rows_left; /* of the block */
     struct bytes marker;
@@ -32,7 +34,7 @@ MUST_USE enum err avro_open(struct avro_file *file, struct bytes bytes);
  * ERR_TRUNCATED, ERR_INVALID: from there on the file cannot be read. */
 MUST_USE enum err avro_next(struct avro_file *file, struct bytes *row, bool *found);
 
-/* --- private: avro_schema.c ---------------------------------------------------------------------- */
+/* --- columns: avro_schema.c ---------------------------------------------------------------------- */
 
 enum avro_encoding {
     ENCODED_RECORD = 0,
@@ -44,6 +46,8 @@ enum avro_encoding {
     ENCODED_SIZED,
     ENCODED_FIXED,
     ENCODED_ENUM,
+    ENCODED_UNION, /* a record with a field for each branch */
+    ENCODED_NULL,
 };
 
 struct avro_column {
@@ -52,6 +56,8 @@ struct avro_column {
     uint8_t null_branch;      /* of the union with null, from 1; 0: no union */
     uint8_t item_null_branch; /* the same for the items of a list */
     bool in_millis;
+    bool is_wrapper; /* a record that stands for the one field that it has, or for null */
+    bool is_map;
     int64_t size;         /* of a fixed */
     int64_t scale;        /* of a decimal */
     struct bytes symbols; /* of an enum: a JSON array */

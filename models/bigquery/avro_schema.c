@@ -156,6 +156,15 @@ static bool read_attributes(struct bytes type, struct avro_column *found)
     return found->encoding != ENCODED_FIXED || found->size > 0;
 }
 
+static uint32_t count_items(struct bytes list)
+{
+    uint32_t count = 0;
+    for (struct bytes item = {0}; span_next_item(&list, &item);) {
+        count++;
+    }
+    return count;
+}
+
 /* Give a record its fields. NULL: a table cannot have them. */
 static struct avro_column *
 add_fields(struct parser *parser, struct avro_column *record, uint32_t count, uint32_t depth)
@@ -184,11 +193,7 @@ read_record(struct parser *parser, struct bytes type, uint32_t depth, struct avr
 {
     struct bytes list = span_member(type, "fields");
     struct bytes item = {0};
-    uint32_t count = 0;
-    for (struct bytes rest = list; span_next_item(&rest, &item);) {
-        count++;
-    }
-    struct avro_column *fields = add_fields(parser, found, count, depth);
+    struct avro_column *fields = add_fields(parser, found, count_items(list), depth);
     bool ok = fields != NULL;
     for (uint32_t i = 0; ok && span_next_item(&list, &item); i++) {
         fields[i].column.name = span_raw(span_member(item, "name"));
@@ -207,6 +212,7 @@ read_map(struct parser *parser, struct bytes type, uint32_t depth, struct avro_c
         return false;
     }
     found->column.mode = BIGQUERY_FIELD_REPEATED;
+    found->is_map = true;
     fields[0].column.name = BYTES_LITERAL("key");
     fields[1].column.name = BYTES_LITERAL("value");
     return read_column(parser, BYTES_LITERAL("\"string\""), depth + 1, &fields[0]) &&
@@ -214,8 +220,39 @@ read_map(struct parser *parser, struct bytes type, uint32_t depth, struct avro_c
 }
 
 static bool
+read_union(struct parser *parser, struct bytes list, uint32_t depth, struct avro_column *found)
+{
+    struct avro_column *fields = add_fields(parser, found, count_items(list), depth);
+    struct bytes branch = {0};
+    bool ok = fields != NULL;
+    found->encoding = ENCODED_UNION;
+    found->is_wrapper = true;
+    for (uint32_t i = 0; ok && span_next_item(&list, &branch); i++) {
+        if (is_text(name_of(branch), "null")) {
+            fields[i].encoding = ENCODED_NULL;
+        } else {
+            ok = read_column(parser, branch, depth + 1, &fields[i]);
+        }
+    }
+    return ok;
+}
+
+/* A record of one field is encoded like that field. */
+static bool
+read_wrapped(struct parser *parser, struct bytes type, uint32_t depth, struct avro_column *found)
+{
+    struct avro_column *field = add_fields(parser, found, 1, depth);
+    found->is_wrapper = true;
+    return field != NULL && read_column(parser, type, depth + 1, field);
+}
+
+static bool
 read_column(struct parser *parser, struct bytes type, uint32_t depth, struct avro_column *found)
 {
+    if (parser->file->wraps_values && span_is(type, '[') &&
+        without_null(type, &found->null_branch).size == 0) {
+        return read_union(parser, type, depth, found);
+    }
     type = without_null(type, &found->null_branch);
     found->column.mode =
         found->null_branch != 0 ? BIGQUERY_FIELD_NULLABLE : BIGQUERY_FIELD_REQUIRED;
@@ -224,6 +261,9 @@ read_column(struct parser *parser, struct bytes type, uint32_t depth, struct avr
     }
     if (is_text(name_of(type), "array")) {
         found->column.mode = BIGQUERY_FIELD_REPEATED;
+        if (parser->file->wraps_values) {
+            return read_wrapped(parser, span_member(type, "items"), depth, found);
+        }
         type = without_null(span_member(type, "items"), &found->item_null_branch);
     }
     if (find_type(parser, type, found)) {
@@ -247,5 +287,5 @@ bool avro_read_schema(struct avro_file *file, struct bytes text)
     const struct bytes type = span_parse(text);
     const bool ok = is_text(name_of(type), "record") && read_record(&parser, type, 0, &root);
     file->columns = root.column.fields;
-    return ok && bigquery_check_columns(file->columns, &error);
+    return ok && (file->wraps_values || bigquery_check_columns(file->columns, &error));
 }

@@ -24,6 +24,7 @@ enum parquet_lists {
 struct parquet_file {
     struct model_scratch *scratch; /* set before open */
     enum parquet_lists lists;      /* set before open */
+    bool takes_any_names;          /* set before open: the columns need not be those of a table */
     struct port_list columns;      /* read */
     const char *problem;           /* read, after an error */
     bool is_over_limit;            /* private, as all that follows */
@@ -48,7 +49,7 @@ MUST_USE enum err parquet_next(struct parquet_file *file, struct bytes *row, boo
 
 void parquet_close(struct parquet_file *file);
 
-/* --- private ------------------------------------------------------------------------------------- */
+/* --- columns ------------------------------------------------------------------------------------- */
 
 enum parquet_type {
     PARQUET_BOOLEAN = 0,
@@ -68,6 +69,13 @@ enum parquet_unit {
     PARQUET_UNSIGNED,
 };
 
+/* What a node means in a LIST or MAP, also where that is not inferred. */
+enum parquet_role {
+    PARQUET_ROLE_NONE = 0,
+    PARQUET_ROLE_AROUND, /* a group around the entries, or around one item */
+    PARQUET_ROLE_PAIRS,  /* the entries of a MAP */
+};
+
 /* An element of the schema. */
 struct parquet_node {
     struct bigquery_table_field_schema column;
@@ -78,6 +86,7 @@ struct parquet_node {
     uint8_t definition; /* the level from which it is present */
     uint8_t repetition; /* the level at which it repeats */
     bool is_repeated;
+    enum parquet_role role;
     bool is_list;    /* a LIST that is inferred */
     bool is_wrapper; /* its only child stands for it */
 };

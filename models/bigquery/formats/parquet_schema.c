@@ -28,6 +28,8 @@ enum repetition {
 enum converted_type {
     CONVERTED_NONE = -1,
     CONVERTED_UTF8 = 0,
+    CONVERTED_MAP,
+    CONVERTED_MAP_KEY_VALUE,
     CONVERTED_LIST = 3,
     CONVERTED_ENUM,
     CONVERTED_DECIMAL,
@@ -150,13 +152,18 @@ read_leaf(struct parquet_file *file, struct thrift_value element, struct parquet
     return true;
 }
 
+static bool wraps_item(const struct parquet_node *repeated)
+{
+    return repeated->child_count == 1 &&
+           !bytes_equal(repeated->column.name, BYTES_LITERAL("array"));
+}
+
 /* A LIST is a group around a repeated group around the item. Older writers repeat the item itself.
  * Items that are lists have no column, so such a list stays a record. */
 static void infer_list(struct parquet_node *list)
 {
     struct parquet_node *repeated = &list->children[0];
-    const bool is_wrapper =
-        repeated->child_count == 1 && !bytes_equal(repeated->column.name, BYTES_LITERAL("array"));
+    const bool is_wrapper = wraps_item(repeated);
     const struct parquet_node *item = is_wrapper ? &repeated->children[0] : repeated;
     if (!repeated->is_repeated || list->is_repeated ||
         (is_wrapper && item->column.mode == BIGQUERY_FIELD_REPEATED)) {
@@ -168,6 +175,19 @@ static void infer_list(struct parquet_node *list)
     list->column.type = item->column.type;
     list->column.fields = item->column.fields;
     list->column.mode = BIGQUERY_FIELD_REPEATED;
+}
+
+static void give_roles(struct parquet_node *group, int64_t converted)
+{
+    struct parquet_node *repeated = &group->children[0];
+    if (converted == CONVERTED_LIST) {
+        group->role = PARQUET_ROLE_AROUND;
+        repeated->role = wraps_item(repeated) ? PARQUET_ROLE_AROUND : repeated->role;
+    } else if ((converted == CONVERTED_MAP || converted == CONVERTED_MAP_KEY_VALUE) &&
+               repeated->child_count == 2 && repeated->is_repeated) {
+        group->role = PARQUET_ROLE_AROUND;
+        repeated->role = PARQUET_ROLE_PAIRS;
+    }
 }
 
 /* NOLINTBEGIN(misc-no-recursion): at most DEPTH_MAX deep */
@@ -223,6 +243,9 @@ static bool read_node(struct parser *parser, uint32_t depth, struct parquet_node
         return false;
     }
     node->leaf_end = file->leaf_count;
+    if (count == 1 && depth > 0) {
+        give_roles(node, converted_of(element));
+    }
     if (count == 1 && depth > 0 && file->lists != PARQUET_LISTS_AS_RECORDS &&
         converted_of(element) == CONVERTED_LIST) {
         infer_list(node);
@@ -244,5 +267,6 @@ bool parquet_read_schema(struct parquet_file *file, struct thrift_value elements
         return parquet_fail(file, "the schema is malformed");
     }
     file->columns = file->root->column.fields;
-    return bigquery_check_columns(file->columns, &error) || parquet_fail(file, error.problem);
+    return file->takes_any_names || bigquery_check_columns(file->columns, &error) ||
+           parquet_fail(file, error.problem);
 }

@@ -34,6 +34,14 @@ static bool is_null(struct bytes json)
     return json.size == 0 || span_is(json, 'n');
 }
 
+/* The list of VALUES_ANY; empty for any other value. */
+static struct bytes forms_of(struct bytes json)
+{
+    return words_skip(&json, VALUES_ANY) && span_is(json, '[')
+               ? span_parse((struct bytes){json.data, json.size - 1})
+               : ((struct bytes){0});
+}
+
 static bool parse_double(struct text_pool *scratch, struct bytes text, uint64_t *bits)
 {
     const char *start = text_copy(scratch, text);
@@ -148,7 +156,7 @@ static struct bytes member_of(struct text_pool *scratch, struct bytes object, st
     return is_found ? value : (struct bytes){0};
 }
 
-/* NOLINTBEGIN(misc-no-recursion): the expected value nests at most SPAN_DEPTH_MAX deep */
+/* NOLINTBEGIN(misc-no-recursion): both values nest at most SPAN_DEPTH_MAX deep */
 
 static bool json_matches(struct text_pool *scratch, struct bytes expected, struct bytes stored);
 
@@ -161,7 +169,8 @@ static bool objects_match(struct text_pool *scratch, struct bytes expected, stru
         is_equal = json_matches(scratch, value, member_of(scratch, stored, key));
     }
     while (is_equal && span_next_member(&stored, &key, &value)) {
-        is_equal = is_null(value) || member_of(scratch, expected, key).size > 0;
+        is_equal = member_of(scratch, expected, key).size > 0 ||
+                   json_matches(scratch, (struct bytes){0}, value);
     }
     return is_equal;
 }
@@ -195,8 +204,31 @@ static bool text_matches(struct text_pool *scratch, struct bytes expected, struc
                                    : numbers_match(scratch, wanted, stored));
 }
 
+static bool any_matches(struct text_pool *scratch, struct bytes expected, struct bytes forms)
+{
+    struct bytes time = text_of(scratch, expected);
+    if (span_is(expected, '"')) {
+        (void)cut_fine_digits(scratch, &time); /* the readers keep microseconds */
+    }
+    bool is_equal = false;
+    for (struct bytes form = {0}; !is_equal && span_next_item(&forms, &form);) {
+        if (!span_is(expected, '"')) {
+            is_equal = json_matches(scratch, expected, form);
+        } else if (span_is(form, '"')) {
+            is_equal = json_matches(scratch, expected, form) ||
+                       times_match(scratch, time, text_of(scratch, form));
+        } else {
+            is_equal = numbers_match(scratch, text_of(scratch, expected), form);
+        }
+    }
+    return is_equal;
+}
+
 static bool json_matches(struct text_pool *scratch, struct bytes expected, struct bytes stored)
 {
+    if (forms_of(stored).size > 0 && forms_of(expected).size == 0) {
+        return any_matches(scratch, expected, forms_of(stored));
+    }
     if (is_null(expected)) {
         return is_null(stored);
     }
@@ -237,6 +269,10 @@ struct bytes values_text(struct text_pool *scratch, struct stored_field field)
     if (field.is_raw) {
         return field.data;
     }
+    struct bytes forms = forms_of(field.data);
+    if (forms.size > 0) {
+        (void)span_next_item(&forms, &field.data);
+    }
     return is_null(field.data) ? ((struct bytes){0}) : text_of(scratch, field.data);
 }
 
@@ -268,6 +304,10 @@ static uint64_t fingerprint_of_text(struct text_pool *scratch, struct bytes text
 struct fingerprints values_fingerprints(struct text_pool *scratch, struct bytes text, bool is_raw)
 {
     struct fingerprints result = {{fingerprint_of_text(scratch, text)}, 1};
+    int64_t micros = 0;
+    if (decimal_parse_i64(text, 0, &micros) && micros != 0 && micros % 1000 == 0) {
+        result.items[result.count++] = fingerprint_of_integer(micros / 1000);
+    }
     if (!is_raw) {
         return result;
     }

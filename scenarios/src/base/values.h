@@ -5,6 +5,11 @@
 
 #include "scenarios/src/base/text.h"
 
+/* A typed value of Avro or Parquet stands for several JSON values, as a timestamp does for a text and for
+ * its milliseconds. It is written as this prefix, the list of them and "}". The first is its text. A number
+ * among them also matches a string with that number. */
+#define VALUES_ANY "{\"@any\":"
+
 /* Zeroed, the field is absent. */
 struct stored_field {
     struct bytes data; /* JSON, unless is_raw */
@@ -24,9 +29,9 @@ bool values_match(struct text_pool *scratch, struct bytes expected, struct store
 struct bytes values_text(struct text_pool *scratch, struct stored_field field);
 
 /* Values that match have a fingerprint in common. The first is that of the text itself; a raw field has
- * one more for each binary encoding that it may be. */
+ * one more for each binary encoding that it may be, and microseconds have that of their milliseconds. */
 struct fingerprints {
-    uint64_t items[4];
+    uint64_t items[5];
     uint32_t count;
 };
 struct fingerprints values_fingerprints(struct text_pool *scratch, struct bytes text, bool is_raw);

@@ -3,11 +3,11 @@
 
 #include "models/bigquery/avro.h"
 #include "models/bigquery/formats/parquet.h"
-#include "models/bigquery/values/row_json.h"
 #include "models/formats/csv.h"
 #include "models/values/json_span.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/base/workers.h"
+#include "scenarios/src/setup/records/typed_rows.h"
 
 /* Beyond the readers' own limits. Pages that stay untouched cost nothing. */
 #define ARENA_SIZE      ((size_t)1 << 30)
@@ -69,27 +69,50 @@ static bool begin_row(struct table *table, struct byte_writer *writer)
     return true;
 }
 
-static bool add_stored_row(struct table *table, struct port_list columns, struct bytes row)
+static bool add_stored_row(struct table *table, struct typed_file file, struct bytes row)
 {
     struct byte_writer writer = {0};
-    row_json_print(columns, row, &writer);
+    typed_rows_print(&file, row, &writer);
     if (!begin_row(table, &writer)) {
         return false;
     }
-    row_json_print(columns, row, &writer);
+    typed_rows_print(&file, row, &writer);
     return true;
+}
+
+static enum typed_shape avro_shape(const void *context, const void *item)
+{
+    (void)context;
+    const struct avro_column *column = item;
+    return column->is_map                      ? SHAPE_MAP
+           : column->is_wrapper                ? SHAPE_WRAPPER
+           : column->encoding == ENCODED_FLOAT ? SHAPE_FLOAT32
+                                               : SHAPE_PLAIN;
+}
+
+static enum typed_shape parquet_shape(const void *context, const void *item)
+{
+    const struct parquet_file *file = context;
+    const struct parquet_node *node = item;
+    if (node->children == NULL) {
+        return file->leaves[node->first_leaf].type == PARQUET_FLOAT ? SHAPE_FLOAT32 : SHAPE_PLAIN;
+    }
+    return node->role == PARQUET_ROLE_PAIRS    ? SHAPE_MAP
+           : node->role == PARQUET_ROLE_AROUND ? SHAPE_WRAPPER
+                                               : SHAPE_PLAIN;
 }
 
 struct payload containers_read_avro(struct text_pool *pool, struct bytes data)
 {
     struct table table;
     table_init(&table, pool);
-    struct avro_file file = {.scratch = &table.scratch};
+    struct avro_file file = {.scratch = &table.scratch, .wraps_values = true};
     enum err err = avro_open(&file, data);
     for (bool found = true; err == ERR_OK && found;) {
         struct bytes row = {0};
         err = avro_next(&file, &row, &found);
-        found = err == ERR_OK && found && add_stored_row(&table, file.columns, row);
+        found = err == ERR_OK && found &&
+                add_stored_row(&table, (struct typed_file){file.columns, &file, avro_shape}, row);
     }
     const struct payload payload = table_finish(&table);
     if (err == ERR_TRUNCATED) {
@@ -110,12 +133,14 @@ struct payload containers_read_parquet(struct text_pool *pool, struct bytes data
     }
     struct table table;
     table_init(&table, pool);
-    struct parquet_file file = {.scratch = &table.scratch, .lists = PARQUET_LISTS_INFERRED};
+    struct parquet_file file = {.scratch = &table.scratch, .takes_any_names = true};
     enum err err = parquet_open(&file, data);
     for (bool found = true; err == ERR_OK && found;) {
         struct bytes row = {0};
         err = parquet_next(&file, &row, &found);
-        found = err == ERR_OK && found && add_stored_row(&table, file.columns, row);
+        found =
+            err == ERR_OK && found &&
+            add_stored_row(&table, (struct typed_file){file.columns, &file, parquet_shape}, row);
     }
     const char *problem =
         text_format(pool, "a Parquet file (%s)", file.problem == NULL ? "" : file.problem);
@@ -148,6 +173,12 @@ static bool is_header(const struct csv_record *record, const char *key_or_null)
     return has_key;
 }
 
+/* Without a header, a row that lacks its last field may leave the cell out. */
+static bool fits(const struct csv_record *record, uint32_t count, bool has_header)
+{
+    return record->count == count || (!has_header && count > 2 && record->count == count - 1);
+}
+
 /* False unless every record has a cell for each column. */
 static bool read_csv(struct table *table,
                      struct csv_file file,
@@ -164,8 +195,8 @@ static bool read_csv(struct table *table,
         return false;
     }
     *has_header = is_header(&record, hints->key_or_null);
-    const uint32_t count = record.count;
-    if (!*has_header && count != hints->column_count) {
+    const uint32_t count = *has_header ? record.count : hints->column_count;
+    if (count > CSV_COLUMNS_MAX || !fits(&record, count, *has_header)) {
         return false;
     }
     for (uint32_t i = 0; i < count; i++) {
@@ -173,7 +204,7 @@ static bool read_csv(struct table *table,
     }
     for (bool found = !*has_header || csv_next(&file, &table->scratch, &record); found;
          found = csv_next(&file, &table->scratch, &record)) {
-        if (record.problem != CSV_SOUND || record.count != count) {
+        if (record.problem != CSV_SOUND || !fits(&record, count, *has_header)) {
             return false;
         }
         struct byte_writer writer = {0};
