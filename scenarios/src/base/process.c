@@ -32,10 +32,10 @@ static void words_copy(struct words *copied, const char *const *words)
     }
 }
 
-/* Become the program, with these for standard output and errors; negative: as they are. */
-NORETURN static void become(struct words *words, int output, int errors)
+/* Become the program, with these standard files; negative: no input, the others as they are. */
+NORETURN static void become(struct words *words, int input, int output, int errors)
 {
-    const int input = open("/dev/null", O_RDONLY);
+    input = input >= 0 ? input : open("/dev/null", O_RDONLY);
     const char *program = words->copies[0];
     if (input >= 0 && dup2(input, STDIN_FILENO) >= 0 &&
         (output < 0 || dup2(output, STDOUT_FILENO) >= 0) &&
@@ -67,7 +67,7 @@ int process_run(const char *const *words, const char *log)
         if (output < 0) {
             _exit(NOT_STARTED);
         }
-        become(&copied, output, output);
+        become(&copied, -1, output, output);
     }
     const int status = wait_for(pid);
     text_pool_fini(&copied.texts);
@@ -100,7 +100,8 @@ static struct bytes read_all(struct text_pool *texts, int from)
     return (struct bytes){(const uint8_t *)copy, size};
 }
 
-int process_read(const char *const *words, struct text_pool *texts, struct bytes *output)
+static int
+read_from(const char *const *words, int input, struct text_pool *texts, struct bytes *output)
 {
     struct words copied;
     int ends[2];
@@ -113,7 +114,7 @@ int process_read(const char *const *words, struct text_pool *texts, struct bytes
     const pid_t pid = fork();
     if (pid == 0) {
         (void)close(ends[0]);
-        become(&copied, ends[1], -1);
+        become(&copied, input, ends[1], -1);
     }
     (void)close(ends[1]);
     if (pid > 0) {
@@ -122,5 +123,28 @@ int process_read(const char *const *words, struct text_pool *texts, struct bytes
     (void)close(ends[0]);
     const int status = wait_for(pid);
     text_pool_fini(&copied.texts);
+    return status;
+}
+
+int process_read(const char *const *words, struct text_pool *texts, struct bytes *output)
+{
+    return read_from(words, -1, texts, output);
+}
+
+/* A file, unlike a pipe, cannot fill up while the program's output is not read. */
+int process_filter(const char *const *words,
+                   struct bytes input,
+                   struct text_pool *texts,
+                   struct bytes *output)
+{
+    FILE *file = tmpfile();
+    *output = (struct bytes){0};
+    if (file == NULL) {
+        return -1;
+    }
+    const bool is_written = fwrite(input.data, 1, input.size, file) == input.size &&
+                            fflush(file) == 0 && lseek(fileno(file), 0, SEEK_SET) == 0;
+    const int status = is_written ? read_from(words, fileno(file), texts, output) : -1;
+    (void)fclose(file);
     return status;
 }

@@ -13,4 +13,10 @@ int process_run(const char *const *words, const char *log);
  * More than 64 MiB are cut off. */
 int process_read(const char *const *words, struct text_pool *texts, struct bytes *output);
 
+/* The same, with these bytes as its standard input. */
+int process_filter(const char *const *words,
+                   struct bytes input,
+                   struct text_pool *texts,
+                   struct bytes *output);
+
 #endif

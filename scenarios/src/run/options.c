@@ -168,6 +168,16 @@ static const char *allowed_values(enum option_id id)
     case OPTION_TLS:
     case OPTION_CREATE:
     case OPTION_ORDER_BY:
+    case OPTION_ADDED:
+    case OPTION_CHANGELOG:
+    case OPTION_ROUTE_BY:
+    case OPTION_ROUTES:
+    case OPTION_ON_FAILURE:
+    case OPTION_DEAD_LETTERS:
+    case OPTION_BAD_ROWS:
+    case OPTION_SKIPPED_ROWS:
+    case OPTION_REJECTED_ROWS:
+    case OPTION_DECODE:
     case OPTION_COUNT:
         return "a value that is not empty";
     }
@@ -348,6 +358,26 @@ static bool take(struct options *options, enum option_id id, const char *value)
         return take_text(value, &options->create);
     case OPTION_ORDER_BY:
         return take_text(value, &options->order_by);
+    case OPTION_ADDED:
+        return take_text(value, &options->added);
+    case OPTION_CHANGELOG:
+        return take_text(value, &options->changelog);
+    case OPTION_ROUTE_BY:
+        return take_text(value, &options->route_by);
+    case OPTION_ROUTES:
+        return take_text(value, &options->routes);
+    case OPTION_ON_FAILURE:
+        return take_text(value, &options->on_failure);
+    case OPTION_DEAD_LETTERS:
+        return take_text(value, &options->dead_letters);
+    case OPTION_BAD_ROWS:
+        return take_text(value, &options->bad_rows);
+    case OPTION_SKIPPED_ROWS:
+        return take_text(value, &options->skipped_rows);
+    case OPTION_REJECTED_ROWS:
+        return take_text(value, &options->rejected_rows);
+    case OPTION_DECODE:
+        return take_text(value, &options->decode);
     case OPTION_DEBUG_PORT:
         return number_within(value, 1, UINT16_MAX, &options->debug_port);
     case OPTION_NONE:

@@ -100,6 +100,16 @@ struct options {
     uint64_t debug_port;
     const char *create;
     const char *order_by;
+    const char *added;
+    const char *changelog;
+    const char *route_by;
+    const char *routes;
+    const char *on_failure;
+    const char *dead_letters;
+    const char *bad_rows;
+    const char *skipped_rows;
+    const char *rejected_rows;
+    const char *decode;
     uint64_t repeat;
     int64_t shrink_for; /* ns */
 };

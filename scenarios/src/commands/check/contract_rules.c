@@ -1,5 +1,6 @@
 #include "scenarios/src/commands/check/contract_rules.h"
 
+#include "scenarios/src/commands/check/optional_field.h"
 #include "scenarios/src/setup/hosted/type.h"
 
 static const struct wiring_rule changelog_rules[] = {
@@ -156,4 +157,5 @@ void contract_add_rules(struct generator *generator)
     }
     add_bad_rows(rules, type);
     add_alteration(rules, type);
+    optional_field_add_rule(generator);
 }

@@ -203,7 +203,7 @@ note_conditions(struct ruleset *rules, const struct pick *recipe, struct generat
     made->left = may_have_left ? conditions_left(rules, recipe) : 0;
 }
 
-static void forget_current(struct generator *generator)
+void generator_forget(struct generator *generator)
 {
     destroy_if_any(generator->current.scenario_or_null);
     generator->current = (struct generated){0};
@@ -216,7 +216,7 @@ const struct scenario *generator_scenario_of(void *context, uint64_t seed)
     const uint64_t group = group_of(generator, seed);
     if (current->scenario_or_null == NULL || current->group != group) {
         struct pick *recipe = memory_take(generator_recipe_size(generator));
-        forget_current(generator);
+        generator_forget(generator);
         current->scenario_or_null = derive(generator, seed, recipe, false);
         current->group = group;
         current->judged = oracles_that_judge(generator, &current->scenario_or_null->config);
@@ -235,7 +235,7 @@ void generator_steer(struct generator *generator, const struct behaviour *pilot)
         parent->recipe = text_memory(texts, 1, generator_recipe_size(generator));
         scenario_destroy(derive(generator, parent->seed, parent->recipe, false));
     }
-    forget_current(generator);
+    generator_forget(generator);
 }
 
 bool generator_lifts_each(const struct generator *generator)
@@ -247,7 +247,7 @@ bool generator_lifts_each(const struct generator *generator)
 bool generator_focus(struct generator *generator, struct condition *condition)
 {
     struct pick *recipe = memory_take(generator_recipe_size(generator));
-    forget_current(generator);
+    generator_forget(generator);
     condition->is_lifted = true;
     generator->focus_or_null = condition;
     const bool can_leave = draw_recipe(generator, 0, recipe);
@@ -257,7 +257,7 @@ bool generator_focus(struct generator *generator, struct condition *condition)
 
 void generator_unfocus(struct generator *generator)
 {
-    forget_current(generator);
+    generator_forget(generator);
     if (generator->focus_or_null != NULL) {
         generator->focus_or_null->is_lifted = false;
         generator->focus_or_null = NULL;
@@ -431,6 +431,6 @@ generator_open(struct generator *generator, struct session *session, const struc
 void generator_close(struct generator *generator)
 {
     destroy_if_any(generator->simplest);
-    forget_current(generator);
+    generator_forget(generator);
     user_records_fini(&generator->records);
 }

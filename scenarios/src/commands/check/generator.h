@@ -63,6 +63,9 @@ struct scenario *generator_derive(struct generator *generator, uint64_t seed, st
 /* The same for a sweep: the generator keeps the scenario until the next call. Its `json` is empty. */
 const struct scenario *generator_scenario_of(void *context, uint64_t seed);
 
+/* Drop that scenario, after a change to the settings. */
+void generator_forget(struct generator *generator);
+
 /* The scenario of a recipe, which the caller destroys. NULL, with the reason in *fault, if it is
  * invalid, a pinned value takes it out of scope, or the sink refuses it. */
 struct scenario *generator_build(struct generator *generator,

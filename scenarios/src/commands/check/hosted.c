@@ -1,6 +1,7 @@
 #include "scenarios/src/commands/check/hosted.h"
 
 #include "scenarios/src/commands/check/extremes.h"
+#include "scenarios/src/commands/check/optional_field.h"
 #include "scenarios/src/commands/check/untested.h"
 #include "scenarios/src/run/hosted/process.h"
 #include "scenarios/src/run/hosted/review.h"
@@ -128,9 +129,10 @@ const char *hosted_untested(const struct generator *generator)
     }
     return text_format(
         settings->texts,
-        "%s%sdata races, since threads switch only where they block\n"
+        "%s%s%sdata races, since threads switch only where they block\n"
         "leaks of memory or at the service\nleaks of threads or connections at fewer than %d "
         "checkpoints\n%s\n",
+        optional_field_untested(generator),
         untested_lines(&generator->rules),
         can_pad(generator, type) ? "" : "large rows, since the contract has no padding field\n",
         PROCESS_GROWTH_MAX,

@@ -4,6 +4,7 @@
 #include "scenarios/src/base/interrupt.h"
 #include "scenarios/src/commands/check/findings.h"
 #include "scenarios/src/commands/check/hosted.h"
+#include "scenarios/src/commands/check/optional_field.h"
 #include "scenarios/src/commands/check/survey.h"
 #include "scenarios/src/run/output.h"
 #include "scenarios/src/run/sweep/inputs.h"
@@ -103,7 +104,7 @@ enum status trial_run(struct generator *generator,
     struct progress progress;
     const struct sweep_options plan = {
         .scenario = generator->simplest,
-        .scenario_of = generator_scenario_of,
+        .scenario_of = optional_field_scenario_of,
         .tally = survey_tally,
         .conclude = generator->shrunk_or_null != NULL ? findings_shrink_early : NULL,
         .context = generator,
@@ -124,6 +125,7 @@ enum status trial_run(struct generator *generator,
                         generator->session->hosted_or_null == NULL;
     const enum err error = steers ? run_steered(generator, &plan, sweep) : sweep_run(&plan, sweep);
     progress_end(&progress);
+    optional_field_after_sweep(generator);
     if (error != ERR_OK) {
         complain("check: %s", error == ERR_LIMIT ? "no memory for a run" : "no processes");
         return STATUS_INTERNAL;

@@ -2,6 +2,7 @@
 
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/commands/check/rule_terms.h"
+#include "scenarios/src/setup/hosted/type.h"
 #include "sim/model.h"
 
 #include <string.h>
@@ -104,12 +105,23 @@ const char *untested_unknown(const struct ruleset *rules)
     return paths;
 }
 
+/* A contract varies these without a setting. */
+static bool is_declared(const struct ruleset *rules, const struct entry *entry)
+{
+    const struct hosted_type *type = hosted_type_of(rules->settings->sink);
+    return type != NULL && ((type->declared.changelog != CHANGELOG_NONE &&
+                             words_contain(entry->paths, BYTES_LITERAL("workload.changes"))) ||
+                            (type->declared.route_count > 0 &&
+                             words_contain(entry->paths, BYTES_LITERAL("sink.destination"))));
+}
+
 const char *untested_lines(const struct ruleset *rules)
 {
     struct text_pool *texts = rules->settings->texts;
     const char *lines = "";
     for (size_t i = 0; i < ARRAY_COUNT(entries); i++) {
-        if (entries[i].words_or_null != NULL && applies(rules, &entries[i])) {
+        if (entries[i].words_or_null != NULL && applies(rules, &entries[i]) &&
+            !is_declared(rules, &entries[i])) {
             lines = text_format(texts, "%s%s\n", lines, entries[i].words_or_null);
         }
     }

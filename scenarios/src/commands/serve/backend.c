@@ -123,6 +123,9 @@ static void create_world(struct backend *backend)
     world->identify_context = backend;
     world->keeps_envelopes = keys_name_envelope(backend->settings->key) ||
                              keys_name_envelope(backend->settings->compared);
+    backend->outputs = (struct outputs){.rejects_or_null = identify_rejects, .context = backend};
+    world->outputs_or_null =
+        settings->declared.rows[ROW_REJECTED].size > 0 ? &backend->outputs : NULL;
     world->services = backend->services;
     for (uint32_t i = 0; i < SERVED_COUNT; i++) {
         add_service(backend, i);
@@ -143,8 +146,13 @@ static const char *prepare(struct backend *backend, const char *name)
                            (settings->memory_max + headroom()) >> 20);
     }
     backend->records.key = settings->key;
-    backend->records.keeps_rows =
-        settings->compared.count > 0 || settings->order_by_or_null != NULL;
+    backend->records.keeps_rows = settings->compared.count > 0 ||
+                                  settings->order_by_or_null != NULL ||
+                                  settings->declared.routes.count > 0;
+    backend->records.reads_changes = settings->declared.changelog != CHANGELOG_NONE;
+    if (records_mark(&backend->records, &settings->declared, &fault) != ERR_OK) {
+        return text_format(&backend->texts, "%s", fault.message);
+    }
     backend->plan.draws = settings->draws_faults;
     backend->expects_faults = settings->draws_faults;
     const char *problem =
@@ -239,9 +247,11 @@ static void reset(struct backend *backend)
     json_t *json = json_incref(backend->next_json_or_null);
     json_t *first_json = json_incref(backend->first_json);
     const uint64_t digest = backend->calls.response_digest;
+    struct served_decoder *decoder = backend->decoder_or_null;
     finish(backend);
     backend->is_over_limit = start(backend, json, "body") != NULL;
     backend->first_json = first_json;
+    backend->decoder_or_null = decoder;
     backend->calls.response_digest = digest;
     if (!backend->is_over_limit) {
         backend_note(backend, "only what came after the last reset was judged");

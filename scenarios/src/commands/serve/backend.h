@@ -10,6 +10,7 @@
 #ifndef SCENARIOS_SRC_COMMANDS_SERVE_BACKEND_H
 #define SCENARIOS_SRC_COMMANDS_SERVE_BACKEND_H
 
+#include "scenarios/src/commands/serve/decoder.h"
 #include "scenarios/src/commands/serve/faults/late_writes.h"
 #include "scenarios/src/commands/serve/faults/plan.h"
 #include "scenarios/src/commands/serve/records.h"
@@ -17,6 +18,7 @@
 #include "scenarios/src/edge/calls.h"
 #include "scenarios/src/setup/services/service.h"
 #include "sim/link/link.h"
+#include "sim/outputs.h"
 
 #define BACKEND_TIME_MAX                                                                           \
     CALLS_TIMEOUT_MAX /* of a run, and of all that the control endpoint skips */
@@ -31,6 +33,7 @@ enum client_end {
 };
 
 struct backend {
+    struct served_decoder *decoder_or_null; /* set before the first input */
     /* read */
     struct served_settings *settings;
     struct world world;
@@ -59,6 +62,7 @@ struct backend {
     struct journal journal;
     struct trace trace;
     struct fault fault;
+    struct outputs outputs;
     struct service services[SERVED_COUNT];
     struct model_env envs[SERVED_COUNT];
     uint32_t client_node;
@@ -92,9 +96,15 @@ nanos backend_next_due(struct backend *backend);
 /* The request with a number from the journal; its method is NULL if there is none. */
 const struct served_request *backend_request(const struct backend *backend, uint32_t number);
 
-/* A record as it was stored, by its digest in the journal. Values are kept only for --compare and for
- * repeated keys; otherwise it is empty. */
+/* A record as it was stored, by its digest in the journal. Values are kept only for --compare, dead
+ * letters and repeated keys; otherwise it is empty. */
 struct bytes backend_value(const struct backend *backend, uint64_t digest);
+
+/* The rows of a stored value, by --decode unless the first has this field without it. */
+struct payload backend_unpack(const struct backend *backend,
+                              struct text_pool *scratch,
+                              struct stored_record stored,
+                              const char *field);
 
 /* An arena whose pages cost nothing until they are used. False if there is no address space. */
 MUST_USE bool backend_map_arena(struct arena *arena, size_t soft_cap);
@@ -108,6 +118,7 @@ uint32_t backend_current_request(const struct backend *backend);
 /* Start afresh with these settings when the current input is done. NULL, or what is wrong. */
 const char *backend_request_reset(struct backend *backend, json_t *json);
 record_id identify_value(void *context, struct bytes value, uint64_t digest);
+bool identify_rejects(void *context, struct bytes resource, struct bytes value);
 void traffic_init(struct backend *backend);
 choice_policy traffic_pick;
 /* Land the late writes that waited for an entry of the journal from this position on. */

@@ -28,6 +28,7 @@ struct serving {
     struct server *listening;
     struct coverage coverage;
     json_t *settings;
+    struct served_decoder decoder;
     uint8_t positions_hit; /* by the last run */
     enum status status;    /* of --explore */
     bool has_seeds;
@@ -102,6 +103,7 @@ static enum status prepare(struct serving *serving)
     served_settings_override(serving->settings, options);
     serving->report = (struct served_report){
         .session = &serving->session, .name = command_start > 0 ? options->arguments[0] : "serve"};
+    serving->decoder = (struct served_decoder){.command = options->decode, .pool = texts};
     serving->has_seeds =
         option_is_given(options, OPTION_SEEDS) || option_is_given(options, OPTION_SEED);
 
@@ -130,6 +132,7 @@ static enum status prepare(struct serving *serving)
         return usage(text_format(texts, "--virtual-time: %s", refusal));
     }
     if (records_read_file(texts, options->expect, &serving->server.expected) &&
+        served_declarations_load(serving->settings, options) &&
         served_settings_declare(serving->settings, options->create)) {
         serving->listening = server_open(&serving->server);
     }
@@ -159,6 +162,7 @@ static enum status run_once(struct serving *serving,
     if (backend == NULL) {
         return STATUS_USAGE;
     }
+    backend->decoder_or_null = serving->decoder.command != NULL ? &serving->decoder : NULL;
     if (trial_or_null != NULL) {
         backend->plan.trial_or_null = trial_or_null;
         backend->expects_faults = trial_or_null->point != NULL;
@@ -301,6 +305,16 @@ static const char *repeat_command(struct serving *serving)
         {"--key ", options->key},
         {"--compare ", options->compare},
         {"--order-by ", options->order_by},
+        {"--added ", options->added},
+        {"--changelog ", options->changelog},
+        {"--route-by ", options->route_by},
+        {"--routes ", options->routes},
+        {"--on-failure ", options->on_failure},
+        {"--dead-letters ", options->dead_letters},
+        {"--bad-rows ", options->bad_rows},
+        {"--skipped-rows ", options->skipped_rows},
+        {"--rejected-rows ", options->rejected_rows},
+        {"--decode ", options->decode},
         {"", option_is_given(options, OPTION_ALLOW_UNJUDGED) ? "--allow-unjudged" : NULL},
         {"--guarantee ", options->guarantee},
         {"--destination ", options->destination},

@@ -2,8 +2,8 @@
 #include "scenarios/src/commands/serve/comparison.h"
 
 #include "models/values/json_span.h"
-#include "scenarios/src/base/words.h"
 #include "scenarios/src/setup/load/json_rows.h"
+#include "scenarios/src/setup/records/fields.h"
 
 /* The field of one record in one resource. Positions in the journal count from 1 here. */
 struct copy {
@@ -42,32 +42,17 @@ static struct copy *copy_of(struct scan *scan, record_id record, uint32_t resour
     return scan->copies[record];
 }
 
-static struct bytes expected_value(const struct scan *scan, const struct effect *effect)
+static const char *difference_of(const struct scan *scan,
+                                 const struct effect *effect,
+                                 struct text_pool *pool,
+                                 struct stored_field stored)
 {
-    return json_row_field(records_row(&scan->effects->backend->records, effect->entry.record),
-                          scan->field->name);
-}
-
-/* A record whose key lies outside its payload has not been unpacked yet. */
-static struct stored_field field_of(struct text_pool *pool,
-                                    struct stored_record stored,
-                                    struct field_names key,
-                                    const char *name,
-                                    const char **unreadable_or_null)
-{
-    const struct stored_field field = keys_field(pool, &stored, name);
-    if (!stored_field_is_absent(field) || stored.part.size > 0 || stored.value.size == 0) {
-        return field;
-    }
-    const struct payload payload = keys_unpack(pool, &stored, &(struct keys_layout){.key = key});
-    if (payload.kind == PAYLOAD_UNREADABLE && unreadable_or_null != NULL) {
-        *unreadable_or_null = keys_describe_payload(pool, &stored, payload.problem);
-    }
-    if (payload.rows.count != 1) {
-        return field;
-    }
-    stored.part = payload.rows.items[0];
-    return keys_field(pool, &stored, name);
+    const struct backend *backend = scan->effects->backend;
+    return fields_difference(pool,
+                             backend->settings->declared.added,
+                             records_row(&backend->records, effect->entry.record),
+                             scan->field,
+                             stored);
 }
 
 static struct stored_field stored_value(const struct scan *scan,
@@ -75,17 +60,15 @@ static struct stored_field stored_value(const struct scan *scan,
                                         struct text_pool *pool,
                                         const char **unreadable_or_null)
 {
-    return field_of(pool,
-                    effect_stored(effect),
-                    scan->effects->backend->records.key,
-                    scan->field->stored_name,
-                    unreadable_or_null);
+    const struct stored_record stored =
+        effect_unpacked(effect, pool, (struct field_names){scan->field, 1}, unreadable_or_null);
+    return keys_field(pool, &stored, scan->field->stored_name);
 }
 
 static void follow_write(struct scan *scan, const struct effect *effect)
 {
     const struct journal_entry *entry = &effect->entry;
-    const enum served_updates updates = served_services[entry->service]->updates;
+    const enum served_updates updates = effect_updates(effect);
     struct copy *copy = copy_of(scan, entry->record, updates == UPDATES_NONE ? 0 : entry->resource);
     struct text_pool scratch = {0};
     const char *unreadable = NULL;
@@ -102,7 +85,7 @@ static void follow_write(struct scan *scan, const struct effect *effect)
     }
     if (decides && unreadable == NULL) {
         copy->wrong_or_null =
-            values_match(&scratch, expected_value(scan, effect), stored)
+            difference_of(scan, effect, &scratch, stored) == NULL
                 ? NULL
                 : memcpy(text_memory(&scan->memory, 1, sizeof(*effect)), effect, sizeof(*effect));
     }
@@ -142,9 +125,7 @@ describe(const struct scan *scan, const struct effect *effect, struct text_pool 
     return text_format(pool,
                        "field \"%s\" %s",
                        scan->field->stored_name,
-                       keys_difference(pool,
-                                       expected_value(scan, effect),
-                                       stored_value(scan, effect, pool, NULL)));
+                       difference_of(scan, effect, pool, stored_value(scan, effect, pool, NULL)));
 }
 
 static bool is_known(const struct records *records, const char *field)
@@ -171,31 +152,16 @@ struct mismatch comparison_find_mismatch(const struct effects *effects,
         if (effect != NULL) {
             mismatch = (struct mismatch){effect->entry.record, describe(&scan, effect, pool)};
         } else if (scan.unreadable_or_null != NULL && mismatch.text == NULL) {
-            mismatch.text =
-                text_format(pool,
-                            "cannot compare the field \"%s\" in %s; leave it out of --compare",
-                            scan.field->name,
-                            scan.unreadable_or_null);
+            mismatch.text = text_format(pool,
+                                        "cannot compare the field \"%s\" in %s; give --decode, or "
+                                        "leave it out of --compare",
+                                        scan.field->name,
+                                        scan.unreadable_or_null);
         }
         buffer_fini(&scan.removed_at);
         text_pool_fini(&scan.memory);
     }
     return mismatch;
-}
-
-uint32_t comparison_count_differences(struct bytes row,
-                                      const struct stored_record *stored,
-                                      struct field_names fields)
-{
-    struct text_pool scratch = {0};
-    uint32_t count = 0;
-    for (size_t i = 0; row.size > 0 && i < fields.count; i++) {
-        const struct stored_field field = keys_field(&scratch, stored, fields.items[i].stored_name);
-        count += !stored_field_is_absent(field) &&
-                 !values_match(&scratch, json_row_field(row, fields.items[i].name), field);
-    }
-    text_pool_fini(&scratch);
-    return count;
 }
 
 bool comparison_confuses(struct bytes row,
@@ -227,22 +193,6 @@ static struct field_names named_fields(const struct served_settings *settings)
                : settings->compared;
 }
 
-static bool is_among(struct field_names fields, struct bytes name)
-{
-    for (size_t i = 0; i < fields.count; i++) {
-        if (words_equal(name, fields.items[i].name)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static struct field_names as_names(const struct buffer *buffer)
-{
-    return (struct field_names){(const struct field_name *)(const void *)buffer->data,
-                                BUFFER_COUNT(buffer, struct field_name)};
-}
-
 struct field_names comparison_all_fields(const struct backend *backend, struct text_pool *pool)
 {
     const struct records *records = &backend->records;
@@ -251,24 +201,19 @@ struct field_names comparison_all_fields(const struct backend *backend, struct t
     buffer_append(&found,
                   (struct bytes){(const uint8_t *)named.items, named.count * sizeof(*named.items)});
     for (uint32_t i = 0; i < BUFFER_COUNT(&records->expected, record_id); i++) {
-        struct text_pool scratch = {0};
-        struct bytes row =
-            span_parse(records_row(records, *BUFFER_AT(&records->expected, record_id, i)));
-        struct stored_field key = {0};
-        for (struct bytes value = {0}; row.size > 0 && span_next_member(&row, &key.data, &value);) {
-            const struct bytes name = values_text(&scratch, key);
-            if (!is_among(as_names(&found), name) && !is_among(records->key, name) &&
-                !words_contain("_CHANGE_TYPE _CHANGE_SEQUENCE_NUMBER", name)) {
-                const char *copy = text_copy(pool, name);
-                *BUFFER_ADD(&found, struct field_name) = (struct field_name){copy, copy};
-            }
-        }
-        text_pool_fini(&scratch);
+        const record_id id = *BUFFER_AT(&records->expected, record_id, i);
+        fields_collect(pool, span_parse(records_row(records, id)), &found);
     }
-    const struct field_names names = {(const void *)text_copy(pool, buffer_bytes(&found)),
-                                      as_names(&found).count};
+    const struct field_names all = fields_in(&found);
+    struct field_name *items = text_memory(pool, all.count + 1, sizeof(*items));
+    size_t count = 0;
+    for (size_t i = 0; i < all.count; i++) {
+        if (i < named.count || fields_find(records->key, all.items[i].name) == NULL) {
+            items[count++] = all.items[i];
+        }
+    }
     buffer_fini(&found);
-    return names;
+    return (struct field_names){items, count};
 }
 
 struct field_names comparison_fields(const struct backend *backend, struct text_pool *pool)

@@ -22,11 +22,6 @@ struct mismatch comparison_find_mismatch(const struct effects *effects,
                                          struct field_names fields,
                                          struct text_pool *pool);
 
-/* How many of the fields that a stored record has differ from an expected row. */
-uint32_t comparison_count_differences(struct bytes row,
-                                      const struct stored_record *stored,
-                                      struct field_names fields);
-
 /* Whether two expected rows differ, but in no field that the stored record has. */
 bool comparison_confuses(struct bytes row,
                          struct bytes other,

@@ -4,6 +4,7 @@
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/commands/serve/comparison.h"
 #include "scenarios/src/commands/serve/order.h"
+#include "scenarios/src/commands/serve/outcomes.h"
 #include "scenarios/src/commands/serve/timeline.h"
 
 #include <inttypes.h>
@@ -11,6 +12,8 @@
 #define LOSS_ORACLE   "at-least-once"
 #define LATEST_ORACLE "latest-per-key"
 #define ORDER_ORACLE  "order-per-key"
+#define ROUTE_ORACLE  "scope"
+#define LETTER_ORACLE "dead-letter-complete"
 #define VALUE_ORACLE  "value-intact"
 
 struct check {
@@ -185,6 +188,45 @@ static const char *judge_fields(const struct check *check, bool is_complete)
     return mismatch.text;
 }
 
+static void report_outcome(const struct check *check,
+                           const char *oracle,
+                           const char *harm,
+                           struct wrong_outcome wrong)
+{
+    if (wrong.record != 0) {
+        (void)violate(
+            check,
+            oracle,
+            wrong.record,
+            text_format(check->pool, "%s: %s %s", harm, name_of(check, wrong.record), wrong.text));
+    }
+}
+
+static void judge_outcomes(const struct check *check, bool is_complete)
+{
+    const struct served_declarations *declared = &check->backend->settings->declared;
+    const struct outcomes outcomes = outcomes_judge(check->effects, check->pool);
+    const bool has_letters = declared->policy == POLICY_DEAD_LETTER;
+    if (declared->routes.count > 0) {
+        set_state(check, ROUTE_ORACLE, NULL);
+    }
+    if (has_letters) {
+        set_state(check, LETTER_ORACLE, is_complete ? NULL : "needs a client that finished");
+    }
+    report_outcome(check, ROUTE_ORACLE, "wrong destination", outcomes.misrouted);
+    report_outcome(check, VALUE_ORACLE, "unexpected data", outcomes.unwanted);
+    report_outcome(check, LETTER_ORACLE, "wrong dead letter", outcomes.letter);
+    if (is_complete) {
+        report_outcome(
+            check, has_letters ? LETTER_ORACLE : LOSS_ORACLE, "data loss", outcomes.dropped);
+    }
+    if (outcomes.unnamed_letters > 0) {
+        lines_add(&check->verdict->notes,
+                  check->pool,
+                  "dead letters without the key of a row were only counted");
+    }
+}
+
 const char *contents_judge(const struct effects *effects,
                            const struct holdings *holdings,
                            bool is_complete,
@@ -195,6 +237,7 @@ const char *contents_judge(const struct effects *effects,
     if (effects->is_changelog) {
         judge_latest(&check, holdings, is_complete);
     }
+    judge_outcomes(&check, is_complete);
     const char *doubt = judge_order(&check);
     const char *unreadable = judge_fields(&check, is_complete);
     doubt = doubt != NULL ? doubt : unreadable;

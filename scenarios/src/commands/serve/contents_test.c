@@ -89,15 +89,25 @@ static struct bytes with_lengths(struct text_pool *pool, struct bytes source)
     return (struct bytes){data, size};
 }
 
-/* The verdict on requests that each end in '|'. options.expect may hold other expected records. */
+/* The verdict on requests that each end in '|'. Options that name a file hold its content. */
 static struct served_verdict
 judge(struct text_pool *pool, struct options options, const char *requests)
 {
     json_t *settings = json_pack("{s:{},s:s}", "scenario", "key", "id");
     const char *expected = options.expect != NULL ? options.expect : "{\"id\": \"a\", \"n\": 1}";
     served_settings_override(settings, &options);
+    (void)json_object_update_new(settings,
+                                 json_pack("{s:s*,s:s*,s:s*}",
+                                           "bad-rows",
+                                           options.bad_rows,
+                                           "skipped-rows",
+                                           options.skipped_rows,
+                                           "rejected-rows",
+                                           options.rejected_rows));
     struct backend *backend = backend_create(settings, "test", "expected", bytes_of_text(expected));
     assert_non_null(backend);
+    struct served_decoder decoder = {.command = options.decode, .pool = pool};
+    backend->decoder_or_null = options.decode != NULL ? &decoder : NULL;
     struct bytes rest = bytes_of_text(requests);
     for (uint64_t call = 1; rest.size > 0; call++) {
         struct bytes request = words_split(&rest, '|');
@@ -468,7 +478,90 @@ static void a_malformed_field_list_is_refused(void **state)
     }
 }
 
+#define BOTH   "[" RIGHT "," OTHER "]"
+#define QUEUES QUEUE("q") QUEUE("r")
+
+static void each_record_must_take_its_route(void **state)
+{
+    (void)state;
+    struct options options = {
+        .expect = BOTH, .route_by = "id", .routes = "b=" LOCATION "/queues/r"};
+    gives(options, QUEUES TASK("q", RIGHT) TASK("r", OTHER), REPORT_INCONCLUSIVE, "has no route");
+    options.destination = LOCATION "/queues/q";
+    gives(options, QUEUES TASK("q", RIGHT) TASK("r", OTHER), REPORT_NO_VIOLATION, "");
+    gives(options, QUEUES TASK("q", RIGHT) TASK("q", OTHER), REPORT_FAILS, "wrong destination");
+    gives(options, QUEUES TASK("r", RIGHT) TASK("r", OTHER), REPORT_FAILS, "wrong destination");
+}
+
+static void bad_rows_and_no_others_end_as_declared(void **state)
+{
+    (void)state;
+    struct options options = {.expect = BOTH, .bad_rows = OTHER, .on_failure = "drop"};
+    gives(options, QUEUES TASK("q", RIGHT), REPORT_NO_VIOLATION, "");
+    options.on_failure = "fail";
+    gives(options, QUEUES TASK("q", RIGHT), REPORT_FAILS, "should fail the client");
+    options.on_failure = NULL;
+    options.dead_letters = LOCATION "/queues/r";
+    gives(options, QUEUES TASK("q", RIGHT) TASK("r", OTHER), REPORT_NO_VIOLATION, "");
+    gives(options, QUEUES TASK("q", RIGHT) TASK("r", "no row"), REPORT_NO_VIOLATION, "");
+    gives(options, QUEUES TASK("q", RIGHT), REPORT_FAILS, "not in the dead-letter queue");
+    gives(options, QUEUES TASK("q", RIGHT) TASK("r", BOTH), REPORT_FAILS, "it is valid");
+    options = (struct options){.expect = BOTH, .skipped_rows = OTHER};
+    gives(options, QUEUES TASK("q", RIGHT), REPORT_NO_VIOLATION, "");
+    gives(options, QUEUES TASK("q", BOTH), REPORT_FAILS, "--skipped-rows");
+}
+
+static void a_rejected_row_takes_its_request_with_it(void **state)
+{
+    (void)state;
+    struct options options = {.expect = BOTH, .rejected_rows = OTHER};
+    gives(options, QUEUES TASK("q", BOTH), REPORT_FAILS, "data loss");
+    gives(options, QUEUES TASK("q", BOTH) TASK("q", RIGHT), REPORT_NO_VIOLATION, "");
+    options.dead_letters = LOCATION "/queues/r";
+    gives(options, QUEUES TASK("q", RIGHT) TASK("q", OTHER), REPORT_FAILS, "dead-letter");
+    gives(options, QUEUES TASK("q", RIGHT) TASK("r", OTHER), REPORT_NO_VIOLATION, "");
+}
+
+static void a_command_decodes_other_formats(void **state)
+{
+    (void)state;
+    struct options options = {.compare = "n"};
+    gives(options, QUEUES TASK("q", "a 1"), REPORT_INCONCLUSIVE, "--decode");
+    options.decode = "printf '{\"id\": \"%s\", \"n\": %s}' $(cat)";
+    gives(options, QUEUES TASK("q", "a 1"), REPORT_NO_VIOLATION, "");
+    gives(options, QUEUES TASK("q", "a 2"), REPORT_FAILS, "corrupt data");
+    options.decode = "exit 3";
+    gives(options, QUEUES TASK("q", "a 1"), REPORT_INCONCLUSIVE, "status 3");
+}
+
+static void added_fields_are_free_only_where_a_record_has_no_value(void **state)
+{
+    (void)state;
+    struct options options = {.expect = "[" RIGHT ", {\"id\": \"b\"}]", .compare = "all"};
+    gives(options, QUEUES TASK("q", BOTH), REPORT_FAILS, "expected no value");
+    options.added = "n";
+    gives(options, QUEUES TASK("q", BOTH), REPORT_NO_VIOLATION, "");
+    gives(options, QUEUES TASK("q", WRONG) TASK("q", OTHER), REPORT_FAILS, "corrupt data");
+}
+
+static void a_changelog_may_be_change_events(void **state)
+{
+    (void)state;
+    const struct options options = {.changelog = "upserts",
+                                    .expect = "{\"op\": \"c\", \"after\": " RIGHT
+                                              "}\n{\"op\": \"d\", \"before\": " RIGHT "}"};
+    gives(options, SPANNER COMMIT(UPSERT, ROW("1")) SPANNER_DELETE, REPORT_NO_VIOLATION, "");
+    gives(options, SPANNER COMMIT(UPSERT, ROW("1")), REPORT_FAILS, "deletes it");
+    gives(options, QUEUES TASK("q", RIGHT), REPORT_INCONCLUSIVE, "does not apply");
+}
+
 TEST_MAIN(contents,
+          TEST(each_record_must_take_its_route),
+          TEST(bad_rows_and_no_others_end_as_declared),
+          TEST(a_rejected_row_takes_its_request_with_it),
+          TEST(a_command_decodes_other_formats),
+          TEST(added_fields_are_free_only_where_a_record_has_no_value),
+          TEST(a_changelog_may_be_change_events),
           TEST(every_appended_copy_must_be_right),
           TEST(publishing_over_rest_keeps_data_and_attributes),
           TEST(the_last_update_of_a_row_counts),

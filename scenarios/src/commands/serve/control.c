@@ -135,12 +135,18 @@ static const char *create(struct backend *backend, json_t *body)
     return problem;
 }
 
-/* Settings are texts, as on the command line. */
+/* Settings are texts, as on the command line. Rows may also be a list. */
 static bool put_setting(json_t *settings, const char *name, json_t *value)
 {
     if (json_is_null(value) || json_is_false(value)) {
         (void)json_object_del(settings, name);
         return true;
+    }
+    if (json_is_object(json_array_get(value, 0))) {
+        char *rows = json_dumps(value, 0);
+        const bool is_set = json_object_set_new(settings, name, json_string(rows)) == 0;
+        free(rows);
+        return is_set;
     }
     json_t *text = json_is_integer(value)
                        ? json_sprintf("%" JSON_INTEGER_FORMAT, json_integer_value(value))
@@ -153,7 +159,8 @@ static bool put_setting(json_t *settings, const char *name, json_t *value)
 static const char *reset(struct backend *backend, json_t *body)
 {
     static const char names[] =
-        "seed faults guarantee key compare destination order-by allow-unjudged";
+        "seed faults guarantee key compare destination order-by allow-unjudged added "
+        "changelog route-by routes on-failure dead-letters bad-rows skipped-rows rejected-rows";
     json_t *settings = json_deep_copy(backend->first_json);
     const char *problem = json_is_object(body) ? NULL : "expected an object of settings";
     for (void *at = json_object_iter(body); at != NULL; at = json_object_iter_next(body, at)) {

@@ -24,11 +24,12 @@ static struct served_destination destination_of(const struct backend *backend,
     return (struct served_destination){.path = service_destination(service, resource)};
 }
 
-bool destinations_select(const struct backend *backend, const struct journal_entry *entry)
+bool destinations_include(const struct backend *backend,
+                          const char *name,
+                          const struct journal_entry *entry)
 {
-    const char *name = backend->settings->destination_or_null;
-    if (name == NULL) {
-        return true;
+    if (name[0] == '\0') {
+        return false;
     }
     const struct served_destination found = destination_of(backend, entry);
     const struct bytes parts[] = {
@@ -42,6 +43,18 @@ bool destinations_select(const struct backend *backend, const struct journal_ent
         }
     }
     return wanted.size == 0;
+}
+
+bool destinations_select(const struct backend *backend, const struct journal_entry *entry)
+{
+    const struct served_declarations *declared = &backend->settings->declared;
+    const char *name = backend->settings->destination_or_null;
+    bool is_selected = name == NULL || name[0] == '\0' ? declared->routes.count == 0
+                                                       : destinations_include(backend, name, entry);
+    for (size_t i = 0; !is_selected && i < declared->routes.count; i++) {
+        is_selected = destinations_include(backend, declared->routes.items[i].stored_name, entry);
+    }
+    return is_selected && !destinations_include(backend, declared->dead_letters, entry);
 }
 
 static bool contains(const struct destinations *set, struct served_destination wanted)

@@ -18,7 +18,12 @@ struct destinations {
     bool has_more;
 };
 
-/* True if --destination is absent, or names the entry's destination or a parent of it. */
+/* Whether a name is that of the entry's destination or of a parent of it. The empty name is neither. */
+bool destinations_include(const struct backend *backend,
+                          const char *name,
+                          const struct journal_entry *entry);
+
+/* Whether --destination or --routes includes it, or neither is given. Dead letters are left out. */
 bool destinations_select(const struct backend *backend, const struct journal_entry *entry);
 
 /* Whether they may have a destination in common. */

@@ -3,11 +3,23 @@
 #include "scenarios/src/commands/serve/aliases.h"
 #include "scenarios/src/commands/serve/comparison.h"
 #include "scenarios/src/commands/serve/destinations.h"
+#include "scenarios/src/setup/records/fields.h"
 
 static bool changes_data(const struct journal_entry *entry)
 {
     return (entry->kind >= WORLD_CREATED && entry->kind <= WORLD_HIDDEN) ||
            entry->kind == WORLD_OVERWRITTEN;
+}
+
+static bool is_compacted(const struct effect *effect)
+{
+    return effect->entry.service == SERVED_INDEX_kafka &&
+           effect->effects->backend->settings->declared.changelog != CHANGELOG_NONE;
+}
+
+enum served_updates effect_updates(const struct effect *effect)
+{
+    return is_compacted(effect) ? UPDATES_ROWS : served_services[effect->entry.service]->updates;
 }
 
 static bool step_to_entry(struct effect *effect)
@@ -25,6 +37,9 @@ static bool step_to_entry(struct effect *effect)
     effect->entry = *journal_at(journal, effect->position);
     effect->is_selected = destinations_select(backend, &effect->entry);
     effect->part = 0;
+    if (is_compacted(effect) && effect->entry.kind == WORLD_CREATED) {
+        effect->entry.kind = WORLD_REPLACED;
+    }
     const record_id id = effect->entry.record;
     if (id != 0 && records_at(&backend->records, id)->is_batch) {
         effect->next_member = records_at(&backend->records, id)->next + 1;
@@ -65,7 +80,7 @@ bool effect_next(struct effect *effect)
 bool effect_is_on_row(const struct effect *effect)
 {
     const struct served_service *service = served_services[effect->entry.service];
-    if (service->updates == UPDATES_NONE || effect->entry.resource == 0) {
+    if (effect_updates(effect) == UPDATES_NONE || effect->entry.resource == 0) {
         return false;
     }
     const struct bytes name =
@@ -84,6 +99,27 @@ struct stored_record effect_stored(const struct effect *effect)
     };
 }
 
+struct stored_record effect_unpacked(const struct effect *effect,
+                                     struct text_pool *pool,
+                                     struct field_names fields,
+                                     const char **unreadable_or_null)
+{
+    struct stored_record stored = effect_stored(effect);
+    for (size_t i = 0; stored.value.size > 0 && stored.part.size == 0 && i < fields.count; i++) {
+        const char *name = fields.items[i].stored_name;
+        if (stored_field_is_absent(keys_field(pool, &stored, name))) {
+            const struct payload payload =
+                backend_unpack(effect->effects->backend, pool, stored, name);
+            if (payload.kind == PAYLOAD_UNREADABLE && unreadable_or_null != NULL) {
+                *unreadable_or_null = keys_describe_payload(pool, &stored, payload.problem);
+            }
+            stored.part = payload.rows.count == 1 ? payload.rows.items[0] : stored.part;
+            break;
+        }
+    }
+    return stored;
+}
+
 bool effects_may_skip(const struct effects *effects, record_id id)
 {
     const struct served_record *record = records_at(&effects->backend->records, id);
@@ -95,8 +131,9 @@ bool effects_may_skip(const struct effects *effects, record_id id)
 struct chooser {
     struct effects *effects;
     struct field_names fields;
-    record_id *cursors; /* by key: the version after the last one that was stored first */
-    bool *is_stored;    /* by id */
+    record_id *cursors;          /* by key: the version after the last one that was stored first */
+    bool *is_stored;             /* by id */
+    struct stored_record stored; /* of the current write */
 };
 
 /* Fields that the write leaves out decide nothing. UINT32_MAX if it cannot be this version. */
@@ -104,13 +141,18 @@ static uint32_t
 differences(const struct chooser *chooser, const struct effect *effect, record_id version)
 {
     const struct records *records = &chooser->effects->backend->records;
-    const struct stored_record stored = effect_stored(effect);
     if (records_at(records, version)->is_delete && effect_is_on_row(effect)) {
         return UINT32_MAX;
     }
-    return stored.value.size == 0 ? 0
-                                  : comparison_count_differences(
-                                        records_row(records, version), &stored, chooser->fields);
+    const struct field_rules rules = {chooser->fields,
+                                      chooser->effects->backend->settings->declared.added};
+    const struct bytes row = records_row(records, version);
+    struct text_pool scratch = {0};
+    const uint32_t count = chooser->stored.value.size == 0 || row.size == 0
+                               ? 0
+                               : fields_compare(&scratch, rules, row, &chooser->stored).wrong_count;
+    text_pool_fini(&scratch);
+    return count;
 }
 
 /* The version that it differs least from, and of those one that is not stored yet. Writes mostly come
@@ -134,10 +176,11 @@ static record_id choose_version(struct chooser *chooser, const struct effect *ef
                                                           : effect->key;
     } while (version != start && best_cost > 0);
     const record_id next = records_at(records, best)->next;
-    const struct stored_record stored = effect_stored(effect);
     if (next != 0 && differences(chooser, effect, next) != UINT32_MAX &&
-        comparison_confuses(
-            records_row(records, best), records_row(records, next), &stored, chooser->fields)) {
+        comparison_confuses(records_row(records, best),
+                            records_row(records, next),
+                            &chooser->stored,
+                            chooser->fields)) {
         chooser->effects->ambiguous = best;
     }
     chooser->cursors[effect->key] = next;
@@ -148,7 +191,9 @@ static record_id choose_version(struct chooser *chooser, const struct effect *ef
 void effects_init(struct effects *effects, const struct backend *backend)
 {
     const struct records *records = &backend->records;
-    *effects = (struct effects){.backend = backend};
+    *effects =
+        (struct effects){.backend = backend,
+                         .is_changelog = backend->settings->declared.changelog != CHANGELOG_NONE};
     effects->aliases_or_null = aliases_find(records, &effects->memory);
     if (records->later_version_count == 0 && !records->has_deletes) {
         return;
@@ -163,7 +208,10 @@ void effects_init(struct effects *effects, const struct backend *backend)
     for (struct effect effect = {.effects = effects}; effect_next(&effect);) {
         effects->is_changelog |= effect_stores_record(&effect) && effect_is_on_row(&effect);
         if (has_versions(&effect)) {
+            struct text_pool scratch = {0};
+            chooser.stored = effect_unpacked(&effect, &scratch, chooser.fields, NULL);
             const record_id version = choose_version(&chooser, &effect);
+            text_pool_fini(&scratch);
             *BUFFER_ADD(&effects->versions, record_id) = version;
         }
     }

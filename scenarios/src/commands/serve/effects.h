@@ -50,11 +50,21 @@ static inline bool effect_stores_record(const struct effect *effect)
     return effect->is_selected && effect_is_write(&effect->entry) && effect->entry.record != 0;
 }
 
+/* What a later write can do to its record. */
+enum served_updates effect_updates(const struct effect *effect);
+
 /* Whether its resource is a row that later writes update. */
 bool effect_is_on_row(const struct effect *effect);
 
 /* What a write stored. Its value is empty unless values are kept. */
 struct stored_record effect_stored(const struct effect *effect);
+
+/* The same with its payload unpacked, if a field is not found otherwise. Sets *unreadable_or_null where
+ * that fails. */
+struct stored_record effect_unpacked(const struct effect *effect,
+                                     struct text_pool *pool,
+                                     struct field_names fields,
+                                     const char **unreadable_or_null);
 
 /* Whether a changelog may leave the record unwritten: it is a delete, or a later version follows. */
 bool effects_may_skip(const struct effects *effects, record_id id);

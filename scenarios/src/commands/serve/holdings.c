@@ -85,8 +85,7 @@ static void store(struct scan *scan, const struct effect *effect)
     scan->was_written[effect->entry.record] = true;
     copy->destroyed_at = 0;
     copy->written_at = effect->position + 1;
-    if (effect->entry.kind == WORLD_REPLACED &&
-        served_services[effect->entry.service]->updates == UPDATES_ROWS) {
+    if (effect->entry.kind == WORLD_REPLACED && effect_updates(effect) == UPDATES_ROWS) {
         clear_row(scan, effect, effect->key);
     }
 }

@@ -1,9 +1,11 @@
 /* Gives each value that a model stores a record id, by its key. */
 #include "scenarios/src/commands/serve/backend.h"
+#include "sim/judge/oracle_ledger.h"
 
 static bool keeps_values(const struct backend *backend)
 {
-    return backend->settings->compared.count > 0 || backend->records.later_version_count > 0;
+    return backend->settings->compared.count > 0 || backend->records.later_version_count > 0 ||
+           backend->settings->declared.policy == POLICY_DEAD_LETTER;
 }
 
 static void keep_value(struct backend *backend, struct bytes value, uint64_t digest)
@@ -24,6 +26,30 @@ struct bytes backend_value(const struct backend *backend, uint64_t digest)
     return map_get(&backend->value_indexes, key, &index)
                ? *BUFFER_AT(&backend->values, struct bytes, (size_t)index)
                : ((struct bytes){0});
+}
+
+struct payload backend_unpack(const struct backend *backend,
+                              struct text_pool *scratch,
+                              struct stored_record stored,
+                              const char *field)
+{
+    const struct payload payload =
+        keys_unpack(scratch, &stored, &(struct keys_layout){.key = backend->records.key});
+    if (backend->decoder_or_null == NULL || keys_payload(scratch, &stored).size == 0) {
+        return payload;
+    }
+    stored.part = payload.rows.count > 0 ? payload.rows.items[0] : stored.part;
+    return stored_field_is_absent(keys_field(scratch, &stored, field))
+               ? served_decoder_read(backend->decoder_or_null, keys_payload(scratch, &stored))
+               : payload;
+}
+
+static struct payload
+parts_of(const struct backend *backend, struct text_pool *scratch, struct stored_record stored)
+{
+    const struct field_names key = backend->records.key;
+    return key.count == 0 ? (struct payload){0}
+                          : backend_unpack(backend, scratch, stored, key.items[0].stored_name);
 }
 
 static record_id
@@ -79,8 +105,7 @@ static record_id identify_parts(struct backend *backend,
                                 uint64_t digest,
                                 struct text_pool *scratch)
 {
-    const struct keys_layout layout = {.key = backend->records.key};
-    const struct payload payload = keys_unpack(scratch, &stored, &layout);
+    const struct payload payload = parts_of(backend, scratch, stored);
     if (payload.kind == PAYLOAD_UNREADABLE && backend->records.unreadable_or_null == NULL) {
         backend->records.unreadable_or_null =
             text_copy(&backend->records.rows,
@@ -104,9 +129,45 @@ record_id identify_value(void *context, struct bytes value, uint64_t digest)
             id = identify_parts(backend, stored, digest, &scratch);
         }
     }
-    if (id != 0) {
+    if (id != 0 || (value.size > 0 && backend->settings->declared.policy == POLICY_DEAD_LETTER)) {
         keep_value(backend, value, digest);
     }
     text_pool_fini(&scratch);
     return id;
+}
+
+static bool
+is_rejected(const struct records *records, struct text_pool *scratch, struct stored_record stored)
+{
+    uint64_t id = 0;
+    return map_get(&records->ids, keys_of(scratch, &stored, records->key).text, &id) &&
+           records_at(records, (record_id)id)->mark == ROW_REJECTED;
+}
+
+/* A database names only the table. */
+static bool is_for_letters(const char *letters, struct bytes resource)
+{
+    const char *last = strrchr(letters, '/');
+    return letters[0] != '\0' && (ledger_is_within(resource, bytes_of_text(letters)) ||
+                                  (last != NULL && bytes_equal(resource, bytes_of_text(last + 1))));
+}
+
+bool identify_rejects(void *context, struct bytes resource, struct bytes value)
+{
+    struct backend *backend = context;
+    if (is_for_letters(backend->settings->declared.dead_letters, resource)) {
+        return false;
+    }
+    struct text_pool scratch = {0};
+    struct stored_record stored = {.service = served_services[backend->active_service],
+                                   .value = value};
+    const struct port_texts parts = parts_of(backend, &scratch, stored).rows;
+    bool rejects = is_rejected(&backend->records, &scratch, stored);
+    for (uint32_t i = 0; !rejects && i < parts.count; i++) {
+        stored.part = parts.items[i];
+        rejects = is_rejected(&backend->records, &scratch, stored);
+    }
+    text_pool_fini(&scratch);
+    backend->records.has_rejected |= rejects;
+    return rejects;
 }

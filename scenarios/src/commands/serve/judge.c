@@ -57,7 +57,8 @@ static enum status replay(struct session *session,
     const char *expected_name = options->expect != NULL ? options->expect
                                 : expected.size > 0     ? "the expected records"
                                                         : NULL;
-    if (!records_read_file(&session->texts, options->expect, &expected)) {
+    if (!records_read_file(&session->texts, options->expect, &expected) ||
+        !served_declarations_load(settings, options)) {
         return STATUS_USAGE;
     }
     served_settings_override(settings, options);
@@ -65,6 +66,8 @@ static enum status replay(struct session *session,
     if (backend == NULL) {
         return STATUS_USAGE;
     }
+    struct served_decoder decoder = {.command = options->decode, .pool = &session->texts};
+    backend->decoder_or_null = decoder.command != NULL ? &decoder : NULL;
     const enum err err = history_replay(reader, backend);
     const enum status status =
         err == ERR_OK ? report(session, backend) : explain(path, reader, err);

@@ -6,6 +6,7 @@
 #include "scenarios/src/setup/load/json_rows.h"
 #include "scenarios/src/setup/load/record_file.h"
 #include "scenarios/src/setup/load/scenario_reader.h"
+#include "scenarios/src/setup/records/fields.h"
 
 #include <inttypes.h>
 
@@ -140,24 +141,35 @@ add_version(struct records *records, record_id first, struct bytes key, struct t
     }
     records_at(records, (record_id)last)->next = id;
     records_at(records, id)->is_later_version = true;
+    records_at(records, id)->may_be_dropped = records_at(records, first)->mark != ROW_VALID;
     records->later_version_count++;
     return id;
 }
 
-/* `files` has the same records once for each field of the key. False when there is no room. */
+/* `files` has the same records once for each field of the key. */
+static struct bytes key_at(const struct records *records,
+                           const struct record_file *files,
+                           uint32_t index,
+                           struct text_pool *scratch)
+{
+    struct bytes fields[KEY_FIELDS_MAX] = {{0}};
+    for (size_t i = 0; i < records->key.count; i++) {
+        fields[i] = files[i].records[index].key;
+    }
+    return records->key.count == 0 ? files[0].records[index].value
+                                   : keys_join(scratch, fields, records->key.count);
+}
+
+/* False when there is no room. */
 static bool expect_one(struct records *records, const struct record_file *files, uint32_t index)
 {
     const struct bytes row = files[0].records[index].value;
     struct text_pool scratch = {0};
-    struct bytes fields[KEY_FIELDS_MAX] = {{0}};
     uint8_t quoted_fields = 0;
     for (size_t i = 0; i < records->key.count; i++) {
-        fields[i] = files[i].records[index].key;
-        quoted_fields |=
-            (uint8_t)((json_row_field(row, records->key.items[i].name).data[0] == '"') << i);
+        quoted_fields |= (uint8_t)((json_row_field(row, files[i].key_or_null).data[0] == '"') << i);
     }
-    const struct bytes key =
-        records->key.count == 0 ? row : keys_join(&scratch, fields, records->key.count);
+    const struct bytes key = key_at(records, files, index, &scratch);
     record_id id = records_intern(records, key);
     if (id != 0 && records_at(records, id)->is_expected) {
         id = add_version(records, id, key, &scratch);
@@ -169,8 +181,8 @@ static bool expect_one(struct records *records, const struct record_file *files,
     struct served_record *record = records_at(records, id);
     record->is_expected = true;
     record->quoted_fields = quoted_fields;
-    record->is_delete =
-        records->key.count > 0 && words_equal(json_row_field(row, "_CHANGE_TYPE"), "\"DELETE\"");
+    record->is_delete = (files[0].is_changelog && files[0].records[index].change == SINK_DELETE) ||
+                        (records->key.count > 0 && fields_mark_delete(row));
     records->has_deletes |= record->is_delete;
     *BUFFER_ADD(&records->expected, record_id) = id;
     return true;
@@ -185,8 +197,16 @@ static enum err read_files(const struct records *records,
     for (size_t i = 0; err == ERR_OK && (i == 0 || i < records->key.count); i++) {
         const struct record_file_options options = {
             .path = reader->name,
+            .finds_changes = records->reads_changes,
             .key_or_null = records->key.count == 0 ? NULL : records->key.items[i].name};
         err = record_file_parse(reader, &options, content, &files[i]);
+        if (err == ERR_OK && files[i].count != files[0].count) {
+            return reader_say(
+                reader,
+                ERR_INVALID,
+                "",
+                "an update changes a key of several fields; give it as a delete and an insert");
+        }
     }
     if (err == ERR_OK && !files[0].has_keys) {
         return reader_say(
@@ -219,6 +239,35 @@ enum err records_expect(struct records *records,
         records_at(records, *BUFFER_AT(&records->expected, record_id, first + i))->row =
             text_copy(&records->rows, files[0].records[i].value);
     }
+    scenario_give_all(&memory);
+    return err;
+}
+
+enum err records_mark(struct records *records,
+                      const struct served_declarations *declared,
+                      struct scenario_fault *fault)
+{
+    struct scenario_store memory = {0};
+    struct text_pool scratch = {0};
+    enum err err = ERR_OK;
+    for (enum row_mark mark = ROW_BAD; err == ERR_OK && mark < ROW_MARK_COUNT; mark++) {
+        struct reader reader = {
+            .name = served_declarations_flag(mark), .fault = fault, .memory = &memory};
+        struct record_file files[KEY_FIELDS_MAX] = {{0}};
+        if (declared->rows[mark].size > 0) {
+            err = read_files(records, &reader, declared->rows[mark], files);
+        }
+        for (uint32_t i = 0; err == ERR_OK && i < files[0].count; i++) {
+            const record_id id = records_intern(records, key_at(records, files, i, &scratch));
+            if (id == 0) {
+                err = reader_out_of_memory(&reader);
+            } else {
+                records_at(records, id)->mark = (uint8_t)mark;
+                records_at(records, id)->may_be_dropped = true;
+            }
+        }
+    }
+    text_pool_fini(&scratch);
     scenario_give_all(&memory);
     return err;
 }

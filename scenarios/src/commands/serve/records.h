@@ -7,6 +7,7 @@
 
 #include "scenarios/src/base/buffer.h"
 #include "scenarios/src/base/text.h"
+#include "scenarios/src/commands/serve/declarations.h"
 #include "scenarios/src/setup/load/scenario.h"
 #include "scenarios/src/setup/records/keys.h"
 #include "sinks/base/map.h"
@@ -17,6 +18,7 @@ struct served_record {
     uint32_t last_request; /* from which a model accepted it; 0: none */
     uint32_t next;         /* its next version, or 0; of a batch, the index of its first member */
     uint8_t quoted_fields; /* of an expected key: a bit for each that is a JSON string */
+    uint8_t mark;          /* enum row_mark */
     bool is_expected : 1;
     bool is_later_version : 1;
     bool is_delete : 1; /* "_CHANGE_TYPE": "DELETE" */
@@ -41,6 +43,7 @@ struct records {
     /* set after init */
     struct field_names key;
     bool keeps_rows;
+    bool reads_changes; /* the expected records may be change events */
     /* read */
     struct map ids;
     struct buffer items;       /* struct served_record by id - 1 */
@@ -50,6 +53,7 @@ struct records {
     uint32_t covered_count;
     uint32_t later_version_count;
     bool has_deletes;
+    bool has_rejected; /* the service has refused a record */
     /* of writes without a key */
     const char *unreadable_or_null; /* the first payload that could not be read */
     bool has_empty_payload;
@@ -108,6 +112,11 @@ MUST_USE enum err records_expect(struct records *records,
                                  struct bytes content,
                                  const char *name,
                                  struct scenario_fault *fault);
+
+/* Mark the keys of the declared bad, skipped and rejected rows. The errors are those of records_expect. */
+MUST_USE enum err records_mark(struct records *records,
+                               const struct served_declarations *declared,
+                               struct scenario_fault *fault);
 
 /* Count a record as covered by the next checkpoint, unless an earlier one covers it. */
 void records_cover(struct records *records, record_id id);

@@ -41,6 +41,12 @@ void served_settings_override(json_t *json, const struct options *options)
     put_text(json, "guarantee", options->guarantee);
     put_text(json, "destination", options->destination);
     put_text(json, "order-by", options->order_by);
+    put_text(json, "added", options->added);
+    put_text(json, "changelog", options->changelog);
+    put_text(json, "route-by", options->route_by);
+    put_text(json, "routes", options->routes);
+    put_text(json, "on-failure", options->on_failure);
+    put_text(json, "dead-letters", options->dead_letters);
     put_text(json, "faults", options->faults);
     put_text(json, "max-memory", options->max_memory);
     put_text(json, "virtual-time", option_is_given(options, OPTION_VIRTUAL_TIME) ? "yes" : NULL);
@@ -191,7 +197,10 @@ static enum err read_flags(struct reader *reader, struct served_settings *settin
     settings->order_by_or_null = text_of(json, "order-by");
     settings->has_virtual_time = text_of(json, "virtual-time") != NULL;
     settings->allows_unjudged = text_of(json, "allow-unjudged") != NULL;
-    const enum err err = read_fields(reader, settings);
+    enum err err = read_fields(reader, settings);
+    err = err == ERR_OK
+              ? served_declarations_read(reader, &settings->texts, json, &settings->declared)
+              : err;
     return err == ERR_OK ? read_guarantee(reader, settings) : err;
 }
 
@@ -233,9 +242,13 @@ read_model(struct reader *reader, json_t *models, uint32_t index, struct served_
         (void)json_object_update_new(options,
                                      json_loads(served_services[index]->options_of_0_2, 0, NULL));
     }
-    for (uint32_t i = 0; settings->is_of_0_3 && i < model->option_count; i++) {
-        if (strcmp(model->options[i].key, "as_in_0_3") == 0) {
+    for (uint32_t i = 0; i < model->option_count; i++) {
+        if (strcmp(model->options[i].key, "as_in_0_3") == 0 && settings->is_of_0_3) {
             (void)json_object_set_new(options, "as_in_0_3", json_true());
+        }
+        if (strcmp(model->options[i].key, "compacted") == 0 &&
+            text_of(settings->json, "changelog") != NULL) {
+            (void)json_object_set_new(options, "compacted", json_true());
         }
     }
     if (index == SERVED_INDEX_storage && settings->judges_objects) {

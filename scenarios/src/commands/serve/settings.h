@@ -3,6 +3,7 @@
 #ifndef SCENARIOS_SRC_COMMANDS_SERVE_SETTINGS_H
 #define SCENARIOS_SRC_COMMANDS_SERVE_SETTINGS_H
 
+#include "scenarios/src/commands/serve/declarations.h"
 #include "scenarios/src/run/options.h"
 #include "scenarios/src/setup/load/scenario_reader.h"
 #include "scenarios/src/setup/records/keys.h"
@@ -18,6 +19,7 @@ struct served_settings {
     const char *order_by_or_null;
     struct field_names key;
     struct field_names compared;
+    struct served_declarations declared;
     bool compares_all; /* then the first of `compared` is that word */
     bool allows_unjudged;
     bool judges_objects; /* the destination is in Cloud Storage */

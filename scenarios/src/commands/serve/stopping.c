@@ -59,3 +59,10 @@ struct stuck_write stopping_find_stuck_write(const struct backend *backend)
     }
     return stuck.count >= STUCK_REFUSALS ? stuck : ((struct stuck_write){0});
 }
+
+bool stopping_is_declared(const struct backend *backend)
+{
+    const struct served_declarations *declared = &backend->settings->declared;
+    return (declared->policy == POLICY_UNDECLARED || declared->policy == POLICY_FAIL) &&
+           (backend->records.has_rejected || declared->rows[ROW_BAD].size > 0);
+}

@@ -17,4 +17,7 @@ struct stuck_write {
 /* A write that the service itself refused again and again since the last record was stored. */
 struct stuck_write stopping_find_stuck_write(const struct backend *backend);
 
+/* Whether the failure policy lets the client stop at a bad or rejected row of this run. */
+bool stopping_is_declared(const struct backend *backend);
+
 #endif

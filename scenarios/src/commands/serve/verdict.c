@@ -4,12 +4,36 @@
 #include "scenarios/src/commands/serve/comparison.h"
 #include "scenarios/src/commands/serve/contents.h"
 #include "scenarios/src/commands/serve/evidence.h"
+#include "scenarios/src/commands/serve/outcomes.h"
 #include "scenarios/src/commands/serve/stopping.h"
 #include "scenarios/src/commands/serve/timeline.h"
 
 #include <inttypes.h>
 
 #define PROGRESS_ORACLE "progress"
+
+/* Why a declaration does not fit the run, or NULL. */
+static const char *
+why_unfit(const struct backend *backend, const struct judgement *judgement, struct text_pool *pool)
+{
+    const record_id unrouted = outcomes_find_unrouted(backend);
+    if (unrouted != 0) {
+        return text_format(pool,
+                           "%s has no route; add its value to --routes, or give --destination",
+                           records_name(&backend->records, unrouted, pool));
+    }
+    for (uint32_t i = 0;
+         backend->settings->declared.changelog != CHANGELOG_NONE && i < SERVED_COUNT;
+         i++) {
+        if ((judgement->services >> i & 1) != 0 && served_services[i]->updates == UPDATES_NONE &&
+            i != SERVED_INDEX_kafka) {
+            return text_format(pool,
+                               "--changelog does not apply to %s, which keeps every version",
+                               served_services[i]->model->name);
+        }
+    }
+    return NULL;
+}
 
 /* Why the findings say nothing about the client, or NULL. */
 static const char *why_unusable(const struct backend *backend,
@@ -34,12 +58,14 @@ static const char *why_unusable(const struct backend *backend,
                           judgement->missing_count > 0;
     if (backend->records.unreadable_or_null != NULL && (may_hide || judgement->writes == 0)) {
         return text_format(pool,
-                           "cannot read %s; store the key in an attribute or header, and name it "
+                           "cannot read %s; give --decode, or store the key in an attribute or "
+                           "header, and name it "
                            "with --key FIELD=STORED_NAME",
                            backend->records.unreadable_or_null);
     }
     if (backend->records.has_empty_payload && may_hide && judgement->writes > 0) {
-        return "a write had no payload and no key; for tombstones, name the message key, as in "
+        return "a write had no payload and no key; for tombstones, give --changelog upserts, or "
+               "name the message key, as in "
                "--key id=@key or --key id=@key.id";
     }
     if (judgement->writes == 0 && judgement->holdings.keyless.count > 0 &&
@@ -55,13 +81,14 @@ static const char *why_unusable(const struct backend *backend,
                            destinations_text(&judgement->excluded, pool));
     }
     /* Only the user knows whether each record belongs in all of them, in one, or in any. */
-    if ((judgement->judged.count > 1 && settings->destination_or_null == NULL) ||
+    if ((judgement->judged.count > 1 && settings->destination_or_null == NULL &&
+         settings->declared.routes.count == 0) ||
         (judgement->services & (judgement->services - 1)) != 0) {
         return text_format(pool,
                            "records were stored in %s; name the one to judge with --destination",
                            destinations_text(&judgement->judged, pool));
     }
-    return NULL;
+    return why_unfit(backend, judgement, pool);
 }
 
 /* Why a run without a violation is no pass, or NULL. */
@@ -235,7 +262,10 @@ static void judge_unfinished(const struct backend *backend,
     const struct fired_fault *excuse =
         backend->client_end == CLIENT_END_FAILED ? stopping_excuse(backend) : NULL;
     timeline_of_end(backend, pool, verdict);
-    if (stuck.request != 0) {
+    if (stopping_is_declared(backend)) {
+        verdict->may_stop = true;
+        verdict->message = text_format(pool, "%s, which a bad or rejected row allows", unfinished);
+    } else if (stuck.request != 0) {
         const struct served_request *request = backend_request(backend, stuck.request);
         verdict->verdict = REPORT_FAILS;
         verdict->subject = "job";
@@ -296,7 +326,7 @@ static void judge(const struct effects *effects,
         doubt = contents_judge(
             effects, &judgement->holdings, unfinished_or_null == NULL, pool, verdict);
         add_missing(backend, judgement, pool, verdict);
-        if (judgement->judged.count > 1) {
+        if (judgement->judged.count > 1 && backend->settings->declared.routes.count == 0) {
             lines_add(
                 &verdict->notes, pool, "all destinations under --destination were judged as one");
         }

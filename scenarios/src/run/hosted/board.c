@@ -155,5 +155,5 @@ bool board_fail(struct board *board, const char *why)
         keep(board->failure, sizeof(board->failure), why);
     }
     unlock(board);
-    return is_first;
+    return is_first && !board->is_silent;
 }

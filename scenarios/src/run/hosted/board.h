@@ -35,7 +35,15 @@ struct board_counts {
     uint32_t count;
 };
 
+enum board_answer {
+    BOARD_UNKNOWN = 0,
+    BOARD_YES,
+    BOARD_NO,
+};
+
 struct board {
+    _Atomic enum board_answer optional_field; /* whether the sink stores it */
+    bool is_silent;                           /* board_fail never asks for a message */
     atomic_flag lock;
     /* set while no worker runs */
     bool is_open;          /* runs leave notes, samples and violations */

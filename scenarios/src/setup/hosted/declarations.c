@@ -22,6 +22,22 @@ static uint32_t index_of(const char *const *names, uint32_t count, const char *w
     return index;
 }
 
+bool hosted_changelog_named(const char *name, enum hosted_changelog *changelog)
+{
+    static const char *const names[] = {"", "upserts", "retractions"};
+    const uint32_t index = index_of(names, ARRAY_COUNT(names), name);
+    *changelog = (enum hosted_changelog)index;
+    return index < ARRAY_COUNT(names);
+}
+
+bool hosted_policy_named(const char *name, enum hosted_policy *policy)
+{
+    static const char *const names[] = {"", "fail", "drop", "dead-letter"};
+    const uint32_t index = index_of(names, ARRAY_COUNT(names), name);
+    *policy = (enum hosted_policy)index;
+    return index < ARRAY_COUNT(names);
+}
+
 static const char *
 not_for_service(struct text_pool *pool, const struct hosted_type *type, const char *what)
 {
@@ -72,15 +88,12 @@ static bool is_compared(const struct hosted_type *type, const char *field)
 
 static const char *read_changelog(struct text_pool *pool, json_t *hello, struct hosted_type *type)
 {
-    static const char *const names[] = {"", "upserts", "retractions"};
     struct hosted_declarations *declared = &type->declared;
     const char *name = member(pool, hello, "changelog");
-    const uint32_t index = index_of(names, ARRAY_COUNT(names), name);
     declared->version = member(pool, hello, "version");
-    if (index == ARRAY_COUNT(names)) {
+    if (!hosted_changelog_named(name, &declared->changelog)) {
         return text_format(pool, "changelog \"%s\"; allowed: upserts, retractions", name);
     }
-    declared->changelog = (enum hosted_changelog)index;
     if ((declared->changelog == CHANGELOG_NONE) != (declared->version[0] == '\0')) {
         return "a changelog and its version field must be declared together";
     }
@@ -174,14 +187,11 @@ read_letter_topic(struct text_pool *pool, json_t *hello, struct hosted_type *typ
 
 static const char *read_policy(struct text_pool *pool, json_t *hello, struct hosted_type *type)
 {
-    static const char *const names[] = {"", "fail", "drop", "dead-letter"};
     struct hosted_declarations *declared = &type->declared;
     const char *name = member(pool, hello, "on_failure");
-    const uint32_t index = index_of(names, ARRAY_COUNT(names), name);
-    if (index == ARRAY_COUNT(names)) {
+    if (!hosted_policy_named(name, &declared->policy)) {
         return text_format(pool, "failure policy \"%s\"; allowed: fail, drop, dead-letter", name);
     }
-    declared->policy = (enum hosted_policy)index;
     const char *problem = read_samples(pool, hello, type, "bad_rows", &declared->bad);
     problem = problem != NULL ? problem
                               : read_samples(pool, hello, type, "skipped_rows", &declared->skipped);

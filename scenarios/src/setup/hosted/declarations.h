@@ -19,6 +19,10 @@ enum hosted_policy {
     POLICY_DEAD_LETTER,
 };
 
+/* Each is false for an unknown name. The empty one declares nothing. */
+MUST_USE bool hosted_changelog_named(const char *name, enum hosted_changelog *changelog);
+MUST_USE bool hosted_policy_named(const char *name, enum hosted_policy *policy);
+
 struct hosted_samples {
     const struct bytes *rows;
     uint32_t count;

@@ -1,7 +1,7 @@
 #include "scenarios/src/setup/hosted/destinations.h"
 
 #include "scenarios/src/base/words.h"
-#include "scenarios/src/setup/hosted/workload.h"
+#include "scenarios/src/setup/records/letters.h"
 #include "sim/outputs.h"
 #include "sim/reading.h"
 
@@ -77,36 +77,19 @@ static enum err add_screen(struct build *build, const struct hosted_type *type)
     return ERR_OK;
 }
 
-static bool contains(struct bytes text, struct bytes part)
-{
-    for (size_t at = 0; at + part.size <= text.size; at++) {
-        if (bytes_equal(part, (struct bytes){text.data + at, part.size})) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* The record with the longest key that the letter contains. A bad record goes before a valid one, whose key
- * may be in a letter by chance or in its error message. */
 static record_id letter_of(const struct outputs *outputs, struct bytes value)
 {
     const struct source_log *log = outputs->log;
     struct text_pool scratch = {0};
-    record_id best = 0;
-    uint64_t best_rank = 0;
+    struct letter_search search = {.letter = value};
     for (uint32_t i = 0; i < log->record_count; i++) {
         const struct source_record *record = &log->records[i];
         const struct bytes key =
             service_json_key(&scratch, record->record.value, outputs->key_field);
-        const uint64_t rank = (uint64_t)(record->traits != 0) << 32 | key.size;
-        if (key.size >= HOSTED_LETTER_KEY_MIN && rank > best_rank && contains(value, key)) {
-            best = i + 1;
-            best_rank = rank;
-        }
+        letters_consider(&search, i + 1, key, record->traits != 0);
     }
     text_pool_fini(&scratch);
-    return best;
+    return search.record;
 }
 
 /* --- models ------------------------------------------------------------------------------------ */

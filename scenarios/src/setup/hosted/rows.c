@@ -55,6 +55,13 @@ struct bytes hosted_row_default(struct text_pool *pool, const char *key)
             : text_format(pool, "{%s:\"row\",\"" HOSTED_DEFAULT_FIELD "\":\"\"}", name));
 }
 
+bool hosted_rows_are_default(const struct hosted_type *type)
+{
+    return !type->has_own_rows && type->row_count == 1 && type->fields_or_null == NULL &&
+           span_member(type->rows[0], HOSTED_OPTIONAL_FIELD).size == 0 &&
+           span_member(type->declared.new_fields, HOSTED_OPTIONAL_FIELD).size == 0;
+}
+
 /* Whether it is a date or a timestamp. */
 static bool starts_with_date(struct bytes text)
 {
@@ -169,19 +176,24 @@ void hosted_rows_use_schema(struct text_pool *pool, struct hosted_type *type)
         type->service->sample_or_null == NULL) {
         return;
     }
-    const struct bytes plain = type->service->sample_or_null(pool, type->schema, 0);
+    const struct bytes plain =
+        type->service->sample_or_null(pool, type->schema, type->destination, 0);
     bool fits = span_member(plain, HOSTED_DEFAULT_FIELD).size == 0 &&
                 hosted_value_is_key(span_member(plain, type->key.stored_name));
     for (size_t i = 0; i < type->terms.key.count; i++) {
         fits = fits && span_member(plain, type->terms.key.items[i].stored_name).size > 0;
     }
     uint32_t count = 0;
-    while (fits && type->service->sample_or_null(pool, type->schema, count).size > 0) {
+    while (fits &&
+           type->service->sample_or_null(pool, type->schema, type->destination, count).size > 0) {
         count++;
     }
     struct bytes *rows = text_memory(pool, count + 1, sizeof(*rows));
     for (uint32_t i = 0; i < count; i++) {
-        rows[i] = as_input(pool, type, type->service->sample_or_null(pool, type->schema, i), plain);
+        rows[i] = as_input(pool,
+                           type,
+                           type->service->sample_or_null(pool, type->schema, type->destination, i),
+                           plain);
     }
     type->rows = fits ? rows : type->rows;
     type->row_count = fits ? count : type->row_count;

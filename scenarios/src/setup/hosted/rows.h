@@ -7,6 +7,11 @@
 #define HOSTED_DEFAULT_FIELD                                                                       \
     "payload" /* beside the key, in the rows of a sink that has no samples */
 
+#define HOSTED_OPTIONAL_FIELD "note" /* in some of those rows */
+
+/* Whether the rows are the default ones, and all their fields are compared. */
+bool hosted_rows_are_default(const struct hosted_type *type);
+
 /* The sample of a sink that has none. */
 struct bytes hosted_row_default(struct text_pool *pool, const char *key);
 

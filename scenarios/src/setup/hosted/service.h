@@ -72,7 +72,10 @@ struct hosted_service {
                                            const struct port_envelope *request,
                                            nanos checkpoint_interval);
     /* A JSON row that fits a schema, with edge values; empty past the last. The first has ordinary values. */
-    struct bytes (*sample_or_null)(struct text_pool *pool, const char *schema, uint32_t index);
+    struct bytes (*sample_or_null)(struct text_pool *pool,
+                                   const char *schema,
+                                   const char *destination,
+                                   uint32_t index);
     /* The schema for a sink that declares none. NULL: the service needs none. */
     const char *(*infer_schema)(struct text_pool *pool,
                                 const char *const *destinations, /* NULL last */

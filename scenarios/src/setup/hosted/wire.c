@@ -57,10 +57,17 @@ find_schema(struct build *build, const struct row_maker *maker, struct bytes *sc
     for (uint32_t i = 0; i < log->record_count; i++) {
         rows[i] = log->records[i].record.value;
     }
+    const struct bytes *samples = type->rows;
+    struct bytes widest = {0};
+    if (build_number(build, FIELD_WORKLOAD_OPTIONAL_EVERY) > 0) {
+        widest =
+            hosted_row_set(&scratch, type->rows[0], HOSTED_OPTIONAL_FIELD, BYTES_LITERAL("\"\""));
+        samples = &widest;
+    }
     const char *text =
         build_value_of(build, FIELD_WORKLOAD_FILE)->text.size > 0
             ? hosted_rows_schema(&scratch, type, maker->key, rows, log->record_count)
-            : hosted_rows_schema(&scratch, type, maker->key, type->rows, type->row_count);
+            : hosted_rows_schema(&scratch, type, maker->key, samples, type->row_count);
     const enum err err = reader_copy(build->reader, bytes_of_text(text), schema);
     text_pool_fini(&scratch);
     return err;

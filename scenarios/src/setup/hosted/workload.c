@@ -7,12 +7,13 @@
 #include "scenarios/src/setup/hosted/rows.h"
 #include "scenarios/src/setup/load/json_rows.h"
 #include "scenarios/src/setup/load/record_index.h"
+#include "scenarios/src/setup/records/fields.h"
 #include "scenarios/src/setup/records/recogniser.h"
 #include "sinks/base/digest.h"
 
 #include <inttypes.h>
 
-#define LONG_KEYS_FROM   100000u /* they have HOSTED_LETTER_KEY_MIN digits */
+#define LONG_KEYS_FROM   100000u /* they have LETTER_KEY_MIN digits */
 #define MARKED_KEYS_FROM 900000u
 /* A record may bring a marked row and the retraction of its key's last row. */
 #define ROWS_PER_RECORD 3u
@@ -95,6 +96,14 @@ static struct bytes generated_row(struct maker *maker, uint32_t index)
     if (declared->route_count > 0) {
         row = hosted_row_set(
             scratch, row, declared->route_by, declared->routes[route_of(maker, index, key)].value);
+    }
+    const uint64_t every = build_number(maker->build, FIELD_WORKLOAD_OPTIONAL_EVERY);
+    if (every > 0 && (index + 1) % every == 0) {
+        row =
+            hosted_row_set(scratch,
+                           row,
+                           HOSTED_OPTIONAL_FIELD,
+                           bytes_of_text(text_format(scratch, "\"note %" PRIu32 "\"", index + 1)));
     }
     return row;
 }
@@ -227,10 +236,6 @@ static enum err append(struct maker *maker,
     if (key.size == 0) {
         return refuse_row(maker, row, "no", maker->key.name, "a key of its own in each row");
     }
-    if (maker->declared->policy == POLICY_DEAD_LETTER &&
-        service_json_key(&maker->scratch, row, maker->key.name).size < HOSTED_LETTER_KEY_MIN) {
-        record->traits &= (uint8_t)~RECORD_POISON_SERVICE;
-    }
     enum err err = reader_copy(reader, row, &record->record.value);
     err = err == ERR_OK ? reader_copy(reader, key, &record->record.key) : err;
     err = err == ERR_OK && before != NULL ? supersede(maker, before, record) : err;
@@ -249,8 +254,9 @@ static enum err append_change(struct maker *maker, uint32_t index, struct bytes 
     const struct source_record *before = latest_of(maker, row);
     const bool exists = before != NULL && before->record.change != SINK_DELETE;
     const bool retracts = exists && maker->declared->changelog == CHANGELOG_RETRACTIONS;
-    const bool deletes = maker->given.json_rows ? like->record.change == SINK_DELETE
-                                                : exists && draw(maker, "delete", index, 3) == 0;
+    const bool deletes = maker->given.json_rows
+                             ? like->record.change == SINK_DELETE || fields_mark_delete(row)
+                             : exists && draw(maker, "delete", index, 3) == 0;
     if (maker->given.json_rows && like->record.change == SINK_UPDATE_BEFORE) {
         return ERR_OK;
     }
@@ -349,6 +355,9 @@ static enum err check_settings(const struct maker *maker)
         const char *needs;
     } settings[] = {
         {FIELD_WORKLOAD_CHANGES, false, "the default, because the contract declares the changelog"},
+        {FIELD_WORKLOAD_OPTIONAL_EVERY,
+         hosted_rows_are_default(maker->type) && !maker->given.json_rows,
+         "only with the default rows"},
         {FIELD_POISON_SERIALIZER, declared->bad.count > 0, "only if the contract has bad rows"},
         {FIELD_WORKLOAD_SKIPPED,
          declared->skipped.count > 0,

@@ -5,9 +5,6 @@
 #include "scenarios/src/setup/hosted/type.h"
 #include "scenarios/src/setup/load/scenario_build.h"
 
-/* A dead letter is recognised by containing its row's key, so a shorter key would match by chance. */
-#define HOSTED_LETTER_KEY_MIN 6u
-
 /* Replace the records of build->log. The value of each becomes its JSON row. ERR_OK, or the reader's error. */
 MUST_USE enum err
 hosted_workload_make(struct build *build, const struct hosted_type *type, struct hosted_field key);

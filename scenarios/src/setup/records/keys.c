@@ -188,22 +188,6 @@ struct payload keys_unpack(struct text_pool *scratch,
     return is_one_record ? (struct payload){0} : payload;
 }
 
-const char *
-keys_difference(struct text_pool *scratch, struct bytes expected, struct stored_field stored)
-{
-    if (values_match(scratch, expected, stored)) {
-        return NULL;
-    }
-    const char *quote = stored.is_raw ? "\"" : "";
-    return text_format(scratch,
-                       "is %s%s%s, expected %s",
-                       quote,
-                       stored_field_is_absent(stored) ? "missing"
-                                                      : words_printable(scratch, stored.data),
-                       quote,
-                       expected.size == 0 ? "no value" : words_printable(scratch, expected));
-}
-
 struct bytes keys_join(struct text_pool *scratch, const struct bytes *fields, size_t count)
 {
     if (count == 1) {

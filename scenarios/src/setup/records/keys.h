@@ -65,11 +65,6 @@ struct payload keys_unpack(struct text_pool *scratch,
                            const struct stored_record *whole,
                            const struct keys_layout *layout);
 
-/* NULL if a field has the expected value, which is JSON or empty; else how it differs, as in
- * `is 3, expected 4`. */
-const char *
-keys_difference(struct text_pool *scratch, struct bytes expected, struct stored_field stored);
-
 /* The text of a key of several fields, with commas between them, and back. */
 struct bytes keys_join(struct text_pool *scratch, const struct bytes *fields, size_t count);
 void keys_split(struct text_pool *scratch, struct bytes key, size_t count, struct bytes *fields);

@@ -3,8 +3,8 @@
 #include "models/values/json_span.h"
 #include "scenarios/src/base/buffer.h"
 #include "scenarios/src/base/words.h"
-#include "scenarios/src/setup/hosted/rows.h"
 #include "scenarios/src/setup/load/json_rows.h"
+#include "scenarios/src/setup/records/fields.h"
 #include "scenarios/src/setup/records/key_index.h"
 #include "sim/reading.h"
 #include "sinks/base/digest.h"
@@ -55,16 +55,6 @@ struct bytes recogniser_row_key(struct text_pool *pool,
                                               : ((struct bytes){0});
 }
 
-static const struct field_name *find_name(struct field_names names, const char *name)
-{
-    for (size_t i = 0; i < names.count; i++) {
-        if (strcmp(names.items[i].name, name) == 0) {
-            return &names.items[i];
-        }
-    }
-    return NULL;
-}
-
 /* --- one row ----------------------------------------------------------------------------------- */
 
 struct match {
@@ -79,34 +69,21 @@ struct match {
     bool lacks_field; /* which may lie in a payload that was not read */
 };
 
-static bool is_null(struct bytes json)
-{
-    return json.size == 0 || span_is(json, 'n');
-}
-
 static bool fields_agree(struct match *match, const struct sink_record *record)
 {
-    const struct recogniser *recogniser = match->recogniser;
-    for (size_t i = 0; i < recogniser->compared.count; i++) {
-        const struct field_name *field = &recogniser->compared.items[i];
-        const struct bytes expected = json_row_field(record->value, field->name);
-        if (is_null(expected) && find_name(recogniser->type->terms.added, field->name) != NULL) {
-            continue;
-        }
-        const struct stored_field stored =
-            keys_field(match->scratch, &match->stored, field->stored_name);
-        const char *difference = keys_difference(match->scratch, expected, stored);
-        if (difference != NULL) {
-            match->lacks_field |= stored_field_is_absent(stored);
-            match->why = text_format(match->scratch,
-                                     "field \"%s\" of the row with key %s %s",
-                                     field->stored_name,
-                                     words_printable(match->scratch, record->key),
-                                     difference);
-            return false;
-        }
+    const struct field_rules rules = {match->recogniser->compared,
+                                      match->recogniser->type->terms.added};
+    const struct field_comparison found =
+        fields_compare(match->scratch, rules, record->value, &match->stored);
+    if (found.first_or_null != NULL) {
+        match->lacks_field |= found.is_missing;
+        match->why = text_format(match->scratch,
+                                 "field \"%s\" of the row with key %s %s",
+                                 found.first_or_null->stored_name,
+                                 words_printable(match->scratch, record->key),
+                                 found.difference);
     }
-    return true;
+    return found.first_or_null == NULL;
 }
 
 /* Of the records that agree, one whose key has the same text is best, and then one that is no delete. */
@@ -334,28 +311,19 @@ static void explain(const void *context, struct bytes value, struct byte_writer 
 
 /* --- building ---------------------------------------------------------------------------------- */
 
-static struct field_names as_names(const struct buffer *buffer)
-{
-    return (struct field_names){(const struct field_name *)(const void *)buffer->data,
-                                BUFFER_COUNT(buffer, struct field_name)};
-}
-
+/* The names must last as long as the scenario. */
 static enum err add_fields_of(struct reader *reader, struct bytes row, struct buffer *fields)
 {
     struct text_pool scratch = {0};
     enum err err = ERR_OK;
-    for (struct bytes quoted = {0}, value = {0};
-         err == ERR_OK && span_next_member(&row, &quoted, &value);) {
-        const char *name = hosted_row_member_name(&scratch, quoted);
+    const size_t known = fields_in(fields).count;
+    fields_collect(&scratch, row, fields);
+    for (size_t i = known; err == ERR_OK && i < fields_in(fields).count; i++) {
+        struct field_name *field = BUFFER_AT(fields, struct field_name, i);
         struct bytes kept = {0};
-        if (find_name(as_names(fields), name) == NULL) {
-            err =
-                reader_copy(reader, (struct bytes){(const uint8_t *)name, strlen(name) + 1}, &kept);
-        }
-        if (kept.size > 0) {
-            *BUFFER_ADD(fields, struct field_name) =
-                (struct field_name){(const char *)kept.data, (const char *)kept.data};
-        }
+        err = reader_copy(
+            reader, (struct bytes){(const uint8_t *)field->name, strlen(field->name) + 1}, &kept);
+        *field = (struct field_name){(const char *)kept.data, (const char *)kept.data};
     }
     text_pool_fini(&scratch);
     return err;
@@ -380,16 +348,17 @@ choose_fields(struct reader *reader, struct recogniser *recogniser, struct field
     }
     bool has_only_keys = all.count > recogniser->layout.key.count;
     for (size_t i = 0; i < all.count; i++) {
-        const struct field_name *key = find_name(recogniser->layout.key, all.items[i].name);
+        const struct field_name *key = fields_find(recogniser->layout.key, all.items[i].name);
         if (key == NULL && type->fields_or_null == NULL) {
             compared[count++] = all.items[i];
         }
         const struct field_name *named =
-            key != NULL ? key : find_name((struct field_names){compared, count}, all.items[i].name);
+            key != NULL ? key
+                        : fields_find((struct field_names){compared, count}, all.items[i].name);
         columns[i] = named != NULL ? named->stored_name : all.items[i].name;
     }
     for (size_t i = 0; i < count; i++) {
-        has_only_keys &= find_name(recogniser->layout.key, compared[i].name) != NULL;
+        has_only_keys &= fields_find(recogniser->layout.key, compared[i].name) != NULL;
     }
     recogniser->compared = (struct field_names){compared, count};
     recogniser->layout.columns = (const char *const *)columns;
@@ -416,7 +385,7 @@ static enum err learn_rows(struct reader *reader, struct recogniser *recogniser)
         text_pool_fini(&scratch);
     }
     key_index_sort(&recogniser->index);
-    err = err == ERR_OK ? choose_fields(reader, recogniser, as_names(&fields)) : err;
+    err = err == ERR_OK ? choose_fields(reader, recogniser, fields_in(&fields)) : err;
     buffer_fini(&fields);
     return err;
 }

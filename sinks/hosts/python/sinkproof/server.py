@@ -79,7 +79,7 @@ class Server:
             raise ValueError(answer["error"]["message"])
         return answer
 
-    def reset(self, **settings: str | int | bool | None) -> None:
+    def reset(self, **settings: str | int | bool | list[dict[str, Any]] | None) -> None:
         """Empty the services. Settings are flags of `serve`: seed, faults, guarantee, key, ..."""
         self.verdict = None
         self.control("reset", {name.replace("_", "-"): value for name, value in settings.items()})

@@ -141,6 +141,22 @@ class ForgetsLetters(DeadLetters):
         pass
 
 
+class UnnamedLetters(DeadLetters):
+    def discard(self, row: sinkproof.Row) -> None:
+        self.publish("letters", [{"error": "invalid"}])
+
+
+class ReusesRecord(Publisher):
+    def write(self, row: sinkproof.Row) -> None:
+        super().write({**self.rows[-1], **row} if self.rows else row)
+
+
+class KnowsTwoFields(Publisher):
+    def write(self, row: sinkproof.Row) -> None:
+        key, payload = row.values()
+        super().write({"id": key, "payload": payload})
+
+
 class LettersForNeighbours(DeadLetters):
     def on_rejected(self, rows: list[sinkproof.Row]) -> None:
         for row in rows:
@@ -320,6 +336,16 @@ def test_a_correct_sink_holds(sink: Any, tmp_path: Path) -> None:
     assert ": holds" in check(sink, "--seeds", "1-12", *flags(tmp_path))
 
 
+def test_letters_without_a_key_are_counted(tmp_path: Path) -> None:
+    assert "only counted" in check(UnnamedLetters, "--seeds", "1-4", "--verbose", *flags(tmp_path))
+
+
+def test_a_sink_that_cannot_take_the_optional_field_does_not_get_it(tmp_path: Path) -> None:
+    report = check(KnowsTwoFields, "--seeds", "1-12", *flags(tmp_path))
+    assert "not tested: optional fields" in report
+    assert "ValueError" not in report
+
+
 def test_another_topic_is_listed_and_not_judged(tmp_path: Path) -> None:
     report = check(Audits, "--seeds", "1-8", *flags(tmp_path))
     assert f"wrote to {TOPICS}audit, which is not judged" in report
@@ -329,6 +355,7 @@ def test_another_topic_is_listed_and_not_judged(tmp_path: Path) -> None:
     ("sink", "finding"),
     [
         (DropsBatch, "data loss"),
+        (ReusesRecord, 'field "note" .* expected no value'),
         (DropsInsteadOfFailing, "data loss"),
         (FailsInsteadOfDropping, "liveness"),
         (ForgetsLetters, "dead-letter-complete"),

@@ -5,6 +5,9 @@
 #include "scenarios/src/setup/hosted/service.h"
 
 /* As sample_or_null of struct hosted_service. */
-struct bytes bigquery_sample_row(struct text_pool *pool, const char *schema, uint32_t index);
+struct bytes bigquery_sample_row(struct text_pool *pool,
+                                 const char *schema,
+                                 const char *destination,
+                                 uint32_t index);
 
 #endif

@@ -1,6 +1,7 @@
 /* A PostgreSQL table as the destination of a hosted sink. */
 #include "models/postgres/postgres.h"
 #include "scenarios/src/setup/hosted/service.h"
+#include "scenarios/src/setup/tables/ddl_samples.h"
 #include "sinks/base/format.h"
 
 #include <stdlib.h>
@@ -92,5 +93,6 @@ const struct hosted_service hosted_postgres = {
     .has_rows_by_key = true,
 
     .prepare = prepare,
+    .sample_or_null = ddl_sample_row,
     .infer_schema = infer_schema,
 };

@@ -1,5 +1,6 @@
 /* Spanner as the destination of a hosted sink. */
 #include "scenarios/src/setup/hosted/service.h"
+#include "scenarios/src/setup/tables/ddl_samples.h"
 #include "sinks/port/spanner.h"
 
 static const struct wiring_rule rules[] = {
@@ -61,5 +62,6 @@ const struct hosted_service hosted_spanner = {
     .has_rows_by_key = true,
     .is_delete_or_null = is_delete,
     .prepare = prepare,
+    .sample_or_null = ddl_sample_row,
     .infer_schema = infer_schema,
 };
