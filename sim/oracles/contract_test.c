@@ -32,6 +32,23 @@ static void a_leak_after_the_end_is_a_violation(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
+static void only_a_hosted_sink_may_write_at_the_snapshot_after_the_end(void **state)
+{
+    (void)state;
+    for (int is_hosted = 0; is_hosted < 2; is_hosted++) {
+        struct kit kit;
+        kit_init(&kit, &oracle_contract);
+        kit_start(&kit);
+        kit.world.served = is_hosted != 0;
+        kit_accept(&kit, 1, 1);
+        kit_host(&kit, HOST_INPUT_ENDED, 0);
+        kit_host(&kit, HOST_BARRIER, 0);
+        kit_effect(&kit, WORLD_CREATED, 1, 1, kit_send(&kit, kit_writer, 0));
+        assert_int_equal(kit_verdict(&kit), is_hosted ? VERDICT_OK : VERDICT_VIOLATION);
+    }
+}
+
 TEST_MAIN(oracle_contract,
+          TEST(only_a_hosted_sink_may_write_at_the_snapshot_after_the_end),
           TEST(a_broken_rule_is_a_violation),
           TEST(a_leak_after_the_end_is_a_violation))

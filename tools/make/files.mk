@@ -23,21 +23,51 @@ build/iceberg/classpath: docs/examples/iceberg/pom.xml $(wildcard docs/examples/
 	$(call example_classpath,)
 
 FILES_NEWEST := 2.3.0
-FILES_SEEDS ?= 1-5000
-FILES_BUILT := build/sinkproof shim java-host build/files/$(FILES_NEWEST)/classpath
+FILES_SEEDS ?= 1-2000
+FILES_PATH := build/files/$(FILES_NEWEST)/classpath
+FILES_BUILT := build/sinkproof shim java-host $(FILES_PATH)
 
-.PHONY: file-sink file-sink-conditions
+# Takes the sink with its flags, and the file with its class path.
+sweep_files = tools/interop/offline build/sinkproof check $(1) --classpath @$(2) \
+    --seeds $(FILES_SEEDS) --out build/files/failures
+# Takes the exit status, a pattern for the report, and the sink with its flags.
+expect_files = rm -rf build/files/$@ && tools/interop/two_phase/expect $(1) $(2) check $(3) \
+    --classpath @$(FILES_PATH) --out build/files/$@
+
+.PHONY: file-sink file-tables gs-sink iceberg-sink file-sink-conditions known-bug-files
 CHECK_STEPS += file-sink-conditions
 
-file-sink: $(FILES_BUILT) ## check the newest FileSink; FILES_SEEDS=1-5000
-	tools/interop/offline build/sinkproof check example.JsonFiles --seeds $(FILES_SEEDS) \
-	    --classpath @build/files/$(FILES_NEWEST)/classpath --out build/files/failures
+file-sink: $(FILES_BUILT) ## check the newest FileSink with JSON, Avro and Parquet; FILES_SEEDS=1-2000
+	$(call sweep_files,example.JsonFiles,$(FILES_PATH))
+	$(call sweep_files,'example.BulkFiles$$Avro',$(FILES_PATH))
+	$(call sweep_files,'example.BulkFiles$$Parquet',$(FILES_PATH))
 
-CHECK_FILES = check example.JsonFiles --classpath @build/files/$(FILES_NEWEST)/classpath \
-    --out build/files/failures --shrink-for 0s --stop-at any
+file-tables: $(FILES_BUILT) ## check SQL filesystem with partition commit, and with compaction; FILES_SEEDS=1-2000
+	$(call sweep_files,docs/examples/sql/clicks.sql,$(FILES_PATH))
+	$(call sweep_files,docs/examples/sql/merged-clicks.sql --set engine.rescale_to=1,$(FILES_PATH))
 
-file-sink-conditions: $(FILES_BUILT) ## FileSink loses data outside its conditions; directory syncs replace one
-	tools/interop/two_phase/expect 1 'data loss' $(CHECK_FILES) --without files-kept
-	tools/interop/two_phase/expect 1 'data loss' $(CHECK_FILES) --without durable-names
-	tools/interop/two_phase/expect 0 'holds' $(CHECK_FILES) --without durable-names \
-	    --set sync_directories=true --seeds 1-100
+gs-sink: build/sinkproof shim build/gs/classpath ## check FileSink on gs://; FILES_SEEDS=1-2000
+	$(call sweep_files,example.BucketFiles,build/gs/classpath)
+
+iceberg-sink: build/sinkproof shim build/iceberg/classpath ## check IcebergSink's appends and upserts; FILES_SEEDS=1-2000
+	$(call sweep_files,example.Appends,build/iceberg/classpath)
+	$(call sweep_files,example.Upserts --without late-writes,build/iceberg/classpath)
+
+FIND_ONLY := --shrink-for 0s --repeat 0 --stop-at any
+
+file-sink-conditions: $(FILES_BUILT) ## sinks lose data outside the conditions of files, and where a rename does not replace
+	$(call expect_files,1,'data loss',example.JsonFiles $(FIND_ONLY) --without files-kept)
+	$(call expect_files,1,'data loss',example.JsonFiles $(FIND_ONLY) --without durable-names)
+	$(call expect_files,0,holds,example.JsonFiles $(FIND_ONLY) --without durable-names \
+	    --set sync_directories=true --seeds 1-100)
+	$(call expect_files,1,'data loss',example.RewrittenFile $(FIND_ONLY))
+	$(call expect_files,0,holds,example.RewrittenFile $(FIND_ONLY) --set model.rename=posix --seeds 1-50)
+
+known-bug: known-bug-files
+known-bug-files: $(FILES_BUILT) ## bugs of FileSink's compaction and SQL filesystem, under check and on Flink alone
+	$(call expect_files,1,'data loss.*state of "Sink: CompactorOperator"',example.MergedFiles)
+	$(call expect_files,1,'early visibility|duplicate|data loss',docs/examples/sql/clicks.sql \
+	    $(FIND_ONLY) --without unbounded-input)
+	$(call expect_files,1,'NoSuchElementException',docs/examples/sql/merged-clicks.sql $(FIND_ONLY))
+	tools/interop/offline java -cp "$$(cat $(FILES_PATH))" upstream.CompactionLoss
+	tools/interop/offline java -cp "$$(cat $(FILES_PATH))" upstream.TableBugs

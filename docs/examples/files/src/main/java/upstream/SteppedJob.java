@@ -35,6 +35,7 @@ public final class SteppedJob implements AutoCloseable {
   private static final LinkedTransferQueue<Step> STEPS = new LinkedTransferQueue<>();
 
   private final Path folder = Files.createTempDirectory("job");
+  private final Path output = folder.resolve("output");
   private final BiConsumer<DataStream<String>, String> sink;
   private final MiniCluster cluster;
   private JobID job;
@@ -64,6 +65,7 @@ public final class SteppedJob implements AutoCloseable {
 
   /** Completes a checkpoint. */
   public SteppedJob checkpoint() throws Exception {
+    give(Step.NOTHING);
     for (int i = 0; i < 600 && !isRunning(); i++) {
       Thread.sleep(100);
     }
@@ -102,11 +104,6 @@ public final class SteppedJob implements AutoCloseable {
     return cause == null ? countRows() + " rows" : "failed: " + cause.getMessage();
   }
 
-  /** Returns the directory of the sink. */
-  public Path output() {
-    return folder.resolve("output");
-  }
-
   @Override
   public void close() throws Exception {
     cluster.close();
@@ -123,7 +120,7 @@ public final class SteppedJob implements AutoCloseable {
     var environment = new StreamExecutionEnvironment(Configuration.fromMap(settings));
     // Without chains, the ids of operators do not depend on the parallelism.
     environment.setParallelism(parallelism).disableOperatorChaining();
-    sink.accept(environment.addSource(new Source()).rebalance().map(row -> row), "file:" + output());
+    sink.accept(environment.addSource(new Source()).rebalance().map(row -> row), "file:" + output);
     JobGraph graph = environment.getStreamGraph().getJobGraph();
     graph.setSavepointRestoreSettings(savepoint);
     job = cluster.submitJob(graph).get().getJobID();
@@ -148,7 +145,7 @@ public final class SteppedJob implements AutoCloseable {
 
   private long countRows() throws IOException {
     long rows = 0;
-    try (var paths = Files.walk(output())) {
+    try (var paths = Files.walk(output)) {
       for (Path file : paths.filter(Files::isRegularFile).toList()) {
         if (file.getFileName().toString().matches("(compacted-)?part-.*")) {
           rows += Files.readAllLines(file).size();
