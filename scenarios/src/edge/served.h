@@ -101,6 +101,14 @@ struct served_service {
      * to the histories of that release. */
     const char *options_of_0_2;
     service_creator *create;
+    /* For --create MODEL=STATEMENTS: run them on the model's state. Returns the error, or nothing. */
+    struct bytes (*create_by_statements)(void *state, struct bytes statements);
+    /* Whether a call waits for a lock, which a write that is held back may own. */
+    bool (*has_lock_waits)(const void *state);
+    /* Of a service that also stages data for others. It holds records only in a destination that
+     * begins with this, which its model takes as the option "destinations". */
+    const char *destination_scheme;
+    const char *destination_advice; /* for a client that calls nothing else, and names none */
     /* Where requests name only a database: the table of a resource in the journal. */
     struct bytes (*table_of)(struct bytes resource);
     /* What to report when a request has fields that the method's tables lack; NULL: nothing. */

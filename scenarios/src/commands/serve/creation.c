@@ -1,6 +1,5 @@
 /* Creates the destinations that the user declares. The models are called directly, so these calls
  * meet no fault and are not counted. */
-#include "models/postgres/postgres.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/commands/serve/backend.h"
 
@@ -34,16 +33,25 @@ static const char *call_model(struct backend *backend,
                        detail == NULL ? "" : words_printable(&backend->scratch, detail->message));
 }
 
+static const char *run_statements(struct backend *backend, uint32_t index, struct bytes statements)
+{
+    const struct served_service *service = served_services[index];
+    if (statements.size == 0) {
+        return text_format(
+            &backend->scratch, "it needs CREATE statements, as in %s=@FILE", service->model->name);
+    }
+    const struct bytes problem =
+        service->create_by_statements(backend->services[index].state, statements);
+    return problem.size == 0 ? NULL : words_printable(&backend->scratch, problem);
+}
+
 static const char *create(struct backend *backend, struct bytes name, struct bytes schema)
 {
-    if (words_equal(name, postgres_model.name)) {
-        const struct bytes problem =
-            schema.size == 0
-                ? BYTES_LITERAL("it needs CREATE statements, as in postgres=@FILE")
-                : postgres_create(backend->services[SERVED_INDEX_postgres].state, schema);
-        return problem.size == 0 ? NULL : words_printable(&backend->scratch, problem);
-    }
     for (uint32_t i = 0; i < SERVED_COUNT; i++) {
+        if (served_services[i]->create_by_statements != NULL &&
+            words_equal(name, served_services[i]->model->name)) {
+            return run_statements(backend, i, schema);
+        }
         const struct creation creation =
             served_services[i]->create == NULL
                 ? ((struct creation){0})

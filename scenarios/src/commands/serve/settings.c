@@ -81,15 +81,27 @@ static bool declare_one(json_t *list, struct bytes schema)
     return problem == NULL;
 }
 
+static bool begins_with_name(const char *text)
+{
+    bool begins = strncmp(text, "projects/", strlen("projects/")) == 0;
+    for (uint32_t i = 0; i < SERVED_COUNT; i++) {
+        struct bytes rest = bytes_of_text(text);
+        begins |= served_services[i]->create_by_statements != NULL &&
+                  words_skip(&rest, served_services[i]->model->name) && words_skip(&rest, "=");
+    }
+    return begins;
+}
+
 /* A schema may have commas, so only one that is followed by a name ends an item. */
 bool served_settings_declare(json_t *json, const char *list_or_null)
 {
     json_t *list = json_array();
     bool is_valid = true;
     for (const char *at = list_or_null; is_valid && at != NULL;) {
-        const char *end = strstr(at, ",projects/");
-        const char *postgres = strstr(at, ",postgres=");
-        end = postgres != NULL && (end == NULL || postgres < end) ? postgres : end;
+        const char *end = strchr(at, ',');
+        while (end != NULL && !begins_with_name(end + 1)) {
+            end = strchr(end + 1, ',');
+        }
         is_valid = declare_one(
             list,
             (struct bytes){(const uint8_t *)at, end == NULL ? strlen(at) : (size_t)(end - at)});
@@ -251,7 +263,7 @@ read_model(struct reader *reader, json_t *models, uint32_t index, struct served_
             (void)json_object_set_new(options, "compacted", json_true());
         }
     }
-    if (index == SERVED_INDEX_storage && settings->judges_objects) {
+    if (served_settings_has_scheme_of(settings, index)) {
         put_text(options, "destinations", settings->destination_or_null);
     }
     for (size_t i = 0; i < json_array_size(models); i++) {
@@ -344,8 +356,6 @@ enum err served_settings_init(struct served_settings *settings,
     settings->is_of_0_2 = history != NULL && strcmp(history, "1") == 0;
     settings->is_of_0_3 = history != NULL && text_of(json, "revision") == NULL;
     settings->destination_or_null = text_of(json, "destination");
-    settings->judges_objects = settings->destination_or_null != NULL &&
-                               strncmp(settings->destination_or_null, "gs://", 5) == 0;
     struct reader reader = {.name = name, .fault = fault, .memory = &settings->memory};
     if (!json_is_object(json_object_get(json, "scenario"))) {
         return reader_say(&reader, ERR_INVALID, "", "the settings are missing");
@@ -360,4 +370,11 @@ void served_settings_fini(struct served_settings *settings)
 {
     scenario_give_all(&settings->memory);
     text_pool_fini(&settings->texts);
+}
+
+bool served_settings_has_scheme_of(const struct served_settings *settings, uint32_t service)
+{
+    const char *scheme = served_services[service]->destination_scheme;
+    return scheme != NULL && settings->destination_or_null != NULL &&
+           strncmp(settings->destination_or_null, scheme, strlen(scheme)) == 0;
 }

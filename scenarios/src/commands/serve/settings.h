@@ -22,7 +22,6 @@ struct served_settings {
     struct served_declarations declared;
     bool compares_all; /* then the first of `compared` is that word */
     bool allows_unjudged;
-    bool judges_objects; /* the destination is in Cloud Storage */
     bool has_virtual_time;
     bool is_replay; /* of a history, which holds the faults that its seed chose */
     bool is_of_0_2; /* the history was written by 0.2.0 */
@@ -58,5 +57,8 @@ MUST_USE enum err served_settings_init(struct served_settings *settings,
 void served_settings_fini(struct served_settings *settings);
 
 const char *served_settings_guarantee_name(enum sink_guarantee guarantee);
+
+/* Whether --destination begins with the destination_scheme of a service. */
+bool served_settings_has_scheme_of(const struct served_settings *settings, uint32_t service);
 
 #endif

@@ -1,6 +1,5 @@
 /* Puts the clients' requests on the link with the faults that the plan chooses, and hands back the
  * answers. */
-#include "models/postgres/postgres.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/commands/serve/backend.h"
 #include "sinks/port/fields.h"
@@ -137,7 +136,8 @@ static uint32_t put_on_link(struct backend *backend, const struct port_envelope 
 static bool
 is_write(const struct backend *backend, uint32_t service, const struct port_method *method)
 {
-    return (service != SERVED_INDEX_storage || backend->settings->judges_objects) &&
+    return (served_services[service]->destination_scheme == NULL ||
+            served_settings_has_scheme_of(backend->settings, service)) &&
            words_contain(served_services[service]->write_methods, bytes_of_text(method->name));
 }
 
@@ -274,10 +274,11 @@ void traffic_init(struct backend *backend)
 
 void traffic_see_effects(struct backend *backend, uint32_t position)
 {
-    if (late_writes_are_held(&backend->late_writes) &&
-        postgres_has_lock_waits(backend->services[SERVED_INDEX_postgres].state)) {
-        late_writes_see_lock_wait(
-            &backend->late_writes, SERVED_INDEX_postgres, backend->world.link);
+    for (uint32_t i = 0; i < SERVED_COUNT && late_writes_are_held(&backend->late_writes); i++) {
+        if (served_services[i]->has_lock_waits != NULL &&
+            served_services[i]->has_lock_waits(backend->services[i].state)) {
+            late_writes_see_lock_wait(&backend->late_writes, i, backend->world.link);
+        }
     }
     for (; late_writes_are_held(&backend->late_writes) && position < backend->journal.count;
          position++) {

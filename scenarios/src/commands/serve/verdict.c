@@ -44,9 +44,12 @@ static const char *why_unusable(const struct backend *backend,
     if (backend->request_count == 0) {
         return "no request reached the server";
     }
-    if (!settings->judges_objects && backend->services_called == UINT32_C(1)
-                                                                     << SERVED_INDEX_storage) {
-        return "objects in Cloud Storage are judged only with --destination gs://BUCKET/PATH";
+    for (uint32_t i = 0; i < SERVED_COUNT; i++) {
+        if (served_services[i]->destination_scheme != NULL &&
+            backend->services_called == UINT32_C(1) << i &&
+            !served_settings_has_scheme_of(settings, i)) {
+            return served_services[i]->destination_advice;
+        }
     }
     /* It may have tried to write in a way that is not served. */
     if (!backend->has_seen_write &&

@@ -23,5 +23,7 @@ const struct served_service served_postgres = {
     .destination_segments = 1,
     .record_key = service_json_key,
     .record_field = record_field,
+    .create_by_statements = postgres_create,
+    .has_lock_waits = postgres_has_lock_waits,
     .updates = UPDATES_ROWS,
 };

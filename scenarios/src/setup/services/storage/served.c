@@ -15,6 +15,9 @@ const struct served_service served_storage = {
     .destination_segments = 2,
     .record_key = service_json_key,
     .record_field = service_json_field,
+    .destination_scheme = "gs://",
+    .destination_advice =
+        "objects in Cloud Storage are judged only with --destination gs://BUCKET/PATH",
     .rest_request = storage_rest_request,
     .rest_reply = storage_rest_reply,
 };

@@ -13,13 +13,12 @@ public final class TableBugs {
 
   /**
    * AbstractStreamingWriter.endInput commits without a checkpoint. If the final checkpoint then
-   * fails, the rows since the one before are written again. If a file was in progress at that
-   * checkpoint, the job cannot be restored at all.
+   * fails, the file that the one before has in progress is gone, and the job cannot be restored.
    */
   private static String failBeforeFinalCheckpoint(boolean afterEnd) throws Exception {
     try (SteppedJob job = start(false)) {
-      job.checkpoint().rows(15);
-      return (afterEnd ? job.endAndFail() : job.fail()).rows(15).finish();
+      job.rows(10).checkpoint().rows(5);
+      return (afterEnd ? job.endAndFail() : job.fail()).rows(5).finish();
     }
   }
 
@@ -52,7 +51,8 @@ public final class TableBugs {
     List<String> scaled = List.of(scaleUp(false), scaleUp(true));
     System.out.println("a scale-up without, and with, compaction: " + scaled);
     boolean isShown =
-        end.equals(List.of("15 rows", "30 rows"))
+        end.get(0).equals("15 rows")
+            && end.get(1).contains("FileNotFoundException")
             && scaled.get(0).equals("15 rows")
             && scaled.get(1).contains("NoSuchElementException");
     System.exit(isShown ? 0 : 1);
