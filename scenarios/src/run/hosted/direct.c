@@ -52,6 +52,7 @@ static void answer_pending(struct direct *direct)
                                        .status = replies.items[0].status,
                                        .payload = replies.items[0].payload};
     direct->log->has_missed = port_status_first(&answer.status) == PORT_NOT_FOUND;
+    direct->log->count++;
     direct->pending.method = NULL;
     calls_answer(&direct->calls, &answer);
 }
@@ -118,7 +119,7 @@ void direct_close(struct direct *direct)
 
 bool direct_log_is_stale(const struct direct_log *log, struct world *world)
 {
-    for (uint32_t i = 0; i < BUFFER_COUNT(&log->calls, struct logged_call); i++) {
+    for (uint32_t i = 0; i < log->count; i++) {
         const struct logged_call *call = BUFFER_AT(&log->calls, struct logged_call, i);
         struct model_replies replies = {.count = 0};
         if (call_model(world, call, &replies) != call->response) {

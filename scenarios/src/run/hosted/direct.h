@@ -6,6 +6,7 @@
 
 /* Requests, with a digest of the response that each got. Zeroed, there are none. */
 struct direct_log {
+    uint32_t count;  /* read */
     bool has_missed; /* read: the last one got NOT_FOUND */
     /* private */
     struct buffer calls;

@@ -11,12 +11,17 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+/* Reading a growing table after each commit costs at least the square of their number. */
+#define COSTLY_CALLS 100u
+#define POSTPONEMENT SECONDS(20)
+
 /* One destination, during a run. */
 struct watched {
     struct view view;
     struct direct_log log;        /* of the last call */
     const char *problem_or_null;  /* of the last call */
     struct model_request breaker; /* since which the calls have failed */
+    nanos look_at; /* by when to look for a change that was put off; 0: there is none */
     bool was_readable;
     bool had_rows;
 };
@@ -127,6 +132,8 @@ static void read_again(struct hosted *hosted, struct watched *watched)
     if (reading->unreadable_or_null != NULL) {
         return;
     }
+    const struct model_request cause =
+        watched->look_at == 0 ? reading->last_request : ((struct model_request){0});
     struct text_pool pool = {0};
     const struct payload reply = call(hosted, &pool, watched, false);
     if (reply.kind == PAYLOAD_ROWS) {
@@ -136,10 +143,9 @@ static void read_again(struct hosted *hosted, struct watched *watched)
         watched->problem_or_null = NULL;
         watched->was_readable = true;
         watched->had_rows |= reply.rows.count > 0;
-        show(hosted, watched, &reading->last_request, reply.rows);
+        show(hosted, watched, &cause, reply.rows);
     } else {
-        watched->breaker =
-            watched->problem_or_null == NULL ? reading->last_request : watched->breaker;
+        watched->breaker = watched->problem_or_null == NULL ? cause : watched->breaker;
         watched->problem_or_null = text_copy(&hosted->run.texts, bytes_of_text(reply.problem));
     }
     text_pool_fini(&pool);
@@ -187,23 +193,48 @@ void user_reader_see_command(struct hosted *hosted, json_t *command)
     }
 }
 
-void user_reader_follow(struct hosted *hosted)
+/* Any first request of an attempt may find that the power has failed. */
+static bool take_change(struct hosted *hosted)
 {
     struct user_reader *reader = reader_of(hosted);
     struct reading_state *reading = hosted->run.world->reading_or_null;
-    if (reader == NULL || !reading->has_new_request) {
-        return;
-    }
-    /* Any first request of an attempt may find that the power has failed. */
     const struct model_request *request = &reading->last_request;
-    const bool may_differ = request->attempt != reader->attempt ||
-                            !words_contain(hosted->type.service->read_methods_or_null,
-                                           bytes_of_text(request->method->name));
+    const bool may_differ =
+        reading->has_new_request && (request->attempt != reader->attempt ||
+                                     !words_contain(hosted->type.service->read_methods_or_null,
+                                                    bytes_of_text(request->method->name)));
     reading->has_new_request = false;
     reader->attempt = request->attempt;
-    for (uint32_t i = 0; may_differ && i < hosted->type.declared.destination_count; i++) {
-        if (direct_log_is_stale(&reader->watched[i].log, hosted->run.world)) {
-            read_again(hosted, &reader->watched[i]);
+    return may_differ;
+}
+
+/* Other sinks may owe their rows at a checkpoint, or within a short time. */
+static bool may_postpone(const struct hosted_type *type)
+{
+    return type->sink.guarantee == SINK_EXACTLY_ONCE &&
+           type->sink.committer_kind != SINK_COMMITTER_NONE && type->declared.output_delay_ms == 0;
+}
+
+void user_reader_follow(struct hosted *hosted)
+{
+    if (reader_of(hosted) == NULL) {
+        return;
+    }
+    struct world *world = hosted->run.world;
+    const bool may_differ = take_change(hosted);
+    for (uint32_t i = 0; i < hosted->type.declared.destination_count; i++) {
+        struct watched *watched = &reader_of(hosted)->watched[i];
+        if (may_differ && watched->look_at == 0 && watched->log.count > COSTLY_CALLS &&
+            may_postpone(&hosted->type)) {
+            watched->look_at = world_now(world) + POSTPONEMENT;
+            hosted_note(hosted,
+                        "once read() took over 100 requests, it was not called after every commit");
+        }
+        if (watched->look_at == 0 ? may_differ : sched_next_due(world->sched) > watched->look_at) {
+            if (direct_log_is_stale(&watched->log, world)) {
+                read_again(hosted, watched);
+            }
+            watched->look_at = 0;
         }
     }
 }

@@ -15,6 +15,9 @@ static const struct wiring_rule rules[] = {
      .condition = "nobody else deletes a file before it is committed",
      .set = "model.cleaner=-",
      .without = "model.cleaner=true faults.kinds+=resource"},
+    {.scope = "hidden-names",
+     .condition = "unless the class reads the destination, readers skip names that begin with '.' "
+                  "or '_', and do not wait for markers such as _SUCCESS"},
     {.scope = "posix-or-hdfs",
      .condition =
          "the files are on a POSIX file system or HDFS, not on gs:// or another object store"},

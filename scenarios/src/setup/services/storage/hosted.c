@@ -6,7 +6,8 @@ static const struct wiring_rule rules[] = {
      .condition = "the bucket exists, and no lifecycle rule or other writer changes the sink's "
                   "objects"},
     {.scope = "hidden-names",
-     .condition = "readers skip objects and folders whose names begin with '.' or '_'"},
+     .condition = "unless the class reads the destination, readers skip objects and folders whose "
+                  "names begin with '.' or '_'"},
     {0},
 };
 
