@@ -743,11 +743,20 @@ static void send_close(struct half *half)
     tell_close(half);
 }
 
+/* No request is open, and no fault has come since it began to close. */
+static bool waits_for_nothing(const struct half *half)
+{
+    const struct job *job = half->job;
+    return link_pending(job->link, half->number) == 0 &&
+           nanos_add(job->world->fault->last_at, job->config->close_bound) <= world_now(job->world);
+}
+
 static void give_up_closing(struct half *half)
 {
     half->close_bound = SCHED_NONE;
-    /* Flink kills a task that it cannot cancel, but waits for ever for one that has finished. */
-    if (!is_hosted(half) || region_is_whole(half->region, half->job)) {
+    /* Flink waits for ever for a task that has finished. Over one that it cannot cancel it shuts the
+     * TaskManager down, which an outage excuses. */
+    if (!is_hosted(half) || region_is_whole(half->region, half->job) || waits_for_nothing(half)) {
         half_broke(half, CONTRACT_CLOSE_UNANSWERED, 0);
     }
     half_kill(half);

@@ -30,13 +30,16 @@ enum shim_order {
     SHIM_ORDER_LAST_READY,
     SHIM_ORDER_OLDEST,
     SHIM_ORDER_YOUNGEST,
+    SHIM_ORDER_SHUFFLED,  /* any of them, as shim_time.shuffle decides */
+    SHIM_ORDER_PREEMPTED, /* likewise, and also at the host's preemption points */
 };
 
 struct shim_time {
     int64_t monotonic;   /* never goes back */
     int64_t wall_offset; /* the wall clock minus the monotonic clock */
     uint64_t seed;       /* unless 0, random bytes start again from it */
-    uint64_t order;      /* enum shim_order */
+    uint32_t order;      /* enum shim_order */
+    uint32_t shuffle;    /* the seed of a shuffled order */
 };
 
 #endif

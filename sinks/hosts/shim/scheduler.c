@@ -39,7 +39,8 @@ static struct {
     uint32_t running_count;
     uint32_t stopped_count; /* by a debugger; the turn does not pass meanwhile */
     uint64_t last_ticket;
-    uint64_t order; /* enum shim_order */
+    _Atomic uint32_t order; /* enum shim_order */
+    uint64_t ranks;         /* the sequence for threads that a deadline or descriptor wakes */
 
     struct pollfd *fds;
     size_t fd_capacity;
@@ -90,6 +91,7 @@ static void set_time(struct shim_time time)
     all.now = time.monotonic;
     all.wall_offset = time.wall_offset;
     all.order = time.order;
+    all.ranks = time.shuffle;
     if (time.seed != 0) {
         randomness_seed(time.seed);
     }
@@ -133,12 +135,35 @@ static void run(struct thread *thread)
     all.to_wake = thread;
 }
 
+/* SplitMix64. */
+static uint64_t next_rank(uint64_t *sequence)
+{
+    uint64_t bits = *sequence += UINT64_C(0x9e3779b97f4a7c15);
+    bits = (bits ^ bits >> 30) * UINT64_C(0xbf58476d1ce4e5b9);
+    bits = (bits ^ bits >> 27) * UINT64_C(0x94d049bb133111eb);
+    return bits ^ bits >> 31;
+}
+
+/* A rank follows from that of the waking thread. With one sequence for all, a garbage collection, or
+ * a thread that a library starts only in the first run of a process, would shift every later rank. */
+static void give_rank(struct thread *thread)
+{
+    if (all.running_count == 0) {
+        thread->rank = next_rank(&all.ranks);
+    } else {
+        thread->rank = self != NULL && self == all.holder ? next_rank(&self->ranks) : UINT64_MAX;
+    }
+    thread->ranks = thread->rank;
+}
+
 static void make_ready(struct thread *thread)
 {
     thread->state = THREAD_READY;
     thread->ticket = ++all.last_ticket;
     if (thread->role != ROLE_APPLICATION || thread == all.holder || thread->is_stopped) {
         run(thread);
+    } else {
+        give_rank(thread);
     }
 }
 
@@ -161,8 +186,6 @@ int scheduler_wake_locked(const void *object, int count)
     return woken;
 }
 
-/* An order is a rule and not a random sequence, so a thread that a library starts only in the first
- * run of a process does not shift the choices after it. */
 static bool goes_first(const struct thread *younger, const struct thread *older)
 {
     switch (all.order) {
@@ -172,6 +195,9 @@ static bool goes_first(const struct thread *younger, const struct thread *older)
         return false;
     case SHIM_ORDER_YOUNGEST:
         return true;
+    case SHIM_ORDER_SHUFFLED:
+    case SHIM_ORDER_PREEMPTED:
+        return younger->rank < older->rank;
     default:
         return younger->ticket < older->ticket;
     }
@@ -315,13 +341,23 @@ static void report_idle(int64_t next_deadline)
     set_time(time);
 }
 
+/* In the default order, one timer and all that it causes come before the next. */
+static void time_out_together(struct thread *first)
+{
+    const int64_t deadline = first->wait.deadline;
+    do {
+        time_out(first);
+        first = all.order == SHIM_ORDER_FIRST_READY ? NULL : earliest_waiter(ROLE_APPLICATION);
+    } while (first != NULL && first->wait.deadline == deadline);
+}
+
 static void advance(void)
 {
     struct thread *first = earliest_waiter(ROLE_APPLICATION);
     const int64_t of_thread = first != NULL ? first->wait.deadline : SHIM_NEVER;
     const int64_t of_timer = timers_next_deadline();
     if (first != NULL && of_thread <= all.now && of_thread <= of_timer) {
-        time_out(first);
+        time_out_together(first);
     } else if (of_timer <= all.now) {
         timers_fire_next();
     } else if (!await_child_process() && !expire_runtime_waits()) {
@@ -481,6 +517,20 @@ void scheduler_yield(bool is_hotspot)
     }
 }
 
+void scheduler_preempt(void)
+{
+    if (all.order != SHIM_ORDER_PREEMPTED || self->role != ROLE_APPLICATION ||
+        self->is_at_breakpoint) {
+        return;
+    }
+    scheduler_lock();
+    self->rank = next_rank(&self->ranks);
+    self->state = THREAD_READY;
+    pass_turn();
+    scheduler_unlock();
+    await_turn();
+}
+
 /* --- The life of a thread ------------------------------------------------------------------- */
 
 static struct thread **link_to(const struct thread *thread_or_null)
@@ -497,6 +547,9 @@ void scheduler_add(struct thread *thread)
     scheduler_lock();
     *link_to(NULL) = thread;
     all.thread_count++;
+    if (thread->is_unnamed) {
+        give_rank(thread);
+    }
     make_ready(thread);
     thread->first_ticket = thread->ticket;
     scheduler_unlock();

@@ -69,6 +69,8 @@ struct thread {
     struct wait wait;
     uint64_t ticket; /* the lowest goes first */
     uint64_t first_ticket;
+    uint64_t rank;                   /* in a shuffled order, the lowest goes first */
+    uint64_t ranks;                  /* the sequence of the ranks that it gives out */
     uint32_t spins[SPIN_KIND_COUNT]; /* since it last waited for something in the future */
     uint32_t yields;
     bool has_timed_out;
@@ -107,6 +109,9 @@ void scheduler_spin(enum spin spin);
 
 /* Let the thread run that the caller spins for. In HotSpot that is usually a runtime thread. */
 void scheduler_yield(bool is_hotspot);
+
+/* If the parent's order preempts, let the caller compete with the ready threads for the turn. */
+void scheduler_preempt(void);
 
 /* Take over a new thread from malloc, which itself calls scheduler_enter first. */
 void scheduler_add(struct thread *thread);

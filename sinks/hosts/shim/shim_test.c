@@ -465,8 +465,11 @@ static void run(void **state)
     close(clock[1]);
     struct shim_idle idle = {0};
     while (recv(clock[0], &idle, sizeof idle, 0) > 0 && idle.next_deadline != SHIM_NEVER) {
-        const struct shim_time time = {
-            idle.next_deadline, SHIM_WALL_START - SHIM_MONOTONIC_START, 7, test->order};
+        const struct shim_time time = {idle.next_deadline,
+                                       SHIM_WALL_START - SHIM_MONOTONIC_START,
+                                       7,
+                                       (uint32_t)test->order,
+                                       0};
         send(clock[0], &time, sizeof time, MSG_NOSIGNAL);
     }
     close(clock[0]);

@@ -124,6 +124,20 @@ int shim_sched_getcpu(void)
     return self != NULL ? 0 : REAL(sched_getcpu)();
 }
 
+void sinkproof_shim_preempt(void)
+{
+    if (self != NULL) {
+        scheduler_preempt();
+    }
+}
+
+void threads_preempt_java(void *jni, void *type)
+{
+    (void)jni;
+    (void)type;
+    sinkproof_shim_preempt();
+}
+
 void sinkproof_shim_breakpoint(int is_stopped)
 {
     if (self != NULL) {

@@ -15,4 +15,10 @@ void threads_note_name(const char *name);
  * that it starts meanwhile are the debugger's. */
 EXPORTED void sinkproof_shim_breakpoint(int is_stopped);
 
+/* For a host that marks the places in the sink's own code where another thread may take over. The
+ * second is the native method of the Java host. */
+EXPORTED void sinkproof_shim_preempt(void);
+EXPORTED void threads_preempt_java(void *jni,
+                                   void *type) __asm__("Java_io_sinkproof_host_Preemption_point");
+
 #endif

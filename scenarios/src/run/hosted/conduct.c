@@ -1,5 +1,5 @@
 /* Counts what a hosted sink does that no oracle rejects, but that limits the worth of a verdict. */
-#include "scenarios/src/run/hosted/driver.h"
+#include "scenarios/src/run/hosted/refusals.h"
 
 #include <string.h>
 
@@ -30,5 +30,6 @@ void conduct_see_failure(struct hosted_operator *op, const char *cause)
     struct board *board = op->hosted->board;
     if (host_failure_restarts(op->run.env_or_null)) {
         board_count(board, &board->restarts, cause, "");
+        refusals_see_restart(op);
     }
 }

@@ -43,8 +43,10 @@ struct hosted_operator {
         bool is_lent; /* calls on its endpoint have gone to other operators */
         bool has_ended_input;
         bool has_failed;
-        bool had_finished;       /* in an earlier attempt of a batch job */
-        enum operator_call call; /* in progress */
+        bool has_rows;
+        const char *refusal_or_null; /* that may yet make it fail; see refusals.h */
+        bool had_finished;           /* in an earlier attempt of a batch job */
+        enum operator_call call;     /* in progress */
         uint64_t token;
         uint64_t barrier;    /* or SINK_END_OF_INPUT */
         uint64_t checkpoint; /* that its committables go with */
@@ -91,11 +93,14 @@ struct hosted {
         nanos active_at; /* when it last heard or said something */
         bool has_news;   /* the child has not run since */
         uint32_t refused_connections;
-        const char *unserved_or_null; /* a call that no model takes */
-        bool uses_closed_endpoint;
-        const char *breaches[4]; /* conditions that are counted for this run */
-        int64_t clock_error;     /* that the child's wall clock has been given */
-        struct buffer notes;     /* const char * */
+        const char *tolerated_or_null; /* the last refusal that an operator got over */
+        const char
+            *fatal_refusal_or_null; /* the one before the last restart that the sink caused */
+        bool failed_without_client; /* the operator that caused that restart never connected */
+        const char *stacks_or_null; /* the first that the host has sent */
+        const char *breaches[4];    /* conditions that are counted for this run */
+        int64_t clock_error;        /* that the child's wall clock has been given */
+        struct buffer notes;        /* const char * */
         struct text_pool texts;
     } run;
 };
@@ -109,6 +114,8 @@ void hosted_settle(struct hosted *hosted,
 void hosted_say(struct hosted *hosted, json_t *command); /* takes over the JSON */
 void hosted_note(struct hosted *hosted, const char *text);
 void hosted_fail(struct hosted *hosted, const char *why);
+/* For the report of a hang. The host replies before it gets the commands that wait to be sent. */
+void hosted_ask_for_stacks(struct hosted *hosted);
 
 /* conduct.c */
 /* Count a request that breaks a condition of the verdict. */

@@ -242,10 +242,8 @@ const char *guest_start(struct guest *child, const struct launch *launch, nanos 
     *child = (struct guest){
         .parent = getpid(),
         .hang_after = hang_after,
-        .time = {SHIM_MONOTONIC_START,
-                 SHIM_WALL_START - SHIM_MONOTONIC_START,
-                 0,
-                 SHIM_ORDER_FIRST_READY},
+        .time = {.monotonic = SHIM_MONOTONIC_START,
+                 .wall_offset = SHIM_WALL_START - SHIM_MONOTONIC_START},
         .log = open_log(),
     };
     const bool has_files = child->log >= 0 &&

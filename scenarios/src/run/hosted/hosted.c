@@ -5,6 +5,7 @@
 #include "scenarios/src/run/hosted/holders.h"
 #include "scenarios/src/run/hosted/line_coverage.h"
 #include "scenarios/src/run/hosted/quirks.h"
+#include "scenarios/src/run/hosted/refusals.h"
 #include "scenarios/src/run/hosted/review.h"
 #include "scenarios/src/run/hosted/user_reader.h"
 #include "scenarios/src/run/session.h"
@@ -25,9 +26,12 @@
 #define MEMORY_GROWTH_MAX  (UINT64_C(768) << 20)
 
 /* Clients poll, some every 100 ms. After a second of silence their deadlines are rounded up to a grid
- * that widens with the silence, by at most this part of it. */
-#define SLACK_AFTER   SECONDS(1)
-#define SLACK_DIVISOR 16u
+ * that widens with the silence, by at most this part of it. In a long outage that begins sooner,
+ * or a sink that polls every millisecond would wake a thousand times for each failed request. */
+#define SLACK_AFTER           SECONDS(1)
+#define SLACK_AFTER_IN_OUTAGE MS(8)
+#define OUTAGE_LONG           SECONDS(30)
+#define SLACK_DIVISOR         16u
 
 static struct hosted_operator *operator_at(const struct hosted *hosted, uint32_t index)
 {
@@ -81,7 +85,13 @@ void hosted_say(struct hosted *hosted, json_t *command)
 
 /* --- running the child ------------------------------------------------------------------------- */
 
-/* For the report of a job that is stuck. The text belongs to the position after the journal's last. */
+void hosted_ask_for_stacks(struct hosted *hosted)
+{
+    if (hosted->shared.has_stacks && hosted->run.stacks_or_null == NULL) {
+        (void)guest_say_first(&hosted->child, BYTES_LITERAL("{\"op\":\"stacks\"}\n"));
+    }
+}
+
 static void keep_stacks(struct hosted *hosted, json_t *stacks)
 {
     const char *all = "";
@@ -93,8 +103,18 @@ static void keep_stacks(struct hosted *hosted, json_t *stacks)
                 &hosted->scratch, "%s%s%s", all, all[0] == '\0' ? "" : "and another:\n", stack);
         }
     }
+    hosted->run.stacks_or_null = text_copy(&hosted->run.texts, bytes_of_text(all));
+}
+
+/* They belong to the position after the journal's last. */
+static void attach_stacks(struct hosted *hosted)
+{
     const struct port_status none = {0}; /* marks the data as a stack trace, which is kept whole */
-    WORLD_DETAIL(hosted->run.world, .status_or_null = &none, .data = bytes_of_text(all));
+    if (hosted->run.stacks_or_null != NULL) {
+        WORLD_DETAIL(hosted->run.world,
+                     .status_or_null = &none,
+                     .data = bytes_of_text(hosted->run.stacks_or_null));
+    }
 }
 
 static void hear_lines(struct hosted *hosted)
@@ -187,7 +207,8 @@ static nanos next_deadline(const struct hosted *hosted)
     }
     const nanos next = deadline > hosted->run.base ? (nanos)(deadline - hosted->run.base) : 0;
     const nanos silence = nanos_sub(next, hosted->run.active_at);
-    if (silence <= SLACK_AFTER) {
+    const bool had_outage = hosted->run.world->extent.outage > OUTAGE_LONG;
+    if (silence <= (had_outage ? SLACK_AFTER_IN_OUTAGE : SLACK_AFTER)) {
         return next > hosted->run.now ? next : hosted->run.now;
     }
     const nanos grid = (UINT64_C(1) << highest_bit(silence)) / SLACK_DIVISOR;
@@ -381,19 +402,11 @@ static bool uses_earlier_endpoint(struct hosted *hosted)
 /* A job that cannot finish because of what sinkproof lacks says nothing about the sink. */
 static void excuse_harness(struct hosted *hosted, struct result *result)
 {
-    hosted->run.uses_closed_endpoint |= uses_earlier_endpoint(hosted);
-    if (result->end == RUN_END_COMPLETE || result->finding_count == 0) {
-        return;
-    }
-    if (hosted->run.unserved_or_null != NULL) {
+    const char *excuse =
+        refusals_excuse(hosted, result->end == RUN_END_STUCK, uses_earlier_endpoint(hosted));
+    if (excuse != NULL && result->end != RUN_END_COMPLETE && result->finding_count > 0) {
         make_limit(result,
-                   text_format(&hosted->run.texts,
-                               "the job did not finish, and made a call that sinkproof refuses: %s",
-                               hosted->run.unserved_or_null));
-    } else if (hosted->run.uses_closed_endpoint) {
-        make_limit(result,
-                   "the job did not finish, and sent requests to the endpoint of a closed "
-                   "operator: does the sink keep its client in a static field?");
+                   text_format(&hosted->run.texts, "the job did not finish, and %s", excuse));
     }
 }
 
@@ -456,13 +469,12 @@ static void finish(void *context, struct result *result)
     excuse_harness(hosted, result);
     judge_reading(hosted, result);
     hosted->child.time.order = SHIM_ORDER_FIRST_READY;
-    if (result->end == RUN_END_STUCK &&
-        hosted->shared.has_stacks) { /* before the operators are killed */
-        (void)guest_say_first(&hosted->child, BYTES_LITERAL("{\"op\":\"stacks\"}\n"));
+    if (result->end == RUN_END_STUCK) {
+        hosted_ask_for_stacks(hosted);
     }
-    holders_ask(hosted, result);
     note_other_resources(hosted);
     const bool is_clean = drain(hosted);
+    attach_stacks(hosted);
     process_end_run(hosted);
     line_coverage_save(hosted);
     user_reader_end_run(hosted);

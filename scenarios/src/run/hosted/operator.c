@@ -5,6 +5,7 @@
  * engine steps this one. A barrier is three calls, each in a step of its own, so that the journal shows
  * which requests each caused. */
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/run/hosted/refusals.h"
 #include "scenarios/src/run/hosted/slot.h"
 #include "scenarios/src/setup/services/service.h"
 #include "sim/engine/job.h"
@@ -66,9 +67,9 @@ remember_open(struct hosted_operator *op, const struct port_envelope *envelope, 
 
 static void note_call(void *context, const char *text)
 {
-    struct hosted *hosted = ((struct hosted_operator *)context)->hosted;
-    hosted_note(hosted, text);
-    hosted->run.unserved_or_null = text_copy(&hosted->run.texts, bytes_of_text(text));
+    struct hosted_operator *op = context;
+    hosted_note(op->hosted, text);
+    refusals_see_unserved(op, text);
 }
 
 static bool is_unmodelled(const struct port_answer *open)
@@ -110,7 +111,9 @@ static void send_call(void *context,
                               "UNIMPLEMENTED: %s is not of the sink's service",
                               envelope->method->name));
     }
-    op->hosted->run.uses_closed_endpoint |= !op->run.is_in_child && envelope->payload != NULL;
+    if (!op->run.is_in_child && envelope->payload != NULL) {
+        refusals_see_closed_endpoint(op->hosted);
+    }
     if (op->run.is_cut_off || !is_modelled) {
         return;
     }
@@ -404,6 +407,7 @@ static void tell(struct hosted_operator *op, const struct sink_event *event)
     } else if ((kind == SINK_EVENT_ANSWER || kind == SINK_EVENT_STREAM_MESSAGE ||
                 kind == SINK_EVENT_STREAM_END) &&
                calls_awaits(&op->run.calls, &event->u.answer)) {
+        refusals_see_response(op, &event->u.answer);
         calls_answer(&op->run.calls, &event->u.answer);
         op->hosted->run.has_news = true;
     }
@@ -468,6 +472,7 @@ static void hear_return(struct hosted_operator *op, json_t *reply)
 {
     const enum operator_call call = op->run.call;
     op->run.call = CALL_NONE;
+    refusals_see_return(op, call);
     switch (call) {
     case CALL_OPEN:
         (void)add_effect(op, (struct sink_effect){.kind = SINK_EFFECT_OPENED});
@@ -719,6 +724,9 @@ void operator_kill(struct hosted_operator *op)
     if (op->run.env_or_null != NULL && op->run.is_in_child) {
         if (op->run.call == CALL_CLOSE) {
             hosted_note(op->hosted, "close() had not returned when its task was killed");
+            if (op->hosted->run.world->kind_counts[HOST_CONTRACT] > 0) {
+                hosted_ask_for_stacks(op->hosted);
+            }
         }
         operator_command(op, CALL_NONE, json_object(), NULL);
     }

@@ -157,6 +157,10 @@ void process_prepare(struct hosted *hosted, json_t *command)
         prepare_open(hosted, (uint32_t)number);
     }
     hosted->child.time.order = pick(hosted, HOSTED_SITE_THREADS);
+    /* Like the tape's entry, the shuffle belongs to the number of the draw. */
+    const uint64_t identity = hosted->run.world->choice->identity;
+    hosted->child.time.shuffle =
+        (uint32_t)digest_mix(digest_fold(identity, hosted->shared.run.orders_drawn++));
 }
 
 /* --- shared clients ---------------------------------------------------------------------------- */

@@ -31,6 +31,7 @@ struct process {
         uint32_t last_opened;  /* the highest number of an operator */
         uint32_t last_crashed; /* operators up to this one were in a process that has gone */
         uint32_t stepping;     /* the operator whose event the child is handling, or 0 */
+        uint32_t orders_drawn;
         bool shares_client;
         uint64_t sampled_at; /* the number of checkpoints and restarts at the last sample */
         struct process_growth threads;

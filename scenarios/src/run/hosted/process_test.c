@@ -199,6 +199,52 @@ static void the_tape_orders_threads(void **state)
         "host.threads");
 }
 
+/* The worker reports that it is done, and only then hands its rows over. */
+static void a_thread_is_preempted_and_shrinking_keeps_only_that_choice(void **state)
+{
+    static const char source[] = "class Tested(Publisher):\n"
+                                 "    def send(self, rows):\n"
+                                 "        batch, done = [], threading.Event()\n"
+                                 "        def work(): done.set(); batch.extend(rows)\n"
+                                 "        threading.Thread(target=work).start()\n"
+                                 "        done.wait()\n"
+                                 "        if batch: super().send(batch)\n";
+    write_sink(*state, source);
+    workshop_must(*state, RUN "check sink.py:Tested --jobs 1 --repeat 0", 1);
+    workshop_must(*state,
+                  "jq -r .tape $(ls sinkproof-failures/*.json | head -n 1) >tape && grep -q "
+                  "preempted tape && test $(grep -c host.threads tape) = 1",
+                  0);
+}
+
+static void a_tolerated_refusal_does_not_excuse_a_restart_loop(void **state)
+{
+    write_sink(
+        *state,
+        "class Tested(Publisher):\n"
+        "    def write(self, row):\n"
+        "        try: self.post('/v9/unheard-of', {})\n"
+        "        except OSError: self.rows.append(row)\n"
+        "    def close(self): raise OSError('always' if self.context.attempt else 'at first')\n");
+    workshop_must(*state,
+                  CHECK_SINK
+                  "--seeds 1 --repeat 0 --set faults.kinds=order --set workload.poison.service=0/1",
+                  1);
+    workshop_says(*state, "close threw OSError: always, and again");
+}
+
+static void a_cancelled_task_must_close(void **state)
+{
+    write_sink(*state,
+               "def wait_for_nobody(): threading.Event().wait()\n"
+               "class Tested(Publisher):\n"
+               "    def write(self, row): self.rows.append(row); assert self.context.attempt\n"
+               "    def close(self): self.rows and wait_for_nobody()\n");
+    workshop_must(*state, CHECK_SINK "--seeds 1 --repeat 0 --set faults.kinds=order", 1);
+    workshop_says(*state, "close did not finish in time");
+    workshop_says(*state, "in wait_for_nobody");
+}
+
 static void a_child_process_works_or_is_refused_by_name(void **state)
 {
     static const char source[] =
@@ -267,6 +313,9 @@ TEST_MAIN(process,
           IN_WORKSHOP(a_module_that_cannot_be_imported_twice_is_named),
           IN_WORKSHOP(a_client_in_a_module_variable_works),
           IN_WORKSHOP(the_tape_orders_threads),
+          IN_WORKSHOP(a_thread_is_preempted_and_shrinking_keeps_only_that_choice),
+          IN_WORKSHOP(a_tolerated_refusal_does_not_excuse_a_restart_loop),
+          IN_WORKSHOP(a_cancelled_task_must_close),
           IN_WORKSHOP(a_child_process_works_or_is_refused_by_name),
           IN_WORKSHOP(what_grows_with_each_checkpoint_is_a_leak_unless_it_is_bounded),
           IN_WORKSHOP(a_client_that_a_library_keeps_works),

@@ -6,6 +6,7 @@
 #include "sim/judge/oracle_ledger.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #define SENTENCE_SIZE 400
 
@@ -90,10 +91,45 @@ static uint32_t last_failure(const struct traced_run *run, uint32_t end)
     return NO_POSITION;
 }
 
+/* Words with digits, such as ports and ids, change at each restart. An HTTP status does not. */
+static bool is_same_message(const char *a, const char *b)
+{
+    static const char digits[] = "0123456789";
+    while (*a != '\0' && *b != '\0') {
+        const size_t size_a = strcspn(a, " ");
+        const size_t size_b = strcspn(b, " ");
+        const bool varies =
+            strcspn(a, digits) < size_a && strcspn(b, digits) < size_b && strspn(a, digits) != 3;
+        if (!varies && (size_a != size_b || strncmp(a, b, size_a) != 0)) {
+            return false;
+        }
+        a += size_a + strspn(a + size_a, " ");
+        b += size_b + strspn(b + size_b, " ");
+    }
+    return *a == *b;
+}
+
+/* The last line of a Java stack trace that names a cause, or "". */
+static const char *root_cause(const struct traced_run *run, uint32_t failure)
+{
+    const char *cause = "";
+    const char *rest = trace_attachment(run, failure, UINT32_MAX);
+    while ((rest = strstr(rest, "\nCaused by: ")) != NULL) {
+        cause = ++rest;
+    }
+    return text_format(run->texts, "%.*s", (int)strcspn(cause, "\n"), cause);
+}
+
+/* A hosted sink may wrap every error in the same type, and fail in another subtask each time. */
 static bool is_same_failure(const struct traced_run *run, uint32_t a, uint32_t b)
 {
     const struct journal_entry *first = trace_entry(run, a);
     const struct journal_entry *second = trace_entry(run, b);
+    if (first->code == SINK_REASON_EXCEPTION) {
+        return first->b == second->b &&
+               is_same_message(trace_sentence(run, a), trace_sentence(run, b)) &&
+               is_same_message(root_cause(run, a), root_cause(run, b));
+    }
     return first->lane == second->lane && first->code == second->code && first->a == second->a &&
            first->b == second->b;
 }

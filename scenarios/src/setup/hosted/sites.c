@@ -11,10 +11,12 @@ static const char *const process_words[] = {
 };
 
 static const struct choice_outcome thread_outcomes[] = {
-    {"first_ready", 15, FAULT_NONE, NULL},
+    {"first_ready", 28, FAULT_NONE, NULL},
     {"last_ready", 1, FAULT_ORDER, NULL},
     {"oldest", 1, FAULT_ORDER, NULL},
     {"youngest", 1, FAULT_ORDER, NULL},
+    {"shuffled", 2, FAULT_ORDER, NULL},
+    {"preempted", 5, FAULT_ORDER, NULL},
 };
 
 static const char *const thread_words[] = {
@@ -22,6 +24,8 @@ static const char *const thread_words[] = {
     "the thread that became ready last runs first",
     "of the threads that are ready, the oldest runs first",
     "of the threads that are ready, the youngest runs first",
+    "whenever a thread blocks, any ready thread may run next",
+    "a thread is preempted in the sink's own code, and any ready thread may run next",
 };
 
 static const struct choice_outcome channel_outcomes[] = {

@@ -77,7 +77,8 @@ void virtual_clock_resume(struct virtual_clock *clock, nanos now)
     const struct shim_time time = {SHIM_MONOTONIC_START + (int64_t)now,
                                    SHIM_WALL_START - SHIM_MONOTONIC_START,
                                    0,
-                                   SHIM_ORDER_FIRST_READY};
+                                   SHIM_ORDER_FIRST_READY,
+                                   0};
     clock->is_idle = false;
     (void)send(clock->socket, &time, sizeof(time), MSG_NOSIGNAL);
 }

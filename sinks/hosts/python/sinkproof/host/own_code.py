@@ -4,6 +4,7 @@ A module is the sink's own if its source lies in the folder of the sink's file o
 any installation of Python.
 """
 
+import ast
 import builtins
 import importlib.machinery
 import site
@@ -14,7 +15,7 @@ from importlib.machinery import ModuleSpec
 from pathlib import Path
 from types import CodeType, ModuleType
 
-from sinkproof.host import probes, quirks
+from sinkproof.host import preemption, probes, quirks
 
 _LIBRARY_FOLDERS = {"site-packages", "dist-packages"}
 
@@ -94,14 +95,17 @@ class _Loader(importlib.machinery.SourceFileLoader):
 
     def get_code(self, fullname: str) -> CodeType | None:
         if self.path not in self._own.code:
-            self._own.code[self.path] = (
-                probes.compile_module(self.get_data(self.path), self.path)
-                if probes.is_enabled()
-                else super().get_code(fullname)
-            )
+            source = self.get_data(self.path)
+            tree = ast.parse(source, self.path)
+            if probes.is_enabled():
+                probes.add_probes(tree, source, self.path)
+            preemption.add_points(tree)
+            ast.fix_missing_locations(tree)
+            self._own.code[self.path] = compile(tree, self.path, "exec", dont_inherit=True)
         return self._own.code[self.path]
 
     def exec_module(self, module: ModuleType) -> None:
         vars(module).setdefault("hash", self._own.hash)
         probes.attach(module, self.path)
+        preemption.attach(module)
         super().exec_module(module)

@@ -8,7 +8,7 @@ import ast
 import json
 import os
 from pathlib import Path
-from types import CodeType, ModuleType
+from types import ModuleType
 
 _FLAGS = "__sinkproof_ran__"
 
@@ -47,8 +47,14 @@ def _with_probes(block: list[ast.stmt]) -> list[ast.stmt]:
     return result
 
 
-def compile_module(source: bytes, path: str) -> CodeType:
-    tree = ast.parse(source, path)
+def is_probe(statement: ast.stmt) -> bool:
+    match statement:
+        case ast.Assign(targets=[ast.Subscript(value=ast.Name(id=name))]):
+            return name == _FLAGS
+    return False
+
+
+def add_probes(tree: ast.Module, source: bytes, path: str) -> None:
     for node in list(ast.walk(tree)):
         for field in ("body", "orelse", "finalbody"):
             if isinstance(block := getattr(node, field, None), list):
@@ -58,7 +64,6 @@ def compile_module(source: bytes, path: str) -> CodeType:
         elif isinstance(node, ast.match_case):
             node.body.insert(0, _probe(node.pattern.lineno))
     _flags_of(path)[:] = bytes(len(source.splitlines()) + 1)
-    return compile(ast.fix_missing_locations(tree), path, "exec", dont_inherit=True)
 
 
 def _flags_of(path: str) -> bytearray:

@@ -31,7 +31,8 @@ import org.objectweb.asm.Type;
  * Prepares the sink's own classes for {@link StaticFields}: those in the directories of the class
  * path, and those in the jar of the class under test that share the first two parts of its package,
  * since that jar may hold libraries too. Their static fields lose {@code final}, their
- * initializer becomes a method, and each use of such a field is announced.
+ * initializer becomes a method, and each use of such a field is announced. Their methods also get
+ * the points of {@link Preemption}.
  */
 final class StaticFieldPatcher implements ClassFileTransformer {
   private static final ClassLoader CLASS_PATH = ClassLoader.getSystemClassLoader();
@@ -167,7 +168,7 @@ final class StaticFieldPatcher implements ClassFileTransformer {
           moves
               ? super.visitMethod(HIDDEN, StaticFields.INITIALIZER, type, null, null)
               : super.visitMethod(access, name, type, signature, thrown);
-      return new MethodVisitor(ASM9, code) {
+      return new MethodVisitor(ASM9, Preemption.addPoints(name, code)) {
         @Override
         public void visitFieldInsn(int opcode, String owner, String field, String fieldType) {
           boolean isProbe = field.startsWith("$jacoco");
