@@ -14,6 +14,7 @@
 #define ARENA_SOFT_CAP_DEFAULT ((size_t)8 << 20)
 #define EVENTS_MAX_DEFAULT     (UINT64_C(1) << 20)
 #define TRACE_RING_COUNT       64u
+#define LOOP_RESTARTS          3u    /* in a row, without a fault or progress */
 #define PATIENCE_LEAST         1000u /* requests */
 
 enum run_event {
@@ -48,6 +49,9 @@ struct run {
     bool healed;
     bool deadline_passed;
     uint32_t crash_points_seen;
+    /* Of a hosted sink. */
+    uint32_t changes; /* faults and covered records */
+    uint32_t restarts_at_change;
 };
 
 static_assert(LEDGER_LANES >= JOB_SUBTASK_MAX, "the ledger has a lane for each subtask");
@@ -115,6 +119,8 @@ static void create_run(struct runner *runner,
     run->healed = false;
     run->deadline_passed = false;
     run->crash_points_seen = 0;
+    run->changes = 0;
+    run->restarts_at_change = 0;
     run->livelock = (struct livelock){.patience = PATIENCE_LEAST + config->chunk_requests +
                                                   16 * (uint64_t)config->job.log->record_count +
                                                   4 * (uint64_t)config->link.outage_calls};
@@ -290,11 +296,19 @@ NOINLINE static void look_for_livelock(struct run *run)
     }
 }
 
+/* Then it is the sink that has used up the run's memory or events. */
+static bool is_in_restart_loop(const struct run *run)
+{
+    return run->config->job.host_or_null != NULL &&
+           job_restarts(run->job) >= run->restarts_at_change + LOOP_RESTARTS;
+}
+
 /* Whether the run ends here, and how. */
 static enum run_end ending(struct run *run)
 {
     if (is_over_limit(run)) {
-        return run->is_fruitless && !run->world.arena->starved ? RUN_END_STUCK : RUN_END_LIMIT;
+        const bool is_stuck = run->is_fruitless && !run->world.arena->starved;
+        return is_stuck || is_in_restart_loop(run) ? RUN_END_STUCK : RUN_END_LIMIT;
     }
     if (UNLIKELY(run->sched.stepped >= run->next_look)) {
         look_for_livelock(run);
@@ -337,7 +351,13 @@ static bool is_where_to_stop(const struct run *run)
 NOINLINE static bool run_host(struct run *run)
 {
     const struct job_host *host = run->config->job.host_or_null;
-    if (job_restarts(run->job) >= HOST_RESTARTS_BEFORE_HEAL) {
+    const uint32_t changes =
+        run->world.kind_counts[HOST_INJECTED] + run->judge.ledger->covered_count;
+    if (changes != run->changes) {
+        run->changes = changes;
+        run->restarts_at_change = job_restarts(run->job);
+    }
+    if (job_restarts(run->job) >= HOST_RESTARTS_BEFORE_HEAL + run->config->job.failovers) {
         heal(run);
     }
     if (slot_drain_if_due(run->job)) {

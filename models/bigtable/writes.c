@@ -1,6 +1,7 @@
 /* MutateRow and MutateRows (BT-01, BT-06 to BT-09), with idempotency tokens (BT-20). */
 #include "models/bigtable/state.h"
 #include "models/details.h"
+#include "sim/link/link.h"
 #include "sim/outputs.h"
 
 #define TOKEN_SIZE_MIN 8u
@@ -163,6 +164,17 @@ static enum bt_entries draw_fault(struct bt_call *call)
     return fault;
 }
 
+/* BT-07: each entry has a status of its own, so one can have an error that a whole call can have. */
+static void draw_entry_error(struct bt_call *call, struct slot *slot)
+{
+    const struct model_env *env = &call->state->env;
+    const enum port_code code = link_draw_entry_error(env->world, env->service);
+    if (code != PORT_OK && slot->error.code == PORT_OK) {
+        model_note_partial_fault(env, call->request, FAULT_REFUSED, code);
+        slot->error = (struct bt_error){code, "The tablet cannot take the mutation now"};
+    }
+}
+
 static void stream_results(struct bt_call *call, const void *const *results, uint32_t count)
 {
     const struct bigtable_mutate_rows_response response = {{results, count}};
@@ -176,6 +188,7 @@ static void apply_all(struct bt_call *call, struct port_list entries, struct slo
     const uint32_t count = entries.count;
     const uint32_t order = count > 1 ? bt_draw(call->state, SITE_ORDER, CHOICE_ALL) : ORDER_AS_SENT;
     const enum bt_entries fault = draw_fault(call);
+    draw_entry_error(call, &slots[count / 2]);
     const uint32_t shift = order == ORDER_ROTATED ? count / 2 : 0;
     const void **results = SCRATCH_NEW(&call->state->scratch, const void *, count);
     uint32_t reported = 0;

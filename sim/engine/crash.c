@@ -7,6 +7,7 @@
  *   all             every half                  nobody
  *   coordinator     what it had under way       every half, until it is noticed
  *   lost contact    nobody                      the subtask, as a zombie beside its replacement
+ *   other task      nobody                      every half, until it is noticed
  *   silence         nobody                      a paused process, as a zombie when it wakes
  *
  * Where regions restart by themselves, a subtask that dies or falls silent stops its region alone. */
@@ -53,6 +54,7 @@ enum crash_what {
     CRASH_ALL,
     CRASH_COORDINATOR,
     CRASH_LOST_CONTACT,
+    CRASH_OTHER_TASK,
 };
 
 struct crash_outcome {
@@ -220,7 +222,7 @@ static void lose(struct job *job, uint32_t what, uint32_t node, bool zombie)
         }
     } else if (what == CRASH_COORDINATOR) {
         job->coordinator_dead = true;
-    } else {
+    } else if (what != CRASH_OTHER_TASK) {
         lose_victim(job, node, zombie);
     }
 }
@@ -296,6 +298,10 @@ static uint32_t crashes_of_subtasks(void)
 void job_offer_crash(struct job *job, uint32_t node)
 {
     if (job->stop != STOP_NONE || !job_is_live(job) || job->finished) {
+        return;
+    }
+    if (UNLIKELY(job->attempt <= job->config->failovers) && job->last_completed_at != 0) {
+        crash(job, (struct crash_outcome){CRASH_OTHER_TASK, DOWNTIME_SHORT}, node);
         return;
     }
     if (job->crashes_wanted == 0) {

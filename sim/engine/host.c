@@ -14,6 +14,12 @@ uint32_t host_record_count(const struct world *world)
     return job->config->log->record_count;
 }
 
+bool host_has_failovers(const struct world *world)
+{
+    const struct job *job = world->fault->moment_context;
+    return job->config->failovers > 0;
+}
+
 void *host_context(const struct sink_env *env)
 {
     return half_of(env)->job->config->host_or_null->context;

@@ -31,6 +31,9 @@ struct job_host {
 /* The size of the input of a world's job. */
 uint32_t host_record_count(const struct world *world);
 
+/* Whether its scenario sets engine.failovers. */
+bool host_has_failovers(const struct world *world);
+
 /* An operator is named by the sink_env that its init was given. */
 
 /* The context of the job's hooks. */

@@ -166,6 +166,7 @@ struct job_config {
     nanos downtime[DOWNTIME_COUNT]; /* length per class; 0: class not offered */
     bool zombies;                   /* lost contact leaves the old attempt running */
     bool zombie_input;              /* and its writer may go on with its input */
+    uint32_t failovers; /* attempts that another task ends after their first checkpoint */
     struct job_savepoint savepoint;
     uint8_t stateless_restores; /* enum job_stateless: a restore may bring no state */
     bool allow_non_restored;    /* committer state that no operator takes is left behind */

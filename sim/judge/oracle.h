@@ -75,6 +75,7 @@ struct judge_facts {
     nanos late_effect_max;
     nanos send_within;      /* the batch delay that a writer promises; 0 none */
     nanos stall_bound;      /* of bounded-stall; 0 none */
+    nanos wait_bound;       /* of bounded-wait; 0 none */
     nanos output_bound;     /* of timely-output; 0 none */
     nanos liveness_bound;   /* from the last injected fault's end to the end of all work; ns */
     nanos fault_free_bound; /* from staging to commit in a fault-free run: no excuse within it */

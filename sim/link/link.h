@@ -22,6 +22,7 @@ struct link_fate {
 };
 typedef struct link_fate link_chooser(void *context, uint32_t request, uint64_t payload_digest);
 
+#define LINK_ERROR_METHODS_MAX 8u
 #define LINK_SERVICE_TIMES_MAX 16u
 
 struct link_options {
@@ -46,11 +47,17 @@ struct link_options {
     bool terminal_errors;
     uint8_t
         error_code; /* enum port_code of frequent errors, single or as an outage; PORT_OK: none */
+    const char *error_methods[LINK_ERROR_METHODS_MAX]; /* the names of those that have them */
+    uint32_t error_method_count;                       /* 0: all */
     /* Called with the receiver's context for every call and message, in place of the link's draws. */
     link_chooser *choose_or_null;
 };
 
 struct link;
+
+/* For a model whose batches have a status per entry: draw whether one entry fails with the scenario's
+ * error code. PORT_OK if not. */
+enum port_code link_draw_entry_error(struct world *world, uint32_t service);
 
 /* Everything lives in the world's arena. The receiver gets each answer that is delivered. */
 struct link *link_create(struct world *world,

@@ -339,10 +339,34 @@ static void note_outage(struct link *link, struct link_call *call)
     note_injected(link, call, FAULT_OUTAGE, 0);
 }
 
+static bool has_error_code(const struct link_options *options, const struct port_method *method)
+{
+    bool is_listed = options->error_method_count == 0;
+    for (uint32_t i = 0; i < options->error_method_count && !is_listed; i++) {
+        is_listed = strcmp(options->error_methods[i], method->name) == 0;
+    }
+    return is_listed;
+}
+
+enum port_code link_draw_entry_error(struct world *world, uint32_t service)
+{
+    const struct link *link = world->link;
+    if (link == NULL || link->options.error_code == PORT_OK ||
+        link->options.error_method_count > 0) {
+        return PORT_OK;
+    }
+    const uint32_t error = fault_pick(world->fault,
+                                      &link_sites[LINK_SITE_ERROR],
+                                      lane_make(LANE_SERVICE, service),
+                                      UINT32_C(1) << ERROR_ONCE);
+    return error == ERROR_NONE ? PORT_OK : (enum port_code)link->options.error_code;
+}
+
 static bool meets_error_code(struct link *link, struct link_call *call)
 {
     struct link_method *known = call->known;
-    if (LIKELY(link->options.error_code == PORT_OK)) {
+    if (LIKELY(link->options.error_code == PORT_OK) ||
+        !has_error_code(&link->options, known->method)) {
         return false;
     }
     uint32_t error = ERROR_LASTING;

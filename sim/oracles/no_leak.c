@@ -224,9 +224,10 @@ static void on_contract(struct judge *judge, const struct journal_entry *entry, 
                         (struct violation){.class = FINDING_LEAK,
                                            .position = position,
                                            .subject_kind = SUBJECT_JOB},
-                        "%s: %" PRIu64 " checkpoints or restarts each had more than any before",
+                        "%s, over %" PRIu64 " %s",
                         contract_rule_name(entry->code),
-                        entry->a);
+                        entry->a,
+                        entry->b == HOST_JOB_STARTED ? "restarts in one process" : "checkpoints");
     }
 }
 

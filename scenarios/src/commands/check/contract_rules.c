@@ -1,5 +1,6 @@
 #include "scenarios/src/commands/check/contract_rules.h"
 
+#include "scenarios/src/commands/check/extremes.h"
 #include "scenarios/src/commands/check/optional_field.h"
 #include "scenarios/src/setup/hosted/type.h"
 
@@ -73,16 +74,17 @@ static void add_bad_rows(struct ruleset *rules, const struct hosted_type *type)
         ruleset_add(
             rules,
             &(struct wiring_rule){
-                .when = "workload.records<101",
+                .when = "workload.records<101 " EXTREMES_MAY_STOP,
                 .set = text_format(rules->settings->texts, "workload.poison.service=%s", shares)});
         ruleset_add(rules,
-                    &(struct wiring_rule){.when = "workload.records>100",
+                    &(struct wiring_rule){.when = "workload.records>100 " EXTREMES_MAY_STOP,
                                           .set = "workload.poison.service=-*14|1/199"});
     }
     if (declared->bad.count > 0) {
         ruleset_add(
             rules,
-            &(struct wiring_rule){.set = stops ? "workload.poison.serializer=" SHARES_IF_STOPPING
+            &(struct wiring_rule){.when = stops ? EXTREMES_MAY_STOP : NULL,
+                                  .set = stops ? "workload.poison.serializer=" SHARES_IF_STOPPING
                                                : "workload.poison.serializer=" SHARES});
     }
     if (declared->skipped.count > 0) {

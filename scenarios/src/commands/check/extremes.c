@@ -1,12 +1,14 @@
 #include "scenarios/src/commands/check/extremes.h"
 
 #include "scenarios/src/commands/check/rule_terms.h"
+#include "scenarios/src/run/hosted/leaks.h"
 
 #include <assert.h>
 #include <inttypes.h>
 
 #define ROWS_MAX         4200
 #define CHECKPOINTS_MAX  300
+#define FAILOVERS        46
 #define SUBTASKS_MAX     17
 #define OUTAGE_CALLS_MAX 3000
 #define OUTAGE_HOURS_MAX 20 /* less than the longest checkpoint timeout */
@@ -16,9 +18,8 @@
 #define TEXT(number)    TEXT_OF(number)
 #define TEXT_OF(number) #number
 
-/* Seed % SLOTS names the kind that a seed may have. A kind takes one of 2 * cost such seeds, so it
- * adds a sixteenth to the cost of the ordinary runs. */
-#define SLOTS 8u
+/* A kind takes one seed in SHARE * cost, so each adds the same to the cost of the ordinary runs. */
+#define SHARE 32u
 
 /* A restart would reset the counters and buffers that a large run is meant to fill. */
 #define NO_FAULTS "faults.kinds=service,reading "
@@ -30,38 +31,52 @@
     "faults.outage_calls=" TEXT(OUTAGE_CALLS_MAX) " budgets.safety=" TEXT(                         \
         OUTAGE_HOURS_MAX) "h "                                                                     \
                           "engine.checkpoint.timeout=1d faults.random_start=false "                \
-                          "workload.records=24 "
+                          "workload.records=24 faults.error_methods=- "
+/* Four subtasks fill a static pool of 128 before the last count of threads. Idle threads and
+ * connections expire while the job is down. */
+#define MANY_RESTARTS                                                                              \
+    SMALL_ROWS_QUICKLY                                                                             \
+    "workload.records=188 workload.splits=4 workload.split_skew=- "                                \
+    "engine.sources=4 engine.subtasks=4 engine.routing=- engine.burst=- "                          \
+    "engine.record_interval=2s "                                                                   \
+    "engine.checkpoint.interval=- engine.checkpoint.duration=- engine.restart.delay=5m "           \
+    "budgets.safety=20h engine.failovers=" TEXT(FAILOVERS)
 
 /* clang-format off: lines of a table */
 static const struct extreme {
     const char *name;
-    uint32_t cost; /* in ordinary runs */
+    uint32_t first_seed; /* no two are equal modulo SHARE */
+    uint32_t cost;       /* in ordinary runs, as measured on the Java examples */
     const char *plan;
     const char *set;
 } extremes[] = {
     /* More rows between two checkpoints than a request or a buffer holds. */
     {"flood",
-     30,
+     240,
+     12,
      "requests",
      NO_FAULTS SMALL_ROWS_QUICKLY ONE_WRITER "workload.records=2100..2600|" TEXT(
          ROWS_MAX) "*2 "
                    "engine.burst=@workload.records engine.checkpoint.interval=30s"},
     /* Hundreds of rows in the state and committables that a crash restores. */
     {"surge",
-     8,
+     65,
+     3,
      "recover",
      SMALL_ROWS_QUICKLY "workload.records=150..600 engine.burst=130..300 engine.record_interval=- "
                         "engine.subtasks=-*2|2 engine.sources=- faults.caps.crash=1"},
     {"checkpoints",
+     162,
      20,
      "requests",
-     NO_FAULTS SMALL_ROWS_QUICKLY ONE_WRITER "workload.records=140|" TEXT(
-         CHECKPOINTS_MAX) "*2 "
-                          "engine.burst=- engine.checkpoint.interval=- "
+     NO_FAULTS SMALL_ROWS_QUICKLY ONE_WRITER "workload.records=" TEXT(
+         CHECKPOINTS_MAX) " "
+                          "engine.burst=- engine.checkpoint.interval=2s "
                           "engine.checkpoint.duration=- "
                           "engine.record_interval=@engine.checkpoint.interval"},
     {"wide",
-     16,
+     131,
+     4,
      "recover*2|requests",
      SMALL_ROWS_QUICKLY "workload.records=220..260 engine.subtasks=12..13|" TEXT(
          SUBTASKS_MAX) " "
@@ -69,17 +84,32 @@ static const struct extreme {
                        "engine.record_interval=- "
                        "engine.rescale_to=-|5,12 faults.kinds-=outage faults.cap_total=1..2"},
     {"idle",
-     4,
+     36,
+     2,
      "recover|requests*2",
      "workload.records=3..5 workload.splits=- engine.sources=- engine.burst=- engine.idle_every=2 "
      "engine.record_interval=- engine.checkpoint.interval=5m engine.checkpoint.timeout=1d "
      "engine.runtime=- faults.kinds-=outage faults.cap_total=1..2"},
     /* These last until the job has restarted six times, unless the sink retries all the while. */
-    {"refusing", 20, "outage", ENDLESS_OUTAGE "faults.error_code=UNAVAILABLE"},
-    {"silent", 20, "outage", ENDLESS_OUTAGE "faults.error_code=DEADLINE_EXCEEDED"},
+    {"refusing", 165, 7, "outage", ENDLESS_OUTAGE "faults.error_code=UNAVAILABLE"},
+    {"silent", 166, 7, "outage", ENDLESS_OUTAGE "faults.error_code=DEADLINE_EXCEEDED"},
+    {"throttled",
+     199,
+     7,
+     "outage",
+     ENDLESS_OUTAGE "faults.error_code=RESOURCE_EXHAUSTED*2|INTERNAL"},
+    /* What each attempt leaves behind: when it is cancelled, and when it has failed. */
+    {"failovers", 232, 25, "requests", NO_FAULTS MANY_RESTARTS},
+    {"failures",
+     233,
+     25,
+     "outage",
+     ENDLESS_OUTAGE MANY_RESTARTS
+     " faults.error_code=PERMISSION_DENIED engine.restart.attempts=60"},
 };
 /* clang-format on */
-static_assert(ARRAY_COUNT(extremes) <= SLOTS, "each kind has a slot");
+static_assert(CHECKPOINTS_MAX > (LEAKS_RISES + 1) * LEAKS_CHECKPOINT_INTERVAL, "a leak shows");
+static_assert(FAILOVERS > (LEAKS_RISES + 1) * LEAKS_FAILOVER_INTERVAL, "a leak shows");
 
 static void add_for(struct ruleset *rules, const char *name, const char *set)
 {
@@ -124,13 +154,18 @@ void extremes_add_sizes(struct ruleset *rules)
 
 void extremes_schedule(const struct ruleset *rules, uint64_t seed, struct pick *recipe)
 {
-    const uint32_t slot = (uint32_t)(seed % SLOTS);
-    const bool is_due = slot < ARRAY_COUNT(extremes) &&
-                        seed / SLOTS % (2 * (uint64_t)extremes[slot].cost) == extremes[slot].cost;
+    uint32_t alternative = 0;
+    for (uint32_t i = 0; i < ARRAY_COUNT(extremes); i++) {
+        const struct extreme *kind = &extremes[i];
+        if (seed >= kind->first_seed &&
+            (seed - kind->first_seed) % ((uint64_t)SHARE * kind->cost) == 0) {
+            alternative = i + 1;
+        }
+    }
     const uint32_t variable = settings_find(rules->settings, "$scale");
     for (uint32_t pick = 0; variable != SETTING_NONE && pick < rules->pick_count; pick++) {
         if (rules->draws[pick]->setting == variable) {
-            recipe[pick] = (struct pick){.alternative = is_due ? slot + 1 : 0};
+            recipe[pick] = (struct pick){.alternative = alternative};
         }
     }
 }

@@ -6,6 +6,9 @@
 
 #include "scenarios/src/commands/check/ruleset.h"
 
+/* A term for rules that can end a job early. The other runs are rare, and must reach their end. */
+#define EXTREMES_MAY_STOP "$scale=no|flood|surge|wide|idle"
+
 /* Draw $scale and choose a $plan that fits it. Call this before any rule reads $plan. */
 void extremes_add_plans(struct ruleset *rules);
 

@@ -3,7 +3,7 @@
 #include "scenarios/src/commands/check/extremes.h"
 #include "scenarios/src/commands/check/optional_field.h"
 #include "scenarios/src/commands/check/untested.h"
-#include "scenarios/src/run/hosted/process.h"
+#include "scenarios/src/run/hosted/leaks.h"
 #include "scenarios/src/run/hosted/review.h"
 #include "scenarios/src/setup/hosted/rows.h"
 #include "scenarios/src/setup/hosted/wire.h"
@@ -129,13 +129,16 @@ const char *hosted_untested(const struct generator *generator)
     }
     return text_format(
         settings->texts,
-        "%s%s%sdata races, since threads switch only where they block\n"
-        "leaks of memory or at the service\nleaks of threads or connections at fewer than %d "
-        "checkpoints\n%s\n",
+        "%s%s%sdata races inside libraries or single statements, with a thread that wakes later, "
+        "or from a missing volatile\n"
+        "ALREADY_EXISTS, INVALID_ARGUMENT or OUT_OF_RANGE for a valid request\n"
+        "leaks of memory or at the service\nleaks of less than one thread or connection in %d "
+        "checkpoints or %d restarts\n%s\n",
         optional_field_untested(generator),
         untested_lines(&generator->rules),
         can_pad(generator, type) ? "" : "large rows, since the contract has no padding field\n",
-        PROCESS_GROWTH_MAX,
+        LEAKS_CHECKPOINT_INTERVAL,
+        LEAKS_FAILOVER_INTERVAL,
         extremes_limits(settings, generator->records.window_max));
 }
 

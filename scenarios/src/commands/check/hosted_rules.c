@@ -16,8 +16,9 @@
 static const struct wiring_rule plan_rules[] = {
     /* recover: crashes, and a few failed requests. requests: only those, so that no replay hides what
      * they lost. outage: one that outlasts the sink's retries. large: rows that fill a client's batches
-     * between two checkpoints. */
+     * between two checkpoints. absorb: fewer transient errors than the sink has declared attempts. */
     {.set = "$plan=recover*20|requests*4|outage*2|large oracles+=scope"},
+    {.when = "budgets.attempts>0 $plan=recover", .set = "$plan=recover*5|absorb"},
     {0},
 };
 
@@ -33,6 +34,11 @@ static const struct wiring_rule first_rules[] = {
     {.set = "workload.split_skew=-*5|3/4 engine.channel_capacity=-*5|1..4"},
     {.when = "workload.records>14", .set = "engine.burst=-|2..3*2"},
     {.when = "workload.records>24", .set = "engine.burst=3..6*4|7..30"},
+    /* Rows keep coming while requests are in flight, so an error finds a client's next batch open. */
+    {.when = "$plan=requests|outage|absorb $scale=no", .set = "$dense=no*2|yes"},
+    {.when = "$dense=yes",
+     .set = "workload.records=30..60 workload.padding_bytes=- engine.burst=-|2 engine.subtasks=- "
+            "engine.sources=- engine.record_interval=1ms*2|2ms..20ms link.latency=-|2ms..5ms"},
     {.when = "$plan=large",
      .set = "workload.records=7..9 workload.padding_bytes=20000..200000*4|1700000 engine.sources=- "
             "engine.subtasks=- engine.burst=7 engine.record_interval=- "
@@ -51,6 +57,16 @@ static const struct wiring_rule first_rules[] = {
     {.when = "$plan=outage",
      .set = "faults.kinds=order,service,reading,outage faults.outage_calls=13..400 "
             "workload.records=8..24 faults.random_start=false|true $errors=no|retried*2|any|own"},
+    /* Without keepalives, TCP takes a quarter of an hour to give a silent connection up. */
+    {.when = "$plan=absorb",
+     .set = "faults.cap_total=1*2|2..4 faults.outage_calls=-|2..12 $errors=no|retried "
+            "engine.checkpoint.timeout=1d link.deadline_default=-|15m"},
+    {.when = "$plan=requests $scale=no engine.checkpoint.timeout=1d",
+     .set = "link.deadline_default=-*3|15m"},
+    {.scope = "silent-connections",
+     .condition = "output may be late in a run whose connections can stay silent for minutes",
+     .when = "link.deadline_default>2m",
+     .set = "oracles-=timely-output"},
     {.when = "$plan=recover", .set = "$errors=no*12|retried|any*2|own"},
     {.when = "$plan=recover $errors!=no", .set = "faults.outage_calls=-|2..40"},
     /* Any call can end with these. Other codes state a fact about the request or the data, so the
@@ -59,7 +75,7 @@ static const struct wiring_rule first_rules[] = {
      .set = "faults.error_code=UNAVAILABLE*2|DEADLINE_EXCEEDED|RESOURCE_EXHAUSTED"},
     {.when = "$errors=any|own",
      .set = "faults.error_code=INTERNAL|UNKNOWN|CANCELLED|PERMISSION_DENIED|UNAUTHENTICATED|"
-            "RESOURCE_EXHAUSTED|DATA_LOSS"},
+            "RESOURCE_EXHAUSTED|DATA_LOSS|UNIMPLEMENTED"},
     {.when = "$plan=recover|large",
      .set = "faults.kinds+=" ENGINE_FAULTS " faults.caps.crash=1*2|2..3 faults.caps.restore=2 "
             "faults.caps.checkpoint_aborted=1..2 faults.caps.notice_lost=1..2 "
@@ -83,7 +99,7 @@ static const struct wiring_rule first_rules[] = {
     {.when = "$plan=recover committer=none guarantee=at-least-once",
      .set = "engine.downtimes=@engine.downtimes*3|short,after_release"},
 
-    {.when = "budgets.attempts>0 $plan=requests|outage",
+    {.when = "budgets.attempts>0 $plan=requests|outage|absorb",
      .set =
          "oracles+=no-needless-restart absorbs+=" REQUEST_FAULTS ",UNAVAILABLE,DEADLINE_EXCEEDED"},
 
@@ -191,14 +207,18 @@ static void add_patience(struct ruleset *rules, const struct hosted_declarations
                     delay_ms > 0 ? delay_ms : OUTPUT_DELAY_DEFAULT_MS,
                     declared->attempts);
     ruleset_add(rules, &(struct wiring_rule){.set = set});
+    set = text_format(rules->settings->texts,
+                      "oracles+=bounded-wait budgets.wait=%" PRIu32 "ms",
+                      declared->gives_up_after_ms);
+    ruleset_add(rules, &(struct wiring_rule){.set = set});
 }
 
 void hosted_add_rules(struct generator *generator)
 {
     const struct hosted_type *type = hosted_type_of(generator->settings.sink);
+    add_patience(&generator->rules, &type->declared);
     ruleset_add_table(&generator->rules, plan_rules);
     extremes_add_plans(&generator->rules);
-    add_patience(&generator->rules, &type->declared);
     ruleset_add_table(&generator->rules, first_rules);
     pins_add_pace(&generator->rules);
     const char *undrawn = type->service->undrawn_options_or_null;

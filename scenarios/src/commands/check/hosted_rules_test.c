@@ -169,6 +169,20 @@ static void a_declared_retry_budget_forbids_needless_restarts(void **state)
           0);
 }
 
+static void a_sink_that_declares_it_must_give_up(void **state)
+{
+    static const char patient[] = "    def send(self, rows):\n"
+                                  "        while self.post(rows) != 200: time.sleep(1800)\n";
+    check(*state, patient, "--seeds 165-165 --repeat 0", 0);
+    workshop_says(*state, "a call kept retrying for hours");
+    struct workshop *workshop = *state;
+    check(*state,
+          text_format(&workshop->texts, "%s" DECLARES("gives_up_after=3600"), patient),
+          "--seeds 165-165 --repeat 0",
+          1);
+    workshop_says(*state, "bounded-wait");
+}
+
 static void what_is_not_tested_is_named_and_cannot_be_set_in_vain(void **state)
 {
     check(*state, "    pass\n", "--seeds 1-2 --verbose --json j", 0);
@@ -206,4 +220,5 @@ TEST_MAIN(hosted_rules,
           IN_WORKSHOP(some_runs_are_large),
           IN_WORKSHOP(output_must_not_wait_for_the_end_of_input),
           IN_WORKSHOP(a_declared_retry_budget_forbids_needless_restarts),
+          IN_WORKSHOP(a_sink_that_declares_it_must_give_up),
           IN_WORKSHOP(what_is_not_tested_is_named_and_cannot_be_set_in_vain))

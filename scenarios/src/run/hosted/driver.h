@@ -47,6 +47,7 @@ struct hosted_operator {
         const char *refusal_or_null; /* that may yet make it fail; see refusals.h */
         bool had_finished;           /* in an earlier attempt of a batch job */
         enum operator_call call;     /* in progress */
+        nanos called_at;
         uint64_t token;
         uint64_t barrier;    /* or SINK_END_OF_INPUT */
         uint64_t checkpoint; /* that its committables go with */
@@ -97,7 +98,7 @@ struct hosted {
         const char
             *fatal_refusal_or_null; /* the one before the last restart that the sink caused */
         bool failed_without_client; /* the operator that caused that restart never connected */
-        const char *stacks_or_null; /* the first that the host has sent */
+        const char *stacks_or_null; /* the last that the host has sent */
         const char *breaches[4];    /* conditions that are counted for this run */
         int64_t clock_error;        /* that the child's wall clock has been given */
         struct buffer notes;        /* const char * */
@@ -120,6 +121,8 @@ void hosted_ask_for_stacks(struct hosted *hosted);
 /* conduct.c */
 /* Count a request that breaks a condition of the verdict. */
 void conduct_see_request(struct hosted_operator *op, const struct port_envelope *request);
+/* Note a call that is still sending requests after hours. */
+void conduct_see_wait(struct hosted_operator *op);
 /* Count the restart that a failure is about to cause. `cause` names the call and the exception. */
 void conduct_see_failure(struct hosted_operator *op, const char *cause);
 

@@ -87,7 +87,7 @@ void hosted_say(struct hosted *hosted, json_t *command)
 
 void hosted_ask_for_stacks(struct hosted *hosted)
 {
-    if (hosted->shared.has_stacks && hosted->run.stacks_or_null == NULL) {
+    if (hosted->shared.has_stacks) {
         (void)guest_say_first(&hosted->child, BYTES_LITERAL("{\"op\":\"stacks\"}\n"));
     }
 }
@@ -103,14 +103,21 @@ static void keep_stacks(struct hosted *hosted, json_t *stacks)
                 &hosted->scratch, "%s%s%s", all, all[0] == '\0' ? "" : "and another:\n", stack);
         }
     }
-    hosted->run.stacks_or_null = text_copy(&hosted->run.texts, bytes_of_text(all));
+    if (all[0] != '\0') {
+        hosted->run.stacks_or_null = text_copy(&hosted->run.texts, bytes_of_text(all));
+    }
 }
 
 /* They belong to the position after the journal's last. */
-static void attach_stacks(struct hosted *hosted)
+static void attach_stacks(struct hosted *hosted, const struct result *result)
 {
+    bool has_hung = false;
+    for (uint32_t i = 0; i < result->finding_count; i++) {
+        const uint8_t class = result->findings[i].finding.class;
+        has_hung |= class == FINDING_STUCK || class == FINDING_CONTRACT;
+    }
     const struct port_status none = {0}; /* marks the data as a stack trace, which is kept whole */
-    if (hosted->run.stacks_or_null != NULL) {
+    if (has_hung && hosted->run.stacks_or_null != NULL) {
         WORLD_DETAIL(hosted->run.world,
                      .status_or_null = &none,
                      .data = bytes_of_text(hosted->run.stacks_or_null));
@@ -127,6 +134,8 @@ static void hear_lines(struct hosted *hosted)
             hosted_note(
                 hosted,
                 text_copy(&hosted->scratch, json_string_bytes(json_object_get(reply, "text"))));
+        } else if (words_equal(kind, "census")) {
+            leaks_count(hosted, json_integer_value(json_object_get(reply, "spare_threads")));
         } else if (words_equal(kind, "stacks")) {
             keep_stacks(hosted, json_object_get(reply, "stacks"));
         } else if (words_equal(kind, "holders")) {
@@ -474,7 +483,7 @@ static void finish(void *context, struct result *result)
     }
     note_other_resources(hosted);
     const bool is_clean = drain(hosted);
-    attach_stacks(hosted);
+    attach_stacks(hosted, result);
     process_end_run(hosted);
     line_coverage_save(hosted);
     user_reader_end_run(hosted);

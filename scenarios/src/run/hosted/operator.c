@@ -118,6 +118,7 @@ static void send_call(void *context,
         return;
     }
     conduct_see_request(op, envelope);
+    conduct_see_wait(op);
     struct port_envelope copy = *envelope;
     if (copy.payload != NULL) {
         const size_t size = port_clone_size(copy.method->request, copy.payload);
@@ -232,6 +233,7 @@ void operator_command(struct hosted_operator *op,
                            : shown_or_null);
     }
     op->run.call = call;
+    op->run.called_at = world_now(op->hosted->run.world);
     hosted_say(op->hosted, arguments);
 }
 
@@ -403,6 +405,11 @@ static void tell(struct hosted_operator *op, const struct sink_event *event)
     } else if (kind == SINK_EVENT_COMMIT) {
         commit(op, event);
     } else if (kind == SINK_EVENT_CLOSE) {
+        const struct world *world = op->hosted->run.world;
+        if (op->run.call != CALL_NONE && world->fault->healed &&
+            world_now(world) > op->run.called_at) {
+            hosted_ask_for_stacks(op->hosted); /* a checkpoint may have timed out over a hang */
+        }
         operator_command(op, CALL_CLOSE, json_object(), "close()");
     } else if ((kind == SINK_EVENT_ANSWER || kind == SINK_EVENT_STREAM_MESSAGE ||
                 kind == SINK_EVENT_STREAM_END) &&
@@ -687,24 +694,61 @@ static struct hosted_operator *next_operator(struct hosted *hosted)
     return *BUFFER_AT(&hosted->operators, struct hosted_operator *, hosted->run.operator_count++);
 }
 
+/* Frees what belongs to the attempt, and not to its endpoint. */
+static void clear_attempt(struct hosted_operator *op)
+{
+    for (uint32_t i = op->run.queue_taken; i < BUFFER_COUNT(&op->run.queue, struct operator_item);
+         i++) {
+        json_decref(BUFFER_AT(&op->run.queue, struct operator_item, i)->reply_or_null);
+    }
+    buffer_fini(&op->run.committer_requests);
+    buffer_fini(&op->run.open);
+    buffer_fini(&op->run.queue);
+    text_pool_fini(&op->run.queue_memory);
+    memset(&op->run, 0, sizeof(op->run));
+}
+
+/* In a series of failovers, an attempt takes over the endpoint of a closed one. With a new port each
+ * time, a cache of clients by address would look like a leak. NULL if there is none to take. */
+static struct hosted_operator *succeed_closed(struct hosted *hosted, bool is_writer)
+{
+    for (uint32_t i = 0; host_has_failovers(hosted->run.world) && i < hosted->run.operator_count;
+         i++) {
+        struct hosted_operator *op = *BUFFER_AT(&hosted->operators, struct hosted_operator *, i);
+        if (op->run.env_or_null == NULL && !op->run.is_in_child && op->run.is_writer == is_writer) {
+            const struct hosted_operator closed = *op;
+            clear_attempt(op);
+            op->run.calls = closed.run.calls;
+            op->run.is_lent = closed.run.is_lent;
+            op->run.committable_count = closed.run.committable_count;
+            return op;
+        }
+    }
+    return NULL;
+}
+
 static enum err init(void *state, const struct sink_env *env, bool is_writer)
 {
     static const struct calls_driver driver = {
         .send = send_call, .cancel = cancel_call, .note = note_call};
     struct hosted *hosted = host_context(env);
-    struct hosted_operator *op = next_operator(hosted);
+    struct hosted_operator *op = succeed_closed(hosted, is_writer);
+    const bool is_new = op == NULL;
+    op = is_new ? next_operator(hosted) : op;
     if (op == NULL) {
         hosted_fail(hosted, "no loopback port is to be had for the sink");
         return ERR_LIMIT;
     }
     op->run.env_or_null = env;
     op->run.is_writer = is_writer;
-    op->run.calls = (struct calls){.services = SERVED_TABLE,
-                                   .driver = &driver,
-                                   .context = op,
-                                   .scratch = &hosted->scratch,
-                                   .timeout_default = TIMEOUT_MAX};
-    calls_init(&op->run.calls, &hosted->allocator);
+    if (is_new) {
+        op->run.calls = (struct calls){.services = SERVED_TABLE,
+                                       .driver = &driver,
+                                       .context = op,
+                                       .scratch = &hosted->scratch,
+                                       .timeout_default = TIMEOUT_MAX};
+        calls_init(&op->run.calls, &hosted->allocator);
+    }
     *(struct hosted_operator **)state = op;
     return ERR_OK;
 }
@@ -744,15 +788,7 @@ void operator_end_run(struct hosted_operator *op)
 {
     endpoint_disconnect(op->endpoint);
     calls_fini(&op->run.calls);
-    for (uint32_t i = op->run.queue_taken; i < BUFFER_COUNT(&op->run.queue, struct operator_item);
-         i++) {
-        json_decref(BUFFER_AT(&op->run.queue, struct operator_item, i)->reply_or_null);
-    }
-    buffer_fini(&op->run.committer_requests);
-    buffer_fini(&op->run.open);
-    buffer_fini(&op->run.queue);
-    text_pool_fini(&op->run.queue_memory);
-    memset(&op->run, 0, sizeof(op->run));
+    clear_attempt(op);
 }
 
 /* Its state is in the child. What it does is in the journal, and so in the run's digest. */

@@ -52,6 +52,7 @@ void process_start(struct hosted *hosted, json_t *hello)
     struct process *process = &hosted->shared;
     process_fini(process);
     *process = (struct process){.can_reload = json_is_true(json_object_get(hello, "reload")),
+                                .has_census = json_is_true(json_object_get(hello, "census")),
                                 .has_stacks = json_is_true(json_object_get(hello, "stacks"))};
     temporary_folder_sweep(&hosted->child.folder, process, remember_file);
 }
@@ -71,41 +72,7 @@ void process_begin_run(struct hosted *hosted)
 
 /* --- leaks ------------------------------------------------------------------------------------- */
 
-/* Libraries keep some threads from run to run, so the counts themselves stay out of the journal. */
-static void
-sample(struct world *world, struct process_growth *growth, size_t now, enum contract_rule rule)
-{
-    if (now <= growth->highest) {
-        return;
-    }
-    growth->highest = now;
-    if (++growth->count == PROCESS_GROWTH_MAX) {
-        world_note(world,
-                   (struct journal_entry){.kind = HOST_CONTRACT,
-                                          .code = (uint8_t)rule,
-                                          .lane = lane_make(LANE_RUN, 0),
-                                          .a = growth->count});
-    }
-}
-
-static void look_for_leaks(struct hosted *hosted)
-{
-    struct process_run *run = &hosted->shared.run;
-    struct world *world = hosted->run.world;
-    const uint64_t moments = (uint64_t)world->kind_counts[HOST_CHECKPOINT_COMPLETED] +
-                             world->kind_counts[HOST_JOB_STARTED];
-    if (moments == run->sampled_at) {
-        return;
-    }
-    run->sampled_at = moments;
-    const char *folder = text_format(&hosted->scratch, "/proc/%d/fd", (int)hosted->child.pid);
-    const char *const *names = NULL;
-    const size_t descriptors = folder_names(&hosted->scratch, folder, &names);
-    sample(world, &run->threads, hosted->child.idle.thread_count, CONTRACT_THREAD_GROWTH);
-    sample(world, &run->descriptors, descriptors, CONTRACT_CONNECTION_GROWTH);
-}
-
-/* A run has too few restarts to tell a leak from a static pool that fills, so this is only a note. The
+/* Most runs have too few restarts to tell a leak from a static pool that fills, so this is only a note. The
  * first run is left out, because libraries start their threads in it. */
 void process_end_run(struct hosted *hosted)
 {
@@ -132,7 +99,8 @@ static uint32_t pick(const struct hosted *hosted, enum hosted_site site)
 static void prepare_open(struct hosted *hosted, uint32_t number)
 {
     struct process_run *run = &hosted->shared.run;
-    bool is_replaceable = hosted->shared.can_reload && run->last_opened > 0;
+    bool is_replaceable =
+        hosted->shared.can_reload && run->last_opened > 0 && !host_has_failovers(hosted->run.world);
     for (uint32_t other = 1; other <= run->last_opened && is_replaceable; other++) {
         is_replaceable = other == number || !operator_of(hosted, other)->run.is_in_child;
     }
@@ -152,7 +120,7 @@ void process_prepare(struct hosted *hosted, json_t *command)
     if (number == 0 || strcmp(name, "write") == 0 || strcmp(name, "kill") == 0) {
         return;
     }
-    look_for_leaks(hosted);
+    leaks_prepare(hosted);
     if (strcmp(name, "open") == 0) {
         prepare_open(hosted, (uint32_t)number);
     }

@@ -6,24 +6,18 @@
 #include "scenarios/src/base/buffer.h"
 #include "scenarios/src/base/text.h"
 #include "scenarios/src/edge/input.h"
+#include "scenarios/src/run/hosted/leaks.h"
 
 #include <jansson.h>
 
-/* A pool grows until it is full, so only growth at this many checkpoints or restarts is a leak. */
-#define PROCESS_GROWTH_MAX 128
-
 struct hosted;
 struct hosted_operator;
-
-struct process_growth {
-    size_t highest;
-    uint32_t count; /* of the samples that exceeded all before them */
-};
 
 /* Of one child. */
 struct process {
     bool can_reload;           /* its host has the command `reload` */
     bool has_stacks;           /* and `stacks` */
+    bool has_census;           /* and `census` */
     struct buffer first_files; /* const char *: the temporary files that loading left */
     struct text_pool texts;
     uint32_t threads_after_run; /* of the last run; 0 before the first */
@@ -33,9 +27,7 @@ struct process {
         uint32_t stepping;     /* the operator whose event the child is handling, or 0 */
         uint32_t orders_drawn;
         bool shares_client;
-        uint64_t sampled_at; /* the number of checkpoints and restarts at the last sample */
-        struct process_growth threads;
-        struct process_growth descriptors;
+        struct leaks leaks;
     } run;
 };
 

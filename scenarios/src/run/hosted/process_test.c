@@ -98,7 +98,7 @@ static void fails_by(struct workshop *workshop, const char *source, const char *
 static void a_call_without_a_deadline_suits_cloud_tasks(void **state)
 {
     holds(*state, "class Tested(Tasks): pass\n");
-    workshop_says(*state, "data races, since threads switch only where they block");
+    workshop_says(*state, "data races inside libraries");
 }
 
 static void a_crash_loses_module_variables_the_hash_seed_and_temporary_files(void **state)
@@ -230,7 +230,7 @@ static void a_tolerated_refusal_does_not_excuse_a_restart_loop(void **state)
                   CHECK_SINK
                   "--seeds 1 --repeat 0 --set faults.kinds=order --set workload.poison.service=0/1",
                   1);
-    workshop_says(*state, "close threw OSError: always, and again");
+    workshop_says(*state, "close threw OSError: always\", and again");
 }
 
 static void a_cancelled_task_must_close(void **state)
@@ -275,16 +275,17 @@ static void a_hang_shows_the_blocked_thread(void **state)
     workshop_says(*state, "--sink FILE.py:CLASS or --sink CLASS --classpath CP");
 }
 
-#define MANY_CHECKPOINTS                                                                           \
-    CHECK_SINK "--seeds 1-4 --set workload.records=200 --set engine.burst=1 --set "                \
-               "engine.subtasks=1 --set engine.sources=1 --set engine.record_interval_ms=1000 "    \
-               "--set engine.checkpoint.interval_ms=1000 --set faults.kinds=order"
+#define CHECK_SEED(seed)                                                                           \
+    "rm -rf sinkproof-failures; " CHECK_SINK "--repeat 0 --seeds " #seed "-" #seed
+#define MANY_CHECKPOINTS CHECK_SEED(162)
+#define MANY_FAILOVERS   CHECK_SEED(232)
+#define MANY_FAILURES    CHECK_SEED(233)
 
 static void what_grows_with_each_checkpoint_is_a_leak_unless_it_is_bounded(void **state)
 {
     static const char source[] = "import concurrent.futures, socket\n"
                                  "KEPT, DONE = [], threading.Event()\n"
-                                 "POOL = concurrent.futures.ThreadPoolExecutor(100)\n"
+                                 "POOL = concurrent.futures.ThreadPoolExecutor(128)\n"
                                  "class Tested(Publisher):\n"
                                  "    def close(self): DONE.set()\n"
                                  "    def send(self, rows):\n"
@@ -293,15 +294,48 @@ static void what_grows_with_each_checkpoint_is_a_leak_unless_it_is_bounded(void 
     struct workshop *workshop = *state;
     write_sink(workshop, source);
     workshop_must(workshop, MANY_CHECKPOINTS, 0);
-    write_sink(workshop, workshop_edit(workshop, source, "(100)", "(1000)"));
+    write_sink(workshop, workshop_edit(workshop, source, "(128)", "(1000)"));
     workshop_must(workshop, MANY_CHECKPOINTS, 1);
     workshop_says(workshop, "broken: no-leak");
     workshop_says(workshop, "threads keep growing");
-    write_sink(
-        workshop,
-        workshop_edit(workshop, source, "POOL.submit(DONE.wait)", "KEPT.append(socket.socket())"));
+    write_sink(workshop,
+               workshop_edit(workshop,
+                             source,
+                             "POOL.submit(DONE.wait)",
+                             "KEPT.append(len(KEPT) % 20 or socket.socket())"));
     workshop_must(workshop, MANY_CHECKPOINTS, 1);
     workshop_says(workshop, "connections and files keep growing");
+}
+
+/* The first sink has a thread for each writer, a pool of its own making, and a cache by endpoint. */
+static void what_each_restart_leaves_behind_is_a_leak(void **state)
+{
+    static const char source[] =
+        "import socket\n"
+        "POOL, CLIENTS = [], {}\n"
+        "def start(event): threading.Thread(target=event.wait).start(); return event\n"
+        "class Tested(Publisher):\n"
+        "    def create_writer(self, context):\n"
+        "        self.done, self.failed = start(threading.Event()), False\n"
+        "        if len(POOL) < 128: POOL.append(start(threading.Event()))\n"
+        "        CLIENTS.setdefault(context.endpoint, socket.socket())\n"
+        "        return super().create_writer(context)\n"
+        "    def send(self, rows): self.failed = True; super().send(rows); self.failed = False\n"
+        "    def close(self): self.failed or self.done.set()\n";
+    write_sink(*state, source);
+    workshop_must(*state, MANY_FAILOVERS, 0);
+    workshop_must(*state, MANY_FAILURES, 1);
+    workshop_says(*state, "threads keep growing in number, over 40 restarts");
+    write_sink(*state, workshop_edit(*state, source, "self.failed or", "self.context.subtask and"));
+    workshop_must(*state, MANY_FAILOVERS, 1);
+    workshop_says(*state, "broken: no-leak");
+}
+
+static void a_restart_loop_that_uses_up_the_events_is_no_limit(void **state)
+{
+    write_sink(*state, "class Tested(Publisher):\n    def write(self, row): raise KeyError('k')\n");
+    workshop_must(*state, CHECK_SEED(162) " --set budgets.events=40", 1);
+    workshop_says(*state, "write threw KeyError: 'k'\", and again");
 }
 
 #define IN_WORKSHOP(test) cmocka_unit_test_setup_teardown(test, workshop_open, workshop_close)
@@ -318,6 +352,8 @@ TEST_MAIN(process,
           IN_WORKSHOP(a_cancelled_task_must_close),
           IN_WORKSHOP(a_child_process_works_or_is_refused_by_name),
           IN_WORKSHOP(what_grows_with_each_checkpoint_is_a_leak_unless_it_is_bounded),
+          IN_WORKSHOP(what_each_restart_leaves_behind_is_a_leak),
+          IN_WORKSHOP(a_restart_loop_that_uses_up_the_events_is_no_limit),
           IN_WORKSHOP(a_client_that_a_library_keeps_works),
           IN_WORKSHOP(threads_that_close_leaves_are_noted),
           IN_WORKSHOP(a_hang_shows_the_blocked_thread))

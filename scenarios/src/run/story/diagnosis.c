@@ -149,6 +149,18 @@ static void find_failure(struct inquiry *inquiry)
     }
 }
 
+/* Such a run may end as stuck, when the loop has used up its memory or events. */
+static bool is_restart_loop(const struct inquiry *inquiry)
+{
+    const struct diagnosis *diagnosis = &inquiry->diagnosis;
+    bool is_loop = diagnosis->repeats >= 2 &&
+                   trace_entry(inquiry->run, diagnosis->failure)->code == SINK_REASON_EXCEPTION;
+    for (uint32_t at = diagnosis->failure; is_loop && at < inquiry->end; at++) {
+        is_loop = trace_entry(inquiry->run, at)->kind != HOST_INJECTED;
+    }
+    return is_loop;
+}
+
 static void add_failure(struct inquiry *inquiry, uint32_t failure)
 {
     const struct traced_run *run = inquiry->run;
@@ -612,9 +624,10 @@ static void explain(struct inquiry *inquiry, enum finding_class class)
         }
     } else if (class == FINDING_DUPLICATE && diagnosis->record != 0) {
         diagnose_duplicate(inquiry);
-    } else if (class == FINDING_STUCK) {
+    } else if (class == FINDING_STUCK && !is_restart_loop(inquiry)) {
         diagnose_stuck(inquiry);
-    } else if (has_failed && (class == FINDING_JOB_FAILED || class == FINDING_NEEDLESS_RESTART)) {
+    } else if (has_failed && (class == FINDING_JOB_FAILED || class == FINDING_NEEDLESS_RESTART ||
+                              class == FINDING_STUCK)) {
         add_failure(inquiry, diagnosis->failure);
         diagnosis->position = diagnosis->failure;
     } else if (class == FINDING_LEAK || class == FINDING_CONTRACT) {

@@ -49,9 +49,10 @@ struct hosted_declarations {
     const char *destinations[HOSTED_ROUTES_MAX + 2]; /* the contract's own first; NULL last */
     uint32_t destination_count;
     bool creates_destination;
-    struct bytes new_fields;  /* a JSON object */
-    uint32_t attempts;        /* of a request with transient errors; 0: not declared */
-    uint32_t output_delay_ms; /* 0: not declared */
+    struct bytes new_fields;    /* a JSON object */
+    uint32_t attempts;          /* of a request with transient errors; 0: not declared */
+    uint32_t gives_up_after_ms; /* 0: not declared */
+    uint32_t output_delay_ms;   /* 0: not declared */
 };
 
 struct hosted_type;

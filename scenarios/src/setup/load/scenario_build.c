@@ -673,6 +673,7 @@ static enum err build_engine(struct build *build)
     job->detection_delay = build_number(build, FIELD_ENGINE_DETECTION);
     job->close_bound = build_number(build, FIELD_ENGINE_CLOSE_BOUND);
     job->zombies = build_flag(build, FIELD_ENGINE_ZOMBIES);
+    job->failovers = (uint32_t)build_number(build, FIELD_ENGINE_FAILOVERS);
     job->zombie_input = build_flag(build, FIELD_ENGINE_ZOMBIE_INPUT);
     job->fixed_job_id = build_flag(build, FIELD_ENGINE_FIXED_JOB_ID);
     job->repeats_numbers = build_flag(build, FIELD_ENGINE_REPEATS_NUMBERS);

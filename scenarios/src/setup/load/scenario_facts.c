@@ -199,6 +199,7 @@ static void set_bounds(const struct fields *fields,
     config->safety_bound = given_or(fields, FIELD_BUDGETS_SAFETY, safety);
     config->facts.liveness_bound = given_or(fields, FIELD_BUDGETS_LIVENESS, liveness);
     config->facts.stall_bound = field_number(fields, FIELD_BUDGETS_STALL);
+    config->facts.wait_bound = field_number(fields, FIELD_BUDGETS_WAIT);
     /* A commit whose notification is lost waits for a later checkpoint. */
     config->facts.output_bound =
         config->facts.stall_bound == 0 ? 0 : nanos_add(config->facts.stall_bound, paces);

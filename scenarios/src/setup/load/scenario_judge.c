@@ -1,5 +1,6 @@
 /* The part of a scenario that says what may go wrong and who judges it: fault menu, downtimes,
  * excuses, stop reasons, reader, oracles, expectation and tape. */
+#include "scenarios/src/base/words.h"
 #include "scenarios/src/setup/load/marks.h"
 #include "scenarios/src/setup/load/scenario_build.h"
 #include "scenarios/src/setup/services/catalogue.h"
@@ -78,6 +79,28 @@ static uint8_t code_named(const char *name)
     return code;
 }
 
+static enum err build_error_methods(struct build *build)
+{
+    const struct bytes names = build_value_of(build, FIELD_FAULTS_ERROR_METHODS)->text;
+    const struct port_service *service = build->config->job.sink->service;
+    struct link_options *link = &build->config->link;
+    for (struct bytes rest = names; rest.size > 0;) {
+        const struct bytes name = words_split(&rest, ' ');
+        uint32_t i = 0;
+        while (i < service->method_count && !words_equal(name, service->methods[i]->name)) {
+            i++;
+        }
+        if (i == service->method_count || link->error_method_count == LINK_ERROR_METHODS_MAX) {
+            return build_reject(build,
+                                "faults.error_methods",
+                                (const char *)names.data,
+                                "up to eight methods of the sink's service");
+        }
+        link->error_methods[link->error_method_count++] = service->methods[i]->name;
+    }
+    return ERR_OK;
+}
+
 static enum err build_error_code(struct build *build)
 {
     const struct bytes name = build_value_of(build, FIELD_FAULTS_ERROR_CODE)->text;
@@ -89,7 +112,7 @@ static enum err build_error_code(struct build *build)
                             "a gRPC status code, such as UNAVAILABLE");
     }
     build->config->link.error_code = code;
-    return ERR_OK;
+    return build_error_methods(build);
 }
 
 static enum err build_absorbs(struct build *build)

@@ -127,6 +127,8 @@ class Contract:
     """How often the sink tries a request with transient errors before it fails the job."""
     output_delay: float | None = None
     """For how many seconds a checkpointed row may stay unreadable; by default 300."""
+    gives_up_after: float | None = None
+    """After how many seconds without a successful request a call fails, at the latest."""
 
     def __post_init__(self) -> None:
         _check_member("service", self.service, get_args(Service))

@@ -10,9 +10,14 @@ static const struct wiring_rule rules[] = {
     {.set = "model.mishaps=-*3|true model.stream_names_descend=-|true"},
     /* A sink may spend hundreds of calls on the longest delay, so few runs allow it. */
     {.set = "model.schemas_known_at_heal=true model.schema_propagation_max=2m*15|-"},
-    /* To a sink that keeps track of streams or jobs, these codes say how far it has come. */
-    {.when = "$errors=own committer=none guarantee=at-least-once",
-     .set = "faults.error_code=NOT_FOUND|FAILED_PRECONDITION"},
+    {.when = "$errors=own", .set = "faults.error_code=NOT_FOUND|FAILED_PRECONDITION|ABORTED"},
+    /* To a sink that keeps track of streams or jobs, other methods would say how far it has come. */
+    {.when = "$errors=own", .set = "faults.error_methods='CreateWriteStream InsertAll'"},
+    {.when = "$errors=own committer=none guarantee=at-least-once", .set = "faults.error_methods=-"},
+    /* Over REST it is 409, which says that a table or job exists. */
+    {.when = "$errors=own faults.error_code=ABORTED",
+     .set = "faults.error_methods='AppendRows CreateWriteStream GetWriteStream FlushRows "
+            "FinalizeWriteStream BatchCommitWriteStreams'"},
     /* The documentation leaves both open, and both were measured (BQW-31, BQW-33). */
     {.scope = "known-behaviour",
      .set = "model.flush_finalized=invalid_argument model.reflush=ok_at_cursor",

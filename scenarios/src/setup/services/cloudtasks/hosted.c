@@ -3,6 +3,10 @@
 
 static const struct wiring_rule rules[] = {
     {.set = "model.tasks_readable=true"},
+    /* The queue is missing or disabled for a while. From GetTask, NOT_FOUND would be about the task. */
+    {.when = "$errors=own",
+     .set = "faults.error_code=NOT_FOUND|FAILED_PRECONDITION faults.error_methods='CreateTask "
+            "BatchCreateTasks'"},
     {.scope = "name-retention",
      .condition = "a task is repeated only while the queue remembers its name",
      .when = "guarantee!=at-least-once",

@@ -49,6 +49,10 @@ class Host:
                 self._reload(subject)
             elif command["op"] == "reload":
                 self._reload(subject)
+            elif command["op"] == "census":
+                gc.collect()
+                # Python's executors start a thread only when none is idle.
+                self.send({"op": "census", "spare_threads": 0})
             elif command["op"] == "stacks":
                 stacks = {number: each.stack() for number, each in self._operators.items()}
                 self.send({"op": "stacks", "stacks": stacks})

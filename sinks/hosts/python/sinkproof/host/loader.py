@@ -124,12 +124,13 @@ def describe(sink_class: type[Sink]) -> Message:
     contract = sink_class.contract
     committer = "global" if contract.global_committer else "subtask"
     added = contract.new_fields
-    delay = contract.output_delay
+    delay, patience = contract.output_delay, contract.gives_up_after
     hello = {
         "op": "hello",
         "protocol": PROTOCOL,
         "reload": True,
         "stacks": True,
+        "census": True,
         "name": sink_class.__name__,
         "service": contract.service,
         "guarantee": contract.guarantee,
@@ -156,6 +157,7 @@ def describe(sink_class: type[Sink]) -> Message:
         "new_fields": None if added is None else _as_json("new_fields", added),
         "attempts": contract.attempts,
         "output_delay_ms": None if delay is None else round(1000 * delay),
+        "gives_up_after_ms": None if patience is None else round(1000 * patience),
         "options": [
             {"name": name, **_describe_option(option)} for name, option in contract.options.items()
         ],

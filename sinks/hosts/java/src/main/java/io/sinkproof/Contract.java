@@ -129,6 +129,12 @@ public final class Contract {
     return this;
   }
 
+  /** Says how long a call waits for a service that is down, at most, before it fails the job. */
+  public Contract givesUpAfter(Duration wait) {
+    entries.put("gives_up_after_ms", wait.toMillis());
+    return this;
+  }
+
   /** Says how long a checkpointed row may stay unreadable; by default five minutes. */
   public Contract outputDelay(Duration delay) {
     entries.put("output_delay_ms", delay.toMillis());

@@ -31,11 +31,16 @@ final class ProcessCommands {
     Map<String, Object> extended = new LinkedHashMap<>(line);
     extended.put("reload", Agent.instrumentation() != null);
     extended.put("stacks", true);
+    extended.put("census", true);
     return extended;
   }
 
   /** Returns whether the command needs nothing else. */
   boolean accept(Command command) {
+    if (command.op().equals("census")) {
+      replies.accept(Census.take());
+      return true;
+    }
     if (command.op().equals("stacks")) {
       replies.accept(Map.of("op", "stacks", "stacks", stacks()));
       return true;

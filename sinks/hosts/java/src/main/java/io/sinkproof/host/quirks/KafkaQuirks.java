@@ -2,6 +2,7 @@ package io.sinkproof.host.quirks;
 
 import java.lang.reflect.Field;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.apache.flink.api.dag.Transformation;
 
@@ -12,6 +13,7 @@ public final class KafkaQuirks {
   private static final String THREAD_NAME = "kafka-admin-client-thread";
   private static final String LOOP =
       "org.apache.kafka.clients.admin.KafkaAdminClient$AdminClientRunnable";
+  private static final AtomicLong CLOSED = new AtomicLong();
 
   private KafkaQuirks() {}
 
@@ -44,6 +46,11 @@ public final class KafkaQuirks {
     return found;
   }
 
+  /** Returns how many it has closed so far. In production their threads would still run. */
+  public static long closedAdminClients() {
+    return CLOSED.get();
+  }
+
   private static boolean close(Thread thread) {
     try {
       Object loop = taskOf(thread);
@@ -52,6 +59,7 @@ public final class KafkaQuirks {
       }
       Object client = read(loop.getClass(), "this$0", loop);
       client.getClass().getMethod("close", Duration.class).invoke(client, Duration.ZERO);
+      CLOSED.incrementAndGet();
       return true;
     } catch (ReflectiveOperationException e) {
       System.err.println("cannot close " + thread.getName() + ": " + e);

@@ -1,0 +1,58 @@
+#include "scenarios/src/run/hosted/leaks.h"
+
+#include "scenarios/src/base/files.h"
+#include "scenarios/src/run/hosted/driver.h"
+
+/* Work may pile up during a fault, and an operator that crashes need not free anything. */
+void leaks_prepare(struct hosted *hosted)
+{
+    struct leaks *leaks = &hosted->shared.run.leaks;
+    const uint32_t *counts = hosted->run.world->kind_counts;
+    const bool fails_over = host_has_failovers(hosted->run.world);
+    const uint32_t now = counts[fails_over ? HOST_JOB_STARTED : HOST_CHECKPOINT_COMPLETED];
+    const uint32_t disturbances = fails_over ? counts[HOST_CRASHED] + counts[HOST_ZOMBIE]
+                                             : counts[HOST_INJECTED] + counts[HOST_JOB_STOPPED];
+    if (disturbances != leaks->disturbances) {
+        *leaks = (struct leaks){.disturbances = disturbances, .counted_at = now};
+    }
+    if (now - leaks->counted_at <
+        (fails_over ? LEAKS_FAILOVER_INTERVAL : LEAKS_CHECKPOINT_INTERVAL)) {
+        return;
+    }
+    leaks->counted_at = now;
+    if (hosted->shared.has_census) {
+        hosted_say(hosted, json_pack("{s:s}", "op", "census"));
+    } else {
+        leaks_count(hosted, 0);
+    }
+}
+
+/* Libraries keep some threads from run to run, so the counts themselves stay out of the journal. */
+static void
+extend(struct world *world, struct leaks_series *series, int64_t count, enum contract_rule rule)
+{
+    series->length = count > series->last ? series->length + 1 : 1;
+    series->last = count;
+    if (series->length == LEAKS_RISES + 1) {
+        const bool fails_over = host_has_failovers(world);
+        const uint64_t interval = fails_over ? LEAKS_FAILOVER_INTERVAL : LEAKS_CHECKPOINT_INTERVAL;
+        world_note(
+            world,
+            (struct journal_entry){.kind = HOST_CONTRACT,
+                                   .code = (uint8_t)rule,
+                                   .lane = lane_make(LANE_RUN, 0),
+                                   .a = LEAKS_RISES * interval,
+                                   .b = fails_over ? HOST_JOB_STARTED : HOST_CHECKPOINT_COMPLETED});
+    }
+}
+
+void leaks_count(struct hosted *hosted, int64_t spare_threads)
+{
+    struct leaks *leaks = &hosted->shared.run.leaks;
+    const char *folder = text_format(&hosted->scratch, "/proc/%d/fd", (int)hosted->child.pid);
+    const char *const *names = NULL;
+    const int64_t descriptors = (int64_t)folder_names(&hosted->scratch, folder, &names);
+    const int64_t threads = hosted->child.idle.thread_count - spare_threads;
+    extend(hosted->run.world, &leaks->threads, threads, CONTRACT_THREAD_GROWTH);
+    extend(hosted->run.world, &leaks->descriptors, descriptors, CONTRACT_CONNECTION_GROWTH);
+}

@@ -1,0 +1,36 @@
+/* Whether the threads or descriptors of a hosted sink keep growing in number.
+ *
+ * A pool grows too, but only until it is full. So they are counted at intervals, and only a number that
+ * rises in each of LEAKS_RISES intervals in a row is a leak. Before each count the host collects
+ * garbage, and says how many threads are idle members of a pool. */
+#ifndef SCENARIOS_SRC_RUN_HOSTED_LEAKS_H
+#define SCENARIOS_SRC_RUN_HOSTED_LEAKS_H
+
+#include <stdint.h>
+
+#define LEAKS_RISES               8
+#define LEAKS_CHECKPOINT_INTERVAL 32 /* without a fault */
+#define LEAKS_FAILOVER_INTERVAL   5
+
+struct hosted;
+
+struct leaks_series {
+    int64_t last;
+    uint32_t length; /* of the rising sequence that ends with it */
+};
+
+/* Of one run. */
+struct leaks {
+    uint32_t disturbances;
+    uint32_t counted_at; /* in checkpoints or restarts */
+    struct leaks_series threads;
+    struct leaks_series descriptors;
+};
+
+/* Before a command: ask the host for a census if one is due. */
+void leaks_prepare(struct hosted *hosted);
+
+/* The host has replied. */
+void leaks_count(struct hosted *hosted, int64_t spare_threads);
+
+#endif
