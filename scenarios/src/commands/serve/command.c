@@ -5,8 +5,10 @@
 #include "scenarios/src/commands/serve/explore.h"
 #include "scenarios/src/commands/serve/report.h"
 #include "scenarios/src/commands/serve/server.h"
+#include "scenarios/src/commands/serve/timeline.h"
 #include "scenarios/src/run/hosted/launch.h"
 #include "scenarios/src/run/hosted/program.h"
+#include "scenarios/src/run/sweep/result_page.h"
 #include "scenarios/src/run/sweep/run_reports.h"
 #include "scenarios/src/setup/load/scenario_file.h"
 #include "sinks/hosts/shim/clock_protocol.h"
@@ -148,6 +150,22 @@ static nanos start_time(const struct serving *serving)
                : SECONDS((uint64_t)now.tv_sec) + (uint64_t)now.tv_nsec;
 }
 
+/* A run of the reduction that passes shows the way of the same record. */
+static void follow_failure(struct serving *serving,
+                           const struct backend *backend,
+                           struct served_verdict *verdict)
+{
+    const record_id record = serving->report.example.record;
+    if (record != 0 && record <= BUFFER_COUNT(&backend->records.expected, record_id)) {
+        timeline_of_record(backend, record, &serving->session.texts, verdict);
+    } else {
+        timeline_of_end(backend, &serving->session.texts, verdict);
+    }
+    if (verdict->faults.count >= serving->report.nearest.faults.count) {
+        serving->report.nearest = *verdict;
+    }
+}
+
 static enum status run_once(struct serving *serving,
                             uint64_t seed,
                             const struct fault_trial *trial_or_null,
@@ -169,6 +187,9 @@ static enum status run_once(struct serving *serving,
     }
     const enum status status = server_run(serving->listening, backend, &serving->is_interrupted);
     *verdict = verdict_judge(backend, backend->unfinished_or_null, &serving->session.texts);
+    if (serving->server.hides_output && verdict->verdict == REPORT_NO_VIOLATION) {
+        follow_failure(serving, backend, verdict);
+    }
     serving->positions_hit = backend->plan.positions_hit;
     coverage_add(&serving->coverage, backend);
     backend_destroy(backend);
@@ -277,10 +298,12 @@ static enum rerun_result rerun(void *context, struct lines faults)
                    ? RERUN_FAILS
                    : RERUN_PASSES;
     }
-    return verdict.broken.count > 0 &&
-                   strcmp(verdict.broken.items[0], failure->broken.items[0]) == 0
-               ? RERUN_FAILS
-               : RERUN_PASSES;
+    if (verdict.broken.count == 0 ||
+        strcmp(verdict.broken.items[0], failure->broken.items[0]) != 0) {
+        return RERUN_PASSES;
+    }
+    serving->report.reduced = verdict;
+    return RERUN_FAILS;
 }
 
 static const char *repeat_command(struct serving *serving)
@@ -361,6 +384,7 @@ enum status command_serve(const struct options *options)
     struct serving serving = {0};
     enum status status = session_open(&serving.session, options);
     status = status == STATUS_OK ? check_options(options) : status;
+    status = status == STATUS_OK ? result_page_check(&serving.session) : status;
     status = status == STATUS_OK ? prepare(&serving) : status;
     status = status == STATUS_OK ? search(&serving) : status;
     if (status == STATUS_OK && served_report_has_failure(&serving.report)) {

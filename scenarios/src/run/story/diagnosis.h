@@ -14,6 +14,7 @@ struct diagnosis {
     const char *chain_of;     /* which of these, in words; empty: of its one record */
     uint32_t failure;         /* of the operator that last stopped the job, or NO_POSITION */
     uint32_t repeats;         /* restarts after it that ended in the same failure */
+    bool is_unsent;           /* the record is known to have been in no request */
     const char *call_or_null; /* of a hosted sink, which did the harm */
     const char *harm_or_null; /* what that call did */
 };

@@ -96,7 +96,11 @@ static const char *state_of_write(const struct search *search, uint32_t write)
     const struct traced_run *run = search->run;
     const record_id record = search->diagnosis->record;
     if (write == NO_POSITION) {
-        return text_format(run->texts, "without having sent record %" PRIu32, record);
+        return text_format(run->texts,
+                           search->diagnosis->is_unsent
+                               ? "without having sent record %" PRIu32
+                               : "although the service had not stored record %" PRIu32,
+                           record);
     }
     const uint32_t request = trace_entry(run, write)->request;
     const uint32_t response = trace_find(run, WIRE_ANSWERED, request, search->end);
@@ -192,6 +196,16 @@ static struct harmful_call blame_loss(const struct search *search)
         return blame(
             run, sender, text_format(run->texts, "returned %s", state != NULL ? state : unstored));
     }
+    if (state == NULL && search->diagnosis->repeats > 0) {
+        return blame(run, NO_POSITION, ""); /* a restart loop keeps it from being committed */
+    }
+    if (step->kind == WIRE_ANSWERED && state != NULL && sender != NO_POSITION &&
+        is_call_of(run, sender, "write") &&
+        is_after(last_in_chain(search, HOST_ACCEPTED), search->diagnosis->position)) {
+        return blame(run,
+                     sender,
+                     text_format(run->texts, "returned %s, and no flush made up for it", state));
+    }
     if (is_after(finalised, handed) && (write == NO_POSITION || state == NULL)) {
         return blame(
             run,
@@ -200,7 +214,7 @@ static struct harmful_call blame_loss(const struct search *search)
                         "returned %s; either it or the writer's committable left the record out",
                         unstored));
     }
-    if (write == NO_POSITION && run->world->kind_counts[HOST_STATE_PIECE] > 0) {
+    if (search->diagnosis->is_unsent && run->world->kind_counts[HOST_STATE_PIECE] > 0) {
         return blame_state(search, handed, state);
     }
     /* It was written and then kept in a state, whose operator the diagnosis names. */

@@ -215,6 +215,10 @@ static void add_sized(struct printer *printer,
                 (void)add_whole_record(printer, value);
             }
         }
+        /* A message or task, whose key may be too short or too much escaped to search for. */
+        if (printer->context->log->by_key && printer->depth == 2) {
+            (void)add_whole_record(printer, value);
+        }
         if (value.size == 0 && is_wrapper(field->message)) {
             add_number(printer, label, 0);
         }
