@@ -82,6 +82,13 @@ static uint8_t code_named(const char *name)
 static enum err build_error_methods(struct build *build)
 {
     const struct bytes names = build_value_of(build, FIELD_FAULTS_ERROR_METHODS)->text;
+    if (names.size == 0) {
+        return ERR_OK;
+    }
+    if (build->config->job.sink == NULL) {
+        return build_reject(
+            build, "faults.error_methods", (const char *)names.data, "nothing under serve");
+    }
     const struct port_service *service = build->config->job.sink->service;
     struct link_options *link = &build->config->link;
     for (struct bytes rest = names; rest.size > 0;) {
