@@ -517,7 +517,7 @@ static void tables_are_consistent(void **state)
 TEST_MAIN(bigtable_model,
           TEST_CLAUSES("BT-01 BT-03 BT-04 BT-05 BT-10 BT-25 BT-26",
                        a_row_changes_atomically_and_in_order),
-          TEST_CLAUSES("BT-02 BT-06 BT-07 BT-08 BT-09 BT-31", each_entry_has_its_own_result),
+          TEST_CLAUSES("BT-02 BT-06 BT-07 BT-08 BT-09 BT-31 BT-36", each_entry_has_its_own_result),
           TEST_CLAUSES("BT-11", reads_select_rows_in_key_order),
           TEST_CLAUSES("BT-12", filters_select_and_transform_cells),
           TEST_CLAUSES("BT-13 BT-29", a_marker_stays_and_a_hot_row_queues),

@@ -122,6 +122,7 @@ prepare_all(struct bt_call *call, struct port_list entries, struct slot *slots)
     if (first.code == PORT_OK) {
         return BT_OK;
     }
+    CLAUSE_APPLIES("BT-36");
     uint32_t reach = bt_draw(call->state, SITE_REJECTION, CHOICE_ALL);
     if (reach == REJECTION_REQUEST && first.code == PORT_NOT_FOUND &&
         !bt_option(call->state, BT_OPTION_AS_IN_0_2)) {

@@ -353,7 +353,7 @@ static void tables_are_consistent(void **state)
 
 TEST_MAIN(pubsub,
           TEST_CLAUSES("PS-01 PS-02 PS-04", every_copy_gets_a_new_id_and_a_failure_may_store_some),
-          TEST_CLAUSES("PS-03 PS-09", one_invalid_message_rejects_the_request),
+          TEST_CLAUSES("PS-03 PS-09 PS-27", one_invalid_message_rejects_the_request),
           TEST_CLAUSES("PS-23", attribute_keys_of_google_are_reserved),
           TEST_CLAUSES("PS-10 PS-12", unacknowledged_messages_return_until_retention_ends),
           TEST_CLAUSES("PS-05 PS-08", an_ordered_redelivery_repeats_the_rest_of_its_key),

@@ -198,6 +198,7 @@ static bool validate(struct pubsub *model,
     const char *error = request_error(model, publish);
     error = error != NULL ? error : rejection(model, publish);
     if (error != NULL) {
+        CLAUSE_APPLIES("PS-27");
         SOMETIMES(model->env.world, PUBSUB_BATCH_REJECTED, publish->messages.count > 1);
         model_fail(replies, PORT_INVALID_ARGUMENT, "%s", error);
         return false;

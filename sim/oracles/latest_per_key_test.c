@@ -146,7 +146,43 @@ static void only_a_late_write_of_a_real_client_is_exempt(void **state)
     assert_int_equal(write_older(0, true), VERDICT_VIOLATION);
 }
 
+static void begin_real_client(struct kit *kit)
+{
+    prepare(kit, SINK_UPDATE_AFTER);
+    kit->log.by_key = true;
+    kit->facts.excuses = EXCUSE_LATE_EFFECT;
+    begin(kit);
+    kit_effect(kit, WORLD_CREATED, 7, ODD, 0);
+}
+
+static void a_real_client_may_hold_a_key_only_once(void **state)
+{
+    (void)state;
+    struct kit kit;
+    begin_real_client(&kit);
+    kit_effect(&kit, WORLD_CREATED, 7, EVEN + 1, 0);
+    assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_VIOLATION);
+}
+
+static void only_a_late_write_is_excused(void **state)
+{
+    (void)state;
+    for (int is_late = 0; is_late <= 1; is_late++) {
+        struct kit kit;
+        begin_real_client(&kit);
+        const uint32_t request = kit_send(&kit, kit_writer, 0);
+        if (is_late) {
+            kit_answer(&kit, request);
+        }
+        kit_effect(&kit, WORLD_REPLACED, 5, ODD, request);
+        assert_int_equal(kit_end(&kit, RUN_END_COMPLETE),
+                         is_late ? VERDICT_INCONCLUSIVE : VERDICT_VIOLATION);
+    }
+}
+
 TEST_MAIN(oracle_latest_per_key,
+          TEST(a_real_client_may_hold_a_key_only_once),
+          TEST(only_a_late_write_is_excused),
           TEST(the_last_value_is_fine_whatever_came_before),
           TEST(an_older_value_at_the_end_is_a_violation),
           TEST(a_key_without_a_value_is_a_violation),

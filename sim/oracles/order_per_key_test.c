@@ -133,7 +133,49 @@ static void an_ordering_key_stays_in_one_partition(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
+/* Records 1 and 2 share an ordering key, and 2 is stored first. */
+static void overtake(struct kit *kit)
+{
+    kit_init(kit, &oracle_order_per_key);
+    kit->log.by_key = true;
+    for (uint32_t i = 0; i < 2; i++) {
+        kit->records[i].record.key = bytes_of_text(i == 0 ? "a" : "b");
+        kit->records[i].order_key = 1;
+    }
+    kit_start(kit);
+    kit_accept(kit, 1, 2);
+    kit_deliver(kit, 2, 0, 7);
+}
+
+static void an_ordering_key_keeps_its_order_and_its_partition(void **state)
+{
+    (void)state;
+    struct kit kit;
+    overtake(&kit);
+    kit_deliver(&kit, 1, 0, 7);
+    assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
+    overtake(&kit);
+    kit_deliver(&kit, 2, 0, 8);
+    assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
+}
+
+static void what_follows_a_filled_gap_must_be_written_again(void **state)
+{
+    (void)state;
+    for (record_id last = 1; last <= 2; last++) {
+        struct kit kit;
+        overtake(&kit);
+        kit_restart(&kit, 0);
+        kit_deliver(&kit, 1, 0, 7);
+        kit_deliver(&kit, last, 0, 7);
+        assert_int_equal(kit_end(&kit, RUN_END_COMPLETE),
+                         last == 2 ? VERDICT_OK : VERDICT_VIOLATION);
+    }
+}
+
 TEST_MAIN(oracle_order_per_key,
+          TEST(an_ordering_key_keeps_its_order_and_its_partition),
+          TEST(what_follows_a_filled_gap_must_be_written_again),
           TEST(in_order_per_key_is_fine),
           TEST(one_that_overtakes_is_a_violation),
           TEST(each_destination_has_its_own_order),
