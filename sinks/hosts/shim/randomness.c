@@ -19,12 +19,14 @@ enum {
 };
 
 static _Atomic uint64_t state;
+static _Atomic unsigned run_seed;
 static bool was_opened_as_device[NOTED_FDS_MAX];
 
 void randomness_seed(uint64_t seed)
 {
     state = seed;
-    srand((unsigned)(seed ^ (seed >> 32)));
+    run_seed = (unsigned)(seed ^ (seed >> 32));
+    srand(run_seed);
 }
 
 /* SplitMix64. */
@@ -61,11 +63,18 @@ int shim_getentropy(void *data, size_t size)
 /* librdkafka seeds its jitter and its choice of partitions with the address of a thread. */
 int shim_rand_r(unsigned *seed)
 {
+    static _Thread_local unsigned seeded_by;
+    static _Thread_local unsigned
+        kafka_state; /* so that a client left by an earlier run moves no other */
+    if (seeded_by != run_seed) {
+        seeded_by = run_seed;
+        kafka_state = run_seed;
+    }
     Dl_info caller;
     const bool is_kafka = scheduler_is_active() &&
                           dladdr(__builtin_return_address(0), &caller) != 0 &&
                           strstr(caller.dli_fname, "librdkafka") != NULL;
-    return is_kafka ? (int)(next_word() % RAND_MAX) : REAL(rand_r)(seed);
+    return REAL(rand_r)(is_kafka ? &kafka_state : seed);
 }
 
 bool randomness_is_device(int fd)
