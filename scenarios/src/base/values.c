@@ -301,6 +301,36 @@ static uint64_t fingerprint_of_text(struct text_pool *scratch, struct bytes text
     return span_is(text, '{') || span_is(text, '[') ? 1 : digest_bytes(text);
 }
 
+/* NOLINTNEXTLINE(misc-no-recursion): at most SPAN_DEPTH_MAX deep */
+uint64_t values_digest(struct text_pool *scratch, struct bytes json)
+{
+    uint64_t digest = 0;
+    struct bytes name = {0};
+    struct bytes value = {0};
+    int64_t integer = 0;
+    if (is_too_deep(json)) {
+        digest = digest_bytes(json);
+    } else if (span_is(json, '{')) {
+        while (span_next_member(&json, &name, &value)) {
+            const uint64_t member = values_digest(scratch, value);
+            digest += member == 0 ? 0 : digest_mix(digest_fold(digest_bytes(name), member));
+        }
+    } else if (span_is(json, '[')) {
+        while (span_next_item(&json, &value)) {
+            digest = digest_fold(digest + 1, values_digest(scratch, value));
+        }
+    } else if (!is_null(json) && !words_equal(json, "\"\"")) {
+        value = text_of(scratch, json);
+        const bool is_long =
+            decimal_parse_i64(value, 0, &integer) && integer / (INT64_C(1) << 53) != 0;
+        digest = digest_mix(is_long || span_is(value, '{') || span_is(value, '[')
+                                ? digest_bytes(value)
+                                : fingerprint_of_text(scratch, value)) |
+                 1;
+    }
+    return digest;
+}
+
 struct fingerprints values_fingerprints(struct text_pool *scratch, struct bytes text, bool is_raw)
 {
     struct fingerprints result = {{fingerprint_of_text(scratch, text)}, 1};

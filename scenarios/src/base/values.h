@@ -28,6 +28,9 @@ bool values_match(struct text_pool *scratch, struct bytes expected, struct store
 /* The content of a string or of a raw field, or the JSON of another value. Empty for null. */
 struct bytes values_text(struct text_pool *scratch, struct stored_field field);
 
+/* Equal for expected values that may be stored alike. 0 for those that may be stored as nothing. */
+uint64_t values_digest(struct text_pool *scratch, struct bytes json);
+
 /* Values that match have a fingerprint in common. The first is that of the text itself; a raw field has
  * one more for each binary encoding that it may be, and microseconds have that of their milliseconds. */
 struct fingerprints {

@@ -3,6 +3,7 @@
 #include "scenarios/src/commands/check/extremes.h"
 #include "scenarios/src/commands/check/optional_field.h"
 #include "scenarios/src/setup/hosted/type.h"
+#include "scenarios/src/setup/hosted/unfit_rows.h"
 
 static const struct wiring_rule changelog_rules[] = {
     {.set = "oracles+=latest-per-key workload.key_count=1..3*2|4..8"},
@@ -158,6 +159,14 @@ void contract_add_rules(struct generator *generator)
         ruleset_add(rules, &(struct wiring_rule){.set = "workload.grows_at=-|1..8*3"});
     }
     add_bad_rows(rules, type);
+    if (generator->records.file.count > 0 && unfit_rows_are_known(type) &&
+        declared->policy == POLICY_UNDECLARED) {
+        ruleset_add(rules,
+                    &(struct wiring_rule){.scope = "unfit-rows",
+                                          .condition = "a row of the file that does not fit the "
+                                                       "schema may be dropped, or stop the job",
+                                          .set = ALLOW_STOP});
+    }
     add_alteration(rules, type);
     optional_field_add_rule(generator);
 }

@@ -40,7 +40,8 @@ static bool has_unique_keys(struct text_pool *texts,
     json_decref(seen);
     if (problem != NULL) {
         complain("%s: row %" PRIu32
-                 ": key \"%s\": %s; allowed: a key of its own in each row (--key names the field)",
+                 ": key \"%s\": %s; allowed: a key of its own in each row (--key names the field), "
+                 "or a changelog in the contract",
                  path,
                  i,
                  key.name,

@@ -94,8 +94,8 @@ static const char *read_changelog(struct text_pool *pool, json_t *hello, struct 
     if (!hosted_changelog_named(name, &declared->changelog)) {
         return text_format(pool, "changelog \"%s\"; allowed: upserts, retractions", name);
     }
-    if ((declared->changelog == CHANGELOG_NONE) != (declared->version[0] == '\0')) {
-        return "a changelog and its version field must be declared together";
+    if (declared->changelog == CHANGELOG_NONE && declared->version[0] != '\0') {
+        return "a version field needs a changelog";
     }
     if (declared->changelog == CHANGELOG_NONE) {
         return NULL;
@@ -106,6 +106,13 @@ static const char *read_changelog(struct text_pool *pool, json_t *hello, struct 
                                type->service->read_methods_or_null == NULL
                                    ? "a changelog"
                                    : "without a reader of the destination, a changelog");
+    }
+    if (declared->version[0] == '\0') {
+        const bool can_tell =
+            type->terms.added.count == 0 && (!type->has_own_rows || type->row_count > 1);
+        return can_tell ? NULL
+                        : "a changelog with added fields or only one sample row needs a version "
+                          "field, to tell the rows of a key apart";
     }
     if (!is_compared(type, declared->version)) {
         return text_format(

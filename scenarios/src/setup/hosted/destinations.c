@@ -191,7 +191,8 @@ enum err hosted_destinations_attach(struct build *build,
         .letter_topic = bytes_of_text(declared->letter_topic),
         .letter_of = letter_of,
         .key_field = key.name,
-        .stops_at_bad = may_stop && declared->policy == POLICY_FAIL,
+        .stops_at_bad =
+            may_stop && (declared->policy == POLICY_FAIL || declared->policy == POLICY_UNDECLARED),
         .may_stop = may_stop,
         .may_retry = may_stop && declared->policy == POLICY_UNDECLARED,
     };

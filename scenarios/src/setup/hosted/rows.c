@@ -339,7 +339,7 @@ const char *hosted_rows_schema(struct text_pool *pool,
         }
         text_pool_fini(&scratch);
     }
-    if (type->declared.changelog != CHANGELOG_NONE) {
+    if (type->declared.version[0] != '\0') {
         column_named(&columns, pool, stored_name_of(type, key, type->declared.version))->kind =
             COLUMN_INTEGER;
     }

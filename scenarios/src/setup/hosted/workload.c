@@ -5,6 +5,7 @@
 #include "models/values/json_span.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/setup/hosted/rows.h"
+#include "scenarios/src/setup/hosted/unfit_rows.h"
 #include "scenarios/src/setup/load/json_rows.h"
 #include "scenarios/src/setup/load/record_index.h"
 #include "scenarios/src/setup/records/fields.h"
@@ -231,6 +232,7 @@ static enum err append(struct maker *maker,
     *record = (struct source_record){.record = like->record,
                                      .digest = digest_bytes(row),
                                      .traits = traits,
+                                     .flaw_or_null = like->flaw_or_null,
                                      .destination = (uint16_t)(destination_of(maker, row) + 1)};
     record->record.change = (uint8_t)change;
     if (key.size == 0) {
@@ -260,8 +262,10 @@ static enum err append_change(struct maker *maker, uint32_t index, struct bytes 
     if (maker->given.json_rows && like->record.change == SINK_UPDATE_BEFORE) {
         return ERR_OK;
     }
-    row = hosted_row_set(
-        &maker->scratch, row, maker->declared->version, number_text(maker, index + 1));
+    if (maker->declared->version[0] != '\0') {
+        row = hosted_row_set(
+            &maker->scratch, row, maker->declared->version, number_text(maker, index + 1));
+    }
     if (deletes) {
         return append(maker, like, retracts ? before->record.value : row, SINK_DELETE, 0);
     }
@@ -293,7 +297,7 @@ static enum err append_marked(struct maker *maker,
                               uint8_t trait)
 {
     const struct source_record *like = &maker->given.records[index];
-    if ((like->traits & trait) == 0) {
+    if ((like->traits & trait) == 0 || like->flaw_or_null != NULL) {
         return ERR_OK;
     }
     const struct bytes sample = samples->rows[draw(maker, "sample", index, samples->count)];
@@ -305,7 +309,8 @@ static enum err append_marked(struct maker *maker,
 static enum err append_all_of(struct maker *maker, uint32_t index)
 {
     const struct source_record *like = &maker->given.records[index];
-    const uint8_t traits = like->traits & RECORD_POISON_SERVICE;
+    const uint8_t traits = like->flaw_or_null != NULL ? RECORD_POISON_SERIALIZER
+                                                      : like->traits & RECORD_POISON_SERVICE;
     const struct bytes row = row_of(maker, index);
     enum err err = append_marked(maker, index, &maker->declared->bad, RECORD_POISON_SERIALIZER);
     err = err == ERR_OK ? append_marked(maker, index, &maker->declared->skipped, RECORD_SKIPPED)
@@ -343,6 +348,37 @@ static enum err append_splits(struct maker *maker, uint32_t *starts)
         }
     }
     return err;
+}
+
+/* Rows that are stored alike get the same digest, whatever their order of fields or form of numbers. */
+static uint64_t digest_as_stored(struct maker *maker, const struct sink_record *record)
+{
+    struct buffer fields = {0};
+    uint64_t sum = digest_bytes(record->key);
+    if (maker->type->fields_or_null == NULL) {
+        fields_collect(&maker->scratch, record->value, &fields);
+    }
+    for (size_t i = 0; i < fields_in(&fields).count + maker->type->field_count; i++) {
+        const char *name = maker->type->fields_or_null != NULL ? maker->type->fields_or_null[i].name
+                                                               : fields_in(&fields).items[i].name;
+        const uint64_t value = values_digest(&maker->scratch, json_row_field(record->value, name));
+        sum += value == 0 ? 0 : digest_mix(digest_fold(digest_bytes(bytes_of_text(name)), value));
+    }
+    buffer_fini(&fields);
+    text_pool_fini(&maker->scratch);
+    return sum;
+}
+
+/* Without a version, a key may return to a value that it had. The oracles then count such rows together. */
+static void join_equal_rows(struct maker *maker, struct source_log *log)
+{
+    log->equal_payloads = true;
+    for (uint32_t i = 0; i < maker->count; i++) {
+        struct source_record *record = &maker->records[i];
+        const bool is_stored =
+            record->record.change == SINK_INSERT || record->record.change == SINK_UPDATE_AFTER;
+        record->digest = is_stored ? digest_as_stored(maker, &record->record) : digest_mix(i);
+    }
 }
 
 /* A setting that the contract cannot honour would have no effect. */
@@ -393,6 +429,10 @@ static enum err check_settings(const struct maker *maker)
 enum err
 hosted_workload_make(struct build *build, const struct hosted_type *type, struct hosted_field key)
 {
+    const enum err marked = unfit_rows_mark(build, type);
+    if (marked != ERR_OK) {
+        return marked;
+    }
     struct source_log *log = build->log;
     const uint32_t capacity = log->record_count * ROWS_PER_RECORD;
     struct maker maker = {
@@ -422,8 +462,12 @@ hosted_workload_make(struct build *build, const struct hosted_type *type, struct
                                .split_starts = starts,
                                .split_count = log->split_count,
                                .first_position = log->first_position,
+                               .flawed_count = log->flawed_count,
                                .by_key = true,
                                .json_rows = true};
+    if (type->declared.changelog != CHANGELOG_NONE && type->declared.version[0] == '\0') {
+        join_equal_rows(&maker, log);
+    }
     for (uint32_t i = 0; i < maker.count; i++) {
         log->has_rejected |= maker.records[i].traits == RECORD_POISON_SERVICE;
     }

@@ -102,7 +102,7 @@ class Contract:
     global_committer: bool = False
     """Whether one committer gets the committables of all writers."""
     changelog: Changelog | None = None
-    """Keys repeat, with updates and deletes; see `Writer.write_change`. Needs `version`."""
+    """Keys repeat, with updates and deletes; see `Writer.write_change`."""
     version: str | None = None
     """An integer field that sinkproof counts up, so that it can tell the rows of a key apart."""
     order_by: str | None = None

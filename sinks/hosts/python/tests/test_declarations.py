@@ -302,6 +302,21 @@ class Retractions(Upserts):
     contract = replace(Upserts.contract, changelog="retractions")
 
 
+class Unversioned(Upserts):
+    contract = replace(
+        Upserts.contract, version=None, rows=[{"id": "k", "on": True}, {"id": "k", "on": False}]
+    )
+
+
+class SkipsKnownRows(Unversioned):
+    known: tuple[sinkproof.Row, ...] = ()
+
+    def write(self, row: sinkproof.Row) -> None:
+        if row not in self.known:
+            self.known += (row,)
+            super().write(row)
+
+
 class IgnoresDeletes(Upserts):
     def delete(self, row: sinkproof.Row) -> None:
         pass
@@ -331,7 +346,9 @@ def test_a_rejected_row_may_be_dropped_or_stop_the_job(sink: Any, tmp_path: Path
     assert ": holds" in check(sink, "--seeds", "1-8", *rejected, *flags(tmp_path))
 
 
-@pytest.mark.parametrize("sink", [DeadLetters, Ordered, Routes, Grows, Upserts, Retractions])
+@pytest.mark.parametrize(
+    "sink", [DeadLetters, Ordered, Routes, Grows, Upserts, Retractions, Unversioned]
+)
 def test_a_correct_sink_holds(sink: Any, tmp_path: Path) -> None:
     assert ": holds" in check(sink, "--seeds", "1-12", *flags(tmp_path))
 
@@ -367,6 +384,7 @@ def test_another_topic_is_listed_and_not_judged(tmp_path: Path) -> None:
         (NeverCreates, "LookupError"),
         (KeepsFirstFields, "coupon"),
         (IgnoresDeletes, "latest-per-key"),
+        (SkipsKnownRows, "latest-per-key"),
         (StoresDeletes, "latest-per-key"),
     ],
 )
@@ -476,6 +494,12 @@ class CutsMicroseconds(Inserts):
     def convert(self, row: sinkproof.Row) -> sinkproof.Row:
         value = row.get("a_DATETIME")
         return {**super().convert(row), "a_DATETIME": value and value[:23]}
+
+
+def test_a_row_of_a_file_that_does_not_fit_may_be_dropped(tmp_path: Path) -> None:
+    rows = tmp_path / "rows.jsonl"
+    rows.write_text('{"id": 1, "a_INT64": 1}\n{"id": 2, "a_INT64": "many"}\n')
+    assert ": holds" in check(Inserts, "--seeds", "1-4", "--records", rows, *flags(tmp_path))
 
 
 def test_a_schema_gives_rows_that_its_table_takes(tmp_path: Path) -> None:

@@ -71,15 +71,20 @@ public final class Contract {
     return this;
   }
 
+  /** Lets keys repeat, with updates and deletes. The final state of each key is judged. */
+  public Contract changelog(Changelog changelog) {
+    entries.put("changelog", changelog.name().toLowerCase(Locale.ROOT));
+    return this;
+  }
+
   /**
-   * Lets keys repeat, with updates and deletes. The final state of each key is judged.
+   * Declares a changelog in which no two rows of a key are equal.
    *
-   * @param version an integer field that sinkproof counts up, to tell the rows of a key apart
+   * @param version an integer field that sinkproof counts up, which may serve as a sequence number
    */
   public Contract changelog(Changelog changelog, String version) {
-    entries.put("changelog", changelog.name().toLowerCase(Locale.ROOT));
     entries.put("version", version);
-    return this;
+    return changelog(changelog);
   }
 
   /** Promises that the rows which share a value of this field keep their order. */
