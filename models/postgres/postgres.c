@@ -121,6 +121,14 @@ bool pg_risk_commit(struct postgres *model, struct pg_session *session)
     return outcome == COMMIT_LOST_AFTER;
 }
 
+/* The crash that loses it is not modelled: the sessions go on. */
+bool pg_loses_commit(struct postgres *model)
+{
+    return model->target.request_or_null != NULL &&
+           model->target.env.options[PG_OPTION_LOSES_COMMITS].number != 0 &&
+           target_pick(&model->target, &sites[SITE_DURABILITY], CHOICE_ALL) == DURABILITY_LOST;
+}
+
 bool pg_loses_prepared(struct postgres *model)
 {
     return model->target.env.options[PG_OPTION_LOSES_PREPARED].number != 0 &&
@@ -487,6 +495,11 @@ static const struct sink_option options[] = {
          .max = 1,
          .sentence =
              "Whether an administrator may roll a prepared transaction back before its commit."},
+    [PG_OPTION_LOSES_COMMITS] =
+        {.key = "loses_commits",
+         .type = SINK_OPTION_BOOL,
+         .max = 1,
+         .sentence = "Whether an acknowledged commit may be lost, as with synchronous_commit off."},
 };
 
 static const char *const readers[] = {"read_committed", NULL};

@@ -128,6 +128,19 @@ static void a_restart_rolls_back_every_session(void **state)
     testkit_close(server.kit);
 }
 
+static void only_an_asynchronous_commit_can_be_lost(void **state)
+{
+    (void)state;
+    struct server server = start();
+    testkit_pin(server.kit, "postgres.durability", "lost");
+    for (uint32_t is_kept = 0; is_kept < 2; is_kept++) {
+        testkit_option(server.kit, "loses_commits", 1 - is_kept);
+        EXPECT(0, INSERT, PORT_OK);
+        EXPECT_ENTRIES(WORLD_CREATED, is_kept);
+    }
+    testkit_close(server.kit);
+}
+
 static void tables_agree(void **state)
 {
     (void)state;
@@ -142,4 +155,5 @@ TEST_MAIN(postgres_model,
                        a_prepared_transaction_keeps_its_locks_until_anyone_ends_it),
           TEST_CLAUSES("PG-11", messages_after_an_error_are_discarded),
           TEST_CLAUSES("PG-02 PG-12", a_restart_rolls_back_every_session),
+          TEST_CLAUSES("PG-13", only_an_asynchronous_commit_can_be_lost),
           TEST(tables_agree))

@@ -15,6 +15,7 @@ enum pg_option {
     PG_OPTION_TABLES,
     PG_OPTION_PREPARED_MAX,
     PG_OPTION_LOSES_PREPARED,
+    PG_OPTION_LOSES_COMMITS,
 };
 
 struct pg_column {
@@ -287,6 +288,7 @@ void pg_end_session(struct postgres *model,
 void pg_risk_write(struct postgres *model, struct pg_session *session);
 /* Before a commit or prepare; true if the connection is to be lost after it. */
 bool pg_risk_commit(struct postgres *model, struct pg_session *session);
+bool pg_loses_commit(struct postgres *model);
 bool pg_loses_prepared(struct postgres *model);
 /* Begin or continue the wait for wait.for_or_null; end it, if there is one. */
 void pg_start_wait(struct postgres *model, struct pg_session *session);

@@ -93,7 +93,11 @@ void pg_commit(struct postgres *model, struct pg_session *session)
         pg_rollback(model, session);
         return;
     }
-    pg_publish(model, transaction);
+    if (pg_loses_commit(model)) {
+        pg_undo(model, transaction, NULL);
+    } else {
+        pg_publish(model, transaction);
+    }
     leave(model, session, loses_connection);
 }
 

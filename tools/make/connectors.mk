@@ -26,7 +26,8 @@ virtual-time: build/sinkproof shim build/flink/classpath ## seeds of Python and 
 INTEROP_STEPS += flink,CONNECTOR_SEEDS=6 beam,CONNECTOR_SEEDS=2 interop-clients \
     virtual-time,CONNECTOR_SEEDS=2 loads writers zoo,ZOO_FLAGS=--records=3 emulators,SEQUENCES=40 \
     interop-bigquery-rows interop-two-phase,SEQUENCES=40 java-bugs python-bugs python-examples,PYTHON_SEEDS=1-40 \
-    kafka-sink,KAFKA_SEEDS=1-100 file-sink,FILES_SEEDS=1-100
+    kafka-sink,KAFKA_SEEDS=1-100 file-sink,FILES_SEEDS=1-100 file-tables,FILES_SEEDS=1-20 \
+    gs-sink,FILES_SEEDS=1-20 iceberg-sink,FILES_SEEDS=1-20 jdbc-sink,JDBC_SEEDS=1-100 jdbc-conditions
 
 interop: ## every gate that needs real clients, connectors or servers
 	@tools/setup test

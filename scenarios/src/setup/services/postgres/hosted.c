@@ -10,7 +10,9 @@ static const struct wiring_rule rules[] = {
     {.scope = "table-kept", .condition = "the table exists, and nobody else writes to its rows"},
     {.scope = "commits-kept",
      .condition = "the server keeps every commit, which takes synchronous_commit and no failover "
-                  "to an asynchronous standby"},
+                  "to an asynchronous standby",
+     .set = "model.loses_commits=-",
+     .without = "model.loses_commits=true faults.kinds+=resource"},
     {.scope = "durable-prepare",
      .condition = "max_prepared_transactions is large enough, and nobody else rolls a prepared "
                   "transaction back",
