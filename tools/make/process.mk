@@ -1,7 +1,18 @@
-# What a Java sink's process keeps and loses.
+# What a Java sink's process keeps and loses, and the examples of every kind of sink.
 
-.PHONY: java-process
+.PHONY: java-process combinations
+INTEROP_STEPS += combinations,COMBINATION_SEEDS=1-40
 CHECK_STEPS += java-process
 
 java-process: build/sinkproof shim build/flink/classpath ## static fields, shared clients and stacks in Java
 	tools/interop/offline sinks/hosts/java/process/check "$$(cat build/flink/classpath)"
+
+COMBINATION_SEEDS ?= 1-1000
+COMBINATIONS := AtLeastOnce EffectivelyOnce \
+    $(foreach kind,AtLeastOnce EffectivelyOnce ExactlyOnce,$(kind)Committed $(kind)Global)
+
+combinations: build/sinkproof shim build/flink/classpath ## every guarantee, state and committer holds in Python and Java
+	for name in $(COMBINATIONS); do \
+	    build/sinkproof check docs/examples/python/combinations.py:$$name --out build/combinations \
+	        --seeds $(COMBINATION_SEEDS) && \
+	    $(CHECK_EXAMPLE) 'example.Combination$$'$$name --seeds $(COMBINATION_SEEDS) || exit; done

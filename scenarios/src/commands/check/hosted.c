@@ -130,14 +130,13 @@ const char *hosted_untested(const struct generator *generator)
     }
     return text_format(
         settings->texts,
-        "%s%s%sdata races inside libraries or single statements, with a thread that wakes later, "
-        "or from a missing volatile\n"
-        "ALREADY_EXISTS, INVALID_ARGUMENT or OUT_OF_RANGE for a valid request\n"
+        "%s%sdata races in libraries or with later events\n%sa missing volatile\n"
+        "ALREADY_EXISTS, INVALID_ARGUMENT, OUT_OF_RANGE or UNIMPLEMENTED for a valid request\n"
         "leaks of memory or at the service\nleaks of less than one thread or connection in %d "
         "checkpoints or %d restarts\n%s\n",
         optional_field_untested(generator),
+        can_pad(generator, type) ? "" : "large rows (no padding field)\n",
         untested_lines(&generator->rules),
-        can_pad(generator, type) ? "" : "large rows, since the contract has no padding field\n",
         LEAKS_CHECKPOINT_INTERVAL,
         LEAKS_FAILOVER_INTERVAL,
         extremes_limits(settings, generator->records.window_max));

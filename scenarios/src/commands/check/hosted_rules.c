@@ -75,7 +75,7 @@ static const struct wiring_rule first_rules[] = {
      .set = "faults.error_code=UNAVAILABLE*2|DEADLINE_EXCEEDED|RESOURCE_EXHAUSTED"},
     {.when = "$errors=any|own",
      .set = "faults.error_code=INTERNAL|UNKNOWN|CANCELLED|PERMISSION_DENIED|UNAUTHENTICATED|"
-            "RESOURCE_EXHAUSTED|DATA_LOSS|UNIMPLEMENTED"},
+            "RESOURCE_EXHAUSTED|DATA_LOSS"},
     {.when = "$plan=recover|large",
      .set = "faults.kinds+=" ENGINE_FAULTS " faults.caps.crash=1*2|2..3 faults.caps.restore=2 "
             "faults.caps.checkpoint_aborted=1..2 faults.caps.notice_lost=1..2 "

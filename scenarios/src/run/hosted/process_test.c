@@ -98,7 +98,7 @@ static void fails_by(struct workshop *workshop, const char *source, const char *
 static void a_call_without_a_deadline_suits_cloud_tasks(void **state)
 {
     holds(*state, "class Tested(Tasks): pass\n");
-    workshop_says(*state, "data races inside libraries");
+    workshop_says(*state, "data races in libraries");
 }
 
 static void a_crash_loses_module_variables_the_hash_seed_and_temporary_files(void **state)

@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.apache.flink.api.connector.sink2.Sink;
 import org.apache.flink.api.connector.sink2.SinkWriter;
 
@@ -117,6 +119,43 @@ public final class ProcessSinks {
     @Override
     String name(String row) {
       return PREFIX + super.name(row);
+    }
+  }
+
+  /** Wrong: the worker reports that it is done before it has handed its rows over. */
+  public static final class EarlySignal extends Tasks {
+    @Override
+    void send(String endpoint, List<String> rows) throws InterruptedException {
+      List<String> batch = new ArrayList<>();
+      CountDownLatch done = new CountDownLatch(1);
+      Runnable work =
+          () -> {
+            done.countDown();
+            batch.addAll(rows);
+          };
+      new Thread(work).start();
+      done.await();
+      super.send(endpoint, List.copyOf(batch));
+    }
+  }
+
+  /** Correct: a pool that gains a thread with each task until it is full, which no run sees. */
+  public static final class Pooled extends Tasks {
+    private static final ExecutorService POOL = Executors.newFixedThreadPool(512);
+
+    @Override
+    void send(String endpoint, List<String> rows) throws InterruptedException {
+      POOL.execute(() -> {});
+      super.send(endpoint, rows);
+    }
+  }
+
+  /** Wrong: a pool for each batch, which is never shut down. */
+  public static final class Leaking extends Tasks {
+    @Override
+    void send(String endpoint, List<String> rows) throws InterruptedException {
+      Executors.newFixedThreadPool(2).execute(() -> {});
+      super.send(endpoint, rows);
     }
   }
 
