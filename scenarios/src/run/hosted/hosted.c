@@ -481,6 +481,7 @@ static void finish(void *context, struct result *result)
     if (result->end == RUN_END_STUCK) {
         hosted_ask_for_stacks(hosted);
     }
+    holders_ask(hosted, result);
     note_other_resources(hosted);
     const bool is_clean = drain(hosted);
     attach_stacks(hosted, result);
