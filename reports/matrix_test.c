@@ -271,9 +271,10 @@ static void two_runs_part_at_the_first_row_that_differs(void **state)
 {
     const struct report_row a[] = {{.words = "x"}, {.words = "y", .time_ns = 1}, {.words = "z"}};
     const struct report_row b[] = {{.words = "x"}, {.words = "y", .time_ns = 2}};
-    const struct report_timeline left = {.rows = a, .row_count = 3};
-    const struct report_timeline right = {.rows = b, .row_count = 2};
-    const struct report_timeline shorter = {.rows = a, .row_count = 2};
+    const char *const lanes[] = {"source"};
+    const struct report_timeline left = {.lanes = lanes, .rows = a, .row_count = 3};
+    const struct report_timeline right = {.lanes = lanes, .rows = b, .row_count = 2};
+    const struct report_timeline shorter = {.lanes = lanes, .rows = a, .row_count = 2};
     (void)state;
     assert_int_equal(report_timeline_parting(&left, &right), 1);
     assert_int_equal(report_timeline_parting(&left, &shorter), 2);

@@ -58,7 +58,7 @@ static void all_that_limits_a_verdict_fits_a_dozen_lines(void **state)
     for (size_t i = 0; i < MANY; i++) {
         words[i] = "a line\nthat is so long that no second one fits beside it: why";
         counts[i] = (struct report_count){.name = words[i], .count = i + 1};
-        unreached[i] = (struct report_unreached){.words = words[i]};
+        unreached[i] = (struct report_source){.words = words[i]};
         conditions[i] = (struct report_condition){
             .name = i == MANY - 1 ? "last" : "some",
             .sentence = words[i],

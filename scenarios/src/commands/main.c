@@ -259,8 +259,8 @@ static void print_overview(FILE *file)
     }
     (void)fprintf(file,
                   "  %-16s %s\n  %-16s %s\n  %-16s %s\n"
-                  "  --print-jar, --print-python-package\n"
-                  "                   the library for a project in Java or Python\n\n"
+                  "  --print-jar      the library for a project in Java\n"
+                  "  --print-python-package  the same for Python, for pip\n\n"
                   "exit status: 0 as expected; 1 a claim or expectation broken, or inconclusive;\n"
                   "2 usage or bad input; 3 nondeterminism; 4 a limit or an internal error\n",
                   "help",

@@ -270,9 +270,10 @@ static void diagnose_unsent(struct inquiry *inquiry)
     const uint32_t staged = last_of(inquiry, HOST_STAGED);
     const uint32_t finalised = last_of(inquiry, HOST_FINALISED);
     const bool is_staged = staged != NO_POSITION && trace_entry(inquiry->run, staged)->record != 0;
-    const char *unsent = is_sent_later(inquiry)          ? "it had not been sent yet"
-                         : are_requests_legible(inquiry) ? "it was never sent"
-                                                         : "no request is known to carry it";
+    inquiry->diagnosis.is_unsent = are_requests_legible(inquiry);
+    const char *unsent = is_sent_later(inquiry)         ? "it had not been sent yet"
+                         : inquiry->diagnosis.is_unsent ? "it was never sent"
+                                                        : "no request is known to carry it";
     if (!is_staged) {
         say_lost(inquiry,
                  inquiry->from,
