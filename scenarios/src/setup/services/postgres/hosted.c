@@ -7,7 +7,7 @@
 #include <stdlib.h>
 
 static const struct wiring_rule rules[] = {
-    {.scope = "table-kept", .condition = "the table exists, and nobody else writes to its rows"},
+    {.scope = "table-kept", .condition = "nobody else writes to the table's rows"},
     {.scope = "commits-kept",
      .condition = "the server keeps every commit, which takes synchronous_commit and no failover "
                   "to an asynchronous standby",
@@ -40,7 +40,9 @@ static enum err check_schema(struct reader *reader, const struct hosted_model *m
 static enum err prepare(struct reader *reader, struct hosted_model *model)
 {
     hosted_model_set(model, "tables", model->destinations);
-    hosted_model_set(model, "ddl", model->schema);
+    if (!hosted_model_option(model, "ddl")->given) {
+        hosted_model_set(model, "ddl", model->schema);
+    }
     return check_schema(reader, model);
 }
 
@@ -94,6 +96,7 @@ const struct hosted_service hosted_postgres = {
     .rejects_rows = true,
     .has_rows_by_key = true,
 
+    .missing_or_null = "model.ddl='-- no tables'",
     .prepare = prepare,
     .sample_or_null = ddl_sample_row,
     .infer_schema = infer_schema,

@@ -9,7 +9,7 @@ static const struct wiring_rule rules[] = {
     {.when = "$errors=own", .set = "faults.error_code=ABORTED*2|NOT_FOUND|FAILED_PRECONDITION"},
     {.when = "$errors=own faults.error_code!=ABORTED",
      .set = "faults.error_methods='CreateSession BatchCreateSessions'"},
-    {.scope = "table-kept", .condition = "the table exists, and nobody else writes to its rows"},
+    {.scope = "table-kept", .condition = "nobody else writes to the table's rows"},
     {0},
 };
 
@@ -17,7 +17,9 @@ static enum err prepare(struct reader *reader, struct hosted_model *model)
 {
     (void)reader;
     hosted_model_set(model, "database", service_destination(&served_spanner, model->destination));
-    hosted_model_set(model, "ddl", model->schema);
+    if (!hosted_model_option(model, "ddl")->given) {
+        hosted_model_set(model, "ddl", model->schema);
+    }
     return ERR_OK;
 }
 
@@ -64,6 +66,7 @@ const struct hosted_service hosted_spanner = {
     .rejects_rows = true,
     .has_rows_by_key = true,
     .is_delete_or_null = is_delete,
+    .missing_or_null = "model.ddl='-- no tables'",
     .prepare = prepare,
     .sample_or_null = ddl_sample_row,
     .infer_schema = infer_schema,
