@@ -7,6 +7,10 @@
 #define PAUSE_WINDOW_LENGTH HOURS(2)
 #define LATE_RESTART_LENGTH SECONDS(30)
 
+/* A scenario with so long an outage is about it, so under a seed it begins by this request. */
+#define OUTAGE_CALLS_LONG   1000u
+#define OUTAGE_LATEST_START 6u
+
 /* clang-format off: lines of a table */
 #define OUTCOME(constant, name, weight, kind, clause, words)                                       \
     {                                                                                              \
@@ -370,6 +374,9 @@ static bool meets_error_code(struct link *link, struct link_call *call)
         return false;
     }
     uint32_t error = ERROR_LASTING;
+    if (link->options.outage_calls >= OUTAGE_CALLS_LONG && link->requests >= OUTAGE_LATEST_START) {
+        choice_set_scale(link->world->choice, FAULT_OUTAGE, UINT16_MAX);
+    }
     if (known->outage_left == 0) {
         const uint32_t wanted =
             link->options.outage_calls > 0 ? CHOICE_ALL : ~(UINT32_C(1) << ERROR_LASTING);

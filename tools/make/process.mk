@@ -1,11 +1,14 @@
 # What a Java sink's process keeps and loses, and the examples of every kind of sink.
 
-.PHONY: java-process combinations
+.PHONY: java-process shared-channel combinations
 INTEROP_STEPS += combinations,COMBINATION_SEEDS=1-40
-CHECK_STEPS += java-process
+CHECK_STEPS += java-process shared-channel
 
 java-process: build/sinkproof shim build/flink/classpath ## static fields, shared clients and stacks in Java
 	tools/interop/offline sinks/hosts/java/process/check "$$(cat build/flink/classpath)"
+
+shared-channel: python-clients ## calls on a shared gRPC channel stay with the writer that began them
+	$(check_python) $(PYTHON_HOST)/tests/shared_channel.py --seeds 1-100 --out build/shared-channel
 
 COMBINATION_SEEDS ?= 1-1000
 COMBINATIONS := AtLeastOnce EffectivelyOnce \

@@ -45,11 +45,13 @@
 /* clang-format off: lines of a table */
 static const struct extreme {
     const char *name;
-    uint32_t first_seed; /* no two are equal modulo SHARE */
+    uint32_t first_seed; /* those that recur differ modulo SHARE */
     uint32_t cost;       /* in ordinary runs, as measured on the Java examples */
     const char *plan;
     const char *set;
 } extremes[] = {
+    /* Only once: a short run that no bad row stops, so that even one seed gives a verdict. */
+    {"first", 1, UINT32_MAX, "recover", "workload.records=16"},
     /* More rows between two checkpoints than a request or a buffer holds. */
     {"flood",
      240,

@@ -196,7 +196,7 @@ void process_take_input(struct hosted_operator *op, const struct input *input)
     struct input borrowed = *input;
     borrowed.call |= (uint64_t)op->number << CALL_NUMBER_BITS;
     op->run.has_used_endpoint = true;
-    if (input->peer_or_null != NULL) { /* a call begins */
+    if (input->kind == INPUT_OPEN || input->kind == INPUT_HTTP || input->kind == INPUT_KAFKA) {
         struct hosted_operator *borrower = borrower_of(op);
         if (borrower != NULL) {
             op->run.is_lent = true;

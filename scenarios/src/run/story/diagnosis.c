@@ -138,7 +138,12 @@ static bool is_same_failure(const struct traced_run *run, uint32_t a, uint32_t b
 static void find_failure(struct inquiry *inquiry)
 {
     struct diagnosis *diagnosis = &inquiry->diagnosis;
-    diagnosis->failure = last_failure(inquiry->run, inquiry->end);
+    const struct journal_entry *last =
+        inquiry->end == 0 ? NULL : trace_entry(inquiry->run, inquiry->end - 1);
+    const bool has_just_thrown =
+        last != NULL && last->kind == HOST_HALF_FAILED && last->code == SINK_REASON_EXCEPTION;
+    diagnosis->failure =
+        has_just_thrown ? inquiry->end - 1 : last_failure(inquiry->run, inquiry->end);
     while (diagnosis->failure != NO_POSITION) {
         const uint32_t before = last_failure(inquiry->run, diagnosis->failure);
         if (before == NO_POSITION || !is_same_failure(inquiry->run, before, diagnosis->failure)) {
