@@ -290,9 +290,12 @@ build/%_test: $$(call test_objects,$$*_test) $$(call members_of,$$*_test) \
 	[ $$status -eq 0 ] && echo "$$trace" | grep -o 'build/[^()]*\.o' >$@.members
 
 # A run never fails here, so that one failure does not hide the next: tools/tally judges the logs.
-# The cache decides whether a test runs.
+# The cache decides whether a test runs. Asking it costs more than most tests, so it leaves a note
+# beside a test that has passed and depends only on its binary and on $GATE_CONTEXT.
 build/%_test.log: build/%_test $$(call test_binary,$$*_test) FORCE
-	@status=0; export SINKPROOF=$(call tested,$*); \
+	@[ -s $@ ] && [ $<.passed -nt $< ] && read -r context <$<.passed && \
+	    [ "$$context" = "$${GATE_CONTEXT:-}" ] && exit; \
+	rm -f $<.passed; status=0; export SINKPROOF=$(call tested,$*); \
 	$(CACHED) test $(TEST_SECONDS) $< $(call test_objects,$*_test) -- $(call test_binary,$*_test) \
 	    >$@ 2>&1 || status=$$?; \
 	printf '[   EXIT   ] %d %s\n' $$status $< >>$@; [ $$status -eq 0 ] || cat $@
@@ -572,6 +575,7 @@ run: ## install what is missing, build, and watch `check` find, replay and pass 
 
 test: ## install what is missing, build, and run the fast part of the gates
 	@tools/setup test
+	@python3 -m compileall -q -f --invalidation-mode checked-hash sinks/hosts/python/sinkproof tools/gates
 	+@$(GATES) $(TEST_STEPS) $(if $(WITH_CI_STEPS),$(CI_STEPS))
 
 check: ## install what is missing and run the slower gates too

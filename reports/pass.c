@@ -88,7 +88,7 @@ static void finish(const struct line *line)
 void report_pass_claim(FILE *file, const struct report_run *run)
 {
     (void)fprintf(file, "%s, in ", run->scope_or_null->guarantee);
-    print_count(file, run->runs - run->limited - run->refused - run->vacuous, "run", "s");
+    print_count(file, run->runs - run->limited - run->refused, "run", "s");
 }
 
 void report_pass_tried(FILE *file, const struct report_scope *scope)

@@ -119,7 +119,11 @@ def test(seconds: str, binary: str, *rest: str) -> int:
             parts += [inputs.of_tree(Path()), inputs.of_machine()]
         return inputs.combine(parts)
 
-    return run(["timeout", seconds, binary], digest)
+    status = run(["timeout", seconds, binary], digest)
+    if status == 0 and not reaches_outside and (context := os.environ.get("GATE_CONTEXT")):
+        sys.stdout.flush()
+        Path(f"{binary}.passed").write_text(f"{context}\n")
+    return status
 
 
 if __name__ == "__main__":

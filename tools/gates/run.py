@@ -18,6 +18,7 @@ import tempfile
 from pathlib import Path
 
 import cached
+import inputs
 import step
 from step import Result
 
@@ -102,7 +103,10 @@ def main(words: list[str]) -> int:
         return 0
     if "-j" not in flags:
         options, dashes, variables = flags.partition(" -- ")
-        os.environ["MAKEFLAGS"] = f"{options} -j{len(os.sched_getaffinity(0))}{dashes}{variables}"
+        jobs = len(os.sched_getaffinity(0)) + 1  # some tests wait for a timeout
+        os.environ["MAKEFLAGS"] = f"{options} -j{jobs}{dashes}{variables}"
+    context = inputs.combine([inputs.of_settings(), inputs.of_machine()])
+    os.environ["GATE_CONTEXT"] = "" if inputs.cache_folder() is None else context
     cached.forget_unused()
     results: dict[str, Result] = {}
     for name in steps:

@@ -102,6 +102,16 @@ def test_a_source_setting_or_tool_repeats_a_step():
     assert not made("shared")
 
 
+def test_the_context_of_unit_tests_follows_settings_and_tools():
+    Path("Makefile").write_text(MAKEFILE + "tell: ; @echo $$GATE_CONTEXT >>../made; exit 1\n")
+    script("../bin/gcc", "true")
+    contexts = (
+        made("tell") + made("tell", N="2") + made("tell", PATH=f"../bin:{os.environ['PATH']}")
+    )
+    assert len(set(contexts)) == 3 and made("tell") == contexts[:1]
+    assert not made("tell", SINKPROOF_CACHE="off")
+
+
 def test_a_source_that_a_step_does_not_read_repeats_only_the_others():
     assert made("a", "b", GATE_UNREAD="a:*.md")
     Path("notes.md").write_text("new")

@@ -101,7 +101,7 @@ void workshop_make_kit(struct workshop *workshop)
                   "\"$SINKPROOF\" new-sink my-sink && cp my-sink/*.json . &&"
                   " cp \"$ROOT/scenarios/src/setup/plugin/raw_sink.c.in\" sink.c &&"
                   " for part in base/allocator base/bytes base/check port/decode port/generic; do"
-                  "  cc -std=c11 -O1 -I\"$ROOT\" -fPIC -fvisibility=hidden"
+                  "  $(command -v ccache) cc -std=c11 -O1 -I\"$ROOT\" -fPIC -fvisibility=hidden"
                   "   -c \"$ROOT/sinks/$part.c\" -o $(basename $part).o || exit 1; done &&"
                   " ar rc kit.a *.o",
                   0);
