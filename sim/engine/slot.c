@@ -89,8 +89,13 @@ bool slot_drain_if_due(struct job *job)
         return false;
     }
     slots->first_covering = slots->first_covering == 0 ? job->covering : slots->first_covering;
-    if (job->covering == slots->first_covering || job->stop != STOP_NONE || job->stopping != 0) {
+    if (job->stop != STOP_NONE || job->stopping != 0) {
         return false;
+    }
+    for (uint32_t i = 0; i < job->subtasks; i++) {
+        if (job->tasks[i].noticed <= slots->first_covering) {
+            return false;
+        }
     }
     slots->are_drained = true;
     for (uint32_t i = 0; i < job->config->sources; i++) {

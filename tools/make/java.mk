@@ -19,8 +19,8 @@ $(JAVA_HOST): sinks/hosts/java/pom.xml sinks/hosts/java/sinkproof-flink.pom \
 
 build/flink/classpath: $(JAVA_HOST)
 
-# One jar serves both, so the tests are compiled once and run on each.
-FLINK_VERSIONS := 2.2.0 1.20.5
+# One jar serves all, so the tests are compiled once and run on each.
+FLINK_VERSIONS := 2.2.0 1.20.5 2.0.1 2.1.1 2.3.0
 JAVA_TEST_PATHS := $(FLINK_VERSIONS:%=build/java/flink-%.classpath)
 
 $(JAVA_TEST_PATHS): build/java/flink-%.classpath: sinks/hosts/java/pom.xml | $(JAVA_HOST)
@@ -33,9 +33,14 @@ build/java/tests.ok: $(JAVA_HOST) sinks/hosts/java/checkstyle.xml \
 	$(MAVEN) -f sinks/hosts/java/pom.xml -Ptests test-compile checkstyle:check
 	@touch $@
 
-CONFORMANCE_SEEDS ?= 1-30
+java-test: build/sinkproof shim build/java/tests.ok $(firstword $(JAVA_TEST_PATHS)) ## the Java host: lint and unit tests
+	tools/interop/offline tools/java-test 0 $(firstword $(JAVA_TEST_PATHS))
 
-java-test: build/sinkproof shim build/java/tests.ok $(JAVA_TEST_PATHS) ## the Java host: lint, unit tests, conformance
+CONFORMANCE_SEEDS ?= 18
+CHECK_STEPS += java-conformance
+
+.PHONY: java-conformance
+java-conformance: build/sinkproof shim build/java/tests.ok $(JAVA_TEST_PATHS) ## on each version of Flink, the host makes the calls of a MiniCluster; CONFORMANCE_SEEDS=18
 	tools/interop/offline tools/java-test $(CONFORMANCE_SEEDS) $(JAVA_TEST_PATHS)
 
 JAVA_EXAMPLES := BigQueryAtLeastOnce BigQueryExactlyOnce BigQueryBuffered BigtableAtLeastOnce \

@@ -243,39 +243,6 @@
       <id>tests</id>
       <dependencies>
         <dependency>
-          <groupId>org.apache.flink</groupId>
-          <artifactId>flink-streaming-java</artifactId>
-          <version>${flink.version}</version>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.apache.flink</groupId>
-          <artifactId>flink-runtime</artifactId>
-          <version>${flink.version}</version>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.apache.flink</groupId>
-          <artifactId>flink-core</artifactId>
-          <version>${flink.version}</version>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.apache.flink</groupId>
-          <artifactId>flink-test-utils-junit</artifactId>
-          <version>${flink.version}</version>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
           <groupId>org.junit.platform</groupId>
           <artifactId>junit-platform-console</artifactId>
           <version>1.11.4</version>

@@ -35,6 +35,7 @@ final class DrivenTask extends StreamTask<Object, OneInputStreamOperator<Object,
   private ThrowingConsumer<StreamRecord<Object>, Exception> firstOperator;
   private StreamElementSerializer<Object> serializer;
   private SortedInput sorted;
+  private boolean hasEnded;
   private long watermark = Long.MIN_VALUE;
 
   DrivenTask(Environment environment, Execution execution) throws Exception {
@@ -102,6 +103,9 @@ final class DrivenTask extends StreamTask<Object, OneInputStreamOperator<Object,
   }
 
   private void take(StreamElement element, Gate.Channel channel) throws Exception {
+    if (hasEnded) {
+      return; // Like Flink's FinishedDataOutput. It hits what follows the final checkpoint.
+    }
     if (element.isRecord() && sorted != null) {
       sorted.add(element.asRecord());
     } else if (element.isRecord()) {
@@ -131,6 +135,7 @@ final class DrivenTask extends StreamTask<Object, OneInputStreamOperator<Object,
       advance(Long.MAX_VALUE);
     }
     operatorChain.endInput(1);
+    hasEnded = true;
     gate.run(() -> execution.ended.complete(null));
     return DataInputStatus.END_OF_DATA;
   }

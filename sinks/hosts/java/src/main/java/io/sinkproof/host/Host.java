@@ -4,16 +4,16 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Passes each command to its operator. */
+/** Passes each command to its slot, which the protocol calls an operator. */
 final class Host {
-  private final Entry entry;
+  private final Job<?> job;
   private final Consumer<Map<String, Object>> replies;
-  private final Map<Long, Attempt> operators = new HashMap<>();
+  private final Map<Long, Slot> operators = new HashMap<>();
   private final Map<Long, ThreadGroup> groups = new HashMap<>();
   private final UserCode userCode = new UserCode();
 
-  Host(Entry entry, Consumer<Map<String, Object>> replies) {
-    this.entry = entry;
+  Host(Job<?> job, Consumer<Map<String, Object>> replies) {
+    this.job = job;
     this.replies = replies;
   }
 
@@ -21,14 +21,14 @@ final class Host {
   synchronized void accept(Command command) {
     if (command.op().equals("run")) {
       Seeds.restart(Long.parseUnsignedLong(command.text("seed")));
-      entry.reset();
+      job.reset();
       return;
     }
     long number = command.number("operator");
     if (command.op().equals("open") && !operators.containsKey(number)) {
       operators.put(number, start(number, command));
     }
-    Attempt operator = operators.get(number);
+    Slot operator = operators.get(number);
     if (operator == null) {
       if (!command.op().equals("kill") && !command.op().equals("proceed")) {
         throw new IllegalArgumentException(command.op() + " for the unknown operator " + number);
@@ -42,10 +42,10 @@ final class Host {
     }
   }
 
-  private Attempt start(long number, Command open) {
+  private Slot start(long number, Command open) {
     Routes.enter(open.text("endpoint"));
     ThreadGroup group = groups.computeIfAbsent(number, key -> new ThreadGroup("operator " + key));
-    return entry.create(open, userCode, group, reply -> forward(number, reply));
+    return new Slot(job, open, userCode, group, reply -> forward(number, reply));
   }
 
   private void forward(long number, Map<String, Object> reply) {

@@ -6,10 +6,9 @@ import io.sinkproof.StreamUnderTest;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /** The user's operators on Flink's own tasks, and what their slots share during a run. */
-final class Job<T> implements Entry {
+final class Job<T> {
   private static final int PROTOCOL = 2;
   private static final String UNSERVED_ENDPOINT = "127.0.0.1:1";
 
@@ -48,8 +47,7 @@ final class Job<T> implements Entry {
   }
 
   /** Returns the protocol's first line. */
-  @Override
-  public Map<String, Object> hello() throws Exception {
+  Map<String, Object> hello() throws Exception {
     Contract contract = user.contract();
     Map<String, Object> hello = new LinkedHashMap<>();
     hello.put("op", "hello");
@@ -99,15 +97,8 @@ final class Job<T> implements Entry {
     return plan;
   }
 
-  @Override
-  public Attempt create(
-      Command open, UserCode userCode, ThreadGroup group, Consumer<Map<String, Object>> replies) {
-    return new Slot(this, open, userCode, group, replies);
-  }
-
   /** Forgets the last run. */
-  @Override
-  public synchronized void reset() {
+  synchronized void reset() {
     snapshots.clear();
     deployments.clear();
     lastFromStart = null;

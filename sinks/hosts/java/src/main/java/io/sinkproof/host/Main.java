@@ -51,9 +51,14 @@ public final class Main {
   private static Host start(String className) {
     String message;
     try {
-      requireFlink();
+      FlinkVersions.requireSupported();
+      CallPatcher.install(Agent.instrumentation());
       GsFileSystem.install();
-      return greet(Entry.load(className), Reader.isDeclaredBy(className));
+      Job<?> job = JobLoader.load(className);
+      Map<String, Object> hello = new LinkedHashMap<>(job.hello());
+      hello.put("reads", Reader.isDeclaredBy(className));
+      send(hello);
+      return new Host(job, Main::send);
     } catch (Refusal e) {
       message = e.getMessage();
     } catch (Exception | LinkageError e) {
@@ -65,33 +70,6 @@ public final class Main {
     }
     send(Map.of("op", "refused", "message", message));
     return null;
-  }
-
-  private static Host greet(Entry entry, boolean reads) throws Exception {
-    try {
-      Map<String, Object> hello = new LinkedHashMap<>(entry.hello());
-      hello.put("reads", reads);
-      send(hello);
-      return new Host(entry, Main::send);
-    } catch (Topology.NeedsTasks e) {
-      return greet(((Subject<?>) entry).onTasks(), reads);
-    }
-  }
-
-  private static void requireFlink() throws Refusal {
-    String[] needed = {
-      "org/apache/flink/api/common/operators/MailboxExecutor$MailOptions.class",
-      "org/apache/flink/runtime/metrics/groups/InternalSinkWriterMetricGroup.class",
-      "org/apache/flink/streaming/api/connector/sink2/SupportsPreCommitTopology.class"
-    };
-    for (String name : needed) {
-      if (ClassLoader.getSystemResource(name) == null) {
-        throw new Refusal(
-            "the class path needs flink-streaming-java 1.20 or later, with its dependencies; "
-                + "it has no "
-                + name);
-      }
-    }
   }
 
   private static synchronized void send(Map<String, Object> reply) {

@@ -17,7 +17,7 @@ import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
  * One attempt of a TaskManager with one slot. As with Flink's slot sharing, it runs a subtask of
  * each vertex. sinkproof sees it as one operator: it has one endpoint, and it crashes as a whole.
  */
-final class Slot implements Attempt {
+final class Slot {
   /** What a failure is attributed to. */
   static final String COORDINATOR = "an OperatorCoordinator";
 
@@ -68,8 +68,7 @@ final class Slot implements Attempt {
   }
 
   /** Takes any command but {@code close} and {@code kill}. The first is {@code open}. */
-  @Override
-  public void submit(Command command) {
+  void submit(Command command) {
     if (!reporter.isConnected()) {
       return;
     }
@@ -85,8 +84,7 @@ final class Slot implements Attempt {
   }
 
   /** Ends the attempt, which then replies {@code closed}. */
-  @Override
-  public synchronized void stop(boolean kill) {
+  synchronized void stop(boolean kill) {
     killed |= kill;
     if (!stopped.isDone()) {
       finishes = !kill && reporter.isConnected() && mode != null && mode.mayFinish();

@@ -85,19 +85,23 @@ final class Snapshot {
 
   /**
    * Returns the share of one subtask, at the parallelism that the vertex has now. Flink promises no
-   * order among the states of several former subtasks, so it may be reversed.
+   * order among the states of several former subtasks, so it may be reversed. Returns null if the
+   * vertex had no state at all, for which Flink restores nothing.
    */
   synchronized JobManagerTaskRestore share(JobVertex vertex, int index, boolean reversed) {
     KeyGroupRange keys =
         KeyGroupRangeAssignment.computeKeyGroupRangeForOperatorIndex(
             Plan.maxParallelism(vertex), vertex.getParallelism(), index);
     TaskStateSnapshot task = new TaskStateSnapshot();
+    boolean hasState = false;
     for (OperatorIDPair ids : vertex.getOperatorIDs()) {
       OperatorID operator = ids.getGeneratedOperatorID();
       var old = List.copyOf(states.getOrDefault(operator, Map.of()).values());
       if (old.isEmpty()) {
         continue;
       }
+      hasState |= coordinators.get(operator) != null;
+      hasState |= old.stream().anyMatch(OperatorSubtaskState::hasState);
       int now = vertex.getParallelism();
       task.putSubtaskStateByOperatorID(
           operator,
@@ -110,7 +114,7 @@ final class Snapshot {
               .setRawKeyedState(select(old, OperatorSubtaskState::getRawKeyedState, keys))
               .build());
     }
-    return new JobManagerTaskRestore(id, task);
+    return hasState ? new JobManagerTaskRestore(id, task) : null;
   }
 
   /** Returns whether the plan has every operator that has state here, as Flink requires. */

@@ -1,12 +1,13 @@
 package io.sinkproof.conformance;
 
 import java.io.IOException;
-import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.apache.flink.api.common.eventtime.Watermark;
+import org.apache.flink.api.common.typeinfo.Types;
 import org.apache.flink.api.connector.sink2.Committer;
 import org.apache.flink.api.connector.sink2.CommitterInitContext;
 import org.apache.flink.api.connector.sink2.CommittingSinkWriter;
@@ -17,19 +18,40 @@ import org.apache.flink.api.connector.sink2.SupportsCommitter;
 import org.apache.flink.api.connector.sink2.SupportsWriterState;
 import org.apache.flink.api.connector.sink2.WriterInitContext;
 import org.apache.flink.core.io.SimpleVersionedSerializer;
+import org.apache.flink.streaming.api.connector.sink2.CommittableMessage;
+import org.apache.flink.streaming.api.connector.sink2.CommittableSummary;
+import org.apache.flink.streaming.api.connector.sink2.SupportsPostCommitTopology;
+import org.apache.flink.streaming.api.datastream.DataStream;
 
 /**
  * Logs every call with its arguments. Each record becomes a committable, some commits are retried,
  * and the number of writer states varies, so that a log shows how both are redistributed.
  */
-record RecordingSink(RecordingSink.Outside outside)
-    implements Sink<String>, SupportsWriterState<String, String>, SupportsCommitter<String> {
+record RecordingSink()
+    implements Sink<String>,
+        SupportsWriterState<String, String>,
+        SupportsCommitter<String>,
+        SupportsPostCommitTopology<String> {
+  /** The writer throws for a record that starts with this. */
+  static final String REJECTED = "rejected";
 
-  interface Outside extends Serializable {
-    /** Returns the log of a new writer or committer. */
-    Consumer<String> newLog(String role, InitContext init);
+  /** The first attempt of the committer throws for a record that starts with this. */
+  static final String UNCOMMITTED = "uncommitted";
 
-    void deliver(String record) throws IOException;
+  @Override
+  @SuppressWarnings({"deprecation", "removal"}) // Its successor differs in Flink 1.20.
+  public void addPostCommitTopology(DataStream<CommittableMessage<String>> committed) {
+    committed
+        .filter(message -> message instanceof CommittableSummary)
+        .map(
+            message ->
+                "summary %d with %d"
+                    .formatted(
+                        message.getCheckpointIdOrEOI(),
+                        ((CommittableSummary<?>) message).getNumberOfCommittables()))
+        .transform(
+            "after", Types.STRING, new RecordingOperator.Factory(RecordingOperator.Role.AFTER))
+        .uid("after");
   }
 
   @Override
@@ -40,12 +62,12 @@ record RecordingSink(RecordingSink.Outside outside)
   @Override
   public StatefulSinkWriter<String, String> restoreWriter(
       WriterInitContext init, Collection<String> states) {
-    return new Writer(init, "restoreWriter " + states);
+    return new Writer(init, "restoreWriter " + new TreeSet<>(states));
   }
 
   @Override
   public Committer<String> createCommitter(CommitterInitContext init) {
-    Consumer<String> log = outside.newLog("committer", init);
+    Consumer<String> log = Log.of("committer", init.getTaskInfo());
     log.accept("createCommitter " + describe(init));
     return new Committer<>() {
       @Override
@@ -57,14 +79,17 @@ record RecordingSink(RecordingSink.Outside outside)
           String committable = request.getCommittable();
           if (request.getNumberOfRetries() < Math.floorMod(committable.hashCode(), 8) - 5) {
             request.retryLater();
-          } else {
-            outside.deliver(committable);
+          }
+          if (committable.startsWith(UNCOMMITTED) && init.getTaskInfo().getAttemptNumber() == 0) {
+            throw new IOException(committable);
           }
         }
       }
 
       @Override
-      public void close() {}
+      public void close() {
+        log.accept("close");
+      }
     };
   }
 
@@ -79,9 +104,9 @@ record RecordingSink(RecordingSink.Outside outside)
   }
 
   private static String describe(InitContext init) {
-    return "%d/%d from %s"
+    return "attempt %d of %d subtasks from %s"
         .formatted(
-            init.getTaskInfo().getIndexOfThisSubtask(),
+            init.getTaskInfo().getAttemptNumber(),
             init.getTaskInfo().getNumberOfParallelSubtasks(),
             init.getRestoredCheckpointId());
   }
@@ -94,13 +119,16 @@ record RecordingSink(RecordingSink.Outside outside)
 
     Writer(WriterInitContext init, String call) {
       subtask = init.getTaskInfo().getIndexOfThisSubtask();
-      log = outside.newLog("writer", init);
+      log = Log.of("writer", init.getTaskInfo());
       log.accept(call + " " + describe(init));
     }
 
     @Override
-    public void write(String record, Context context) {
+    public void write(String record, Context context) throws IOException {
       log.accept("write " + record + " " + context.timestamp() + " " + context.currentWatermark());
+      if (record.startsWith(REJECTED)) {
+        throw new IOException(record);
+      }
       records.add(record);
     }
 
@@ -133,6 +161,8 @@ record RecordingSink(RecordingSink.Outside outside)
     }
 
     @Override
-    public void close() {}
+    public void close() {
+      log.accept("close");
+    }
   }
 }

@@ -100,13 +100,14 @@ class AgentTest {
   @Test
   void allCopiesOfASinkShareWhatItsBuilderDraws() throws Exception {
     List<UUID> drawn = new ArrayList<>();
-    Subject<String> subject =
-        new Subject<>(
+    Job<String> subject =
+        Driver.job(
             new Driver.User(
                 setup -> {
                   drawn.add(UUID.randomUUID());
                   return new ScriptedSink();
                 }));
+    drawn.clear();
     Seeds.restart(1);
     subject.hello();
     subject.hello();

@@ -38,19 +38,19 @@ class BuildRequestsTest {
         () -> {
           throw new IllegalStateException("UNAVAILABLE");
         };
-    Subject<String> subject = new Subject<>(new User(Committers.GLOBAL, failing));
-    assertEquals("global", subject.hello().get("committer"));
-    Driver driver = new Driver(subject);
-    assertEquals("build", driver.open("writer").get("call"));
+    Job<String> job = Driver.job(new User(Committers.GLOBAL, failing));
+    assertEquals("global", job.hello().get("committer"));
+    Driver driver = new Driver(job);
+    assertEquals("build", driver.open().get("call"));
     driver.close();
   }
 
   @Test
   void wronglyDeclaredCommittersEndTheCheck() throws Exception {
-    Driver driver = new Driver(new Subject<>(new User(Committers.NONE, ScriptedSink::new)));
-    Map<String, Object> reply = driver.open("writer");
-    assertEquals("sink", reply.get("call"));
-    assertTrue(reply.get("exception").toString().contains("the sink has \"subtask\""));
+    Driver driver = new Driver(Driver.job(new User(Committers.NONE, ScriptedSink::new)));
+    Map<String, Object> reply = driver.open();
+    assertEquals("unsupported", reply.get("call"));
+    assertTrue(reply.get("exception").toString().contains("the sink has a committer"));
     driver.close();
   }
 }

@@ -9,22 +9,31 @@ import io.sinkproof.Row;
 import io.sinkproof.Service;
 import io.sinkproof.Setup;
 import io.sinkproof.SinkUnderTest;
+import io.sinkproof.StreamUnderTest;
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.flink.api.connector.sink2.Sink;
 
-/** Plays sinkproof's side of the protocol for one operator at a time. */
+/** Plays sinkproof's side of the protocol for one slot. Channels have no delay. */
 final class Driver {
+  private static final Set<String> ANSWERS = Set.of("returned", "failed", "closed");
+
+  static {
+    CallPatcher.install(Agent.instrumentation());
+  }
+
+  /** The replies that answer no command. */
+  final BlockingQueue<Map<String, Object>> reports = new LinkedBlockingQueue<>();
+
   private final BlockingQueue<Map<String, Object>> replies = new LinkedBlockingQueue<>();
   private final Host host;
-  private long operator;
 
   record User(Function<Setup, Sink<String>> builder) implements SinkUnderTest<String> {
     @Override
@@ -44,39 +53,65 @@ final class Driver {
     }
   }
 
-  Driver(Sink<String> sink) {
-    this(subject(sink));
+  Driver(Sink<String> sink) throws Exception {
+    this(job(sink));
   }
 
-  Driver(Entry entry) {
-    host = new Host(entry, reply -> replies.add(overTheWire(reply)));
+  Driver(Job<?> job) {
+    host = new Host(job, reply -> hear(overTheWire(reply)));
   }
 
-  static Subject<String> subject(Sink<String> sink) {
-    return new Subject<>(new User(setup -> sink));
+  static Job<String> job(Sink<String> sink) throws Exception {
+    return job(new User(setup -> sink));
+  }
+
+  static Job<String> job(SinkUnderTest<String> user) throws Exception {
+    return job(new AttachedSink<>(user));
+  }
+
+  static Job<String> job(StreamUnderTest<String> user) throws Exception {
+    Job<String> job = new Job<>(user, "User");
+    job.hello();
+    return job;
   }
 
   static Map<String, Object> overTheWire(Map<String, Object> message) {
     return Json.parseObject(new String(Json.toLine(message), StandardCharsets.UTF_8));
   }
 
-  /** Returns the texts in a reply's data, without their version and length. */
-  static List<String> texts(Map<String, Object> reply) {
-    return ((List<?>) reply.get("data"))
-        .stream()
-            .map(data -> Base64.getDecoder().decode((String) data))
-            .map(bytes -> new String(bytes, 8, bytes.length - 8, StandardCharsets.UTF_8))
-            .toList();
-  }
-
-  /** Opens a new operator, to which the later commands go. */
-  Map<String, Object> open(String role, Object... keys) throws InterruptedException {
-    operator++;
+  /** Keys and values alternate, and override those of a streaming job with one subtask. */
+  Map<String, Object> open(Object... keys) throws InterruptedException {
     Map<String, Object> open = new HashMap<>();
-    open.putAll(Map.of("role", role, "subtask", 1, "parallelism", 3, "attempt", 2));
-    open.putAll(Map.of("job_id", "ab".repeat(16), "endpoint", "127.0.0.1:9"));
+    open.putAll(Map.of("subtask", 0, "parallelism", 1, "highest_parallelism", 3, "attempt", 2));
+    open.putAll(Map.of("job_id", "ab".repeat(16), "endpoint", "127.0.0.1:9", "deployment", 1));
+    open.putAll(Map.of("snapshot", 0, "checkpoints", true, "aligns", true, "chained", true));
     send(open, "open", keys);
     return reply();
+  }
+
+  /** Waits for the next report of this kind, and drops those before it. */
+  Map<String, Object> report(String op) throws InterruptedException {
+    while (true) {
+      Map<String, Object> report = reports.poll(1, TimeUnit.MINUTES);
+      assertNotNull(report, "no " + op);
+      if (report.get("op").equals(op)) {
+        return report;
+      }
+    }
+  }
+
+  /** Takes a checkpoint, and returns its acknowledgement. */
+  Map<String, Object> checkpoint(int id) throws InterruptedException {
+    call("barrier", "checkpoint", id, "snapshot", id, "kind", "checkpoint");
+    return report("acknowledged");
+  }
+
+  private void hear(Map<String, Object> reply) {
+    Object op = reply.get("op");
+    (ANSWERS.contains(op) ? replies : reports).add(reply);
+    if (op.equals("calling") || op.equals("emitted")) {
+      ForkJoinPool.commonPool().execute(() -> send("proceed", "delay", 0));
+    }
   }
 
   void send(String op, Object... keys) {
@@ -84,7 +119,7 @@ final class Driver {
   }
 
   private void send(Map<String, Object> command, String op, Object... keys) {
-    command.putAll(Map.of("op", op, "operator", operator));
+    command.putAll(Map.of("op", op, "operator", 1));
     for (int i = 0; i < keys.length; i += 2) {
       command.put((String) keys[i], keys[i + 1]);
     }
@@ -94,7 +129,6 @@ final class Driver {
   Map<String, Object> reply() throws InterruptedException {
     Map<String, Object> reply = replies.poll(2, TimeUnit.MINUTES);
     assertNotNull(reply, "no reply");
-    assertEquals(operator, reply.get("operator"));
     return reply;
   }
 

@@ -52,7 +52,9 @@ class ScriptedSink implements Sink<String>, SupportsCommitter<String> {
 
       @Override
       public Collection<String> prepareCommit() {
-        return records;
+        List<String> prepared = List.copyOf(records);
+        records.removeIf(record -> !record.equals("unclosable"));
+        return prepared;
       }
 
       @Override
@@ -75,7 +77,6 @@ class ScriptedSink implements Sink<String>, SupportsCommitter<String> {
           EVENTS.add(request.getCommittable() + " " + request.getNumberOfRetries());
           switch (request.getCommittable()) {
             case "already" -> request.signalAlreadyCommitted();
-            case "retry" -> request.retryLater();
             case "update" -> request.updateAndRetryLater("updated");
             case "known" -> request.signalFailedWithKnownReason(new IOException());
             case "unknown" -> request.signalFailedWithUnknownReason(new IOException("why"));

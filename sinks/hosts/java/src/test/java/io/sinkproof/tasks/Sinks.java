@@ -57,7 +57,10 @@ public final class Sinks {
     }
   }
 
-  /** Correct. It has a pre-write topology, and stores its rows in a post-commit topology. */
+  /**
+   * It has a pre-write topology, and stores its rows in a post-commit topology. That is wrong only
+   * if the input of a streaming job ends: a task drops what it gets after the end of its input.
+   */
   public static class WithTopologies extends Base {
     @Override
     public Sink<StringBuilder> sink(Setup setup) {

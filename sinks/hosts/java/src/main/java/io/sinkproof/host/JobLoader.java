@@ -3,27 +3,12 @@ package io.sinkproof.host;
 import io.sinkproof.SinkUnderTest;
 import io.sinkproof.StreamUnderTest;
 import io.sinkproof.sql.SqlFile;
-import java.io.IOException;
-import java.util.Map;
-import java.util.function.Consumer;
 
-/** What the user has named, in the form in which the host runs it. */
-interface Entry {
-  /** Returns the protocol's first line. */
-  Map<String, Object> hello() throws Exception;
+/** Loads the class or SQL file that the user has named. */
+final class JobLoader {
+  private JobLoader() {}
 
-  /** Forgets the last run. */
-  void reset();
-
-  /** Creates what an {@code open} command asks for. Its threads belong to the group. */
-  Attempt create(
-      Command open, UserCode userCode, ThreadGroup group, Consumer<Map<String, Object>> replies);
-
-  static Entry load(String className) throws Refusal, ReflectiveOperationException, IOException {
-    FlinkVersions.requireSupported();
-    if (Agent.instrumentation() != null) {
-      CallPatcher.install(Agent.instrumentation());
-    }
+  static Job<?> load(String className) throws Refusal, ReflectiveOperationException {
     if (className.endsWith(".sql")) {
       Planned<?> sql = SqlFile.load(className);
       return new Job<>(sql, sql.name());
@@ -48,11 +33,6 @@ interface Entry {
     if (user instanceof StreamUnderTest<?> stream) {
       return new Job<>(stream, type.getSimpleName());
     }
-    Subject<?> subject = new Subject<>((SinkUnderTest<?>) user);
-    return prefersTasks() ? subject.onTasks() : subject;
-  }
-
-  private static boolean prefersTasks() {
-    return "1".equals(System.getenv("SINKPROOF_FLINK_TASKS"));
+    return new Job<>(new AttachedSink<>((SinkUnderTest<?>) user), type.getSimpleName());
   }
 }
