@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The jars that the SQL files here need. Set the two versions to those of your job. -->
+<!-- The jars that the SQL files here need. Set the versions to those of your job. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>example</groupId>
@@ -9,6 +9,7 @@
   <properties>
     <flink.version>2.2.0</flink.version>
     <connector.version>5.0.0-2.2</connector.version>
+    <jdbc.version>4.0.0-2.0</jdbc.version>
   </properties>
   <dependencies>
     <dependency>
@@ -50,6 +51,16 @@
       <groupId>org.apache.flink</groupId>
       <artifactId>flink-connector-kafka</artifactId>
       <version>${connector.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.flink</groupId>
+      <artifactId>flink-connector-jdbc-postgres</artifactId>
+      <version>${jdbc.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <version>42.7.7</version>
     </dependency>
   </dependencies>
 </project>

@@ -1,9 +1,9 @@
--- The latest count of each item, buffered and written at least once.
+-- The latest count of each item in each warehouse, buffered and written at least once.
 CREATE TABLE stock (
   item STRING,
   warehouse STRING,
   quantity BIGINT,
-  PRIMARY KEY (item) NOT ENFORCED
+  PRIMARY KEY (item, warehouse) NOT ENFORCED
 ) WITH (
   'connector' = 'upsert-kafka',
   'topic' = 'stock',

@@ -16,7 +16,8 @@ struct follower {
     uint32_t *generations; /* by resource: of the record's effect in it */
     uint64_t *identities;  /* of its committables */
     uint32_t identity_count;
-    struct bytes buffer;                /* name of where it waits for its commit; empty: nowhere */
+    struct bytes buffer; /* name of where it waits for its commit; empty: nowhere */
+    const struct journal_entry *acknowledged; /* the barrier after the last hand-over */
     const struct journal_entry *handed; /* the hand-over whose barrier is still to come, or NULL */
     uint32_t commit;                    /* the last request to commit that buffer; 0: none */
     const char *receipt;                /* the names in its response, or NULL */
@@ -165,13 +166,23 @@ static bool is_of_its_writer(const struct follower *follower, const struct journ
            entry->attempt == follower->handed->attempt;
 }
 
+/* Flink's own tasks report a committable without its bytes, and perhaps after the writer's barrier. */
+static bool is_of_its_checkpoint(const struct follower *follower, const struct journal_entry *entry)
+{
+    return follower->acknowledged != NULL && entry->lane == follower->acknowledged->lane &&
+           entry->attempt == follower->acknowledged->attempt &&
+           entry->checkpoint == follower->checkpoint;
+}
+
 static bool
 follow_committable(struct follower *follower, const struct journal_entry *entry, struct bytes data)
 {
-    const bool holds = entry->record != 0 ? entry->record == follower->chain.record
-                                          : is_of_its_writer(follower, entry) &&
-                                                (follower->buffer.size == 0 ||
-                                                 message_has_name(data, follower->buffer));
+    const bool may_name_buffer =
+        data.size == 0 || follower->buffer.size == 0 || message_has_name(data, follower->buffer);
+    const bool holds = entry->record != 0
+                           ? entry->record == follower->chain.record
+                           : (is_of_its_writer(follower, entry) && may_name_buffer) ||
+                                 (data.size == 0 && is_of_its_checkpoint(follower, entry));
     if (holds) {
         follower->identities[follower->identity_count++] = entry->identity;
     }
@@ -229,6 +240,7 @@ static bool follow(struct follower *follower, uint32_t position)
             return false;
         }
         follower->handed = NULL;
+        follower->acknowledged = entry;
         follower->checkpoint = checkpoint_of(follower->run, position);
         return true;
     case HOST_CHECKPOINT_COMPLETED:

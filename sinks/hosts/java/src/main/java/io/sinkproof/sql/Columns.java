@@ -6,6 +6,8 @@ import io.sinkproof.host.Json;
 import io.sinkproof.host.Refusal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
+import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.types.logical.VarCharType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 
@@ -27,40 +30,73 @@ record Columns(ResolvedCatalogTable table, Wiring wiring) {
 
   private static final int SHORT_KEY = 8;
 
-  /** Returns the key as a contract takes it. */
-  String key() throws Refusal {
-    String given = wiring.flags().key();
-    Column column = keyColumn();
-    if (given != null && given.contains("=")) {
-      return given;
+  private static final int VERSION_DIGITS = 6;
+
+  /** Returns a row whose fields FAMILY:QUALIFIER are moved into the column of that family. */
+  static Map<String, Object> withCellsInFamilies(Map<String, Object> fields, RowType type) {
+    Map<String, Object> row = new HashMap<>(fields);
+    for (String name : fields.keySet()) {
+      String[] parts = name.split(":", 2);
+      if (parts.length == 2 && type.getFieldIndex(name) < 0) {
+        Map<Object, Object> cells =
+            new HashMap<>(row.get(parts[0]) instanceof Map<?, ?> family ? family : Map.of());
+        cells.put(parts[1], fields.get(name));
+        row.put(parts[0], cells);
+      }
     }
-    return column.getName() + storedName(column).map(name -> "=" + name).orElse("");
+    return row;
   }
 
-  /** Returns the column that tells the changes of a key apart, if the input is a changelog. */
-  Optional<Column> version() {
-    return inValue()
-        .filter(column -> wiring.rule().flag("changelog") && primaryKey().size() == 1)
-        .filter(column -> !primaryKey().contains(column.getName()))
-        .filter(column -> type(column).isAnyOf(LogicalTypeRoot.INTEGER, LogicalTypeRoot.BIGINT))
-        .findFirst();
+  /** Returns the key as a contract takes it: the key column, and the rest of the primary key. */
+  String key() throws Refusal {
+    Column first = keyColumn();
+    List<String> fields = new ArrayList<>(List.of(firstOfKey()));
+    findable()
+        .filter(column -> !column.equals(first) && primaryKey().contains(column.getName()))
+        .forEach(column -> fields.add(keyField(column)));
+    return String.join(",", fields);
   }
 
-  void describe(Contract contract) throws Refusal {
+  /** Returns the field that can tell the changes of a key apart. Whole numbers come first. */
+  Optional<String> version() {
+    Map<String, LogicalType> fields = new LinkedHashMap<>();
+    for (Column column : inValue().filter(it -> !primaryKey().contains(it.getName())).toList()) {
+      fields.put(column.getName(), type(column));
+      if (hasFamilies() && type(column) instanceof RowType family) {
+        family.getFields().stream()
+            .filter(cell -> !cell.getType().is(LogicalTypeRoot.DECIMAL))
+            .forEach(cell -> fields.put(column.getName() + ":" + cell.getName(), cell.getType()));
+      }
+    }
+    return fields.keySet().stream()
+        .filter(name -> !primaryKey().isEmpty() && holdsVersions(fields.get(name)))
+        .min(Comparator.comparing(it -> !fields.get(it).is(LogicalTypeFamily.INTEGER_NUMERIC)));
+  }
+
+  void describe(Contract contract, boolean isChangelog) throws Refusal {
     Column key = keyColumn();
+    Optional<String> version = version().filter(name -> isChangelog);
     List<String> rows = new ArrayList<>();
     for (Samples kind : Samples.values()) {
-      rows.add(new String(Json.toLine(row(kind, key)), StandardCharsets.UTF_8).strip());
+      Map<String, Object> row = row(kind, key);
+      version.ifPresent(name -> row.put(name, 1L));
+      rows.add(new String(Json.toLine(row), StandardCharsets.UTF_8).strip());
     }
     contract.rows(rows.toArray(String[]::new));
-    List<Column> others = inValue().filter(column -> !column.equals(key)).toList();
+    List<Column> others =
+        inValue()
+            .filter(column -> !column.equals(key) && !version.equals(Optional.of(column.getName())))
+            .toList();
     List<String> compared = new ArrayList<>(wiring.flags().compared());
     if (compared.isEmpty()) {
-      compared.add(key());
-      others.stream().filter(Columns::hasOneForm).forEach(column -> compared.add(column.getName()));
+      compared.add(firstOfKey());
+      others.stream().filter(Columns::hasOneForm).forEach(it -> compared.add(field(it.getName())));
     }
+    version
+        .filter(name -> compared.stream().noneMatch(it -> it.split("=")[0].equals(name)))
+        .ifPresent(name -> compared.add(field(name)));
     contract.fields(compared.toArray(String[]::new));
-    version().ifPresent(column -> contract.changelog(Changelog.UPSERTS, column.getName()));
+    version.ifPresent(name -> contract.changelog(Changelog.UPSERTS, name));
     if (!wiring.rule().flag("small_rows")) {
       others.stream()
           .filter(column -> isText(column) && length(column) == VarCharType.MAX_LENGTH)
@@ -70,18 +106,51 @@ record Columns(ResolvedCatalogTable table, Wiring wiring) {
     }
   }
 
+  /** A table of column families has its row key as such, whether or not it says so. */
   List<String> primaryKey() {
-    return table.getResolvedSchema().getPrimaryKey().map(key -> key.getColumns()).orElse(List.of());
+    var declared = table.getResolvedSchema().getPrimaryKey();
+    if (declared.isPresent()) {
+      return declared.get().getColumns();
+    }
+    // Flink refuses to shuffle a changelog without a declared key.
+    boolean isImplied = hasFamilies() && !wiring.options().containsKey("sink.parallelism");
+    return written()
+        .filter(column -> isImplied && column.isPhysical() && !type(column).is(LogicalTypeRoot.ROW))
+        .map(Column::getName)
+        .toList();
+  }
+
+  private boolean hasFamilies() {
+    return wiring.rule().flag("families");
+  }
+
+  private String firstOfKey() throws Refusal {
+    String given = wiring.flags().key();
+    return given != null && given.contains("=") ? given : keyField(keyColumn());
+  }
+
+  private String keyField(Column column) {
+    String name = column.getName();
+    return storedName(column).map(stored -> name + "=" + stored).orElse(field(name));
+  }
+
+  private String field(String name) {
+    String stored = wiring.storedName(name);
+    return stored.equals(name) ? name : name + "=" + stored;
+  }
+
+  /** Returns the columns whose stored values sinkproof can find. */
+  private Stream<Column> findable() {
+    return Stream.concat(inValue(), written().filter(it -> storedName(it).isPresent())).distinct();
   }
 
   /** A table keeps one row for each primary key, so only a part of that can tell rows apart. */
   private Column keyColumn() throws Refusal {
     String given = wiring.flags().key();
     List<Column> usable =
-        Stream.concat(inValue(), written().filter(column -> storedName(column).isPresent()))
+        findable()
             .filter(column -> primaryKey().isEmpty() || primaryKey().contains(column.getName()))
             .filter(Columns::holdsKeys)
-            .distinct()
             .toList();
     for (Column column : usable) {
       if (given == null || given.split("=", 2)[0].equals(column.getName())) {
@@ -142,7 +211,8 @@ record Columns(ResolvedCatalogTable table, Wiring wiring) {
       }
       return null;
     }
-    if (version().equals(Optional.of(column))) {
+    if (primaryKey().contains(column.getName())
+        && !(hasOneForm(column) && findable().anyMatch(column::equals))) {
       return Samples.PLAIN.of(type(column));
     }
     boolean isInPath = table.getPartitionKeys().contains(column.getName());
@@ -175,6 +245,16 @@ record Columns(ResolvedCatalogTable table, Wiring wiring) {
       case INTEGER, BIGINT -> true;
       case VARCHAR -> length(column) >= SHORT_KEY;
       case CHAR -> length(column) >= LONG_KEY;
+      default -> false;
+    };
+  }
+
+  private static boolean holdsVersions(LogicalType type) {
+    return switch (type.getTypeRoot()) {
+      case INTEGER, BIGINT, DOUBLE -> true;
+      case VARCHAR -> LogicalTypeChecks.getLength(type) >= VERSION_DIGITS;
+      case DECIMAL ->
+          LogicalTypeChecks.getPrecision(type) - LogicalTypeChecks.getScale(type) >= VERSION_DIGITS;
       default -> false;
     };
   }

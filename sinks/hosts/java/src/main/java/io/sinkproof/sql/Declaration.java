@@ -6,6 +6,7 @@ import io.sinkproof.sql.Script.Name;
 import io.sinkproof.sql.Script.Target;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.apache.flink.configuration.Configuration;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.internal.TableEnvironmentInternal;
@@ -14,8 +15,10 @@ import org.apache.flink.table.catalog.CatalogDatabaseImpl;
 import org.apache.flink.table.catalog.GenericInMemoryCatalog;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.catalog.exceptions.DatabaseAlreadyExistException;
+import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.factories.DynamicTableSinkFactory;
 import org.apache.flink.table.factories.FactoryUtil;
+import org.apache.flink.types.RowKind;
 
 /** Has Flink resolve the sink's definition. Every catalog is in memory, whatever the file says. */
 final class Declaration {
@@ -49,6 +52,26 @@ final class Declaration {
       return Rule.of(connector, factory.getClass().getName());
     } catch (RuntimeException | LinkageError e) {
       throw FlinkErrors.inOptions(e, target.options().values(), place);
+    }
+  }
+
+  /** Has the connector validate these options, and returns whether it then accepts deletes. */
+  static boolean acceptsDeletes(
+      Target target, ResolvedCatalogTable table, Map<String, String> options) throws Refusal {
+    try {
+      return FactoryUtil.createDynamicTableSink(
+              null,
+              Planner.identifier(target.name()),
+              table.copy(options),
+              Map.of(),
+              new Configuration(),
+              Declaration.class.getClassLoader(),
+              true)
+          .getChangelogMode(ChangelogMode.all())
+          .contains(RowKind.DELETE);
+    } catch (RuntimeException | LinkageError e) {
+      throw FlinkErrors.inOptions(
+          e, target.options().values(), target.definition().statement().first());
     }
   }
 

@@ -11,7 +11,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What is known about a connector: an entry of connectors.json, or an object inside one.
+ * What is known about a connector: an entry of connectors.json, or an object inside one. The first
+ * word of an entry's name is the connector's identifier.
  *
  * <ul>
  *   <li>like: the entry that supplies the members which this one lacks
@@ -24,7 +25,12 @@ import java.util.Set;
  *   <li>durations: options in milliseconds that the model must know, by their name in a contract
  *   <li>metadata: the metadata that may have any value; the rest stays NULL
  *   <li>message_key: the options that put columns into a message's key, and their stored names
- *   <li>changelog: whether a table with a primary key takes updates and deletes
+ *   <li>compacted: whether a topic is read by the last value of each key
+ *   <li>families: whether each column of a ROW type is a column family
+ *   <li>lower_case: whether the service folds the names of tables and columns
+ *   <li>starts: how the values of some options must start
+ *   <li>parameters: by option, a pattern for the parameters of its URL that are kept
+ *   <li>plan_sends_requests, needs_streaming: whether it does so
  *   <li>stored_key: the key's name at the service, if it is not the column's
  *   <li>commits_at_end: whether a streaming job commits at the end of input, without a checkpoint
  *   <li>small_rows: whether the client refuses large rows by default
@@ -36,8 +42,12 @@ record Rule(Map<?, ?> members) {
 
   /** Returns NONE for an unknown connector. */
   static Rule of(String connector, String factoryClass) {
-    Rule rule = named(connector);
-    return factoryClass.startsWith(rule.text("factory", "")) ? rule : NONE;
+    return connectors().stream()
+        .filter(name -> name.split(" ")[0].equals(connector))
+        .map(Rule::named)
+        .filter(rule -> factoryClass.startsWith(rule.text("factory", "")))
+        .findFirst()
+        .orElse(NONE);
   }
 
   static Set<String> connectors() {

@@ -4,9 +4,11 @@ import io.sinkproof.Contract;
 import io.sinkproof.host.Json;
 import io.sinkproof.host.Refusal;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.types.logical.LogicalType;
@@ -36,6 +38,8 @@ final class Schemas {
           contract.schema(
               spanner(name, row, key.isEmpty() ? List.of(columns.key().split("=")[0]) : key));
         }
+        case POSTGRES ->
+            contract.schema(postgres(wiring, row, new Columns(table, wiring).primaryKey()));
         default -> {}
       }
     } catch (IllegalArgumentException e) {
@@ -86,6 +90,36 @@ final class Schemas {
       default -> field.put("type", googleSql(type));
     }
     return field;
+  }
+
+  private static String postgres(Wiring wiring, RowType row, List<String> key) throws Refusal {
+    UnaryOperator<String> quote = name -> '"' + wiring.storedName(name).replace("\"", "\"\"") + '"';
+    List<String> parts = new ArrayList<>();
+    row.getFields().forEach(f -> parts.add(quote.apply(f.getName()) + " " + postgres(f.getType())));
+    if (!key.isEmpty()) {
+      parts.add(key.stream().map(quote).collect(Collectors.joining(", ", "PRIMARY KEY (", ")")));
+    }
+    String[] name = wiring.destination().split("\\.");
+    return (name.length > 1 ? "CREATE SCHEMA IF NOT EXISTS " + name[0] + "; " : "")
+        + "CREATE TABLE %s (%s)".formatted(wiring.destination(), String.join(", ", parts));
+  }
+
+  private static String postgres(LogicalType type) {
+    return switch (type.getTypeRoot()) {
+      case CHAR, VARCHAR -> "text";
+      case BINARY, VARBINARY -> "bytea";
+      case BOOLEAN -> "boolean";
+      case TINYINT, SMALLINT -> "smallint";
+      case INTEGER -> "integer";
+      case BIGINT -> "bigint";
+      case FLOAT -> "real";
+      case DOUBLE -> "double precision";
+      case DECIMAL -> "numeric";
+      case DATE -> "date";
+      case TIMESTAMP_WITHOUT_TIME_ZONE -> "timestamp";
+      case TIMESTAMP_WITH_LOCAL_TIME_ZONE -> "timestamptz";
+      default -> throw new IllegalArgumentException("the model has no type for " + type);
+    };
   }
 
   private static String spanner(String name, RowType row, List<String> key) {

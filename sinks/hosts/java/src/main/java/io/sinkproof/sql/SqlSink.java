@@ -1,6 +1,8 @@
 package io.sinkproof.sql;
 
+import io.sinkproof.Committers;
 import io.sinkproof.Contract;
+import io.sinkproof.Guarantee;
 import io.sinkproof.Row;
 import io.sinkproof.Service;
 import io.sinkproof.Setup;
@@ -9,11 +11,11 @@ import io.sinkproof.host.Planned;
 import io.sinkproof.host.Refusal;
 import io.sinkproof.sql.Script.Target;
 import java.util.Map;
-import org.apache.flink.api.common.RuntimeExecutionMode;
 import org.apache.flink.api.common.typeinfo.TypeInformation;
-import org.apache.flink.configuration.ExecutionOptions;
 import org.apache.flink.streaming.api.datastream.DataStream;
+import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
+import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.runtime.typeutils.InternalTypeInfo;
 import org.apache.flink.table.types.logical.RowType;
@@ -28,20 +30,36 @@ final class SqlSink implements Planned<RowData> {
   private final RowType rowType;
   private final Values values;
   private final Contract contract;
+  private final boolean isChangelog;
+
+  /** Of the current run. */
+  private volatile Changes changes = Changes.INSERTS;
 
   SqlSink(Target target, Flags flags) throws Refusal {
     this.target = target;
     ResolvedCatalogTable table = Declaration.resolve(target);
     wiring = new Wiring(target, table.getOptions(), Declaration.rule(target, table), flags);
     Columns columns = new Columns(table, wiring);
-    planner = new Planner(target, table, columns.version().isPresent());
+    planner = new Planner(target, table, columns.primaryKey());
     rowType = planner.rowType();
     String lengths = target.settings().get("table.exec.sink.type-length-enforcer");
     values = new Values(lengths != null && !lengths.equalsIgnoreCase("IGNORE"));
     contract =
         new Contract(wiring.service(), wiring.guarantee(), wiring.destination(), columns.key());
     wiring.declareDurations(contract);
-    columns.describe(contract);
+    Map<String, String> options = wiring.optionsFor(new Setup(HOST + ":1", contract.defaults()));
+    isChangelog =
+        wiring.keepsLatestRows()
+            && Declaration.acceptsDeletes(target, table, options)
+            && columns.version().isPresent();
+    columns.describe(contract, isChangelog);
+    if (isChangelog) {
+      Changes.declare(contract);
+    }
+    if (planSendsRequests()) {
+      boolean commits = wiring.guarantee() == Guarantee.EXACTLY_ONCE;
+      contract.buildSendsRequests(commits ? Committers.SUBTASK : Committers.NONE);
+    }
     Schemas.declare(contract, wiring, table);
   }
 
@@ -57,11 +75,12 @@ final class SqlSink implements Planned<RowData> {
 
   @Override
   public TypeInformation<RowData> type() {
-    return InternalTypeInfo.of(rowType);
+    return InternalTypeInfo.of(planner.dataType(changes).getLogicalType());
   }
 
   @Override
   public void enter(Setup setup) throws Refusal {
+    changes = isChangelog ? Changes.ofChangelog(setup) : Changes.INSERTS;
     if (wiring.service() == Service.FILES) {
       ModelFileSystem.mount(setup, false);
     }
@@ -76,7 +95,7 @@ final class SqlSink implements Planned<RowData> {
   /** Only the streaming planner takes a changelog. */
   @Override
   public boolean needsStreaming() {
-    return planner.isChangelog();
+    return isChangelog || wiring.rule().flag("needs_streaming");
   }
 
   @Override
@@ -86,15 +105,26 @@ final class SqlSink implements Planned<RowData> {
 
   @Override
   public void attach(DataStream<RowData> records, Setup setup) throws Refusal {
-    RuntimeExecutionMode mode =
-        records.getExecutionEnvironment().getConfiguration().get(ExecutionOptions.RUNTIME_MODE);
-    planner.attach(records, wiring.optionsFor(setup), mode == RuntimeExecutionMode.BATCH);
+    try {
+      planner.attach(records, wiring.optionsFor(setup), changes);
+    } catch (RuntimeException | LinkageError e) {
+      if (planSendsRequests() && !(e instanceof ValidationException || e instanceof LinkageError)) {
+        throw e; // The job starts again.
+      }
+      throw FlinkErrors.inOptions(
+          e, target.options().values(), target.definition().statement().first());
+    }
   }
 
   @Override
   public RowData record(Row row) {
-    RowData record = values.row(row.fields(), rowType, "");
+    Map<String, Object> fields = Columns.withCellsInFamilies(row.fields(), rowType);
+    GenericRowData record = values.row(fields, rowType, "");
     record.setRowKind(row.kind());
-    return record;
+    return changes == Changes.BY_OTHER_KEY ? planner.underOtherKey(record, fields) : record;
+  }
+
+  private boolean planSendsRequests() {
+    return wiring.rule().flag("plan_sends_requests");
   }
 }

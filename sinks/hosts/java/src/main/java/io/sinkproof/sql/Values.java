@@ -65,7 +65,7 @@ record Values(boolean enforcesLengths) {
     List<LogicalType> children = type.getChildren();
     return switch (type.getTypeRoot()) {
       case CHAR, VARCHAR -> {
-        String text = (String) json;
+        String text = json instanceof Long version ? version.toString() : (String) json;
         yield fits(text.codePointCount(0, text.length()), type)
             ? StringData.fromString(text)
             : null;

@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Derives from a table's options where it writes, and points them at the model instead. */
 record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags) {
@@ -71,7 +73,19 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
       }
       match.appendReplacement(destination, Matcher.quoteReplacement(value));
     }
-    return match.appendTail(destination).toString();
+    return storedName(match.appendTail(destination).toString());
+  }
+
+  /** Returns whether the destination can be judged by the last change of each key. */
+  boolean keepsLatestRows() throws Refusal {
+    return rule.flag("compacted")
+        || List.of(Service.BIGQUERY, Service.BIGTABLE, Service.SPANNER, Service.POSTGRES)
+            .contains(service());
+  }
+
+  /** Returns the name that the service has for a table or column of the file. */
+  String storedName(String name) {
+    return rule.flag("lower_case") ? name.toLowerCase(Locale.ROOT) : name;
   }
 
   /** Declares the timeouts that the model must know, with the file's values as their defaults. */
@@ -124,7 +138,15 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
   private Map<String, String> replacements() throws Refusal {
     Map<String, String> replacements = new LinkedHashMap<>();
     for (String key : rule.part("set").names()) {
-      replacements.put(key, rule.part("set").text(key, null));
+      replacements.put(key, rule.part("set").text(key, null) + keptParameters(key));
+    }
+    for (String key : rule.part("starts").names()) {
+      String start = rule.part("starts").text(key, null);
+      if (!spelling(options.getOrDefault(key, start)).startsWith(spelling(start))) {
+        throw target
+            .placeOf(key)
+            .refusal("sinkproof has a model only if '%s' starts with %s".formatted(key, start));
+      }
     }
     for (String flag : flags.endpointOptions()) {
       String[] parts = flag.split("=", 2);
@@ -134,9 +156,21 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
     if (rule.part("set").names().isEmpty()
         && !flags.tls()
         && replacements.values().stream().noneMatch(v -> v.matches(".*\\{(endpoint|port)}.*"))) {
-      throw unknownConnector();
+      throw rule.names().isEmpty()
+          ? unknownConnector()
+          : target.placeOf("connector").refusal("this connector has no endpoint option; add --tls");
     }
     return replacements;
+  }
+
+  /** Returns those parameters of a replaced URL that change how the client writes. */
+  private String keptParameters(String key) {
+    String kept =
+        Stream.of(options.getOrDefault(key, "").split("[?&]"))
+            .skip(1)
+            .filter(parameter -> rule.part("parameters").matches(key, parameter))
+            .collect(Collectors.joining("&"));
+    return kept.isEmpty() ? "" : "?" + kept;
   }
 
   private void requireNoAddress(String key, String value) throws Refusal {

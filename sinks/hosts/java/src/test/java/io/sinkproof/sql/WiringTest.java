@@ -108,14 +108,38 @@ class WiringTest {
   }
 
   @Test
+  void aJdbcUrlKeepsOnlyTheParametersThatShapeItsWrites() throws Refusal {
+    String with = "'connector'='jdbc', 'table-name'='Shop.Orders', 'password'='secret', 'url'=";
+    String url = "'jdbc:postgresql://db.example/x?sslkey=/a&reWriteBatchedInserts=true&host=b'";
+    Wiring wiring = wiring(with + url, "org.apache.flink.Factory");
+    assertEquals("shop.orders", wiring.destination());
+    assertEquals("none", wiring.optionsFor(SETUP).get("password"));
+    assertEquals(
+        "jdbc:postgresql://127.0.0.1:7/sinkproof?reWriteBatchedInserts=true",
+        wiring.optionsFor(SETUP).get("url"));
+    Wiring other = wiring(with + "'jdbc:mysql://db.example/x'", "org.apache.flink.Factory");
+    assertRefused("starts with jdbc:postgresql:", () -> other.optionsFor(SETUP));
+  }
+
+  @Test
+  void aConnectorWithoutAnEndpointNeedsTls() throws Refusal {
+    String with = "'connector'='bigquery', 'credentials.file'='/key.json'";
+    String factory = "com.google.cloud.flink.Factory";
+    assertRefused("add --tls", () -> wiring(with, factory).optionsFor(SETUP));
+    assertEquals(
+        Map.of("connector", "bigquery"), wiring(with, factory, "tls", "").optionsFor(SETUP));
+  }
+
+  @Test
   void everyRuleGivesAServiceAGuaranteeAndAnEndpoint() throws Refusal {
-    for (String connector : Rule.connectors()) {
-      String factory = connector.matches(".*kafka|filesystem") ? "org.apache" : "io.github";
+    for (String name : Rule.connectors()) {
+      String connector = name.split(" ")[0];
+      String factory = connector.matches(".*kafka|filesystem|jdbc") ? "org.apache" : "io.github";
       Wiring wiring = wiring("'connector'='" + connector + "'", factory + ".flink.gcp.Factory");
       assertEquals(wiring.service() == Service.FILES, wiring.guarantee() == Guarantee.EXACTLY_ONCE);
       assertTrue(
           wiring.optionsFor(SETUP).values().stream()
-              .anyMatch(value -> value.equals(SETUP.endpoint()) || value.startsWith("sinkproof:")));
+              .anyMatch(it -> it.contains(SETUP.endpoint()) || it.startsWith("sinkproof:")));
     }
   }
 }
