@@ -139,8 +139,11 @@ final class Slot {
     records = new RecordSource<>(job.user(), open.flag("object_reuse"));
     for (JobVertex vertex : plan.vertices()) {
       int end = deployment.runs(plan, vertex) ? vertex.getParallelism() : 0;
+      // Flink restores nothing to a vertex without state. A chained source always has some.
+      boolean hasSource = open.flag("chained") && plan.inputs(vertex).isEmpty();
+      boolean restores = snapshot != null && (hasSource || snapshot.hasState(vertex));
       for (int index = open.count("subtask"); index < end; index += slots) {
-        executions.add(new Execution(this, plan, vertex, index, snapshot));
+        executions.add(new Execution(this, plan, vertex, index, restores ? snapshot : null));
       }
     }
     if (plan.isolatesSlots() && !deployment.isBatch) {

@@ -75,6 +75,13 @@ final class Snapshot {
     return holdsData;
   }
 
+  synchronized boolean hasState(JobVertex vertex) {
+    return vertex.getOperatorIDs().stream()
+        .map(ids -> states.getOrDefault(ids.getGeneratedOperatorID(), Map.of()))
+        .flatMap(subtasks -> subtasks.values().stream())
+        .anyMatch(OperatorSubtaskState::hasState);
+  }
+
   /** Returns the committables that a subtask may get: its own, or any after rescaling. */
   synchronized List<Committables.Held> committables(OperatorID owner, JobVertex vertex, int index) {
     Map<Integer, List<Committables.Held>> old = held.getOrDefault(owner, Map.of());
@@ -85,23 +92,19 @@ final class Snapshot {
 
   /**
    * Returns the share of one subtask, at the parallelism that the vertex has now. Flink promises no
-   * order among the states of several former subtasks, so it may be reversed. Returns null if the
-   * vertex had no state at all, for which Flink restores nothing.
+   * order among the states of several former subtasks, so it may be reversed.
    */
   synchronized JobManagerTaskRestore share(JobVertex vertex, int index, boolean reversed) {
     KeyGroupRange keys =
         KeyGroupRangeAssignment.computeKeyGroupRangeForOperatorIndex(
             Plan.maxParallelism(vertex), vertex.getParallelism(), index);
     TaskStateSnapshot task = new TaskStateSnapshot();
-    boolean hasState = false;
     for (OperatorIDPair ids : vertex.getOperatorIDs()) {
       OperatorID operator = ids.getGeneratedOperatorID();
       var old = List.copyOf(states.getOrDefault(operator, Map.of()).values());
       if (old.isEmpty()) {
         continue;
       }
-      hasState |= coordinators.get(operator) != null;
-      hasState |= old.stream().anyMatch(OperatorSubtaskState::hasState);
       int now = vertex.getParallelism();
       task.putSubtaskStateByOperatorID(
           operator,
@@ -114,7 +117,7 @@ final class Snapshot {
               .setRawKeyedState(select(old, OperatorSubtaskState::getRawKeyedState, keys))
               .build());
     }
-    return hasState ? new JobManagerTaskRestore(id, task) : null;
+    return new JobManagerTaskRestore(id, task);
   }
 
   /** Returns whether the plan has every operator that has state here, as Flink requires. */

@@ -58,7 +58,7 @@ record Columns(ResolvedCatalogTable table, Wiring wiring) {
   }
 
   /** Returns the field that can tell the changes of a key apart. Whole numbers come first. */
-  Optional<String> version() {
+  private Optional<String> version() {
     Map<String, LogicalType> fields = new LinkedHashMap<>();
     for (Column column : inValue().filter(it -> !primaryKey().contains(it.getName())).toList()) {
       fields.put(column.getName(), type(column));
@@ -69,7 +69,7 @@ record Columns(ResolvedCatalogTable table, Wiring wiring) {
       }
     }
     return fields.keySet().stream()
-        .filter(name -> !primaryKey().isEmpty() && holdsVersions(fields.get(name)))
+        .filter(name -> holdsVersions(fields.get(name)))
         .min(Comparator.comparing(it -> !fields.get(it).is(LogicalTypeFamily.INTEGER_NUMERIC)));
   }
 
@@ -96,7 +96,11 @@ record Columns(ResolvedCatalogTable table, Wiring wiring) {
         .filter(name -> compared.stream().noneMatch(it -> it.split("=")[0].equals(name)))
         .ifPresent(name -> compared.add(field(name)));
     contract.fields(compared.toArray(String[]::new));
-    version.ifPresent(name -> contract.changelog(Changelog.UPSERTS, name));
+    if (version.isPresent()) {
+      contract.changelog(Changelog.UPSERTS, version.get());
+    } else if (isChangelog) {
+      contract.changelog(Changelog.UPSERTS);
+    }
     if (!wiring.rule().flag("small_rows")) {
       others.stream()
           .filter(column -> isText(column) && length(column) == VarCharType.MAX_LENGTH)

@@ -51,7 +51,7 @@ final class SqlSink implements Planned<RowData> {
     isChangelog =
         wiring.keepsLatestRows()
             && Declaration.acceptsDeletes(target, table, options)
-            && columns.version().isPresent();
+            && !columns.primaryKey().isEmpty();
     columns.describe(contract, isChangelog);
     if (isChangelog) {
       Changes.declare(contract);

@@ -4,7 +4,6 @@ import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
-import org.apache.flink.api.dag.Transformation;
 
 /** Workarounds for kafka-clients and KafkaSink. */
 public final class KafkaQuirks {
@@ -24,11 +23,6 @@ public final class KafkaQuirks {
    */
   public static boolean drawsInBusyLoop(Thread thread) {
     return BUSY_LOOP.matcher(thread.getName()).find();
-  }
-
-  /** KafkaSink walks upstream until it meets a co-location group. Here one process has them all. */
-  public static void coLocate(Transformation<?> input) {
-    input.setCoLocationGroupKey("sinkproof");
   }
 
   /**
