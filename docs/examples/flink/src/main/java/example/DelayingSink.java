@@ -19,6 +19,8 @@ import org.apache.flink.streaming.api.datastream.DataStream;
 
 /** Creates a task per order. With state, it holds each order back for one checkpoint. */
 class DelayingSink implements Sink<String>, SupportsWriterState<String, String> {
+  private static final long serialVersionUID = 1L;
+
   final Endpoint endpoint;
   private final boolean namesTasks;
   private final boolean keepsState;
@@ -104,6 +106,8 @@ class DelayingSink implements Sink<String>, SupportsWriterState<String, String> 
 
   /** A committer for each writer sends the orders. */
   static class Committed extends DelayingSink implements SupportsCommitter<String> {
+    private static final long serialVersionUID = 1L;
+
     Committed(Endpoint endpoint, boolean namesTasks, boolean keepsState) {
       super(endpoint, namesTasks, keepsState);
     }
@@ -137,6 +141,8 @@ class DelayingSink implements Sink<String>, SupportsWriterState<String, String> 
 
   /** One committer sends them all. */
   static final class Global extends Committed implements SupportsPreCommitTopology<String, String> {
+    private static final long serialVersionUID = 1L;
+
     Global(Endpoint endpoint, boolean namesTasks, boolean keepsState) {
       super(endpoint, namesTasks, keepsState);
     }
