@@ -19,7 +19,7 @@
     OPTION_JOBS, OPTION_HANG_AFTER, OPTION_SEEDS, OPTION_JSON, OPTION_OUT, OPTION_SHARD
 #define SQL_OPTIONS                                                                                \
     OPTION_TABLE, OPTION_SERVICE, OPTION_DESTINATION, OPTION_GUARANTEE, OPTION_COMPARE,            \
-        OPTION_ENDPOINT_OPTION
+        OPTION_ENDPOINT_OPTION, OPTION_CHANGELOG
 #define SELECTION_OPTIONS                                                                          \
     OPTION_PROFILE, OPTION_FLINK_CONFIG, OPTION_SINK, OPTION_CLASSPATH, OPTION_TLS,                \
         OPTION_WITHOUT_ORACLE, OPTION_KEY, SQL_OPTIONS

@@ -188,6 +188,7 @@ bool slot_hear(struct hosted_operator *op, json_t *reply)
         return false;
     } else if (words_equal(kind, "received")) {
         slot_receive(env, list, number_of(reply, "checkpoint"));
+        return !op->hosted->run.world->dirty; /* a crash may precede the snapshot */
     } else if (words_equal(kind, "restored")) {
         slot_restore(env, list);
     } else if (words_equal(kind, "acknowledged")) {

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #define ENDING     ".sql"
-#define FLAG_COUNT 7u
+#define FLAG_COUNT 8u
 
 struct flag {
     const char *name;
@@ -23,6 +23,7 @@ static struct flags flags_of(const struct options *options)
         {"guarantee", options->guarantee},
         {"compare", options->compare},
         {"endpoint-option", options->endpoint_option},
+        {"changelog", options->changelog},
         {"key", options->key},
     }};
 }

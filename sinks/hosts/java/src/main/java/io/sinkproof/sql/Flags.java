@@ -10,6 +10,7 @@ record Flags(
     String destination,
     String guarantee,
     String key,
+    String changelog,
     List<String> compared,
     List<String> endpointOptions,
     boolean tls) {
@@ -23,6 +24,7 @@ record Flags(
         properties.getProperty(PREFIX + "destination"),
         properties.getProperty(PREFIX + "guarantee"),
         properties.getProperty(PREFIX + "key"),
+        properties.getProperty(PREFIX + "changelog"),
         list(properties.getProperty(PREFIX + "compare")),
         list(properties.getProperty(PREFIX + "endpoint-option")),
         properties.containsKey(PREFIX + "tls"));

@@ -52,6 +52,11 @@ final class SqlSink implements Planned<RowData> {
         wiring.keepsLatestRows()
             && Declaration.acceptsDeletes(target, table, options)
             && !columns.primaryKey().isEmpty();
+    if (!isChangelog && "upserts".equals(flags.changelog())) {
+      throw target
+          .placeOf("connector")
+          .refusal("--changelog upserts needs a primary key, and a connector that accepts deletes");
+    }
     columns.describe(contract, isChangelog);
     if (isChangelog) {
       Changes.declare(contract);

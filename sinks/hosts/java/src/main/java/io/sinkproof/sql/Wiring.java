@@ -76,8 +76,14 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
     return storedName(match.appendTail(destination).toString());
   }
 
-  /** Returns whether the destination can be judged by the last change of each key. */
+  /** Returns whether the destination is judged by the last change of each key. */
   boolean keepsLatestRows() throws Refusal {
+    if (flags.changelog() != null) {
+      if (!List.of("none", "upserts").contains(flags.changelog())) {
+        throw new Refusal("--changelog \"" + flags.changelog() + "\"; allowed: none, upserts");
+      }
+      return flags.changelog().equals("upserts");
+    }
     return rule.flag("compacted")
         || List.of(Service.BIGQUERY, Service.BIGTABLE, Service.SPANNER, Service.POSTGRES)
             .contains(service());
