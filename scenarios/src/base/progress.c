@@ -7,8 +7,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#define SHOW_EVERY_MS 200
-#define LINE_EVERY_MS 5000
+#define SHOW_EVERY_MS  200
+#define ESTIMATE_AFTER 20 /* runs; the first ones include the start of a sink */
+#define LINE_EVERY_MS  5000
 
 uint64_t wall_milliseconds(void)
 {
@@ -58,7 +59,7 @@ void progress_show(struct progress *progress, uint64_t done)
     if (rate > 0) {
         (void)fprintf(stderr, ", %" PRIu64 " per s", rate);
     }
-    if (progress->total > done && done > 0) {
+    if (progress->total > done && done >= ESTIMATE_AFTER) {
         (void)fprintf(
             stderr, ", %" PRIu64 " s left", (progress->total - done) * elapsed / done / 1000 + 1);
     }

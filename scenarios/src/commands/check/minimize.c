@@ -11,10 +11,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PASSES_MAX    4u
-#define FRESH_SEEDS   24u
-#define TAPE_ATTEMPTS 400u
-#define ENTRIES_MAX   65536u
+#define PASSES_MAX     4u
+#define GROUP_SIZE_MAX 16u
+#define GROUP_DIVISOR  4u
+#define FRESH_SEEDS    24u
+#define TAPE_ATTEMPTS  400u
+#define ENTRIES_MAX    65536u
 /* The effort is counted in events, not time, so that the result is the same on every machine. */
 #define EVENTS_MAX            3000000u
 #define EVENTS_PER_FORK       5000u
@@ -152,14 +154,10 @@ static bool fails_under(struct search *search, const struct scenario *scenario, 
     return found;
 }
 
-static bool try_pick(struct search *search, uint32_t index, struct pick pick, uint32_t seeds)
+static bool try_recipe(struct search *search, const struct pick *recipe, uint32_t seeds)
 {
-    const size_t size = generator_recipe_size(search->generator);
-    struct pick *recipe = memcpy(memory_take(size), search->best->recipe, size);
     struct scenario_fault fault;
-    recipe[index] = pick;
     struct scenario *scenario = generator_build(search->generator, recipe, &fault);
-    free(recipe);
     if (scenario == NULL) {
         return false;
     }
@@ -171,8 +169,38 @@ static bool try_pick(struct search *search, uint32_t index, struct pick pick, ui
     }
     scenario_destroy(search->scenario);
     search->scenario = scenario;
-    search->best->recipe[index] = pick;
+    memcpy(search->best->recipe, recipe, generator_recipe_size(search->generator));
     return true;
+}
+
+static struct pick *copy_recipe(const struct search *search)
+{
+    const size_t size = generator_recipe_size(search->generator);
+    return memcpy(memory_take(size), search->best->recipe, size);
+}
+
+static bool try_pick(struct search *search, uint32_t index, struct pick pick, uint32_t seeds)
+{
+    struct pick *recipe = copy_recipe(search);
+    recipe[index] = pick;
+    const bool is_kept = try_recipe(search, recipe, seeds);
+    free(recipe);
+    return is_kept;
+}
+
+/* Most picks do not matter to a failure, so one run can reset several. */
+static void reset_in_groups(struct search *search, uint32_t group_size)
+{
+    const uint32_t count = search->generator->rules.pick_count;
+    for (uint32_t at = 0; at < count && has_budget(search);) {
+        struct pick *recipe = copy_recipe(search);
+        for (uint32_t reset = 0; at < count && reset < group_size; at++) {
+            reset += recipe[at].alternative > 0 || recipe[at].steps > 0 ? 1 : 0;
+            recipe[at] = (struct pick){0};
+        }
+        (void)try_recipe(search, recipe, 0);
+        free(recipe);
+    }
 }
 
 /* Try the earlier alternatives, then bisect within a range. True if the pick became simpler. */
@@ -196,14 +224,22 @@ static bool simplify_pick(struct search *search, uint32_t index, uint32_t seeds)
 static void simplify(struct search *search)
 {
     const uint32_t seeds = is_hosted(search) ? FRESH_SEEDS_HOSTED : FRESH_SEEDS;
-    bool goes_on = true;
+    const uint32_t count = search->generator->rules.pick_count;
     shrink_tape(search);
-    for (uint32_t pass = 0; pass < PASSES_MAX && goes_on; pass++) {
-        goes_on = pass == 0;
-        for (uint32_t i = 0; i < search->generator->rules.pick_count && has_budget(search); i++) {
-            goes_on = simplify_pick(search, i, pass == 0 ? 0 : seeds) || goes_on;
+    for (uint32_t size = is_hosted(search) ? GROUP_SIZE_MAX : 0; size > 1; size /= GROUP_DIVISOR) {
+        reset_in_groups(search, size);
+    }
+    /* A pass ends at the last pick that the one before it simplified, unless it simplifies one itself. */
+    for (uint32_t pass = 0, end = count; pass < PASSES_MAX && end > 0; pass++) {
+        uint32_t next_end = 0;
+        for (uint32_t i = 0; i < (next_end > 0 ? count : end) && has_budget(search); i++) {
+            next_end = simplify_pick(search, i, pass == 0 ? 0 : seeds) ? i + 1 : next_end;
         }
-        shrink_tape(search);
+        const uint32_t choices = search->best->tape.count;
+        if (pass == 0 || next_end > 0) {
+            shrink_tape(search);
+        }
+        end = pass == 0 || search->best->tape.count < choices ? count : next_end;
     }
 }
 
