@@ -408,7 +408,43 @@ static void bqw_17_a_required_column_is_there(void **state)
     testkit_close(kit);
 }
 
+static void a_slow_schema_change_can_end_with_the_faults(void **state)
+{
+    const struct bytes row = BYTES_LITERAL("\x0a\x01x\x12\x01y");
+    (void)state;
+    for (uint64_t ends = 0; ends <= 1; ends++) {
+        struct testkit *kit = testkit_open(&bigquery_model, PROFILE_DOCUMENTED);
+        testkit_option(kit, "table_exists", 0);
+        testkit_option(kit, "schemas_known_at_heal", ends);
+        (void)testkit_pin(kit, "bigquery.schema_known", "late");
+        testkit_init(kit);
+        assert_int_equal(insert(kit, "aSn"), PORT_OK);
+        assert_int_equal(patch(kit, ANY, "aSn bBn"), PORT_OK);
+        assert_int_equal(append(kit, 1, "aS1 bB2", row), PORT_INVALID_ARGUMENT);
+        testkit_heal(kit);
+        assert_int_equal(append(kit, 2, "aS1 bB2", row), ends ? PORT_OK : PORT_INVALID_ARGUMENT);
+        testkit_close(kit);
+    }
+}
+
+static void a_rate_limit_can_leave_a_table_missing(void **state)
+{
+    (void)state;
+    struct testkit *kit = testkit_open(&bigquery_model, PROFILE_OBSERVED);
+    testkit_option(kit, "table_exists", 0);
+    testkit_option(kit, "creations_limited", 1);
+    (void)testkit_pin(kit, "bigquery.creation_limit", "rate_limit_exceeded");
+    testkit_init(kit);
+    assert_int_equal(insert(kit, "aSn"), PORT_PERMISSION_DENIED);
+    assert_int_equal(reason(kit), BIGQUERY_REASON_RATE_LIMIT_EXCEEDED);
+    testkit_heal(kit);
+    assert_int_equal(insert(kit, "aSn"), PORT_OK);
+    testkit_close(kit);
+}
+
 TEST_MAIN(schema,
+          TEST(a_slow_schema_change_can_end_with_the_faults),
+          TEST(a_rate_limit_can_leave_a_table_missing),
           TEST_CLAUSES("BQT-01 BQJ-17", bqt_01_a_change_is_made_for_an_etag),
           TEST(bqt_01_labels_are_metadata),
           TEST_CLAUSES("BQT-02", bqt_02_changes_have_a_quota),

@@ -31,3 +31,11 @@ typed-payloads: release build/interop/records/installed ## confluent-kafka, with
 	for name in Json Avro Parquet; do $(EXPECT_TYPED) 0 holds $(CHECK_TYPED):$$name || exit; done
 	$(EXPECT_TYPED) 1 'corrupt data: field "at"' $(CHECK_TYPED):CutsMilliseconds
 	$(EXPECT_TYPED) 1 'corrupt data: field "labels"' $(CHECK_TYPED):DropsNullItems
+
+.PHONY: dropping-sink
+CHECK_STEPS += dropping-sink
+
+dropping-sink: release ## injected faults cost a sink that drops invalid rows no valid one
+	tools/interop/two_phase/expect 0 holds check tools/interop/records/dropping_sink.py --jobs 1 \
+	    --out build/interop/records/failures --seeds 1-35 --set faults.kinds=refused \
+	    --set workload.padding_bytes=0
