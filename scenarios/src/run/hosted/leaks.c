@@ -15,8 +15,9 @@ void leaks_prepare(struct hosted *hosted)
     if (disturbances != leaks->disturbances) {
         *leaks = (struct leaks){.disturbances = disturbances, .counted_at = now};
     }
-    if (now - leaks->counted_at <
-        (fails_over ? LEAKS_FAILOVER_INTERVAL : LEAKS_CHECKPOINT_INTERVAL)) {
+    if ((leaks->threads.has_levelled && leaks->descriptors.has_levelled) ||
+        now - leaks->counted_at <
+            (fails_over ? LEAKS_FAILOVER_INTERVAL : LEAKS_CHECKPOINT_INTERVAL)) {
         return;
     }
     leaks->counted_at = now;
@@ -31,9 +32,9 @@ void leaks_prepare(struct hosted *hosted)
 static void
 extend(struct world *world, struct leaks_series *series, int64_t count, enum contract_rule rule)
 {
-    series->length = count > series->last ? series->length + 1 : 1;
+    series->has_levelled |= series->length > 0 && count <= series->last;
     series->last = count;
-    if (series->length == LEAKS_RISES + 1) {
+    if (++series->length == LEAKS_RISES + 1 && !series->has_levelled) {
         const bool fails_over = host_has_failovers(world);
         const uint64_t interval = fails_over ? LEAKS_FAILOVER_INTERVAL : LEAKS_CHECKPOINT_INTERVAL;
         world_note(

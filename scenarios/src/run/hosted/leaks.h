@@ -1,11 +1,12 @@
 /* Whether the threads or descriptors of a hosted sink keep growing in number.
  *
  * A pool grows too, but only until it is full. So they are counted at intervals, and only a number that
- * rises in each of LEAKS_RISES intervals in a row is a leak. Before each count the host collects
+ * rises in each of the first LEAKS_RISES intervals is a leak. Before each count the host collects
  * garbage, and says how many threads are idle members of a pool. */
 #ifndef SCENARIOS_SRC_RUN_HOSTED_LEAKS_H
 #define SCENARIOS_SRC_RUN_HOSTED_LEAKS_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #define LEAKS_RISES               8
@@ -16,7 +17,8 @@ struct hosted;
 
 struct leaks_series {
     int64_t last;
-    uint32_t length; /* of the rising sequence that ends with it */
+    uint32_t length;
+    bool has_levelled;
 };
 
 /* Of one run. */
