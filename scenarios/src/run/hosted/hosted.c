@@ -357,13 +357,14 @@ static bool run_until(void *context, nanos due)
         hosted->run.now = next_deadline(hosted);
         run_child(hosted);
     }
-    return !has_failed(hosted);
+    return !has_failed(hosted) && !hosted->shared.run.leaks.is_found;
 }
 
 /* No thread or timer of this run may reach into the next. False if one does. */
 static bool drain(struct hosted *hosted)
 {
-    const nanos until = hosted->run.now + DRAIN_TIME;
+    const bool has_leaked = hosted->shared.run.leaks.is_found;
+    const nanos until = hosted->run.now + (has_leaked ? 0 : DRAIN_TIME);
     for (uint32_t i = 0; i < hosted->run.operator_count; i++) {
         operator_kill(operator_at(hosted, i));
     }
@@ -377,7 +378,7 @@ static bool drain(struct hosted *hosted)
         is_clean = is_clean && !operator_at(hosted, i)->run.is_in_child;
         operator_end_run(operator_at(hosted, i));
     }
-    return is_clean;
+    return is_clean && !has_leaked;
 }
 
 static void make_limit(struct result *result, const char *why)
@@ -413,7 +414,12 @@ static void excuse_harness(struct hosted *hosted, struct result *result)
 {
     const char *excuse =
         refusals_excuse(hosted, result->end == RUN_END_STUCK, uses_earlier_endpoint(hosted));
-    if (excuse != NULL && result->end != RUN_END_COMPLETE && result->finding_count > 0) {
+    if (hosted->shared.run.leaks.is_found) {
+        if (result->finding_count == 0) {
+            make_limit(result,
+                       "the sink leaks threads or connections, and no-leak is switched off");
+        }
+    } else if (excuse != NULL && result->end != RUN_END_COMPLETE && result->finding_count > 0) {
         make_limit(result,
                    text_format(&hosted->run.texts, "the job did not finish, and %s", excuse));
     }

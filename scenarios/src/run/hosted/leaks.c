@@ -3,6 +3,10 @@
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/run/hosted/driver.h"
 
+/* Restarts that add more than any static pool would hold need fewer intervals. */
+#define STEEP_RISES  3u
+#define STEEP_GROWTH 200
+
 /* Work may pile up during a fault, and an operator that crashes need not free anything. */
 void leaks_prepare(struct hosted *hosted)
 {
@@ -30,19 +34,25 @@ void leaks_prepare(struct hosted *hosted)
 
 /* Libraries keep some threads from run to run, so the counts themselves stay out of the journal. */
 static void
-extend(struct world *world, struct leaks_series *series, int64_t count, enum contract_rule rule)
+extend(struct hosted *hosted, struct leaks_series *series, int64_t count, enum contract_rule rule)
 {
-    series->has_levelled |= series->length > 0 && count <= series->last;
+    struct world *world = hosted->run.world;
+    const bool fails_over = host_has_failovers(world);
+    const uint32_t rises = series->length++;
+    series->has_levelled |= rises > 0 && count <= series->last;
+    series->first = rises == 0 ? count : series->first;
     series->last = count;
-    if (++series->length == LEAKS_RISES + 1 && !series->has_levelled) {
-        const bool fails_over = host_has_failovers(world);
+    const bool is_steep =
+        fails_over && rises == STEEP_RISES && count - series->first > STEEP_GROWTH;
+    if (!series->has_levelled && (rises == LEAKS_RISES || is_steep)) {
+        hosted->shared.run.leaks.is_found = true;
         const uint64_t interval = fails_over ? LEAKS_FAILOVER_INTERVAL : LEAKS_CHECKPOINT_INTERVAL;
         world_note(
             world,
             (struct journal_entry){.kind = HOST_CONTRACT,
                                    .code = (uint8_t)rule,
                                    .lane = lane_make(LANE_RUN, 0),
-                                   .a = LEAKS_RISES * interval,
+                                   .a = rises * interval,
                                    .b = fails_over ? HOST_JOB_STARTED : HOST_CHECKPOINT_COMPLETED});
     }
 }
@@ -54,6 +64,6 @@ void leaks_count(struct hosted *hosted, int64_t spare_threads)
     const char *const *names = NULL;
     const int64_t descriptors = (int64_t)folder_names(&hosted->scratch, folder, &names);
     const int64_t threads = hosted->child.idle.thread_count - spare_threads;
-    extend(hosted->run.world, &leaks->threads, threads, CONTRACT_THREAD_GROWTH);
-    extend(hosted->run.world, &leaks->descriptors, descriptors, CONTRACT_CONNECTION_GROWTH);
+    extend(hosted, &leaks->threads, threads, CONTRACT_THREAD_GROWTH);
+    extend(hosted, &leaks->descriptors, descriptors, CONTRACT_CONNECTION_GROWTH);
 }

@@ -16,6 +16,7 @@
 struct hosted;
 
 struct leaks_series {
+    int64_t first;
     int64_t last;
     uint32_t length;
     bool has_levelled;
@@ -23,6 +24,7 @@ struct leaks_series {
 
 /* Of one run. */
 struct leaks {
+    bool is_found; /* read: the run ends, since each further leaked client makes it slower */
     uint32_t disturbances;
     uint32_t counted_at; /* in checkpoints or restarts */
     struct leaks_series threads;
