@@ -20,11 +20,12 @@ $(JAVA_HOST): sinks/hosts/java/pom.xml sinks/hosts/java/sinkproof-flink.pom \
 build/flink/classpath: $(JAVA_HOST)
 
 # One jar serves all, so the tests are compiled once and run on each.
-FLINK_VERSIONS := 2.2.0 1.20.5 2.0.1 2.1.1 2.3.0
+FLINK_VERSIONS := 2.2.0 1.20.5 2.0.2 2.1.1 2.3.0
 JAVA_TEST_PATHS := $(FLINK_VERSIONS:%=build/java/flink-%.classpath)
 
+# The file connector of 2.0.2 does not resolve, so that version gets the next one's.
 $(JAVA_TEST_PATHS): build/java/flink-%.classpath: sinks/hosts/java/pom.xml | $(JAVA_HOST)
-	$(MAVEN) -f $< -Ptests -Dflink.version=$* dependency:build-classpath \
+	$(MAVEN) -f $< -Ptests -Dflink.version=$* -Dflink.files.version=$(*:2.0.2=2.1.1) dependency:build-classpath \
 	    -DexcludeArtifactIds=asm,jackson-core -Dmdep.outputFile=$(abspath $@)
 	@touch $@
 

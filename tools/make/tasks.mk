@@ -3,10 +3,10 @@
 TEST_STEPS += java-tasks-quick
 CHECK_STEPS += java-tasks
 
-TASKS_BUILT := build/sinkproof shim build/java/tests.ok $(JAVA_TEST_PATHS)
+TASKS_BUILT := build/sinkproof shim build/java/tests.ok
 
-java-tasks-quick: $(TASKS_BUILT) ## on Flink's own tasks, a correct pipeline holds and a wrong one fails
+java-tasks-quick: $(TASKS_BUILT) $(firstword $(JAVA_TEST_PATHS)) ## on Flink's own tasks, a correct pipeline holds and a wrong one fails
 	tools/java-tasks quick $(firstword $(JAVA_TEST_PATHS))
 
-java-tasks: $(TASKS_BUILT) ## all test operators for Flink's own tasks, on each version of Flink
+java-tasks: $(TASKS_BUILT) $(JAVA_TEST_PATHS) ## all test operators for Flink's own tasks, on each version of Flink
 	tools/java-tasks all $(JAVA_TEST_PATHS)

@@ -7,6 +7,7 @@
   <version>1</version>
   <properties>
     <flink.version>2.2.0</flink.version>
+    <flink.files.version>${flink.version}</flink.files.version>
     <flink.table.version>2.2.0</flink.table.version>
     <output>${project.basedir}/../../../build/java/host</output>
     <maven.compiler.release>17</maven.compiler.release>
@@ -45,7 +46,7 @@
       <!-- For FileSinkUnderTest, which is loaded only if a user's class extends it. -->
       <groupId>org.apache.flink</groupId>
       <artifactId>flink-connector-files</artifactId>
-      <version>${flink.version}</version>
+      <version>${flink.files.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

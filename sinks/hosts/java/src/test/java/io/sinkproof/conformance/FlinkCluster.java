@@ -69,6 +69,8 @@ public final class FlinkCluster implements Cluster {
       environment.setRuntimeMode(RuntimeExecutionMode.BATCH);
     } else {
       environment.enableCheckpointing(NEVER_MS).setBufferTimeout(0);
+      // Otherwise Flink 2.3 takes a checkpoint of its own at the start.
+      environment.getCheckpointConfig().setMinPauseBetweenCheckpoints(NEVER_MS);
     }
     if (!job.chained()) {
       environment.disableOperatorChaining();
