@@ -37,5 +37,4 @@ CHECK_STEPS += dropping-sink
 
 dropping-sink: release ## injected faults cost a sink that drops invalid rows no valid one
 	tools/interop/two_phase/expect 0 holds check tools/interop/records/dropping_sink.py --jobs 1 \
-	    --out build/interop/records/failures --seeds 1-35 --set faults.kinds=refused \
-	    --set workload.padding_bytes=0
+	    --out build/interop/records/failures --seeds 1-100 --set faults.kinds=refused

@@ -14,6 +14,10 @@ static const struct wiring_rule rules[] = {
             "engine.downtimes-=after_release",
      .without = "model.tombstone_reading=fixed_ttl model.tombstone_ttl=1h "
                 "engine.downtimes+=after_release"},
+    {.scope = "task-size",
+     .condition = "a row fits a task, which by one reading has at most 100 KB",
+     .when = "workload.padding_bytes>60000",
+     .set = "workload.padding_bytes=20000..60000"},
     {.scope = "queue-kept", .condition = "nobody purges or recreates the queue"},
     {0},
 };
