@@ -26,8 +26,9 @@ flink-35749: $(call kafka_releases,3.2.0-1.19_1.20.1 3.3.0-1.20_1.20.1) ## check
 	tools/interop/two_phase/kafka-known-bug FLINK-35749 AtLeastOnce 3.2.0-1.19_1.20.1 3.3.0-1.20_1.20.1 \
 	    Produce
 
-flink-37622: $(call kafka_releases,3.4.0-1.20_1.20.1 4.0.1-2.0_2.0.0)
-	tools/interop/two_phase/kafka-known-bug FLINK-37622 ExactlyOnce 3.4.0-1.20_1.20.1 4.0.1-2.0_2.0.0 \
+# Flink 2.0.0 itself commits early after the end of input, so the fixed connector runs on 2.0.2.
+flink-37622: $(call kafka_releases,3.4.0-1.20_1.20.5 4.0.1-2.0_2.0.2)
+	tools/interop/two_phase/kafka-known-bug FLINK-37622 ExactlyOnce 3.4.0-1.20_1.20.5 4.0.1-2.0_2.0.2 \
 	    engine.runtime=batch
 
 kafka-sink: $(call kafka_releases,$(KAFKA_NEWEST)) ## check the newest KafkaSink in its three modes, and with declarations; KAFKA_SEEDS=1-5000

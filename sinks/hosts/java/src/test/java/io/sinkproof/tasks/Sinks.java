@@ -24,8 +24,10 @@ import org.apache.flink.connector.file.sink.compactor.FileCompactStrategy;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.core.io.SimpleVersionedSerializer;
 import org.apache.flink.streaming.api.connector.sink2.CommittableMessage;
+import org.apache.flink.streaming.api.connector.sink2.CommittableSummary;
 import org.apache.flink.streaming.api.connector.sink2.CommittableWithLineage;
 import org.apache.flink.streaming.api.connector.sink2.SupportsPostCommitTopology;
+import org.apache.flink.streaming.api.connector.sink2.SupportsPreCommitTopology;
 import org.apache.flink.streaming.api.connector.sink2.SupportsPreWriteTopology;
 import org.apache.flink.streaming.api.datastream.DataStream;
 
@@ -54,6 +56,27 @@ public final class Sinks {
     @Override
     public Sink<StringBuilder> sink(Setup setup) {
       return new Buffering(OnFiles.mount(setup), Flaw.SHARES_BUFFER);
+    }
+  }
+
+  /** Wrong, even if no failure shows it: its rows are in no checkpoint before the last. */
+  public static class PreparesAtEnd extends Base {
+    @Override
+    public Sink<StringBuilder> sink(Setup setup) {
+      return new Buffering(OnFiles.mount(setup), Flaw.PREPARES_AT_END);
+    }
+  }
+
+  /** Wrong: it files each committable under the next checkpoint, so the last ones stay pending. */
+  public static class CommitsLate extends Base {
+    @Override
+    public Contract contract() {
+      return OnFiles.contractFor(Guarantee.EXACTLY_ONCE);
+    }
+
+    @Override
+    public Sink<StringBuilder> sink(Setup setup) {
+      return new Postponing(OnFiles.mount(setup));
     }
   }
 
@@ -98,6 +121,7 @@ public final class Sinks {
   private enum Flaw {
     NONE,
     KEEPS_INPUT,
+    PREPARES_AT_END,
     UNBOXES_TIMESTAMP,
     SHARES_BUFFER
   }
@@ -146,6 +170,38 @@ public final class Sinks {
     }
   }
 
+  private static final class Postponing extends Buffering
+      implements SupportsPreCommitTopology<List<CharSequence>, List<CharSequence>> {
+    private static final long serialVersionUID = 1;
+
+    Postponing(Path directory) {
+      super(directory, Flaw.NONE);
+    }
+
+    @Override
+    public DataStream<CommittableMessage<List<CharSequence>>> addPreCommitTopology(
+        DataStream<CommittableMessage<List<CharSequence>>> results) {
+      return results.map(Postponing::postpone, results.getType());
+    }
+
+    @Override
+    public SimpleVersionedSerializer<List<CharSequence>> getWriteResultSerializer() {
+      return new Lines();
+    }
+
+    @SuppressWarnings({"deprecation", "removal"}) // Their successors differ in Flink 1.20.
+    private static <C> CommittableMessage<C> postpone(CommittableMessage<C> message) {
+      long next = message.getCheckpointIdOrEOI() + 1;
+      int subtask = message.getSubtaskId();
+      if (message instanceof CommittableSummary<C> all) {
+        int count = all.getNumberOfCommittables();
+        return new CommittableSummary<>(subtask, all.getNumberOfSubtasks(), next, count, count, 0);
+      }
+      C committable = ((CommittableWithLineage<C>) message).getCommittable();
+      return new CommittableWithLineage<>(committable, next, subtask);
+    }
+  }
+
   private static final class StoresAfterCommit extends Buffering
       implements SupportsPreWriteTopology<StringBuilder>,
           SupportsPostCommitTopology<List<CharSequence>> {
@@ -184,6 +240,7 @@ public final class Sinks {
     private final Flaw flaw;
     private final List<CharSequence> buffer = new ArrayList<>();
     private boolean isPrepared;
+    private boolean hasEnded;
 
     Writer(Flaw flaw) {
       this.flaw = flaw;
@@ -195,17 +252,22 @@ public final class Sinks {
         buffer.clear();
         isPrepared = false;
       }
+      if (context.timestamp() != null && context.timestamp() <= context.currentWatermark()) {
+        return; // As a window would. sinkproof's records are never late.
+      }
       if (flaw != Flaw.UNBOXES_TIMESTAMP || context.timestamp() > 0) {
         buffer.add(flaw == Flaw.KEEPS_INPUT ? row : row.toString());
       }
     }
 
     @Override
-    public void flush(boolean endOfInput) {}
+    public void flush(boolean endOfInput) {
+      hasEnded = endOfInput;
+    }
 
     @Override
     public Collection<List<CharSequence>> prepareCommit() {
-      if (isPrepared || buffer.isEmpty()) {
+      if (isPrepared || buffer.isEmpty() || flaw == Flaw.PREPARES_AT_END && !hasEnded) {
         return List.of();
       }
       isPrepared = true;
