@@ -14,7 +14,7 @@ public interface SinkUnderTest<T> {
   Contract contract();
 
   /**
-   * Builds the sink, without sending a request. Each attempt of a writer or committer has its own
+   * Builds the sink, without sending a request. Each attempt of a subtask has its own
    * endpoint, so this is called for each. The result is serialized and deserialized, as in Flink.
    */
   Sink<T> sink(Setup setup) throws Exception;
