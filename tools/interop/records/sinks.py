@@ -100,5 +100,5 @@ class CutsMilliseconds(Avro):
 
 class DropsNullItems(Parquet):
     def pack(self, row: Row) -> bytes:
-        labels = {name: list(filter(None, items)) for name, items in row["labels"].items()}
+        labels = {name: [n for n in items if n] for name, items in row["labels"].items()}
         return super().pack({**row, "labels": labels})

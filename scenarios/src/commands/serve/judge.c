@@ -13,7 +13,8 @@ static enum status explain(const char *path, const struct history_reader *reader
     if (err == ERR_CONFLICT) {
         (void)fprintf(stderr,
                       "before byte %" PRIu64 " the responses differ from the recorded ones; use "
-                      "the version of sinkproof that wrote the history\n",
+                      "the version of sinkproof that wrote the history, with the same "
+                      "--rejected-rows and --decode\n",
                       reader->offset);
         return STATUS_NONDETERMINISM;
     }
