@@ -27,7 +27,7 @@ import org.apache.flink.connector.jdbc.datasource.transactions.xa.domain.Transac
 import org.apache.flink.util.ExceptionUtils;
 import org.postgresql.xa.PGXADataSource;
 
-/** Shows four bugs of JdbcSink's exactly-once mode on a real server. Usage: JdbcSinkBugs HOST:PORT. */
+/** Shows five bugs of JdbcSink's exactly-once mode on a real server. Usage: JdbcSinkBugs HOST:PORT. */
 public final class JdbcSinkBugs {
   private JdbcSinkBugs() {}
 
@@ -129,6 +129,21 @@ public final class JdbcSinkBugs {
     }
   }
 
+  /** After the end of input, Flink takes snapshots without calling prepareCommit again. */
+  private static boolean refusesSecondSnapshot(Setup setup) throws Exception {
+    JdbcSink<?> sink = (JdbcSink<?>) new ExactlyOnce().sink(setup);
+    try (var writer = sink.createWriter(context(new JobID()))) {
+      writer.flush(true);
+      writer.prepareCommit();
+      writer.snapshotState(1);
+      writer.snapshotState(2);
+      return false;
+    } catch (IllegalStateException e) {
+      System.out.println("the second snapshot after the end of input: " + e.getMessage());
+      return true;
+    }
+  }
+
   public static void main(String[] arguments) throws Exception {
     Setup setup = new Setup(arguments[0], new ExactlyOnce().contract().defaults());
     String server = "jdbc:postgresql://" + arguments[0];
@@ -143,7 +158,8 @@ public final class JdbcSinkBugs {
           commitsEarly(setup, reader)
               && keepsLeftover(setup, url)
               && ignoresCommittable(new ExactlyOnce(), setup, reader)
-              && refusesScaleDown(setup);
+              && refusesScaleDown(setup)
+              && refusesSecondSnapshot(setup);
       System.exit(areShown ? 0 : 1);
     }
   }
