@@ -6,7 +6,7 @@
   <artifactId>jdbc-sinks</artifactId>
   <version>1</version>
   <properties>
-    <flink.version>2.0.0</flink.version>
+    <flink.version>2.0.2</flink.version>
     <connector.version>4.0.0-2.0</connector.version>
     <!-- The folder of sinkproof-flink.jar: build/hosts, or PREFIX/lib/sinkproof. -->
     <sinkproof.hosts>${project.basedir}/../../../build/hosts</sinkproof.hosts>

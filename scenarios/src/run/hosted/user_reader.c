@@ -12,8 +12,9 @@
 #include <stdlib.h>
 
 /* Reading a growing table after each commit costs at least the square of their number. */
-#define COSTLY_CALLS 100u
-#define POSTPONEMENT SECONDS(20)
+#define COSTLY_CALLS          100u
+#define POSTPONEMENT_PER_CALL MS(200)
+#define POSTPONEMENT_MAX      MINUTES(2) /* well within the default output delay */
 
 /* One destination, during a run. */
 struct watched {
@@ -226,7 +227,9 @@ void user_reader_follow(struct hosted *hosted)
         struct watched *watched = &reader_of(hosted)->watched[i];
         if (may_differ && watched->look_at == 0 && watched->log.count > COSTLY_CALLS &&
             may_postpone(&hosted->type)) {
-            watched->look_at = world_now(world) + POSTPONEMENT;
+            const nanos wait = watched->log.count * POSTPONEMENT_PER_CALL;
+            watched->look_at =
+                world_now(world) + (wait < POSTPONEMENT_MAX ? wait : POSTPONEMENT_MAX);
             hosted_note(hosted,
                         "once read() took over 100 requests, it was not called after every commit");
         }
