@@ -629,10 +629,9 @@ static void hand_over(struct hosted_operator *op,
         host_attach(op->run.env_or_null, item->details, item->kind);
     } else if (effect.kind == SINK_EFFECT_SEND && op->run.call == CALL_CLOSE &&
                effect.u.send.payload != NULL) {
-        hosted_note(op->hosted,
-                    text_format(&op->hosted->scratch,
-                                "close() sent %s, which Flink allows",
-                                effect.u.send.method->name));
+        hosted_note(
+            op->hosted,
+            text_format(&op->hosted->scratch, "close() sent %s", effect.u.send.method->name));
     }
     if (effect.kind == SINK_EFFECT_SEND) {
         slot_see_request(op, &effect.u.send);

@@ -341,9 +341,31 @@ static bool is_same_operator(const struct journal_entry *a, const struct journal
     return a->lane == b->lane && a->attempt == b->attempt;
 }
 
+/* A task of Flink fails as a whole, so its exception may be about the committer in its chain. Returns
+ * the subtask's last step at the time of a failure, or else the entry itself. */
+static const struct journal_entry *origin_of(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *failure = trace_entry(run, position);
+    const bool is_exception = failure->kind == HOST_HALF_FAILED &&
+                              failure->code == SINK_REASON_EXCEPTION &&
+                              lane_kind_of(failure->lane) == LANE_WRITER;
+    const lane committer = lane_make(LANE_COMMITTER, lane_index_of(failure->lane));
+    for (uint32_t at = position;
+         is_exception && at > 0 && trace_entry(run, at - 1)->time == failure->time;
+         at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        if ((entry->kind == WIRE_ANSWERED || entry->kind == HOST_CALL) &&
+            entry->attempt == failure->attempt &&
+            (entry->lane == failure->lane || entry->lane == committer)) {
+            return entry;
+        }
+    }
+    return failure;
+}
+
 void chain_add_operator(const struct traced_run *run, struct chain *chain, uint32_t position)
 {
-    const struct journal_entry *last = trace_entry(run, position);
+    const struct journal_entry *last = origin_of(run, position);
     uint32_t steps = 0;
     chain->has[position] = true;
     for (uint32_t at = position; at > 0 && steps < OPERATOR_STEPS; at--) {
@@ -394,9 +416,10 @@ void chain_add_calls(const struct traced_run *run, struct chain *chain)
 
 uint32_t chain_call_before(const struct traced_run *run, uint32_t position)
 {
+    const struct journal_entry *origin = origin_of(run, position);
     for (uint32_t at = position; at > 0; at--) {
         const struct journal_entry *entry = trace_entry(run, at - 1);
-        if (entry->kind == HOST_CALL && is_same_operator(entry, trace_entry(run, position))) {
+        if (entry->kind == HOST_CALL && is_same_operator(entry, origin)) {
             return at - 1;
         }
     }

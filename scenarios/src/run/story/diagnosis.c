@@ -8,7 +8,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define SENTENCE_SIZE 400
+#define SENTENCE_SIZE     400
+#define SIDE_REQUESTS_MAX 3u
 
 struct inquiry {
     const struct traced_run *run;
@@ -627,6 +628,10 @@ static void explain(struct inquiry *inquiry, enum finding_class class)
         if (has_failed &&
             trace_find(inquiry->run, HOST_JOB_FAILED, 0, inquiry->end) != NO_POSITION) {
             add_failure(inquiry, diagnosis->failure);
+            if (is_restart_loop(inquiry)) {
+                diagnosis->position = diagnosis->failure;
+                diagnosis->chain.has[diagnosis->failure] = true;
+            }
         }
     } else if (class == FINDING_DUPLICATE && diagnosis->record != 0) {
         diagnose_duplicate(inquiry);
@@ -638,6 +643,64 @@ static void explain(struct inquiry *inquiry, enum finding_class class)
         diagnosis->position = diagnosis->failure;
     } else if (class == FINDING_LEAK || class == FINDING_CONTRACT) {
         diagnose_leak(inquiry);
+    }
+}
+
+static void add_request(const struct traced_run *run, struct chain *chain, uint32_t issued)
+{
+    const uint32_t response = trace_find(
+        run, WIRE_ANSWERED, trace_entry(run, issued)->request, run->world->journal->count);
+    chain->has[issued] = true;
+    chain->has[response == NO_POSITION ? issued : response] = true;
+}
+
+/* The few faults of a shrunk run all matter, even where they hit other records: add those requests,
+ * and the ones that sent their first record again. */
+static void add_faulted_requests(const struct traced_run *run, struct chain *chain)
+{
+    const uint32_t count =
+        run->world->kind_counts[HOST_INJECTED] > SIDE_REQUESTS_MAX ? 0 : run->world->journal->count;
+    for (uint32_t at = 0; at < count; at++) {
+        const struct journal_entry *fault = trace_entry(run, at);
+        const uint32_t issued = fault->kind != HOST_INJECTED || fault->request == 0
+                                    ? NO_POSITION
+                                    : trace_find(run, WIRE_ISSUED, fault->request, count);
+        if (issued == NO_POSITION) {
+            continue;
+        }
+        chain->has[at] = true;
+        add_request(run, chain, issued);
+        const struct printed_message *first = message_at(run, issued);
+        for (uint32_t later = issued + 1; later < count && first->record_count > 0; later++) {
+            const struct printed_message *next = message_at(run, later);
+            if (trace_entry(run, later)->kind == WIRE_ISSUED &&
+                chain_index_in(run, next, first->records[0]) < next->record_count) {
+                add_request(run, chain, later);
+                break;
+            }
+        }
+    }
+}
+
+/* What an attempt sends while it closes can take away what the next one needs. */
+static void add_requests_of_close(const struct traced_run *run, struct chain *chain, uint32_t end)
+{
+    uint32_t added = 0;
+    for (uint32_t at = 0; at < end && added < SIDE_REQUESTS_MAX; at++) {
+        const struct journal_entry *close = trace_entry(run, at);
+        for (uint32_t later = at;
+             close->kind == HOST_CLOSE && later < end && added < SIDE_REQUESTS_MAX;
+             later++) {
+            const struct journal_entry *entry = trace_entry(run, later);
+            if (entry->lane == close->lane && entry->kind == HOST_CLOSED) {
+                break;
+            }
+            if (entry->kind == WIRE_ISSUED && entry->lane == close->lane &&
+                entry->attempt == close->attempt && message_at(run, later)->names[0] != '\0') {
+                add_request(run, chain, later);
+                added++;
+            }
+        }
     }
 }
 
@@ -664,6 +727,11 @@ static void widen_chain(const struct traced_run *run,
     }
     if (finding->class == FINDING_LOSS) {
         chain_add_zombies(run, chain);
+    }
+    if (run->world->kind_counts[HOST_CALL] > 0) {
+        add_faulted_requests(run, chain);
+        add_requests_of_close(
+            run, chain, diagnosis->position == diagnosis->failure ? diagnosis->position : 0);
     }
     chain_add_calls(run, chain);
 }

@@ -207,12 +207,12 @@ static struct harmful_call blame_loss(const struct search *search)
                      text_format(run->texts, "returned %s, and no flush made up for it", state));
     }
     if (is_after(finalised, handed) && (write == NO_POSITION || state == NULL)) {
-        return blame(
-            run,
-            chain_call_before(run, finalised),
-            text_format(run->texts,
-                        "returned %s; either it or the writer's committable left the record out",
-                        unstored));
+        return blame(run,
+                     chain_call_before(run, finalised),
+                     text_format(run->texts,
+                                 "returned %s; it skipped the record, or the committable does not "
+                                 "match what was written",
+                                 unstored));
     }
     if (search->diagnosis->is_unsent && run->world->kind_counts[HOST_STATE_PIECE] > 0) {
         return blame_state(search, handed, state);
@@ -220,6 +220,10 @@ static struct harmful_call blame_loss(const struct search *search)
     /* It was written and then kept in a state, whose operator the diagnosis names. */
     if (state == NULL && call_at(run, run->world->journal->count)[0] != '\0') {
         return (struct harmful_call){.position = NO_POSITION};
+    }
+    if (search->diagnosis->is_unsent) {
+        state =
+            text_format(run->texts, "%s, and the writer's snapshot of its state was empty", state);
     }
     return blame_barrier(search, handed, state != NULL ? state : unstored);
 }
@@ -247,7 +251,7 @@ struct harmful_call harm_find(const struct traced_run *run,
         return blame_loss(&search);
     }
     if (diagnosis->class != FINDING_DUPLICATE) {
-        return blame_request(&search, step->request, "the violation is about");
+        return blame_request(&search, step->request, "had the wrong content, target or time");
     }
     /* A commit only shows what was written twice. */
     const uint32_t write =
