@@ -747,6 +747,9 @@ static void send_close(struct half *half)
 static bool waits_for_nothing(const struct half *half)
 {
     const struct job *job = half->job;
+    if (job->world->outputs_seen.gave_up) {
+        return false; /* stops_retrying has kept its requests from the link */
+    }
     return link_pending(job->link, half->number) == 0 &&
            nanos_add(job->world->fault->last_at, job->config->close_bound) <= world_now(job->world);
 }
