@@ -85,6 +85,15 @@ static const struct extreme {
                        "engine.sources=- engine.routing=round_robin engine.burst=60..260 "
                        "engine.record_interval=- "
                        "engine.rescale_to=-|5,12 faults.kinds-=outage faults.cap_total=1..2"},
+    /* Every subtask starts again beside the output of all the others. */
+    {"wide_restart",
+     139,
+     16,
+     "requests",
+     NO_FAULTS SMALL_ROWS_QUICKLY
+     "workload.records=136 engine.sources=- engine.routing=round_robin engine.burst=34 "
+     "engine.record_interval=1s engine.checkpoint.interval=- engine.failovers=2 "
+     "engine.subtasks=" TEXT(SUBTASKS_MAX)},
     {"idle",
      36,
      2,

@@ -20,6 +20,8 @@
 
 #define START_LOG_LINES    20u
 #define ROUNDS_MAX         100000u /* at one instant */
+#define REFUSALS_AT_ONCE   100u
+#define REFUSAL_INTERVAL   SECONDS(20)
 #define DRAIN_TIME         HOURS(1)
 #define REPEAT_DEFAULT     32u
 #define THREADS_LEAKED_MAX 200u
@@ -152,6 +154,18 @@ static void hear_lines(struct hosted *hosted)
     }
 }
 
+/* A crashed operator that retries without a pause would keep time from passing. After many errors its
+ * calls are refused only at intervals, counted from its last command. */
+static void refuse_calls(struct hosted_operator *op, bool has_traffic)
+{
+    const nanos now = op->hosted->run.now;
+    const bool is_paced = op->run.is_cut_off && op->run.calls.error_count > REFUSALS_AT_ONCE;
+    if (is_paced ? now >= op->run.called_at + REFUSAL_INTERVAL : has_traffic) {
+        op->run.called_at = is_paced ? now : op->run.called_at;
+        operator_refuse_open_calls(op);
+    }
+}
+
 /* One stop of the child. True if it may have more to hear or say. */
 static bool run_round(struct hosted *hosted)
 {
@@ -171,12 +185,12 @@ static bool run_round(struct hosted *hosted)
            endpoints_read(BUFFER_AT(&hosted->endpoints, struct endpoint *, 0), count)) {
         has_traffic = true;
     }
-    for (uint32_t i = 0; i < count && has_traffic; i++) {
-        operator_refuse_open_calls(operator_at(hosted, i));
+    for (uint32_t i = 0; i < count; i++) {
+        refuse_calls(operator_at(hosted, i), has_traffic);
     }
     const bool has_spoken = guest_listen(&hosted->child);
     hosted->run.active_at = has_traffic || has_spoken ? hosted->run.now : hosted->run.active_at;
-    return has_traffic || guest_has_unsent(&hosted->child) ||
+    return has_traffic || hosted->run.has_news || guest_has_unsent(&hosted->child) ||
            (has_spoken && guest_is_speaking(&hosted->child));
 }
 

@@ -233,6 +233,18 @@ static void a_tolerated_refusal_does_not_excuse_a_restart_loop(void **state)
     workshop_says(*state, "close threw OSError: always\", and again");
 }
 
+static void a_crashed_writer_may_retry_without_a_pause(void **state)
+{
+    write_sink(*state,
+               "class Tested(Publisher):\n"
+               "    def close(self):\n"
+               "        while self.rows:\n"
+               "            try: self.send(self.rows); self.rows = []\n"
+               "            except OSError: pass\n"
+               "    def flush(self, end): self.close()\n");
+    workshop_must(*state, CHECK_SINK "--seeds 1-2 --repeat 0 --set faults.kinds=crash", 0);
+}
+
 static void a_cancelled_task_must_close(void **state)
 {
     write_sink(*state,
@@ -349,6 +361,7 @@ TEST_MAIN(process,
           IN_WORKSHOP(the_tape_orders_threads),
           IN_WORKSHOP(a_thread_is_preempted_and_shrinking_keeps_only_that_choice),
           IN_WORKSHOP(a_tolerated_refusal_does_not_excuse_a_restart_loop),
+          IN_WORKSHOP(a_crashed_writer_may_retry_without_a_pause),
           IN_WORKSHOP(a_cancelled_task_must_close),
           IN_WORKSHOP(a_child_process_works_or_is_refused_by_name),
           IN_WORKSHOP(what_grows_with_each_checkpoint_is_a_leak_unless_it_is_bounded),
