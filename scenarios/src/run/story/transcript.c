@@ -73,7 +73,10 @@ static const char *status_of(struct text_pool *texts, const struct world_detail 
     }
     const char *text = status_text(texts, status);
     const struct port_cause *cause = &status->causes[0];
-    if (detail->method_or_null == NULL || status->count != 1 || cause->reason == 0 ||
+    const bool breaks_rule =
+        cause->code == PORT_INVALID_ARGUMENT || cause->code == PORT_FAILED_PRECONDITION;
+    if (detail->method_or_null == NULL || status->count != 1 ||
+        (cause->reason == 0 && !breaks_rule) ||
         cause->detail_message_or_null != &rpc_status_message) {
         return text;
     }
