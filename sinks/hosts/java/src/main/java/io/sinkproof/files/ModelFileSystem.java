@@ -77,9 +77,13 @@ public final class ModelFileSystem extends FileSystem {
   }
 
   @Override
-  public boolean mkdirs(Path path) throws IOException {
-    mounted().makeDirectory(Mount.nameOf(path));
-    return true;
+  public boolean mkdirs(Path path) {
+    try {
+      mounted().makeDirectory(Mount.nameOf(path));
+      return true;
+    } catch (IOException e) {
+      throw undeclared(e);
+    }
   }
 
   @Override
@@ -95,13 +99,17 @@ public final class ModelFileSystem extends FileSystem {
   }
 
   @Override
-  public FSDataInputStream open(Path path, int bufferSize) throws IOException {
+  public FSDataInputStream open(Path path, int bufferSize) {
     return open(path);
   }
 
   @Override
-  public FSDataInputStream open(Path path) throws IOException {
-    return mounted().read(Mount.nameOf(path));
+  public FSDataInputStream open(Path path) {
+    try {
+      return mounted().read(Mount.nameOf(path));
+    } catch (IOException e) {
+      throw undeclared(e);
+    }
   }
 
   @Override
@@ -127,6 +135,15 @@ public final class ModelFileSystem extends FileSystem {
   @Override
   public boolean isDistributedFS() {
     return true;
+  }
+
+  /**
+   * Throws the exception itself, as callers of FileSystem expect. Three methods of this class were
+   * released without declaring it, and code that calls them must still compile.
+   */
+  @SuppressWarnings("unchecked") // The cast is erased.
+  private static <E extends Exception> RuntimeException undeclared(IOException failure) throws E {
+    throw (E) failure;
   }
 
   private record Status(Path getPath, boolean isDir, long getLen, long getModificationTime)
