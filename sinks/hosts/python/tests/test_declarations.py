@@ -151,7 +151,7 @@ class ReusesRecord(Publisher):
         super().write({**self.rows[-1], **row} if self.rows else row)
 
 
-class KnowsTwoFields(Publisher):
+class KnowsTwoFields(DropsRow):
     def write(self, row: sinkproof.Row) -> None:
         key, payload = row.values()
         super().write({"id": key, "payload": payload})
