@@ -19,7 +19,8 @@ build/files/%/classpath: $(FILES_EXAMPLE)/pom.xml $(FILES_SOURCES) | java-host
 build/gs/classpath: docs/examples/gs/pom.xml $(wildcard docs/examples/gs/src/main/java/*/*.java) | java-host
 	$(call example_classpath,)
 
-build/iceberg/classpath: docs/examples/iceberg/pom.xml $(wildcard docs/examples/iceberg/src/main/java/*/*.java) | java-host
+build/iceberg/classpath: docs/examples/iceberg/pom.xml $(wildcard docs/examples/iceberg/src/main/java/*/*.java) \
+    $(wildcard docs/examples/iceberg/upstream/*.java) $(FILES_EXAMPLE)/src/main/java/upstream/SteppedJob.java | java-host
 	$(call example_classpath,)
 
 FILES_NEWEST := 2.3.0
@@ -49,9 +50,13 @@ file-tables: $(FILES_BUILT) ## check SQL filesystem with partition commit, and w
 gs-sink: build/sinkproof shim build/gs/classpath ## check FileSink on gs://; FILES_SEEDS=1-2000
 	$(call sweep_files,example.BucketFiles,build/gs/classpath)
 
-iceberg-sink: build/sinkproof shim build/iceberg/classpath ## check IcebergSink's appends and upserts; FILES_SEEDS=1-2000
-	$(call sweep_files,example.Appends,build/iceberg/classpath)
-	$(call sweep_files,example.Upserts --without late-writes,build/iceberg/classpath)
+# Iceberg 1.11.0 loses rows at the end of input and after a failed read; see known-bug-iceberg.
+ICEBERG_SCOPE := --set engine.bounded=false \
+    --set faults.kinds=order,service,checkpoint_aborted,notice_lost,notice_late,crash,restore,zombie
+
+iceberg-sink: build/sinkproof shim build/iceberg/classpath ## check IcebergSink's appends and upserts, apart from its known bugs; FILES_SEEDS=1-2000
+	$(call sweep_files,example.Appends $(ICEBERG_SCOPE),build/iceberg/classpath)
+	$(call sweep_files,example.Upserts $(ICEBERG_SCOPE) --without late-writes,build/iceberg/classpath)
 
 FIND_ONLY := --shrink-for 0s --repeat 0 --stop-at any
 
@@ -71,3 +76,11 @@ known-bug-files: $(FILES_BUILT) ## bugs of FileSink's compaction and SQL filesys
 	$(call expect_files,1,'NoSuchElementException',docs/examples/sql/merged-clicks.sql $(FIND_ONLY))
 	tools/interop/offline java -cp "$$(cat $(FILES_PATH))" upstream.CompactionLoss
 	tools/interop/offline java -cp "$$(cat $(FILES_PATH))" upstream.TableBugs
+
+.PHONY: known-bug-iceberg
+known-bug: known-bug-iceberg
+known-bug-iceberg: build/sinkproof shim build/iceberg/classpath ## IcebergSink 1.11.0 loses rows, under check and without it
+	rm -rf build/iceberg/found && tools/interop/two_phase/expect 1 'data loss' check example.Appends \
+	    $(FIND_ONLY) --classpath @build/iceberg/classpath --out build/iceberg/found
+	tools/interop/offline java -cp "$$(cat build/iceberg/classpath)" upstream.LastCommitLoss
+	tools/interop/offline java -cp "$$(cat build/iceberg/classpath)" upstream.SnapshotLoss
