@@ -31,7 +31,9 @@
     "faults.outage_calls=" TEXT(OUTAGE_CALLS_MAX) " budgets.safety=" TEXT(                         \
         OUTAGE_HOURS_MAX) "h "                                                                     \
                           "engine.checkpoint.timeout=1d faults.random_start=false "                \
-                          "workload.records=24 faults.error_methods=- "
+                          "workload.records=24 faults.error_methods=- "                            \
+                          "engine.checkpoint.interval=500ms engine.record_interval=- "             \
+                          "engine.burst=- "
 /* Four subtasks fill a static pool of 128 before the last count of threads. Idle threads and
  * connections expire while the job is down. */
 #define MANY_RESTARTS                                                                              \

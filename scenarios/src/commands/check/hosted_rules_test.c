@@ -109,8 +109,7 @@ static void a_silent_service_outlasts_a_patient_sink(void **state)
           "            started = time.monotonic()\n"
           "            if self.post(rows) == 200: return\n"
           "            if time.monotonic() < started + 60: raise OSError('refused')\n",
-          "--seeds 166-166 --set engine.checkpoint.interval_ms=500 --set "
-          "engine.record_interval_ms=300 --set engine.burst=1",
+          "--seeds 166-166",
           1);
     workshop_says(*state, "data loss");
 }
