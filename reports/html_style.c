@@ -140,8 +140,8 @@ static const char *const style[] = {
     ".result h1{font-size:clamp(1.5rem,4vw,2.25rem);overflow-wrap:anywhere}",
     ".result section{display:grid;gap:1.25rem;grid-template-columns:minmax(0,1fr);margin-top:2rem}",
     ".result h2{font-size:1.25rem;margin:0;overflow-wrap:anywhere;text-wrap:wrap}",
-    ".result .facts{margin-top:0}.result .pair "
-    "figcaption{min-height:4.6rem;overflow-wrap:anywhere}",
+    ".result .facts{margin-top:0}",
+    ".result .pair figcaption{min-height:4.6rem;overflow-wrap:anywhere}",
     /* foot */
     "footer{padding-bottom:5rem;margin-top:4rem;border-top:1px solid var(--line)}",
     "footer section{margin-top:2.5rem}footer h2{font-size:1.375rem}",

@@ -188,7 +188,7 @@ int scheduler_wake_locked(const void *object, int count)
 
 static bool goes_first(const struct thread *younger, const struct thread *older)
 {
-    switch (all.order) {
+    switch (atomic_load(&all.order)) {
     case SHIM_ORDER_LAST_READY:
         return younger->ticket > older->ticket;
     case SHIM_ORDER_OLDEST:

@@ -7,7 +7,8 @@
 static struct served_destination destination_of(const struct backend *backend,
                                                 const struct journal_entry *entry)
 {
-    if (served_settings_has_scheme_of(backend->settings, entry->service)) {
+    if (backend->settings->destination_or_null != NULL &&
+        served_settings_has_scheme_of(backend->settings, entry->service)) {
         /* Its model journals no other objects. */
         return (struct served_destination){
             .path = bytes_of_text(backend->settings->destination_or_null)};
