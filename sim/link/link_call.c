@@ -455,6 +455,18 @@ static bool meets_terminal_error(struct link *link, struct link_call *call)
     return true;
 }
 
+/* A method's own short outage must not use up the cap before the scenario's long one begins. */
+static uint32_t wanted_fates(const struct link_options *options, const struct choice_site *site)
+{
+    uint32_t wanted = CHOICE_ALL;
+    if (options->error_code != PORT_OK && options->outage_calls >= OUTAGE_CALLS_LONG) {
+        for (uint32_t i = 1; i < site->outcome_count; i++) {
+            wanted &= site->outcomes[i].kind == FAULT_OUTAGE ? ~(UINT32_C(1) << i) : CHOICE_ALL;
+        }
+    }
+    return wanted;
+}
+
 /* An outage is one entry on the tape: the calls that it goes on to hit draw nothing. */
 static void draw_fate(struct link *link, struct link_call *call)
 {
@@ -470,7 +482,8 @@ static void draw_fate(struct link *link, struct link_call *call)
         COVER(link->world, LINK_OUTAGE_GOES_ON);
         return;
     }
-    const uint32_t value = fault_pick(link->world->fault, menu->site, call->lane, CHOICE_ALL);
+    const uint32_t value = fault_pick(
+        link->world->fault, menu->site, call->lane, wanted_fates(&link->options, menu->site));
     call->fate = menu->fates[value];
     CHECK(call->fate.action < FATE_ACTION_COUNT);
     if (value == 0) {
