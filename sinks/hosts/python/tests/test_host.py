@@ -30,6 +30,7 @@ def test_hello_describes_the_contract() -> None:
             "protocol": 1,
             "reload": True,
             "stacks": True,
+            "census": True,
             "name": "Scripted",
             "service": "pubsub",
             "guarantee": "at-least-once",
