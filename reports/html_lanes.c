@@ -397,15 +397,12 @@ static void draw_pin(const struct picture *picture, size_t row)
 /* A band behind a row that matters. */
 static void draw_band(const struct picture *picture, size_t row, const char *class)
 {
-    (void)fprintf(
-        picture->file,
-        "<rect class=\"%s\" x=\"0\" y=\"%d\" width=\"%d\" height=\"%d\" rx=\"4\"/>",
-        class,
-        picture->top[row],
-        picture->width,
-        picture->top[row + 1] - picture->top[row] -
-            (row + 1 < picture->rows && has_gap(picture->timeline, row + 1) ? GAP_HEIGHT : 0) -
-            (row + 1 == picture->timeline->parting ? GAP_HEIGHT : 0));
+    (void)fprintf(picture->file,
+                  "<rect class=\"%s\" x=\"0\" y=\"%d\" width=\"%d\" height=\"%d\" rx=\"4\"/>",
+                  class,
+                  picture->top[row],
+                  picture->width,
+                  ROW_PADDING + LINE_HEIGHT * words_lines(picture->timeline->rows[row].words));
 }
 
 /* A line between rows, at a height above the next one. */
