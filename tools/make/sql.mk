@@ -10,7 +10,7 @@ build/sql/%.classpath: docs/examples/sql/pom.xml | java-host
 	    $(if $(findstring _1.20,$*),-Djdbc.version=3.3.0-1.20) -Dmdep.outputFile=$(abspath $@)
 	@touch $@
 
-SQL_PATHS := build/sql/5.0.0-2.2_2.2.0.classpath build/sql/3.4.0-1.20_1.20.5.classpath
+SQL_PATHS := build/sql/5.0.0-2.2_2.2.0.classpath build/sql/3.4.0-1.20_1.20.3.classpath
 SQL_SEEDS ?= 1-30
 
 sql-quick: build/sinkproof shim java-host $(firstword $(SQL_PATHS)) ## a short check of a Kafka table, from its SQL file
