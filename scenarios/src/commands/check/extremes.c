@@ -13,7 +13,8 @@
 #define OUTAGE_CALLS_MAX 3000
 #define OUTAGE_HOURS_MAX 20 /* less than the longest checkpoint timeout */
 #define IDLE_MAX         HOURS(6)
-#define IDLE_CHECKPOINTS 100u /* at most, in one idle period */
+#define IDLE_EVERY_MAX   1000000u /* the limit of engine.idle_every */
+#define IDLE_CHECKPOINTS 100u     /* at most, in one idle period */
 
 #define TEXT(number)    TEXT_OF(number)
 #define TEXT_OF(number) #number
@@ -100,7 +101,7 @@ static const struct extreme {
      36,
      2,
      "recover|requests*2",
-     "workload.records=3..5 workload.splits=- engine.sources=- engine.burst=- engine.idle_every=2 "
+     "workload.records=3..5 workload.splits=- engine.sources=- engine.burst=- "
      "engine.record_interval=- engine.checkpoint.interval=5m engine.checkpoint.timeout=1d "
      "engine.runtime=- faults.kinds-=outage faults.cap_total=1..2"},
     /* These last until the job has restarted six times, unless the sink retries all the while. */
@@ -152,17 +153,35 @@ static nanos longest_idle(const struct settings *settings)
     return interval->pinned && affordable < IDLE_MAX ? affordable : IDLE_MAX;
 }
 
+static uint64_t fixed_or_one(const struct settings *settings, const char *path)
+{
+    const struct setting *setting = settings_at(settings, path);
+    return setting->pinned && setting->initial.number > 0 ? setting->initial.number : 1;
+}
+
+/* A source pauses at most twice, however many rows the user has fixed. */
+static uint64_t bursts_between_pauses(const struct settings *settings)
+{
+    const uint64_t bursts = fixed_or_one(settings, "workload.records") /
+                            fixed_or_one(settings, "engine.sources") /
+                            fixed_or_one(settings, "engine.burst");
+    const uint64_t third = bursts / 3 + 1;
+    return third < 2 ? 2 : third < IDLE_EVERY_MAX ? third : IDLE_EVERY_MAX;
+}
+
 void extremes_add_sizes(struct ruleset *rules)
 {
     for (size_t i = 0; i < ARRAY_COUNT(extremes); i++) {
         add_for(rules, extremes[i].name, extremes[i].set);
     }
     const nanos idle = longest_idle(rules->settings);
-    add_for(
-        rules,
-        "idle",
-        text_format(
-            rules->settings->texts, "engine.idle=%" PRIu64 "ns*2|%" PRIu64 "ns", idle / 5, idle));
+    add_for(rules,
+            "idle",
+            text_format(rules->settings->texts,
+                        "engine.idle_every=%" PRIu64 " engine.idle=%" PRIu64 "ns*2|%" PRIu64 "ns",
+                        bursts_between_pauses(rules->settings),
+                        idle / 5,
+                        idle));
 }
 
 void extremes_schedule(const struct ruleset *rules, uint64_t seed, struct pick *recipe)

@@ -16,10 +16,11 @@ struct subject {
     struct generator generator;
 };
 
-static const struct ruleset *rules_for(struct subject *subject,
-                                       const struct service_descriptor *service,
-                                       const char *guarantee,
-                                       const char *committer)
+static const struct ruleset *pinned_rules_for(struct subject *subject,
+                                              const struct service_descriptor *service,
+                                              const char *guarantee,
+                                              const char *committer,
+                                              const char *assignment_or_null)
 {
     /* clang-format off */
     json_t *hello = json_pack("{s:i,s:s,s:s,s:s,s:s,s:s,s:s}",
@@ -34,12 +35,23 @@ static const struct ruleset *rules_for(struct subject *subject,
     json_decref(hello);
     struct generator *generator = &subject->generator;
     settings_init(&generator->settings, &subject->texts, &subject->type.sink);
+    if (assignment_or_null != NULL) {
+        assert_null(settings_pin(&generator->settings, assignment_or_null));
+    }
     generator->rules.settings = &generator->settings;
     hosted_add_rules(generator);
     contract_add_rules(generator);
     ruleset_finish(&generator->rules);
     assert_string_equal(generator->rules.error == NULL ? "" : generator->rules.error, "");
     return &generator->rules;
+}
+
+static const struct ruleset *rules_for(struct subject *subject,
+                                       const struct service_descriptor *service,
+                                       const char *guarantee,
+                                       const char *committer)
+{
+    return pinned_rules_for(subject, service, guarantee, committer, NULL);
 }
 
 static void every_field_and_model_option_is_varied_or_named(void **state)
@@ -117,7 +129,25 @@ static void the_default_seeds_have_every_extreme(void **state)
     text_pool_fini(&subject.texts);
 }
 
+static void an_idle_source_pauses_twice_with_a_fixed_number_of_rows(void **state)
+{
+    (void)state;
+    const uint64_t first_idle_seed = 36;
+    struct subject subject;
+    (void)pinned_rules_for(
+        &subject, &service_pubsub, "at-least-once", "none", "workload.records=500");
+    struct ruleset *rules = &subject.generator.rules;
+    struct pick *recipe = text_memory(&subject.texts, rules->pick_count, sizeof(*recipe));
+    ruleset_draw(rules, first_idle_seed, recipe);
+    extremes_schedule(rules, first_idle_seed, recipe);
+    const struct setting_value *values = ruleset_apply(rules, recipe, &subject.texts);
+    assert_true(values[settings_find(rules->settings, "engine.idle")].number >= HOURS(1));
+    assert_int_equal(500 / values[settings_find(rules->settings, "engine.idle_every")].number, 2);
+    text_pool_fini(&subject.texts);
+}
+
 TEST_MAIN(untested,
           TEST(every_field_and_model_option_is_varied_or_named),
           TEST(only_what_is_not_varied_is_listed),
+          TEST(an_idle_source_pauses_twice_with_a_fixed_number_of_rows),
           TEST(the_default_seeds_have_every_extreme))
