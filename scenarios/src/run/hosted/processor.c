@@ -10,6 +10,15 @@
 
 _Static_assert(sizeof(cpu_set_t) == PROCESSOR_SET_WORDS * sizeof(uint64_t), "a set fits");
 
+/* A thread that passes the turn blocks right away. If the woken one preempted it, it would have to run
+ * once more only to block. New threads inherit the policy. */
+static void wake_without_preempting(pid_t thread)
+{
+    if (sched_getscheduler(thread) == SCHED_OTHER) {
+        (void)sched_setscheduler(thread, SCHED_BATCH, &(struct sched_param){0});
+    }
+}
+
 static void move_threads(pid_t process, const cpu_set_t *set)
 {
     char path[sizeof("/proc/-2147483648/task")];
@@ -23,6 +32,7 @@ static void move_threads(pid_t process, const cpu_set_t *set)
         const pid_t thread = (pid_t)strtol(entry->d_name, NULL, 10);
         if (thread > 0) {
             (void)sched_setaffinity(thread, sizeof(*set), set);
+            wake_without_preempting(thread);
         }
     }
     (void)closedir(threads);
@@ -42,6 +52,7 @@ void processor_share(struct processor *processor, pid_t child)
     CPU_SET((size_t)number, &set);
     processor->is_shared = sched_setaffinity(0, sizeof(set), &set) == 0;
     if (processor->is_shared && (child != processor->child || number != processor->number)) {
+        wake_without_preempting(0);
         move_threads(child, &set);
         processor->child = child;
         processor->number = number;
