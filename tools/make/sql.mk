@@ -21,6 +21,10 @@ sql-test: build/sinkproof shim java-host $(SQL_PATHS) ## SQL files on Flink 2.2 
 	tools/interop/offline tools/sql-test all @$(firstword $(SQL_PATHS)) $(SQL_SEEDS)
 	tools/interop/offline tools/sql-test all @$(lastword $(SQL_PATHS)) $(SQL_SEEDS) --set engine.runtime=streaming
 
+.PHONY: sql-bench
+sql-bench: $(call kafka_releases,$(KAFKA_NEWEST)) $(firstword $(SQL_PATHS)) ## the cost of a run from SQL, beside the same sink from Java
+	tools/interop/offline tools/java-bench @build/kafka/$(KAFKA_NEWEST)/classpath @$(firstword $(SQL_PATHS))
+
 .PHONY: sql-template
 CHECK_STEPS += sql-template
 sql-template: build/sinkproof shim java-host ## a new SQL project passes its check
