@@ -443,8 +443,20 @@ static bool ends_call(const struct journal_entry *call, const struct journal_ent
            (entry->kind < ARRAY_COUNT(ends) && ends[entry->kind] && is_same_operator(entry, call));
 }
 
+/* Whether a frame of the blocked Java threads has the method of a call, such as "Writer.flush(true)". */
+static bool is_on_stack(const struct traced_run *run, uint32_t call)
+{
+    const struct transcript *transcript = run->transcript_or_null;
+    const char *text = transcript_at(transcript, call)->text;
+    const char *name = text_format(run->texts, ".%.*s(", (int)strcspn(text, "("), text);
+    const struct bytes stacks = transcript_at(transcript, run->world->journal->count)->data;
+    return strstr(text_copy(run->texts, stacks), strrchr(name, '.')) != NULL;
+}
+
+/* In Flink's tasks some calls return without an entry, so the stacks decide between open calls. */
 uint32_t chain_open_call(const struct traced_run *run, uint32_t end)
 {
+    uint32_t first = NO_POSITION;
     for (uint32_t position = 0; position < end; position++) {
         const struct journal_entry *call = trace_entry(run, position);
         if (call->kind != HOST_CALL) {
@@ -454,9 +466,10 @@ uint32_t chain_open_call(const struct traced_run *run, uint32_t end)
         while (at < end && !ends_call(call, trace_entry(run, at))) {
             at++;
         }
-        if (at == end) {
+        if (at == end && is_on_stack(run, position)) {
             return position;
         }
+        first = at == end && first == NO_POSITION ? position : first;
     }
-    return NO_POSITION;
+    return first;
 }

@@ -33,7 +33,7 @@ void chain_add_calls(const struct traced_run *run, struct chain *chain);
 /* The last call of a hosted sink by the operator of an entry, before that entry; or NO_POSITION. */
 uint32_t chain_call_before(const struct traced_run *run, uint32_t position);
 
-/* The first call of a hosted sink that is still in progress at a position, or NO_POSITION. */
+/* A call of a hosted sink that is still in progress at a position, or NO_POSITION. */
 uint32_t chain_open_call(const struct traced_run *run, uint32_t end);
 
 /* Whether effects and requests cannot tell two records apart. */

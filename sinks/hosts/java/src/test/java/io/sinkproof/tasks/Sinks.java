@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import org.apache.flink.api.connector.sink2.Committer;
 import org.apache.flink.api.connector.sink2.CommitterInitContext;
 import org.apache.flink.api.connector.sink2.CommittingSinkWriter;
@@ -48,6 +49,14 @@ public final class Sinks {
     @Override
     public Sink<StringBuilder> sink(Setup setup) {
       return new Buffering(OnFiles.mount(setup), Flaw.UNBOXES_TIMESTAMP);
+    }
+  }
+
+  /** Wrong: its first flush of a row hangs, while its committer has only been created. */
+  public static class HangsInFlush extends Base {
+    @Override
+    public Sink<StringBuilder> sink(Setup setup) {
+      return new Buffering(OnFiles.mount(setup), Flaw.HANGS_IN_FLUSH);
     }
   }
 
@@ -97,7 +106,7 @@ public final class Sinks {
     protected void configure(FileSink.DefaultRowFormatBuilder<String> builder) {}
   }
 
-  /** Needs to read files, which the model does not support. */
+  /** Wrong: it can lose the files that its compactor restores. */
   public static class Compacts extends FileSinkUnderTest {
     @Override
     protected void configure(FileSink.DefaultRowFormatBuilder<String> builder) {
@@ -120,6 +129,7 @@ public final class Sinks {
 
   private enum Flaw {
     NONE,
+    HANGS_IN_FLUSH,
     KEEPS_INPUT,
     PREPARES_AT_END,
     UNBOXES_TIMESTAMP,
@@ -261,7 +271,10 @@ public final class Sinks {
     }
 
     @Override
-    public void flush(boolean endOfInput) {
+    public void flush(boolean endOfInput) throws InterruptedException {
+      if (flaw == Flaw.HANGS_IN_FLUSH && !buffer.isEmpty()) {
+        new CountDownLatch(1).await();
+      }
       hasEnded = endOfInput;
     }
 
