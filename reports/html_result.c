@@ -6,7 +6,8 @@
 
 #include <inttypes.h>
 
-#define ID_SIZE 40
+#define ID_SIZE     40
+#define ITEMS_SHOWN 6u /* of a list; the rest is folded */
 
 static void write_element(FILE *file, const char *tag, const char *text)
 {
@@ -21,8 +22,13 @@ static void write_item(FILE *file, const char *term, size_t index, size_t count,
     if (index == 0) {
         (void)fprintf(file, "<dt>%s</dt><dd>", term);
     }
+    if (index == ITEMS_SHOWN) {
+        (void)fprintf(file, "<details><summary>%zu more</summary>", count - index);
+    }
     write_element(file, "div", text);
-    (void)fputs(index + 1 == count ? "</dd>\n" : "", file);
+    if (index + 1 == count) {
+        (void)fputs(count > ITEMS_SHOWN ? "</details></dd>\n" : "</dd>\n", file);
+    }
 }
 
 static void write_items(FILE *file, const char *term, const char *const *texts, size_t count)
