@@ -30,6 +30,7 @@ struct watched {
 struct user_reader {
     struct companion companion;
     struct direct direct;
+    struct processor processor;
     /* The rest is of one run. */
     json_t *options_or_null;
     uint16_t attempt; /* the latest that has sent a request */
@@ -192,6 +193,8 @@ void user_reader_see_command(struct hosted *hosted, json_t *command)
         direct_log_fini(&reader->watched[i].log);
         read_again(hosted, &reader->watched[i]);
     }
+    processor_share(&reader->processor,
+                    reader->companion.child.pid); /* until the run releases it */
 }
 
 /* Any first request of an attempt may find that the power has failed. */
