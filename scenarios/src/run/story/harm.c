@@ -250,6 +250,9 @@ struct harmful_call harm_find(const struct traced_run *run,
     if (diagnosis->class == FINDING_LOSS && diagnosis->record != 0) {
         return blame_loss(&search);
     }
+    if (diagnosis->class == FINDING_STALLED_READERS) {
+        return blame_request(&search, step->request, "came late or was held back from readers");
+    }
     if (diagnosis->class != FINDING_DUPLICATE) {
         return blame_request(&search, step->request, "had the wrong content, target or time");
     }
