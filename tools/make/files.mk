@@ -50,9 +50,10 @@ file-tables: $(FILES_BUILT) ## check SQL filesystem with partition commit, and w
 gs-sink: build/sinkproof shim build/gs/classpath ## check FileSink on gs://; FILES_SEEDS=1-2000
 	$(call sweep_files,example.BucketFiles,build/gs/classpath)
 
-# Iceberg 1.11.0 loses rows at the end of input and after a failed read; see known-bug-iceberg.
+# Iceberg 1.11.0 loses rows at the end of input and after a failed read, and duplicates them beside a
+# zombie; see known-bug-iceberg.
 ICEBERG_SCOPE := --set engine.bounded=false \
-    --set faults.kinds=order,service,checkpoint_aborted,notice_lost,notice_late,crash,restore,zombie
+    --set faults.kinds=order,service,checkpoint_aborted,notice_lost,notice_late,crash,restore
 
 iceberg-sink: build/sinkproof shim build/iceberg/classpath ## check IcebergSink's appends and upserts, apart from its known bugs; FILES_SEEDS=1-2000
 	$(call sweep_files,example.Appends $(ICEBERG_SCOPE),build/iceberg/classpath)
@@ -79,8 +80,9 @@ known-bug-files: $(FILES_BUILT) ## bugs of FileSink's compaction and SQL filesys
 
 .PHONY: known-bug-iceberg
 known-bug: known-bug-iceberg
-known-bug-iceberg: build/sinkproof shim build/iceberg/classpath ## IcebergSink 1.11.0 loses rows, under check and without it
+known-bug-iceberg: build/sinkproof shim build/iceberg/classpath ## IcebergSink 1.11.0 loses and duplicates rows, under check and without it
 	rm -rf build/iceberg/found && tools/interop/two_phase/expect 1 'data loss' check example.Appends \
 	    $(FIND_ONLY) --classpath @build/iceberg/classpath --out build/iceberg/found
 	tools/interop/offline java -cp "$$(cat build/iceberg/classpath)" upstream.LastCommitLoss
 	tools/interop/offline java -cp "$$(cat build/iceberg/classpath)" upstream.SnapshotLoss
+	tools/interop/offline java -cp "$$(cat build/iceberg/classpath)" org.apache.iceberg.flink.sink.DoubleCommit
