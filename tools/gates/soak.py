@@ -147,6 +147,7 @@ def main(duration: str) -> int:
         # The variables of the calling make, such as TIME, are not meant for the jobs.
         os.environ["MAKEFLAGS"] = f"-j{len(os.sched_getaffinity(0))} --no-print-directory"
         os.environ.pop("TIME", None)
+        os.environ.pop("MAKEOVERRIDES", None)
         os.nice(10)
         signal.signal(signal.SIGTERM, signal.default_int_handler)
         [commit] = lines_of("git", "rev-parse", "HEAD")
