@@ -56,8 +56,13 @@ def in_order(jobs: list[Job], records: dict[str, Record]) -> list[Job]:
 
 def execute(command: str, log: Path, deadline: float) -> Outcome:
     with log.open("w") as output:
+        # In a session of its own, the job would get a full share of the CPU despite its niceness.
         process = subprocess.Popen(
-            ["sh", "-xc", command], stdout=output, stderr=output, start_new_session=True
+            ["sh", "-xc", command],
+            stdin=subprocess.DEVNULL,
+            stdout=output,
+            stderr=output,
+            process_group=0,
         )
         try:
             status = process.wait(max(0, deadline - time.monotonic()))
