@@ -3,8 +3,9 @@
 #include "scenarios/src/base/words.h"
 #include "sim/link/link.h"
 
-/* These decide whether a call finds its resource, before the sites that decide about its items. */
-#define LOOKUP_SITES "spanner.session pubsub.topic"
+/* These refuse a whole call, before the sites that decide about its items or its job. In the same
+ * family they would take every turn from those. */
+#define LOOKUP_SITES "spanner.session pubsub.topic bigquery.insert_limit bigquery.upload_session"
 
 static const struct served_fault call_faults[] = {
 #define X(name_, kind_, action_, code_, failure_, traits_)                                         \

@@ -57,7 +57,7 @@ enum fault_family {
     FAMILY_BROKEN_APPLIED,
     FAMILY_OTHER_CODE,
     FAMILY_OTHER_CODE_APPLIED,
-    FAMILY_RESOURCE_GONE, /* a session or a topic is not found */
+    FAMILY_RESOURCE_GONE, /* a session or a topic is not found, or a quota is used up */
     FAMILY_OUTAGE,
     FAMILY_PERMANENT,
     FAMILY_HARMLESS, /* the client sees no error */
