@@ -421,10 +421,29 @@ static void every_kind_of_destination_can_be_declared(void **state)
     stop(&client);
 }
 
+static void the_seed_for_partial_failures_is_not_spent_on_a_quota(void **state)
+{
+    (void)state;
+    struct client client;
+    start(&client, "seed", "4", 2);
+    assert_int_equal(post(&client,
+                          "/sinkproof/create",
+                          "{\"name\": \"projects/p/datasets/d/tables/t\", \"schema\": "
+                          "\"[{\\\"name\\\": \\\"id\\\", \\\"type\\\": \\\"STRING\\\"}]\"}"),
+                     200);
+    assert_int_equal(post(&client,
+                          "/bigquery/v2/projects/p/datasets/d/tables/t/insertAll",
+                          "{\"rows\": [{\"json\": {\"id\": \"0\"}}, {\"json\": {\"id\": \"1\"}}]}"),
+                     200);
+    assert_non_null(strstr(client.body, "insertErrors"));
+    stop(&client);
+}
+
 TEST_MAIN(faults,
           TEST(each_fault_has_its_form_and_its_effect),
           TEST(a_late_write_lands_on_its_event),
           TEST(the_first_seed_reaches_the_last_call_of_a_long_run),
+          TEST(the_seed_for_partial_failures_is_not_spent_on_a_quota),
           TEST(no_seed_blames_a_correct_client),
           TEST(explore_tries_every_fault_on_the_first_middle_and_last_call),
           TEST(explore_reaches_the_true_last_call_and_holds_one_write_at_a_time),
