@@ -50,14 +50,15 @@ file-tables: $(FILES_BUILT) ## check SQL filesystem with partition commit, and w
 gs-sink: build/sinkproof shim build/gs/classpath ## check FileSink on gs://; FILES_SEEDS=1-2000
 	$(call sweep_files,example.BucketFiles,build/gs/classpath)
 
-# Iceberg 1.11.0 loses rows at the end of input and after a failed read, and duplicates them beside a
+# Iceberg 1.11.0 loses rows at the end of input and after a failed read, and duplicates appends beside a
 # zombie; see known-bug-iceberg.
 ICEBERG_SCOPE := --set engine.bounded=false \
     --set faults.kinds=order,service,checkpoint_aborted,notice_lost,notice_late,crash,restore
+ICEBERG_UPSERT_SCOPE := $(ICEBERG_SCOPE),zombie
 
 iceberg-sink: build/sinkproof shim build/iceberg/classpath ## check IcebergSink's appends and upserts, apart from its known bugs; FILES_SEEDS=1-2000
 	$(call sweep_files,example.Appends $(ICEBERG_SCOPE),build/iceberg/classpath)
-	$(call sweep_files,example.Upserts $(ICEBERG_SCOPE) --without late-writes,build/iceberg/classpath)
+	$(call sweep_files,example.Upserts $(ICEBERG_UPSERT_SCOPE) --without late-writes,build/iceberg/classpath)
 
 FIND_ONLY := --shrink-for 0s --repeat 0 --stop-at any
 
