@@ -117,6 +117,7 @@ static void write_conditions(FILE *file, const struct report_run *run)
         html_text(file, condition->sentence);
         if (condition->breach_or_null != NULL) {
             write_element(file, "div", condition->breach_or_null);
+            (void)fprintf(file, "Runs outside it: %" PRIu64, condition->breach_runs);
         }
         (void)fputs("</dd>\n", file);
     }

@@ -258,6 +258,11 @@ static json_t *conditions_json(const struct report_run *run, bool *ok)
         put_text(&builder, "state", run->conditions[i].state);
         put_count(&builder, "runs", run->conditions[i].runs);
         put_count(&builder, "stops", run->conditions[i].stops);
+        put_bool(&builder, "exception", run->conditions[i].is_exception);
+        if (run->conditions[i].breach_or_null != NULL) {
+            put_text(&builder, "breach", run->conditions[i].breach_or_null);
+            put_count(&builder, "breach_runs", run->conditions[i].breach_runs);
+        }
         append(list, builder.object, ok);
     }
     return list;
@@ -298,6 +303,10 @@ static json_t *check_json(const struct report_scope *scope, bool *ok)
     put_texts(&builder, "not_tested", scope->untested, scope->untested_count);
     if (scope->never_ran != NULL) {
         put(&builder, "never_ran", sources_json(scope->never_ran, scope->never_ran_count, ok));
+    }
+    put_optional(&builder, "coverage_remark", scope->coverage_remark_or_null);
+    if (scope->code_or_null != NULL) {
+        put(&builder, "methods", json_loads(scope->code_or_null, 0, NULL));
     }
     put(&builder, "restarts", counts_json(scope->restarts, scope->restart_count, ok));
     put_texts(&builder, "cautions", scope->cautions, scope->caution_count);

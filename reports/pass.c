@@ -113,10 +113,11 @@ void report_pass_tried(FILE *file, const struct report_scope *scope)
     (void)fputc('\n', file);
 }
 
-static void print_untested(FILE *file, const struct report_run *run)
+static void print_untested(FILE *file, const struct report_run *run, bool is_whole)
 {
     const struct report_scope *scope = run->scope_or_null;
-    struct line line = {.file = file, .label = "not tested", .separator = ";"};
+    struct line line = {
+        .file = file, .label = "not tested", .separator = ";", .is_whole = is_whole};
     for (size_t i = 0; i < scope->untested_count; i++) {
         add(&line, "%s", scope->untested[i]);
     }
@@ -199,17 +200,28 @@ static void print_assumed(FILE *file, const struct report_run *run)
     (void)fputc('\n', file);
 }
 
+static void
+add_breach(struct line *line, const char *lead, const struct report_condition *condition)
+{
+    const struct number runs = grouped(condition->breach_runs);
+    add(line,
+        "%s%s: %s (%s run%s)",
+        lead,
+        condition->name,
+        condition->breach_or_null,
+        runs.text,
+        plural(condition->breach_runs));
+}
+
 void report_pass_not_ensured(FILE *file, const struct report_run *run)
 {
     struct line line = {.file = file, .label = "NOT ENSURED", .separator = ";", .is_whole = true};
     for (size_t i = 0; i < run->condition_count; i++) {
         const struct report_condition *condition = &run->conditions[i];
-        if (is_in_state(condition, "not ensured")) {
-            add(&line,
-                "%s: %s",
-                condition->name,
-                condition->breach_or_null != NULL ? condition->breach_or_null
-                                                  : condition->sentence);
+        if (is_in_state(condition, "not ensured") && condition->breach_or_null != NULL) {
+            add_breach(&line, "", condition);
+        } else if (is_in_state(condition, "not ensured")) {
+            add(&line, "%s: %s", condition->name, condition->sentence);
         }
     }
     finish(&line);
@@ -259,6 +271,12 @@ static void print_cautions(FILE *file, const struct report_run *run)
     for (size_t i = 0; i < scope->caution_count; i++) {
         add(&line, "%s", scope->cautions[i]);
     }
+    for (size_t i = 0; i < run->condition_count; i++) {
+        const struct report_condition *condition = &run->conditions[i];
+        if (condition->breach_or_null != NULL && !is_in_state(condition, "not ensured")) {
+            add_breach(&line, "outside the condition ", condition);
+        }
+    }
     if (run->runs == 1) {
         add(&line, "only one seed ran, which certifies nothing (for more, use --seeds 1-N)");
     }
@@ -280,9 +298,9 @@ static void print_cautions(FILE *file, const struct report_run *run)
     finish(&line);
 }
 
-static void print_notes(FILE *file, const struct report_scope *scope)
+static void print_notes(FILE *file, const struct report_scope *scope, bool is_whole)
 {
-    struct line line = {.file = file, .label = "notes", .separator = ";"};
+    struct line line = {.file = file, .label = "notes", .separator = ";", .is_whole = is_whole};
     for (size_t i = 0; i < scope->note_count; i++) {
         const struct report_count *note = &scope->notes[i];
         const struct number runs = grouped(note->count);
@@ -295,11 +313,30 @@ static void print_notes(FILE *file, const struct report_scope *scope)
     finish(&line);
 }
 
+void report_pass_terms(FILE *file, const struct report_run *run)
+{
+    const struct report_scope *scope = run->scope_or_null;
+    for (size_t i = 0; i < run->condition_count; i++) {
+        const struct report_condition *condition = &run->conditions[i];
+        struct line line = {.file = file,
+                            .label = condition->is_exception ? "exception" : "condition",
+                            .is_whole = true};
+        add(&line, "%s (%s): %s", condition->name, condition->state, condition->sentence);
+        finish(&line);
+    }
+    print_untested(file, run, true);
+    print_notes(file, scope, true);
+    report_pass_not_ensured(file, run);
+    print_cautions(file, run);
+    print_restarts(file, scope);
+    print_stops(file, run);
+}
+
 void report_pass_lines(FILE *file, const struct report_run *run)
 {
     const struct report_scope *scope = run->scope_or_null;
     report_pass_tried(file, scope);
-    print_untested(file, run);
+    print_untested(file, run, false);
     print_not_judged(file, run);
     print_never_ran(file, scope);
     print_assumed(file, run);
@@ -307,6 +344,6 @@ void report_pass_lines(FILE *file, const struct report_run *run)
     print_cautions(file, run);
     print_restarts(file, scope);
     print_stops(file, run);
-    print_notes(file, scope);
+    print_notes(file, scope, false);
     (void)fputs("  --verbose and --json have the rest.\n", file);
 }

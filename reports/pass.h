@@ -15,6 +15,9 @@ void report_pass_claim(FILE *file, const struct report_run *run);
 /* The line on how large the runs were. */
 void report_pass_tried(FILE *file, const struct report_scope *scope);
 
+/* Every condition, untested thing, note and caution. */
+void report_pass_terms(FILE *file, const struct report_run *run);
+
 /* The line on the conditions that the runs did not keep, if there are any. */
 void report_pass_not_ensured(FILE *file, const struct report_run *run);
 

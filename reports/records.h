@@ -90,6 +90,7 @@ struct report_condition {
     uint64_t stops;    /* of these, runs in which it excused a permanent stop */
     bool is_exception;
     const char *breach_or_null; /* how the sink's own requests broke it */
+    uint64_t breach_runs;       /* which `runs` does not include */
 };
 
 /* How often something was seen, and how often it had to be. */
@@ -141,6 +142,7 @@ struct report_scope {
     const struct report_source *never_ran; /* the most telling first */
     size_t never_ran_count;
     const char *coverage_remark_or_null; /* why there is no such list, or why it is empty */
+    const char *code_or_null;            /* JSON: the methods and lines of a shard, for merge */
     const char *const *cautions;         /* such as that only keys were compared */
     size_t caution_count;
     const struct report_count *restarts; /* that the sink caused, by call and exception */

@@ -201,7 +201,8 @@ static const struct command commands[] = {
      "join the JSON results of all shards",
      1,
      ANY_NUMBER,
-     OPTIONS(OPTION_JSON, OPTION_MARKDOWN, OPTION_HTML, OPTION_SINK, OPTION_HANG_AFTER),
+     OPTIONS(
+         OPTION_JSON, OPTION_MARKDOWN, OPTION_HTML, OPTION_SINK, OPTION_HANG_AFTER, OPTION_VERBOSE),
      command_merge},
     {"diff",
      "SCENARIO",

@@ -1,8 +1,10 @@
 /* merge: the JSON files of all shards of a command, joined to what one unsharded run would have
  * written, but for times. Records of mutants are taken in turn from the files, so those stand in the
  * order of their shards. */
+#include "reports/pass.h"
 #include "reports/text.h"
 #include "scenarios/src/base/progress.h"
+#include "scenarios/src/commands/check/merged_scope.h"
 #include "scenarios/src/commands/matrix/merge_claims.h"
 #include "scenarios/src/commands/mutants/mutant_records.h"
 #include "scenarios/src/run/command.h"
@@ -27,6 +29,7 @@ struct group {
     struct report_run run; /* names from the first shard, then the whole */
     struct summary summary;
     struct summary_demand demand;
+    struct merged_scope scope;
     struct report_violation *violations; /* of all shards */
     size_t violation_count;
     struct report_count *marks;
@@ -291,6 +294,7 @@ add_run(struct merger *merger, struct json_input *input, json_t *object, json_t 
     add_reached(input, json_input_list(input, evidence, "reached"), group);
     add_never(input, evidence, group);
     run_record_scope(input, evidence, part, &group->demand, &group->run);
+    merged_scope_add(&group->scope, input, evidence, part);
     group->run.pair_count = json_input_number(input, evidence, "pairs");
     group->demand.must_after = json_input_number(input, evidence, "must_after");
     add_violations(input,
@@ -388,12 +392,22 @@ static enum status finish_group(struct merger *merger, struct group *group)
     }
     summary_judge(&group->summary, &group->demand, merger->texts, &group->run);
     finish_marks(merger->texts, group);
+    merged_scope_finish(&group->scope, merger->texts, &group->summary, &group->run);
     group->run.shard_index = 1;
     group->run.shard_count = 1;
     group->run.runs_per_s = rate_per_second(group->run.runs, group->run.elapsed_ms);
     group->run.events_per_s = rate_per_second(group->run.events, group->run.elapsed_ms);
     pick_violations(merger->texts, group);
-    report_text_run(stdout, &group->run, output_style());
+    const bool is_check = group->run.scope_or_null != NULL;
+    if (is_check) {
+        report_text_check(
+            stdout, &group->run, output_style(), merger->options->given[OPTION_VERBOSE]);
+    } else {
+        report_text_run(stdout, &group->run, output_style());
+    }
+    if (is_check && merger->options->given[OPTION_VERBOSE]) {
+        report_pass_terms(stdout, &group->run);
+    }
     return summary_status(&group->run);
 }
 

@@ -131,7 +131,8 @@ static void steering_does_not_depend_on_workers_or_shards(void **state)
         "part() { " CHECK_SINK "database-upsert --seeds 1-2400 \"$@\"; };"
         " part --jobs 1 --verbose | grep digest >whole && part --jobs 3 --shard 1/2 --json 1.json "
         "&&"
-        " part --jobs 2 --shard 2/2 --json 2.json && \"$SINKPROOF\" merge 1.json 2.json | grep -Ff "
+        " part --jobs 2 --shard 2/2 --json 2.json && \"$SINKPROOF\" merge 1.json 2.json --verbose "
+        "| grep -Ff "
         "whole",
         0);
 }
@@ -168,7 +169,8 @@ static void shards_merge_to_the_result_of_one_process(void **state)
         *state,
         "part() { " CHECK_SINK "pubsub-at-least-once --seeds 1-200 \"$@\"; };"
         " part --jobs 1 --verbose | grep digest >whole && part --shard 1/2 --json 1.json &&"
-        " part --shard 2/2 --json 2.json && \"$SINKPROOF\" merge 1.json 2.json | grep -Ff whole &&"
+        " part --shard 2/2 --json 2.json && \"$SINKPROOF\" merge 1.json 2.json --verbose | grep "
+        "-Ff whole &&"
         " part --shard 2/2 --json other.json --set engine.subtasks=1",
         0);
     workshop_must(*state, "\"$SINKPROOF\" merge 1.json other.json", 2);

@@ -131,7 +131,10 @@ static enum status check(struct generator *generator, struct baseline *baseline_
     }
     struct report_scope *scope = scope_of(generator, &sweep->summary, &run);
     scope_add_saved(&session->texts, scope, saved);
-    if (run.verdict == REPORT_HOLDS || session->options->coverage != NULL) {
+    /* Shards that are inconclusive alone may hold together. */
+    const bool may_hold =
+        run.verdict == REPORT_HOLDS || (run.shard_count > 1 && run.violating == 0);
+    if (may_hold || session->options->coverage != NULL) {
         status = status_worse(status, scope_add_never_ran(session, scope));
     }
     run.scope_or_null = scope;

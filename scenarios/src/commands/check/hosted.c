@@ -176,18 +176,17 @@ const char *hosted_weigh_breaches(const struct generator *generator,
             const uint64_t runs = breach->count < condition->runs ? breach->count : condition->runs;
             const bool is_most = 2 * runs > condition->runs;
             condition->runs -= runs;
-            condition->breach_or_null = text_format(&session->texts,
-                                                    "%s (%" PRIu64 " run%s)",
-                                                    breach->detail,
-                                                    runs,
-                                                    runs == 1 ? "" : "s");
+            condition->breach_or_null = text_copy(&session->texts, bytes_of_text(breach->detail));
+            condition->breach_runs = runs;
             condition->state = is_most ? "not ensured" : condition->state;
             lines = text_format(&session->texts,
-                                "%s  %s %s: %s\n",
+                                "%s  %s %s: %s (%" PRIu64 " run%s)\n",
                                 lines,
                                 is_most ? "NOT ENSURED:" : "outside the condition",
                                 condition->name,
-                                condition->breach_or_null);
+                                condition->breach_or_null,
+                                runs,
+                                runs == 1 ? "" : "s");
         }
     }
     return lines;

@@ -31,8 +31,7 @@ static void fill_untested(struct generator *generator, struct report_scope *scop
     scope->untested = keep(texts, &lines);
 }
 
-static void
-fill_cautions(struct generator *generator, const struct report_run *run, struct report_scope *scope)
+static void fill_cautions(struct generator *generator, struct report_scope *scope)
 {
     struct text_pool *texts = &generator->session->texts;
     struct buffer lines = {0};
@@ -43,13 +42,6 @@ fill_cautions(struct generator *generator, const struct report_run *run, struct 
     if (generator->session->options->without_oracle != NULL) {
         *BUFFER_ADD(&lines, const char *) =
             text_format(texts, "%s was switched off", generator->session->options->without_oracle);
-    }
-    for (size_t i = 0; i < run->condition_count; i++) {
-        const struct report_condition *condition = &run->conditions[i];
-        if (condition->breach_or_null != NULL && strcmp(condition->state, "not ensured") != 0) {
-            *BUFFER_ADD(&lines, const char *) = text_format(
-                texts, "outside the condition %s: %s", condition->name, condition->breach_or_null);
-        }
     }
     scope->caution_count = BUFFER_COUNT(&lines, const char *);
     scope->cautions = keep(texts, &lines);
@@ -130,7 +122,7 @@ scope_of(struct generator *generator, const struct summary *summary, const struc
     scope->guarantee = settings_at(&generator->settings, "guarantee")->initial.text;
     scope->tried = summary->tried;
     fill_untested(generator, scope);
-    fill_cautions(generator, run, scope);
+    fill_cautions(generator, scope);
     fill_notes(generator, board, run, scope);
     if (board != NULL) {
         fill_restarts(&session->texts, board, scope);
@@ -167,9 +159,8 @@ enum status scope_add_never_ran(struct session *session, struct report_scope *sc
     const struct code code =
         line_coverage_of_sweep(session->hosted_or_null, &session->texts, options->coverage);
     if (code.count > 0) {
-        scope->never_ran_count = code_never_ran(&session->texts, &code, &scope->never_ran);
-        scope->coverage_remark_or_null =
-            scope->never_ran_count == 0 ? "nothing that the sink's calls can reach" : NULL;
+        code_report(&session->texts, &code, scope);
+        scope->code_or_null = options->shard.count > 1 ? code.json_or_null : NULL;
     } else {
         scope->coverage_remark_or_null = text_format(
             &session->texts,

@@ -101,7 +101,45 @@ struct code code_read(struct text_pool *texts, json_t *reply_or_null)
     }
     mark_reach(texts, &code, list, CODE_REACH_DATA);
     mark_reach(texts, &code, list, CODE_REACH_LIFE_CYCLE);
+    char *json = json_dumps(list, JSON_COMPACT);
+    code.json_or_null = json == NULL ? NULL : text_copy(texts, bytes_of_text(json));
+    free(json);
     return code;
+}
+
+static bool is_same_method(json_t *a, json_t *b)
+{
+    static const char *const keys[] = {"line", "id", "class", "file", "calls"};
+    for (size_t i = 0; i < ARRAY_COUNT(keys); i++) {
+        if (!json_equal(json_object_get(a, keys[i]), json_object_get(b, keys[i]))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+void code_join(json_t *whole, json_t *part)
+{
+    const size_t known = json_array_size(whole);
+    for (size_t i = 0; i < json_array_size(part); i++) {
+        json_t *method = json_array_get(part, i);
+        size_t at = 0;
+        while (at < known && !is_same_method(json_array_get(whole, at), method)) {
+            at++;
+        }
+        if (at == known) {
+            const int appended = json_array_append(whole, method);
+            CHECK(appended == 0);
+            continue;
+        }
+        json_t *joined = json_object_get(json_array_get(whole, at), "lines");
+        json_t *lines = json_object_get(method, "lines");
+        for (size_t k = 0; k < json_array_size(lines); k++) {
+            if (json_is_true(json_array_get(json_array_get(lines, k), 1))) {
+                (void)json_array_set_new(json_array_get(joined, k), 1, json_true());
+            }
+        }
+    }
 }
 
 /* --- ranges of lines --------------------------------------------------------------------------- */
@@ -136,7 +174,6 @@ struct ranked {
     struct report_source source;
     uint32_t tier;
     size_t weight;
-    size_t order;
 };
 
 static int compare_ranks(const void *a, const void *b)
@@ -149,7 +186,14 @@ static int compare_ranks(const void *a, const void *b)
     if (left->weight != right->weight) {
         return left->weight > right->weight ? -1 : 1;
     }
-    return left->order < right->order ? -1 : 1;
+    const int by_file = strcmp(left->source.file, right->source.file);
+    if (by_file != 0) {
+        return by_file;
+    }
+    if (left->source.first != right->source.first) {
+        return left->source.first < right->source.first ? -1 : 1;
+    }
+    return strcmp(left->source.words, right->source.words);
 }
 
 static bool has_line_run(const struct code *code, const struct code_method *like, size_t index)
@@ -212,7 +256,6 @@ static size_t rank(struct text_pool *texts,
                 .source = source_of(texts, method, lines[first], lines[end - 1].number),
                 .tier = 2 * (uint32_t)method->reach + (method->has_run ? 1 : 0),
                 .weight = end - first + (lines[first].handler[0] != '\0' ? HANDLER_WEIGHT : 0),
-                .order = count,
             };
             count++;
         }
@@ -231,6 +274,13 @@ size_t code_never_ran(struct text_pool *texts,
                       const struct report_source **ranges)
 {
     return rank(texts, code, NULL, ranges);
+}
+
+void code_report(struct text_pool *texts, const struct code *code, struct report_scope *scope)
+{
+    scope->never_ran_count = code_never_ran(texts, code, &scope->never_ran);
+    scope->coverage_remark_or_null =
+        scope->never_ran_count == 0 ? "nothing that the sink's calls can reach" : NULL;
 }
 
 size_t code_ran_only(struct text_pool *texts,

@@ -36,10 +36,17 @@ struct code {
     struct code_method *methods;
     size_t count;
     const char *error_or_null;
+    const char *json_or_null; /* the methods as the host listed them */
 };
 
 /* From the host's reply `code`, which may be NULL or malformed. */
 struct code code_read(struct text_pool *texts, json_t *reply_or_null);
+
+/* Add the methods of `part` to the list `whole`. A line has run if it has in either. */
+void code_join(json_t *whole, json_t *part);
+
+/* Fill in what never ran. */
+void code_report(struct text_pool *texts, const struct code *code, struct report_scope *scope);
 
 /* The lines that have not run, the most important first. Returns their number. */
 size_t code_never_ran(struct text_pool *texts,

@@ -53,6 +53,31 @@ optional_texts(struct json_input *input, json_t *object, const char *key, size_t
                                                 : json_input_texts(input, object, key, count);
 }
 
+static struct report_source read_source(struct json_input *input, json_t *place)
+{
+    struct report_source source = {.file = json_input_text(input, place, "file")};
+    source.first = (uint32_t)json_input_number(input, place, "first_line");
+    source.last = (uint32_t)json_input_number(input, place, "last_line");
+    source.words = json_input_text(input, place, "text");
+    return source;
+}
+
+const struct report_source *
+run_record_sources(struct json_input *input, json_t *object, const char *key, size_t *count)
+{
+    *count = 0;
+    if (json_object_get(object, key) == NULL) {
+        return NULL;
+    }
+    json_t *list = json_input_list(input, object, key);
+    *count = json_array_size(list);
+    struct report_source *sources = text_memory(input->texts, *count + 1, sizeof *sources);
+    for (size_t i = 0; i < *count; i++) {
+        sources[i] = read_source(input, json_array_get(list, i));
+    }
+    return sources;
+}
+
 void run_record_violation(struct json_input *input,
                           json_t *object,
                           json_t *detail,
@@ -79,12 +104,11 @@ void run_record_violation(struct json_input *input,
     json_t *place = json_object_get(detail, "source");
     if (place != NULL) {
         struct report_source *source = text_memory(input->texts, 1, sizeof *source);
-        source->file = json_input_text(input, place, "file");
-        source->first = (uint32_t)json_input_number(input, place, "first_line");
-        source->last = (uint32_t)json_input_number(input, place, "last_line");
-        source->words = json_input_text(input, place, "text");
+        *source = read_source(input, place);
         violation->source_or_null = source;
     }
+    violation->suspects =
+        run_record_sources(input, detail, "ran_only_here", &violation->suspect_count);
     violation->choice_count = failures_choices(input->texts, violation->tape, &violation->choices);
     uint8_t oracle = 0;
     if (violation->oracle_count == 0 ||
@@ -126,6 +150,22 @@ void run_record_violating(struct json_input *input,
     }
 }
 
+/* What one shard could not ensure, the whole has not ensured. */
+static void add_state(struct json_input *input, json_t *item, struct report_condition *condition)
+{
+    const char *state = json_input_text(input, item, "state");
+    if (condition->state == NULL || strcmp(state, "not ensured") == 0) {
+        condition->state = state;
+    }
+    condition->is_exception = json_is_true(json_object_get(item, "exception"));
+    const char *breach = optional_text(input, item, "breach");
+    if (breach != NULL) {
+        const char *known = condition->breach_or_null;
+        condition->breach_or_null = known != NULL && strcmp(known, breach) < 0 ? known : breach;
+        condition->breach_runs += json_input_number(input, item, "breach_runs");
+    }
+}
+
 /* Sum the counts of conditions by name. */
 static void add_conditions(struct json_input *input, json_t *list, struct report_run *run)
 {
@@ -144,7 +184,7 @@ static void add_conditions(struct json_input *input, json_t *list, struct report
         run->condition_count += at == run->condition_count ? 1 : 0;
         all[at].name = name;
         all[at].sentence = json_input_text(input, item, "sentence");
-        all[at].state = json_input_text(input, item, "state");
+        add_state(input, item, &all[at]);
         all[at].runs += json_input_number(input, item, "runs");
         all[at].stops += json_input_number(input, item, "stops");
     }

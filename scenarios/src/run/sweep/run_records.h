@@ -12,6 +12,10 @@ enum report_verdict run_record_verdict(struct json_input *input, json_t *object,
 /* The kind of subject by its text, as summary_subject writes it. */
 uint8_t run_record_subject_kind(const char *subject);
 
+/* The ranges of source lines under a key, or NULL if the key is absent. */
+const struct report_source *
+run_record_sources(struct json_input *input, json_t *object, const char *key, size_t *count);
+
 /* A violation and what its details say beside it. */
 void run_record_violation(struct json_input *input,
                           json_t *object,

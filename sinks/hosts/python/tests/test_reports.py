@@ -87,6 +87,32 @@ def test_a_pass_lists_what_never_ran_and_keeps_its_digest(tmp_path):
     assert on["runs"][0]["digest"] == off["runs"][0]["digest"]
 
 
+def test_merged_shards_report_what_they_covered_together(tmp_path):
+    (tmp_path / "sink.py").write_text(SINK)
+    check = [*CHECK, "--seeds", "1-8", "--without-oracle", "no-leak"]
+    whole = run(tmp_path, 0, *check, "--json", "whole")
+    for shard in "12":
+        run(tmp_path, 0, *check, "--shard", f"{shard}/2", "--json", shard)
+    assert "no-leak was switched off" in whole
+    assert run(tmp_path, 0, "merge", "1", "2") == run(tmp_path, 0, "merge", "whole") == whole
+
+    result = json.loads((tmp_path / "1").read_text())
+    evidence = result["evidence"][0]
+    evidence["conditions"][0].update(state="not ensured", breach="too late", breach_runs=3)
+    for method in evidence["check"]["methods"]:
+        for line in method["lines"]:
+            line[1] = line[0] == 11
+    (tmp_path / "1").write_text(json.dumps(result))
+    for shards in ("12", "21"):
+        report = run(tmp_path, 0, "merge", *shards)
+        assert "never ran:  sink.py:12 (write)\n" in report
+        assert re.search(r"NOT ENSURED.*too late \(3 runs\)", report)
+
+
+def test_a_merged_failure_keeps_its_lines(first):
+    assert "ran only in the failing run: sink.py:15" in run(first, 1, "merge", "out.json")
+
+
 def test_a_loss_names_the_call_and_its_lines(first):
     report = (first / "report").read_text()
     assert re.search(r"the call: flush\(\w+\) of writer\d returned although request", report)
