@@ -89,6 +89,11 @@ enum role hotspot_role_of(const char *thread_name)
     return starts_with(thread_name, "JDWP ") ? ROLE_DEBUGGER : ROLE_APPLICATION;
 }
 
+bool hotspot_follows_collections(const char *thread_name)
+{
+    return starts_with(thread_name, "Reference Handl");
+}
+
 /* The pauses take 10 ms. The thread's only other timed wait is for a second. */
 bool hotspot_is_exit_pause(int64_t deadline)
 {

@@ -145,10 +145,13 @@ static uint64_t next_rank(uint64_t *sequence)
 }
 
 /* A rank follows from that of the waking thread. With one sequence for all, a garbage collection, or
- * a thread that a library starts only in the first run of a process, would shift every later rank. */
+ * a thread that a library starts only in the first run of a process, would shift every later rank.
+ * The thread whose allocation caused a collection wakes the one that follows it, so that takes none. */
 static void give_rank(struct thread *thread)
 {
-    if (all.running_count == 0) {
+    if (thread->follows_collections) {
+        thread->rank = UINT64_MAX;
+    } else if (all.running_count == 0) {
         thread->rank = next_rank(&all.ranks);
     } else {
         thread->rank = self != NULL && self == all.holder ? next_rank(&self->ranks) : UINT64_MAX;

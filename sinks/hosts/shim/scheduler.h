@@ -59,6 +59,7 @@ struct thread {
 
     /* The thread's own. */
     bool is_at_breakpoint; /* it keeps the turn when it blocks, and waits in real time */
+    bool follows_collections;
     uint32_t exit_round;
     int64_t drift; /* of a runtime thread's clock, since it last blocked */
 

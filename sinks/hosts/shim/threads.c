@@ -82,6 +82,7 @@ void threads_note_name(const char *name)
 {
     if (self != NULL && self->is_unnamed) {
         self->is_unnamed = false;
+        self->follows_collections = hotspot_follows_collections(name);
         scheduler_set_role(hotspot_role_of(name));
     }
 }

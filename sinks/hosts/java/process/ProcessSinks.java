@@ -9,10 +9,13 @@ import io.sinkproof.SinkUnderTest;
 import java.io.IOException;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -109,6 +112,26 @@ public final class ProcessSinks {
       first = first == null ? endpoint : first;
       rows.parallelStream().filter(r -> !CREATED.contains(r)).forEach(r -> create(first, r));
       CREATED.addAll(rows);
+    }
+  }
+
+  /** Correct: threads race to batch the rows. $COLLECT makes it collect garbage before that. */
+  public static final class Racing extends Tasks {
+    @Override
+    void send(String endpoint, List<String> rows) throws InterruptedException {
+      int count = rows.size();
+      Reference<Object> garbage = new WeakReference<>(new Object());
+      if (System.getenv("COLLECT") != null && count > 1) {
+        System.gc();
+      }
+      Reference.reachabilityFence(garbage);
+      List<String> batch = Collections.synchronizedList(new ArrayList<>());
+      List<Thread> threads = rows.stream().map(row -> new Thread(() -> batch.add(row))).toList();
+      threads.forEach(Thread::start);
+      for (Thread thread : threads) {
+        thread.join();
+      }
+      super.send(endpoint, batch);
     }
   }
 
