@@ -63,7 +63,7 @@ static void a_correct_sink_holds_alike_in_any_number_of_processes(void **state)
     workshop_must(*state,
                   CHECK_SINK "--seeds 1-60 --shard 1/2 --json 1.json && " CHECK_SINK
                              "--seeds 1-60 --shard 2/2 --json 2.json && " RUN
-                             "merge 1.json 2.json | grep -Ff whole",
+                             "merge 1.json 2.json --verbose | grep -Ff whole",
                   0);
 }
 
@@ -230,6 +230,18 @@ static void a_violation_that_does_not_come_again_keeps_its_trace(void **state)
     workshop_says(*state, "failed like this only when it was repeated");
 }
 
+static void an_interrupt_ends_the_repetitions(void **state)
+{
+    /* The process that repeats runs is the second to write. */
+    plant(*state,
+          WRITE,
+          "        os.path.islink('pid') or os.symlink(str(os.getpid()), 'pid')\n"
+          "        if os.readlink('pid') != str(os.getpid()) and not os.path.exists('sent'):\n"
+          "            os.mkdir('sent'); os.kill(os.getppid(), 15)\n" WRITE);
+    workshop_must(*state, CHECK_SINK "--seeds 1-4 --repeat 4 || exit 9", 9);
+    workshop_says(*state, "determinism: the command was interrupted");
+}
+
 static void what_sinkproof_lacks_is_not_blamed_on_the_sink(void **state)
 {
     plant(*state, "/v1/projects/p/topics/orders:publish", "/v9/unheard-of");
@@ -249,4 +261,5 @@ TEST_MAIN(hosted,
           IN_WORKSHOP(a_process_that_keeps_memory_is_replaced),
           IN_WORKSHOP(runs_that_differ_are_located),
           IN_WORKSHOP(a_violation_that_does_not_come_again_keeps_its_trace),
+          IN_WORKSHOP(an_interrupt_ends_the_repetitions),
           IN_WORKSHOP(what_sinkproof_lacks_is_not_blamed_on_the_sink))

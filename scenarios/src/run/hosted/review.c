@@ -73,7 +73,8 @@ static struct differences repeat(const struct review *review, struct reproducer 
     uint64_t lowest = UINT64_MAX;
     uint64_t lowest_violating = UINT64_MAX;
     reproducer_keep_details(reproducer);
-    for (uint32_t i = board->sample_count; i > 0; i--) { /* in another order than at first */
+    /* In another order than at first. */
+    for (uint32_t i = board->sample_count; i > 0 && !interrupt_is_pending(); i--) {
         const struct board_sample *first = &board->samples[i - 1];
         reproducer_use(reproducer,
                        review->scenario_of == NULL
@@ -169,6 +170,10 @@ enum status review_finish(const struct review *review, struct report_run *run, c
     }
     const struct differences found = repeat(review, reproducer);
     reproducer_destroy(reproducer);
+    if (interrupt_is_pending()) {
+        summary_doubt(run, &session->texts, "determinism: the command was interrupted");
+        return STATUS_OK;
+    }
     board->repeated = board->sample_count;
     board->agreed = board->sample_count - found.count;
     if (board->failure[0] != '\0') {
