@@ -154,7 +154,11 @@ void run_record_violating(struct json_input *input,
 static void add_state(struct json_input *input, json_t *item, struct report_condition *condition)
 {
     const char *state = json_input_text(input, item, "state");
-    if (condition->state == NULL || strcmp(state, "not ensured") == 0) {
+    const bool is_ensured = strcmp(state, "not ensured") != 0;
+    if (is_ensured && strcmp(state, "assumed") != 0 && strcmp(state, "lifted") != 0) {
+        json_input_complain(input, "state", "assumed, lifted or not ensured");
+    }
+    if (condition->state == NULL || !is_ensured) {
         condition->state = state;
     }
     condition->is_exception = json_is_true(json_object_get(item, "exception"));

@@ -108,6 +108,10 @@ def test_merged_shards_report_what_they_covered_together(tmp_path):
         assert "never ran:  sink.py:12 (write)\n" in report
         assert re.search(r"NOT ENSURED.*too late \(3 runs\)", report)
 
+    evidence["conditions"][0]["state"] = "Not ensured"
+    (tmp_path / "1").write_text(json.dumps(result))
+    assert run(tmp_path, 2, "merge", "1", "2") == ""
+
 
 def test_a_merged_failure_keeps_its_lines(first):
     assert "ran only in the failing run: sink.py:15" in run(first, 1, "merge", "out.json")
