@@ -19,18 +19,21 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Type;
 
 /**
- * Makes some of Flink's classes call through {@link Calls} or {@link TaskCalls}. It also removes
- * their finalizers, which would run at times that no seed decides. The user's code is not changed.
+ * Makes some classes of Flink and gRPC call through {@link Calls}, {@link TaskCalls} or {@link
+ * ClassLookups}. It also removes their finalizers, which would run at times that no seed decides.
+ * The user's code is not changed.
  */
 final class CallPatcher implements ClassFileTransformer {
   private static final String FLINK = "org/apache/flink/";
 
+  private final String prefix;
   private final Pattern callers;
   private final String target;
   private final Set<String> replacements = new HashSet<>();
 
-  private CallPatcher(Class<?> target, String... callers) {
-    this.callers = Pattern.compile(FLINK + "(" + String.join("|", callers) + ")");
+  private CallPatcher(Class<?> target, String prefix, String... callers) {
+    this.prefix = prefix;
+    this.callers = Pattern.compile(prefix + "(" + String.join("|", callers) + ")");
     this.target = Type.getInternalName(target);
     for (Method method : target.getDeclaredMethods()) {
       if (Modifier.isPublic(method.getModifiers())) {
@@ -44,24 +47,30 @@ final class CallPatcher implements ClassFileTransformer {
     jvm.addTransformer(
         new CallPatcher(
             Calls.class,
+            FLINK,
             "streaming/runtime/operators/sink/.*",
             "streaming/api/operators/AbstractUdfStreamOperator",
             "streaming/util/functions/StreamingFunctionUtils"));
     jvm.addTransformer(
         new CallPatcher(
             TaskCalls.class,
+            FLINK,
             "runtime/state/memory/MemCheckpointStreamFactory.*",
             "streaming/runtime/tasks/StreamTask",
             "streaming/runtime/tasks/AsyncCheckpointRunnable",
             "streaming/runtime/tasks/mailbox/TaskMailboxImpl",
             "streaming/runtime/tasks/SubtaskCheckpointCoordinatorImpl",
             "streaming/runtime/tasks/SystemProcessingTimeService"));
+    jvm.addTransformer(new CallPatcher(ClassLookups.class, FLINK, "util/InstantiationUtil.*"));
+    jvm.addTransformer(
+        new CallPatcher(ClassLookups.class, "io/grpc/internal/", "ManagedChannelImplBuilder"));
   }
 
   @Override
   public byte[] transform(
       ClassLoader loader, String name, Class<?> owner, ProtectionDomain domain, byte[] bytes) {
-    if (name == null || !name.startsWith(FLINK) || !callers.matcher(name).matches()) {
+    boolean isOfClassPath = name != null && loader == CallPatcher.class.getClassLoader();
+    if (!isOfClassPath || !name.startsWith(prefix) || !callers.matcher(name).matches()) {
       return null;
     }
     ClassWriter writer = new ClassWriter(0);

@@ -43,6 +43,9 @@ final class IdentityHashes implements ClassFileTransformer {
 
   /** Returns what the maps use in place of the key's hashCode. */
   static int of(Object key) {
+    if (key instanceof String text) {
+      return text.hashCode();
+    }
     boolean isOfClassPath = key.getClass().getClassLoader() == CLASS_PATH;
     if (key instanceof Enum<?> constant) {
       return isOfClassPath ? constant.name().hashCode() : System.identityHashCode(key);
