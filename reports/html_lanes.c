@@ -9,6 +9,7 @@
 #define TIME_WIDTH   82
 #define LANE_WIDTH   54
 #define LANE_NARROW  45 /* so that two pictures of many lanes stand side by side */
+#define LETTER_WIDTH 7
 #define LANES_WIDE   5
 #define WORDS_WIDTH  252
 #define WORDS_COLUMN 34 /* characters of a line of words */
@@ -92,7 +93,15 @@ static void lay_out(struct picture *picture)
 
 static int lane_width(const struct report_timeline *timeline)
 {
-    return timeline->lane_count > LANES_WIDE ? LANE_NARROW : LANE_WIDTH;
+    int width = timeline->lane_count > LANES_WIDE ? LANE_NARROW : LANE_WIDTH;
+    /* Names alternate between two lines, so each shares its line with the next but one. */
+    for (size_t i = 2; i < timeline->lane_count; i++) {
+        const size_t letters =
+            strcspn(timeline->lanes[i - 2], " ") + strcspn(timeline->lanes[i], " ");
+        const int needed = (int)letters * LETTER_WIDTH / 4;
+        width = needed > width ? needed : width;
+    }
+    return width;
 }
 
 static int lane_x(const struct picture *picture, uint32_t lane)

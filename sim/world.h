@@ -56,6 +56,7 @@ struct world_observer {
     void (*observe)(struct world_observer *observer,
                     const struct world *world,
                     const struct world_detail *detail);
+    const char *sender_or_null; /* the operator of a hosted slot that is acting; borrowed */
 };
 
 /* A value that matches no record, in a form that the scenario can explain. */

@@ -311,8 +311,11 @@ static void send_envelope(struct calls *calls,
     calls->driver->send(calls->context, &envelope, target_or_null);
 }
 
-static void
-send_request(struct calls *calls, struct call *call, const void *payload, struct bytes resource)
+static void send_request(struct calls *calls,
+                         struct call *call,
+                         const void *payload,
+                         struct bytes resource,
+                         struct bytes sender)
 {
     const struct served_service *service = calls->services.items[call->route.service];
     const struct port_method *method = call->route.method;
@@ -329,6 +332,7 @@ send_request(struct calls *calls, struct call *call, const void *payload, struct
         .service = call->route.service,
         .resource = call->resource,
         .destination = intern(calls, service_destination(service, bytes_of_text(call->resource))),
+        .sender = sender,
         .is_rest = call->is_rest,
         .is_kafka = call->is_kafka,
         .has_deadline = call->has_deadline,
@@ -382,7 +386,8 @@ static void take_message(struct calls *calls, struct call *call, struct bytes da
                text_format(scratch, "%s: sinkproof does not model this data format", method->name));
         return;
     }
-    send_request(calls, call, payload, service_resource(method->request, payload));
+    send_request(
+        calls, call, payload, service_resource(method->request, payload), (struct bytes){0});
 }
 
 static void take_half_close(struct calls *calls, struct call *call)
@@ -429,7 +434,7 @@ static bool take_rest(struct calls *calls, struct call *call, const struct http_
                    PORT_INVALID_ARGUMENT,
                    words_printable(calls->scratch, bytes_of_text(rest.error_or_null)));
         } else {
-            send_request(calls, call, rest.payload, rest.resource);
+            send_request(calls, call, rest.payload, rest.resource, rest.sender);
         }
         return true;
     }
@@ -485,7 +490,7 @@ static void take_kafka(struct calls *calls, struct call *call, const struct inpu
     call->route = (struct route){.service = kafka_index(calls->services), .method = step.method};
     call->kafka_address = input->number;
     buffer_append(&call->kafka_request, input->data);
-    send_request(calls, call, step.payload, step.topic);
+    send_request(calls, call, step.payload, step.topic, (struct bytes){0});
 }
 
 static void start_call(struct calls *calls, const struct input *input)

@@ -16,6 +16,7 @@ struct call_target {
     uint32_t service; /* index in the table of services */
     const char *resource;
     const char *destination; /* the queue, table or topic of the resource */
+    struct bytes sender;     /* borrowed; as in struct rest_call */
     bool is_rest;
     bool is_kafka;
     bool has_deadline; /* of the client's own */

@@ -47,7 +47,8 @@ struct rest_call {
     const void *payload;
     const char *error_or_null; /* why the request is invalid */
     struct bytes resource;
-    uint64_t context; /* handed to rest_response */
+    struct bytes sender; /* the operator, if the Java host names it */
+    uint64_t context;    /* handed to rest_response */
 };
 
 /* What a later write can do to a stored record. */

@@ -8,6 +8,7 @@
 #include "scenarios/src/edge/rest/files.h"
 
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/edge/rest/http_route.h"
 #include "sinks/port/files.h"
 
 #include <inttypes.h>
@@ -99,6 +100,7 @@ struct rest_call files_rest_request(struct text_pool *scratch, const struct http
     for (uint16_t i = 0; i < files_service.method_count; i++) {
         if (words_equal(name, files_service.methods[i]->name)) {
             call.method = files_service.methods[i];
+            call.sender = http_parameter(scratch, request->query, "sender");
             read_arguments(scratch, request->body, &call);
         }
     }

@@ -524,6 +524,9 @@ static void finish(void *context, struct result *result)
     }
     processor_release(&hosted->processor);
     post(hosted, result);
+    if (hosted->run.world->observer_or_null != NULL) {
+        hosted->run.world->observer_or_null->sender_or_null = NULL; /* it is in the run's texts */
+    }
     buffer_fini(&hosted->run.notes);
     text_pool_fini(&hosted->run.texts);
     memset(&hosted->run, 0, sizeof(hosted->run));

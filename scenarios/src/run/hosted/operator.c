@@ -25,9 +25,10 @@ struct operator_item {
     enum operator_call call; /* to be made next; CALL_NONE: an effect */
     json_t *reply_or_null;   /* instead of either: a reply for slot_hear, which the item owns */
     struct sink_effect effect;
-    struct bytes details; /* of a failure */
-    uint64_t kind;        /* of a failure: a digest of the call and the exception's type */
-    const char *cause;    /* of a failure: both in words */
+    struct bytes details;       /* of a failure */
+    uint64_t kind;              /* of a failure: a digest of the call and the exception's type */
+    const char *cause;          /* of a failure: both in words */
+    const char *sender_or_null; /* of a request */
 };
 
 /* --- the queue --------------------------------------------------------------------------------- */
@@ -136,7 +137,9 @@ static void send_call(void *context,
     if (copy.kind == PORT_STREAM_SEND) {
         copy.request = MESSAGE_NUMBERS | ++op->run.message_count;
     }
-    (void)add_effect(op, (struct sink_effect){SINK_EFFECT_SEND, .u.send = copy});
+    struct operator_item *item =
+        add_effect(op, (struct sink_effect){SINK_EFFECT_SEND, .u.send = copy});
+    item->sender_or_null = target_or_null == NULL ? NULL : slot_sender(op, target_or_null->sender);
 }
 
 static bool is_cancel_above(const struct operator_item *item, uint64_t request)
@@ -617,6 +620,17 @@ static struct sink_committable *committable_of(struct hosted_operator *op, struc
     return item;
 }
 
+/* The engine carries out a step's effects together, so only a single request can have its sender named. */
+static bool has_request(const struct sink_effects *effects)
+{
+    for (uint32_t i = 0; i < effects->count; i++) {
+        if (effects->items[i].kind == SINK_EFFECT_SEND) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void hand_over(struct hosted_operator *op,
                       const struct operator_item *item,
                       struct sink_effects *effects)
@@ -635,6 +649,7 @@ static void hand_over(struct hosted_operator *op,
     }
     if (effect.kind == SINK_EFFECT_SEND) {
         slot_see_request(op, &effect.u.send);
+        slot_name_sender(op, has_request(effects) ? NULL : item->sender_or_null);
     }
     effects->items[effects->count++] = effect;
 }
@@ -650,6 +665,7 @@ static void step(void *state,
         op->run.queue_taken = 0;
         text_pool_fini(&op->run.queue_memory);
     }
+    slot_name_sender(op, NULL);
     wall_clock_update(op, event);
     if (!op->hosted->type.runs_tasks || !slot_tell(op, event, effects)) {
         tell(op, event);

@@ -15,6 +15,21 @@ static void act_as_committer(struct hosted_operator *op, bool is_committer)
     slot_act_as_committer(op->run.env_or_null, op->run.acts_as_committer);
 }
 
+void slot_name_sender(const struct hosted_operator *op, const char *sender_or_null)
+{
+    struct world_observer *observer = op->hosted->run.world->observer_or_null;
+    if (observer != NULL) {
+        observer->sender_or_null = sender_or_null;
+    }
+}
+
+const char *slot_sender(const struct hosted_operator *op, struct bytes name)
+{
+    return name.size == 0 || op->hosted->run.world->observer_or_null == NULL
+               ? NULL
+               : text_copy(&op->hosted->run.texts, name);
+}
+
 void slot_see_request(struct hosted_operator *op, const struct port_envelope *request)
 {
     if (op->run.acts_as_committer) {
@@ -147,7 +162,9 @@ static void hear_call(struct hosted_operator *op, json_t *reply, struct slot_com
     op->run.committer_calls += is_committer ? 1 : 0;
     act_as_committer(op, is_committer);
     slot_commit(op->run.env_or_null, list);
+    slot_name_sender(op, slot_sender(op, json_string_bytes(json_object_get(reply, "sender"))));
     host_note_call(op->run.env_or_null, text_copy(&op->run.queue_memory, call));
+    slot_name_sender(op, NULL);
     proceed(op, 0);
 }
 

@@ -1,6 +1,7 @@
 #include "scenarios/src/run/story/swimlane_words.h"
 
 #include "reports/timeline.h"
+#include "scenarios/src/base/words.h"
 #include "scenarios/src/run/story/trace_text.h"
 #include "sim/tape/fault.h"
 #include "sinks/port/port.h"
@@ -8,6 +9,8 @@
 
 #include <inttypes.h>
 #include <string.h>
+
+#define SENDER_NAME_MAX 20
 
 /* --- columns ------------------------------------------------------------------------------------- */
 
@@ -69,28 +72,57 @@ static const char *name_of(const struct traced_run *run, lane who)
     return text_format(run->texts, "%s", name);
 }
 
-static uint32_t find(const struct swimlane_columns *columns, lane who)
+/* The longest word of its name, and the subtask: "Sink: Compactor" becomes "Compactor0". */
+static const char *sender_name(struct text_pool *texts, lane who, const char *sender)
+{
+    struct bytes word = {0};
+    for (struct bytes rest = bytes_of_text(sender); rest.size > 0;) {
+        struct bytes next = words_split(&rest, ' ');
+        next = words_split(&next, ':');
+        word = next.size >= word.size ? next : word;
+    }
+    const bool is_cut = word.size > SENDER_NAME_MAX;
+    word.size = is_cut ? SENDER_NAME_MAX : word.size;
+    return text_format(texts,
+                       "%s%s%u",
+                       transcript_line(texts, word),
+                       is_cut ? ".." : "",
+                       (unsigned)lane_index_of(who));
+}
+
+/* A sender's entries may be in the writer's lane or in the committer's. */
+static lane lane_of_entry(const struct traced_run *run, uint32_t position)
+{
+    const lane who = trace_entry(run, position)->lane;
+    return trace_sender(run, position)[0] == '\0' ? shown_lane(who)
+                                                  : lane_make(LANE_WRITER, lane_index_of(who));
+}
+
+static uint32_t find(const struct swimlane_columns *columns, lane who, const char *sender)
 {
     for (uint32_t i = 0; i < columns->count; i++) {
-        if (columns->lanes[i] == who) {
+        if (columns->lanes[i] == who && strcmp(columns->senders[i], sender) == 0) {
             return i;
         }
     }
     return SWIMLANE_NO_COLUMN;
 }
 
-static void add(struct swimlane_columns *columns, lane who)
+static void add(struct swimlane_columns *columns, lane who, const char *sender)
 {
-    if (find(columns, who) != SWIMLANE_NO_COLUMN) {
+    if (find(columns, who, sender) != SWIMLANE_NO_COLUMN) {
         return;
     }
     uint32_t at = columns->count++;
     for (; at > 0 && place_of(columns->lanes[at - 1]) > place_of(who); at--) {
         columns->lanes[at] = columns->lanes[at - 1];
         columns->names[at] = columns->names[at - 1];
+        columns->senders[at] = columns->senders[at - 1];
     }
     columns->lanes[at] = who;
-    columns->names[at] = name_of(&columns->run, who);
+    columns->senders[at] = sender;
+    columns->names[at] = sender[0] == '\0' ? name_of(&columns->run, who)
+                                           : sender_name(columns->run.texts, who, sender);
 }
 
 void swimlane_columns_init(struct swimlane_columns *columns,
@@ -102,28 +134,30 @@ void swimlane_columns_init(struct swimlane_columns *columns,
         .run = run,
         .names = text_memory(run.texts, room, sizeof(char *)),
         .lanes = text_memory(run.texts, room, sizeof(lane)),
+        .senders = text_memory(run.texts, room, sizeof(char *)),
     };
-    add(columns, lane_make(LANE_SOURCE, 0));
-    add(columns, lane_make(LANE_SERVICE, 0));
+    add(columns, lane_make(LANE_SOURCE, 0), "");
+    add(columns, lane_make(LANE_SERVICE, 0), "");
 }
 
 void swimlane_columns_add(struct swimlane_columns *columns, uint32_t position)
 {
     const struct journal_entry *entry = trace_entry(&columns->run, position);
-    add(columns, shown_lane(entry->lane));
+    add(columns, lane_of_entry(&columns->run, position), trace_sender(&columns->run, position));
     if (entry->kind == WIRE_ISSUED) {
-        add(columns, lane_make(LANE_SERVICE, entry->service));
+        add(columns, lane_make(LANE_SERVICE, entry->service), "");
     }
 }
 
 uint32_t swimlane_service_column(const struct swimlane_columns *columns, uint32_t service)
 {
-    return find(columns, lane_make(LANE_SERVICE, service));
+    return find(columns, lane_make(LANE_SERVICE, service), "");
 }
 
 uint32_t swimlane_column(const struct swimlane_columns *columns, uint32_t position)
 {
-    return find(columns, shown_lane(trace_entry(&columns->run, position)->lane));
+    return find(
+        columns, lane_of_entry(&columns->run, position), trace_sender(&columns->run, position));
 }
 
 /* --- words --------------------------------------------------------------------------------------- */

@@ -11,6 +11,7 @@ struct swimlane_columns {
     struct traced_run run;
     const char **names;
     lane *lanes;
+    const char **senders; /* as trace_sender gives them */
     uint32_t count;
 };
 

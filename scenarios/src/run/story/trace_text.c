@@ -315,10 +315,35 @@ const char *trace_sentence(const struct traced_run *run, uint32_t position)
     return remarked(run, sentence, detail->text);
 }
 
+const char *trace_sender(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    const enum lane_kind kind = lane_kind_of(entry->lane);
+    if (!is_hosted(run) || (kind != LANE_WRITER && kind != LANE_COMMITTER)) {
+        return "";
+    }
+    const bool is_own = entry->kind == HOST_CALL;
+    /* A fault is noted just before its request. */
+    uint32_t before = position + 1;
+    while (before < run->world->journal->count &&
+           trace_entry(run, before - 1)->kind == HOST_INJECTED) {
+        before++;
+    }
+    const uint32_t origin = is_own ? position
+                            : entry->request == 0
+                                ? NO_POSITION
+                                : trace_find(run, WIRE_ISSUED, entry->request, before);
+    const char *sender = transcript_at(run->transcript_or_null, origin)->sender_or_null;
+    return sender == NULL ? "" : sender;
+}
+
 static const char *line_with(const struct traced_run *run, uint32_t position, const char *sentence)
 {
     const char *unused = NULL;
-    return text_format(run->texts, "%s: %s", split_line(run, position, &unused), sentence);
+    const char *start = split_line(run, position, &unused);
+    const char *sender = trace_sender(run, position);
+    return sender[0] == '\0' ? text_format(run->texts, "%s: %s", start, sentence)
+                             : text_format(run->texts, "%s (%s): %s", start, sender, sentence);
 }
 
 const char *trace_line(const struct traced_run *run, uint32_t position)

@@ -18,6 +18,9 @@ static inline const struct journal_entry *trace_entry(const struct traced_run *r
 uint32_t
 trace_find(const struct traced_run *run, enum journal_kind kind, uint32_t request, uint32_t before);
 
+/* The name of the operator in a hosted slot whose call or request an entry is about; or "". */
+const char *trace_sender(const struct traced_run *run, uint32_t position);
+
 /* "tables/t" */
 const char *trace_resource(const struct traced_run *run, uint32_t resource);
 

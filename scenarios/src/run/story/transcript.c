@@ -149,6 +149,10 @@ static void observe(struct world_observer *observer,
         keep(transcript, kept.message.records, kept.message.record_count * sizeof(record_id));
     kept.status = keep_text(transcript, status_of(&texts, detail));
     kept.text = keep_text(transcript, transcript_line(&texts, detail->text));
+    if (observer->sender_or_null != NULL) {
+        kept.sender_or_null =
+            keep_text(transcript, transcript_line(&texts, bytes_of_text(observer->sender_or_null)));
+    }
     kept.data.data = keep(transcript, detail->data.data, kept.data.size);
     if (!transcript->is_full) {
         transcript->details[transcript->count++] = kept;
@@ -159,8 +163,8 @@ static void observe(struct world_observer *observer,
 struct transcript *transcript_init(void *memory, const struct source_log *log)
 {
     struct transcript *transcript = memory;
-    *transcript =
-        (struct transcript){.observer = {observe}, .log = log, .free_end = TRANSCRIPT_SIZE};
+    *transcript = (struct transcript){
+        .observer = {.observe = observe}, .log = log, .free_end = TRANSCRIPT_SIZE};
     const size_t size = TRANSCRIPT_STREAMS * sizeof(struct transcript_stream);
     transcript->free_end -= size;
     transcript->streams = memset((char *)memory + transcript->free_end, 0, size);

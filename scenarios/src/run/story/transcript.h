@@ -17,6 +17,7 @@ struct transcript_detail {
     struct printed_message message;
     const char *status;
     const char *text;
+    const char *sender_or_null; /* read it with trace_sender */
     struct bytes data; /* the start of a committable, or a failure's stack trace and log lines */
 };
 

@@ -13,6 +13,7 @@ import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.URLEncoder;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -253,7 +254,8 @@ final class Mount {
       responses = new BufferedInputStream(socket.getInputStream());
     }
     int length = arguments.length + lines.length;
-    String head = "POST /files/v1/" + method + " HTTP/1.1\r\nHost: localhost\r\n" + LENGTH + length;
+    String target = method + "?sender=" + URLEncoder.encode(CurrentOperator.name(), UTF_8);
+    String head = "POST /files/v1/" + target + " HTTP/1.1\r\nHost: localhost\r\n" + LENGTH + length;
     ByteArrayOutputStream request = new ByteArrayOutputStream();
     request.writeBytes((head + "\r\n\r\n").getBytes(UTF_8));
     request.writeBytes(arguments);

@@ -1,5 +1,8 @@
 package io.sinkproof.host;
 
+import io.sinkproof.files.CurrentOperator;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.flink.api.common.typeutils.TypeSerializer;
 import org.apache.flink.core.memory.DataInputDeserializer;
@@ -13,6 +16,7 @@ import org.apache.flink.runtime.io.network.api.CancelCheckpointMarker;
 import org.apache.flink.runtime.io.network.api.CheckpointBarrier;
 import org.apache.flink.runtime.io.network.api.StopMode;
 import org.apache.flink.streaming.api.graph.StreamConfig;
+import org.apache.flink.streaming.api.operators.AbstractStreamOperator;
 import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
 import org.apache.flink.streaming.api.watermark.Watermark;
 import org.apache.flink.streaming.runtime.io.DataInputStatus;
@@ -29,6 +33,9 @@ import org.apache.flink.util.function.ThrowingConsumer;
 final class DrivenTask extends StreamTask<Object, OneInputStreamOperator<Object, Object>> {
   /** The first byte of a watermark in the format of StreamElementSerializer. */
   private static final byte WATERMARK_TAG = 2;
+
+  private static final String SINK_OPERATORS = "org.apache.flink.streaming.runtime.operators.sink";
+  private static final int NAME_MAX = 100;
 
   private final Execution execution;
   private final Gate gate;
@@ -72,10 +79,28 @@ final class DrivenTask extends StreamTask<Object, OneInputStreamOperator<Object,
       sorted = StreamConfig.requiresSorting(input) ? new SortedInput(configuration, loader) : null;
     }
     firstOperator = RecordProcessorUtils.getRecordProcessor(mainOperator);
+    List<CurrentOperator.Named> chain = new ArrayList<>();
     for (var wrapper : operatorChain.getAllOperators()) {
-      execution.committables.watch(wrapper.getStreamOperator());
+      var operator = wrapper.getStreamOperator();
+      execution.committables.watch(operator);
+      chain.add(new CurrentOperator.Named(operator.getClass(), shownName(operator)));
     }
+    CurrentOperator.enter(chain);
     inputProcessor = new Input();
+  }
+
+  /** The first operator and those of a Sink V2 are already shown as writer and committer. */
+  private String shownName(Object operator) {
+    if (!execution.writesFiles()
+        || operator == mainOperator && !execution.hasChannels()
+        || operator.getClass().getPackageName().equals(SINK_OPERATORS)) {
+      return "";
+    }
+    String name =
+        operator instanceof AbstractStreamOperator<?> usual
+            ? Translator.plainName(usual.getOperatorConfig().getOperatorName())
+            : operator.getClass().getSimpleName();
+    return name.length() > NAME_MAX ? name.substring(0, NAME_MAX) + "..." : name;
   }
 
   private DataInputStatus deliver(Object item, Gate.Channel channel) throws Exception {

@@ -91,6 +91,10 @@ final class Execution {
     return hasChannels;
   }
 
+  boolean writesFiles() {
+    return slot.job.writesFiles;
+  }
+
   boolean takesRecords() {
     return !hasChannels && !hasEndOfData;
   }

@@ -1,5 +1,6 @@
 package io.sinkproof.host;
 
+import io.sinkproof.files.CurrentOperator;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ final class Reporter {
 
   /** Waits until sinkproof has noted a call, so that the journal has its requests after it. */
   void announce(String call) {
-    ask(Map.of("op", "calling", "call", call));
+    ask(Map.of("op", "calling", "call", call, "sender", CurrentOperator.name()));
   }
 
   /** Likewise for a committer's call. */

@@ -69,6 +69,11 @@ final class Translator {
     }
   }
 
+  /** The SQL planner numbers its operators through all plans of the process. */
+  static String plainName(String name) {
+    return PLAN_NODE.matcher(name).replaceAll("");
+  }
+
   private static StreamExecutionEnvironment environment(Plan.Settings settings) {
     Configuration configuration = new Configuration();
     configuration.set(PipelineOptions.OBJECT_REUSE, settings.reusesObjects());
@@ -122,8 +127,7 @@ final class Translator {
     }
     JobGraph job = StreamingJobGraphGenerator.createJobGraph(graph);
     List<JobVertex> vertices = job.getVerticesSortedTopologicallyFromSources();
-    // The SQL planner numbers its operators through all plans of the process.
-    vertices.forEach(vertex -> vertex.setName(PLAN_NODE.matcher(vertex.getName()).replaceAll("")));
+    vertices.forEach(vertex -> vertex.setName(plainName(vertex.getName())));
     if (onlyForwards(graph, nodes.get(0))) {
       vertices = vertices.subList(1, vertices.size());
     } else {
