@@ -146,7 +146,7 @@ static uint64_t next_rank(uint64_t *sequence)
 
 /* A rank follows from that of the waking thread. With one sequence for all, a garbage collection, or
  * a thread that a library starts only in the first run of a process, would shift every later rank.
- * The thread whose allocation caused a collection wakes the one that follows it, so that takes none. */
+ * HotSpot's reference handler is woken by whichever thread caused a collection, so it uses up no rank. */
 static void give_rank(struct thread *thread)
 {
     if (thread->follows_collections) {

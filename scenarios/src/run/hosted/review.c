@@ -171,6 +171,7 @@ enum status review_finish(const struct review *review, struct report_run *run, c
     const struct differences found = repeat(review, reproducer);
     reproducer_destroy(reproducer);
     if (interrupt_is_pending()) {
+        *notes = text_format(&session->texts, "%s%s", *notes, found.violation);
         summary_doubt(run, &session->texts, "determinism: the command was interrupted");
         return STATUS_OK;
     }
