@@ -1,7 +1,7 @@
 #include "scenarios/src/run/story/swimlane_words.h"
 
 #include "reports/timeline.h"
-#include "scenarios/src/base/words.h"
+#include "scenarios/src/run/story/operator_label.h"
 #include "scenarios/src/run/story/trace_text.h"
 #include "sim/tape/fault.h"
 #include "sinks/port/port.h"
@@ -9,8 +9,6 @@
 
 #include <inttypes.h>
 #include <string.h>
-
-#define SENDER_NAME_MAX 20
 
 /* --- columns ------------------------------------------------------------------------------------- */
 
@@ -72,24 +70,6 @@ static const char *name_of(const struct traced_run *run, lane who)
     return text_format(run->texts, "%s", name);
 }
 
-/* The longest word of its name, and the subtask: "Sink: Compactor" becomes "Compactor0". */
-static const char *sender_name(struct text_pool *texts, lane who, const char *sender)
-{
-    struct bytes word = {0};
-    for (struct bytes rest = bytes_of_text(sender); rest.size > 0;) {
-        struct bytes next = words_split(&rest, ' ');
-        next = words_split(&next, ':');
-        word = next.size >= word.size ? next : word;
-    }
-    const bool is_cut = word.size > SENDER_NAME_MAX;
-    word.size = is_cut ? SENDER_NAME_MAX : word.size;
-    return text_format(texts,
-                       "%s%s%u",
-                       transcript_line(texts, word),
-                       is_cut ? ".." : "",
-                       (unsigned)lane_index_of(who));
-}
-
 /* A sender's entries may be in the writer's lane or in the committer's. */
 static lane lane_of_entry(const struct traced_run *run, uint32_t position)
 {
@@ -121,8 +101,9 @@ static void add(struct swimlane_columns *columns, lane who, const char *sender)
     }
     columns->lanes[at] = who;
     columns->senders[at] = sender;
-    columns->names[at] = sender[0] == '\0' ? name_of(&columns->run, who)
-                                           : sender_name(columns->run.texts, who, sender);
+    columns->names[at] = sender[0] == '\0'
+                             ? name_of(&columns->run, who)
+                             : operator_label(columns->run.texts, sender, lane_index_of(who));
 }
 
 void swimlane_columns_init(struct swimlane_columns *columns,
