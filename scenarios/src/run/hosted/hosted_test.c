@@ -232,14 +232,21 @@ static void a_violation_that_does_not_come_again_keeps_its_trace(void **state)
 
 static void an_interrupt_ends_the_repetitions(void **state)
 {
-    /* The process that repeats runs is the second to write. */
+    /* The process that repeats runs is the second to write. It loses the one row of each run, and
+     * interrupts the command in its second run. */
     plant(*state,
           WRITE,
           "        os.path.islink('pid') or os.symlink(str(os.getpid()), 'pid')\n"
-          "        if os.readlink('pid') != str(os.getpid()) and not os.path.exists('sent'):\n"
-          "            os.mkdir('sent'); os.kill(os.getppid(), 15)\n" WRITE);
-    workshop_must(*state, CHECK_SINK "--seeds 1-4 --repeat 4 || exit 9", 9);
+          "        if os.readlink('pid') != str(os.getpid()):\n"
+          "            os.runs = getattr(os, 'runs', 0) + 1; os.mkdir(f'run{os.runs}')\n"
+          "            return os.kill(os.getppid(), 15) if os.runs == 2 else None\n" WRITE);
+    workshop_must(*state,
+                  CHECK_SINK "--set faults.kinds=order --set workload.records=1 "
+                             "--seeds 1-4 --repeat 4 || exit 9",
+                  9);
     workshop_says(*state, "determinism: the command was interrupted");
+    workshop_says(*state, "failed like this only when it was repeated");
+    workshop_must(*state, "test -d run2 && test ! -d run3", 0);
 }
 
 static void what_sinkproof_lacks_is_not_blamed_on_the_sink(void **state)
