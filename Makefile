@@ -587,6 +587,7 @@ check-full: ## `check` with samples of exploration, fuzzing, cross builds and va
 	@echo 'check-full samples the long gates; `make soak` works through them whole.'
 	+@$(GATES) --in-order $(FULL_STEPS)
 
+soak: TIME = 1h
 soak: ## what is too long for CI, longest wait first, for TIME=1h; it resumes, and prints its coverage
 	@tools/setup full
 	@tools/gates/soak.py $(TIME)
