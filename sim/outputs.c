@@ -81,6 +81,22 @@ void outputs_classify(struct world *world, struct journal_entry *entry)
     }
 }
 
+uint32_t outputs_other_of(const struct world *world, const struct journal_entry *entry)
+{
+    const struct world_outputs_seen *seen = &world->outputs_seen;
+    if (lane_kind_of(entry->lane) != LANE_SERVICE || entry->resource == 0) {
+        return 0;
+    }
+    const struct bytes name = world_resource_name(world, entry->resource);
+    for (uint32_t i = 0; i < seen->other_count; i++) {
+        if (bytes_equal(container_of(name), world_resource_name(world, seen->others[i])) &&
+            !is_destination(world->outputs_or_null, entry->service, name)) {
+            return seen->others[i];
+        }
+    }
+    return 0;
+}
+
 static bool has_trait(const struct source_log *log, uint32_t from, uint32_t to, uint8_t trait)
 {
     for (uint32_t i = from; i < to; i++) {

@@ -36,6 +36,9 @@ struct outputs {
 /* Change the entry of an effect that lies outside the destinations. */
 void outputs_classify(struct world *world, struct journal_entry *entry);
 
+/* For an effect outside the destinations, its listed table, queue, topic or directory; otherwise 0. */
+uint32_t outputs_other_of(const struct world *world, const struct journal_entry *entry);
+
 /* Whether the service must refuse a value that is written to a resource. The answer never changes. */
 bool outputs_rejects(const struct model_env *env, struct bytes resource, struct bytes value);
 

@@ -3,6 +3,7 @@
 #include "scenarios/src/run/story/chain.h"
 
 #include "scenarios/src/run/story/message_text.h"
+#include "sim/outputs.h"
 
 #include <string.h>
 
@@ -160,6 +161,18 @@ static bool follow_effect(struct follower *follower, const struct journal_entry 
            (entry->generation != 0 && follower->generations[entry->resource] == entry->generation);
 }
 
+/* Outside the destinations, the entries of a request's rows are all alike. */
+static bool repeats_effect(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    if (position == 0 || outputs_other_of(run->world, entry) == 0) {
+        return false;
+    }
+    const struct journal_entry *before = trace_entry(run, position - 1);
+    return before->kind == entry->kind && before->request == entry->request &&
+           before->resource == entry->resource;
+}
+
 static bool is_of_its_writer(const struct follower *follower, const struct journal_entry *entry)
 {
     return follower->handed != NULL && entry->lane == follower->handed->lane &&
@@ -252,7 +265,7 @@ static bool follow(struct follower *follower, uint32_t position)
         return false;
     default:
         if (lane_kind_of(entry->lane) == LANE_SERVICE) {
-            return follow_effect(follower, entry);
+            return follow_effect(follower, entry) && !repeats_effect(follower->run, position);
         }
         return entry->record == follower->chain.record || follower->follows[entry->request] ||
                has_identity(follower, entry->identity);

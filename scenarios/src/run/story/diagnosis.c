@@ -3,6 +3,7 @@
 
 #include "scenarios/src/run/story/harm.h"
 #include "scenarios/src/run/story/message_text.h"
+#include "scenarios/src/run/story/misplaced.h"
 #include "sim/judge/oracle_ledger.h"
 
 #include <inttypes.h>
@@ -371,6 +372,25 @@ static void diagnose_buffered(struct inquiry *inquiry, uint32_t write)
     }
 }
 
+static void diagnose_acknowledged(struct inquiry *inquiry, uint32_t write)
+{
+    struct text_pool *texts = inquiry->run->texts;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const struct misplaced misplaced =
+        misplaced_find(inquiry->run, &diagnosis->chain, write, inquiry->end);
+    diagnosis->is_misplaced = misplaced.is_final;
+    if (misplaced.is_final) {
+        say_lost(inquiry,
+                 misplaced.position,
+                 text_format(texts, "was sent%s, but %s", inquiry->covered, misplaced.sentence));
+        return;
+    }
+    diagnose_buffered(inquiry, write);
+    if (misplaced.position != NO_POSITION) {
+        diagnosis->message = text_format(texts, "%s; %s", diagnosis->message, misplaced.sentence);
+    }
+}
+
 /* Other readers' views do not count, nor does a step after which the record is stored again. */
 static uint32_t find_ending(const struct inquiry *inquiry, enum journal_kind kind)
 {
@@ -432,7 +452,7 @@ static void diagnose_loss(struct inquiry *inquiry)
     } else if (trace_entry(run, response)->code != PORT_OK) {
         say_but(inquiry, response, "sent", "it was not sent again after an error");
     } else {
-        diagnose_buffered(inquiry, write);
+        diagnose_acknowledged(inquiry, write);
     }
 }
 

@@ -15,6 +15,7 @@ struct diagnosis {
     uint32_t failure;         /* of the operator that last stopped the job, or NO_POSITION */
     uint32_t repeats;         /* restarts after it that ended in the same failure */
     bool is_unsent;           /* the record is known to have been in no request */
+    bool is_misplaced;        /* its last request stored it outside the destinations */
     const char *call_or_null; /* of a hosted sink, which did the harm */
     const char *harm_or_null; /* what that call did */
 };

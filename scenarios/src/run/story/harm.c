@@ -183,6 +183,10 @@ static struct harmful_call blame_loss(const struct search *search)
     const record_id record = search->diagnosis->record;
     const struct journal_entry *step = trace_entry(run, search->diagnosis->position);
     const uint32_t handed = last_in_chain(search, HOST_RECORD);
+    if (search->diagnosis->is_misplaced) {
+        return blame_request(
+            search, step->request, "wrote there; compare the sink's settings with the contract");
+    }
     if (handed == NO_POSITION || lane_kind_of(step->lane) == LANE_SERVICE) {
         return blame_request(search, step->request, "destroyed the record");
     }

@@ -3,6 +3,7 @@
 
 #include "scenarios/src/run/story/message_text.h"
 #include "sim/model.h"
+#include "sim/outputs.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -117,7 +118,8 @@ static const char *own_effect(const struct traced_run *run, const struct journal
     uint8_t text[SENTENCE_SIZE];
     struct byte_writer writer;
     byte_writer_init(&writer, text, sizeof text);
-    if (print->effect != NULL) {
+    /* An effect outside the destinations has lost the content by which a service would tell what it is. */
+    if (print->effect != NULL && outputs_other_of(run->world, entry) == 0) {
         print->effect(entry, trace_resource(run, entry->resource), &writer);
     }
     return text_copy(run->texts, byte_writer_view(&writer));
@@ -135,6 +137,9 @@ static const char *default_effect(const struct traced_run *run, const struct jou
                            : text_format(texts, "record %" PRIu32 " in %s", entry->record, name);
     switch (entry->kind) {
     case WORLD_CREATED:
+        if (outputs_other_of(run->world, entry) != 0) {
+            return text_format(texts, "%s, which is not a destination, was written", name);
+        }
         return entry->record == 0
                    ? text_format(texts, "%s was created", name)
                    : text_format(
@@ -322,17 +327,18 @@ const char *trace_sender(const struct traced_run *run, uint32_t position)
     if (!is_hosted(run) || (kind != LANE_WRITER && kind != LANE_COMMITTER)) {
         return "";
     }
-    const bool is_own = entry->kind == HOST_CALL;
+    const bool is_call = entry->kind == HOST_CALL;
+    if (!is_call && entry->request == 0) {
+        return "";
+    }
     /* A fault is noted just before its request. */
     uint32_t before = position + 1;
     while (before < run->world->journal->count &&
            trace_entry(run, before - 1)->kind == HOST_INJECTED) {
         before++;
     }
-    const uint32_t origin = is_own ? position
-                            : entry->request == 0
-                                ? NO_POSITION
-                                : trace_find(run, WIRE_ISSUED, entry->request, before);
+    const uint32_t origin =
+        is_call ? position : trace_find(run, WIRE_ISSUED, entry->request, before);
     const char *sender = transcript_at(run->transcript_or_null, origin)->sender_or_null;
     return sender == NULL ? "" : sender;
 }

@@ -117,6 +117,12 @@ class Audits(Publisher):
         self.call("POST", "audit:publish", {"messages": [self.message({"count": len(rows)})]})
 
 
+class WritesElsewhere(Publisher):
+    def send(self, rows: list[sinkproof.Row]) -> None:
+        self.call("PUT", "other", {})
+        self.publish("other", rows)
+
+
 class DeadLetters(DropsRow):
     contract = replace(
         PLAIN,
@@ -381,6 +387,7 @@ def test_another_topic_is_listed_and_not_judged(tmp_path: Path) -> None:
         (WithoutOrderingKey, "no ordering key"),
         (RestoresLast, "order-per-key"),
         (RoutesByFirstRow, "wrong destination"),
+        (WritesElsewhere, 'but request .* in ".*/other", outside .* destination ".*/orders"'),
         (NeverCreates, "LookupError"),
         (KeepsFirstFields, "coupon"),
         (IgnoresDeletes, "latest-per-key"),

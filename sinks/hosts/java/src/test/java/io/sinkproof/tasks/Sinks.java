@@ -3,6 +3,7 @@ package io.sinkproof.tasks;
 import io.sinkproof.Contract;
 import io.sinkproof.Guarantee;
 import io.sinkproof.Row;
+import io.sinkproof.Service;
 import io.sinkproof.Setup;
 import io.sinkproof.SinkUnderTest;
 import io.sinkproof.files.FileSinkUnderTest;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import org.apache.flink.api.common.serialization.SimpleStringEncoder;
 import org.apache.flink.api.connector.sink2.Committer;
 import org.apache.flink.api.connector.sink2.CommitterInitContext;
 import org.apache.flink.api.connector.sink2.CommittingSinkWriter;
@@ -104,6 +106,19 @@ public final class Sinks {
   public static class Files extends FileSinkUnderTest {
     @Override
     protected void configure(FileSink.DefaultRowFormatBuilder<String> builder) {}
+  }
+
+  /** Its contract names another directory than the one that it writes to. */
+  public static class WritesElsewhere extends Files {
+    @Override
+    public Contract contract() {
+      return new Contract(Service.FILES, Guarantee.EXACTLY_ONCE, "invoices", "id");
+    }
+
+    @Override
+    public Sink<String> sink(Setup setup) {
+      return FileSink.forRowFormat(OnFiles.mount(setup), new SimpleStringEncoder<String>()).build();
+    }
   }
 
   /** Wrong: it can lose the files that its compactor restores. */
