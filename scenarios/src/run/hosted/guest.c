@@ -1,12 +1,13 @@
 #include "scenarios/src/run/hosted/guest.h"
 
-#include "scenarios/src/base/files.h"
+#include "scenarios/src/run/hosted/subprocess.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <poll.h>
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
@@ -24,7 +25,6 @@
 #define SPEECH_SIZE      2048u /* less than a socket takes, even in small writes */
 #define LOG_TAIL_SIZE    4096
 #define START_FACTOR     3u /* loading classes or modules may take this many times --hang-after */
-#define PROC_LINE_SIZE   64
 #define EXIT_NO_PROGRAM  127
 
 /* --- in the child ------------------------------------------------------------------------------ */
@@ -134,47 +134,39 @@ static nanos processor_time(pid_t pid)
     return SECONDS((uint64_t)used.tv_sec) + (uint64_t)used.tv_nsec;
 }
 
-/* The first line of a file in /proc, or "". */
-static const char *read_line(struct text_pool *texts, const char *path)
-{
-    char *line = text_memory(texts, PROC_LINE_SIZE, 1);
-    FILE *file = fopen(path, "re");
-    if (file != NULL) {
-        line[fgets(line, PROC_LINE_SIZE, file) == NULL ? 0 : strcspn(line, "\n")] = '\0';
-        (void)fclose(file);
-    }
-    return line;
-}
-
-/* The name of a process that it has started, or NULL. */
-static const char *name_of_subprocess(struct text_pool *texts, const struct guest *child)
-{
-    const char *folder = text_format(texts, "/proc/%d/task", (int)child->pid);
-    const char *const *threads = NULL;
-    for (size_t i = folder_names(texts, folder, &threads); i > 0; i--) {
-        const char *ids =
-            read_line(texts, text_format(texts, "%s/%s/children", folder, threads[i - 1]));
-        if (ids[0] != '\0') {
-            return read_line(texts, text_format(texts, "/proc/%ld/comm", strtol(ids, NULL, 10)));
-        }
-    }
-    return NULL;
-}
-
 /* Another process runs in real time, and sinkproof serves no request while it waits for one. */
-static const char *refuse_subprocess(struct guest *child)
+static const char *refuse_subprocess(struct guest *child, const char *name, const char *what)
 {
-    struct text_pool texts = {0};
-    const char *name = name_of_subprocess(&texts, child);
     (void)snprintf(child->problem,
                    sizeof(child->problem),
-                   "the sink started a child process (%s) that did not end. Virtual time does not "
+                   "the sink started a child process (%s) that %s. Virtual time does not "
                    "cover it, so it must end by itself within 5 s and send no requests; serve can "
                    "test such a sink",
-                   name == NULL ? "name unknown" : name);
-    text_pool_fini(&texts);
+                   name,
+                   what);
     (void)reap(child);
     return child->problem;
+}
+
+static const char *refuse_stuck_subprocess(struct guest *child)
+{
+    struct text_pool texts = {0};
+    const char *name = subprocess_any(&texts, child->pid);
+    const char *problem =
+        refuse_subprocess(child, name == NULL ? "name unknown" : name, "did not end");
+    text_pool_fini(&texts);
+    return problem;
+}
+
+/* Its request would time out, and the sink would be blamed. NULL if there is no such process. */
+static const char *refuse_connected_subprocess(struct guest *child)
+{
+    struct text_pool texts = {0};
+    const char *name = subprocess_connected(&texts, child->pid);
+    const char *problem =
+        name == NULL ? NULL : refuse_subprocess(child, name, "connected to the endpoint");
+    text_pool_fini(&texts);
+    return problem;
 }
 
 /* A busy machine must not look like a hang, so real time counts only while the child uses no processor. */
@@ -218,8 +210,10 @@ static const char *await_idle(struct guest *child, nanos limit)
             return ended(child);
         }
         const char *hang = hang_of(child, &patience);
-        if (hang != NULL) {
-            return hang;
+        const char *problem =
+            hang != NULL || limit == 0 ? hang : refuse_connected_subprocess(child);
+        if (problem != NULL) {
+            return problem;
         }
     }
 }
@@ -325,7 +319,7 @@ const char *guest_run(struct guest *child)
     const bool is_debugged = child->hang_after == 0;
     return problem != NULL || is_debugged || child->idle.stuck_children == stuck_before
                ? problem
-               : refuse_subprocess(child);
+               : refuse_stuck_subprocess(child);
 }
 
 bool guest_listen(struct guest *child)

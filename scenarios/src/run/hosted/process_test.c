@@ -270,6 +270,35 @@ static void a_child_process_works_or_is_refused_by_name(void **state)
     workshop_says(*state, "started a child process (sleep) that did not end");
 }
 
+static void a_request_that_times_out_in_a_child_process_is_not_blamed(void **state)
+{
+    write_sink(
+        *state,
+        "import sys\n"
+        "CODE = 'import sys, socket; socket.create_connection(sys.argv[1:], 2).recv(1)'\n"
+        "class Tested(Publisher):\n"
+        "    def send(self, rows):\n"
+        "        words = [sys.executable, '-c', CODE, *self.endpoint().split(':')]\n"
+        "        subprocess.run(['timeout', '60', *words], capture_output=True, check=True)\n");
+    workshop_must(*state, CHECK_SINK "--seeds 1", 4);
+    workshop_says(*state, "that connected to the endpoint");
+}
+
+static void a_child_process_may_inherit_a_connection(void **state)
+{
+    write_sink(*state,
+               "class Tested(Publisher):\n"
+               "    def send(self, rows):\n"
+               "        idle = http.client.HTTPConnection(self.endpoint()); idle.connect()\n"
+               "        subprocess.run(['sleep', '0.4'], capture_output=True, "
+               "pass_fds=[idle.sock.fileno()])\n"
+               "        idle.close(); super().send(rows)\n");
+    workshop_must(*state,
+                  CHECK_SINK
+                  "--seeds 1 --repeat 0 --set faults.kinds=order --set workload.records=1",
+                  0);
+}
+
 static void a_hang_shows_the_blocked_thread(void **state)
 {
     write_sink(*state,
@@ -364,6 +393,8 @@ TEST_MAIN(process,
           IN_WORKSHOP(a_crashed_writer_may_retry_without_a_pause),
           IN_WORKSHOP(a_cancelled_task_must_close),
           IN_WORKSHOP(a_child_process_works_or_is_refused_by_name),
+          IN_WORKSHOP(a_request_that_times_out_in_a_child_process_is_not_blamed),
+          IN_WORKSHOP(a_child_process_may_inherit_a_connection),
           IN_WORKSHOP(what_grows_with_each_checkpoint_is_a_leak_unless_it_is_bounded),
           IN_WORKSHOP(what_each_restart_leaves_behind_is_a_leak),
           IN_WORKSHOP(a_restart_loop_that_uses_up_the_events_is_no_limit),
