@@ -39,11 +39,14 @@ void virtual_clock_add_variables(const char *shim,
                                  struct text_pool *pool,
                                  struct lines *variables)
 {
-    const char *java =
-        text_format(pool,
-                    "-agentpath:%s -XX:+UseSerialGC -XX:-UsePerfData \"-Djava.io.tmpdir=%s\"",
-                    shim,
-                    folder);
+    /* hashCode=3 takes identity hash codes from a counter. The default ones, and with them the order of a
+     * hash set, differ between runs on a busy machine. */
+    const char *java = text_format(
+        pool,
+        "-agentpath:%s -XX:+UseSerialGC -XX:-UsePerfData -XX:+UnlockExperimentalVMOptions "
+        "-XX:hashCode=3 \"-Djava.io.tmpdir=%s\"",
+        shim,
+        folder);
     lines_add(variables, pool, prepended(pool, "LD_PRELOAD", shim));
     lines_add(variables, pool, prepended(pool, "JAVA_TOOL_OPTIONS", java));
     lines_add(variables, pool, text_format(pool, SHIM_FD_VARIABLE "=%d", CHILD_CLOCK));
