@@ -75,7 +75,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- These four are for io.sinkproof.sql, which is loaded only for a SQL file. -->
+    <!-- These four are for io.sinkproof.flink.sql, which is loaded only for a SQL file. -->
     <dependency>
       <groupId>org.apache.flink</groupId>
       <artifactId>flink-table-common</artifactId>
@@ -157,7 +157,7 @@
               <goal>copy</goal>
             </goals>
             <configuration>
-              <outputDirectory>${project.build.outputDirectory}/io/sinkproof/host</outputDirectory>
+              <outputDirectory>${project.build.outputDirectory}/io/sinkproof/jvm</outputDirectory>
               <artifactItems>
                 <artifactItem>
                   <groupId>org.slf4j</groupId>
@@ -192,7 +192,7 @@
           <archive>
             <addMavenDescriptor>false</addMavenDescriptor>
             <manifestEntries>
-              <Premain-Class>io.sinkproof.host.Agent</Premain-Class>
+              <Premain-Class>io.sinkproof.jvm.Agent</Premain-Class>
               <Can-Retransform-Classes>true</Can-Retransform-Classes>
             </manifestEntries>
           </archive>

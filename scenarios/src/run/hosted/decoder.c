@@ -29,7 +29,7 @@ void decoder_attach(struct record_terms *terms, const struct launch *launch, nan
         struct decoder *decoder = memory_take(sizeof(*decoder));
         companion_init(&decoder->companion,
                        launch,
-                       launch->is_python ? "sinkproof.host.decoder" : "io.sinkproof.host.Decoder",
+                       launch->is_python ? "sinkproof.host.decoder" : "io.sinkproof.flink.Decoder",
                        hang_after);
         terms->decode_or_null = decode;
         terms->decode_context = decoder;

@@ -155,7 +155,7 @@ prepare_java(struct text_pool *pool, const struct options *options, struct list 
     }
     add(words, "-cp");
     add(words, text_format(pool, "%s:%s", jar, text_copy(pool, words_split(&classpath, '\n'))));
-    add(words, "io.sinkproof.host.Main");
+    add(words, "io.sinkproof.flink.Main");
     add(words, options->sink);
     return NULL;
 }

@@ -269,7 +269,7 @@ void user_reader_attach(struct hosted *hosted)
         companion_init(&reader->companion,
                        &hosted->launch,
                        hosted->launch.is_python ? "sinkproof.host.reader"
-                                                : "io.sinkproof.host.Reader",
+                                                : "io.sinkproof.flink.Reader",
                        hosted->hang_after);
         terms->reader_context = reader;
     }

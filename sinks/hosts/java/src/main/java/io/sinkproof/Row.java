@@ -1,6 +1,6 @@
 package io.sinkproof;
 
-import io.sinkproof.host.Json;
+import io.sinkproof.jvm.Json;
 import java.math.BigDecimal;
 import java.util.Map;
 import org.apache.flink.types.RowKind;

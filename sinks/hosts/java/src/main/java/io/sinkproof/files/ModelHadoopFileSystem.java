@@ -1,7 +1,7 @@
 package io.sinkproof.files;
 
 import io.sinkproof.Setup;
-import io.sinkproof.host.Unsupported;
+import io.sinkproof.jvm.Unsupported;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.sinkproof.junit;
 
-import io.sinkproof.host.Json;
+import io.sinkproof.jvm.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

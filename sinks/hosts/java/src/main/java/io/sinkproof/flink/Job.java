@@ -1,0 +1,158 @@
+package io.sinkproof.flink;
+
+import io.sinkproof.Contract;
+import io.sinkproof.Setup;
+import io.sinkproof.StreamUnderTest;
+import io.sinkproof.jvm.Command;
+import io.sinkproof.jvm.Refusal;
+import io.sinkproof.jvm.Seeds;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The user's operators on Flink's own tasks, and what their slots share during a run. */
+final class Job<T> {
+  private static final int PROTOCOL = 2;
+  private static final String UNSERVED_ENDPOINT = "127.0.0.1:1";
+
+  private final StreamUnderTest<T> user;
+  private final String name;
+  private final KeptPlans kept;
+  private final Map<Long, Snapshot> snapshots = new HashMap<>();
+  private final Map<Long, Deployment> deployments = new HashMap<>();
+
+  /** Only then is it known which operator of a slot has sent a request. */
+  final boolean writesFiles;
+
+  /** What the contract says of the committers if building sends requests, and otherwise null. */
+  private final Object declaredCommitters;
+
+  private boolean hasCommitter;
+  private Deployment lastFromStart;
+  private long committableCount;
+
+  Job(StreamUnderTest<T> user, String name) {
+    this.user = user;
+    this.name = name;
+    declaredCommitters = user.contract().toMap().get("committer");
+    writesFiles = user.contract().toMap().get("service").equals("files");
+    kept = user instanceof Planned<T> sql && declaredCommitters == null ? new KeptPlans(sql) : null;
+  }
+
+  StreamUnderTest<T> user() {
+    return user;
+  }
+
+  /** Returns whether the user's class gives a Sink V2, whose calls need no further name. */
+  boolean isSink() {
+    return user instanceof AttachedSink;
+  }
+
+  /** Returns whether sinkproof expects to hear of committables. */
+  boolean hasCommitter() {
+    return hasCommitter;
+  }
+
+  /** Returns the protocol's first line. */
+  Map<String, Object> hello() throws Exception {
+    Contract contract = user.contract();
+    Map<String, Object> hello = new LinkedHashMap<>();
+    hello.put("op", "hello");
+    hello.put("protocol", PROTOCOL);
+    hello.put("name", name);
+    hello.put("flink", true);
+    hello.putAll(contract.toMap());
+    if (Decoder.isDeclaredBy(user)) {
+      hello.put("decodes", true);
+    }
+    if (declaredCommitters == null) {
+      Setup setup = new Setup(UNSERVED_ENDPOINT, contract.defaults());
+      enter(setup);
+      Plan plan = translate(setup, Plan.Settings.USUAL);
+      hasCommitter = !plan.committers().isEmpty();
+      // Any operator may commit when it is notified of a checkpoint.
+      boolean commits = hasCommitter || !isSink() && hello.get("guarantee").equals("exactly-once");
+      hello.put("committer", plan.hasGlobalCommitter() ? "global" : commits ? "subtask" : "none");
+    } else {
+      hasCommitter = (isSink() || user instanceof Planned) && !declaredCommitters.equals("none");
+    }
+    boolean needsStreaming = !hasCommitter || user instanceof Planned<T> it && it.needsStreaming();
+    hello.put("has_committer", hasCommitter);
+    hello.put("needs_streaming", needsStreaming && !hello.get("committer").equals("none"));
+    hello.put("needs_unbounded", user instanceof Planned<T> it && it.needsUnboundedInput());
+    return hello;
+  }
+
+  /** Returns the call that a failure of {@link #plan} names. Only "build" restarts the job. */
+  String planningCall() {
+    return declaredCommitters != null ? "build" : isSink() ? "sink" : "attach";
+  }
+
+  Plan plan(Command open) throws Exception {
+    Setup setup = new Setup(open.text("endpoint"), open.options());
+    Plan.Settings settings = Plan.Settings.of(open);
+    enter(setup);
+    if (kept != null) {
+      return kept.get(setup, open.options(), settings);
+    }
+    Plan plan = translate(setup, settings);
+    if (isSink() && declaredCommitters != null && hasCommitter == plan.committers().isEmpty()) {
+      throw new Refusal(
+          "the contract declares the committers \"%s\", but the sink has %s"
+              .formatted(declaredCommitters, hasCommitter ? "none" : "a committer"));
+    }
+    return plan;
+  }
+
+  /** Forgets the last run. */
+  synchronized void reset() {
+    snapshots.clear();
+    deployments.clear();
+    lastFromStart = null;
+    committableCount = 0;
+  }
+
+  synchronized long nextCommittable() {
+    return ++committableCount;
+  }
+
+  synchronized Deployment deployment(Command open) {
+    long number = open.number("deployment");
+    if (!deployments.containsKey(number)) {
+      boolean resumesBatch = open.flag("batch") && open.number("snapshot") != 0;
+      deployments.put(number, new Deployment(open, resumesBatch ? lastFromStart : null));
+      lastFromStart = resumesBatch ? lastFromStart : deployments.get(number);
+    }
+    return deployments.get(number);
+  }
+
+  /** Returns where the state of a barrier goes. */
+  synchronized Snapshot snapshot(Command barrier) {
+    return snapshots.computeIfAbsent(
+        barrier.number("snapshot"), number -> new Snapshot(number, barrier.number("checkpoint")));
+  }
+
+  /** Returns null if the slot starts without state. */
+  synchronized Snapshot restore(Command open, Plan plan) throws Refusal {
+    Snapshot snapshot = snapshots.get(open.number("snapshot"));
+    if (snapshot != null && !snapshot.fits(plan)) {
+      throw new Refusal(
+          "checkpoint " + snapshot.id() + " has state of an operator that the job no longer has");
+    }
+    return snapshot;
+  }
+
+  private void enter(Setup setup) throws Refusal {
+    if (user instanceof Planned<T> sql) {
+      sql.enter(setup);
+    }
+  }
+
+  /**
+   * Flink builds a job once and sends each task a copy, so all copies share an identifier that a
+   * builder draws at random. Here each endpoint needs a build of its own, which repeats the draws.
+   */
+  private Plan translate(Setup setup, Plan.Settings settings) throws Exception {
+    return Seeds.withRepeatedDraws(() -> Translator.translate(user, setup, settings));
+  }
+}

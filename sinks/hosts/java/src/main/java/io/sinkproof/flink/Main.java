@@ -1,0 +1,91 @@
+package io.sinkproof.flink;
+
+import io.sinkproof.jvm.Agent;
+import io.sinkproof.jvm.Command;
+import io.sinkproof.jvm.CommandReader;
+import io.sinkproof.jvm.CoverageCommands;
+import io.sinkproof.jvm.Failures;
+import io.sinkproof.jvm.Json;
+import io.sinkproof.jvm.Logging;
+import io.sinkproof.jvm.ProcessCommands;
+import io.sinkproof.jvm.Refusal;
+import io.sinkproof.jvm.quirks.NettyQuirks;
+import java.io.FileDescriptor;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Connects a {@link Host} to the socket on descriptor 0. */
+public final class Main {
+  private static final OutputStream SOCKET = new FileOutputStream(FileDescriptor.in);
+
+  private Main() {}
+
+  /** Takes the name of a class that implements SinkUnderTest or StreamUnderTest. */
+  public static void main(String[] args) {
+    int status = 0;
+    try {
+      if (args.length != 1) {
+        throw new IllegalArgumentException("usage: io.sinkproof.flink.Main CLASS");
+      }
+      System.setIn(InputStream.nullInputStream());
+      Logging.install();
+      NettyQuirks.disableLeakDetection();
+      serve(args[0]);
+    } catch (Throwable e) {
+      e.printStackTrace();
+      status = 1;
+    }
+    // Shutdown hooks could wait for virtual time, which no longer moves.
+    Runtime.getRuntime().halt(status);
+  }
+
+  private static void serve(String className) throws IOException {
+    CoverageCommands coverage = new CoverageCommands(Main::send);
+    ProcessCommands process = new ProcessCommands(className, Main::send);
+    Host host = start(className);
+    CommandReader reader = new CommandReader(new FileInputStream(FileDescriptor.in));
+    for (Command command = reader.next(); command != null; command = reader.next()) {
+      if (host != null && !coverage.accept(command) && !process.accept(command)) {
+        host.accept(command);
+      }
+    }
+  }
+
+  /** Sends the first line. Returns null after a refusal. */
+  private static Host start(String className) {
+    String message;
+    try {
+      FlinkVersions.requireSupported();
+      CallPatcher.install(Agent.instrumentation());
+      GsFileSystem.install();
+      Job<?> job = JobLoader.load(className);
+      Map<String, Object> hello = new LinkedHashMap<>(job.hello());
+      hello.put("reads", Reader.isDeclaredBy(className));
+      send(hello);
+      return new Host(job, Main::send);
+    } catch (Refusal e) {
+      message = e.getMessage();
+    } catch (Exception | LinkageError e) {
+      e.printStackTrace();
+      message = "cannot build the sink of " + className + ": " + Failures.summary(e);
+      if (Failures.stack(e).contains("java.net.")) {
+        message += ". If building it sends requests, declare Contract.buildSendsRequests";
+      }
+    }
+    send(Map.of("op", "refused", "message", message));
+    return null;
+  }
+
+  private static synchronized void send(Map<String, Object> reply) {
+    try {
+      SOCKET.write(Json.toLine(ProcessCommands.announce(reply)));
+    } catch (IOException e) {
+      Runtime.getRuntime().halt(0); // sinkproof has closed the socket.
+    }
+  }
+}

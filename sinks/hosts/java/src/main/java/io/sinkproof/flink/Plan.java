@@ -1,0 +1,136 @@
+package io.sinkproof.flink;
+
+import io.sinkproof.jvm.Command;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.runtime.jobgraph.DistributionPattern;
+import org.apache.flink.runtime.jobgraph.JobEdge;
+import org.apache.flink.runtime.jobgraph.JobGraph;
+import org.apache.flink.runtime.jobgraph.JobVertex;
+import org.apache.flink.runtime.jobgraph.JobVertexID;
+import org.apache.flink.runtime.operators.coordination.OperatorCoordinator;
+import org.apache.flink.runtime.state.KeyGroupRangeAssignment;
+import org.apache.flink.util.SerializedValue;
+
+/**
+ * The job graph of the user's operators, as Flink translates it.
+ *
+ * @param vertices in topological order. The first receives sinkproof's records.
+ * @param committers the vertices that have a Sink V2's committer, and all that follow them
+ * @param adapter applied to each serialized part of the graph before a task reads it
+ */
+record Plan(
+    JobGraph job,
+    List<JobVertex> vertices,
+    Set<JobVertexID> committers,
+    boolean hasGlobalCommitter,
+    UnaryOperator<byte[]> adapter) {
+
+  /** The job's settings that vary between runs. */
+  record Settings(
+      int parallelism,
+      int maxParallelism,
+      boolean chained,
+      boolean reusesObjects,
+      boolean batch,
+      boolean checkpoints) {
+    static final Settings USUAL = new Settings(2, 128, true, false, false, true);
+
+    /** The maximum parallelism stays the same in a run, so that keyed state can be rescaled. */
+    static Settings of(Command open) {
+      return new Settings(
+          open.count("parallelism"),
+          KeyGroupRangeAssignment.computeDefaultMaxParallelism(open.count("highest_parallelism")),
+          open.flag("chained"),
+          open.flag("object_reuse"),
+          open.flag("batch"),
+          open.flag("checkpoints"));
+    }
+  }
+
+  static int maxParallelism(JobVertex vertex) {
+    return vertex.getMaxParallelism() > 0
+        ? vertex.getMaxParallelism()
+        : KeyGroupRangeAssignment.computeDefaultMaxParallelism(vertex.getParallelism());
+  }
+
+  /** Returns whether an edge joins two subtasks, as in Flink's VertexInputInfoComputationUtils. */
+  static boolean joins(JobEdge edge, int producer, int consumer) {
+    if (edge.getDistributionPattern() == DistributionPattern.ALL_TO_ALL) {
+      return true;
+    }
+    int producers = producer(edge).getParallelism();
+    int consumers = edge.getTarget().getParallelism();
+    if (producers < consumers) {
+      return producer == consumer * producers / consumers;
+    }
+    return producer >= consumer * producers / consumers
+        && producer < (consumer + 1) * producers / consumers;
+  }
+
+  static JobVertex producer(JobEdge edge) {
+    return edge.getSource().getProducer();
+  }
+
+  Plan adaptedBy(UnaryOperator<byte[]> other) {
+    return new Plan(job, vertices, committers, hasGlobalCommitter, other);
+  }
+
+  /** Returns the edges from other tasks. */
+  List<JobEdge> inputs(JobVertex vertex) {
+    return vertex == vertices.get(0) ? List.of() : vertex.getInputs();
+  }
+
+  boolean commits(JobVertex vertex) {
+    return committers.contains(vertex.getID());
+  }
+
+  /** Returns a copy, which a task may change. */
+  Configuration configuration(JobVertex vertex) {
+    Configuration copy = new Configuration(vertex.getConfiguration());
+    Properties entries = new Properties();
+    copy.addAllToProperties(entries);
+    entries.forEach(
+        (key, value) -> {
+          if (value instanceof byte[] bytes) {
+            copy.setBytes((String) key, adapter.apply(bytes));
+          }
+        });
+    return copy;
+  }
+
+  /** Leaves out that of the source, for which sinkproof stands in. */
+  List<SerializedValue<OperatorCoordinator.Provider>> coordinators(JobVertex vertex) {
+    List<SerializedValue<OperatorCoordinator.Provider>> all = new ArrayList<>();
+    if (!vertex.isInputVertex()) {
+      for (var each : vertex.getOperatorCoordinators()) {
+        all.add(SerializedValue.fromBytes(adapter.apply(each.getByteArray())));
+      }
+    }
+    return all;
+  }
+
+  /** Returns whether the tasks of each slot run without those of the others. */
+  boolean isolatesSlots() {
+    for (JobVertex vertex : vertices) {
+      boolean shuffles =
+          inputs(vertex).stream()
+              .anyMatch(edge -> edge.getDistributionPattern() == DistributionPattern.ALL_TO_ALL);
+      if (shuffles
+          || vertex.getParallelism() != vertices.get(0).getParallelism()
+          || !coordinators(vertex).isEmpty()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns a line for each vertex. Two plans of one deployment must have the same lines. */
+  List<String> outline() {
+    return vertices.stream().map(each -> each.getID() + " x" + each.getParallelism()).toList();
+  }
+}

@@ -1,0 +1,31 @@
+package io.sinkproof.flink;
+
+import io.sinkproof.Setup;
+import io.sinkproof.StreamUnderTest;
+import io.sinkproof.jvm.Refusal;
+
+/**
+ * Operators that come from Flink's planner instead of a class of the user's. Their plan may be kept
+ * for later attempts and runs, so {@link #attach} has no other effect.
+ *
+ * @param <T> the record type
+ */
+public interface Planned<T> extends StreamUnderTest<T> {
+  /** The protocol's limit for {@link #name}. */
+  int NAME_LENGTH_MAX = 64;
+
+  /** Returns the name for reports. */
+  String name();
+
+  /** Called for each attempt of a slot, on the thread that starts its tasks. */
+  void enter(Setup setup) throws Refusal;
+
+  /** Returns whether the plan depends on the endpoint. */
+  boolean usesEndpoint() throws Refusal;
+
+  /** Returns whether it cannot be planned in batch mode. */
+  boolean needsStreaming();
+
+  /** Returns whether it keeps its guarantee in streaming mode only while the input goes on. */
+  boolean needsUnboundedInput();
+}

@@ -1,0 +1,102 @@
+package io.sinkproof.flink;
+
+import io.sinkproof.files.CurrentOperator;
+import io.sinkproof.jvm.Failures;
+import io.sinkproof.jvm.Refusal;
+import io.sinkproof.jvm.Unsupported;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.apache.flink.util.ExceptionUtils;
+
+/** A slot's replies to sinkproof. It falls silent when the slot fails or is stopped. */
+final class Reporter {
+  private final Consumer<Map<String, Object>> replies;
+  private final Queue<CompletableFuture<Long>> questions = new ArrayDeque<>();
+  private volatile boolean isConnected = true;
+
+  Reporter(Consumer<Map<String, Object>> replies) {
+    this.replies = replies;
+  }
+
+  /** Returns whether the slot's tasks still reach sinkproof and the other tasks. */
+  boolean isConnected() {
+    return isConnected;
+  }
+
+  void tell(Map<String, Object> reply) {
+    if (isConnected) {
+      replies.accept(reply);
+    }
+  }
+
+  void returned() {
+    tell(Map.of("op", "returned"));
+  }
+
+  /** Waits until sinkproof has noted a call, so that the journal has its requests after it. */
+  void announce(String call) {
+    ask(Map.of("op", "calling", "call", call, "sender", CurrentOperator.name()));
+  }
+
+  /** Likewise for a committer's call. */
+  void announce(String call, List<Long> committables) {
+    ask(Map.of("op", "calling", "call", call, "committer", true, "committables", committables));
+  }
+
+  /** Returns how many milliseconds the new items of a channel take. */
+  long askDelay() {
+    return ask(Map.of("op", "emitted"));
+  }
+
+  /** Takes the answer to the oldest question. */
+  synchronized void proceed(long delay) {
+    if (!questions.isEmpty()) {
+      questions.remove().complete(delay);
+    }
+  }
+
+  /** Reports the first failure. A gap in sinkproof is reported so that it ends the check. */
+  synchronized void fail(String call, Throwable failure) {
+    if (!isConnected) {
+      return;
+    }
+    isConnected = false;
+    Optional<Throwable> gap =
+        ExceptionUtils.findThrowable(
+            failure, cause -> cause instanceof Unsupported || cause instanceof Refusal);
+    replies.accept(
+        Map.of(
+            "op", "failed",
+            "call", gap.isPresent() ? "unsupported" : call,
+            "type", failure.getClass().getName(),
+            "exception", gap.map(Throwable::getMessage).orElse(Failures.summary(failure)),
+            "stack", Failures.stack(failure)));
+  }
+
+  void disconnect() {
+    isConnected = false;
+  }
+
+  /** Lets the tasks go on that wait for an answer. */
+  synchronized void release() {
+    questions.forEach(question -> question.complete(0L));
+    questions.clear();
+  }
+
+  private long ask(Map<String, Object> question) {
+    CompletableFuture<Long> answer = new CompletableFuture<>();
+    synchronized (this) {
+      if (!isConnected) {
+        return 0;
+      }
+      questions.add(answer);
+      replies.accept(question);
+    }
+    return answer.join();
+  }
+}

@@ -1,0 +1,152 @@
+package io.sinkproof.flink;
+
+import io.sinkproof.jvm.Command;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import org.apache.flink.core.execution.SavepointFormatType;
+import org.apache.flink.runtime.checkpoint.CheckpointOptions;
+import org.apache.flink.runtime.checkpoint.CheckpointType;
+import org.apache.flink.runtime.checkpoint.SavepointType;
+import org.apache.flink.runtime.checkpoint.SnapshotType;
+import org.apache.flink.runtime.checkpoint.TaskStateSnapshot;
+import org.apache.flink.runtime.io.network.api.CheckpointBarrier;
+import org.apache.flink.runtime.io.network.api.StopMode;
+import org.apache.flink.runtime.state.CheckpointStorageLocationReference;
+import org.apache.flink.util.concurrent.FutureUtils;
+
+/**
+ * All tasks of a slot run at once. A command returns when the first task has handled it, except at
+ * the end of the job, which must not come before all that the tasks emit is processed.
+ */
+final class StreamingMode implements Mode {
+  /** A checkpoint that some tasks of the slot have yet to acknowledge. */
+  private static final class Pending {
+    private final List<Long> committables = new ArrayList<>();
+    private int count;
+    private boolean hasState;
+  }
+
+  private final Slot slot;
+  private final List<Execution> executions;
+  private final Execution head;
+  private final boolean takesCheckpoints;
+  private final Map<Long, Pending> pending = new HashMap<>();
+  private long lastCompleted;
+  private volatile boolean mayFinish;
+
+  StreamingMode(Slot slot, List<Execution> executions, boolean takesCheckpoints) {
+    this.slot = slot;
+    this.executions = executions;
+    this.takesCheckpoints = takesCheckpoints;
+    head = executions.get(0);
+  }
+
+  @Override
+  public CompletableFuture<?> open() {
+    for (Execution execution : executions) {
+      execution.onSnapshot((checkpoint, state) -> acknowledge(execution, checkpoint, state));
+      execution.start();
+    }
+    return Execution.all(executions, each -> each.running);
+  }
+
+  @Override
+  public CompletableFuture<?> perform(Command command) {
+    return switch (command.op()) {
+      case "barrier" -> barrier(command);
+      case "end" -> end();
+      case "notify_complete" -> notifyComplete(command.number("checkpoint"), command.flag("final"));
+      case "notify_aborted" -> notifyAborted(command.number("checkpoint"));
+      default -> throw new IllegalArgumentException("a slot has no command " + command.op());
+    };
+  }
+
+  @Override
+  public boolean mayFinish() {
+    return mayFinish;
+  }
+
+  private CompletableFuture<?> barrier(Command command) {
+    Snapshot snapshot = slot.job.snapshot(command);
+    slot.deployment.snapshots.put(snapshot.id(), snapshot);
+    String kind = command.text("kind");
+    var barrier = new CheckpointBarrier(snapshot.id(), System.currentTimeMillis(), options(kind));
+    CompletableFuture<Void> passed = new CompletableFuture<>();
+    head.advance(command);
+    if (kind.equals("stop")) {
+      head.endData(StopMode.NO_DRAIN);
+    }
+    slot.deployment
+        .coordinators()
+        .checkpoint(snapshot)
+        .thenRun(
+            () -> {
+              head.gate.give(barrier);
+              head.gate.run(() -> passed.complete(null));
+            });
+    return mayFinish ? settled(passed) : passed;
+  }
+
+  private static CheckpointOptions options(String kind) {
+    SnapshotType type =
+        switch (kind) {
+          case "savepoint" -> SavepointType.savepoint(SavepointFormatType.CANONICAL);
+          case "stop" -> SavepointType.suspend(SavepointFormatType.CANONICAL);
+          default -> CheckpointType.CHECKPOINT;
+        };
+    return new CheckpointOptions(type, CheckpointStorageLocationReference.getDefault());
+  }
+
+  /** The state stays here. sinkproof learns its committables, and whether it holds more. */
+  private synchronized void acknowledge(Execution task, long checkpoint, TaskStateSnapshot state) {
+    Snapshot snapshot = slot.deployment.snapshots.get(checkpoint);
+    StateHolders.add(snapshot.number(), task.vertex, state);
+    Pending sum = pending.computeIfAbsent(checkpoint, key -> new Pending());
+    var held = task.committables.update();
+    sum.hasState |= snapshot.add(task.vertex, task.index, state, held);
+    held.values().forEach(list -> list.forEach(each -> sum.committables.add(each.number())));
+    if (++sum.count == executions.size()) {
+      pending.remove(checkpoint);
+      slot.reporter.tell(
+          Map.of(
+              "op", "acknowledged",
+              "snapshot", snapshot.number(),
+              "state", sum.hasState,
+              "committables", sum.committables));
+    }
+  }
+
+  private CompletableFuture<?> end() {
+    head.endData(StopMode.DRAIN);
+    return takesCheckpoints ? head.ended : settled(Execution.all(executions, each -> each.ended));
+  }
+
+  private CompletableFuture<?> notifyComplete(long checkpoint, boolean isFinal) {
+    lastCompleted = checkpoint;
+    CompletableFuture<?> coordinators = slot.deployment.coordinators().notify(checkpoint, true);
+    var tasks = notifyTasks(task -> task.notifyCheckpointCompleteAsync(checkpoint));
+    return isFinal
+        ? settled(CompletableFuture.allOf(coordinators, FutureUtils.waitForAll(tasks)))
+        : tasks.get(0);
+  }
+
+  private CompletableFuture<?> notifyAborted(long checkpoint) {
+    slot.deployment.coordinators().notify(checkpoint, false);
+    return notifyTasks(task -> task.notifyCheckpointAbortAsync(checkpoint, lastCompleted)).get(0);
+  }
+
+  /** StreamTask declares less than it returns. */
+  private List<CompletableFuture<Void>> notifyTasks(Function<DrivenTask, Future<Void>> call) {
+    return executions.stream().map(it -> (CompletableFuture<Void>) call.apply(it.task())).toList();
+  }
+
+  private CompletableFuture<?> settled(CompletableFuture<?> step) {
+    List<Gate> gates = executions.stream().map(each -> each.gate).toList();
+    return step.thenCompose(done -> slot.deployment.idle(gates)).thenRun(() -> mayFinish = true);
+  }
+}

@@ -1,0 +1,36 @@
+package io.sinkproof.flink.sql;
+
+import java.util.List;
+import java.util.Properties;
+
+/** What the command line says about the table. A text that was not given is null. */
+record Flags(
+    String table,
+    String service,
+    String destination,
+    String guarantee,
+    String key,
+    String changelog,
+    List<String> compared,
+    List<String> endpointOptions,
+    boolean tls) {
+  private static final String PREFIX = "sinkproof.sql.";
+
+  /** The launcher passes each flag as a system property. */
+  static Flags of(Properties properties) {
+    return new Flags(
+        properties.getProperty(PREFIX + "table"),
+        properties.getProperty(PREFIX + "service"),
+        properties.getProperty(PREFIX + "destination"),
+        properties.getProperty(PREFIX + "guarantee"),
+        properties.getProperty(PREFIX + "key"),
+        properties.getProperty(PREFIX + "changelog"),
+        list(properties.getProperty(PREFIX + "compare")),
+        list(properties.getProperty(PREFIX + "endpoint-option")),
+        properties.containsKey(PREFIX + "tls"));
+  }
+
+  private static List<String> list(String text) {
+    return text == null ? List.of() : List.of(text.split(","));
+  }
+}

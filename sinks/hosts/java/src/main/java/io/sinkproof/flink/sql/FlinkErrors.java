@@ -1,0 +1,64 @@
+package io.sinkproof.flink.sql;
+
+import io.sinkproof.flink.sql.Statement.Option;
+import io.sinkproof.jvm.Refusal;
+import java.util.Collection;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Gives an exception of Flink its place in the file. */
+final class FlinkErrors {
+  private static final int MAX_CAUSES = 32;
+  private static final Pattern POSITION = Pattern.compile("line (\\d+), column (\\d+)");
+
+  /** What follows is a long list, which may have the values of all options. */
+  private static final Pattern LIST =
+      Pattern.compile("Was expecting one of:|Supported options:|Table options are:");
+
+  private FlinkErrors() {}
+
+  /** For a statement of the file, whose positions Flink reports itself. */
+  static Refusal inStatement(Throwable failure, Statement statement) {
+    String message = message(failure);
+    Matcher position = POSITION.matcher(message);
+    return position.find()
+        ? new Refusal(position.group() + ": " + message)
+        : statement.first().refusal(message);
+  }
+
+  /** Points at the option that the message names first, by its key or its quoted value. */
+  static Refusal inOptions(Throwable failure, Collection<Option> options, Token table) {
+    String message = message(failure);
+    Token place = table;
+    int earliest = message.length();
+    for (Option option : options) {
+      String key = Pattern.quote(option.key().text());
+      String value = Pattern.quote("identifier '" + option.value() + "'");
+      String form = option.key().text().matches("\\w+") ? "'%s'|: %1$s( |$)" : "(?<![\\w.-])%s\\b";
+      Matcher mention = Pattern.compile(form.formatted(key) + "|" + value).matcher(message);
+      if (mention.find() && mention.start() < earliest) {
+        earliest = mention.start();
+        place = option.key();
+      }
+    }
+    return place.refusal(message);
+  }
+
+  /** Joins the messages of the causes, without the wrappers that only repeat them. */
+  private static String message(Throwable failure) {
+    String text = "";
+    Throwable cause = failure;
+    for (int i = 0; i < MAX_CAUSES && cause != null; i++, cause = cause.getCause()) {
+      String own = cause.getMessage() == null ? cause.toString() : cause.getMessage();
+      if (cause instanceof NoClassDefFoundError || cause instanceof ClassNotFoundException) {
+        return "the class path lacks a jar: it has no class " + own.replace('/', '.');
+      }
+      boolean isWrapper = own.contains("Table options are:") && cause.getCause() != null;
+      own = LIST.split(own, 2)[0].strip().replaceAll("\\s+", " ");
+      if (!isWrapper && !text.contains(own)) {
+        text += (text.isEmpty() ? "" : " ") + own;
+      }
+    }
+    return text;
+  }
+}

@@ -1,0 +1,98 @@
+package io.sinkproof.flink.sql;
+
+import io.sinkproof.jvm.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What is known about a connector: an entry of connectors.json, or an object inside one. The first
+ * word of an entry's name is the connector's identifier.
+ *
+ * <ul>
+ *   <li>like: the entry that supplies the members which this one lacks
+ *   <li>factory: the start of its factory's class name, as different connectors share names
+ *   <li>service, destination: {OPTION} stands for the value of an option
+ *   <li>guarantee: the option that selects it, that option's default, and the meaning of its values
+ *   <li>set, defaults: options that replace the file's, and options that yield to them
+ *   <li>remove: a pattern for options that hold credentials, which the models do not take
+ *   <li>data: a pattern for options whose addresses are only sent to the service
+ *   <li>durations: options in milliseconds that the model must know, by their name in a contract
+ *   <li>metadata: the metadata that may have any value; the rest stays NULL
+ *   <li>message_key: the options that put columns into a message's key, and their stored names
+ *   <li>compacted: whether a topic is read by the last value of each key
+ *   <li>families: whether each column of a ROW type is a column family
+ *   <li>lower_case: whether the service folds the names of tables and columns
+ *   <li>starts: how the values of some options must start
+ *   <li>parameters: by option, a pattern for the parameters of its URL that are kept
+ *   <li>plan_sends_requests, needs_streaming: whether it does so
+ *   <li>stored_key: the key's name at the service, if it is not the column's
+ *   <li>commits_at_end: whether a streaming job commits at the end of input, without a checkpoint
+ *   <li>small_rows: whether the client refuses large rows by default
+ * </ul>
+ */
+record Rule(Map<?, ?> members) {
+  static final Rule NONE = new Rule(Map.of());
+  private static final Map<String, Object> ALL = load();
+
+  /** Returns NONE for an unknown connector. */
+  static Rule of(String connector, String factoryClass) {
+    return connectors().stream()
+        .filter(name -> name.split(" ")[0].equals(connector))
+        .map(Rule::named)
+        .filter(rule -> factoryClass.startsWith(rule.text("factory", "")))
+        .findFirst()
+        .orElse(NONE);
+  }
+
+  static Set<String> connectors() {
+    return ALL.keySet();
+  }
+
+  String text(String name, String byDefault) {
+    return members.get(name) instanceof String text ? text : byDefault;
+  }
+
+  boolean flag(String name) {
+    return Boolean.TRUE.equals(members.get(name));
+  }
+
+  boolean lists(String name, String value) {
+    return members.get(name) instanceof List<?> list && list.contains(value);
+  }
+
+  boolean matches(String name, String option) {
+    return option.matches(text(name, ""));
+  }
+
+  Rule part(String name) {
+    return members.get(name) instanceof Map<?, ?> part ? new Rule(part) : NONE;
+  }
+
+  List<String> names() {
+    return members.keySet().stream().map(String::valueOf).toList();
+  }
+
+  private static Rule named(String connector) {
+    Rule own = new Rule(ALL).part(connector);
+    if (own.text("like", null) == null) {
+      return own;
+    }
+    Map<Object, Object> merged = new LinkedHashMap<>(named(own.text("like", null)).members);
+    merged.putAll(own.members);
+    return new Rule(merged);
+  }
+
+  private static Map<String, Object> load() {
+    try (InputStream stream = Rule.class.getResourceAsStream("connectors.json")) {
+      return Json.parseObject(new String(stream.readAllBytes(), StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

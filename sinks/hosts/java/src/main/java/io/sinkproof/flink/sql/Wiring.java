@@ -1,0 +1,222 @@
+package io.sinkproof.flink.sql;
+
+import io.sinkproof.Contract;
+import io.sinkproof.Guarantee;
+import io.sinkproof.Service;
+import io.sinkproof.Setup;
+import io.sinkproof.flink.sql.Script.Target;
+import io.sinkproof.jvm.Refusal;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Derives from a table's options where it writes, and points them at the model instead. */
+record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags) {
+  private static final String ENDPOINT = "{endpoint}";
+  private static final Pattern OPTION = Pattern.compile("\\{([^}]+)}");
+
+  /** A URL, a path, an IP address, or a host with a port. */
+  private static final Pattern ADDRESS =
+      Pattern.compile(
+          "\\w:/|^(~|\\.{0,2})/.|^localhost$|^\\d+(\\.\\d+){3}$"
+              + "|(^|[,;])\\s*([\\w.-]*[A-Za-z][\\w.-]*|\\d+(\\.\\d+){3}|\\[.*]):\\d+\\s*($|[,;])");
+
+  /** Options whose name says that they hold one, whatever the value looks like. */
+  private static final Pattern ADDRESS_NAME =
+      Pattern.compile("(^|[._-])(host|hostname|hosts|servers|endpoint|url|uri|path|dir|file)$");
+
+  Service service() throws Refusal {
+    String name = flags.service() != null ? flags.service() : rule.text("service", null);
+    return constant(Service.class, "--service", require(name));
+  }
+
+  Guarantee guarantee() throws Refusal {
+    if (flags.guarantee() != null) {
+      return constant(Guarantee.class, "--guarantee", flags.guarantee());
+    }
+    Rule choice = rule.part("guarantee");
+    String key = choice.text("option", null);
+    String value = require(choice.text("default", null));
+    if (key != null) {
+      String given = options.getOrDefault(key, value);
+      value = choice.part("values").text(spelling(given), null);
+      if (value == null) {
+        throw target
+            .placeOf(key)
+            .refusal(
+                "'%s' = '%s' gives no guarantee to check; use %s, or name one with --guarantee"
+                    .formatted(key, given, String.join(" or ", choice.part("values").names())));
+      }
+    }
+    return constant(Guarantee.class, "--guarantee", value);
+  }
+
+  String destination() throws Refusal {
+    if (flags.destination() != null) {
+      return flags.destination();
+    }
+    Matcher match = OPTION.matcher(require(rule.text("destination", null)));
+    StringBuilder destination = new StringBuilder();
+    while (match.find()) {
+      String key = match.group(1);
+      String value = options.get(key);
+      if (value == null || value.contains(";")) {
+        throw target.placeOf(key).refusal("the option '" + key + "' must name one destination");
+      }
+      match.appendReplacement(destination, Matcher.quoteReplacement(value));
+    }
+    return storedName(match.appendTail(destination).toString());
+  }
+
+  /** Returns whether the destination is judged by the last change of each key. */
+  boolean keepsLatestRows() throws Refusal {
+    if (flags.changelog() != null) {
+      if (!List.of("none", "upserts").contains(flags.changelog())) {
+        throw new Refusal("--changelog \"" + flags.changelog() + "\"; allowed: none, upserts");
+      }
+      return flags.changelog().equals("upserts");
+    }
+    return rule.flag("compacted")
+        || List.of(Service.BIGQUERY, Service.BIGTABLE, Service.SPANNER, Service.POSTGRES)
+            .contains(service());
+  }
+
+  /** Returns the name that the service has for a table or column of the file. */
+  String storedName(String name) {
+    return rule.flag("lower_case") ? name.toLowerCase(Locale.ROOT) : name;
+  }
+
+  /** Declares the timeouts that the model must know, with the file's values as their defaults. */
+  void declareDurations(Contract contract) throws Refusal {
+    for (String name : durations().names()) {
+      String key = durations().part(name).text("option", null);
+      String text = options.getOrDefault(key, durations().part(name).text("default", null)).strip();
+      if (!text.matches("[1-9]\\d{0,9}") || Long.parseLong(text) > Integer.MAX_VALUE) {
+        throw target.placeOf(key).refusal("'" + key + "' must be a number of milliseconds");
+      }
+      Duration value = Duration.ofMillis(Long.parseLong(text));
+      contract.duration(name, value, Duration.ofMillis(1), Duration.ofMillis(Integer.MAX_VALUE));
+    }
+  }
+
+  /** Returns the options for this endpoint. None of them has an address or path of the file. */
+  Map<String, String> optionsFor(Setup setup) throws Refusal {
+    Map<String, String> replacements = replacements();
+    Map<String, String> result = new TreeMap<>();
+    for (String key : rule.part("defaults").names()) {
+      result.put(key, rule.part("defaults").text(key, null));
+    }
+    for (Map.Entry<String, String> option : options.entrySet()) {
+      String key = option.getKey();
+      if (!replacements.containsKey(key) && !rule.matches("remove", key)) {
+        requireNoAddress(key, option.getValue());
+        result.put(key, option.getValue());
+      }
+    }
+    replacements.forEach(
+        (key, pattern) ->
+            result.put(
+                key,
+                pattern
+                    .replace(ENDPOINT, setup.endpoint())
+                    .replace("{host}", setup.host())
+                    .replace("{port}", Integer.toString(setup.port()))));
+    result.keySet().removeIf(key -> "".equals(replacements.get(key)));
+    for (String name : durations().names()) {
+      String key = durations().part(name).text("option", null);
+      result.put(key, Long.toString(setup.duration(name).toMillis()));
+    }
+    return result;
+  }
+
+  private Rule durations() throws Refusal {
+    return guarantee() == Guarantee.EXACTLY_ONCE ? rule.part("durations") : Rule.NONE;
+  }
+
+  private Map<String, String> replacements() throws Refusal {
+    Map<String, String> replacements = new LinkedHashMap<>();
+    for (String key : rule.part("set").names()) {
+      replacements.put(key, rule.part("set").text(key, null) + keptParameters(key));
+    }
+    for (String key : rule.part("starts").names()) {
+      String start = rule.part("starts").text(key, null);
+      if (!spelling(options.getOrDefault(key, start)).startsWith(spelling(start))) {
+        throw target
+            .placeOf(key)
+            .refusal("sinkproof has a model only if '%s' starts with %s".formatted(key, start));
+      }
+    }
+    for (String flag : flags.endpointOptions()) {
+      String[] parts = flag.split("=", 2);
+      replacements.put(parts[0], parts.length == 2 ? parts[1] : ENDPOINT);
+    }
+    // Otherwise the connector would use its default address.
+    if (rule.part("set").names().isEmpty()
+        && !flags.tls()
+        && replacements.values().stream().noneMatch(v -> v.matches(".*\\{(endpoint|port)}.*"))) {
+      throw rule.names().isEmpty()
+          ? unknownConnector()
+          : target.placeOf("connector").refusal("this connector has no endpoint option; add --tls");
+    }
+    return replacements;
+  }
+
+  /** Returns those parameters of a replaced URL that change how the client writes. */
+  private String keptParameters(String key) {
+    String kept =
+        Stream.of(options.getOrDefault(key, "").split("[?&]"))
+            .skip(1)
+            .filter(parameter -> rule.part("parameters").matches(key, parameter))
+            .collect(Collectors.joining("&"));
+    return kept.isEmpty() ? "" : "?" + kept;
+  }
+
+  private void requireNoAddress(String key, String value) throws Refusal {
+    if (!rule.matches("data", key)
+        && (ADDRESS.matcher(value).find() || ADDRESS_NAME.matcher(key).find())) {
+      throw target
+          .placeOf(key)
+          .refusal(
+              ("'%s' names an address or a path, which sinkproof never uses; --endpoint-option %1$s"
+                      + " points it at the model, and --endpoint-option %1$s= leaves it out")
+                  .formatted(key));
+    }
+  }
+
+  private String require(String derived) throws Refusal {
+    if (derived == null) {
+      throw unknownConnector();
+    }
+    return derived;
+  }
+
+  private Refusal unknownConnector() {
+    return target
+        .placeOf("connector")
+        .refusal(
+            ("sinkproof has no rules for this connector '%s'; give --service, --destination,"
+                    + " --guarantee, and --endpoint-option or --tls")
+                .formatted(options.get("connector")));
+  }
+
+  private static <E extends Enum<E>> E constant(Class<E> type, String flag, String text)
+      throws Refusal {
+    List<String> names = Arrays.stream(type.getEnumConstants()).map(Wiring::spelling).toList();
+    if (!names.contains(text)) {
+      throw new Refusal("%s \"%s\"; allowed: %s".formatted(flag, text, String.join(", ", names)));
+    }
+    return type.getEnumConstants()[names.indexOf(text)];
+  }
+
+  private static String spelling(Object value) {
+    return value.toString().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,254 @@
+package io.sinkproof.jvm;
+
+import static org.objectweb.asm.Opcodes.ACC_PUBLIC;
+import static org.objectweb.asm.Opcodes.ACC_STATIC;
+import static org.objectweb.asm.Opcodes.ALOAD;
+import static org.objectweb.asm.Opcodes.ASM9;
+import static org.objectweb.asm.Opcodes.F_SAME;
+import static org.objectweb.asm.Opcodes.GETFIELD;
+import static org.objectweb.asm.Opcodes.GETSTATIC;
+import static org.objectweb.asm.Opcodes.ICONST_0;
+import static org.objectweb.asm.Opcodes.IFNE;
+import static org.objectweb.asm.Opcodes.ILOAD;
+import static org.objectweb.asm.Opcodes.INEG;
+import static org.objectweb.asm.Opcodes.INVOKEINTERFACE;
+import static org.objectweb.asm.Opcodes.INVOKEVIRTUAL;
+import static org.objectweb.asm.Opcodes.IRETURN;
+import static org.objectweb.asm.Opcodes.L2I;
+import static org.objectweb.asm.Opcodes.LCMP;
+import static org.objectweb.asm.Opcodes.LRETURN;
+import static org.objectweb.asm.Opcodes.LUSHR;
+import static org.objectweb.asm.Opcodes.POP;
+import static org.objectweb.asm.Opcodes.POP2;
+import static org.objectweb.asm.Opcodes.PUTFIELD;
+import static org.objectweb.asm.Opcodes.RETURN;
+import static org.objectweb.asm.Opcodes.V17;
+
+import io.sinkproof.jvm.quirks.BigtableQuirks;
+import java.lang.instrument.ClassFileTransformer;
+import java.lang.instrument.Instrumentation;
+import java.lang.invoke.MethodHandles;
+import java.security.ProtectionDomain;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.Label;
+import org.objectweb.asm.MethodVisitor;
+
+/**
+ * Makes the JDK's unseeded random generators draw from {@link Seeds}. Seeding them once would not
+ * do, because generators in static fields outlive a run. A generator that the sink seeds is left
+ * alone.
+ */
+public final class Agent {
+  /** A generated class in java.base, through which the JDK's classes can reach Seeds. */
+  static final String BRIDGE = "java/util/SinkproofBridge";
+
+  private static final String SUPPLIER = "java/util/function/LongSupplier";
+  private static final String CONSUMER = "java/util/function/Consumer";
+  private static final String ATOMIC_LONG = "java/util/concurrent/atomic/AtomicLong";
+
+  /** Marks an unseeded Random. Its real states have 48 bits, and setSeed removes the mark. */
+  private static final long UNSEEDED = -1;
+
+  private static final long ODD_GAMMA = 0x9E3779B97F4A7C15L;
+
+  /** Code to insert at the start of a method, or before each of its returns. */
+  private record Patch(
+      Class<?> owner, String method, boolean atStart, Consumer<MethodVisitor> code) {}
+
+  private static Instrumentation instrumentation;
+
+  private Agent() {}
+
+  /** Called by the JVM. If a patch does not apply to this JDK, the JVM does not start. */
+  public static void premain(String arguments, Instrumentation jvm) throws Exception {
+    instrumentation = jvm;
+    Seeds.nextOnThread(); // Loads the classes that a draw needs before drawing can recurse.
+    defineBridge(jvm);
+    IdentityHashes.install(jvm);
+    RoutePatcher.install(jvm);
+    jvm.addTransformer(new BigtableQuirks());
+    Class<?> stream = Class.forName("java.util.stream.AbstractPipeline");
+    Patcher patcher =
+        new Patcher(
+            List.of(
+                new Patch(Random.class, "<init>()V", false, Agent::markUnseeded),
+                new Patch(Random.class, "next(I)I", true, Agent::drawIfUnseeded),
+                new Patch(ThreadLocalRandom.class, "nextSeed()J", false, Agent::replaceResult),
+                new Patch(SplittableRandom.class, "<init>()V", false, Agent::seedSplittable),
+                new Patch(stream, "isParallel()Z", false, Agent::returnFalse),
+                new Patch(SecureRandom.class, "nextBytes([B)V", false, Agent::fillArgument)));
+    jvm.addTransformer(patcher, true);
+    jvm.retransformClasses(
+        Random.class, ThreadLocalRandom.class, SplittableRandom.class, SecureRandom.class, stream);
+    jvm.removeTransformer(patcher);
+    if (!patcher.pending.isEmpty()) {
+      Patch patch = patcher.pending.get(0);
+      throw new IllegalStateException(
+          "sinkproof does not support Java %s: it cannot patch %s.%s"
+              .formatted(Runtime.version(), patch.owner().getName(), patch.method()));
+    }
+  }
+
+  /** Returns null if the JVM was started without the agent. */
+  public static Instrumentation instrumentation() {
+    return instrumentation;
+  }
+
+  private static void defineBridge(Instrumentation jvm) throws ReflectiveOperationException {
+    ClassWriter writer = new ClassWriter(0);
+    writer.visit(V17, ACC_PUBLIC, BRIDGE, null, "java/lang/Object", null);
+    writer.visitField(ACC_PUBLIC | ACC_STATIC, "next", "L" + SUPPLIER + ";", null, null);
+    writer.visitField(ACC_PUBLIC | ACC_STATIC, "nextOnThread", "L" + SUPPLIER + ";", null, null);
+    writer.visitField(ACC_PUBLIC | ACC_STATIC, "fill", "L" + CONSUMER + ";", null, null);
+    writer.visitField(
+        ACC_PUBLIC | ACC_STATIC, "hash", "L" + IdentityHashes.FUNCTION + ";", null, null);
+    Map<String, Set<Module>> opens = Map.of("java.util", Set.of(Agent.class.getModule()));
+    jvm.redefineModule(Random.class.getModule(), Set.of(), Map.of(), opens, Set.of(), Map.of());
+    Class<?> bridge =
+        MethodHandles.privateLookupIn(Random.class, MethodHandles.lookup())
+            .defineClass(writer.toByteArray());
+    bridge.getField("next").set(null, (LongSupplier) Seeds::next);
+    bridge.getField("nextOnThread").set(null, (LongSupplier) Seeds::nextOnThread);
+    bridge.getField("fill").set(null, (Consumer<byte[]>) Seeds::fill);
+    bridge.getField("hash").set(null, (ToIntFunction<Object>) IdentityHashes::of);
+  }
+
+  private static void draw(MethodVisitor code, String source) {
+    code.visitFieldInsn(GETSTATIC, BRIDGE, source, "L" + SUPPLIER + ";");
+    code.visitMethodInsn(INVOKEINTERFACE, SUPPLIER, "getAsLong", "()J", true);
+  }
+
+  private static void loadRandomState(MethodVisitor code) {
+    code.visitVarInsn(ALOAD, 0);
+    code.visitFieldInsn(GETFIELD, "java/util/Random", "seed", "L" + ATOMIC_LONG + ";");
+  }
+
+  /** Inserts {@code seed.set(UNSEEDED)}. */
+  private static void markUnseeded(MethodVisitor code) {
+    loadRandomState(code);
+    code.visitLdcInsn(UNSEEDED);
+    code.visitMethodInsn(INVOKEVIRTUAL, ATOMIC_LONG, "set", "(J)V", false);
+  }
+
+  /** Inserts {@code if (seed.get() == UNSEEDED) return (int) (Seeds.next() >>> -bits)}. */
+  private static void drawIfUnseeded(MethodVisitor code) {
+    Label seeded = new Label();
+    loadRandomState(code);
+    code.visitMethodInsn(INVOKEVIRTUAL, ATOMIC_LONG, "get", "()J", false);
+    code.visitLdcInsn(UNSEEDED);
+    code.visitInsn(LCMP);
+    code.visitJumpInsn(IFNE, seeded);
+    draw(code, "next");
+    code.visitVarInsn(ILOAD, 1);
+    code.visitInsn(INEG);
+    code.visitInsn(LUSHR);
+    code.visitInsn(L2I);
+    code.visitInsn(IRETURN);
+    code.visitLabel(seeded);
+    code.visitFrame(F_SAME, 0, null, 0, null);
+  }
+
+  private static void replaceResult(MethodVisitor code) {
+    code.visitInsn(POP2);
+    draw(code, "nextOnThread");
+  }
+
+  /** The common pool's queues depend on earlier runs, so a stream stays on its caller's thread. */
+  private static void returnFalse(MethodVisitor code) {
+    code.visitInsn(POP);
+    code.visitInsn(ICONST_0);
+  }
+
+  /** Inserts {@code seed = Seeds.next(); gamma = ODD_GAMMA}. */
+  private static void seedSplittable(MethodVisitor code) {
+    code.visitVarInsn(ALOAD, 0);
+    draw(code, "next");
+    code.visitFieldInsn(PUTFIELD, "java/util/SplittableRandom", "seed", "J");
+    code.visitVarInsn(ALOAD, 0);
+    code.visitLdcInsn(ODD_GAMMA);
+    code.visitFieldInsn(PUTFIELD, "java/util/SplittableRandom", "gamma", "J");
+  }
+
+  /** Inserts {@code Seeds.fill(bytes)}. */
+  private static void fillArgument(MethodVisitor code) {
+    code.visitFieldInsn(GETSTATIC, BRIDGE, "fill", "L" + CONSUMER + ";");
+    code.visitVarInsn(ALOAD, 1);
+    code.visitMethodInsn(INVOKEINTERFACE, CONSUMER, "accept", "(Ljava/lang/Object;)V", true);
+  }
+
+  private static final class Patcher implements ClassFileTransformer {
+    private final List<Patch> pending;
+
+    Patcher(List<Patch> patches) {
+      pending = new ArrayList<>(patches);
+    }
+
+    @Override
+    public byte[] transform(
+        ClassLoader loader, String name, Class<?> owner, ProtectionDomain domain, byte[] bytes) {
+      if (owner == null) {
+        return null;
+      }
+      ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
+      ClassVisitor visitor =
+          new ClassVisitor(ASM9, writer) {
+            @Override
+            public MethodVisitor visitMethod(
+                int access, String method, String type, String signature, String[] thrown) {
+              MethodVisitor code = super.visitMethod(access, method, type, signature, thrown);
+              return patched(owner, method + type, code);
+            }
+          };
+      new ClassReader(bytes).accept(visitor, 0);
+      return writer.toByteArray();
+    }
+
+    private MethodVisitor patched(Class<?> owner, String method, MethodVisitor code) {
+      for (Patch patch : pending) {
+        if (patch.owner() == owner && patch.method().equals(method)) {
+          pending.remove(patch);
+          return new Inserter(patch, code);
+        }
+      }
+      return code;
+    }
+  }
+
+  private static final class Inserter extends MethodVisitor {
+    private final Patch patch;
+
+    Inserter(Patch patch, MethodVisitor code) {
+      super(ASM9, code);
+      this.patch = patch;
+    }
+
+    @Override
+    public void visitCode() {
+      super.visitCode();
+      if (patch.atStart()) {
+        patch.code().accept(mv);
+      }
+    }
+
+    @Override
+    public void visitInsn(int opcode) {
+      if (!patch.atStart() && (opcode == RETURN || opcode == LRETURN || opcode == IRETURN)) {
+        patch.code().accept(mv);
+      }
+      super.visitInsn(opcode);
+    }
+  }
+}

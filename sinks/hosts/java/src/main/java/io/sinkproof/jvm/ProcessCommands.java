@@ -1,0 +1,101 @@
+package io.sinkproof.jvm;
+
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The commands that concern the whole process and no operator. */
+public final class ProcessCommands {
+  private static final String GROUP_PREFIX = "operator ";
+  private static final String IDLE_TASK = "processMailsWhenDefaultActionUnavailable";
+
+  /** The packages below an engine's, such as its file system, act for the sink. */
+  private static final Pattern HOST_CLASS =
+      Pattern.compile("io\\.sinkproof\\.(jvm\\..*|flink\\.[^.]*)");
+
+  private final Consumer<Map<String, Object>> replies;
+
+  /** Must precede the loading of the class under test. */
+  public ProcessCommands(String classUnderTest, Consumer<Map<String, Object>> replies) {
+    this.replies = replies;
+    if (Agent.instrumentation() != null) {
+      Agent.instrumentation().addTransformer(new StaticFieldPatcher(classUnderTest));
+    }
+  }
+
+  /** Adds the keys that announce these commands to the first line, and leaves others alone. */
+  public static Map<String, Object> announce(Map<String, Object> line) {
+    if (!"hello".equals(line.get("op"))) {
+      return line;
+    }
+    Map<String, Object> extended = new LinkedHashMap<>(line);
+    extended.put("reload", Agent.instrumentation() != null);
+    extended.put("stacks", true);
+    extended.put("census", true);
+    return extended;
+  }
+
+  /** Returns whether the command needs nothing else. */
+  public boolean accept(Command command) {
+    if (command.op().equals("census")) {
+      replies.accept(Census.take());
+      return true;
+    }
+    if (command.op().equals("stacks")) {
+      replies.accept(Map.of("op", "stacks", "stacks", stacks()));
+      return true;
+    }
+    if (command.op().equals("run") || command.op().equals("reload")) {
+      StaticFields.discard(text -> replies.accept(Map.of("op", "note", "text", text)));
+    }
+    return command.op().equals("reload");
+  }
+
+  /** An operator's thread is the one of its group that runs the host's code. */
+  private static Map<String, Object> stacks() {
+    Map<String, Object> stacks = new HashMap<>();
+    Thread.getAllStackTraces()
+        .forEach(
+            (thread, frames) -> {
+              ThreadGroup group = thread.getThreadGroup();
+              String text = inSink(Arrays.asList(frames));
+              if (group != null && group.getName().startsWith(GROUP_PREFIX) && !text.isEmpty()) {
+                String number = group.getName().substring(GROUP_PREFIX.length());
+                stacks.put(number, thread.getName() + "\n" + text);
+              }
+            });
+    return stacks;
+  }
+
+  /** Returns the frames from the JDK's waiting method to the host's call, or "" if it made none. */
+  private static String inSink(List<StackTraceElement> frames) {
+    int first = 0;
+    while (first < frames.size() && (isJdk(frames.get(first)) || isHost(frames.get(first)))) {
+      first++;
+    }
+    int end = first;
+    while (end < frames.size() && !isHost(frames.get(end))) {
+      end++;
+    }
+    List<StackTraceElement> top = frames.subList(first, Math.min(first + 2, end));
+    if (end == frames.size() || top.stream().anyMatch(f -> f.getMethodName().equals(IDLE_TASK))) {
+      return "";
+    }
+    return frames.subList(Math.max(first - 1, 0), end).stream()
+        .map(frame -> "\tat " + frame.toString().replace("app//", "") + "\n")
+        .collect(Collectors.joining());
+  }
+
+  private static boolean isJdk(StackTraceElement frame) {
+    return frame.getModuleName() != null;
+  }
+
+  private static boolean isHost(StackTraceElement frame) {
+    return HOST_CLASS.matcher(frame.getClassName()).matches();
+  }
+}

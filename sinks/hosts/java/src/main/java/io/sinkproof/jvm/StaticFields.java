@@ -1,0 +1,155 @@
+package io.sinkproof.jvm;
+
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Timer;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
+
+/**
+ * Gives the sink's own classes the static fields of a new process. A class is initialized again
+ * when one of its fields is next used, as {@link StaticFieldPatcher} arranges.
+ *
+ * <p>A new class loader would do the same, but it would discard compiled code in every run and
+ * break package-private access to the classes of a jar.
+ */
+public final class StaticFields {
+  /** The method that holds the code of a patched class's static initializer. */
+  static final String INITIALIZER = "sinkproof$initialize";
+
+  private static final List<State> USED = new CopyOnWriteArrayList<>();
+  private static final ClassValue<State> STATES =
+      new ClassValue<>() {
+        @Override
+        protected State computeValue(Class<?> type) {
+          State state = new State(type);
+          USED.add(state);
+          return state;
+        }
+      };
+
+  private static volatile Consumer<String> notes = System.err::println;
+
+  private StaticFields() {}
+
+  /** Called by patched code before it reads or writes a static field of this class. */
+  public static void use(Class<?> type) {
+    for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
+      STATES.get(owner).refresh();
+    }
+  }
+
+  /** No operator may be running. A class that cannot be initialized twice is reported. */
+  static void discard(Consumer<String> reporter) {
+    notes = reporter;
+    USED.forEach(State::discard);
+  }
+
+  private static final class State {
+    private final Class<?> type;
+    private final List<Field> fields = new ArrayList<>();
+    private Method initializer;
+    private volatile boolean stale;
+    private boolean initializing;
+    private String obstacle;
+
+    State(Class<?> type) {
+      this.type = type;
+      if (!StaticFieldPatcher.isPatched(type)) {
+        return;
+      }
+      try {
+        initializer = type.getDeclaredMethod(INITIALIZER);
+        initializer.setAccessible(true);
+        for (Field field : type.getDeclaredFields()) {
+          if (Modifier.isStatic(field.getModifiers()) && !Modifier.isFinal(field.getModifiers())) {
+            field.setAccessible(true);
+            fields.add(field);
+          }
+        }
+      } catch (NoSuchMethodException | LinkageError e) {
+        obstacle = Failures.summary(e); // A member's type is not on the class path.
+      }
+    }
+
+    void discard() {
+      if (obstacle != null) {
+        report();
+      } else if (!stale && !fields.isEmpty()) {
+        values().values().forEach(State::stopThreads);
+        stale = true;
+      }
+    }
+
+    void refresh() {
+      if (stale) {
+        initialize();
+      }
+    }
+
+    /** Like the JVM, lets other threads wait and the initializing thread pass. */
+    private synchronized void initialize() {
+      if (!stale || initializing) {
+        return;
+      }
+      initializing = true;
+      Map<Field, Object> before = values();
+      try {
+        fields.forEach(field -> set(field, Array.get(Array.newInstance(field.getType(), 1), 0)));
+        initializer.invoke(null);
+      } catch (InvocationTargetException | IllegalAccessException e) {
+        before.forEach(State::set);
+        obstacle = Failures.summary(e.getCause() == null ? e : e.getCause());
+        report();
+      } finally {
+        initializing = false;
+        stale = false;
+      }
+    }
+
+    private void report() {
+      notes.accept(
+          "not tested: the static fields of %s survive every crash; its initializer threw %s"
+              .formatted(type.getName(), obstacle));
+    }
+
+    private Map<Field, Object> values() {
+      Map<Field, Object> values = new LinkedHashMap<>();
+      try {
+        for (Field field : fields) {
+          values.put(field, field.get(null));
+        }
+      } catch (IllegalAccessException e) {
+        throw new IllegalStateException(e);
+      } catch (NoClassDefFoundError e) {
+        values.clear(); // Its first initialization failed.
+      }
+      return values;
+    }
+
+    private static void set(Field field, Object value) {
+      try {
+        field.set(null, value);
+      } catch (IllegalAccessException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+
+    /** Periodic tasks would otherwise go on, and work on the new fields. */
+    private static void stopThreads(Object value) {
+      if (value instanceof ExecutorService pool && pool.getClass().getClassLoader() == null) {
+        pool.shutdownNow();
+      } else if (value instanceof Timer timer) {
+        timer.cancel();
+      }
+    }
+  }
+}

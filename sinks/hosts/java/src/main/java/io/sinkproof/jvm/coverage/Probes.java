@@ -1,0 +1,57 @@
+package io.sinkproof.jvm.coverage;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import org.jacoco.core.data.ExecutionData;
+import org.jacoco.core.data.ExecutionDataStore;
+import org.jacoco.core.data.ExecutionDataWriter;
+
+/** JaCoCo's execution data in this process. */
+public final class Probes {
+  private static final ExecutionDataStore STORE = new ExecutionDataStore();
+
+  private static long hitsWhenSaved = -1;
+
+  private Probes() {}
+
+  /** Called by an instrumented class when it first runs. */
+  public static synchronized boolean[] of(long id, String className, int count) {
+    return STORE.get(id, className, count).getProbes();
+  }
+
+  /** Forgets what has run. */
+  public static synchronized void reset() {
+    STORE.reset();
+    hitsWhenSaved = -1;
+  }
+
+  /** Replaces the file if more code has run. The process may be killed at any time. */
+  public static synchronized void save(Path file) throws IOException {
+    long hits = 0;
+    for (ExecutionData data : STORE.getContents()) {
+      for (boolean probe : data.getProbes()) {
+        hits += probe ? 1 : 0;
+      }
+    }
+    if (hits != hitsWhenSaved) {
+      Path partial = file.resolveSibling("." + file.getFileName());
+      write(STORE, partial);
+      Files.move(partial, file, StandardCopyOption.ATOMIC_MOVE);
+      hitsWhenSaved = hits;
+    }
+  }
+
+  static ExecutionDataStore current() {
+    return STORE;
+  }
+
+  static void write(ExecutionDataStore store, Path file) throws IOException {
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file))) {
+      store.accept(new ExecutionDataWriter(out));
+    }
+  }
+}

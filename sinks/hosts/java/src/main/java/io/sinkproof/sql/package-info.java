@@ -1,2 +1,0 @@
-/** Checks the sink table of a file of Flink SQL. Nothing here is a public API. */
-package io.sinkproof.sql;
