@@ -42,7 +42,8 @@ struct report_source {
 
 struct report_timeline;
 
-/* A first violation: of one oracle on one kind of subject, at its lowest seed. */
+/* A finding at its lowest seed. In a check it stands for a cause, elsewhere for the violations of one
+ * oracle on one kind of subject. */
 struct report_violation {
     const char *const *oracles; /* the one it stands for, then others that the same run broke */
     size_t oracle_count;
@@ -79,6 +80,20 @@ struct report_violation {
     size_t suspect_count;
     const struct report_timeline *failing_or_null; /* diagrams, for --html */
     const struct report_timeline *passing_or_null;
+    const char *cause_or_null; /* its id; results up to 0.4.0 have none */
+    uint32_t severity;         /* of the cause; the lowest number is the worst */
+    uint64_t runs;             /* with this cause; 0: only a saved failure */
+    const char *const *known;  /* lines on the known bug that it matches */
+    size_t known_count;
+    const char *accept_or_null; /* the line that would accept it */
+};
+
+/* An entry of the user's file of accepted findings. */
+struct report_accepted {
+    const char *cause;
+    const char *reason;
+    uint64_t runs; /* with this cause; 0: it did not occur */
+    uint64_t first_seed;
 };
 
 /* A named condition under which a guarantee was checked. */
@@ -215,6 +230,10 @@ struct report_run {
     size_t condition_count;
     const struct report_scope *scope_or_null;      /* of a check */
     const struct report_timeline *diagram_or_null; /* of a single run without a violation */
+    const struct report_accepted *accepted;
+    size_t accepted_count;
+    uint64_t accepted_runs; /* violating, with accepted findings only */
+    uint64_t cut_short;     /* of these, runs in which the job did not finish */
 };
 
 /* What a sweep found of what an earlier one had found. */
@@ -226,6 +245,7 @@ struct report_old_failure {
     const char *message;
     bool is_there;   /* still */
     const char *why; /* it is thought so */
+    const char *cause_or_null;
 };
 
 struct report_baseline {
@@ -235,7 +255,8 @@ struct report_baseline {
     size_t old_count;
     const char **worse; /* known failures that have become more frequent, in words */
     size_t worse_count;
-    uint64_t not_run; /* its scenarios that were not run now */
+    uint64_t not_run;  /* its scenarios that were not run now */
+    bool lacks_causes; /* a check was compared by oracle, since the file is of 0.4.0 or earlier */
 };
 
 #define REPORT_LEVEL_MAX 9

@@ -162,6 +162,10 @@ static void create_run(struct runner *runner,
                &config->facts,
                config->oracles,
                config->oracles_off ? 0 : config->oracle_count);
+    run->judge.all_or_null = request->violations_or_null;
+    if (request->violations_or_null != NULL) {
+        memset(request->violations_or_null, 0, offsetof(struct judge_log, items));
+    }
     add_services(run);
     run->job = job_create(&run->world, &config->job, &run->store);
     run->link = link_create(&run->world, &config->link, job_answer, run->job);

@@ -53,7 +53,8 @@ struct run_request {
     bool keep_trace; /* keep every journal entry readable after the run (replay), not only
                                  the last JOURNAL_CHUNK of them; changes nothing else */
     struct world_observer *observer_or_null;
-    uint64_t until_event;     /* stop before this event; 0 never */
+    struct judge_log *violations_or_null; /* to be emptied and filled */
+    uint64_t until_event;                 /* stop before this event; 0 never */
     void (*at_event)(void *); /* instead of stopping there: call it and go on; or NULL */
     void *at_event_context;
     uint64_t allocation_fails_at; /* n-th allocation of sinks fails; 0 none */

@@ -281,17 +281,24 @@ static uint32_t place_of(const struct judge *judge, uint32_t position)
     return position != POSITION_END ? position : count == 0 ? 0 : count - 1;
 }
 
+static bool log_has_room(const struct judge *judge)
+{
+    const struct judge_log *log = judge->all_or_null;
+    return log != NULL && log->count_by[judge->current] < JUDGE_LOG_MAX / 4 &&
+           log->count < JUDGE_LOG_MAX;
+}
+
 void judge_violation(struct judge *judge, struct violation violation, const char *format, ...)
 {
     CHECK(violation.class != FINDING_NONE);
     const bool is_of_record = violation.subject_kind == SUBJECT_NONE;
-    struct finding *finding = &judge->findings[judge->current];
+    struct finding *first = &judge->findings[judge->current];
     /* What a sink does once the harness has denied it memory is not held against it. */
-    if (finding->verdict == VERDICT_VIOLATION ||
+    if ((first->verdict == VERDICT_VIOLATION && !log_has_room(judge)) ||
         (judge->arena->starved && judge->end == RUN_END_NONE)) {
         return;
     }
-    *finding = (struct finding){
+    struct finding finding = {
         .verdict = VERDICT_VIOLATION,
         .class = (uint8_t)violation.class,
         .position = place_of(judge, violation.position),
@@ -305,8 +312,16 @@ void judge_violation(struct judge *judge, struct violation violation, const char
     };
     va_list arguments;
     va_start(arguments, format);
-    finding_format(finding, format, arguments);
+    finding_format(&finding, format, arguments);
     va_end(arguments);
+    if (first->verdict != VERDICT_VIOLATION) {
+        *first = finding;
+    }
+    if (log_has_room(judge)) {
+        struct judge_log *log = judge->all_or_null;
+        log->count_by[judge->current]++;
+        log->items[log->count++] = (struct judge_logged){judge->types[judge->current], finding};
+    }
 }
 
 void judge_inconclusive(struct judge *judge, uint32_t position, const char *format, ...)

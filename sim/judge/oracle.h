@@ -245,6 +245,19 @@ struct judge_hearers {
     const struct judge_hearer *end;
 };
 
+#define JUDGE_LOG_MAX 16384u
+
+/* All violations of a run, in the order in which they were seen. It lies outside the run's arena, so
+ * keeping it cannot change the run. */
+struct judge_log {
+    uint32_t count;
+    uint32_t count_by[ORACLE_MAX]; /* private: no oracle may take more than a quarter */
+    struct judge_logged {
+        const struct oracle_type *type;
+        struct finding finding;
+    } items[JUDGE_LOG_MAX];
+};
+
 struct judge {
     struct world *world;
     struct arena *arena;
@@ -252,7 +265,8 @@ struct judge {
     const struct store *store;
     const struct judge_facts *facts;
     struct ledger *ledger; /* what the journal says so far; up to date when an oracle is called */
-    uint8_t end;           /* enum run_end; set before at_end */
+    struct judge_log *all_or_null; /* set after init, to an empty one */
+    uint8_t end;                   /* enum run_end; set before at_end */
     bool healed;
     nanos healed_at;
     nanos ended_at;
@@ -297,8 +311,8 @@ struct violation {
     bool is_consumers_view; /* judged for consumer_class, not reader_class */
 };
 
-/* Called by the current oracle: record its first violation. Later ones are ignored. The format may
- * mention {record}, {other} and {resource} (sim/judge/finding.h). */
+/* Called by the current oracle: record a violation. The result of a run has the first of each oracle,
+ * and the judge's log has them all. The format may mention {record}, {other} and {resource} (sim/judge/finding.h). */
 void judge_violation(struct judge *judge, struct violation violation, const char *format, ...)
     PRINTF_LIKE(3, 4);
 /* Record that the run cannot be judged by this oracle. A violation outranks it. */

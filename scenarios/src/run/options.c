@@ -114,6 +114,7 @@ static const char *allowed_values(enum option_id id)
     case OPTION_SARIF:
     case OPTION_SUMMARY:
     case OPTION_BASELINE:
+    case OPTION_ACCEPT:
     case OPTION_PLOTS:
     case OPTION_SEARCHES:
     case OPTION_MARKDOWN:
@@ -254,6 +255,8 @@ static bool take(struct options *options, enum option_id id, const char *value)
         return take_text(value, &options->summary);
     case OPTION_BASELINE:
         return take_text(value, &options->baseline);
+    case OPTION_ACCEPT:
+        return take_text(value, &options->accept);
     case OPTION_PLOTS:
         return take_text(value, &options->plots);
     case OPTION_SEARCHES:

@@ -49,6 +49,7 @@ struct options {
     const char *sarif;
     const char *summary;
     const char *baseline;
+    const char *accept;
     const char *plots;
     const char *searches;
     const char *markdown;
