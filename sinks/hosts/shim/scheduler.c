@@ -54,6 +54,10 @@ static struct {
 /* A thread that waits for this object continues as soon as the runtime's threads have blocked. */
 static const char runtime_is_quiet;
 
+/* A thread that was put to sleep in a busy wait waits for this object. It may be in compiled Java
+ * code, where a safepoint needs it back. */
+static const char busy_wait;
+
 void scheduler_start(int parent)
 {
     all.parent = parent;
@@ -487,18 +491,25 @@ void scheduler_spin(enum spin spin)
 {
     if (self->role == ROLE_APPLICATION && !has_lock && has_spun_too_long(spin)) {
         const uint32_t count = self->spins[spin];
-        scheduler_sleep(all.now + MILLISECOND);
+        scheduler_lock();
+        scheduler_wait((struct wait){.object = &busy_wait, .deadline = all.now + MILLISECOND});
         self->spins[spin] = count;
     }
 }
 
-/* A safepoint may need a thread that waits for its turn. */
+/* A safepoint may need a thread that waits for its turn, or that sleeps in a busy wait. */
+static bool run_any_for_safepoint(void)
+{
+    const bool has_woken = scheduler_wake_locked(&busy_wait, INT_MAX) > 0;
+    return run_next_ready() || has_woken;
+}
+
 static void yield_in_runtime(void)
 {
     scheduler_lock();
     if (all.running_count > 1 || scheduler_wake_locked(&runtime_is_quiet, 1) > 0) {
         self->yields = 0;
-    } else if (++self->yields % YIELDS_WHEN_STUCK == 0 && run_next_ready()) {
+    } else if (++self->yields % YIELDS_WHEN_STUCK == 0 && run_any_for_safepoint()) {
         all.forced_switches++;
     }
     scheduler_unlock();

@@ -4,6 +4,7 @@
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/run/command.h"
 #include "scenarios/src/run/hosted/hosted.h"
+#include "scenarios/src/run/hosted/java_flags.h"
 #include "scenarios/src/run/hosted/program.h"
 #include "scenarios/src/run/hosted/quirks.h"
 #include "scenarios/src/run/hosted/sql.h"
@@ -17,26 +18,6 @@
 #define SHIM_FILE  "libsinkproof_shim.so"
 #define WHEEL_FILE "python/sinkproof-" SINKPROOF_VERSION "-py3-none-any.whl"
 #define JAR_FILE   "sinkproof-flink.jar"
-
-/* One collector thread, an early start of the quick compiler, and huge pages where the kernel has
- * them, suit many short runs. Pool sizes must not depend on the machine, nor the default charset on
- * its locale. Flink's own scripts open the same modules. */
-static const char *const java_flags[] = {
-    "-XX:+UseSerialGC",
-    "-XX:TieredStopAtLevel=1",
-    "-XX:CompileThresholdScaling=0.3",
-    "-XX:+UseTransparentHugePages",
-    "-Xlog:pagesize=off",
-    "-XX:-UsePerfData",
-    "-Xshare:auto",
-    "-Xmn128m",
-    "-XX:ActiveProcessorCount=2",
-    "-XX:-OmitStackTraceInFastThrow",
-    "-Dfile.encoding=UTF-8",
-    "--enable-native-access=ALL-UNNAMED",
-    "--add-opens=java.base/java.lang=ALL-UNNAMED",
-    "--add-opens=java.base/java.util=ALL-UNNAMED",
-};
 
 struct list {
     const char **items;
@@ -138,7 +119,7 @@ prepare_java(struct text_pool *pool, const struct options *options, struct list 
         return text_format(pool, "--classpath %s: the file cannot be read", options->classpath);
     }
     add(words, java);
-    for (size_t i = 0; i < ARRAY_COUNT(java_flags); i++) {
+    for (size_t i = 0; i < java_flag_count; i++) {
         add(words, java_flags[i]);
     }
     if (options->given[OPTION_DEBUG_PORT]) {
