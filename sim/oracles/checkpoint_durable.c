@@ -115,7 +115,6 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
                 entry->checkpoint,
                 by_state ? "neither in its state nor at the destination"
                          : "not at the destination");
-            return;
         }
     }
 }

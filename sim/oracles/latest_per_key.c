@@ -157,7 +157,7 @@ static void at_end(void *state, struct judge *judge)
                 key->shown == 0
                     ? "{record} is the last change of its key, but the destination holds nothing"
                     : "{record} is the last change of its key, but the destination holds {other}");
-            return;
+            continue;
         }
         if (key->last == i + 1 && judge->log->by_key && key->places > (key->shown != 0 ? 1u : 0u)) {
             judge_violation(judge,
@@ -166,7 +166,6 @@ static void at_end(void *state, struct judge *judge)
                                                .record = key->last},
                             "{record} is the last change of its key, but another row or partition "
                             "still holds the key");
-            return;
         }
     }
 }

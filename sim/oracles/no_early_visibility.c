@@ -32,7 +32,6 @@ static void on_started(struct judge *judge)
                    ledger_kin(ledger, record)->effect_position,
                    record,
                    "although its checkpoint never completed");
-            return;
         }
     }
 }

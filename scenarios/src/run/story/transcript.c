@@ -163,8 +163,10 @@ static void observe(struct world_observer *observer,
 struct transcript *transcript_init(void *memory, const struct source_log *log)
 {
     struct transcript *transcript = memory;
-    *transcript = (struct transcript){
-        .observer = {.observe = observe}, .log = log, .free_end = TRANSCRIPT_SIZE};
+    memset(transcript, 0, offsetof(struct transcript, violations.items));
+    transcript->observer.observe = observe;
+    transcript->log = log;
+    transcript->free_end = TRANSCRIPT_SIZE;
     const size_t size = TRANSCRIPT_STREAMS * sizeof(struct transcript_stream);
     transcript->free_end -= size;
     transcript->streams = memset((char *)memory + transcript->free_end, 0, size);

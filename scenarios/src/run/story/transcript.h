@@ -7,6 +7,7 @@
 #include "scenarios/src/base/text.h"
 #include "scenarios/src/setup/services/print.h"
 #include "sim/history/source_log.h"
+#include "sim/judge/oracle.h"
 #include "sim/world.h"
 
 #define TRANSCRIPT_SIZE ((size_t)128 << 20)
@@ -36,6 +37,7 @@ struct transcript {
     size_t free_end; /* private: texts grow down from the end of the memory */
     uint32_t count;
     struct transcript_stream *streams; /* private: by request modulo TRANSCRIPT_STREAMS */
+    struct judge_log violations;       /* for run_request */
     struct transcript_detail details[];
 };
 
