@@ -1,8 +1,14 @@
 /* From options of the command line to pinned settings. */
 #include "scenarios/src/commands/check/pins.h"
 
+#include "scenarios/src/base/text_file.h"
+#include "scenarios/src/run/hosted/sql.h"
+#include "scenarios/src/setup/flink/settings.h"
+
 #include <inttypes.h>
 #include <string.h>
+
+#define SCRIPT_SIZE_MAX ((size_t)16 << 20)
 
 static bool pin(struct settings *settings, const char *assignment)
 {
@@ -57,6 +63,28 @@ static bool pin_overlay(struct settings *settings, struct bytes overlay)
     return is_good;
 }
 
+/* As in Flink, the SET statements of a SQL job override the cluster's configuration. */
+static bool pin_script(struct settings *settings, const char *path)
+{
+    struct text_file file;
+    struct flink_settings found = {0};
+    if (text_file_read(path, SCRIPT_SIZE_MAX, &file) != ERR_OK) {
+        complain("%s: %s", path, file.problem);
+        return false;
+    }
+    const char *text = text_copy(settings->texts, text_file_bytes(&file));
+    text_file_fini(&file);
+    const char *problem = flink_settings_of_script(settings->texts, text, &found);
+    if (problem != NULL) {
+        complain("%s: %s; its checkpointing and restart settings are not used", path, problem);
+        return true;
+    }
+    if (found.report[0] != '\0') {
+        (void)fprintf(stderr, "Flink settings from %s:\n%s", path, found.report);
+    }
+    return pin_overlay(settings, found.overlay);
+}
+
 /* Flink refuses such a job, and here it would never end. */
 static bool is_unbounded_batch(const struct settings *settings)
 {
@@ -72,6 +100,7 @@ bool pins_apply(struct settings *settings, const struct session *session)
     const char *profile = options->given[OPTION_PROFILE] ? profile_name(options->profile) : NULL;
     bool is_good =
         (session->flink_overlay.size == 0 || pin_overlay(settings, session->flink_overlay)) &&
+        (!sql_is_file(options->sink) || pin_script(settings, options->sink)) &&
         pin_field(settings, "profile", profile) &&
         pin_field(settings, "workload.file", options->records) &&
         pin_field(settings, "workload.schema", options->schema) &&

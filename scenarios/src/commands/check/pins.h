@@ -5,7 +5,8 @@
 #include "scenarios/src/commands/check/ruleset.h"
 #include "scenarios/src/run/session.h"
 
-/* Pin the settings of --flink-config, of --profile, --records and the like, and last those of --set.
+/* Pin the settings of --flink-config, of a SQL job's SET statements, of --profile, --records and the
+ * like, and last those of --set.
  * False with a line on standard error. */
 MUST_USE bool pins_apply(struct settings *settings, const struct session *session);
 

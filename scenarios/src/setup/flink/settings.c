@@ -26,6 +26,7 @@
 struct translation {
     struct text_pool *texts;
     const struct flink_entry *last;
+    bool is_tolerant; /* a value that cannot be used is reported, and is no error */
     json_t *overlay;
     json_t *reported; /* the set of Flink keys in the report */
     FILE *report;
@@ -80,7 +81,15 @@ static const char *quote(struct translation *work, const char *text)
 
 static void reject(struct translation *work, const struct flink_entry *entry, const char *allowed)
 {
-    if (work->problem == NULL) {
+    if (work->is_tolerant) {
+        (void)fprintf(work->report,
+                      "  not used: %s: %s (line %zu); allowed: %s\n",
+                      entry->key,
+                      quote(work, value_of(entry)),
+                      entry->line,
+                      allowed);
+        (void)json_object_set_new(work->reported, entry->key, json_true());
+    } else if (work->problem == NULL) {
         work->problem = text_format(work->texts,
                                     "line %zu: %s: %s; allowed: %s",
                                     entry->line,
@@ -106,6 +115,8 @@ static void set(struct translation *work,
                text_format(work->texts,
                            "one value per file, but line %zu has another",
                            entry->conflict_line));
+        json_decref(value);
+        return;
     }
     json_t *object = json_object_get(work->overlay, "engine");
     if (field->parent != FIELD_ENGINE) {
@@ -341,10 +352,34 @@ static void report_unused(struct translation *work)
             }
         }
     }
-    if (find(work, CHECKPOINTING "interval") == NULL) {
+    if (!work->is_tolerant && find(work, CHECKPOINTING "interval") == NULL) {
         (void)fputs("  no checkpoint interval: assuming that the job's code sets one\n",
                     work->report);
     }
+}
+
+static const char *translate(struct translation *work, struct flink_settings *settings)
+{
+    char *report = NULL;
+    size_t report_size = 0;
+    work->report = open_memstream(&report, &report_size);
+    CHECK(work->report != NULL);
+    work->overlay = json_pack("{s{s{}s{}}}", "engine", "checkpoint", "restart");
+    work->reported = json_object();
+    translate_job(work);
+    translate_checkpoints(work);
+    translate_restarts(work);
+    report_unused(work);
+    if (!work->is_tolerant && work->problem == NULL && json_object_size(work->reported) == 0) {
+        work->problem = "no parallelism, checkpointing or restart setting of Flink was found";
+    }
+    (void)fclose(work->report);
+    settings->overlay = bytes_of_text(dump(work, work->overlay));
+    settings->report = text_copy(work->texts, (struct bytes){(const uint8_t *)report, report_size});
+    free(report);
+    json_decref(work->reported);
+    json_decref(work->overlay);
+    return work->problem;
 }
 
 const char *flink_settings_parse(struct text_pool *texts,
@@ -357,29 +392,15 @@ const char *flink_settings_parse(struct text_pool *texts,
     const char *problem = strlen(copy) == text.size && flink_sql_fits(copy)
                               ? flink_sql_parse(texts, copy, &work.last)
                               : flink_config_parse(texts, text, allow_legacy, &work.last);
-    if (problem != NULL) {
-        return problem;
-    }
-    char *report = NULL;
-    size_t report_size = 0;
-    work.report = open_memstream(&report, &report_size);
-    CHECK(work.report != NULL);
-    work.overlay = json_pack("{s{s{}s{}}}", "engine", "checkpoint", "restart");
-    work.reported = json_object();
-    translate_job(&work);
-    translate_checkpoints(&work);
-    translate_restarts(&work);
-    report_unused(&work);
-    if (work.problem == NULL && json_object_size(work.reported) == 0) {
-        work.problem = "no parallelism, checkpointing or restart setting of Flink was found";
-    }
-    (void)fclose(work.report);
-    settings->overlay = bytes_of_text(dump(&work, work.overlay));
-    settings->report = text_copy(texts, (struct bytes){(const uint8_t *)report, report_size});
-    free(report);
-    json_decref(work.reported);
-    json_decref(work.overlay);
-    return work.problem;
+    return problem != NULL ? problem : translate(&work, settings);
+}
+
+const char *
+flink_settings_of_script(struct text_pool *texts, const char *text, struct flink_settings *settings)
+{
+    struct translation work = {.texts = texts, .is_tolerant = true};
+    const char *problem = flink_sql_parse(texts, text, &work.last);
+    return problem != NULL ? problem : translate(&work, settings);
 }
 
 const char *

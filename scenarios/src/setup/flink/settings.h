@@ -17,4 +17,10 @@ const char *flink_settings_parse(struct text_pool *texts,
                                  bool allow_legacy,
                                  struct flink_settings *settings);
 
+/* The same for the SET statements of a SQL job that is being checked. It need not have any. A value that
+ * cannot be used is only reported, so that the other settings still apply. */
+const char *flink_settings_of_script(struct text_pool *texts,
+                                     const char *text,
+                                     struct flink_settings *settings);
+
 #endif

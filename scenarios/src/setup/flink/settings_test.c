@@ -176,7 +176,24 @@ static void commands_apply_the_file_and_pass_it_to_replay(void **state)
     assert_int_equal(workshop_close(state), 0);
 }
 
+static void a_job_keeps_the_settings_that_can_be_used(void **state)
+{
+    (void)state;
+    struct text_pool texts = {0};
+    struct flink_settings settings = {0};
+    assert_null(flink_settings_of_script(&texts, "CREATE TABLE t (id INT);", &settings));
+    assert_string_equal(settings.report, "");
+    assert_null(flink_settings_of_script(&texts,
+                                         "SET 'parallelism.default' = '${N}';\n"
+                                         "SET 'execution.checkpointing.interval' = '5 min';",
+                                         &settings));
+    assert_non_null(strstr(settings.report, "not used: parallelism.default: \"${N}\" (line 1)"));
+    assert_non_null(strstr(text_copy(&texts, settings.overlay), "\"interval_ms\":300000"));
+    text_pool_fini(&texts);
+}
+
 TEST_MAIN(flink_settings,
+          TEST(a_job_keeps_the_settings_that_can_be_used),
           TEST(settings_become_fields_or_a_cause),
           TEST(settings_are_found_in_deployments_and_scripts),
           TEST(any_nesting_and_spelling_gives_the_same_interval),
