@@ -104,8 +104,8 @@ struct judge_facts {
     uint64_t retry_methods;      /* bit per method id that follows retry; 0: all do */
     struct judge_retry_bound retry_bounds[JUDGE_RETRY_BOUNDS];
     struct judge_resources resources;
-    bool runs_tasks;    /* Flink's own, in which any operator may write at the final checkpoint */
-    bool rejects_empty; /* the service takes no empty payload */
+    bool writes_after_end; /* any operator may write at the final checkpoint */
+    bool rejects_empty;    /* the service takes no empty payload */
     /* Say how the text of a world_stray differs from the records; it may write nothing. */
     void (*explain_or_null)(const void *context, struct bytes text, struct byte_writer *writer);
     const void *explain_context;

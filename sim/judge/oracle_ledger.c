@@ -746,7 +746,7 @@ void ledger_note(struct ledger *ledger, const struct journal_entry *entry, uint3
         ledger_lane(ledger, entry->lane)->at_barrier = false;
         return;
     case HOST_INPUT_ENDED:
-        lane_in_attempt(ledger, entry)->input_ended = !ledger->facts->runs_tasks;
+        lane_in_attempt(ledger, entry)->input_ended = !ledger->facts->writes_after_end;
         return;
     case HOST_CRASHED:
     case HOST_CLOSE:

@@ -237,8 +237,8 @@ void hosted_add_rules(struct generator *generator)
     if (type->tasks.needs_streaming) {
         ruleset_add(&generator->rules, &tasks_streaming_rule);
     }
-    if (type->runs_tasks) {
-        ruleset_add_table(&generator->rules, tasks_rules);
+    if (type->can->rules_or_null != NULL) {
+        ruleset_add_table(&generator->rules, type->can->rules_or_null);
     }
     if (type->tasks.needs_unbounded) {
         ruleset_add(&generator->rules, &tasks_unbounded_rule);

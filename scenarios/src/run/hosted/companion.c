@@ -21,7 +21,7 @@ words_of(struct text_pool *pool, const struct launch *launch, const char *entry)
     size_t kept = 0;
     for (size_t i = 0; i < count; i++) {
         struct bytes word = bytes_of_text(launch->words[i]);
-        if (words_equal(word, "sinkproof.host") || words_equal(word, "io.sinkproof.flink.Main")) {
+        if (words_equal(word, launch->engine->entries.host)) {
             words[kept++] = entry;
         } else if (!words_skip(&word, "-agentlib:jdwp")) {
             words[kept++] = launch->words[i];

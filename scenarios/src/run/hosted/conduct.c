@@ -3,8 +3,6 @@
 
 #include <string.h>
 
-#define LONG_WAIT(name) "a call kept retrying for hours; if it should fail instead, declare " name
-
 void conduct_see_request(struct hosted_operator *op, const struct port_envelope *request)
 {
     struct hosted *hosted = op->hosted;
@@ -32,9 +30,11 @@ void conduct_see_wait(struct hosted_operator *op)
     struct hosted *hosted = op->hosted;
     if (op->run.call != CALL_NONE && hosted->run.now - op->run.called_at > HOURS(2) &&
         hosted->type.declared.gives_up_after_ms == 0) {
-        hosted_note(hosted,
-                    hosted->launch.is_python ? LONG_WAIT("gives_up_after")
-                                             : LONG_WAIT("givesUpAfter"));
+        hosted_note(
+            hosted,
+            text_format(&hosted->scratch,
+                        "a call kept retrying for hours; if it should fail instead, declare %s",
+                        engine_spell(&hosted->scratch, hosted->launch.engine, "givesUpAfter")));
     }
 }
 

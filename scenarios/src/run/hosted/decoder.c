@@ -27,10 +27,7 @@ void decoder_attach(struct record_terms *terms, const struct launch *launch, nan
 {
     if (terms->declares_decoder) {
         struct decoder *decoder = memory_take(sizeof(*decoder));
-        companion_init(&decoder->companion,
-                       launch,
-                       launch->is_python ? "sinkproof.host.decoder" : "io.sinkproof.flink.Decoder",
-                       hang_after);
+        companion_init(&decoder->companion, launch, launch->engine->entries.decoder, hang_after);
         terms->decode_or_null = decode;
         terms->decode_context = decoder;
     }

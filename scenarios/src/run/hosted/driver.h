@@ -72,6 +72,7 @@ struct hosted {
     struct allocator allocator;
     struct text_pool texts;
     struct launch launch;
+    const struct engine_protocol *protocol;
     nanos hang_after;
     struct board *board;
     struct guest child;

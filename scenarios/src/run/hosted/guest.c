@@ -45,11 +45,11 @@ static void set_variables(const struct guest *child, const struct launch *launch
 }
 /* NOLINTEND(concurrency-mt-unsafe) */
 
-/* A JVM ignores TMPDIR. */
 static const char *const *
 words_of(struct text_pool *texts, const struct guest *child, const struct launch *launch)
 {
-    if (launch->is_python) {
+    const char *flag = launch->engine->folder_flag_or_null;
+    if (flag == NULL) {
         return launch->words;
     }
     size_t count = 0;
@@ -59,7 +59,7 @@ words_of(struct text_pool *texts, const struct guest *child, const struct launch
     const char **words = text_memory(texts, count + 2, sizeof(*words));
     memcpy(words + 1, launch->words, count * sizeof(*words));
     words[0] = launch->words[0];
-    words[1] = text_format(texts, "-Djava.io.tmpdir=%s", child->folder.path);
+    words[1] = text_format(texts, "%s%s", flag, child->folder.path);
     return words;
 }
 

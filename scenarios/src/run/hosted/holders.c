@@ -48,7 +48,7 @@ static void ask_about(struct hosted *hosted, record_id record)
 
 void holders_ask(struct hosted *hosted, const struct result *result)
 {
-    if (!hosted->type.runs_tasks || hosted->run.world->observer_or_null == NULL ||
+    if (!hosted->type.can->keeps_state || hosted->run.world->observer_or_null == NULL ||
         result->end != RUN_END_COMPLETE) {
         return;
     }

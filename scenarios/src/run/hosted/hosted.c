@@ -4,7 +4,6 @@
 #include "scenarios/src/run/hosted/driver.h"
 #include "scenarios/src/run/hosted/holders.h"
 #include "scenarios/src/run/hosted/line_coverage.h"
-#include "scenarios/src/run/hosted/quirks.h"
 #include "scenarios/src/run/hosted/refusals.h"
 #include "scenarios/src/run/hosted/review.h"
 #include "scenarios/src/run/hosted/user_reader.h"
@@ -303,7 +302,7 @@ static json_t *start(struct hosted *hosted)
         json_decref(hello);
         return NULL;
     }
-    child->time.monotonic += hosted->launch.is_python ? (int64_t)QUIRKS_PYTHON_AGE : 0;
+    child->time.monotonic += (int64_t)hosted->launch.engine->age;
     process_start(hosted, hello);
     hosted->threads_at_start = child->idle.thread_count;
     hosted->memory_at_start = guest_memory(child);
@@ -554,16 +553,19 @@ static enum status describe(struct hosted *hosted, const struct options *options
     if (problem != NULL) {
         complain("%s: %s", hosted->name, problem);
     }
+    if (problem != NULL || has_failed(hosted)) {
+        return STATUS_USAGE;
+    }
     user_reader_attach(hosted);
     decoder_attach(&hosted->type.terms, &hosted->launch, hosted->hang_after);
+    const struct hosted_abilities *can = hosted->type.can;
     struct sink_type *sink = &hosted->type.sink;
+    hosted->protocol = engine_protocol_of(can->protocol);
     sink->writer = &operator_writer;
-    sink->committer_or_null = sink->committer_kind == SINK_COMMITTER_NONE || hosted->type.runs_tasks
-                                  ? NULL
-                                  : &operator_committer;
-    hosted->type.host =
-        (struct job_host){hosted, begin, run_until, finish, hosted->type.runs_tasks};
-    return problem != NULL || has_failed(hosted) ? STATUS_USAGE : STATUS_OK;
+    sink->committer_or_null =
+        sink->committer_kind == SINK_COMMITTER_NONE || can->has_slots ? NULL : &operator_committer;
+    hosted->type.host = (struct job_host){hosted, begin, run_until, finish, can->has_slots};
+    return STATUS_OK;
 }
 
 enum status hosted_open(const struct options *options, struct hosted **hosted)

@@ -1,6 +1,7 @@
 /* A Java or Python sink that runs unmodified in a child process, driven by the engine.
  *
  *   hosted.c       opening and closing, and the hooks of a run
+ *   engine.h       what differs between Flink, Python and other engines
  *   launch.c       the child's command line
  *   operator.c     a writer or committer: events to commands, replies and requests to effects
  *   review.c       notes and repeated runs after a sweep
@@ -19,7 +20,7 @@
 
 struct hosted;
 
-/* Whether the name of a sink is a Java class or a Python file. */
+/* Whether the name of a sink is one that an engine claims. */
 bool hosted_is_named(const struct options *options, const char *name);
 
 /* For a hosted sink, --hang-after limits its child. The processes that wait for it get no limit. */

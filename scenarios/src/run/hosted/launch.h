@@ -5,10 +5,12 @@
 #include "scenarios/src/base/temporary_folder.h"
 #include "scenarios/src/base/text.h"
 #include "scenarios/src/edge/tls.h"
-#include "scenarios/src/run/options.h"
+#include "scenarios/src/run/hosted/engine.h"
+
+#define LAUNCH_JAR_FILE "sinkproof-flink.jar"
 
 struct launch {
-    bool is_python;
+    const struct hosted_engine *engine;
     bool has_coverage; /* the host records which lines of the sink run */
     const char *shim;
     const char *const *words;     /* the program's path and its arguments; ends with NULL */

@@ -12,7 +12,6 @@
 #include "sinks/base/base64.h"
 #include "sinks/base/digest.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -23,7 +22,7 @@
 
 struct operator_item {
     enum operator_call call; /* to be made next; CALL_NONE: an effect */
-    json_t *reply_or_null;   /* instead of either: a reply for slot_hear, which the item owns */
+    json_t *reply_or_null;   /* instead of either: a reply for the protocol, which the item owns */
     struct sink_effect effect;
     struct bytes details;       /* of a failure */
     uint64_t kind;              /* of a failure: a digest of the call and the exception's type */
@@ -193,16 +192,6 @@ static json_t *encoded(struct bytes data)
     return json;
 }
 
-/* "prepareCommit()" as Python has it. The arguments stay. */
-static const char *in_snake_case(struct text_pool *pool, const char *call)
-{
-    const int lower = (int)strspn(call, "abcdefghijklmnopqrstuvwxyz");
-    return call[lower] == '('
-               ? call
-               : text_format(
-                     pool, "%.*s_%c%s", lower, call, tolower(call[lower]), call + lower + 1);
-}
-
 void operator_command(struct hosted_operator *op,
                       enum operator_call call,
                       json_t *arguments,
@@ -226,14 +215,13 @@ void operator_command(struct hosted_operator *op,
     }
     (void)json_object_set_new(arguments, "op", json_string(names[call]));
     (void)json_object_set_new(arguments, "operator", json_integer(op->number));
-    if (op->hosted->type.runs_tasks) {
-        slot_extend(op, call, arguments);
+    if (op->hosted->protocol->extend != NULL) {
+        op->hosted->protocol->extend(op, call, arguments);
     }
     if (shown_or_null != NULL) {
-        host_note_call(op->run.env_or_null,
-                       op->hosted->launch.is_python
-                           ? in_snake_case(&op->hosted->scratch, shown_or_null)
-                           : shown_or_null);
+        host_note_call(
+            op->run.env_or_null,
+            engine_spell(&op->hosted->scratch, op->hosted->launch.engine, shown_or_null));
     }
     op->run.call = call;
     op->run.called_at = world_now(op->hosted->run.world);
@@ -261,7 +249,6 @@ static void open_operator(struct hosted_operator *op, const struct sink_event *e
     const struct sink_env *env = op->run.env_or_null;
     const uint64_t restored = event->u.open.restored && !env->job->batch ? host_restored(env) : 0;
     const uint64_t job = digest_bytes(env->job_id);
-    const bool is_slot = op->hosted->type.runs_tasks;
     json_t *states = json_array();
     for (uint32_t i = 0; i < event->u.open.piece_count; i++) {
         (void)json_array_append_new(states, encoded(event->u.open.pieces[i].data));
@@ -292,8 +279,8 @@ static void open_operator(struct hosted_operator *op, const struct sink_event *e
         op,
         CALL_OPEN,
         arguments,
-        is_slot              ? NULL
-        : !op->run.is_writer ? "createCommitter()"
+        op->hosted->type.can->names_calls ? NULL
+        : !op->run.is_writer              ? "createCommitter()"
         : restored == 0
             ? "createWriter()"
             : text_format(scratch, "restoreWriter(%" PRIu32 " states)", event->u.open.piece_count));
@@ -391,7 +378,7 @@ static void tell(struct hosted_operator *op, const struct sink_event *event)
 {
     const uint8_t kind = event->kind;
     op->run.had_finished |= kind == SINK_EVENT_OPEN && op->run.is_writer &&
-                            !op->hosted->type.runs_tasks && op->run.env_or_null->job->batch &&
+                            !op->hosted->type.can->has_slots && op->run.env_or_null->job->batch &&
                             event->u.open.restored;
     if (op->run.had_finished) {
         stand_in(op, event);
@@ -591,7 +578,7 @@ void operator_hear(struct hosted_operator *op, json_t *reply)
         hear_return(op, reply);
     } else if (strcmp(kind, "failed") == 0) {
         hear_failure(op, reply);
-    } else if (op->hosted->type.runs_tasks) {
+    } else if (op->hosted->protocol->hear != NULL) {
         add_effect(op, (struct sink_effect){0})->reply_or_null = json_incref(reply);
     } else {
         hosted_fail(op->hosted, "the host sent a reply that the protocol does not have");
@@ -667,7 +654,8 @@ static void step(void *state,
     }
     slot_name_sender(op, NULL);
     wall_clock_update(op, event);
-    if (!op->hosted->type.runs_tasks || !slot_tell(op, event, effects)) {
+    const struct engine_protocol *protocol = op->hosted->protocol;
+    if (protocol->tell == NULL || !protocol->tell(op, event, effects)) {
         tell(op, event);
     }
     hosted_settle(op->hosted, now->monotonic, op);
@@ -683,7 +671,7 @@ static void step(void *state,
         if (is_effect) {
             hand_over(op, &item, effects);
         } else if (item.reply_or_null != NULL) {
-            effects->more = !slot_hear(op, item.reply_or_null);
+            effects->more = !protocol->hear(op, item.reply_or_null);
             json_decref(item.reply_or_null);
             hosted_settle(op->hosted, now->monotonic, op);
         } else if (op->run.call != CALL_CLOSE && !op->run.has_failed) {

@@ -70,7 +70,7 @@ static json_t *deployment_keys(const struct sink_env *env)
     /* clang-format on */
 }
 
-void slot_extend(const struct hosted_operator *op, enum operator_call call, json_t *command)
+static void extend(const struct hosted_operator *op, uint32_t call, json_t *command)
 {
     const struct sink_env *env = op->run.env_or_null;
     if (call == CALL_OPEN) {
@@ -100,9 +100,8 @@ static void send_barrier(struct hosted_operator *op, uint64_t checkpoint)
     operator_command(op, CALL_BARRIER, arguments, NULL);
 }
 
-bool slot_tell(struct hosted_operator *op,
-               const struct sink_event *event,
-               struct sink_effects *effects)
+static bool
+tell(struct hosted_operator *op, const struct sink_event *event, struct sink_effects *effects)
 {
     const uint8_t kind = event->kind;
     op->run.committer_calls = kind == SINK_EVENT_CLOSE ? 0 : op->run.committer_calls;
@@ -193,7 +192,7 @@ static void delay_channel(struct hosted_operator *op)
     proceed(op, delays_ms[outcome]);
 }
 
-bool slot_hear(struct hosted_operator *op, json_t *reply)
+static bool hear(struct hosted_operator *op, json_t *reply)
 {
     const struct sink_env *env = op->run.env_or_null;
     const struct bytes kind = json_string_bytes(json_object_get(reply, "op"));
@@ -220,3 +219,5 @@ bool slot_hear(struct hosted_operator *op, json_t *reply)
     }
     return true;
 }
+
+const struct engine_protocol slot_protocol = {tell, extend, hear};

@@ -5,17 +5,7 @@
 
 #include "scenarios/src/run/hosted/driver.h"
 
-/* Send the command for an event. False if a slot takes this event as a writer does. */
-bool slot_tell(struct hosted_operator *op,
-               const struct sink_event *event,
-               struct sink_effects *effects);
-
-/* Add the keys that a command has only in this version. */
-void slot_extend(const struct hosted_operator *op, enum operator_call call, json_t *command);
-
-/* Act on a reply that only this version has. The step must have no effects yet. False if the step
- * must end here, so that a crash can follow. */
-bool slot_hear(struct hosted_operator *op, json_t *reply);
+extern const struct engine_protocol slot_protocol;
 
 /* Tell traces which of the slot's operators makes the next calls and requests. */
 void slot_name_sender(const struct hosted_operator *op, const char *sender_or_null);

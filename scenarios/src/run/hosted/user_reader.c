@@ -268,8 +268,7 @@ void user_reader_attach(struct hosted *hosted)
         struct user_reader *reader = memory_take(sizeof(*reader));
         companion_init(&reader->companion,
                        &hosted->launch,
-                       hosted->launch.is_python ? "sinkproof.host.reader"
-                                                : "io.sinkproof.flink.Reader",
+                       hosted->launch.engine->entries.reader,
                        hosted->hang_after);
         terms->reader_context = reader;
     }

@@ -5,10 +5,8 @@
 
 #include <ctype.h>
 
-#define PROTOCOL_OPERATORS 1
-#define PROTOCOL_TASKS     2
-#define NAME_SIZE_MAX      64u
-#define OPTION_VALUE_MAX   (INT64_MAX / 2 / (int64_t)NANOS_PER_MS)
+#define NAME_SIZE_MAX    64u
+#define OPTION_VALUE_MAX (INT64_MAX / 2 / (int64_t)NANOS_PER_MS)
 
 /* No plugin has this ABI version, because the loader refuses it. */
 #define HOSTED_ABI_VERSION UINT32_MAX
@@ -238,13 +236,12 @@ const char *hosted_type_read(struct text_pool *pool, json_t *hello, struct hoste
         .schema = member(pool, hello, "schema"),
         .padding = member(pool, hello, "padding"),
     };
-    const json_int_t protocol = json_integer_value(json_object_get(hello, "protocol"));
-    type->runs_tasks = protocol == PROTOCOL_TASKS;
+    type->can = hosted_abilities_of(json_integer_value(json_object_get(hello, "protocol")));
     type->tasks.has_committer = json_is_true(json_object_get(hello, "has_committer"));
     type->tasks.needs_streaming = json_is_true(json_object_get(hello, "needs_streaming"));
     type->tasks.needs_unbounded = json_is_true(json_object_get(hello, "needs_unbounded"));
     type->is_on_flink = json_is_true(json_object_get(hello, "flink"));
-    if (protocol != PROTOCOL_OPERATORS && protocol != PROTOCOL_TASKS) {
+    if (type->can == NULL) {
         return "its host speaks another version of the protocol; allowed: 1, 2";
     }
     if (type->sink.name[0] == '\0' || strlen(type->sink.name) > NAME_SIZE_MAX) {

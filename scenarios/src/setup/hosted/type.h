@@ -2,6 +2,7 @@
 #ifndef SCENARIOS_SRC_SETUP_HOSTED_TYPE_H
 #define SCENARIOS_SRC_SETUP_HOSTED_TYPE_H
 
+#include "scenarios/src/setup/hosted/abilities.h"
 #include "scenarios/src/setup/hosted/declarations.h"
 #include "scenarios/src/setup/records/terms.h"
 #include "sim/engine/host.h"
@@ -27,8 +28,7 @@ struct hosted_type {
     const struct bytes *rows; /* samples without white space; at least one */
     uint32_t row_count;
     bool has_own_rows;
-    bool
-        runs_tasks; /* Flink's own, in slots. Then committer_kind only tells the rules of `check`. */
+    const struct hosted_abilities *can;
     struct {
         bool has_committer; /* that of a Sink V2 */
         bool needs_streaming;

@@ -3,7 +3,6 @@
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/setup/hosted/destinations.h"
 #include "scenarios/src/setup/hosted/rows.h"
-#include "scenarios/src/setup/hosted/tasks.h"
 #include "scenarios/src/setup/hosted/workload.h"
 #include "scenarios/src/setup/records/recogniser.h"
 #include "scenarios/src/setup/services/wiring.h"
@@ -143,7 +142,7 @@ enum err hosted_wire(struct build *build, struct wiring_windows *windows)
                             config->job.next_sink_or_null->name,
                             "the hosted sink itself");
     }
-    if (type->runs_tasks && tasks_refuse_unsupported(build) != ERR_OK) {
+    if (type->can->refuse_or_null != NULL && type->can->refuse_or_null(build) != ERR_OK) {
         return ERR_INVALID;
     }
     const struct bytes key = build_value_of(build, FIELD_WORKLOAD_KEY)->text;
@@ -162,7 +161,7 @@ enum err hosted_wire(struct build *build, struct wiring_windows *windows)
     config->job.host_or_null = &type->host;
     config->job.user = &no_user;
     config->facts.evidence_missing = EVIDENCE_INTENT;
-    config->facts.runs_tasks = type->runs_tasks;
+    config->facts.writes_after_end = type->can->writes_after_end;
     config->facts.staged |= type->tasks.has_committer;
     config->facts.next_staged |= type->tasks.has_committer;
     enum err err = hosted_workload_make(build, type, maker.key);
