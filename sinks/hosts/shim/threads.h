@@ -19,6 +19,6 @@ EXPORTED void sinkproof_shim_breakpoint(int is_stopped);
  * second is the native method of the Java host. */
 EXPORTED void sinkproof_shim_preempt(void);
 EXPORTED void threads_preempt_java(void *jni,
-                                   void *type) __asm__("Java_io_sinkproof_host_Preemption_point");
+                                   void *type) __asm__("Java_io_sinkproof_jvm_Preemption_point");
 
 #endif

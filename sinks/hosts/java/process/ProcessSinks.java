@@ -13,6 +13,8 @@ import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
@@ -23,6 +25,9 @@ import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
+import org.acme.names.Names;
 import org.apache.flink.api.connector.sink2.Sink;
 import org.apache.flink.api.connector.sink2.SinkWriter;
 
@@ -142,6 +147,51 @@ public final class ProcessSinks {
     @Override
     String name(String row) {
       return PREFIX + super.name(row);
+    }
+  }
+
+  /** Wrong in the same way, through a class in the jar of a connector. */
+  public static final class JarPrefix extends Tasks {
+    @Override
+    String name(String row) {
+      return new Names().apply(super.name(row));
+    }
+  }
+
+  /** Likewise, under a loader that sees nothing of the class path and outlives every crash. */
+  public static final class PluginPrefix extends Tasks {
+    @Override
+    @SuppressWarnings("unchecked")
+    String name(String row) {
+      URL[] jar = {Names.class.getProtectionDomain().getCodeSource().getLocation()};
+      Object loader =
+          System.getProperties().computeIfAbsent("plugin", key -> new URLClassLoader(jar, null));
+      try {
+        Class<?> type = ((ClassLoader) loader).loadClass(Names.class.getName());
+        return ((UnaryOperator<String>) type.getConstructor().newInstance()).apply(super.name(row));
+      } catch (ReflectiveOperationException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+  }
+
+  /** Correct: busy-waits on the clock while another thread needs a safepoint. */
+  public static final class BusyWaiting extends Tasks {
+    @Override
+    void send(String endpoint, List<String> rows) throws InterruptedException {
+      Thread collector =
+          new Thread(
+              () -> {
+                LockSupport.parkNanos(5_500_000);
+                System.gc();
+              });
+      if (!rows.isEmpty()) {
+        collector.start();
+        for (long start = System.nanoTime(); System.nanoTime() - start < 20_000_000; ) {
+          Thread.onSpinWait();
+        }
+      }
+      super.send(endpoint, rows);
     }
   }
 

@@ -5,7 +5,6 @@ import static org.objectweb.asm.Opcodes.INVOKESPECIAL;
 import static org.objectweb.asm.Opcodes.INVOKESTATIC;
 
 import java.lang.instrument.ClassFileTransformer;
-import java.lang.instrument.Instrumentation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.security.ProtectionDomain;
@@ -24,14 +23,12 @@ import org.objectweb.asm.Type;
  * The user's code is not changed.
  */
 final class CallPatcher implements ClassFileTransformer {
-  private static final String FLINK = "org/apache/flink/";
-
   private final String prefix;
   private final Pattern callers;
   private final String target;
   private final Set<String> replacements = new HashSet<>();
 
-  private CallPatcher(Class<?> target, String prefix, String... callers) {
+  CallPatcher(Class<?> target, String prefix, String... callers) {
     this.prefix = prefix;
     this.callers = Pattern.compile(prefix + "(" + String.join("|", callers) + ")");
     this.target = Type.getInternalName(target);
@@ -42,35 +39,16 @@ final class CallPatcher implements ClassFileTransformer {
     }
   }
 
-  /** Call it before the user's class is loaded, which may load Flink's operators. */
-  static void install(Instrumentation jvm) {
-    jvm.addTransformer(
-        new CallPatcher(
-            Calls.class,
-            FLINK,
-            "streaming/runtime/operators/sink/.*",
-            "streaming/api/operators/AbstractUdfStreamOperator",
-            "streaming/util/functions/StreamingFunctionUtils"));
-    jvm.addTransformer(
-        new CallPatcher(
-            TaskCalls.class,
-            FLINK,
-            "runtime/state/memory/MemCheckpointStreamFactory.*",
-            "streaming/runtime/tasks/StreamTask",
-            "streaming/runtime/tasks/AsyncCheckpointRunnable",
-            "streaming/runtime/tasks/mailbox/TaskMailboxImpl",
-            "streaming/runtime/tasks/SubtaskCheckpointCoordinatorImpl",
-            "streaming/runtime/tasks/SystemProcessingTimeService"));
-    jvm.addTransformer(new CallPatcher(ClassLookups.class, FLINK, "util/InstantiationUtil.*"));
-    jvm.addTransformer(
-        new CallPatcher(ClassLookups.class, "io/grpc/internal/", "ManagedChannelImplBuilder"));
-  }
-
   @Override
   public byte[] transform(
       ClassLoader loader, String name, Class<?> owner, ProtectionDomain domain, byte[] bytes) {
     boolean isOfClassPath = name != null && loader == CallPatcher.class.getClassLoader();
-    if (!isOfClassPath || !name.startsWith(prefix) || !callers.matcher(name).matches()) {
+    return isOfClassPath ? patch(name, bytes, new HashSet<>()) : null;
+  }
+
+  /** Returns null for a class that is no caller. Adds the methods whose calls it redirects. */
+  byte[] patch(String name, byte[] bytes, Set<String> redirected) {
+    if (!name.startsWith(prefix) || !callers.matcher(name).matches()) {
       return null;
     }
     ClassWriter writer = new ClassWriter(0);
@@ -79,9 +57,11 @@ final class CallPatcher implements ClassFileTransformer {
           @Override
           public MethodVisitor visitMethod(
               int access, String method, String type, String signature, String[] thrown) {
-            return method.equals("finalize")
-                ? null
-                : new Redirector(super.visitMethod(access, method, type, signature, thrown));
+            if (method.equals("finalize")) {
+              return null;
+            }
+            MethodVisitor code = super.visitMethod(access, method, type, signature, thrown);
+            return new Redirector(code, redirected);
           }
         };
     new ClassReader(bytes).accept(visitor, 0);
@@ -89,8 +69,11 @@ final class CallPatcher implements ClassFileTransformer {
   }
 
   private final class Redirector extends MethodVisitor {
-    Redirector(MethodVisitor code) {
+    private final Set<String> redirected;
+
+    Redirector(MethodVisitor code, Set<String> redirected) {
       super(ASM9, code);
+      this.redirected = redirected;
     }
 
     @Override
@@ -99,6 +82,7 @@ final class CallPatcher implements ClassFileTransformer {
       String asStatic = opcode == INVOKESTATIC ? type : "(L" + owner + ";" + type.substring(1);
       if (opcode != INVOKESPECIAL && replacements.contains(method + asStatic)) {
         mv.visitMethodInsn(INVOKESTATIC, target, method, asStatic, false);
+        redirected.add(method);
       } else {
         mv.visitMethodInsn(opcode, owner, method, type, isInterface);
       }

@@ -12,14 +12,22 @@ import java.util.Map;
  * The plan has a placeholder for the port, and each attempt gets a copy with its own.
  */
 final class KeptPlans {
-  /** Above Linux's ephemeral ports. Its bytes are no valid UTF-8. */
-  private static final int PLACEHOLDER = 0xFDA9;
+  /** Above Linux's ephemeral ports. Their bytes are no valid UTF-8. */
+  private static final int FIRST_PLACEHOLDER = 0xFDA9;
 
-  private record Variant(int port, Map<String, Object> options, Plan.Settings settings) {}
+  private static final int PLACEHOLDERS = 16;
+  private static final int NO_PLACEHOLDER = 0;
+  private static final int NO_PORT = -1;
+
+  private record Variant(int port, Map<String, Object> options, Plan.Settings settings) {
+    Variant with(int otherPort) {
+      return new Variant(otherPort, options, settings);
+    }
+  }
 
   private final Planned<?> sql;
   private final Map<Variant, Plan> plans = new HashMap<>();
-  private Boolean isPortable;
+  private Integer placeholder;
 
   KeptPlans(Planned<?> sql) {
     this.sql = sql;
@@ -28,21 +36,43 @@ final class KeptPlans {
   synchronized Plan get(Setup setup, Map<String, Object> options, Plan.Settings settings)
       throws Exception {
     int port = setup.port();
-    Plan general = plan(setup.host(), new Variant(PLACEHOLDER, options, settings));
-    if (isPortable == null) {
-      isPortable = !sql.usesEndpoint() || showsPlaceholder(general);
+    Variant variant = new Variant(port, options, settings);
+    if (placeholder == null) {
+      placeholder = sql.usesEndpoint() ? choosePlaceholder(setup.host(), variant) : NO_PORT;
     }
-    return isPortable && asText(port).length == asText(PLACEHOLDER).length
-        ? general.adaptedBy(bytes -> withPort(bytes, port))
-        : plan(setup.host(), new Variant(port, options, settings));
+    if (placeholder == NO_PORT) {
+      return plan(setup.host(), variant.with(FIRST_PLACEHOLDER));
+    }
+    int from = placeholder;
+    boolean isPortable =
+        from != NO_PLACEHOLDER
+            && asText(port).length == asText(from).length
+            && !options.toString().contains(Integer.toString(from));
+    return isPortable
+        ? plan(setup.host(), variant.with(from)).adaptedBy(bytes -> withPort(bytes, from, port))
+        : plan(setup.host(), variant);
   }
 
   /** Java's serialization writes the port as an int, or as part of a text. */
-  static byte[] withPort(byte[] serialized, int port) {
+  static byte[] withPort(byte[] serialized, int from, int port) {
     return latin1(serialized)
-        .replace(latin1(asText(PLACEHOLDER)), latin1(asText(port)))
-        .replace(latin1(asInt(PLACEHOLDER)), latin1(asInt(port)))
+        .replace(latin1(asText(from)), latin1(asText(port)))
+        .replace(latin1(asInt(from)), latin1(asInt(port)))
         .getBytes(StandardCharsets.ISO_8859_1);
+  }
+
+  /**
+   * A number that a plan for another port contains, as in the name of a topic, must not be
+   * replaced. A connector that keeps its port in another form needs a plan for each port.
+   */
+  private int choosePlaceholder(String host, Variant variant) throws Exception {
+    Plan other = plan(host, variant.with(FIRST_PLACEHOLDER + PLACEHOLDERS));
+    for (int number = FIRST_PLACEHOLDER; number < FIRST_PLACEHOLDER + PLACEHOLDERS; number++) {
+      if (!contains(other, number)) {
+        return contains(plan(host, variant.with(number)), number) ? number : NO_PLACEHOLDER;
+      }
+    }
+    return NO_PLACEHOLDER;
   }
 
   private Plan plan(String host, Variant variant) throws Exception {
@@ -55,11 +85,13 @@ final class KeptPlans {
     return plans.get(variant);
   }
 
-  /** A connector that keeps its port in another form needs a plan for each port. */
-  private static boolean showsPlaceholder(Plan plan) {
-    Plan other = plan.adaptedBy(bytes -> withPort(bytes, PLACEHOLDER + 1));
+  private static boolean contains(Plan plan, int number) {
+    Plan other = plan.adaptedBy(bytes -> withPort(bytes, number, number + 1));
     return plan.vertices().stream()
-        .anyMatch(vertex -> !plan.configuration(vertex).equals(other.configuration(vertex)));
+        .anyMatch(
+            vertex ->
+                !plan.configuration(vertex).equals(other.configuration(vertex))
+                    || !plan.coordinators(vertex).equals(other.coordinators(vertex)));
   }
 
   private static byte[] asText(int port) {

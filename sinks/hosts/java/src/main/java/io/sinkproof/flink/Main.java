@@ -7,6 +7,7 @@ import io.sinkproof.jvm.CoverageCommands;
 import io.sinkproof.jvm.Failures;
 import io.sinkproof.jvm.Json;
 import io.sinkproof.jvm.Logging;
+import io.sinkproof.jvm.OwnCode;
 import io.sinkproof.jvm.ProcessCommands;
 import io.sinkproof.jvm.Refusal;
 import io.sinkproof.jvm.quirks.NettyQuirks;
@@ -46,7 +47,8 @@ public final class Main {
 
   private static void serve(String className) throws IOException {
     CoverageCommands coverage = new CoverageCommands(Main::send);
-    ProcessCommands process = new ProcessCommands(className, Main::send);
+    ProcessCommands process =
+        new ProcessCommands(new OwnCode(FlinkSinks.API, className), Main::send);
     Host host = start(className);
     CommandReader reader = new CommandReader(new FileInputStream(FileDescriptor.in));
     for (Command command = reader.next(); command != null; command = reader.next()) {
@@ -61,7 +63,7 @@ public final class Main {
     String message;
     try {
       FlinkVersions.requireSupported();
-      CallPatcher.install(Agent.instrumentation());
+      FlinkPatches.install(Agent.instrumentation());
       GsFileSystem.install();
       Job<?> job = JobLoader.load(className);
       Map<String, Object> hello = new LinkedHashMap<>(job.hello());
@@ -73,7 +75,7 @@ public final class Main {
     } catch (Exception | LinkageError e) {
       e.printStackTrace();
       message = "cannot build the sink of " + className + ": " + Failures.summary(e);
-      if (Failures.stack(e).contains("java.net.")) {
+      if (Failures.isOfNetwork(e)) {
         message += ". If building it sends requests, declare Contract.buildSendsRequests";
       }
     }

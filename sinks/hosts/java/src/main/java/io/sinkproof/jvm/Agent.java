@@ -77,6 +77,7 @@ public final class Agent {
     instrumentation = jvm;
     Seeds.nextOnThread(); // Loads the classes that a draw needs before drawing can recurse.
     defineBridge(jvm);
+    Bridge.define();
     IdentityHashes.install(jvm);
     RoutePatcher.install(jvm);
     jvm.addTransformer(new BigtableQuirks());

@@ -1,7 +1,6 @@
 package io.sinkproof.jvm;
 
 import io.sinkproof.jvm.coverage.Listing;
-import io.sinkproof.jvm.coverage.ProbePatcher;
 import io.sinkproof.jvm.coverage.Probes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,12 +12,8 @@ import java.util.function.Consumer;
 public final class CoverageCommands {
   private final Consumer<Map<String, Object>> replies;
 
-  /** Must precede other changes to the sink's classes. */
   public CoverageCommands(Consumer<Map<String, Object>> replies) {
     this.replies = replies;
-    if (Agent.instrumentation() != null && System.getenv("SINKPROOF_COVERAGE") != null) {
-      Agent.instrumentation().addTransformer(new ProbePatcher());
-    }
   }
 
   /** Returns whether the command is one of these. */

@@ -2,6 +2,10 @@ package io.sinkproof.jvm;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.net.http.HttpTimeoutException;
 
 /** Describes exceptions. */
 public final class Failures {
@@ -20,6 +24,21 @@ public final class Failures {
       text += "; caused by " + root;
     }
     return String.join(" ", text.lines().map(String::strip).toList());
+  }
+
+  /** Returns whether it was caused by a connection that could not be made or used. */
+  public static boolean isOfNetwork(Throwable failure) {
+    Throwable cause = failure;
+    for (int i = 0; i < MAX_CAUSES && cause != null; i++) {
+      if (cause instanceof SocketException
+          || cause instanceof SocketTimeoutException
+          || cause instanceof UnknownHostException
+          || cause instanceof HttpTimeoutException) {
+        return true;
+      }
+      cause = cause.getCause();
+    }
+    return false;
   }
 
   public static String stack(Throwable failure) {

@@ -21,13 +21,13 @@ import org.objectweb.asm.MethodVisitor;
 /**
  * Makes the order of HashMap, HashSet and ConcurrentHashMap follow the run's seed where the keys
  * have no hashCode of their own. The JVM's identity hashes depend on all that ran before. Only
- * classes of the class path are affected, since the JDK's own objects are already in maps. The
+ * classes outside the JDK are affected, since the JDK's own objects are already in maps. The
  * hashCode of their enums is replaced too, because other keys, such as Flink's rows, build on it.
  */
 final class IdentityHashes implements ClassFileTransformer {
   static final String FUNCTION = "java/util/function/ToIntFunction";
 
-  private static final ClassLoader CLASS_PATH = IdentityHashes.class.getClassLoader();
+  private static final ClassLoader PLATFORM = ClassLoader.getPlatformClassLoader();
   private static final Map<Object, Integer> DRAWN = new WeakHashMap<>();
 
   private IdentityHashes() {}
@@ -46,12 +46,17 @@ final class IdentityHashes implements ClassFileTransformer {
     if (key instanceof String text) {
       return text.hashCode();
     }
-    boolean isOfClassPath = key.getClass().getClassLoader() == CLASS_PATH;
+    ClassLoader loader = key.getClass().getClassLoader();
+    boolean isOutsideJdk = loader != null && loader != PLATFORM;
     if (key instanceof Enum<?> constant) {
-      return isOfClassPath ? constant.name().hashCode() : System.identityHashCode(key);
+      return isOutsideJdk ? constant.name().hashCode() : System.identityHashCode(key);
     }
     int hash = key.hashCode();
-    return isOfClassPath && hash == System.identityHashCode(key) ? drawn(key) : hash;
+    return isOutsideJdk && hash == System.identityHashCode(key) ? drawn(key) : hash;
+  }
+
+  static synchronized boolean hasDrawn(Object key) {
+    return DRAWN.containsKey(key);
   }
 
   private static synchronized int drawn(Object key) {

@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -19,12 +21,14 @@ public final class ProcessCommands {
       Pattern.compile("io\\.sinkproof\\.(jvm\\..*|flink\\.[^.]*)");
 
   private final Consumer<Map<String, Object>> replies;
+  private final Set<String> lapses = new ConcurrentSkipListSet<>();
 
-  /** Must precede the loading of the class under test. */
-  public ProcessCommands(String classUnderTest, Consumer<Map<String, Object>> replies) {
+  /** Must precede the loading of the sink's classes. */
+  public ProcessCommands(OwnCode own, Consumer<Map<String, Object>> replies) {
     this.replies = replies;
     if (Agent.instrumentation() != null) {
-      Agent.instrumentation().addTransformer(new StaticFieldPatcher(classUnderTest));
+      boolean countsLines = System.getenv("SINKPROOF_COVERAGE") != null;
+      Agent.instrumentation().addTransformer(new OwnCodePatcher(own, countsLines, lapses::add));
     }
   }
 
@@ -51,9 +55,14 @@ public final class ProcessCommands {
       return true;
     }
     if (command.op().equals("run") || command.op().equals("reload")) {
-      StaticFields.discard(text -> replies.accept(Map.of("op", "note", "text", text)));
+      StaticFields.discard(this::note);
+      lapses.forEach(this::note);
     }
     return command.op().equals("reload");
+  }
+
+  private void note(String text) {
+    replies.accept(Map.of("op", "note", "text", text));
   }
 
   /** An operator's thread is the one of its group that runs the host's code. */

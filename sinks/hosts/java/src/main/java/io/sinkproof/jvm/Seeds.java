@@ -25,6 +25,7 @@ public final class Seeds {
 
   public static void restart(long seed) {
     current = new Sequences(seed);
+    Preemption.restart();
   }
 
   public static long next() {
@@ -64,7 +65,12 @@ public final class Seeds {
 
   /** The action sees the same random values in every run, so its result may be kept. */
   public static <V> V withFixedDraws(Callable<V> action) throws Exception {
-    return withDraws(0, action);
+    Preemption.suspend();
+    try {
+      return withDraws(0, action);
+    } finally {
+      Preemption.resume();
+    }
   }
 
   private static <V> V withDraws(long seed, Callable<V> action) throws Exception {

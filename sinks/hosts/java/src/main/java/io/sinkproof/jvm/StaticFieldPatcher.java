@@ -14,10 +14,6 @@ import static org.objectweb.asm.Opcodes.RETURN;
 import static org.objectweb.asm.Opcodes.V1_5;
 
 import io.sinkproof.jvm.quirks.ProtobufQuirks;
-import java.lang.instrument.ClassFileTransformer;
-import java.net.URL;
-import java.security.ProtectionDomain;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.objectweb.asm.ClassReader;
@@ -28,83 +24,35 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Type;
 
 /**
- * Prepares the sink's own classes for {@link StaticFields}: those in the directories of the class
- * path, and those in the jar of the class under test that share the first two parts of its package,
- * since that jar may hold libraries too. Their static fields lose {@code final}, their
- * initializer becomes a method, and each use of such a field is announced. Their methods also get
- * the points of {@link Preemption}.
+ * Prepares {@link OwnCode} for {@link StaticFields}. Its static fields lose {@code final}, its
+ * initializers become methods, and each use of such a field is announced. Its methods also get the
+ * points of {@link Preemption}.
  */
-final class StaticFieldPatcher implements ClassFileTransformer {
-  private static final ClassLoader CLASS_PATH = ClassLoader.getSystemClassLoader();
+final class StaticFieldPatcher {
   private static final Set<String> PATCHED = ConcurrentHashMap.newKeySet();
 
-  private static final String[] NEVER_OWN = {"java/", "io/sinkproof/"};
+  private StaticFieldPatcher() {}
 
-  private final Map<String, Boolean> own = new ConcurrentHashMap<>();
-  private final String ownJar;
-  private final String ownPackage;
-
-  StaticFieldPatcher(String classUnderTest) {
-    String name = classUnderTest.replace('.', '/');
-    String place = placeOf(name);
-    ownJar = place.startsWith("jar:") ? place.substring(0, place.lastIndexOf("!/") + 2) : null;
-    String[] parts = name.split("/");
-    ownPackage = parts.length > 2 ? parts[0] + "/" + parts[1] + "/" : name.replaceAll("[^/]*$", "");
-  }
-
+  /** Returns whether a class of this name was patched, under any loader. */
   static boolean isPatched(Class<?> type) {
-    return type.getClassLoader() == CLASS_PATH && PATCHED.contains(Type.getInternalName(type));
+    return PATCHED.contains(Type.getInternalName(type));
   }
 
-  private static String placeOf(String name) {
-    URL url = CLASS_PATH.getResource(name + ".class");
-    return url == null ? "" : url.toString();
-  }
-
-  private boolean isOwn(String name) {
-    for (String prefix : NEVER_OWN) {
-      if (name.startsWith(prefix)) {
-        return false;
-      }
-    }
-    Boolean known = own.get(name);
-    if (known == null) {
-      String place = placeOf(name);
-      boolean isInJar = ownJar != null && place.startsWith(ownJar) && name.startsWith(ownPackage);
-      known = isInJar || place.startsWith("file:");
-      own.put(name, known);
-    }
-    return known;
-  }
-
-  @Override
-  public byte[] transform(
-      ClassLoader loader, String name, Class<?> old, ProtectionDomain domain, byte[] bytes) {
-    if (loader != CLASS_PATH || name == null || !mayBeOwn(name, domain) || !isOwn(name)) {
-      return null;
-    }
+  static byte[] patch(OwnCode own, String name, byte[] bytes) {
     ClassReader reader = new ClassReader(bytes);
     if (reader.readUnsignedShort(6) < V1_5) {
-      return null; // Its code cannot name a class as a constant.
+      throw new Unsupported("its class file is older than Java 5");
     }
     Survey survey = new Survey();
     reader.accept(survey, ClassReader.SKIP_CODE);
     boolean resets = survey.hasVariables && !survey.mustStay;
     ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
-    reader.accept(new Patch(writer, name, resets), 0);
+    reader.accept(new Patch(writer, own, name, resets), 0);
+    byte[] patched = writer.toByteArray();
     if (resets) {
       PATCHED.add(name);
     }
-    return writer.toByteArray();
-  }
-
-  /** Spares the classes of libraries a search of the class path. */
-  private boolean mayBeOwn(String name, ProtectionDomain domain) {
-    if (domain == null || domain.getCodeSource() == null) {
-      return false;
-    }
-    return domain.getCodeSource().getLocation().getPath().endsWith("/")
-        || ownJar != null && name.startsWith(ownPackage);
+    return patched;
   }
 
   private static boolean isVariable(int access, Object constant) {
@@ -139,15 +87,17 @@ final class StaticFieldPatcher implements ClassFileTransformer {
     }
   }
 
-  private final class Patch extends ClassVisitor {
+  private static final class Patch extends ClassVisitor {
     private static final int HIDDEN = ACC_PRIVATE | ACC_STATIC | ACC_SYNTHETIC;
 
+    private final OwnCode own;
     private final String self;
     private final boolean resets;
     private boolean hasInitializer;
 
-    Patch(ClassWriter writer, String self, boolean resets) {
+    Patch(ClassWriter writer, OwnCode own, String self, boolean resets) {
       super(ASM9, writer);
+      this.own = own;
       this.self = self;
       this.resets = resets;
     }
@@ -172,10 +122,8 @@ final class StaticFieldPatcher implements ClassFileTransformer {
         @Override
         public void visitFieldInsn(int opcode, String owner, String field, String fieldType) {
           boolean isProbe = field.startsWith("$jacoco");
-          if ((opcode == GETSTATIC || opcode == PUTSTATIC) && !isProbe && isOwn(owner)) {
-            visitLdcInsn(Type.getObjectType(owner));
-            String fields = Type.getInternalName(StaticFields.class);
-            visitMethodInsn(INVOKESTATIC, fields, "use", "(Ljava/lang/Class;)V", false);
+          if ((opcode == GETSTATIC || opcode == PUTSTATIC) && !isProbe && own.mayInclude(owner)) {
+            Bridge.USE_FIELDS.call(code, Type.getObjectType(owner));
           }
           super.visitFieldInsn(opcode, owner, field, fieldType);
         }

@@ -1,5 +1,7 @@
 package io.sinkproof.jvm;
 
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Array;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
@@ -9,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Timer;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -21,17 +24,19 @@ import java.util.function.Consumer;
  * <p>A new class loader would do the same, but it would discard compiled code in every run and
  * break package-private access to the classes of a jar.
  */
-public final class StaticFields {
+final class StaticFields {
   /** The method that holds the code of a patched class's static initializer. */
   static final String INITIALIZER = "sinkproof$initialize";
 
-  private static final List<State> USED = new CopyOnWriteArrayList<>();
+  private static final List<Reference<State>> USED = new CopyOnWriteArrayList<>();
   private static final ClassValue<State> STATES =
       new ClassValue<>() {
         @Override
         protected State computeValue(Class<?> type) {
           State state = new State(type);
-          USED.add(state);
+          if (StaticFieldPatcher.isPatched(type)) {
+            USED.add(new WeakReference<>(state)); // The sink may drop a class loader.
+          }
           return state;
         }
       };
@@ -41,7 +46,7 @@ public final class StaticFields {
   private StaticFields() {}
 
   /** Called by patched code before it reads or writes a static field of this class. */
-  public static void use(Class<?> type) {
+  static void use(Class<?> type) {
     for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
       STATES.get(owner).refresh();
     }
@@ -50,7 +55,8 @@ public final class StaticFields {
   /** No operator may be running. A class that cannot be initialized twice is reported. */
   static void discard(Consumer<String> reporter) {
     notes = reporter;
-    USED.forEach(State::discard);
+    USED.removeIf(reference -> reference.refersTo(null));
+    USED.stream().map(Reference::get).filter(Objects::nonNull).forEach(State::discard);
   }
 
   private static final class State {
@@ -70,7 +76,9 @@ public final class StaticFields {
         initializer = type.getDeclaredMethod(INITIALIZER);
         initializer.setAccessible(true);
         for (Field field : type.getDeclaredFields()) {
-          if (Modifier.isStatic(field.getModifiers()) && !Modifier.isFinal(field.getModifiers())) {
+          int modifiers = field.getModifiers();
+          boolean isProbe = field.getName().startsWith("$jacoco");
+          if (Modifier.isStatic(modifiers) && !Modifier.isFinal(modifiers) && !isProbe) {
             field.setAccessible(true);
             fields.add(field);
           }
@@ -101,15 +109,22 @@ public final class StaticFields {
         return;
       }
       initializing = true;
+      Preemption.suspend();
       Map<Field, Object> before = values();
       try {
         fields.forEach(field -> set(field, Array.get(Array.newInstance(field.getType(), 1), 0)));
         initializer.invoke(null);
+        Map<Field, Object> after = values();
+        if (fields.stream().allMatch(f -> Constants.areAlike(before.get(f), after.get(f)))) {
+          before.forEach(State::set);
+        }
       } catch (InvocationTargetException | IllegalAccessException e) {
+        Preemption.resume(); // For the initializer, which has not.
         before.forEach(State::set);
         obstacle = Failures.summary(e.getCause() == null ? e : e.getCause());
         report();
       } finally {
+        Preemption.resume();
         initializing = false;
         stale = false;
       }

@@ -1,5 +1,6 @@
 package io.sinkproof.flink;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
@@ -29,7 +30,7 @@ final class Driver {
   private static final Set<String> ANSWERS = Set.of("returned", "failed", "closed");
 
   static {
-    CallPatcher.install(Agent.instrumentation());
+    assertDoesNotThrow(() -> FlinkPatches.install(Agent.instrumentation()));
   }
 
   /** The replies that answer no command. */

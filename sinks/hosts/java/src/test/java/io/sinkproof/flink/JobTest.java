@@ -89,7 +89,7 @@ class JobTest {
     byte[] planned = InstantiationUtil.serializeObject(List.of("localhost:64937/db", 64937, 7));
     Object adapted =
         InstantiationUtil.deserializeObject(
-            KeptPlans.withPort(planned, 40001), getClass().getClassLoader());
+            KeptPlans.withPort(planned, 64937, 40001), getClass().getClassLoader());
     assertEquals(List.of("localhost:40001/db", 40001, 7), adapted);
   }
 

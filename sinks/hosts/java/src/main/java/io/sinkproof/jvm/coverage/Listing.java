@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,8 +50,9 @@ public final class Listing {
     store = files.isEmpty() ? Probes.current() : loader.getExecutionDataStore();
     Analyzer analyzer = new Analyzer(store, coverage);
     for (ExecutionData data : store.getContents()) {
-      try (InputStream in = ClassLoader.getSystemResourceAsStream(data.getName() + ".class")) {
-        if (in != null) {
+      URL classFile = ClassFiles.find(data.getName());
+      if (classFile != null) {
+        try (InputStream in = classFile.openStream()) {
           byte[] bytes = in.readAllBytes();
           analyzer.analyzeClass(bytes, data.getName());
           ClassNode node = new ClassNode();

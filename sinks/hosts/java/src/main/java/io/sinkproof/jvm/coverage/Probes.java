@@ -18,9 +18,14 @@ public final class Probes {
 
   private Probes() {}
 
-  /** Called by an instrumented class when it first runs. */
-  public static synchronized boolean[] of(long id, String className, int count) {
-    return STORE.get(id, className, count).getProbes();
+  static String key(long id, String className, int count) {
+    return id + " " + count + " " + className;
+  }
+
+  /** Called by an instrumented class, with its {@link #key}, when it first runs. */
+  public static synchronized boolean[] of(String key) {
+    String[] parts = key.split(" ", 3);
+    return STORE.get(Long.parseLong(parts[0]), parts[2], Integer.parseInt(parts[1])).getProbes();
   }
 
   /** Forgets what has run. */

@@ -19,7 +19,7 @@ final class Sources {
     String name = className.substring(0, className.lastIndexOf('/') + 1) + fileName;
     Path here = Path.of("").toAbsolutePath();
     List<Path> projects = new ArrayList<>();
-    URL place = ClassLoader.getSystemResource(className + ".class");
+    URL place = ClassFiles.find(className);
     if (place != null && place.getProtocol().equals("file")) {
       Path file = Path.of(URI.create(place.toString()));
       for (Path folder = file.getParent(); folder != null; folder = folder.getParent()) {

@@ -1,0 +1,73 @@
+package io.sinkproof.jvm;
+
+import static org.objectweb.asm.Opcodes.ACC_PUBLIC;
+import static org.objectweb.asm.Opcodes.ACC_STATIC;
+import static org.objectweb.asm.Opcodes.GETSTATIC;
+import static org.objectweb.asm.Opcodes.INVOKEINTERFACE;
+import static org.objectweb.asm.Opcodes.V17;
+
+import io.sinkproof.jvm.coverage.Probes;
+import java.lang.invoke.MethodHandles;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Type;
+
+/**
+ * The calls that patched code makes to the host. They go through a class in java.base, because the
+ * loader of a plugin may not see the host's classes.
+ */
+public enum Bridge {
+  USE_FIELDS(Consumer.class, (Consumer<Class<?>>) StaticFields::use),
+  PREEMPT(Runnable.class, (Runnable) Preemption::offer),
+  BEGIN_INITIALIZER(Runnable.class, (Runnable) Preemption::suspend),
+  END_INITIALIZER(Runnable.class, (Runnable) Preemption::resume),
+  FETCH_PROBES(Function.class, (Function<String, boolean[]>) Probes::of);
+
+  private static final String OWNER = "java/util/SinkproofCalls";
+
+  private final Class<?> type;
+  private final Object target;
+  private final Method method;
+
+  Bridge(Class<?> type, Object target) {
+    this.type = type;
+    this.target = target;
+    Method found = null;
+    for (Method each : type.getMethods()) {
+      found = Modifier.isAbstract(each.getModifiers()) ? each : found;
+    }
+    method = found;
+  }
+
+  /** The agent must have opened java.util. */
+  static void define() throws ReflectiveOperationException {
+    ClassWriter writer = new ClassWriter(0);
+    writer.visit(V17, ACC_PUBLIC, OWNER, null, "java/lang/Object", null);
+    for (Bridge each : values()) {
+      String type = Type.getDescriptor(each.type);
+      writer.visitField(ACC_PUBLIC | ACC_STATIC, each.name(), type, null, null);
+    }
+    Class<?> owner =
+        MethodHandles.privateLookupIn(Random.class, MethodHandles.lookup())
+            .defineClass(writer.toByteArray());
+    for (Bridge each : values()) {
+      owner.getField(each.name()).set(null, each.target);
+    }
+  }
+
+  /** Inserts the call. It takes a constant, or null if it has no argument. */
+  public void call(MethodVisitor code, Object argument) {
+    code.visitFieldInsn(GETSTATIC, OWNER, name(), Type.getDescriptor(type));
+    if (argument != null) {
+      code.visitLdcInsn(argument);
+    }
+    String owner = Type.getInternalName(type);
+    code.visitMethodInsn(
+        INVOKEINTERFACE, owner, method.getName(), Type.getMethodDescriptor(method), true);
+  }
+}

@@ -1,0 +1,27 @@
+package io.sinkproof.jvm.coverage;
+
+import java.net.URL;
+import java.util.Map;
+import java.util.WeakHashMap;
+
+/** Finds the file of a class with probes, under whichever loader has it. */
+final class ClassFiles {
+  private static final Map<ClassLoader, Boolean> LOADERS = new WeakHashMap<>();
+
+  private ClassFiles() {}
+
+  static synchronized void remember(ClassLoader loader) {
+    LOADERS.put(loader, true);
+  }
+
+  /** Returns null if there is none. */
+  static synchronized URL find(String className) {
+    for (ClassLoader loader : LOADERS.keySet()) {
+      URL file = loader.getResource(className + ".class");
+      if (file != null) {
+        return file;
+      }
+    }
+    return ClassLoader.getSystemResource(className + ".class");
+  }
+}
