@@ -176,6 +176,9 @@ struct model_type {
     /* Whether a message that outlives its connection lands before its sender's next one opens. NULL: yes. */
     bool (*orders_connections)(void *state);
     uint64_t (*digest)(const void *state);
+    /* For requests whose bytes differ between equal runs, as those of a login do: the digest that
+     * the journal takes instead of theirs. May be NULL. */
+    uint64_t (*digest_request)(const void *payload);
 };
 
 struct service {

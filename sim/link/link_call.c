@@ -269,6 +269,10 @@ struct link_call *link_call_new(struct link *link,
         call->payload = port_clone_into(
             message, envelope->payload, call->block, call->block_size, &call->payload_digest);
     }
+    const struct model_type *type = link->world->services[call->service].type;
+    if (UNLIKELY(type->digest_request != NULL) && call->payload != NULL) {
+        call->payload_digest = type->digest_request(call->payload);
+    }
     return call;
 }
 

@@ -161,6 +161,7 @@ static const char *allowed_values(enum option_id id)
     case OPTION_CLASSPATH:
     case OPTION_TABLE:
     case OPTION_SERVICE:
+    case OPTION_SERVER:
     case OPTION_ENDPOINT_OPTION:
     case OPTION_LANGUAGE:
     case OPTION_EXPLORE:
@@ -353,6 +354,8 @@ static bool take(struct options *options, enum option_id id, const char *value)
         return take_text(value, &options->table);
     case OPTION_SERVICE:
         return take_text(value, &options->service);
+    case OPTION_SERVER:
+        return take_text(value, &options->server);
     case OPTION_ENDPOINT_OPTION:
         return take_text(value, &options->endpoint_option);
     case OPTION_LANGUAGE:

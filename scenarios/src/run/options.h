@@ -96,6 +96,7 @@ struct options {
     const char *classpath;
     const char *table;
     const char *service;
+    const char *server;
     const char *endpoint_option;
     const char *language;
     uint64_t debug_port;
