@@ -20,7 +20,7 @@
 #define TEXT_OF(number) #number
 
 /* A kind takes one seed in SHARE * cost, so each adds the same to the cost of the ordinary runs. */
-#define SHARE 32u
+#define SHARE 37u
 
 /* A restart would reset the counters and buffers that a large run is meant to fill. */
 #define NO_FAULTS "faults.kinds=service,reading "
@@ -45,6 +45,7 @@
     "engine.checkpoint.interval=- engine.checkpoint.duration=- engine.restart.delay=5m "           \
     "budgets.safety=20h engine.failovers=" TEXT(FAILOVERS)
 
+/* Small runs find most bugs, so they come first. Every kind follows before seed 100, cheapest first. */
 /* clang-format off: lines of a table */
 static const struct extreme {
     const char *name;
@@ -57,7 +58,7 @@ static const struct extreme {
     {"first", 1, UINT32_MAX, "recover", "workload.records=16"},
     /* More rows between two checkpoints than a request or a buffer holds. */
     {"flood",
-     240,
+     66,
      12,
      "requests",
      NO_FAULTS SMALL_ROWS_QUICKLY ONE_WRITER "workload.records=2100..2600|" TEXT(
@@ -65,13 +66,13 @@ static const struct extreme {
                    "engine.burst=@workload.records engine.checkpoint.interval=30s"},
     /* Hundreds of rows in the state and committables that a crash restores. */
     {"surge",
-     65,
+     41,
      3,
      "recover",
      SMALL_ROWS_QUICKLY "workload.records=150..600 engine.burst=130..300 engine.record_interval=- "
                         "engine.subtasks=-*2|2 engine.sources=- faults.caps.crash=1"},
     {"checkpoints",
-     162,
+     82,
      20,
      "requests",
      NO_FAULTS SMALL_ROWS_QUICKLY ONE_WRITER "workload.records=" TEXT(
@@ -80,7 +81,7 @@ static const struct extreme {
                           "engine.checkpoint.duration=- "
                           "engine.record_interval=@engine.checkpoint.interval"},
     {"wide",
-     131,
+     46,
      4,
      "recover*2|requests",
      SMALL_ROWS_QUICKLY "workload.records=220..260 engine.subtasks=12..13|" TEXT(
@@ -90,7 +91,7 @@ static const struct extreme {
                        "engine.rescale_to=-|5,12 faults.kinds-=outage faults.cap_total=1..2"},
     /* Every subtask starts again beside the output of all the others. */
     {"wide_restart",
-     139,
+     74,
      16,
      "requests",
      NO_FAULTS SMALL_ROWS_QUICKLY
@@ -105,17 +106,17 @@ static const struct extreme {
      "engine.record_interval=- engine.checkpoint.interval=5m engine.checkpoint.timeout=1d "
      "engine.runtime=- faults.kinds-=outage faults.cap_total=1..2"},
     /* These last until the job has restarted six times, unless the sink retries all the while. */
-    {"refusing", 165, 7, "outage", ENDLESS_OUTAGE "faults.error_code=UNAVAILABLE"},
-    {"silent", 166, 7, "outage", ENDLESS_OUTAGE "faults.error_code=DEADLINE_EXCEEDED"},
+    {"refusing", 51, 7, "outage", ENDLESS_OUTAGE "faults.error_code=UNAVAILABLE"},
+    {"silent", 56, 7, "outage", ENDLESS_OUTAGE "faults.error_code=DEADLINE_EXCEEDED"},
     {"throttled",
-     199,
+     61,
      7,
      "outage",
      ENDLESS_OUTAGE "faults.error_code=RESOURCE_EXHAUSTED*2|INTERNAL"},
     /* What each attempt leaves behind: when it is cancelled, and when it has failed. */
-    {"failovers", 232, 25, "requests", NO_FAULTS MANY_RESTARTS},
+    {"failovers", 90, 25, "requests", NO_FAULTS MANY_RESTARTS},
     {"failures",
-     233,
+     99,
      25,
      "outage",
      ENDLESS_OUTAGE MANY_RESTARTS

@@ -95,7 +95,7 @@ static void an_outage_outlasts_any_number_of_attempts(void **state)
           "            status = self.post(rows)\n"
           "            if status == 200: return\n"
           "            if status != 503: raise OSError(status)\n",
-          "--seeds 165-165",
+          "--seeds 51-51",
           1);
     workshop_says(*state, "data loss");
 }
@@ -109,7 +109,7 @@ static void a_silent_service_outlasts_a_patient_sink(void **state)
           "            started = time.monotonic()\n"
           "            if self.post(rows) == 200: return\n"
           "            if time.monotonic() < started + 60: raise OSError('refused')\n",
-          "--seeds 166-166",
+          "--seeds 56-56",
           1);
     workshop_says(*state, "data loss");
 }
@@ -128,13 +128,13 @@ static void some_runs_are_large(void **state)
 {
     check(*state,
           "    def flush(self, end): self.rows and self.send(self.rows); self.rows = []\n",
-          "--seeds 240-240",
+          "--seeds 66-66",
           1);
     workshop_says(*state, "liveness");
-    check(*state, "    pass\n", "--seeds 240-240", 0);
+    check(*state, "    pass\n", "--seeds 66-66", 0);
     check(*state,
           "    def write(self, row): self.context.subtask > 10 or self.rows.append(row)\n",
-          "--seeds 131-131",
+          "--seeds 46-46",
           1);
     workshop_says(*state, "data loss");
 }
@@ -173,12 +173,12 @@ static void a_sink_that_declares_it_must_give_up(void **state)
 {
     static const char patient[] = "    def send(self, rows):\n"
                                   "        while self.post(rows) != 200: time.sleep(1800)\n";
-    check(*state, patient, "--seeds 165-165 --repeat 0", 0);
+    check(*state, patient, "--seeds 51-51 --repeat 0", 0);
     workshop_says(*state, "a call kept retrying for hours");
     struct workshop *workshop = *state;
     check(*state,
           text_format(&workshop->texts, "%s" DECLARES("gives_up_after=3600"), patient),
-          "--seeds 165-165 --repeat 0",
+          "--seeds 51-51 --repeat 0",
           1);
     workshop_says(*state, "bounded-wait");
 }

@@ -7,6 +7,7 @@
 #include "scenarios/src/commands/check/contract_rules.h"
 #include "scenarios/src/commands/check/extremes.h"
 #include "scenarios/src/commands/check/hosted.h"
+#include "scenarios/src/commands/check/rule_terms.h"
 #include "scenarios/src/edge/served.h"
 #include "sinks/base/test.h"
 
@@ -129,6 +130,27 @@ static void the_default_seeds_have_every_extreme(void **state)
     text_pool_fini(&subject.texts);
 }
 
+static void every_kind_of_large_run_is_among_the_first_hundred_seeds(void **state)
+{
+    (void)state;
+    struct subject subject;
+    (void)pinned_rules_for(&subject, &service_pubsub, "at-least-once", "none", NULL);
+    struct ruleset *rules = &subject.generator.rules;
+    struct pick *recipe = text_memory(&subject.texts, rules->pick_count, sizeof(*recipe));
+    const uint32_t scale = settings_find(rules->settings, "$scale");
+    uint32_t pick = 0;
+    while (rules->draws[pick]->setting != scale) {
+        pick++;
+    }
+    uint64_t seen = 0;
+    for (uint64_t seed = 1; seed <= 100; seed++) {
+        extremes_schedule(rules, seed, recipe);
+        seen |= UINT64_C(1) << recipe[pick].alternative;
+    }
+    assert_int_equal(seen, (UINT64_C(1) << rules->draws[pick]->alternative_count) - 1);
+    text_pool_fini(&subject.texts);
+}
+
 static void an_idle_source_pauses_twice_with_a_fixed_number_of_rows(void **state)
 {
     (void)state;
@@ -150,4 +172,5 @@ TEST_MAIN(untested,
           TEST(every_field_and_model_option_is_varied_or_named),
           TEST(only_what_is_not_varied_is_listed),
           TEST(an_idle_source_pauses_twice_with_a_fixed_number_of_rows),
+          TEST(every_kind_of_large_run_is_among_the_first_hundred_seeds),
           TEST(the_default_seeds_have_every_extreme))

@@ -318,9 +318,9 @@ static void a_hang_shows_the_blocked_thread(void **state)
 
 #define CHECK_SEED(seed)                                                                           \
     "rm -rf sinkproof-failures; " CHECK_SINK "--repeat 0 --seeds " #seed "-" #seed
-#define MANY_CHECKPOINTS CHECK_SEED(162)
-#define MANY_FAILOVERS   CHECK_SEED(232)
-#define MANY_FAILURES    CHECK_SEED(233)
+#define MANY_CHECKPOINTS CHECK_SEED(82)
+#define MANY_FAILOVERS   CHECK_SEED(90)
+#define MANY_FAILURES    CHECK_SEED(99)
 
 static void what_grows_with_each_checkpoint_is_a_leak_unless_it_is_bounded(void **state)
 {
@@ -375,7 +375,7 @@ static void what_each_restart_leaves_behind_is_a_leak(void **state)
 static void a_restart_loop_that_uses_up_the_events_is_no_limit(void **state)
 {
     write_sink(*state, "class Tested(Publisher):\n    def write(self, row): raise KeyError('k')\n");
-    workshop_must(*state, CHECK_SEED(162) " --set budgets.events=40", 1);
+    workshop_must(*state, CHECK_SEED(82) " --set budgets.events=40", 1);
     workshop_says(*state, "write threw KeyError: 'k'\", and again");
 }
 
