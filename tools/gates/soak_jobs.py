@@ -13,6 +13,16 @@ HOSTED_SEEDS = 500
 BUILD_SEEDS = 2000
 FOREIGN_SEEDS = 200
 FUZZ_SECONDS = 60
+# With the variable that takes their seeds.
+CONNECTOR_TARGETS = {
+    "sql-template": "SQL_SEEDS",
+    "kafka-sink": "KAFKA_SEEDS",
+    "file-sink": "FILES_SEEDS",
+    "file-tables": "FILES_SEEDS",
+    "gs-sink": "FILES_SEEDS",
+    "iceberg-sink": "FILES_SEEDS",
+    "jdbc-sink": "JDBC_SEEDS",
+}
 
 
 @dataclass(frozen=True)
@@ -64,7 +74,10 @@ def hosted() -> Iterator[Job]:
     for path in make_words("PYTHON_EXAMPLES"):
         command = f"make -s python-examples PYTHON_EXAMPLES={path} PYTHON_SEEDS=SEEDS"
         yield Job(kind, Path(path).name, command, seed_count=HOSTED_SEEDS)
-    yield Job(kind, "FileSink", "make -s file-sink FILES_SEEDS=SEEDS", seed_count=HOSTED_SEEDS)
+    for target, variable in CONNECTOR_TARGETS.items():
+        command = f"make -s {target} {variable}=SEEDS"
+        yield Job("new seeds for published connectors", target, command, seed_count=HOSTED_SEEDS)
+    yield Job("SQL files that must hold, fail or be refused", "sql-test", "make -s sql-test")
     for patch in sorted(Path("sinks/hosts/java/bugs").glob("*.patch")):
         yield Job(bugs, patch.stem, f"make -s java-bugs BUGS={patch.stem}")
     for patch in sorted(Path("sinks/hosts/python/bugs").glob("*.patch")):

@@ -35,14 +35,15 @@ build/java/tests.ok: $(JAVA_HOST) sinks/hosts/java/checkstyle.xml \
 	@touch $@
 
 java-test: build/sinkproof shim build/java/tests.ok $(firstword $(JAVA_TEST_PATHS)) ## the Java host: lint and unit tests
-	tools/interop/offline tools/java-test 0 $(firstword $(JAVA_TEST_PATHS))
+	tools/interop/offline tools/java-test $(firstword $(JAVA_TEST_PATHS))
 
 CONFORMANCE_SEEDS ?= 18
 CHECK_STEPS += java-conformance
 
 .PHONY: java-conformance
 java-conformance: build/sinkproof shim build/java/tests.ok $(JAVA_TEST_PATHS) ## on each version of Flink, the host makes the calls of a MiniCluster; CONFORMANCE_SEEDS=18
-	tools/interop/offline tools/java-test $(CONFORMANCE_SEEDS) $(JAVA_TEST_PATHS)
+	tools/interop/offline tools/java-test $(JAVA_TEST_PATHS)
+	tools/interop/offline tools/java-conformance $(CONFORMANCE_SEEDS) $(JAVA_TEST_PATHS)
 
 JAVA_EXAMPLES := BigQueryAtLeastOnce BigQueryExactlyOnce BigQueryBuffered BigtableAtLeastOnce \
     BigtableExactlyOnce CloudTasksAtLeastOnce CloudTasksExactlyOnce PubSubAtLeastOnce PubSubAsync \
@@ -52,19 +53,30 @@ JAVA_SEEDS ?= 1-100
 EXAMPLES_BUILT := build/sinkproof shim build/flink/classpath
 CHECK_EXAMPLE = tools/interop/offline build/sinkproof check --out build/java/failures \
     --classpath "build/flink/target/classes:$$(cat build/flink/classpath)"
+PLANTED_IN_JAVA := tools/interop/offline tools/planted-bugs java
 
 java-quick: $(EXAMPLES_BUILT) ## a short check of one example sink in Java, and of a bug planted in it
 	$(CHECK_EXAMPLE) example.PubSubAsync --seeds 1-40 --jobs 1
-	CHECK_FLAGS='--jobs 1' tools/interop/offline tools/java-bugs buffer-not-in-state
+	CHECK_FLAGS='--jobs 1 --repeat 1' $(PLANTED_IN_JAVA) buffer-not-in-state
 
-CI_STEPS += java-bug-sample
+CI_STEPS += java-exactly-once java-conformance-quick java-bug-sample
+
+.PHONY: java-exactly-once java-conformance-quick
+java-exactly-once: $(EXAMPLES_BUILT) ## an exactly-once sink in Java holds through every kind of large run
+	@$(call sampled,100 seeds)
+	$(CHECK_EXAMPLE) example.BigQueryExactlyOnce --seeds 1-100 --jobs 1
+
+java-conformance-quick: shim build/java/tests.ok $(firstword $(JAVA_TEST_PATHS)) ## the host makes the calls of a MiniCluster, for six schedules
+	@$(call sampled,six schedules on one version of Flink)
+	tools/interop/offline tools/java-conformance 6 $(firstword $(JAVA_TEST_PATHS))
+
 SAMPLE_JAVA_BUGS := append-without-offset commit-at-barrier end-not-drained publish-not-awaited \
     random-task-name
 
 .PHONY: java-bug-sample
 java-bug-sample: $(EXAMPLES_BUILT) ## `check` finds five bugs planted in the Java examples
 	@$(call sampled,$(words $(SAMPLE_JAVA_BUGS)) of the planted bugs)
-	CHECK_FLAGS='--jobs 1' tools/interop/offline tools/java-bugs $(SAMPLE_JAVA_BUGS)
+	CHECK_FLAGS='--jobs 1 --repeat 1' $(PLANTED_IN_JAVA) $(SAMPLE_JAVA_BUGS)
 
 java-examples: $(EXAMPLES_BUILT) ## check every example sink in Java; JAVA_SEEDS=1-3000
 	for name in $(JAVA_EXAMPLES); do $(CHECK_EXAMPLE) example.$$name --seeds $(JAVA_SEEDS) || exit; done
@@ -78,8 +90,8 @@ java-template: build/sinkproof shim $(JAVA_HOST) ## a new Java sink builds and p
 	    SINKPROOF=$(abspath build/sinkproof) FLAGS='--seeds $(JAVA_SEEDS)'
 	SINKPROOF=$(abspath build/sinkproof) tools/interop/offline tools/readme-report build/java/new
 
-java-bugs: $(EXAMPLES_BUILT) ## how many bugs planted in the Java examples `check` finds; BUGS=NAME
-	tools/interop/offline tools/java-bugs $(BUGS)
+java-bugs: $(EXAMPLES_BUILT) ## `check` finds every bug planted in the Java examples; BUGS=NAME
+	$(PLANTED_IN_JAVA) $(BUGS)
 
 java-bench: $(EXAMPLES_BUILT) ## runs per CPU second of a Java sink, beside a warm MiniCluster
 	tools/interop/offline tools/java-bench

@@ -26,6 +26,7 @@ PYTHON_SEEDS ?= 1-3000
 # glibc then overwrites freed memory, so that a use after free in a client's C code always shows.
 SPOIL_FREED := MALLOC_PERTURB_=165 GLIBC_TUNABLES=glibc.malloc.tcache_count=0
 check_python = $(PYTHON_WITH_CLIENTS) tools/interop/offline build/sinkproof check
+PLANTED_IN_PYTHON := $(PYTHON_WITH_CLIENTS) tools/interop/offline tools/planted-bugs python
 
 python-clients: release
 	tools/setup packages iproute2
@@ -34,7 +35,7 @@ python-clients: release
 python-quick: python-clients ## a short check of a Python sink, also with --tls, and of a bug planted in it
 	$(check_python) docs/examples/python/cloudtasks_sink.py --seeds 1-30
 	$(SPOIL_FREED) $(check_python) docs/examples/python/tls_cloudtasks.py --tls --seeds 1-10 --jobs 1
-	$(PYTHON_WITH_CLIENTS) $(PYTHON_HOST)/bugs/score name-drawn
+	$(PLANTED_IN_PYTHON) name-drawn
 
 CI_STEPS += python-bug-sample
 SAMPLE_PYTHON_BUGS := bigquery-append-without-offset bigtable-entry-errors-ignored \
@@ -43,13 +44,11 @@ SAMPLE_PYTHON_BUGS := bigquery-append-without-offset bigtable-entry-errors-ignor
 .PHONY: python-bug-sample
 python-bug-sample: python-clients ## `check` finds five bugs planted in the Python examples
 	@$(call sampled,$(words $(SAMPLE_PYTHON_BUGS)) of the planted bugs)
-	tools/interop/offline true
-	for bug in $(SAMPLE_PYTHON_BUGS); do \
-	    CHECK_FLAGS='--jobs 1' $(PYTHON_WITH_CLIENTS) $(PYTHON_HOST)/bugs/score $$bug || exit; done
+	CHECK_FLAGS='--jobs 1 --repeat 1' $(PLANTED_IN_PYTHON) $(SAMPLE_PYTHON_BUGS)
 
 PYTHON_EXAMPLES ?= $(wildcard docs/examples/python/*_sink.py)
 python-examples: python-clients ## the Python example sinks hold; PYTHON_SEEDS=1-3000
 	for sink in $(PYTHON_EXAMPLES); do $(check_python) $$sink --seeds $(PYTHON_SEEDS) || exit; done
 
-python-bugs: python-clients ## how many bugs planted in Python sinks `check` finds; ONLY=pubsub
-	$(PYTHON_WITH_CLIENTS) $(PYTHON_HOST)/bugs/score '$(ONLY)'
+python-bugs: python-clients ## `check` finds every bug planted in the Python examples; ONLY=pubsub
+	$(PLANTED_IN_PYTHON) $(ONLY)

@@ -16,6 +16,14 @@ SQL_SEEDS ?= 1-30
 sql-quick: build/sinkproof shim java-host $(firstword $(SQL_PATHS)) ## a short check of a Kafka table, from its SQL file
 	tools/interop/offline tools/sql-test quick @$(firstword $(SQL_PATHS)) 1-10
 
+.PHONY: sql-must-fail
+CI_STEPS += sql-must-fail
+sql-must-fail: build/sinkproof shim java-host $(firstword $(SQL_PATHS)) ## check finds the wrong final values of a buffered, parallel upsert-kafka table
+	rm -rf build/sql/found
+	tools/interop/two_phase/expect 1 'wrong final value' check docs/examples/sql/totals.sql \
+	    --classpath @$(firstword $(SQL_PATHS)) --stop-at latest-per-key --jobs 1 --repeat 1 \
+	    --shrink-for 0s --out build/sql/found
+
 # In batch mode, the Kafka connector for Flink 1.20 loses rows (FLINK-37622).
 sql-test: build/sinkproof shim java-host $(SQL_PATHS) ## SQL files on Flink 2.2 and 1.20: verdicts and errors; SQL_SEEDS=1-30
 	tools/interop/offline tools/sql-test all @$(firstword $(SQL_PATHS)) $(SQL_SEEDS)
