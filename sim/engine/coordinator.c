@@ -317,7 +317,10 @@ abort_pending(struct job *job, struct pending_checkpoint *pending, enum abort_ca
         job->tasks[i].aborted = number;
         task_schedule(&job->tasks[i]);
     }
-    if (cause == ABORT_CAUSE_REGION) {
+    if (cause == ABORT_CAUSE_DECLINED && number == job->stopping) {
+        job_fail(job, STOP_CAUSE_SAVEPOINT, SINK_REASON_NONE); /* the sources have stopped */
+    }
+    if (cause == ABORT_CAUSE_REGION || cause == ABORT_CAUSE_DECLINED) {
         return; /* no failure of the checkpoint's own */
     }
     job->failures += counts ? 1 : 0;
@@ -539,6 +542,14 @@ void coordinator_abort(struct job *job, enum abort_cause cause)
 {
     while (job->pending_count > 0) {
         abort_pending(job, &job->pending[job->pending_count - 1], cause);
+    }
+}
+
+void coordinator_decline(struct job *job, uint32_t checkpoint)
+{
+    struct pending_checkpoint *pending = coordinator_pending(job, checkpoint);
+    if (pending != NULL) {
+        abort_pending(job, pending, ABORT_CAUSE_DECLINED);
     }
 }
 

@@ -257,6 +257,11 @@ NOINLINE static void crash(struct job *job, struct crash_outcome outcome, uint32
     schedule_noticed(job, region, nanos_add(world_now(world), job->config->detection_delay));
 }
 
+void crash_task(struct job *job, uint32_t node)
+{
+    crash(job, (struct crash_outcome){CRASH_OTHER_TASK, DOWNTIME_SHORT}, node);
+}
+
 /* A process that is paused for longer than its heartbeats allow is taken for dead and replaced. When
  * it wakes, it goes on as a zombie (4.10 of the sink protocols). */
 void job_watch_pause(struct job *job, struct half *half)
@@ -301,7 +306,12 @@ void job_offer_crash(struct job *job, uint32_t node)
         return;
     }
     if (UNLIKELY(job->attempt <= job->config->failovers) && job->last_completed_at != 0) {
-        crash(job, (struct crash_outcome){CRASH_OTHER_TASK, DOWNTIME_SHORT}, node);
+        crash_task(job, node);
+        return;
+    }
+    if (UNLIKELY(job->upgrade.crash_after != 0) &&
+        job->store->latest_completed >= job->upgrade.crash_after) {
+        crash(job, (struct crash_outcome){CRASH_ALL, DOWNTIME_SHORT}, node);
         return;
     }
     if (job->crashes_wanted == 0) {

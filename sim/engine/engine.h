@@ -269,6 +269,13 @@ struct slots {
     bool are_regions;
 };
 
+struct upgrade {
+    uint32_t planned;
+    uint32_t count;
+    uint32_t since;       /* the checkpoints up to this one are those of earlier code */
+    uint32_t crash_after; /* all processes crash once this checkpoint is complete; 0 none */
+};
+
 struct job {
     struct world *world;
     const struct job_config *config;
@@ -349,6 +356,8 @@ struct job {
     uint64_t failure_kind;               /* likewise */
     uint32_t crashes_wanted; /* outcomes of engine.crash that the config offers; 0 not yet known */
     struct slots slots;
+    struct upgrade upgrade;
+    uint32_t manager; /* counts the times that Flink would create the job's coordinators */
 };
 
 /* half.c */
@@ -531,6 +540,14 @@ void restart_source_positions(struct job *job,
                               const struct stored_checkpoint *stored_or_null);
 void restart_acknowledge(struct job *job, uint32_t source, const uint64_t *positions);
 void restart_notice(struct job *job, uint32_t source, uint32_t checkpoint);
+/* upgrade.c. The first is true if the checkpoint that is due must be a stop with a savepoint. */
+bool upgrade_stops_job(struct job *job);
+void upgrade_at_restart(struct job *job);
+/* crash.c: a task fails, and its process lives on. */
+void crash_task(struct job *job, uint32_t node);
+/* coordinator.c: abort a checkpoint, if it is pending, without counting that as a failure. */
+void coordinator_decline(struct job *job, uint32_t checkpoint);
+
 static inline bool restart_is_next_sink(const struct job *job)
 {
     return job->sink != job->config->sink || job->options != job->config->options;

@@ -148,6 +148,8 @@ static void start_attempt(struct job *job)
     if (job->attempt > 1) {
         job->crashes += job->stop_cause == STOP_CAUSE_CRASH ? 1 : 0;
         start_choose(job);
+        upgrade_at_restart(job);
+        job->manager += job->coordinator_dead || job->subtasks != subtasks_before ? 1u : 0u;
     }
     struct stored_checkpoint *stored =
         job->restored == 0 ? NULL : store_get(job->store, job->restored);
@@ -241,7 +243,8 @@ static void go_down(struct job *job)
         return;
     }
     job->restarts += injected ? 0 : 1;
-    if (job->config->savepoint.always_resumed && job->stopping != 0 &&
+    const bool resumes = job->config->savepoint.always_resumed || job->upgrade.planned > 0;
+    if (resumes && job->stopping != 0 &&
         store_get(job->store, job->stopping)->state == STORE_COMPLETED) {
         job->resume_from = job->stopping;
         restart_submit(job);

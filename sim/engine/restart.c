@@ -33,6 +33,7 @@ void restart_submit(struct job *job)
 {
     char *text = arena_take(job->world->arena, JOB_ID_SIZE);
     job->submissions++;
+    job->manager++;
     const uint32_t number = job->config->fixed_job_id ? 1 : job->submissions;
     bytes_u64_to_hex(digest_mix(number), text);
     bytes_u64_to_hex(digest_fold(number, 1), text + JOB_ID_SIZE / 2);

@@ -71,6 +71,9 @@ static enum store_kind stop(struct job *job, uint32_t failure, uint32_t downtime
 enum store_kind savepoint_choose(struct job *job)
 {
     const struct job_savepoint *plan = &job->config->savepoint;
+    if (UNLIKELY(job->upgrade.planned > 0) && upgrade_stops_job(job)) {
+        return stop(job, JOB_SAVEPOINT_FINISHES, 0);
+    }
     if (LIKELY(plan->at == JOB_SAVEPOINT_NEVER) || job->savepoint_taken || job->healed ||
         !is_time(job)) {
         return STORE_CHECKPOINT;

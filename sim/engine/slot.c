@@ -111,6 +111,40 @@ void slot_allow_regions(const struct sink_env *env)
     half_of(env)->job->slots.are_regions = true;
 }
 
+/* --- coordinators ------------------------------------------------------------------------------ */
+
+struct slot_job slot_job(const struct sink_env *env)
+{
+    const struct job *job = half_of(env)->job;
+    const uint8_t cause = job->stop_cause;
+    return (struct slot_job){
+        .submission = job->submissions,
+        .manager = job->manager,
+        .follows_global_failure = cause == STOP_CAUSE_CHECKPOINT || cause == STOP_CAUSE_SAVEPOINT,
+        .follows_own_failure = cause == STOP_CAUSE_SINK || cause == STOP_CAUSE_CHECKPOINT,
+        .is_ending = job->finished || (job->stop == STOP_CLOSING && cause == STOP_CAUSE_FINISHED),
+    };
+}
+
+void slot_decline(const struct sink_env *env, uint32_t checkpoint)
+{
+    const struct half *half = half_of(env);
+    if (!half_is_orphan(half) && !half->job->coordinator_dead) {
+        coordinator_decline(half->job, checkpoint);
+    }
+}
+
+bool slot_may_lose_event(const struct sink_env *env)
+{
+    const struct half *half = half_of(env);
+    return !half_is_orphan(half) && half->job->stop == STOP_NONE && !half->job->finished;
+}
+
+void slot_lose_event(const struct sink_env *env)
+{
+    crash_task(half_of(env)->job, half_of(env)->node);
+}
+
 /* --- committables ------------------------------------------------------------------------------ */
 
 void slot_act_as_committer(const struct sink_env *env, bool is_committer)

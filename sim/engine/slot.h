@@ -30,6 +30,23 @@ nanos slot_earliest_input(const struct sink_env *env);
 /* No edge or coordinator joins the slots, so each is a failover region. */
 void slot_allow_regions(const struct sink_env *env);
 
+/* The job to which its attempt belongs. */
+struct slot_job {
+    uint32_t submission;
+    uint32_t manager;            /* changes whenever Flink would create the coordinators again */
+    bool follows_global_failure; /* otherwise a failover leaves the coordinators as they are */
+    bool follows_own_failure;    /* rather than a crash or a stop */
+    bool is_ending;              /* its tasks are closed because they have finished */
+};
+struct slot_job slot_job(const struct sink_env *env);
+
+/* A coordinator has refused the snapshot for a checkpoint, given by the journal's number. */
+void slot_decline(const struct sink_env *env, uint32_t checkpoint);
+
+/* If an event of a coordinator does not reach its task, Flink fails that task. */
+bool slot_may_lose_event(const struct sink_env *env);
+void slot_lose_event(const struct sink_env *env);
+
 /* Whether the calls, requests and failures that follow are those of its committer. */
 void slot_act_as_committer(const struct sink_env *env, bool is_committer);
 

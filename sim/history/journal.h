@@ -168,6 +168,7 @@ enum abort_cause {
     ABORT_CAUSE_JOB_STOPPED,
     ABORT_CAUSE_SUBSUMED, /* a later one completed first */
     ABORT_CAUSE_REGION,   /* a part of the job stopped */
+    ABORT_CAUSE_DECLINED, /* by an OperatorCoordinator */
 };
 
 /* Rules of the sink contract that a host can see broken (oracle contract). */

@@ -3,6 +3,7 @@
 #include "scenarios/src/run/hosted/decoder.h"
 #include "scenarios/src/run/hosted/driver.h"
 #include "scenarios/src/run/hosted/holders.h"
+#include "scenarios/src/run/hosted/job_manager.h"
 #include "scenarios/src/run/hosted/line_coverage.h"
 #include "scenarios/src/run/hosted/refusals.h"
 #include "scenarios/src/run/hosted/review.h"
@@ -381,6 +382,7 @@ static bool drain(struct hosted *hosted)
     for (uint32_t i = 0; i < hosted->run.operator_count; i++) {
         operator_kill(operator_at(hosted, i));
     }
+    job_manager_end(hosted);
     run_child(hosted);
     while (!has_failed(hosted) && next_deadline(hosted) < until) {
         hosted->run.now = next_deadline(hosted);

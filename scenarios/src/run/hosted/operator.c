@@ -5,6 +5,7 @@
  * engine steps this one. A barrier is three calls, each in a step of its own, so that the journal shows
  * which requests each caused. */
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/run/hosted/job_manager.h"
 #include "scenarios/src/run/hosted/refusals.h"
 #include "scenarios/src/run/hosted/slot.h"
 #include "scenarios/src/setup/services/service.h"
@@ -730,28 +731,44 @@ static struct hosted_operator *succeed_closed(struct hosted *hosted, bool is_wri
     return NULL;
 }
 
-static enum err init(void *state, const struct sink_env *env, bool is_writer)
+/* NULL after hosted_fail. */
+static struct hosted_operator *create(struct hosted *hosted)
 {
     static const struct calls_driver driver = {
         .send = send_call, .cancel = cancel_call, .note = note_call};
-    struct hosted *hosted = host_context(env);
-    struct hosted_operator *op = succeed_closed(hosted, is_writer);
-    const bool is_new = op == NULL;
-    op = is_new ? next_operator(hosted) : op;
+    struct hosted_operator *op = next_operator(hosted);
     if (op == NULL) {
         hosted_fail(hosted, "no loopback port is to be had for the sink");
+        return NULL;
+    }
+    op->run.calls = (struct calls){.services = SERVED_TABLE,
+                                   .driver = &driver,
+                                   .context = op,
+                                   .scratch = &hosted->scratch,
+                                   .timeout_default = TIMEOUT_MAX};
+    calls_init(&op->run.calls, &hosted->allocator);
+    return op;
+}
+
+struct hosted_operator *operator_create_outside_engine(struct hosted *hosted)
+{
+    struct hosted_operator *op = create(hosted);
+    if (op != NULL) {
+        op->run.is_cut_off = true;
+    }
+    return op;
+}
+
+static enum err init(void *state, const struct sink_env *env, bool is_writer)
+{
+    struct hosted *hosted = host_context(env);
+    struct hosted_operator *op = succeed_closed(hosted, is_writer);
+    op = op == NULL ? create(hosted) : op;
+    if (op == NULL) {
         return ERR_LIMIT;
     }
     op->run.env_or_null = env;
     op->run.is_writer = is_writer;
-    if (is_new) {
-        op->run.calls = (struct calls){.services = SERVED_TABLE,
-                                       .driver = &driver,
-                                       .context = op,
-                                       .scratch = &hosted->scratch,
-                                       .timeout_default = TIMEOUT_MAX};
-        calls_init(&op->run.calls, &hosted->allocator);
-    }
     *(struct hosted_operator **)state = op;
     return ERR_OK;
 }

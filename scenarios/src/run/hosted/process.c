@@ -1,7 +1,7 @@
 #include "scenarios/src/run/hosted/process.h"
 
 #include "scenarios/src/base/files.h"
-#include "scenarios/src/run/hosted/driver.h"
+#include "scenarios/src/run/hosted/job_manager.h"
 #include "scenarios/src/setup/hosted/sites.h"
 
 #include <string.h>
@@ -54,6 +54,7 @@ void process_start(struct hosted *hosted, json_t *hello)
     *process = (struct process){.can_reload = json_is_true(json_object_get(hello, "reload")),
                                 .has_census = json_is_true(json_object_get(hello, "census")),
                                 .has_stacks = json_is_true(json_object_get(hello, "stacks"))};
+    process->may_double = json_is_true(json_object_get(hello, "second_instance"));
     temporary_folder_sweep(&hosted->child.folder, process, remember_file);
 }
 
@@ -104,12 +105,26 @@ static void prepare_open(struct hosted *hosted, uint32_t number)
     for (uint32_t other = 1; other <= run->last_opened && is_replaceable; other++) {
         is_replaceable = other == number || !operator_of(hosted, other)->run.is_in_child;
     }
+    is_replaceable = is_replaceable && !job_manager_must_survive(operator_of(hosted, number));
     if (is_replaceable && pick(hosted, HOSTED_SITE_PROCESS) != 0) {
         run->last_crashed = run->last_opened;
+        job_manager_end(hosted); /* its static fields are those of the process too */
         remove_files(hosted);
         hosted_say(hosted, json_pack("{s:s}", "op", "reload"));
     }
     run->last_opened = number > run->last_opened ? number : run->last_opened;
+}
+
+static void choose_instances(struct hosted *hosted, json_t *open)
+{
+    struct process_run *run = &hosted->shared.run;
+    if (hosted->shared.may_double && run->last_opened == 0 &&
+        !json_is_true(json_object_get(open, "batch"))) {
+        run->is_doubled = pick(hosted, HOSTED_SITE_INSTANCES) != 0;
+    }
+    if (run->is_doubled) {
+        (void)json_object_set_new(open, "second_instance", json_true());
+    }
 }
 
 /* An order of threads lasts over the rows that follow, which keeps tapes short. */
@@ -122,6 +137,7 @@ void process_prepare(struct hosted *hosted, json_t *command)
     }
     leaks_prepare(hosted);
     if (strcmp(name, "open") == 0) {
+        choose_instances(hosted, command);
         prepare_open(hosted, (uint32_t)number);
     }
     hosted->child.time.order = pick(hosted, HOSTED_SITE_THREADS);
@@ -171,6 +187,9 @@ static struct hosted_operator *borrower_of(const struct hosted_operator *owner)
     struct process_run *run = &hosted->shared.run;
     struct hosted_operator *stepping =
         run->stepping == 0 ? NULL : operator_of(hosted, run->stepping);
+    if (owner->number == run->job_manager) {
+        return operator_of(hosted, run->first_slot);
+    }
     if (owner->run.is_in_child && owner->run.is_cut_off) {
         return NULL; /* it has crashed, and its threads are ending */
     }
@@ -182,6 +201,9 @@ static struct hosted_operator *borrower_of(const struct hosted_operator *owner)
         const bool is_done = owner->run.has_ended_input && owner->run.call != CALL_FLUSH;
         const bool is_idle = owner->run.call == CALL_NONE && run->shares_client;
         return is_done || is_idle ? first_without_client(hosted, !is_done) : NULL;
+    }
+    if (!owner->run.is_writer && hosted->type.can->has_slots) {
+        return NULL; /* a JobManager that has been replaced */
     }
     /* A thread that a closed operator left behind looks like a shared client. That is right for a
      * process that lives on, but after a crash it must not deliver what the crash lost. */

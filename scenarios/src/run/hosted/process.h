@@ -18,6 +18,7 @@ struct process {
     bool can_reload;           /* its host has the command `reload` */
     bool has_stacks;           /* and `stacks` */
     bool has_census;           /* and `census` */
+    bool may_double;           /* the job may have a second instance of the sink */
     struct buffer first_files; /* const char *: the temporary files that loading left */
     struct text_pool texts;
     uint32_t threads_after_run; /* of the last run; 0 before the first */
@@ -26,6 +27,9 @@ struct process {
         uint32_t last_crashed; /* operators up to this one were in a process that has gone */
         uint32_t stepping;     /* the operator whose event the child is handling, or 0 */
         uint32_t orders_drawn;
+        uint32_t first_slot;  /* the operator of subtask 0 that was opened last */
+        uint32_t job_manager; /* the operator whose endpoint the coordinators use, or 0 */
+        bool is_doubled;
         bool shares_client;
         struct leaks leaks;
     } run;

@@ -1,6 +1,7 @@
 #include "scenarios/src/run/hosted/slot.h"
 
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/run/hosted/job_manager.h"
 #include "scenarios/src/setup/hosted/sites.h"
 #include "sim/engine/job.h"
 #include "sim/engine/slot.h"
@@ -75,6 +76,9 @@ static void extend(const struct hosted_operator *op, uint32_t call, json_t *comm
     const struct sink_env *env = op->run.env_or_null;
     if (call == CALL_OPEN) {
         (void)json_object_update_new(command, deployment_keys(env));
+        job_manager_extend_open(op, command);
+    } else if (call == CALL_CLOSE) {
+        (void)json_object_set_new(command, "ends_job", json_boolean(slot_job(env).is_ending));
     } else if ((call == CALL_WRITE || call == CALL_BARRIER) && !env->job->batch &&
                !host_job(env)->lacks_timestamps) {
         const nanos earliest = slot_earliest_input(env);
@@ -146,12 +150,12 @@ static struct slot_committables committables_of(struct hosted_operator *op, json
     return (struct slot_committables){numbers, count};
 }
 
-static void proceed(struct hosted_operator *op, int delay_ms)
+/* Answers the slot's oldest question. */
+static void proceed(struct hosted_operator *op, int answer)
 {
     hosted_say(
         op->hosted,
-        json_pack(
-            "{s:s,s:i,s:i}", "op", "proceed", "operator", (int)op->number, "delay", delay_ms));
+        json_pack("{s:s,s:i,s:i}", "op", "proceed", "operator", (int)op->number, "answer", answer));
 }
 
 static void hear_call(struct hosted_operator *op, json_t *reply, struct slot_committables list)
@@ -212,6 +216,12 @@ static bool hear(struct hosted_operator *op, json_t *reply)
         slot_acknowledge(env, (uint32_t)number_of(reply, "snapshot"), list, has_state);
     } else if (words_equal(kind, "emitted")) {
         delay_channel(op);
+    } else if (words_equal(kind, "declined")) {
+        slot_decline(env, (uint32_t)number_of(reply, "snapshot"));
+    } else if (words_equal(kind, "event")) {
+        proceed(op, job_manager_loses_event(op));
+    } else if (words_equal(kind, "coordinates")) {
+        proceed(op, job_manager_open_endpoint(op->hosted));
     } else if (words_equal(kind, "isolated")) {
         slot_allow_regions(env);
     } else {

@@ -42,6 +42,26 @@ static const char *const channel_words[] = {
     "what a task has emitted reaches the next task after 700 ms",
 };
 
+static const struct choice_outcome event_outcomes[] = {
+    {"delivered", 60, FAULT_NONE, NULL},
+    {"lost", 1, FAULT_CRASH, "FW12"},
+};
+
+static const char *const event_words[] = {
+    "an event of a coordinator reaches its task",
+    "an event of a coordinator is lost, so its task fails over",
+};
+
+static const struct choice_outcome instance_outcomes[] = {
+    {"one", 11, FAULT_NONE, NULL},
+    {"two", 1, FAULT_NONE, NULL},
+};
+
+static const char *const instance_words[] = {
+    "the job has one instance of the sink",
+    "the job has a second instance of the sink, which gets no records",
+};
+
 const struct choice_site hosted_sites[HOSTED_SITE_COUNT] = {
     [HOSTED_SITE_PROCESS] = {0x0500,
                              ARRAY_COUNT(process_outcomes),
@@ -58,7 +78,17 @@ const struct choice_site hosted_sites[HOSTED_SITE_COUNT] = {
                              "host.channel",
                              channel_outcomes,
                              "how long a channel between two of Flink's tasks takes"},
+    [HOSTED_SITE_EVENT] = {0x0511,
+                           ARRAY_COUNT(event_outcomes),
+                           "host.event",
+                           event_outcomes,
+                           "whether an event of an OperatorCoordinator reaches its task"},
+    [HOSTED_SITE_INSTANCES] = {0x0512,
+                               ARRAY_COUNT(instance_outcomes),
+                               "host.instances",
+                               instance_outcomes,
+                               "how many instances of a Java sink the job has"},
 };
 
 const char *const *const hosted_site_words[HOSTED_SITE_COUNT] = {
-    process_words, thread_words, channel_words};
+    process_words, thread_words, channel_words, event_words, instance_words};

@@ -8,6 +8,8 @@ enum hosted_site {
     HOSTED_SITE_PROCESS = 0,
     HOSTED_SITE_THREADS, /* its outcomes are those of enum shim_order */
     HOSTED_SITE_CHANNEL,
+    HOSTED_SITE_EVENT,
+    HOSTED_SITE_INSTANCES,
     HOSTED_SITE_COUNT,
 };
 

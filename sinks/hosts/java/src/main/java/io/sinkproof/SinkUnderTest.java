@@ -19,6 +19,17 @@ public interface SinkUnderTest<T> {
    */
   Sink<T> sink(Setup setup) throws Exception;
 
+  /**
+   * Builds another instance, with the settings that you would give a second such sink in the same
+   * job, such as another prefix for transactional ids. Some runs add it to the job. It gets no
+   * records.
+   *
+   * @return null, the default, if there is none
+   */
+  default Sink<T> secondSink(Setup setup) throws Exception {
+    return null;
+  }
+
   /** Turns an input row into a record. */
   T record(Row row) throws Exception;
 

@@ -33,6 +33,11 @@ record AttachedSink<T>(SinkUnderTest<T> user, TypeInformation<T> type)
     records.sinkTo(sink).uid("sink");
   }
 
+  /** Adds the sink's second instance, which it must have. */
+  void attachSecond(DataStream<T> noRecords, Setup setup) throws Exception {
+    noRecords.sinkTo(SecondInstance.of(user, setup)).uid("second-sink").name("second instance");
+  }
+
   @Override
   public T record(Row row) throws Exception {
     return user.record(row);

@@ -1,88 +1,131 @@
 package io.sinkproof.flink;
 
+import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
-import org.apache.flink.metrics.groups.OperatorCoordinatorMetricGroup;
-import org.apache.flink.metrics.groups.UnregisteredMetricsGroup;
+import java.util.stream.IntStream;
 import org.apache.flink.runtime.jobgraph.JobVertex;
 import org.apache.flink.runtime.jobgraph.OperatorID;
-import org.apache.flink.runtime.metrics.groups.InternalOperatorCoordinatorMetricGroup;
 import org.apache.flink.runtime.operators.coordination.AcknowledgeCheckpointEvent;
 import org.apache.flink.runtime.operators.coordination.CoordinationRequest;
 import org.apache.flink.runtime.operators.coordination.CoordinationRequestHandler;
-import org.apache.flink.runtime.operators.coordination.CoordinatorStore;
-import org.apache.flink.runtime.operators.coordination.CoordinatorStoreImpl;
 import org.apache.flink.runtime.operators.coordination.OperatorCoordinator;
 import org.apache.flink.runtime.operators.coordination.OperatorEvent;
-import org.apache.flink.util.IOUtils;
+import org.apache.flink.util.ExceptionUtils;
 import org.apache.flink.util.SerializedValue;
 import org.apache.flink.util.concurrent.FutureUtils;
 import org.apache.flink.util.function.RunnableWithException;
 
 /**
- * The OperatorCoordinators of one deployment. The thread of the first slot stands in for the
- * JobManager's main thread, so their requests are that slot's. Any thread may post work for it.
+ * Connects the tasks of one deployment to the coordinators. Any thread may post work, which the
+ * {@link JobManager}'s thread does for as long as the first slot runs.
  */
 final class Coordinators {
-  private record Held(
-      JobVertex vertex, OperatorCoordinator coordinator, List<EventGateway> gateways) {}
-
   private final BlockingQueue<RunnableWithException> work = new LinkedBlockingQueue<>();
-  private final Map<OperatorID, Held> held = new LinkedHashMap<>();
-  private final Map<String, CompletableFuture<Void>> posted = new HashMap<>();
+  private final Map<Long, CompletableFuture<Boolean>> snapshots = new HashMap<>();
+  private final Map<Long, CompletableFuture<Void>> notifications = new HashMap<>();
+  private final List<Execution> tasks = new CopyOnWriteArrayList<>();
+  private final List<EventGateway> gateways = new CopyOnWriteArrayList<>();
+
+  /** The checkpoints of which the coordinators have not heard the outcome. */
+  private final TreeSet<Long> pending = new TreeSet<>();
+
+  private final Plan plan;
   private final boolean exist;
+  private JobManager manager;
   private Slot owner;
-  private int attempt;
+  private Snapshot restored;
+  private boolean followsGlobalFailure;
+  private volatile boolean hasEnded;
 
   Coordinators(Plan plan) {
+    this.plan = plan;
     exist = plan.vertices().stream().anyMatch(each -> !plan.coordinators(each).isEmpty());
   }
 
-  /** Creates them, and serves them until the thread is interrupted. Takes null for no state. */
-  void serve(Slot slot, Plan plan, Snapshot restored) throws Exception {
+  boolean exist() {
+    return exist;
+  }
+
+  /** Takes the first slot, and null for no state. Precedes {@link #serve}. */
+  void begin(Slot slot, Snapshot snapshot, boolean isGlobal) {
     owner = slot;
-    attempt = slot.attempt;
-    new Caller(slot.reporter, new Committables(slot.job, slot.reporter), true).enter();
-    CoordinatorStore store = new CoordinatorStoreImpl();
-    for (JobVertex vertex : plan.vertices()) {
-      for (var serialized : plan.coordinators(vertex)) {
-        var provider = serialized.deserializeValue(slot.userCode.asClassLoader());
-        OperatorID id = provider.getOperatorId();
-        OperatorCoordinator coordinator = provider.create(context(id, vertex, store));
-        held.put(id, new Held(vertex, coordinator, new ArrayList<>()));
-        if (restored != null) {
-          coordinator.resetToCheckpoint(restored.id(), restored.coordinator(id));
+    restored = snapshot;
+    followsGlobalFailure = isGlobal;
+  }
+
+  Slot owner() {
+    return owner;
+  }
+
+  Snapshot restored() {
+    return restored;
+  }
+
+  boolean followsGlobalFailure() {
+    return followsGlobalFailure;
+  }
+
+  boolean runs(JobVertex vertex) {
+    return owner.deployment.runs(plan, vertex);
+  }
+
+  /** Does the work until the first slot stops or {@link #end} is called. */
+  void serve(JobManager jobManager) throws InterruptedException {
+    manager = jobManager;
+    while (isServed()) {
+      RunnableWithException next = work.take();
+      try {
+        if (isServed()) {
+          next.run();
         }
-        coordinator.start();
+      } catch (Throwable e) {
+        manager.fail(e);
       }
-    }
-    while (exist && slot.reporter.isConnected()) {
-      work.take().run();
     }
   }
 
-  /** Call it on the thread that served them. */
-  void close() throws Exception {
-    IOUtils.closeAll(held.values().stream().map(Held::coordinator).toList());
+  void end() {
+    hasEnded = true;
+    work.add(() -> {});
+  }
+
+  /** Tells the coordinators that this deployment's tasks have ended, and its checkpoints too. */
+  void failOver(JobManager jobManager, Coordinators next) throws Exception {
+    gateways.forEach(EventGateway::disconnect);
+    // Only the notifications of tasks can be lost.
+    if (next.restored != null && pending.contains(next.restored.id())) {
+      tell(next.restored.id(), true);
+    }
+    for (JobManager.Held each : jobManager.held.values()) {
+      if (runs(each.vertex()) && next.runs(each.vertex())) {
+        failAttempts(each);
+      }
+    }
+    while (!pending.isEmpty()) {
+      tell(pending.first(), false);
+    }
   }
 
   /** Tells the coordinators of its vertex that a task is being deployed. */
   void register(Execution task) {
+    tasks.add(task);
     post(
         () -> {
-          for (var entry : held.entrySet()) {
-            Held each = entry.getValue();
-            if (each.vertex().getID().equals(task.vertex.getID())) {
-              EventGateway gateway = new EventGateway(task, entry.getKey());
-              each.gateways().add(gateway);
+          for (var entry : manager.held.entrySet()) {
+            if (entry.getValue().vertex().getID().equals(task.vertex.getID())) {
+              EventGateway gateway = new EventGateway(task, entry.getKey(), this::post);
+              gateways.add(gateway);
               task.gateways.add(gateway);
-              each.coordinator().executionAttemptReady(task.index, attempt, gateway);
+              coordinator(entry.getKey()).executionAttemptReady(task.index, owner.attempt, gateway);
             }
           }
         });
@@ -93,7 +136,7 @@ final class Coordinators {
         () -> {
           OperatorEvent event = serialized.deserializeValue(owner.userCode.asClassLoader());
           if (!(event instanceof AcknowledgeCheckpointEvent)) {
-            held.get(operator).coordinator().handleEventFromOperator(task.index, attempt, event);
+            coordinator(operator).handleEventFromOperator(task.index, owner.attempt, event);
           }
         });
   }
@@ -102,7 +145,7 @@ final class Coordinators {
     CompletableFuture<Object> response = new CompletableFuture<>();
     post(
         () -> {
-          var handler = (CoordinationRequestHandler) held.get(operator).coordinator();
+          var handler = (CoordinationRequestHandler) coordinator(operator);
           Object value = request.deserializeValue(owner.userCode.asClassLoader());
           FutureUtils.forward(
               handler.handleCoordinationRequest((CoordinationRequest) value).thenApply(it -> it),
@@ -111,53 +154,105 @@ final class Coordinators {
     return response;
   }
 
-  /** Flink takes their state before any barrier enters the job. Only the first call does so. */
-  synchronized CompletableFuture<Void> checkpoint(Snapshot snapshot) {
-    return posted.computeIfAbsent(
-        "snapshot " + snapshot.id(),
-        key -> {
-          List<CompletableFuture<Void>> parts = new ArrayList<>();
-          return post(() -> held.forEach((id, each) -> parts.add(checkpoint(id, each, snapshot))))
-              .thenCompose(done -> FutureUtils.waitForAll(parts));
-        });
+  /**
+   * Flink takes their state before any barrier enters the job. Only the first call does so. The
+   * result is false if the checkpoint must be aborted.
+   */
+  synchronized CompletableFuture<Boolean> checkpoint(Snapshot snapshot, boolean isNotified) {
+    if (!exist) {
+      return CompletableFuture.completedFuture(true);
+    }
+    return snapshots.computeIfAbsent(snapshot.id(), id -> takeStates(snapshot, isNotified));
   }
 
   /** Only the first call for a checkpoint reaches them. */
   synchronized CompletableFuture<Void> notify(long checkpoint, boolean isComplete) {
-    RunnableWithException notification =
-        () -> {
-          for (Held each : held.values()) {
-            if (isComplete) {
-              Calls.notifyCheckpointComplete(each.coordinator(), checkpoint);
-            } else {
-              each.gateways().forEach(gateway -> gateway.abort(checkpoint));
-              each.coordinator().notifyCheckpointAborted(checkpoint);
-            }
-          }
-        };
-    return posted.computeIfAbsent("notification " + checkpoint, key -> post(notification));
+    return notifications.computeIfAbsent(checkpoint, id -> post(() -> tell(id, isComplete)));
   }
 
-  private CompletableFuture<Void> checkpoint(OperatorID id, Held each, Snapshot snapshot) {
+  private boolean isServed() {
+    return !hasEnded && owner.reporter.isConnected();
+  }
+
+  private OperatorCoordinator coordinator(OperatorID operator) {
+    return manager.held.get(operator).coordinator();
+  }
+
+  /** The attempts that failed come before those that Flink cancels, which have no reason. */
+  private void failAttempts(JobManager.Held held) {
+    Throwable[] reasons = new Throwable[held.vertex().getParallelism()];
+    for (Execution task : tasks) {
+      if (task.vertex.getID().equals(held.vertex().getID())) {
+        reasons[task.index] = task.reasonOfEnd();
+      }
+    }
+    IntStream.range(0, reasons.length)
+        .boxed()
+        .sorted(Comparator.comparing(index -> reasons[index] == null))
+        .forEach(
+            index ->
+                held.coordinator().executionAttemptFailed(index, owner.attempt, reasons[index]));
+  }
+
+  private void tell(long checkpoint, boolean isComplete) throws Exception {
+    pending.subSet(isComplete ? Long.MIN_VALUE : checkpoint, true, checkpoint, true).clear();
+    if (!isComplete) {
+      gateways.forEach(gateway -> gateway.abort(checkpoint));
+    }
+    for (JobManager.Held each : manager.held.values()) {
+      if (isComplete) {
+        Calls.notifyCheckpointComplete(each.coordinator(), checkpoint);
+      } else {
+        each.coordinator().notifyCheckpointAborted(checkpoint);
+      }
+    }
+  }
+
+  private CompletableFuture<Boolean> takeStates(Snapshot snapshot, boolean isNotified) {
+    List<CompletableFuture<Void>> parts = new ArrayList<>();
+    RunnableWithException ask =
+        () -> {
+          if (isNotified) {
+            pending.add(snapshot.id());
+          }
+          for (OperatorID operator : manager.held.keySet()) {
+            parts.add(takeState(operator, snapshot));
+          }
+        };
+    return post(ask)
+        .thenCompose(asked -> FutureUtils.waitForAll(parts))
+        .handle((done, failure) -> failure)
+        .thenCompose(this::conclude);
+  }
+
+  private CompletableFuture<Void> takeState(OperatorID operator, Snapshot snapshot)
+      throws Exception {
     CompletableFuture<byte[]> state = new CompletableFuture<>();
-    List<EventGateway> gateways = List.copyOf(each.gateways());
     CompletableFuture<Void> stored =
         state.thenAccept(
             bytes -> {
-              gateways.forEach(gateway -> gateway.close(snapshot.id()));
-              snapshot.addCoordinator(id, bytes);
+              gateways.stream()
+                  .filter(gateway -> gateway.operator.equals(operator))
+                  .forEach(gateway -> gateway.close(snapshot.id()));
+              snapshot.addCoordinator(operator, bytes);
             });
-    state.exceptionally(
-        failure -> {
-          fail(failure);
-          return null;
-        });
-    try {
-      each.coordinator().checkpointCoordinator(snapshot.id(), state);
-    } catch (Exception e) {
-      state.completeExceptionally(e);
-    }
+    coordinator(operator).checkpointCoordinator(snapshot.id(), state);
     return stored;
+  }
+
+  /**
+   * Follows the events that were sent before the snapshot. Flink's CheckpointFailureManager ignores
+   * a coordinator's refusal, unless its cause is an IOException.
+   */
+  private CompletableFuture<Boolean> conclude(Throwable failure) {
+    RunnableWithException count =
+        () -> {
+          if (ExceptionUtils.findThrowable(failure, IOException.class).isPresent()) {
+            manager.fail(ExceptionUtils.stripCompletionException(failure));
+          }
+        };
+    return post(count)
+        .thenApply(done -> failure == null && gateways.stream().allMatch(EventGateway::isIntact));
   }
 
   private CompletableFuture<Void> post(RunnableWithException action) {
@@ -172,25 +267,5 @@ final class Coordinators {
       done.complete(null);
     }
     return done;
-  }
-
-  private void fail(Throwable failure) {
-    owner.reporter.fail(Slot.COORDINATOR, failure);
-  }
-
-  private OperatorCoordinator.Context context(
-      OperatorID id, JobVertex vertex, CoordinatorStore store) {
-    OperatorCoordinatorMetricGroup metrics =
-        new InternalOperatorCoordinatorMetricGroup(new UnregisteredMetricsGroup());
-    return new Facade<>(OperatorCoordinator.Context.class)
-        .returns("getJobID", owner.jobId)
-        .returns("getOperatorId", id)
-        .returns("metricGroup", metrics)
-        .returns("currentParallelism", vertex.getParallelism())
-        .returns("getUserCodeClassloader", owner.userCode.asClassLoader())
-        .returns("getCoordinatorStore", store)
-        .returns("isConcurrentExecutionAttemptsSupported", false)
-        .does("failJob", arguments -> fail((Throwable) arguments[0]))
-        .build();
   }
 }

@@ -37,6 +37,7 @@ final class Deployment {
   private final Map<Producer, List<Gate.Channel>> outputs = new HashMap<>();
   private final List<Waiter> waiters = new ArrayList<>();
   private List<String> outline;
+  private Layout layout;
   private Coordinators coordinators;
   private boolean isolatesSlots;
 
@@ -48,9 +49,10 @@ final class Deployment {
   }
 
   /** Each slot has a plan of its own, for its endpoint. The first one shapes the channels. */
-  synchronized void join(Plan plan) throws Refusal {
+  synchronized void join(Plan plan, Layout operators) throws Refusal {
     if (outline == null) {
       outline = plan.outline();
+      layout = operators;
       coordinators = new Coordinators(plan);
       isolatesSlots = plan.isolatesSlots();
       for (JobVertex vertex : plan.vertices()) {
@@ -66,6 +68,10 @@ final class Deployment {
   /** In batch mode, Flink does not run a task again whose results are still there. */
   boolean runs(Plan plan, JobVertex vertex) {
     return written == null || plan.commits(vertex);
+  }
+
+  synchronized Layout layout() {
+    return layout;
   }
 
   synchronized Coordinators coordinators() {

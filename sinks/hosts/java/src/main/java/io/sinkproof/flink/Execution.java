@@ -18,6 +18,7 @@ import org.apache.flink.runtime.scheduler.strategy.ExecutionVertexID;
 import org.apache.flink.streaming.runtime.tasks.ExceptionInChainedOperatorException;
 import org.apache.flink.streaming.runtime.tasks.TimerException;
 import org.apache.flink.util.ExceptionUtils;
+import org.apache.flink.util.FlinkException;
 import org.apache.flink.util.concurrent.FutureUtils;
 
 /** One attempt of a subtask: a thread that runs a {@link DrivenTask}, as Flink's Task does. */
@@ -163,6 +164,13 @@ final class Execution {
   /** Returns the first failure, or null. */
   Throwable failure() {
     return failure;
+  }
+
+  /** Returns what its coordinators are told of its end: null if it was only cancelled. */
+  Throwable reasonOfEnd() {
+    return failure == null && slot.isKilled()
+        ? new FlinkException("The TaskManager is no longer reachable")
+        : failure;
   }
 
   /** Names the failure after the user's method if it is known, and otherwise after the task. */

@@ -28,6 +28,18 @@ final class Host {
       StateHolders.clear();
       return;
     }
+    if (command.op().equals("end_job")) {
+      job.closeJobManager();
+      return;
+    }
+    if (command.op().equals("export")) {
+      replies.accept(job.export(command));
+      return;
+    }
+    if (command.op().equals("import")) {
+      job.accept(command);
+      return;
+    }
     if (command.op().equals("holders")) {
       replies.accept(StateHolders.find(command));
       return;
@@ -44,8 +56,8 @@ final class Host {
       return;
     }
     switch (command.op()) {
-      case "close" -> operator.stop(false);
-      case "kill" -> operator.stop(true);
+      case "close" -> operator.stop(false, command.flag("ends_job"));
+      case "kill" -> operator.stop(true, false);
       default -> operator.submit(command);
     }
   }

@@ -4,11 +4,14 @@ import io.sinkproof.Contract;
 import io.sinkproof.Setup;
 import io.sinkproof.StreamUnderTest;
 import io.sinkproof.jvm.Command;
+import io.sinkproof.jvm.Failures;
 import io.sinkproof.jvm.Refusal;
 import io.sinkproof.jvm.Seeds;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** The user's operators on Flink's own tasks, and what their slots share during a run. */
 final class Job<T> {
@@ -30,6 +33,10 @@ final class Job<T> {
   private boolean hasCommitter;
   private Deployment lastFromStart;
   private long committableCount;
+  private JobManager manager;
+
+  /** The command that brought a snapshot from another process, or null. */
+  private Command imported;
 
   Job(StreamUnderTest<T> user, String name) {
     this.user = user;
@@ -73,6 +80,9 @@ final class Job<T> {
       // Any operator may commit when it is notified of a checkpoint.
       boolean commits = hasCommitter || !isSink() && hello.get("guarantee").equals("exactly-once");
       hello.put("committer", plan.hasGlobalCommitter() ? "global" : commits ? "subtask" : "none");
+      if (user instanceof AttachedSink<T> sink && SecondInstance.of(sink.user(), setup) != null) {
+        hello.put("second_instance", true);
+      }
     } else {
       hasCommitter = (isSink() || user instanceof Planned) && !declaredCommitters.equals("none");
     }
@@ -93,7 +103,7 @@ final class Job<T> {
     Plan.Settings settings = Plan.Settings.of(open);
     enter(setup);
     if (kept != null) {
-      return kept.get(setup, open.options(), settings);
+      return kept.get(setup, open.options(), settings.withAlternatingDraws());
     }
     Plan plan = translate(setup, settings);
     if (isSink() && declaredCommitters != null && hasCommitter == plan.committers().isEmpty()) {
@@ -110,6 +120,8 @@ final class Job<T> {
     deployments.clear();
     lastFromStart = null;
     committableCount = 0;
+    imported = null;
+    closeJobManager();
   }
 
   synchronized long nextCommittable() {
@@ -127,19 +139,67 @@ final class Job<T> {
   }
 
   /** Returns where the state of a barrier goes. */
-  synchronized Snapshot snapshot(Command barrier) {
+  synchronized Snapshot snapshot(Command barrier, Layout layout) {
     return snapshots.computeIfAbsent(
-        barrier.number("snapshot"), number -> new Snapshot(number, barrier.number("checkpoint")));
+        barrier.number("snapshot"),
+        number -> new Snapshot(number, barrier.number("checkpoint"), layout));
   }
 
-  /** Returns null if the slot starts without state. */
-  synchronized Snapshot restore(Command open, Plan plan) throws Refusal {
-    Snapshot snapshot = snapshots.get(open.number("snapshot"));
-    if (snapshot != null && !snapshot.fits(plan)) {
-      throw new Refusal(
-          "checkpoint " + snapshot.id() + " has state of an operator that the job no longer has");
+  /** Returns null if the slot starts without state. Throws where Flink would refuse the state. */
+  synchronized Snapshot restore(Command open, Layout layout) throws IOException, Refusal {
+    long number = open.number("snapshot");
+    if (imported != null && imported.number("snapshot") == number) {
+      snapshots.put(number, Handover.read(imported));
+      imported = null;
     }
-    return snapshot;
+    return snapshots.containsKey(number) ? snapshots.get(number).inheritedBy(layout) : null;
+  }
+
+  /** Answers the command {@code export}. */
+  synchronized Map<String, Object> export(Command command) {
+    Map<String, Object> reply = new HashMap<>(command.keys());
+    reply.putAll(Map.of("op", "exported", "committable_count", committableCount));
+    try {
+      reply.putAll(Handover.write(snapshots.get(command.number("snapshot"))));
+    } catch (IOException | RuntimeException | LinkageError e) {
+      reply.put("error", Failures.summary(e));
+    }
+    return reply;
+  }
+
+  /** Takes the command {@code import}. The restore fails if this Flink cannot read the state. */
+  synchronized void accept(Command command) {
+    imported = command;
+    committableCount = command.number("committable_count");
+  }
+
+  /** Has the JobManager serve the deployment of this first slot. Takes null for no state. */
+  void coordinate(Slot slot, Command open, Plan plan, Snapshot restored) {
+    Coordinators coordinators = slot.deployment.coordinators();
+    coordinators.begin(slot, restored, open.flag("global_failover"));
+    synchronized (this) {
+      if (manager != null && manager.survives(open, plan)) {
+        manager.serve(coordinators);
+        return;
+      }
+    }
+    long port = coordinators.exist() ? slot.reporter.askPort() : 0;
+    synchronized (this) {
+      if (slot.reporter.isConnected()) {
+        closeJobManager();
+        if (coordinators.exist()) {
+          manager = new JobManager(open, port, plan);
+          manager.serve(coordinators);
+        }
+      }
+    }
+  }
+
+  /** Returns a future that completes when the coordinators, if there are any, are closed. */
+  synchronized CompletableFuture<Void> closeJobManager() {
+    JobManager last = manager;
+    manager = null;
+    return last == null ? CompletableFuture.completedFuture(null) : last.close();
   }
 
   private void enter(Setup setup) throws Refusal {

@@ -20,25 +20,29 @@ import org.apache.flink.util.SerializedValue;
  * The job graph of the user's operators, as Flink translates it.
  *
  * @param vertices in topological order. The first receives sinkproof's records.
+ * @param operators in the order in which they were added
  * @param committers the vertices that have a Sink V2's committer, and all that follow them
  * @param adapter applied to each serialized part of the graph before a task reads it
  */
 record Plan(
     JobGraph job,
     List<JobVertex> vertices,
+    List<Layout.Operator> operators,
     Set<JobVertexID> committers,
     boolean hasGlobalCommitter,
     UnaryOperator<byte[]> adapter) {
 
-  /** The job's settings that vary between runs. */
+  /** The job's settings that vary between runs. Each submission draws other random values. */
   record Settings(
       int parallelism,
       int maxParallelism,
       boolean chained,
       boolean reusesObjects,
       boolean batch,
-      boolean checkpoints) {
-    static final Settings USUAL = new Settings(2, 128, true, false, false, true);
+      boolean checkpoints,
+      boolean hasSecondInstance,
+      long submission) {
+    static final Settings USUAL = new Settings(2, 128, true, false, false, true, false, 1);
 
     /** The maximum parallelism stays the same in a run, so that keyed state can be rescaled. */
     static Settings of(Command open) {
@@ -48,7 +52,22 @@ record Plan(
           open.flag("chained"),
           open.flag("object_reuse"),
           open.flag("batch"),
-          open.flag("checkpoints"));
+          open.flag("checkpoints"),
+          open.flag("second_instance"),
+          open.number("submission"));
+    }
+
+    /** For a plan that is kept. A job then still differs from the one submitted before it. */
+    Settings withAlternatingDraws() {
+      return new Settings(
+          parallelism,
+          maxParallelism,
+          chained,
+          reusesObjects,
+          batch,
+          checkpoints,
+          hasSecondInstance,
+          submission % 2);
     }
   }
 
@@ -77,12 +96,16 @@ record Plan(
   }
 
   Plan adaptedBy(UnaryOperator<byte[]> other) {
-    return new Plan(job, vertices, committers, hasGlobalCommitter, other);
+    return new Plan(job, vertices, operators, committers, hasGlobalCommitter, other);
+  }
+
+  Layout layout(Command open) {
+    return new Layout(open.number("submission"), open.count("parallelism"), operators, false);
   }
 
   /** Returns the edges from other tasks. */
   List<JobEdge> inputs(JobVertex vertex) {
-    return vertex == vertices.get(0) ? List.of() : vertex.getInputs();
+    return vertex.getInputs().stream().filter(edge -> vertices.contains(producer(edge))).toList();
   }
 
   boolean commits(JobVertex vertex) {

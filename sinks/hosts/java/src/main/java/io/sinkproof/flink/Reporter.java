@@ -53,10 +53,20 @@ final class Reporter {
     return ask(Map.of("op", "emitted"));
   }
 
+  /** Returns whether a coordinator's event is lost. sinkproof then restarts the job. */
+  boolean askIsLost() {
+    return ask(Map.of("op", "event")) != 0;
+  }
+
+  /** Returns the port of an endpoint for a new JobManager, and has the last one cut off. */
+  long askPort() {
+    return ask(Map.of("op", "coordinates"));
+  }
+
   /** Takes the answer to the oldest question. */
-  synchronized void proceed(long delay) {
+  synchronized void proceed(long answer) {
     if (!questions.isEmpty()) {
-      questions.remove().complete(delay);
+      questions.remove().complete(answer);
     }
   }
 

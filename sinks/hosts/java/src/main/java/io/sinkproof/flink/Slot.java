@@ -23,9 +23,6 @@ import org.apache.flink.types.RowKind;
  * each vertex. sinkproof sees it as one operator: it has one endpoint, and it crashes as a whole.
  */
 final class Slot {
-  /** What a failure is attributed to. */
-  static final String COORDINATOR = "an OperatorCoordinator";
-
   /** Flink's default for task.cancellation.interval. */
   private static final Duration INTERRUPT_INTERVAL = Duration.ofSeconds(30);
 
@@ -50,6 +47,7 @@ final class Slot {
   private volatile Mode mode;
   private volatile boolean killed;
   private volatile boolean finishes;
+  private volatile boolean endsJob;
   private RecordSource<?> records;
   private boolean isInterruptible = true; // Guarded by this.
 
@@ -82,15 +80,16 @@ final class Slot {
         userCode.acquire();
         thread.start();
       }
-      case "proceed" -> reporter.proceed(command.number("delay"));
+      case "proceed" -> reporter.proceed(command.number("answer"));
       case "write" -> write(command);
       default -> mode.perform(command).thenRun(reporter::returned);
     }
   }
 
   /** Ends the attempt, which then replies {@code closed}. */
-  synchronized void stop(boolean kill) {
+  synchronized void stop(boolean kill, boolean isEndOfJob) {
     killed |= kill;
+    endsJob |= isEndOfJob;
     if (!stopped.isDone()) {
       finishes = !kill && reporter.isConnected() && mode != null && mode.mayFinish();
       reporter.disconnect();
@@ -102,18 +101,23 @@ final class Slot {
     }
   }
 
+  boolean isKilled() {
+    return killed;
+  }
+
   private void run() {
     String call = job.planningCall();
-    Coordinators served = null;
     try {
       Plan plan = job.plan(open);
-      Snapshot snapshot = job.restore(open, plan);
-      deploy(plan, snapshot);
+      Layout layout = plan.layout(open);
+      call = "restore";
+      Snapshot snapshot = job.restore(open, layout);
+      call = job.planningCall();
+      deployment.join(plan, layout);
       if (open.count("subtask") == 0) {
-        call = COORDINATOR;
-        served = deployment.coordinators();
-        served.serve(this, plan, snapshot);
+        job.coordinate(this, open, plan, snapshot);
       }
+      deploy(plan, snapshot);
     } catch (Throwable e) {
       reporter.fail(call, e);
     }
@@ -124,12 +128,8 @@ final class Slot {
     stopped.join();
     Map<String, Object> reply = new HashMap<>(Map.of("op", "closed"));
     endTasks().ifPresent(failure -> reply.put("exception", Failures.summary(failure)));
-    try {
-      if (served != null) {
-        served.close();
-      }
-    } catch (Exception e) {
-      e.printStackTrace(); // Flink only logs it.
+    if (endsJob && open.count("subtask") == 0) {
+      job.closeJobManager().join();
     }
     if (KafkaQuirks.closeAdminClients(thread.getThreadGroup())) {
       reply.put("note", "close() left a Kafka AdminClient running, which sinkproof closed");
@@ -140,7 +140,6 @@ final class Slot {
 
   private void deploy(Plan plan, Snapshot snapshot) throws Exception {
     int slots = open.count("parallelism");
-    deployment.join(plan);
     records = new RecordSource<>(job.user(), open.flag("object_reuse"));
     for (JobVertex vertex : plan.vertices()) {
       int end = deployment.runs(plan, vertex) ? vertex.getParallelism() : 0;

@@ -1,5 +1,6 @@
 package io.sinkproof.flink;
 
+import io.sinkproof.jvm.Refusal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -25,16 +26,21 @@ import org.apache.flink.runtime.state.StreamStateHandle;
 
 /** The serialized state of all operators at one checkpoint. Flink's own code redistributes it. */
 final class Snapshot {
+  /** An operator's state and committables, by subtask. */
+  record Part(
+      Map<Integer, OperatorSubtaskState> states, Map<Integer, List<Committables.Held>> held) {}
+
   private final long number;
   private final long id;
-  private final Map<OperatorID, Map<Integer, OperatorSubtaskState>> states = new HashMap<>();
+  private final Layout layout;
+  private final Map<OperatorID, Part> parts = new HashMap<>();
   private final Map<OperatorID, byte[]> coordinators = new HashMap<>();
-  private final Map<OperatorID, Map<Integer, List<Committables.Held>>> held = new HashMap<>();
 
   /** Takes its number in the journal, and that which the tasks see. A later job may reuse that. */
-  Snapshot(long number, long id) {
+  Snapshot(long number, long id, Layout layout) {
     this.number = number;
     this.id = id;
+    this.layout = layout;
   }
 
   long number() {
@@ -43,6 +49,15 @@ final class Snapshot {
 
   long id() {
     return id;
+  }
+
+  /** Returns the operators of the job that took it. */
+  Layout layout() {
+    return layout;
+  }
+
+  synchronized Part part(OperatorID operator) {
+    return parts.computeIfAbsent(operator, key -> new Part(new TreeMap<>(), new TreeMap<>()));
   }
 
   synchronized void addCoordinator(OperatorID operator, byte[] state) {
@@ -62,14 +77,13 @@ final class Snapshot {
       int index,
       TaskStateSnapshot task,
       Map<OperatorID, List<Committables.Held>> committables) {
-    committables.forEach(
-        (owner, list) -> held.computeIfAbsent(owner, key -> new TreeMap<>()).put(index, list));
+    committables.forEach((owner, list) -> part(owner).held().put(index, list));
     boolean holdsData = coordinators.values().stream().anyMatch(it -> it != null && it.length > 0);
     for (OperatorIDPair ids : vertex.getOperatorIDs()) {
       OperatorID operator = ids.getGeneratedOperatorID();
       OperatorSubtaskState state = task == null ? null : task.getSubtaskStateByOperatorID(operator);
       state = state == null ? OperatorSubtaskState.builder().build() : state;
-      states.computeIfAbsent(operator, key -> new TreeMap<>()).put(index, state);
+      part(operator).states().put(index, state);
       holdsData |= !committables.containsKey(operator) && holdsData(state);
     }
     return holdsData;
@@ -77,14 +91,14 @@ final class Snapshot {
 
   synchronized boolean hasState(JobVertex vertex) {
     return vertex.getOperatorIDs().stream()
-        .map(ids -> states.getOrDefault(ids.getGeneratedOperatorID(), Map.of()))
+        .map(ids -> part(ids.getGeneratedOperatorID()).states())
         .flatMap(subtasks -> subtasks.values().stream())
         .anyMatch(OperatorSubtaskState::hasState);
   }
 
   /** Returns the committables that a subtask may get: its own, or any after rescaling. */
   synchronized List<Committables.Held> committables(OperatorID owner, JobVertex vertex, int index) {
-    Map<Integer, List<Committables.Held>> old = held.getOrDefault(owner, Map.of());
+    Map<Integer, List<Committables.Held>> old = part(owner).held();
     return old.size() == vertex.getParallelism()
         ? old.get(index)
         : old.values().stream().flatMap(List::stream).toList();
@@ -101,7 +115,7 @@ final class Snapshot {
     TaskStateSnapshot task = new TaskStateSnapshot();
     for (OperatorIDPair ids : vertex.getOperatorIDs()) {
       OperatorID operator = ids.getGeneratedOperatorID();
-      var old = List.copyOf(states.getOrDefault(operator, Map.of()).values());
+      var old = List.copyOf(part(operator).states().values());
       if (old.isEmpty()) {
         continue;
       }
@@ -120,16 +134,34 @@ final class Snapshot {
     return new JobManagerTaskRestore(id, task);
   }
 
-  /** Returns whether the plan has every operator that has state here, as Flink requires. */
-  synchronized boolean fits(Plan plan) {
-    List<OperatorID> present =
-        plan.vertices().stream()
-            .flatMap(vertex -> vertex.getOperatorIDs().stream())
-            .map(OperatorIDPair::getGeneratedOperatorID)
-            .toList();
-    return states.entrySet().stream()
-        .filter(entry -> entry.getValue().values().stream().anyMatch(Snapshot::holdsData))
-        .allMatch(entry -> present.contains(entry.getKey()));
+  /** Returns the same state for the operators of a later job. See {@link Layout#heirOf}. */
+  synchronized Snapshot inheritedBy(Layout later) throws Refusal {
+    Snapshot copy = new Snapshot(number, id, later);
+    for (Layout.Operator operator : layout.operators()) {
+      OperatorID old = operator.running();
+      boolean hasState =
+          coordinators.get(old) != null
+              || part(old).states().values().stream().anyMatch(OperatorSubtaskState::hasState);
+      later
+          .heirOf(layout, operator, hasState, holdsData(old))
+          .ifPresent(
+              heir -> {
+                copy.parts.put(heir.running(), part(old));
+                copy.coordinators.put(heir.running(), coordinators.get(old));
+              });
+    }
+    return copy;
+  }
+
+  /** Returns whether the state of any operator has an entry. */
+  synchronized boolean holdsData() {
+    return layout.operators().stream().anyMatch(operator -> holdsData(operator.running()));
+  }
+
+  private boolean holdsData(OperatorID operator) {
+    byte[] coordinator = coordinators.get(operator);
+    return coordinator != null && coordinator.length > 0
+        || part(operator).states().values().stream().anyMatch(state -> holdsData(state));
   }
 
   private static boolean holdsData(OperatorSubtaskState state) {

@@ -33,7 +33,7 @@ final class StreamingMode implements Mode {
 
   private final Slot slot;
   private final List<Execution> executions;
-  private final Execution head;
+  private final List<Execution> heads;
   private final boolean takesCheckpoints;
   private final Map<Long, Pending> pending = new HashMap<>();
   private long lastCompleted;
@@ -43,7 +43,7 @@ final class StreamingMode implements Mode {
     this.slot = slot;
     this.executions = executions;
     this.takesCheckpoints = takesCheckpoints;
-    head = executions.get(0);
+    heads = executions.stream().filter(it -> it == executions.get(0) || !it.hasChannels()).toList();
   }
 
   @Override
@@ -72,24 +72,35 @@ final class StreamingMode implements Mode {
   }
 
   private CompletableFuture<?> barrier(Command command) {
-    Snapshot snapshot = slot.job.snapshot(command);
+    Snapshot snapshot = slot.job.snapshot(command, slot.deployment.layout());
     slot.deployment.snapshots.put(snapshot.id(), snapshot);
     String kind = command.text("kind");
     var barrier = new CheckpointBarrier(snapshot.id(), System.currentTimeMillis(), options(kind));
+    heads.forEach(head -> head.advance(command));
+    boolean wasEnding = mayFinish;
+    return slot.deployment
+        .coordinators()
+        .checkpoint(snapshot, !kind.equals("savepoint"))
+        .thenCompose(
+            isTaken -> {
+              if (!isTaken) {
+                slot.reporter.tell(Map.of("op", "declined", "snapshot", snapshot.number()));
+                return FutureUtils.completedVoidFuture();
+              }
+              var passed = Execution.all(heads, head -> pass(head, barrier, kind.equals("stop")));
+              return wasEnding ? settled(passed) : passed;
+            });
+  }
+
+  private static CompletableFuture<Void> pass(
+      Execution head, CheckpointBarrier barrier, boolean stops) {
     CompletableFuture<Void> passed = new CompletableFuture<>();
-    head.advance(command);
-    if (kind.equals("stop")) {
+    if (stops) {
       head.endData(StopMode.NO_DRAIN);
     }
-    slot.deployment
-        .coordinators()
-        .checkpoint(snapshot)
-        .thenRun(
-            () -> {
-              head.gate.give(barrier);
-              head.gate.run(() -> passed.complete(null));
-            });
-    return mayFinish ? settled(passed) : passed;
+    head.gate.give(barrier);
+    head.gate.run(() -> passed.complete(null));
+    return passed;
   }
 
   private static CheckpointOptions options(String kind) {
@@ -122,8 +133,10 @@ final class StreamingMode implements Mode {
   }
 
   private CompletableFuture<?> end() {
-    head.endData(StopMode.DRAIN);
-    return takesCheckpoints ? head.ended : settled(Execution.all(executions, each -> each.ended));
+    heads.forEach(head -> head.endData(StopMode.DRAIN));
+    return takesCheckpoints
+        ? Execution.all(heads, each -> each.ended)
+        : settled(Execution.all(executions, each -> each.ended));
   }
 
   private CompletableFuture<?> notifyComplete(long checkpoint, boolean isFinal) {
@@ -145,7 +158,7 @@ final class StreamingMode implements Mode {
     return executions.stream().map(it -> (CompletableFuture<Void>) call.apply(it.task())).toList();
   }
 
-  private CompletableFuture<?> settled(CompletableFuture<?> step) {
+  private CompletableFuture<Void> settled(CompletableFuture<?> step) {
     List<Gate> gates = executions.stream().map(each -> each.gate).toList();
     return step.thenCompose(done -> slot.deployment.idle(gates)).thenRun(() -> mayFinish = true);
   }

@@ -3,6 +3,7 @@ package io.sinkproof.flink;
 import io.sinkproof.Setup;
 import io.sinkproof.StreamUnderTest;
 import io.sinkproof.jvm.Refusal;
+import io.sinkproof.jvm.Seeds;
 import java.io.NotSerializableException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,12 +24,14 @@ import org.apache.flink.configuration.PipelineOptions;
 import org.apache.flink.runtime.jobgraph.JobGraph;
 import org.apache.flink.runtime.jobgraph.JobVertex;
 import org.apache.flink.runtime.jobgraph.JobVertexID;
+import org.apache.flink.runtime.jobgraph.OperatorID;
 import org.apache.flink.runtime.state.storage.JobManagerCheckpointStorage;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.graph.StreamConfig;
 import org.apache.flink.streaming.api.graph.StreamEdge;
 import org.apache.flink.streaming.api.graph.StreamGraph;
+import org.apache.flink.streaming.api.graph.StreamGraphHasherV2;
 import org.apache.flink.streaming.api.graph.StreamNode;
 import org.apache.flink.streaming.api.graph.StreamingJobGraphGenerator;
 import org.apache.flink.streaming.api.operators.SimpleOperatorFactory;
@@ -38,6 +41,7 @@ import org.apache.flink.streaming.runtime.partitioner.ForwardPartitioner;
 import org.apache.flink.streaming.runtime.partitioner.GlobalPartitioner;
 import org.apache.flink.streaming.runtime.tasks.OneInputStreamTask;
 import org.apache.flink.util.ExceptionUtils;
+import org.apache.flink.util.StringUtils;
 
 /** Has Flink translate the user's operators into a {@link Plan}. */
 final class Translator {
@@ -46,20 +50,32 @@ final class Translator {
 
   private static final Pattern PLAN_NODE = Pattern.compile("\\[\\d+]");
 
+  /** Has a uid that the planner made with table.exec.uid.generation=ALWAYS. */
+  private static final Pattern PLANNER_UID = Pattern.compile("(.*\\W)?\\d+_[a-z].*");
+
   private Translator() {}
 
   static <T> Plan translate(StreamUnderTest<T> user, Setup setup, Plan.Settings settings)
       throws Exception {
+    return Seeds.withOtherDraws(settings.submission(), () -> build(user, setup, settings));
+  }
+
+  private static <T> Plan build(StreamUnderTest<T> user, Setup setup, Plan.Settings settings)
+      throws Exception {
     try {
       StreamExecutionEnvironment environment = environment(settings);
-      user.attach(input(environment, user.type()), setup);
+      List<Integer> inputs = new ArrayList<>();
+      user.attach(input(environment, user.type(), inputs), setup);
+      if (settings.hasSecondInstance() && user instanceof AttachedSink<T> sink) {
+        sink.attachSecond(input(environment, user.type(), inputs), setup);
+      }
       StreamGraph graph = environment.getStreamGraph();
       graph.setAllVerticesInSameSlotSharingGroupByDefault(true); // Also in batch mode.
       if (!settings.batch()) {
         // State stays in memory as bytes, without the limit on its size that Flink has there.
         graph.setCheckpointStorage(new JobManagerCheckpointStorage(Integer.MAX_VALUE));
       }
-      return plan(graph);
+      return plan(graph, inputs, user instanceof Planned);
     } catch (RuntimeException e) {
       var cause = ExceptionUtils.findThrowable(e, NotSerializableException.class);
       if (cause.isPresent()) {
@@ -97,46 +113,80 @@ final class Translator {
 
   @SuppressWarnings("unchecked") // The source never runs.
   private static <T> DataStream<T> input(
-      StreamExecutionEnvironment environment, TypeInformation<T> type) {
+      StreamExecutionEnvironment environment, TypeInformation<T> type, List<Integer> inputs) {
     var source = (Source<T, ?, ?>) new NumberSequenceSource(0, 0);
-    return environment
-        .fromSource(source, WatermarkStrategy.noWatermarks(), "input", type)
-        .disableChaining();
+    DataStream<T> input =
+        environment
+            .fromSource(source, WatermarkStrategy.noWatermarks(), "input", type)
+            .uid("sinkproof-input-" + inputs.size())
+            .disableChaining();
+    inputs.add(input.getId());
+    return input;
   }
 
-  private static Plan plan(StreamGraph graph) throws Refusal {
+  private static Plan plan(StreamGraph graph, List<Integer> inputs, boolean isSql) throws Refusal {
     List<StreamNode> nodes = new ArrayList<>(graph.getStreamNodes());
+    nodes.removeIf(node -> inputs.contains(node.getId()));
     nodes.sort(Comparator.comparingInt(StreamNode::getId));
-    if (nodes.size() < 2) {
+    if (nodes.isEmpty()) {
       throw new Refusal("attach added no operator to the stream");
     }
     Set<Integer> committers = new HashSet<>();
     boolean isGlobal = false;
-    for (int i = 0; i < nodes.size(); i++) {
-      StreamNode node = nodes.get(i);
-      if (i > 0) {
-        requireSupported(node);
-      }
-      // A generated id depends on chaining, which a change of parallelism can alter.
-      if (node.getTransformationUID() == null) {
-        graph.setTransformationUID(node.getId(), "sinkproof-" + i);
-      }
+    for (StreamNode node : nodes) {
+      requireSupported(node);
       if (node.getOperatorFactory() instanceof CommitterOperatorFactory) {
         committers.add(startOfChain(graph, node).getId());
         isGlobal |= node.getParallelism() == 1 || followsGlobalEdge(graph, node);
       }
     }
+    List<Layout.Operator> operators = identify(graph, nodes, isSql);
     JobGraph job = StreamingJobGraphGenerator.createJobGraph(graph);
-    List<JobVertex> vertices = job.getVerticesSortedTopologicallyFromSources();
-    vertices.forEach(vertex -> vertex.setName(plainName(vertex.getName())));
-    if (onlyForwards(graph, nodes.get(0))) {
-      vertices = vertices.subList(1, vertices.size());
-    } else {
-      StreamConfig source = new StreamConfig(vertices.get(0).getConfiguration());
-      source.setStreamOperatorFactory(SimpleOperatorFactory.of(new StreamMap<>(new Forward())));
-      source.serializeAllConfigs();
+    List<JobVertex> all = job.getVerticesSortedTopologicallyFromSources();
+    all.forEach(vertex -> vertex.setName(plainName(vertex.getName())));
+    List<JobVertex> vertices = new ArrayList<>();
+    for (int input : inputs) {
+      Set<JobVertexID> fed = from(Set.of(input), all);
+      List<JobVertex> branch = all.stream().filter(each -> fed.contains(each.getID())).toList();
+      if (onlyForwards(graph, graph.getStreamNode(input))) {
+        branch = branch.subList(1, branch.size());
+      } else {
+        StreamConfig source = new StreamConfig(branch.get(0).getConfiguration());
+        source.setStreamOperatorFactory(SimpleOperatorFactory.of(new StreamMap<>(new Forward())));
+        source.serializeAllConfigs();
+      }
+      vertices.addAll(branch);
     }
-    return new Plan(job, vertices, from(committers, vertices), isGlobal, UnaryOperator.identity());
+    return new Plan(
+        job, vertices, operators, from(committers, vertices), isGlobal, UnaryOperator.identity());
+  }
+
+  /** Notes the ids that Flink generates, and then gives each operator without a uid one. */
+  private static List<Layout.Operator> identify(
+      StreamGraph graph, List<StreamNode> nodes, boolean isSql) {
+    var ids = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
+    List<String> uids = nodes.stream().map(StreamNode::getTransformationUID).toList();
+    for (int i = 0; i < nodes.size(); i++) {
+      if (uids.get(i) == null) {
+        graph.setTransformationUID(nodes.get(i).getId(), "sinkproof-" + (i + 1));
+      }
+    }
+    var running = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
+    List<Layout.Operator> operators = new ArrayList<>();
+    for (int i = 0; i < nodes.size(); i++) {
+      StreamNode node = nodes.get(i);
+      String alias = node.getUserHash();
+      operators.add(
+          new Layout.Operator(
+              new OperatorID(running.get(node.getId())),
+              new OperatorID(ids.get(node.getId())),
+              alias == null ? null : new OperatorID(StringUtils.hexStringToByte(alias)),
+              uids.get(i),
+              isSql && uids.get(i) != null && PLANNER_UID.matcher(uids.get(i)).matches(),
+              plainName(node.getOperatorName()),
+              node.getMaxParallelism()));
+    }
+    return operators;
   }
 
   /** Then the next task takes the records as a chained operator would, but without a copy. */

@@ -73,6 +73,12 @@ public final class Seeds {
     }
   }
 
+  /** Within one of the two above, the action sees values that also depend on the number. */
+  public static <V> V withOtherDraws(long number, Callable<V> action) throws Exception {
+    Sequences outer = REPEATED.get();
+    return withDraws(new SplittableRandom(outer.seed * MULTIPLIER + number).nextLong(), action);
+  }
+
   private static <V> V withDraws(long seed, Callable<V> action) throws Exception {
     Sequences outer = REPEATED.get();
     REPEATED.set(new Sequences(seed));

@@ -48,6 +48,7 @@ public final class Schedule {
   }
 
   private void follow() throws Exception {
+    Log.beginStep();
     cluster.submit(job, false);
     if (job.batch()) {
       count("batch jobs");
@@ -59,6 +60,11 @@ public final class Schedule {
       }
     } else {
       count("streaming jobs");
+      if (job.shuffles()) {
+        count("failovers without a checkpoint");
+        Log.await(job.parallelism(), "createWriter.*");
+        failOver(job.chained() ? RecordingSink.REJECTED : RecordingCoordinator.FATAL);
+      }
       snapshot("checkpoint");
       for (int step = 0; step < STEPS; step++) {
         writeSome(5);
@@ -84,13 +90,23 @@ public final class Schedule {
       }
       case 2 -> {
         count("rejected rows");
-        write(RecordingSink.REJECTED);
-        cluster.recover();
-        Log.await(job.shuffles() ? job.parallelism() : 1, "restoreWriter .*");
+        failOver(RecordingSink.REJECTED);
+      }
+      case 3 -> {
+        if (job.shuffles()) {
+          count("global failovers");
+          failOver(RecordingCoordinator.FATAL);
+        }
       }
       default -> {}
     }
     snapshot("checkpoint");
+  }
+
+  private void failOver(String prefix) throws Exception {
+    write(prefix);
+    cluster.recover();
+    Log.await(job.shuffles() ? job.parallelism() : 1, "(restore|create)Writer.*");
   }
 
   private void writeSome(int bound) throws Exception {
@@ -103,7 +119,8 @@ public final class Schedule {
     Log.beginStep();
     time += 1 + random.nextInt(9);
     cluster.write(random.nextInt(job.parallelism()), prefix + time, hasTimestamps ? time : null);
-    Log.await(job.batch() ? 0 : 1, "write .*");
+    boolean isFatal = prefix.equals(RecordingCoordinator.FATAL);
+    Log.await(job.batch() ? 0 : 1, isFatal ? ".* from .* in attempt .*" : "write .*");
   }
 
   private void snapshot(String kind) throws Exception {

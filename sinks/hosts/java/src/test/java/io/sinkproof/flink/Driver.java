@@ -28,6 +28,7 @@ import org.apache.flink.api.connector.sink2.Sink;
 /** Plays sinkproof's side of the protocol for one slot. Channels have no delay. */
 final class Driver {
   private static final Set<String> ANSWERS = Set.of("returned", "failed", "closed");
+  private static final Set<String> QUESTIONS = Set.of("calling", "emitted", "event", "coordinates");
 
   static {
     assertDoesNotThrow(() -> FlinkPatches.install(Agent.instrumentation()));
@@ -89,6 +90,7 @@ final class Driver {
     open.putAll(Map.of("subtask", 0, "parallelism", 1, "highest_parallelism", 3, "attempt", 2));
     open.putAll(Map.of("job_id", "ab".repeat(16), "endpoint", "127.0.0.1:9", "deployment", 1));
     open.putAll(Map.of("snapshot", 0, "checkpoints", true, "aligns", true, "chained", true));
+    open.putAll(Map.of("submission", 1, "job_manager", 1));
     send(open, "open", keys);
     return reply();
   }
@@ -113,8 +115,8 @@ final class Driver {
   private void hear(Map<String, Object> reply) {
     Object op = reply.get("op");
     (ANSWERS.contains(op) ? replies : reports).add(reply);
-    if (op.equals("calling") || op.equals("emitted")) {
-      ForkJoinPool.commonPool().execute(() -> send("proceed", "delay", 0));
+    if (QUESTIONS.contains(op)) {
+      ForkJoinPool.commonPool().execute(() -> send("proceed", "answer", 0));
     }
   }
 

@@ -18,6 +18,7 @@ public final class HostCluster implements Cluster, StreamUnderTest<String> {
   private Driver[] slots;
   private int[] attempts;
   private int deployment;
+  private int submissions;
   private int checkpoint;
   private int completed;
   private int lastWritten;
@@ -51,6 +52,7 @@ public final class HostCluster implements Cluster, StreamUnderTest<String> {
   @Override
   public void submit(Submission next, boolean resumes) throws Exception {
     submission = next;
+    submissions++;
     if (!resumes) {
       job = Driver.job(this);
       checkpoint = 0;
@@ -84,7 +86,7 @@ public final class HostCluster implements Cluster, StreamUnderTest<String> {
       all("notify_complete", "checkpoint", id, "final", isFinal);
     }
     if (isFinal) {
-      close(0, slots.length);
+      close(0, slots.length, true);
     }
   }
 
@@ -92,7 +94,7 @@ public final class HostCluster implements Cluster, StreamUnderTest<String> {
   public void recover() throws InterruptedException {
     int first = hasRegions ? lastWritten : 0;
     int end = hasRegions ? lastWritten + 1 : slots.length;
-    close(first, end);
+    close(first, end, false);
     open(first, end);
   }
 
@@ -109,7 +111,7 @@ public final class HostCluster implements Cluster, StreamUnderTest<String> {
       all("end");
       all("notify_complete");
     }
-    close(0, slots.length);
+    close(0, slots.length, true);
   }
 
   private void open(int first, int end) throws InterruptedException {
@@ -121,6 +123,8 @@ public final class HostCluster implements Cluster, StreamUnderTest<String> {
           "parallelism", slots.length,
           "attempt", attempts[i]++,
           "deployment", deployment,
+          "submission", submissions,
+          "job_manager", submissions,
           "snapshot", completed,
           "batch", submission.batch(),
           "checkpoints", !submission.batch(),
@@ -129,9 +133,9 @@ public final class HostCluster implements Cluster, StreamUnderTest<String> {
     }
   }
 
-  private void close(int first, int end) throws InterruptedException {
+  private void close(int first, int end, boolean endsJob) throws InterruptedException {
     for (int i = first; i < end; i++) {
-      slots[i].send("close");
+      slots[i].send("close", "ends_job", endsJob);
       if (slots[i].reply().get("op").equals("failed")) {
         slots[i].reply();
       }

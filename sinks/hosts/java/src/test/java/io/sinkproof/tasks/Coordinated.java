@@ -168,7 +168,10 @@ public class Coordinated extends OnFiles {
 
     @Override
     public void resetToCheckpoint(long checkpoint, byte[] state) {
-      new String(state, StandardCharsets.UTF_8).lines().forEach(rows::add);
+      rows.clear();
+      if (state != null) {
+        new String(state, StandardCharsets.UTF_8).lines().forEach(rows::add);
+      }
     }
 
     @Override

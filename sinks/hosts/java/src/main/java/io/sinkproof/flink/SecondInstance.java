@@ -1,0 +1,51 @@
+package io.sinkproof.flink;
+
+import io.sinkproof.Setup;
+import io.sinkproof.SinkUnderTest;
+import java.lang.reflect.Field;
+import java.util.Map;
+import java.util.Set;
+import org.apache.flink.api.connector.sink2.Sink;
+import org.apache.flink.api.connector.sink2.SupportsCommitter;
+
+/**
+ * Another instance of the sink in the same job, which gets no records. The user's class may give
+ * one. Otherwise there is one only if two instances need no different settings.
+ */
+final class SecondInstance {
+  /** An at-least-once sink has no name or staged data there that another instance could take. */
+  private static final Set<String> WITHOUT_STAGING = Set.of("pubsub", "cloudtasks", "bigtable");
+
+  private static final String KAFKA_SINK = "org.apache.flink.connector.kafka.sink.KafkaSink";
+
+  private SecondInstance() {}
+
+  /** Returns null if there can be none. */
+  static <T> Sink<T> of(SinkUnderTest<T> user, Setup setup) throws Exception {
+    Sink<T> given = user.secondSink(setup);
+    Map<String, Object> contract = user.contract().toMap();
+    boolean isKafka = contract.get("service").equals("kafka");
+    if (given != null
+        || !contract.get("guarantee").equals("at-least-once")
+        || !isKafka && !WITHOUT_STAGING.contains(contract.get("service"))) {
+      return given;
+    }
+    Sink<T> copy = user.sink(setup);
+    boolean mayShare = isKafka ? hasNoTransactions(copy) : !(copy instanceof SupportsCommitter);
+    return mayShare ? copy : null;
+  }
+
+  /** Two sinks with transactions need different prefixes for their transactional ids. */
+  private static boolean hasNoTransactions(Sink<?> sink) throws IllegalAccessException {
+    if (!sink.getClass().getName().equals(KAFKA_SINK)) {
+      return false;
+    }
+    for (Field field : sink.getClass().getDeclaredFields()) {
+      if (field.getName().equals("deliveryGuarantee")) {
+        field.setAccessible(true);
+        return ((Enum<?>) field.get(sink)).name().equals("AT_LEAST_ONCE");
+      }
+    }
+    return false;
+  }
+}
