@@ -1,44 +1,13 @@
 #include "scenarios/src/run/story/cause.h"
 
-#include "scenarios/src/run/story/diagnosis.h"
+#include "scenarios/src/run/story/cause_name.h"
 
-#include <stdio.h>
 #include <string.h>
 
 /* A diagnosis reads the whole journal, so a long run gets fewer. */
-#define DIAGNOSED_ENTRIES 400000u
+#define DIAGNOSED_ENTRIES 100000u
 #define DIAGNOSES_MIN     4u
-#define DIAGNOSES_MAX     64u
-
-const char *severity_name(enum severity severity)
-{
-    static const char *const names[] = {
-        "", "loss", "corruption", "duplicates", "order", "stall", "leak", "other"};
-    CHECK((size_t)severity < ARRAY_COUNT(names));
-    return names[severity];
-}
-
-static struct cause cause_of(const struct traced_run *run, const struct result_finding *violation)
-{
-    struct text_pool texts = {0};
-    const struct traced_run own = {&texts, run->world, run->transcript_or_null};
-    const struct diagnosis diagnosis = diagnose(&own, &violation->finding);
-    const struct oracle_type *oracle = oracle_types[violation->oracle];
-    struct cause cause = {.oracles = UINT64_C(1) << violation->oracle, .violation = *violation};
-    cause.severity = diagnosis.class == FINDING_LOSS        ? SEVERITY_LOSS
-                     : diagnosis.class == FINDING_DUPLICATE ? SEVERITY_DUPLICATES
-                                                            : SEVERITY_OTHER;
-    (void)snprintf(cause.id,
-                   sizeof cause.id,
-                   "%s/%s",
-                   severity_name(cause.severity),
-                   cause.severity == SEVERITY_OTHER
-                       ? oracle->name
-                       : journal_kind_name(trace_entry(run, diagnosis.position)->kind));
-    (void)snprintf(cause.title, sizeof cause.title, "%s", finding_class_heading(diagnosis.class));
-    text_pool_fini(&texts);
-    return cause;
-}
+#define DIAGNOSES_MAX     32u
 
 const struct cause *causes_get(const struct causes *causes, const char *id)
 {
@@ -82,28 +51,102 @@ static struct result_finding violation_at(const struct judge_log *all, uint32_t 
     return violation;
 }
 
-/* A record that is missing at a checkpoint and at the end was lost once, so its first violation of a
- * class stands for the later ones. */
-static void
-add_violation(const struct traced_run *run, struct result_finding violation, struct causes *causes)
+/* The first violation of a class that is about a record, or with 0 about anything, at or after a
+ * position; all->count if there is none. */
+static uint32_t
+find_first(const struct judge_log *all, enum finding_class class, record_id record, uint32_t from)
 {
-    const struct judge_log *all = &run->transcript_or_null->violations;
-    const uint8_t oracle = violation.oracle;
-    for (uint32_t i = 0; i < all->count && violation.finding.record != 0; i++) {
-        const struct finding *earlier = &all->items[i].finding;
-        if (earlier->record == violation.finding.record &&
-            earlier->class == violation.finding.class) {
-            violation = violation_at(all, i);
+    uint32_t index = 0;
+    for (; index < all->count; index++) {
+        const struct finding *finding = &all->items[index].finding;
+        if (finding->class == class && (record == 0 || finding->record == record) &&
+            finding->position >= from) {
             break;
         }
     }
-    struct cause cause = cause_of(run, &violation);
-    cause.oracles |= UINT64_C(1) << oracle;
+    return index;
+}
+
+static uint32_t find_stall(const struct judge_log *all, uint32_t until)
+{
+    for (uint32_t i = 0; i < all->count; i++) {
+        const struct finding *finding = &all->items[i].finding;
+        if ((finding->class == FINDING_JOB_FAILED || finding->class == FINDING_STUCK) &&
+            finding->position <= until) {
+            return i;
+        }
+    }
+    return all->count;
+}
+
+/* Whether nothing has destroyed the record: it has only not arrived. */
+static bool is_pending(enum step_kind step)
+{
+    return step == STEP_NOT_FLUSHED || step == STEP_NEVER_SENT || step == STEP_NOT_STORED ||
+           step == STEP_NOT_COMMITTED || step == STEP_LAST_NOT_COMMITTED ||
+           step == STEP_NOT_RESTORED || step == STEP_ERROR_IGNORED ||
+           step == STEP_TRANSIENT_ERROR_IGNORED;
+}
+
+/* The violation of which this one is only a consequence; all->count if there is none. */
+static uint32_t find_origin(const struct judge_log *all,
+                            const struct result *result,
+                            const struct finding *finding,
+                            const struct diagnosis *diagnosis)
+{
+    if (diagnosis->step == STEP_REPLAYED) {
+        return find_first(all, FINDING_EARLY_VISIBILITY, diagnosis->record, 0);
+    }
+    if (diagnosis->step == STEP_UNKNOWN && diagnosis->class == FINDING_JOB_FAILED) {
+        return find_first(all, FINDING_STUCK, 0, 0); /* checkpoints that time out restart it */
+    }
+    if (!is_pending(diagnosis->step) || diagnosis->handed == NO_POSITION) {
+        return all->count;
+    }
+    /* A row that was stored with a wrong value is not recognised, and so is also missing. */
+    const uint32_t corrupt = find_first(all, FINDING_CORRUPT, 0, diagnosis->handed);
+    if (corrupt < all->count && all->items[corrupt].finding.position <= finding->position) {
+        return corrupt;
+    }
+    return result->end == RUN_END_COMPLETE ? all->count : find_stall(all, finding->position);
+}
+
+static void add_violation(const struct traced_run *whole,
+                          const struct result *result,
+                          struct result_finding violation,
+                          struct causes *causes)
+{
+    struct text_pool texts = {0};
+    const struct traced_run run = {&texts, whole->world, whole->transcript_or_null};
+    const struct judge_log *all = &run.transcript_or_null->violations;
+    const uint8_t oracle = violation.oracle;
+    /* A record that is missing at a checkpoint and at the end was lost once. */
+    const enum finding_class class = (enum finding_class)violation.finding.class;
+    const uint32_t first = violation.finding.record == 0
+                               ? all->count
+                               : find_first(all,
+                                            class == FINDING_FINAL_VALUE ? FINDING_LOSS : class,
+                                            violation.finding.record,
+                                            0);
+    violation = first < all->count ? violation_at(all, first) : violation;
+    struct diagnosis diagnosis = diagnose_step(&run, &violation.finding);
+    const uint32_t origin = find_origin(all, result, &violation.finding, &diagnosis);
+    if (origin < all->count) {
+        violation = violation_at(all, origin);
+        diagnosis = diagnose_step(&run, &violation.finding);
+    }
+    struct cause cause = {.oracles = UINT64_C(1) << oracle | UINT64_C(1) << violation.oracle,
+                          .violation = violation};
+    cause_name(&run, &diagnosis, &cause);
     add(causes, &cause);
+    text_pool_fini(&texts);
 }
 
 /* An even sample of an oracle's violations after its first, with the last among them. */
-static void add_later(const struct traced_run *run, uint8_t oracle, struct causes *causes)
+static void add_later(const struct traced_run *run,
+                      const struct result *result,
+                      uint8_t oracle,
+                      struct causes *causes)
 {
     const struct judge_log *all = &run->transcript_or_null->violations;
     const uint32_t affordable = DIAGNOSED_ENTRIES / (run->world->journal->count + 1);
@@ -117,7 +160,11 @@ static void add_later(const struct traced_run *run, uint8_t oracle, struct cause
     for (uint32_t i = 0, seen = 0; i < all->count; i++) {
         if (all->items[i].type == oracle_types[oracle] && ++seen > 1 &&
             (count - seen) % (count / budget + 1) == 0) {
-            add_violation(run, violation_at(all, i), causes);
+            const struct finding *finding = &all->items[i].finding;
+            if (finding->record == 0 ||
+                find_first(all, (enum finding_class)finding->class, finding->record, 0) == i) {
+                add_violation(run, result, violation_at(all, i), causes);
+            }
         }
     }
 }
@@ -127,9 +174,9 @@ void causes_find(const struct traced_run *run, const struct result *result, stru
     CHECK(run->transcript_or_null != NULL);
     causes->count = 0;
     for (uint32_t i = 0; i < result->finding_count; i++) {
-        add_violation(run, result->findings[i], causes);
+        add_violation(run, result, result->findings[i], causes);
     }
     for (uint32_t i = 0; i < result->finding_count; i++) {
-        add_later(run, result->findings[i].oracle, causes);
+        add_later(run, result, result->findings[i].oracle, causes);
     }
 }

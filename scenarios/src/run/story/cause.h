@@ -1,6 +1,6 @@
 /* The causes of a run's violations. An oracle says that a promise was broken; a cause says why.
  *
- * An id is HARM/CALL/STEP, such as "loss/flush/not-sent", or for a failed job the sink's innermost
+ * An id is HARM/CALL/STEP, such as "loss/flush/not-flushed", or for a failed job the sink's innermost
  * method and the exception's type. It holds no seed, record number, time, line or message text, so it
  * is the same in another run, after shrinking and after a rebuild. Users commit ids: changing how one
  * is made breaks their files. */

@@ -1,26 +1,39 @@
 /* Where a violation came about. An oracle reports what is wrong, often only at the end of the run;
- * the diagnosis follows the record's chain to the step that went wrong. It never changes a verdict. */
+ * the diagnosis follows the record's chain to the deciding step. It never changes a verdict. A cause's
+ * id, and a report's chain, call and diagram, all come from it. */
 #ifndef SCENARIOS_SRC_RUN_STORY_DIAGNOSIS_H
 #define SCENARIOS_SRC_RUN_STORY_DIAGNOSIS_H
 
 #include "scenarios/src/run/story/chain.h"
+#include "scenarios/src/run/story/step.h"
 
 struct diagnosis {
     const char *message;
     enum finding_class class; /* of the message */
-    uint32_t position;        /* of the entry at which the chain breaks */
+    enum step_kind step;
+    uint32_t position;        /* of the deciding step */
+    uint32_t request;         /* position at which the request behind it was sent, or NO_POSITION */
+    const char *why_or_null;  /* the deciding step, if the message does not tell it */
     record_id record;         /* that it is about; 0 none */
+    uint32_t handed;          /* position of that record's last hand-over, or NO_POSITION */
     struct chain chain;       /* of the finding's records, resource or operator */
     const char *chain_of;     /* which of these, in words; empty: of its one record */
     uint32_t failure;         /* of the operator that last stopped the job, or NO_POSITION */
     uint32_t repeats;         /* restarts after it that ended in the same failure */
+    bool has_failure;         /* that failure belongs to the cause */
     bool is_unsent;           /* the record is known to have been in no request */
-    bool is_misplaced;        /* its last request stored it outside the destinations */
     const char *call_or_null; /* of a hosted sink, which did the harm */
     const char *harm_or_null; /* what that call did */
 };
 
 /* The run must have kept its whole journal. */
 struct diagnosis diagnose(const struct traced_run *run, const struct finding *finding);
+
+/* The same without the call, and with only the record's own chain: enough for an id, and cheaper. */
+struct diagnosis diagnose_step(const struct traced_run *run, const struct finding *finding);
+
+/* The response whose error the failing operator had received last, unless it has had a success since;
+ * else NO_POSITION. */
+uint32_t diagnosis_failed_call(const struct traced_run *run, uint32_t failure);
 
 #endif

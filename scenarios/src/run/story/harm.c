@@ -1,269 +1,240 @@
+/* The diagnosis knows the deciding step; this finds the call in which the sink took it. */
 #include "scenarios/src/run/story/harm.h"
 
 #include <inttypes.h>
-#include <string.h>
 
-struct search {
-    const struct traced_run *run;
-    const struct diagnosis *diagnosis;
-    uint32_t end; /* after the entry at which the oracle decided */
-};
-
-static const char *call_at(const struct traced_run *run, uint32_t position)
+static struct harmful_call blame(const struct inquiry *inquiry, uint32_t call, const char *what)
 {
-    return transcript_at(run->transcript_or_null, position)->text;
-}
-
-static struct harmful_call blame(const struct traced_run *run, uint32_t call, const char *what)
-{
+    const struct traced_run *run = inquiry->run;
     if (call == NO_POSITION) {
         return (struct harmful_call){.position = NO_POSITION};
     }
-    char name[LANE_NAME_SIZE];
-    lane_name(trace_entry(run, call)->lane, name);
+    const char *name = transcript_at(run->transcript_or_null, call)->text;
     return (struct harmful_call){
-        call,
-        call_at(run, call),
-        text_format(run->texts, "%s of %s %s", call_at(run, call), name, what)};
+        call, name, text_format(run->texts, "%s of %s %s", name, trace_lane(run, call), what)};
 }
 
-/* The last entry of a kind in the record's chain, or NO_POSITION. */
-static uint32_t last_in_chain(const struct search *search, enum journal_kind kind)
+static struct harmful_call blame_request(const struct inquiry *inquiry, const char *did)
 {
-    for (uint32_t at = search->end; at > 0; at--) {
-        if (search->diagnosis->chain.has[at - 1] &&
-            trace_entry(search->run, at - 1)->kind == kind) {
-            return at - 1;
+    const struct traced_run *run = inquiry->run;
+    const uint32_t issued = inquiry->diagnosis.request;
+    if (issued == NO_POSITION) {
+        return blame(inquiry, NO_POSITION, "");
+    }
+    return blame(inquiry,
+                 chain_call_before(run, issued),
+                 text_format(run->texts,
+                             "was the last call before request %" PRIu32 ", which %s",
+                             trace_entry(run, issued)->request,
+                             did));
+}
+
+/* The first call of a writer after the first entry of one of two kinds, from a position on. With
+ * `by_any`, the entry and the call may be of any subtask. */
+static uint32_t call_after(const struct inquiry *inquiry,
+                           uint32_t from,
+                           const enum journal_kind kinds[2],
+                           bool by_any)
+{
+    bool is_asked = false;
+    for (uint32_t at = from; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        if (!by_any && entry->lane != trace_entry(inquiry->run, from)->lane) {
+            continue;
         }
-    }
-    return NO_POSITION;
-}
-
-/* `methods` are separated by spaces. A call may begin with its class. */
-static bool is_call_of(const struct traced_run *run, uint32_t position, const char *methods)
-{
-    if (trace_entry(run, position)->kind != HOST_CALL) {
-        return false;
-    }
-    const char *call = call_at(run, position);
-    const size_t end = strcspn(call, "(");
-    size_t start = end;
-    while (start > 0 && call[start - 1] != '.') {
-        start--;
-    }
-    struct bytes rest = bytes_of_text(methods);
-    for (struct bytes word = bytes_next_word(&rest); word.size > 0; word = bytes_next_word(&rest)) {
-        if (bytes_equal(word, (struct bytes){(const uint8_t *)call + start, end - start})) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* The first such call after a position, by the operator of that entry or by any. */
-static uint32_t
-next_call(const struct search *search, uint32_t after, const char *methods, bool by_any)
-{
-    for (uint32_t at = after; at < search->end; at++) {
-        if (is_call_of(search->run, at, methods) &&
-            (by_any ||
-             trace_entry(search->run, at)->lane == trace_entry(search->run, after)->lane)) {
+        if (is_asked && entry->kind == HOST_CALL && lane_kind_of(entry->lane) == LANE_WRITER &&
+            duty_at(inquiry->run, at) != DUTY_CLOSE) {
             return at;
         }
+        is_asked = is_asked || entry->kind == kinds[0] || entry->kind == kinds[1];
     }
     return NO_POSITION;
 }
 
-static bool is_after(uint32_t position, uint32_t other)
+static uint32_t restore_after(const struct inquiry *inquiry, uint32_t from)
 {
-    return position != NO_POSITION && position > other;
+    static const enum journal_kind starts[] = {HOST_JOB_STARTED, HOST_REGION_STARTED};
+    return call_after(inquiry, from, starts, true);
 }
 
-static uint32_t last_write(const struct search *search, uint32_t handed)
+/* What had become of the record when the call returned. */
+static const char *state_of_record(const struct inquiry *inquiry)
 {
-    for (uint32_t at = search->end; at > handed; at--) {
-        const struct journal_entry *entry = trace_entry(search->run, at - 1);
-        if (entry->kind == WIRE_ISSUED && search->diagnosis->chain.carries[entry->request]) {
-            return at - 1;
-        }
+    const struct traced_run *run = inquiry->run;
+    const struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const uint32_t write = diagnosis->request;
+    if (write == NO_POSITION && diagnosis->is_unsent) {
+        return text_format(run->texts, "without having sent record %" PRIu32, diagnosis->record);
     }
-    return NO_POSITION;
-}
-
-/* What had become of the record's last request, or NULL if it succeeded. */
-static const char *state_of_write(const struct search *search, uint32_t write)
-{
-    const struct traced_run *run = search->run;
-    const record_id record = search->diagnosis->record;
-    if (write == NO_POSITION) {
-        return text_format(run->texts,
-                           search->diagnosis->is_unsent
-                               ? "without having sent record %" PRIu32
-                               : "although the service had not stored record %" PRIu32,
-                           record);
+    const uint32_t response = write == NO_POSITION ? write : inquiry_response(inquiry, write);
+    const uint8_t code = response == NO_POSITION ? PORT_OK : trace_entry(run, response)->code;
+    if (write == NO_POSITION || (response != NO_POSITION && code == PORT_OK)) {
+        return text_format(
+            run->texts, "although the service had not stored record %" PRIu32, diagnosis->record);
     }
-    const uint32_t request = trace_entry(run, write)->request;
-    const uint32_t response = trace_find(run, WIRE_ANSWERED, request, search->end);
-    if (response == NO_POSITION) {
-        return text_format(run->texts,
-                           "although request %" PRIu32 ", with record %" PRIu32 ", had no response",
-                           request,
-                           record);
-    }
-    const uint8_t code = trace_entry(run, response)->code;
-    return code == PORT_OK ? NULL
-                           : text_format(run->texts,
-                                         "although request %" PRIu32 ", with record %" PRIu32
-                                         ", had ended with %s",
-                                         request,
-                                         record,
-                                         port_code_name(code));
+    return text_format(run->texts,
+                       "although request %" PRIu32 ", %s record %" PRIu32 ", had %s%s",
+                       trace_entry(run, write)->request,
+                       diagnosis->chain.carries[trace_entry(run, write)->request] ? "with" : "for",
+                       diagnosis->record,
+                       code == PORT_OK ? "no response" : "ended with ",
+                       code == PORT_OK ? "" : port_code_name(code));
 }
 
 /* The writer let a checkpoint pass a record that was not safe. */
-static struct harmful_call
-blame_barrier(const struct search *search, uint32_t handed, const char *state)
+static struct harmful_call blame_flush(const struct inquiry *inquiry)
 {
-    const struct traced_run *run = search->run;
-    const uint32_t completed = last_in_chain(search, HOST_CHECKPOINT_COMPLETED);
-    const uint32_t flush = next_call(search, handed, "flush snapshotState snapshot_state", false);
-    const char *crash = !is_after(completed, handed)
+    static const enum journal_kind barriers[] = {HOST_BARRIER, HOST_INPUT_ENDED};
+    static const enum journal_kind end[] = {HOST_INPUT_ENDED, HOST_INPUT_ENDED};
+    const struct traced_run *run = inquiry->run;
+    const uint32_t handed = inquiry->diagnosis.handed;
+    const bool may_be_in_state =
+        inquiry->diagnosis.is_unsent && run->world->kind_counts[HOST_STATE_PIECE] > 0;
+    const uint32_t last = may_be_in_state ? call_after(inquiry, handed, end, false) : NO_POSITION;
+    const char *state = state_of_record(inquiry);
+    if (last != NO_POSITION) {
+        return blame(
+            inquiry, last, text_format(run->texts, "returned at the end of input %s", state));
+    }
+    const uint32_t completed = inquiry_last(inquiry, HOST_CHECKPOINT_COMPLETED);
+    const char *crash = completed == NO_POSITION
                             ? ""
                             : text_format(run->texts,
                                           "; a crash after checkpoint %" PRIu32
                                           " would lose that record, since it is not read again",
                                           trace_entry(run, completed)->checkpoint);
-    return blame(run, flush, text_format(run->texts, "returned %s%s", state, crash));
+    return blame(inquiry,
+                 call_after(inquiry, handed, barriers, false),
+                 text_format(run->texts, "returned %s%s", state, crash));
 }
 
-/* An unsent record may wait in the writer's state. It is then lost by a restore, or at the end. */
-static struct harmful_call
-blame_state(const struct search *search, uint32_t handed, const char *state)
+/* The call that saw a request fail, if it returned after that; otherwise the next flush. */
+static struct harmful_call blame_error(const struct inquiry *inquiry)
 {
-    const struct traced_run *run = search->run;
-    const uint32_t completed = last_in_chain(search, HOST_CHECKPOINT_COMPLETED);
-    const uint32_t restore =
-        next_call(search, completed, "restoreWriter restore_writer initializeState", true);
-    if (is_after(completed, handed) && restore != NO_POSITION) {
-        return blame(run,
-                     restore,
-                     text_format(run->texts,
-                                 "did not bring back record %" PRIu32
-                                 ", which was still unsent at checkpoint %" PRIu32
-                                 "; either the snapshot or the restore left it out",
-                                 search->diagnosis->record,
-                                 trace_entry(run, completed)->checkpoint));
+    const struct traced_run *run = inquiry->run;
+    const uint32_t write = inquiry->diagnosis.request;
+    const enum duty duty = write == NO_POSITION ? DUTY_FLUSH : duty_at(run, write);
+    const uint32_t accepted = inquiry_last(inquiry, HOST_ACCEPTED);
+    const bool has_waited =
+        duty == DUTY_WRITE && accepted != NO_POSITION && accepted > inquiry->diagnosis.position;
+    if (duty != DUTY_COMMIT && !has_waited) {
+        return blame_flush(inquiry);
     }
-    for (uint32_t at = search->end; at > handed; at--) {
-        if (is_call_of(run, at - 1, "flush") && strstr(call_at(run, at - 1), "(true)") != NULL &&
-            trace_entry(run, at - 1)->lane == trace_entry(run, handed)->lane) {
-            return blame(
-                run, at - 1, text_format(run->texts, "returned at the end of input %s", state));
-        }
-    }
-    return blame_barrier(search, handed, state);
+    return blame(inquiry,
+                 chain_call_before(run, write),
+                 text_format(run->texts,
+                             "returned %s%s",
+                             state_of_record(inquiry),
+                             has_waited ? ", and no flush made up for it" : ""));
 }
 
-static struct harmful_call
-blame_request(const struct search *search, uint32_t request, const char *did)
+/* The commit that disposed of the record's committable; without one, the first after its write. */
+static struct harmful_call blame_commit(const struct inquiry *inquiry)
 {
-    const struct traced_run *run = search->run;
-    const uint32_t issued =
-        request == 0 ? NO_POSITION : trace_find(run, WIRE_ISSUED, request, search->end);
-    return blame(
-        run,
-        issued == NO_POSITION ? NO_POSITION : chain_call_before(run, issued),
-        text_format(
-            run->texts, "was the last call before request %" PRIu32 ", which %s", request, did));
+    const struct traced_run *run = inquiry->run;
+    const uint32_t finalised = inquiry_last(inquiry, HOST_FINALISED);
+    const uint32_t completed = inquiry_last(inquiry, HOST_CHECKPOINT_COMPLETED);
+    uint32_t call = finalised == NO_POSITION ? finalised : chain_call_before(run, finalised);
+    for (uint32_t at = completed != NO_POSITION ? completed : inquiry->diagnosis.position;
+         call == NO_POSITION && at < inquiry->end;
+         at++) {
+        const bool is_commit =
+            trace_entry(run, at)->kind == HOST_CALL && duty_at(run, at) == DUTY_COMMIT;
+        call = is_commit ? at : call;
+    }
+    return blame(inquiry,
+                 inquiry->diagnosis.repeats > 0 ? NO_POSITION : call,
+                 text_format(run->texts,
+                             "returned although the service had not stored record %" PRIu32
+                             "; it skipped the record, or the committable does not match what was "
+                             "written",
+                             inquiry->diagnosis.record));
 }
 
-static struct harmful_call blame_loss(const struct search *search)
+static struct harmful_call blame_restore(const struct inquiry *inquiry)
 {
-    const struct traced_run *run = search->run;
-    const record_id record = search->diagnosis->record;
-    const struct journal_entry *step = trace_entry(run, search->diagnosis->position);
-    const uint32_t handed = last_in_chain(search, HOST_RECORD);
-    if (search->diagnosis->is_misplaced) {
-        return blame_request(
-            search, step->request, "wrote there; compare the sink's settings with the contract");
+    const struct traced_run *run = inquiry->run;
+    const uint32_t completed = inquiry_last(inquiry, HOST_CHECKPOINT_COMPLETED);
+    if (completed == NO_POSITION) {
+        return blame(inquiry, NO_POSITION, "");
     }
-    if (handed == NO_POSITION || lane_kind_of(step->lane) == LANE_SERVICE) {
-        return blame_request(search, step->request, "destroyed the record");
-    }
-    const uint32_t write = last_write(search, handed);
-    const char *state = state_of_write(search, write);
-    const uint32_t sender = write == NO_POSITION ? NO_POSITION : chain_call_before(run, write);
-    const uint32_t finalised = last_in_chain(search, HOST_FINALISED);
-    const char *unstored =
-        text_format(run->texts, "although the service had not stored record %" PRIu32, record);
-    if (sender != NO_POSITION && is_call_of(run, sender, "commit notifyCheckpointComplete")) {
-        return blame(
-            run, sender, text_format(run->texts, "returned %s", state != NULL ? state : unstored));
-    }
-    if (state == NULL && search->diagnosis->repeats > 0) {
-        return blame(run, NO_POSITION, ""); /* a restart loop keeps it from being committed */
-    }
-    if (step->kind == WIRE_ANSWERED && state != NULL && sender != NO_POSITION &&
-        is_call_of(run, sender, "write") &&
-        is_after(last_in_chain(search, HOST_ACCEPTED), search->diagnosis->position)) {
-        return blame(run,
-                     sender,
-                     text_format(run->texts, "returned %s, and no flush made up for it", state));
-    }
-    if (is_after(finalised, handed) && (write == NO_POSITION || state == NULL)) {
-        return blame(run,
-                     chain_call_before(run, finalised),
-                     text_format(run->texts,
-                                 "returned %s; it skipped the record, or the committable does not "
-                                 "match what was written",
-                                 unstored));
-    }
-    if (search->diagnosis->is_unsent && run->world->kind_counts[HOST_STATE_PIECE] > 0) {
-        return blame_state(search, handed, state);
-    }
-    /* It was written and then kept in a state, whose operator the diagnosis names. */
-    if (state == NULL && call_at(run, run->world->journal->count)[0] != '\0') {
-        return (struct harmful_call){.position = NO_POSITION};
-    }
-    if (search->diagnosis->is_unsent) {
-        state =
-            text_format(run->texts, "%s, and the writer's snapshot of its state was empty", state);
-    }
-    return blame_barrier(search, handed, state != NULL ? state : unstored);
+    return blame(inquiry,
+                 restore_after(inquiry, completed),
+                 text_format(run->texts,
+                             "did not bring back record %" PRIu32
+                             ", which was still unsent at checkpoint %" PRIu32
+                             "; either the snapshot or the restore left it out",
+                             inquiry->diagnosis.record,
+                             trace_entry(run, completed)->checkpoint));
 }
 
-struct harmful_call harm_find(const struct traced_run *run,
-                              const struct finding *finding,
-                              const struct diagnosis *diagnosis)
+static struct harmful_call blame_step(const struct inquiry *inquiry)
 {
-    const uint32_t count = run->world->journal->count;
-    const struct search search = {
-        run, diagnosis, finding->position < count ? finding->position + 1 : count};
-    if (run->world->kind_counts[HOST_CALL] == 0 || diagnosis->position >= count) {
-        return (struct harmful_call){.position = NO_POSITION};
-    }
-    const struct journal_entry *step = trace_entry(run, diagnosis->position);
-    if (diagnosis->position == diagnosis->failure) {
-        return blame(run,
+    const struct traced_run *run = inquiry->run;
+    const struct diagnosis *diagnosis = &inquiry->diagnosis;
+    switch (diagnosis->step) {
+    case STEP_FAILURE:
+        return blame(inquiry,
                      chain_call_before(run, diagnosis->failure),
                      "was the last call before the exception");
+    case STEP_HANG:
+        return blame(inquiry, chain_open_call(run, inquiry->end), "does not return");
+    case STEP_LOCK_WAIT:
+        return blame_request(inquiry, "waits for the lock");
+    case STEP_OPEN_TRANSACTION:
+        return blame(inquiry,
+                     restore_after(inquiry, diagnosis->position),
+                     "started after the restart, and did not end that transaction");
+    case STEP_NOT_FLUSHED:
+    case STEP_NEVER_SENT:
+    case STEP_DELETE_NOT_APPLIED:
+        return diagnosis->handed == NO_POSITION ? blame(inquiry, NO_POSITION, "")
+                                                : blame_error(inquiry);
+    case STEP_ERROR_IGNORED:
+    case STEP_TRANSIENT_ERROR_IGNORED:
+    case STEP_NOT_STORED:
+        return blame_error(inquiry);
+    case STEP_NOT_COMMITTED:
+    case STEP_LAST_NOT_COMMITTED:
+        return blame_commit(inquiry);
+    case STEP_NOT_RESTORED:
+        return blame_restore(inquiry);
+    case STEP_MISPLACED:
+        return blame_request(inquiry, "wrote there; compare the sink's settings with the contract");
+    case STEP_DISCARDED:
+    case STEP_REMOVED:
+    case STEP_OVERWRITTEN:
+        return blame_request(inquiry, "destroyed the record");
+    case STEP_REPLAYED:
+    case STEP_RETRIED:
+    case STEP_RESTORED:
+    case STEP_ZOMBIE:
+        return blame_request(inquiry, "wrote the record again");
+    case STEP_EARLY:
+        return blame_request(inquiry, "made the record visible");
+    case STEP_REORDERED:
+    case STEP_RETRY_REORDERED:
+    case STEP_LATE_WRITE:
+        return blame_request(inquiry, "wrote the older change");
+    case STEP_WRONG_VALUE:
+    case STEP_KEY_IN_TWO_PLACES:
+    case STEP_OTHER_PARTITION:
+    case STEP_UNKNOWN:
+        return blame_request(inquiry, "had the wrong content, target or time");
+    case STEP_EXPIRED:
+    case STEP_DROPPED:
+    case STEP_SOURCE_GONE:
+    case STEP_KIND_COUNT:
+        return blame(inquiry, NO_POSITION, "");
     }
-    if (diagnosis->class == FINDING_STUCK) {
-        return blame(run, chain_open_call(run, search.end), "does not return");
-    }
-    if (diagnosis->class == FINDING_LOSS && diagnosis->record != 0) {
-        return blame_loss(&search);
-    }
-    if (diagnosis->class == FINDING_STALLED_READERS) {
-        return blame_request(&search, step->request, "came late or was held back from readers");
-    }
-    if (diagnosis->class != FINDING_DUPLICATE) {
-        return blame_request(&search, step->request, "had the wrong content, target or time");
-    }
-    /* A commit only shows what was written twice. */
-    const uint32_t write =
-        diagnosis->chain.carries[step->request] ? NO_POSITION : last_write(&search, 0);
-    return blame_request(&search,
-                         write == NO_POSITION ? step->request : trace_entry(run, write)->request,
-                         "wrote the record again");
+    UNREACHABLE();
+}
+
+struct harmful_call harm_find(const struct inquiry *inquiry)
+{
+    const struct world *world = inquiry->run->world;
+    return world->kind_counts[HOST_CALL] == 0 ||
+                   inquiry->diagnosis.position >= world->journal->count
+               ? blame(inquiry, NO_POSITION, "")
+               : blame_step(inquiry);
 }

@@ -2,7 +2,7 @@
 #ifndef SCENARIOS_SRC_RUN_STORY_HARM_H
 #define SCENARIOS_SRC_RUN_STORY_HARM_H
 
-#include "scenarios/src/run/story/diagnosis.h"
+#include "scenarios/src/run/story/inquiry.h"
 
 struct harmful_call {
     uint32_t position;    /* of the call, or NO_POSITION; the texts are then NULL */
@@ -10,8 +10,6 @@ struct harmful_call {
     const char *sentence; /* "flush(false) of writer0 returned before record 5 was sent; ..." */
 };
 
-struct harmful_call harm_find(const struct traced_run *run,
-                              const struct finding *finding,
-                              const struct diagnosis *diagnosis);
+struct harmful_call harm_find(const struct inquiry *inquiry);
 
 #endif

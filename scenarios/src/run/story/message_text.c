@@ -357,6 +357,9 @@ struct printed_message message_print(const struct message_context *context,
     }
     struct printed_message result = printer.result;
     result.records = printer.records;
+    if (context->print->meaning != NULL) {
+        result.meaning = context->print->meaning(message, value);
+    }
     result.text = summary_or(context, message, value, result.text);
     if (result.record_count > 0) {
         result.text =

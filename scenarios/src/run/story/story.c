@@ -262,9 +262,7 @@ const char *story_chain_text(const struct traced_run *run,
 
 const char *story_exception_text(const struct traced_run *run, const struct diagnosis *diagnosis)
 {
-    return diagnosis->failure == NO_POSITION
-               ? ""
-               : trace_attachment(run, diagnosis->failure, STORY_LINES);
+    return diagnosis->has_failure ? trace_attachment(run, diagnosis->failure, STORY_LINES) : "";
 }
 
 const char *story_stack_text(const struct traced_run *run)

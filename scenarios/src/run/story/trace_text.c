@@ -343,6 +343,18 @@ const char *trace_sender(const struct traced_run *run, uint32_t position)
     return sender == NULL ? "" : sender;
 }
 
+const char *trace_lane(const struct traced_run *run, uint32_t position)
+{
+    char name[LANE_NAME_SIZE];
+    lane_name(trace_entry(run, position)->lane, name);
+    return text_format(run->texts, "%s", name);
+}
+
+const char *trace_actor(const struct traced_run *run, uint32_t position)
+{
+    return remarked(run, trace_lane(run, position), trace_sender(run, position));
+}
+
 static const char *line_with(const struct traced_run *run, uint32_t position, const char *sentence)
 {
     const char *unused = NULL;

@@ -14,6 +14,19 @@ static inline const struct journal_entry *trace_entry(const struct traced_run *r
     return journal_at(run->world->journal, position);
 }
 
+/* What is kept of the request or response of an entry; an empty one for others. */
+static inline const struct printed_message *trace_message(const struct traced_run *run,
+                                                          uint32_t position)
+{
+    return &transcript_at(run->transcript_or_null, position)->message;
+}
+
+/* "writer0". */
+const char *trace_lane(const struct traced_run *run, uint32_t position);
+
+/* The same, with the operator where a slot has several: "writer0 (Sink: Writer)". */
+const char *trace_actor(const struct traced_run *run, uint32_t position);
+
 /* The last entry of a kind for a request before a position, or NO_POSITION. */
 uint32_t
 trace_find(const struct traced_run *run, enum journal_kind kind, uint32_t request, uint32_t before);

@@ -13,6 +13,16 @@ struct print_label {
     const char *label_or_null; /* NULL hides the field and everything in it */
 };
 
+/* What a message means for rows, where neither its status nor the journal says so. */
+enum print_meaning {
+    PRINT_PLAIN = 0,
+    PRINT_DELETES,    /* a request: it deletes what it names */
+    PRINT_FAILS,      /* a response: it has an error inside */
+    PRINT_WAITS,      /* a response: the statement waits for a lock */
+    PRINT_COMMITS,    /* a response: the session's transaction was committed or prepared */
+    PRINT_ROLLS_BACK, /* a response: it was rolled back */
+};
+
 /* What is kept of a request or response. */
 struct printed_message {
     const struct port_method *method;
@@ -22,6 +32,7 @@ struct printed_message {
     uint32_t record_count;
     uint64_t offset; /* the field labelled "offset", or 0 */
     bool has_offset;
+    enum print_meaning meaning;
 };
 
 /* A record that the service accepted and that never became visible. */
@@ -50,6 +61,8 @@ struct wiring_print {
                     struct byte_writer *writer);
     /* Continue the sentence "record 5 " in the terms of the protocol; likewise optional. */
     void (*loss)(const struct print_loss *loss, struct byte_writer *writer);
+    enum print_meaning (*meaning)(const struct port_message *message, const void *value);
+    bool has_transactions; /* what it creates without a value is an open or prepared transaction */
 };
 
 /* Also for Spanner, whose outbox relay publishes. */

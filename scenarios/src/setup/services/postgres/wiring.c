@@ -5,6 +5,8 @@
 #include "sinks/base/format.h"
 #include "sinks/port/postgres.h"
 
+#include <string.h>
+
 #define SHOWN_MAX 3u  /* different statements or results of a round trip */
 #define TEXT_MAX  60u /* bytes of each */
 
@@ -40,6 +42,31 @@ static void print_text(struct bytes text, struct byte_writer *writer)
     byte_writer_text(writer, text.size > TEXT_MAX ? "..." : "");
 }
 
+/* A statement that waits has been bound or sent, and has neither a result nor a ReadyForQuery. */
+static enum print_meaning meaning_of(const struct port_message *type, const void *value)
+{
+    if (type != &postgres_response_message) {
+        return PRINT_PLAIN;
+    }
+    struct bytes rest = ((const struct postgres_response *)value)->messages;
+    struct postgres_message message;
+    enum print_meaning meaning = PRINT_PLAIN;
+    bool has_result = false;
+    while (postgres_take_message(&rest, false, &message) == ERR_OK) {
+        const struct bytes tag = message.kind == 'C' ? text_of(message, false) : (struct bytes){0};
+        has_result = has_result || strchr("ZGRCE", message.kind) != NULL;
+        if (message.kind == 'E') {
+            meaning = PRINT_FAILS;
+        } else if (bytes_equal(tag, BYTES_LITERAL("ROLLBACK"))) {
+            meaning = PRINT_ROLLS_BACK;
+        } else if (bytes_equal(tag, BYTES_LITERAL("COMMIT")) ||
+                   bytes_equal(tag, BYTES_LITERAL("PREPARE TRANSACTION"))) {
+            meaning = PRINT_COMMITS;
+        }
+    }
+    return has_result ? meaning : PRINT_WAITS;
+}
+
 static void
 summarize(const struct port_message *type, const void *value, struct byte_writer *writer)
 {
@@ -53,8 +80,10 @@ summarize(const struct port_message *type, const void *value, struct byte_writer
     struct bytes last = {0};
     struct postgres_message message;
     uint32_t shown = 0;
+    const char *step = "Sync"; /* of the extended protocol, which a client may send one by one */
     while (shown <= SHOWN_MAX && postgres_take_message(&rest, false, &message) == ERR_OK) {
         const struct bytes text = text_of(message, is_request);
+        step = message.kind == 'E' ? "Execute" : message.kind == 'B' ? "Bind" : step;
         if (text.size > 0 && !bytes_equal(text, last)) {
             byte_writer_text(writer, shown == 0 ? "" : "; ");
             print_text(shown++ < SHOWN_MAX ? text : BYTES_LITERAL("..."), writer);
@@ -62,7 +91,10 @@ summarize(const struct port_message *type, const void *value, struct byte_writer
         }
     }
     if (shown == 0) {
-        byte_writer_text(writer, is_request ? "no statement" : "no result yet");
+        byte_writer_text(writer,
+                         is_request                               ? step
+                         : meaning_of(type, value) == PRINT_WAITS ? "no result yet"
+                                                                  : "ready");
     }
 }
 
@@ -101,8 +133,11 @@ static void windows_of(const struct wiring_input *input, struct wiring_windows *
     *windows = (struct wiring_windows){.request_timeout = SECONDS(60), .residence = MINUTES(10)};
 }
 
-static const struct wiring_print print = {
-    .records = "rows", .effect = print_effect, .summary = summarize};
+static const struct wiring_print print = {.records = "rows",
+                                          .effect = print_effect,
+                                          .summary = summarize,
+                                          .meaning = meaning_of,
+                                          .has_transactions = true};
 
 const struct wiring wiring_postgres = {
     .service = &postgres_service,

@@ -24,7 +24,14 @@ static void windows_of(const struct wiring_input *input, struct wiring_windows *
 }
 
 static const struct print_label labels[] = {{"crc32c", NULL}, {"create_time_ms", NULL}, {0}};
-static const struct wiring_print print = {.labels = labels};
+
+static enum print_meaning meaning_of(const struct port_message *message, const void *value)
+{
+    (void)value;
+    return message == &storage_delete_object_request_message ? PRINT_DELETES : PRINT_PLAIN;
+}
+
+static const struct wiring_print print = {.labels = labels, .meaning = meaning_of};
 
 const struct wiring wiring_storage = {
     .service = &storage_service,

@@ -177,6 +177,18 @@ summarize_kafka(const struct port_message *message, const void *value, struct by
     }
 }
 
+static enum print_meaning meaning_of_kafka(const struct port_message *message, const void *value)
+{
+    const struct kafka_results *results = value;
+    for (uint32_t i = 0; message == &kafka_results_message && i < results->partitions.count; i++) {
+        const struct kafka_result *result = results->partitions.items[i];
+        if (result->error != 0) {
+            return PRINT_FAILS;
+        }
+    }
+    return PRINT_PLAIN;
+}
+
 static const struct print_label kafka_labels[] = {{"transactional_id", "id"},
                                                   {"key", NULL},
                                                   {"value", NULL},
@@ -189,7 +201,9 @@ static const char *const kafka_record_fields[] = {"records", NULL};
 static const struct wiring_print kafka_print = {.labels = kafka_labels,
                                                 .record_fields = kafka_record_fields,
                                                 .effect = print_effect,
-                                                .summary = summarize_kafka};
+                                                .summary = summarize_kafka,
+                                                .meaning = meaning_of_kafka,
+                                                .has_transactions = true};
 
 /* With $lossy=yes the target may lose a checkpointed transaction. The sink must then fail the job
  * instead of hiding the loss. With $overlap=yes restarts are quick and checkpoints slow, so that

@@ -1,0 +1,238 @@
+#include "scenarios/src/run/story/cause_name.h"
+
+#include "scenarios/src/run/story/stack_trace.h"
+#include "sim/judge/oracle_ledger.h"
+#include "sim/model.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* What stands in the middle of an id. One bug must not get an id for each call in which it happens to
+ * show, so a request is named by its own method, and not by the call that sent it. */
+enum names {
+    NAMES_NOTHING = 0,
+    NAMES_WRITE,
+    NAMES_FLUSH,
+    NAMES_COMMIT,
+    NAMES_RESTORE,
+    NAMES_ROLE,    /* writer or committer */
+    NAMES_REQUEST, /* the role, if the service has only one method */
+    NAMES_METHOD,  /* the sink's innermost, or else what the operator was asked to do */
+};
+
+static const struct {
+    const char *word;
+    enum names names;
+    const char *title;
+} steps[STEP_KIND_COUNT] = {
+    {"", NAMES_NOTHING, ""},
+#define X(constant, word, names, title) {word, names, title},
+#include "scenarios/src/run/story/steps.def"
+#undef X
+};
+
+const char *severity_name(enum severity severity)
+{
+    static const char *const names[] = {
+        "", "loss", "corruption", "duplicates", "order", "stall", "leak", "other"};
+    CHECK((size_t)severity < ARRAY_COUNT(names));
+    return names[severity];
+}
+
+static enum severity severity_of_class(enum finding_class class)
+{
+    static const enum severity severities[FINDING_CLASS_COUNT] = {
+        [FINDING_CORRUPT] = SEVERITY_CORRUPTION,
+        [FINDING_LOSS] = SEVERITY_LOSS,
+        [FINDING_DISCARDED] = SEVERITY_LOSS,
+        [FINDING_DUPLICATE] = SEVERITY_DUPLICATES,
+        [FINDING_OTHER_JOB] = SEVERITY_LOSS,
+        [FINDING_OVERWRITE] = SEVERITY_CORRUPTION,
+        [FINDING_STALE_WRITE] = SEVERITY_ORDER,
+        [FINDING_FINAL_VALUE] = SEVERITY_CORRUPTION,
+        [FINDING_CHANGED_VALUE] = SEVERITY_CORRUPTION,
+        [FINDING_DESTINATION] = SEVERITY_LOSS,
+        [FINDING_ORDER] = SEVERITY_ORDER,
+        [FINDING_EARLY_VISIBILITY] = SEVERITY_DUPLICATES,
+        [FINDING_NO_ROLLBACK] = SEVERITY_DUPLICATES,
+        [FINDING_NOT_APPLIED] = SEVERITY_LOSS,
+        [FINDING_EARLY_COMMIT] = SEVERITY_DUPLICATES,
+        [FINDING_EARLY_DELETE] = SEVERITY_LOSS,
+        [FINDING_INCOMPLETE_FLUSH] = SEVERITY_LOSS,
+        [FINDING_JOB_FAILED] = SEVERITY_STALL,
+        [FINDING_STUCK] = SEVERITY_STALL,
+        [FINDING_STALLED_READERS] = SEVERITY_STALL,
+        [FINDING_LEAK] = SEVERITY_LEAK,
+        [FINDING_NEEDLESS_RESOURCE] = SEVERITY_LEAK,
+    };
+    return severities[class] == SEVERITY_NONE ? SEVERITY_OTHER : severities[class];
+}
+
+/* A wrong final value is a loss if the last change never arrived, and corruption otherwise. */
+static enum severity severity_of(const struct diagnosis *diagnosis)
+{
+    const enum step_kind step = diagnosis->step;
+    if (step == STEP_HANG || step == STEP_LOCK_WAIT) {
+        return SEVERITY_STALL;
+    }
+    return step >= STEP_NOT_FLUSHED && step <= STEP_SOURCE_GONE
+               ? SEVERITY_LOSS
+               : severity_of_class(diagnosis->class);
+}
+
+static const char *role_of(const struct traced_run *run, uint32_t position)
+{
+    return position != NO_POSITION && duty_at(run, position) == DUTY_COMMIT ? "committer"
+                                                                            : "writer";
+}
+
+static const char *request_name(const struct traced_run *run, uint32_t issued)
+{
+    const struct port_method *method = trace_message(run, issued)->method;
+    if (issued == NO_POSITION || method == NULL) {
+        return "";
+    }
+    return method->service->method_count == 1 ? role_of(run, issued) : method->name;
+}
+
+static struct stack_trace stack_at(const struct traced_run *run, uint32_t position)
+{
+    return stack_trace_read(run->texts, transcript_at(run->transcript_or_null, position)->data);
+}
+
+static const char *method_name(const struct traced_run *run, const struct diagnosis *diagnosis)
+{
+    const uint32_t count = run->world->journal->count;
+    const char *method =
+        stack_at(run, diagnosis->step == STEP_FAILURE ? diagnosis->failure : count).method;
+    if (method[0] != '\0') {
+        return method;
+    }
+    const bool is_of_operator = diagnosis->position < count &&
+                                ledger_is_sink_lane(trace_entry(run, diagnosis->position)->lane);
+    return is_of_operator ? role_of(run, diagnosis->position) : "";
+}
+
+static const char *call_name(const struct traced_run *run, const struct diagnosis *diagnosis)
+{
+    switch (steps[diagnosis->step].names) {
+    case NAMES_NOTHING:
+        return "";
+    case NAMES_WRITE:
+        return "write";
+    case NAMES_FLUSH:
+        return "flush";
+    case NAMES_COMMIT:
+        return "commit";
+    case NAMES_RESTORE:
+        return "restore";
+    case NAMES_ROLE:
+        return role_of(run, diagnosis->request);
+    case NAMES_REQUEST:
+        return request_name(run, diagnosis->request);
+    case NAMES_METHOD:
+        return method_name(run, diagnosis);
+    }
+    UNREACHABLE();
+}
+
+/* The exception's type; for a sink in C, its reason and the status behind it. */
+static const char *failure_name(const struct traced_run *run, uint32_t failure)
+{
+    const struct journal_entry *entry = trace_entry(run, failure);
+    if (entry->code == SINK_REASON_EXCEPTION) {
+        const char *type = stack_at(run, failure).type;
+        return type[0] == '\0' ? "exception" : type;
+    }
+    return entry->a == PORT_CODE_NONE || entry->a == PORT_OK
+               ? sink_reason_name(entry->code)
+               : text_format(run->texts,
+                             "%s.%s",
+                             sink_reason_name(entry->code),
+                             port_code_name((uint8_t)entry->a));
+}
+
+static const char *leak_name(const struct journal_entry *entry)
+{
+    if (entry->kind != HOST_CONTRACT) {
+        return "resources";
+    }
+    return entry->code == CONTRACT_LEAK            ? "memory"
+           : entry->code == CONTRACT_THREAD_GROWTH ? "threads"
+                                                   : "connections";
+}
+
+/* Of a violation without a known kind of step. Oracles that see the same thing give the same class. */
+static void name_unknown(const struct traced_run *run,
+                         const struct diagnosis *diagnosis,
+                         const struct cause *cause,
+                         const char **word,
+                         const char **title)
+{
+    const struct finding *finding = &cause->violation.finding;
+    const struct oracle_type *oracle = oracle_types[cause->violation.oracle];
+    const struct journal_entry none = {0};
+    const struct journal_entry *entry = finding->position < run->world->journal->count
+                                            ? trace_entry(run, finding->position)
+                                            : &none;
+    *word = finding_class_heading(diagnosis->class);
+    *title = text_format(run->texts, "it is not true that %s", oracle->sentence);
+    if (diagnosis->class == FINDING_LEAK ||
+        (diagnosis->class == FINDING_CONTRACT && entry->kind == HOST_CONTRACT &&
+         entry->code == CONTRACT_LEAK)) {
+        const char *kind = leak_name(entry);
+        const bool is_of_restarts = entry->kind == HOST_CONTRACT && entry->b == HOST_JOB_STARTED;
+        *word = is_of_restarts ? text_format(run->texts, "restart/%s", kind) : kind;
+        *title = text_format(run->texts,
+                             "the sink leaves %s behind%s",
+                             kind,
+                             is_of_restarts ? " each time that it is restarted" : "");
+    } else if (diagnosis->class == FINDING_CONTRACT && entry->kind == HOST_CONTRACT) {
+        *word = contract_rule_name(entry->code);
+        *title = *word;
+    } else if (diagnosis->class == FINDING_DISCARDED) {
+        *word = oracle->name;
+    } else if (diagnosis->class == FINDING_STALLED_READERS) {
+        *title = "rows of a completed checkpoint stay unreadable for too long";
+    }
+}
+
+static void keep_id(const char *text, char id[CAUSE_ID_SIZE])
+{
+    static const char allowed[] =
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._/-";
+    size_t size = 0;
+    for (; text[size] != '\0' && size + 1 < CAUSE_ID_SIZE; size++) {
+        id[size] = text[size];
+        if (strchr(allowed, text[size]) == NULL) {
+            id[size] = '-';
+        }
+    }
+    id[size] = '\0';
+}
+
+void cause_name(const struct traced_run *run,
+                const struct diagnosis *diagnosis,
+                struct cause *cause)
+{
+    const char *word = steps[diagnosis->step].word;
+    const char *title = steps[diagnosis->step].title;
+    const char *call = call_name(run, diagnosis);
+    if (diagnosis->step == STEP_UNKNOWN) {
+        name_unknown(run, diagnosis, cause, &word, &title);
+    } else if (diagnosis->step == STEP_FAILURE) {
+        word = failure_name(run, diagnosis->failure);
+        title = diagnosis->class == FINDING_NEEDLESS_RESTART
+                    ? "the sink fails the job at an error that it should have handled"
+                    : title;
+    }
+    cause->severity = severity_of(diagnosis);
+    keep_id(text_format(run->texts,
+                        "%s/%s%s%s",
+                        severity_name(cause->severity),
+                        call,
+                        call[0] == '\0' ? "" : "/",
+                        word),
+            cause->id);
+    (void)snprintf(cause->title, sizeof cause->title, "%s", title);
+}

@@ -1,0 +1,314 @@
+/* A job that fails, hangs or keeps its readers waiting. */
+#include "scenarios/src/run/story/inquiry.h"
+#include "scenarios/src/run/story/message_text.h"
+#include "sim/model.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+uint32_t diagnosis_failed_call(const struct traced_run *run, uint32_t failure)
+{
+    const struct journal_entry *failed = trace_entry(run, failure);
+    const bool has_status = failed->a != PORT_CODE_NONE && failed->a != PORT_OK;
+    for (uint32_t at = failure; at > 0; at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        if (entry->kind == WIRE_ANSWERED && entry->lane == failed->lane &&
+            entry->attempt == failed->attempt && (!has_status || entry->code == failed->a)) {
+            return entry->code != PORT_OK || entry->time == failed->time ? at - 1 : NO_POSITION;
+        }
+    }
+    return NO_POSITION;
+}
+
+/* The operator's failure that stopped the job last, or NO_POSITION if something else did. */
+static uint32_t last_failure(const struct traced_run *run, uint32_t end)
+{
+    for (uint32_t at = end; at > 0; at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        if (entry->kind == HOST_JOB_STOPPED || entry->kind == HOST_REGION_STOPPED) {
+            return entry->code == STOP_CAUSE_SINK ? trace_find(run, HOST_HALF_FAILED, 0, at)
+                                                  : NO_POSITION;
+        }
+    }
+    return NO_POSITION;
+}
+
+/* Words with digits, such as ports and ids, change at each restart. An HTTP status does not. */
+static bool is_same_message(const char *a, const char *b)
+{
+    static const char digits[] = "0123456789";
+    while (*a != '\0' && *b != '\0') {
+        const size_t size_a = strcspn(a, " ");
+        const size_t size_b = strcspn(b, " ");
+        const bool varies =
+            strcspn(a, digits) < size_a && strcspn(b, digits) < size_b && strspn(a, digits) != 3;
+        if (!varies && (size_a != size_b || strncmp(a, b, size_a) != 0)) {
+            return false;
+        }
+        a += size_a + strspn(a + size_a, " ");
+        b += size_b + strspn(b + size_b, " ");
+    }
+    return *a == *b;
+}
+
+/* The last line of a Java stack trace that names a cause, or "". */
+static const char *root_cause(const struct traced_run *run, uint32_t failure)
+{
+    const char *cause = "";
+    const char *rest = trace_attachment(run, failure, UINT32_MAX);
+    while ((rest = strstr(rest, "\nCaused by: ")) != NULL) {
+        cause = ++rest;
+    }
+    return text_format(run->texts, "%.*s", (int)strcspn(cause, "\n"), cause);
+}
+
+/* A hosted sink may wrap every error in the same type, and fail in another subtask each time. */
+static bool is_same_failure(const struct traced_run *run, uint32_t a, uint32_t b)
+{
+    const struct journal_entry *first = trace_entry(run, a);
+    const struct journal_entry *second = trace_entry(run, b);
+    if (first->code == SINK_REASON_EXCEPTION) {
+        return first->b == second->b &&
+               is_same_message(trace_sentence(run, a), trace_sentence(run, b)) &&
+               is_same_message(root_cause(run, a), root_cause(run, b));
+    }
+    return first->lane == second->lane && first->code == second->code && first->a == second->a &&
+           first->b == second->b;
+}
+
+/* Go back to the first round of a restart loop. */
+void diagnose_find_failure(struct inquiry *inquiry)
+{
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const struct journal_entry *last =
+        inquiry->end == 0 ? NULL : trace_entry(inquiry->run, inquiry->end - 1);
+    const bool has_just_thrown =
+        last != NULL && last->kind == HOST_HALF_FAILED && last->code == SINK_REASON_EXCEPTION;
+    diagnosis->failure =
+        has_just_thrown ? inquiry->end - 1 : last_failure(inquiry->run, inquiry->end);
+    while (diagnosis->failure != NO_POSITION) {
+        const uint32_t before = last_failure(inquiry->run, diagnosis->failure);
+        if (before == NO_POSITION || !is_same_failure(inquiry->run, before, diagnosis->failure)) {
+            return;
+        }
+        diagnosis->failure = before;
+        diagnosis->repeats++;
+    }
+}
+
+/* Such a run may end as stuck, when the loop has used up its memory or events. */
+bool diagnose_is_restart_loop(const struct inquiry *inquiry)
+{
+    const struct diagnosis *diagnosis = &inquiry->diagnosis;
+    bool is_loop = diagnosis->repeats >= 2 &&
+                   trace_entry(inquiry->run, diagnosis->failure)->code == SINK_REASON_EXCEPTION;
+    for (uint32_t at = diagnosis->failure; is_loop && at < inquiry->end; at++) {
+        is_loop = trace_entry(inquiry->run, at)->kind != HOST_INJECTED;
+    }
+    return is_loop;
+}
+
+void diagnose_add_failure(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const uint32_t failure = inquiry->diagnosis.failure;
+    inquiry->diagnosis.has_failure = true;
+    const uint32_t call = diagnosis_failed_call(run, failure);
+    inquiry->diagnosis.message = text_format(run->texts,
+                                             "%s; %s %s%s%s",
+                                             inquiry->diagnosis.message,
+                                             trace_lane(run, failure),
+                                             trace_sentence(run, failure),
+                                             call == NO_POSITION ? "" : " after ",
+                                             call == NO_POSITION ? "" : trace_call(run, call));
+    if (inquiry->diagnosis.repeats > 0) {
+        inquiry->diagnosis.message =
+            text_format(run->texts,
+                        "%s, and again after each of %" PRIu32 " restart(s)",
+                        inquiry->diagnosis.message,
+                        inquiry->diagnosis.repeats);
+    }
+}
+
+/* The last response or barrier that reached an operator: what it should have acted on. */
+static uint32_t last_stimulus(const struct inquiry *inquiry)
+{
+    for (uint32_t at = inquiry->end; at > 0; at--) {
+        const uint8_t kind = trace_entry(inquiry->run, at - 1)->kind;
+        if (kind == WIRE_ANSWERED || kind == HOST_BARRIER || kind == HOST_COMMIT ||
+            kind == HOST_RECORD) {
+            return at - 1;
+        }
+    }
+    return inquiry->diagnosis.position;
+}
+
+/* A client may poll for hours while a call hangs, so the chain ends at the call's last error. */
+void diagnose_stuck(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const uint32_t call = chain_open_call(run, inquiry->end);
+    diagnosis->step = STEP_HANG;
+    if (call == NO_POSITION) {
+        diagnosis->position = last_stimulus(inquiry);
+        return;
+    }
+    diagnosis->position = call;
+    diagnosis->chain.has[call] = true;
+    for (uint32_t at = call; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind == WIRE_ANSWERED && entry->code != PORT_OK &&
+            entry->lane == trace_entry(run, call)->lane) {
+            diagnosis->position = at;
+        }
+    }
+    diagnosis->message = text_format(run->texts,
+                                     "%s; %s %s, which does not return",
+                                     diagnosis->message,
+                                     trace_lane(run, call),
+                                     trace_sentence(run, call));
+}
+
+/* --- transactions that others wait for --------------------------------------------------------- */
+
+/* The oldest transaction that was opened or prepared from a position on, and is still open at `until`;
+ * or NO_POSITION. With an owner, it must be of that entry's operator. */
+static uint32_t find_open_transaction(const struct inquiry *inquiry,
+                                      uint32_t from,
+                                      uint32_t until,
+                                      const struct journal_entry *owner_or_null)
+{
+    const struct traced_run *run = inquiry->run;
+    uint32_t *ended =
+        text_memory(run->texts, (size_t)world_resource_count(run->world) + 1, sizeof *ended);
+    for (uint32_t at = from; at < until; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind == WORLD_REMOVED || entry->kind == WORLD_EXPIRED) {
+            ended[entry->resource] = at;
+        }
+    }
+    for (uint32_t at = from; at < until; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind != WORLD_CREATED || entry->value != 0 || ended[entry->resource] > at ||
+            !message_print_of(run->world->services[entry->service].type->service)
+                 ->has_transactions) {
+            continue;
+        }
+        const uint32_t issued = inquiry_request_of(inquiry, at);
+        if (issued != NO_POSITION &&
+            (owner_or_null == NULL || (trace_entry(run, issued)->lane == owner_or_null->lane &&
+                                       entry->attempt == owner_or_null->attempt))) {
+            return at;
+        }
+    }
+    return NO_POSITION;
+}
+
+/* The last request of another operator or attempt with a key of the waiting one, or NO_POSITION. */
+static uint32_t find_rival(const struct traced_run *run, uint32_t waiting)
+{
+    const struct journal_entry *waiter = trace_entry(run, waiting);
+    const struct printed_message *wanted = trace_message(run, waiting);
+    const struct source_record *records = run->transcript_or_null->log->records;
+    for (uint32_t at = waiting; at > 0 && wanted->record_count > 0; at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        if (entry->kind != WIRE_ISSUED ||
+            (entry->lane == waiter->lane && entry->attempt == waiter->attempt)) {
+            continue;
+        }
+        const struct printed_message *other = trace_message(run, at - 1);
+        const uint32_t response = trace_find(run, WIRE_ANSWERED, entry->request, waiting);
+        for (uint32_t i = 0; i < other->record_count && response != NO_POSITION &&
+                             trace_message(run, response)->meaning != PRINT_WAITS;
+             i++) {
+            if (bytes_equal(records[other->records[i] - 1].record.key,
+                            records[wanted->records[0] - 1].record.key)) {
+                return at - 1;
+            }
+        }
+    }
+    return NO_POSITION;
+}
+
+static const char *holder_of_lock(struct inquiry *inquiry, uint32_t waiting)
+{
+    const struct traced_run *run = inquiry->run;
+    const uint32_t rival = find_rival(run, waiting);
+    if (rival == NO_POSITION) {
+        return "another transaction holds";
+    }
+    const struct journal_entry *holder = trace_entry(run, rival);
+    const uint32_t prepared = find_open_transaction(inquiry, rival, inquiry->end, holder);
+    const char *words = text_format(run->texts,
+                                    "%s of attempt %u took with request %" PRIu32,
+                                    trace_lane(run, rival),
+                                    (unsigned)holder->attempt,
+                                    holder->request);
+    inquiry_add_request(inquiry, rival);
+    if (prepared == NO_POSITION) {
+        return words;
+    }
+    inquiry->diagnosis.chain.has[prepared] = true;
+    inquiry_add_request(inquiry, inquiry_request_of(inquiry, prepared));
+    return text_format(run->texts,
+                       "%s; its %s, and nobody has committed it or rolled it back",
+                       words,
+                       trace_sentence(run, prepared));
+}
+
+/* A wait counts if it is the last thing that its operator has heard. */
+void diagnose_lock_wait(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    for (uint32_t wait = inquiry->end; wait-- > 0;) {
+        const struct journal_entry *waiter = trace_entry(run, wait);
+        if (waiter->kind != WIRE_ANSWERED || trace_message(run, wait)->meaning != PRINT_WAITS) {
+            continue;
+        }
+        bool has_ended = false;
+        for (uint32_t at = wait + 1; at < inquiry->end && !has_ended; at++) {
+            const struct journal_entry *entry = trace_entry(run, at);
+            has_ended = entry->lane == waiter->lane && entry->attempt == waiter->attempt &&
+                        (entry->kind == WIRE_ANSWERED || entry->kind == HOST_CRASHED ||
+                         entry->kind == HOST_CLOSED);
+        }
+        const uint32_t issued = inquiry_request_of(inquiry, wait);
+        if (!has_ended && issued != NO_POSITION) {
+            inquiry_decide(inquiry, STEP_LOCK_WAIT, wait);
+            inquiry->diagnosis.message =
+                text_format(run->texts,
+                            "stuck: request %" PRIu32 " of %s waits for a lock that %s",
+                            waiter->request,
+                            trace_lane(run, wait),
+                            holder_of_lock(inquiry, issued));
+            return;
+        }
+    }
+}
+
+/* A reader of committed data cannot get past the first record of an open transaction. */
+void diagnose_stalled_readers(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const uint32_t write = inquiry_last_write(inquiry, inquiry->end);
+    uint32_t until = inquiry->end - 1;
+    while (until > 0 && trace_entry(run, until - 1)->time == trace_entry(run, until)->time) {
+        until--; /* the wait may have ended with the transaction */
+    }
+    const uint32_t open =
+        write == NO_POSITION ? NO_POSITION : find_open_transaction(inquiry, 0, until, NULL);
+    if (open > write || write == NO_POSITION ||
+        trace_entry(run, open)->attempt >= trace_entry(run, write)->attempt) {
+        return;
+    }
+    inquiry_decide(inquiry, STEP_OPEN_TRANSACTION, open);
+    chain_add_resource(run, &inquiry->diagnosis.chain, trace_entry(run, open)->resource);
+    inquiry->diagnosis.why_or_null =
+        text_format(run->texts,
+                    "%s of attempt %u opened the transaction %s, and no later attempt committed or "
+                    "aborted it; a read_committed consumer waits behind it until it times out",
+                    trace_lane(run, inquiry->diagnosis.request),
+                    (unsigned)trace_entry(run, open)->attempt,
+                    trace_resource(run, trace_entry(run, open)->resource));
+}

@@ -1,0 +1,504 @@
+/* A record that is missing: the step after which it could no longer arrive. */
+#include "scenarios/src/run/story/inquiry.h"
+#include "scenarios/src/run/story/message_text.h"
+#include "scenarios/src/run/story/misplaced.h"
+
+#include <inttypes.h>
+
+static void say_lost(struct inquiry *inquiry, uint32_t position, const char *how)
+{
+    inquiry->diagnosis.position = position;
+    inquiry->diagnosis.message = text_format(inquiry->run->texts,
+                                             "data loss: record %" PRIu32 " %s",
+                                             inquiry->diagnosis.chain.record,
+                                             how);
+}
+
+/* "was sent and covered by checkpoint 2, but WHAT: EVENT" */
+static void say_but(struct inquiry *inquiry, uint32_t position, const char *was, const char *but)
+{
+    say_lost(inquiry,
+             position,
+             text_format(inquiry->run->texts,
+                         "was %s%s, but %s: %s",
+                         was,
+                         inquiry->covered,
+                         but,
+                         trace_sentence(inquiry->run, position)));
+}
+
+/* Records cannot be recognised in every format, such as a compressed file. */
+static bool are_requests_legible(const struct inquiry *inquiry)
+{
+    const struct transcript *transcript = inquiry->run->transcript_or_null;
+    if (transcript == NULL || transcript->is_full ||
+        transcript->log->records[inquiry->diagnosis.chain.record - 1].record.value.size == 0) {
+        return false;
+    }
+    for (uint32_t i = 0; i < transcript->count; i++) {
+        if (transcript->details[i].message.record_count > 0) {
+            return true;
+        }
+    }
+    return inquiry->run->world->kind_counts[WIRE_ISSUED] == 0;
+}
+
+static bool is_sent_later(const struct inquiry *inquiry)
+{
+    return inquiry_last_write(inquiry, inquiry->run->world->journal->count) != NO_POSITION;
+}
+
+static bool has_committer(const struct inquiry *inquiry)
+{
+    bool has = inquiry->run->world->kind_counts[HOST_STAGED] > 0;
+    for (uint32_t at = inquiry->from; at < inquiry->end && !has; at++) {
+        has = lane_kind_of(trace_entry(inquiry->run, at)->lane) == LANE_COMMITTER;
+    }
+    return has;
+}
+
+/* The commit at the end of input has code of its own in most sinks, and so has bugs of its own. */
+static enum step_kind kind_of_uncommitted(const struct inquiry *inquiry)
+{
+    const lane writer = trace_entry(inquiry->run, inquiry->from)->lane;
+    for (uint32_t at = inquiry->from; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        if (entry->lane == writer &&
+            (entry->kind == HOST_BARRIER || entry->kind == HOST_INPUT_ENDED)) {
+            return entry->kind == HOST_BARRIER ? STEP_NOT_COMMITTED : STEP_LAST_NOT_COMMITTED;
+        }
+    }
+    return STEP_NOT_COMMITTED;
+}
+
+/* Whether the attempt that was handed the record sends it at or after a position; or with `is_later`,
+ * a record that it was handed afterwards. */
+static bool does_writer_send(const struct inquiry *inquiry, uint32_t from, bool is_later)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct journal_entry *handed = trace_entry(run, inquiry->from);
+    const uint32_t count = run->transcript_or_null == NULL ? 0 : run->world->journal->count;
+    bool *is_wanted = text_memory(
+        run->texts, count == 0 ? 1 : (size_t)run->transcript_or_null->log->record_count + 1, 1);
+    for (uint32_t at = from; at < count; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->lane != handed->lane || entry->attempt != handed->attempt) {
+            continue;
+        }
+        if (entry->kind == HOST_RECORD) {
+            is_wanted[entry->record] = is_later;
+        } else if (entry->kind == WIRE_ISSUED) {
+            const struct printed_message *request = trace_message(run, at);
+            bool has = !is_later && inquiry->diagnosis.chain.carries[entry->request];
+            for (uint32_t i = 0; i < request->record_count && !has; i++) {
+                has = is_wanted[request->records[i]];
+            }
+            if (has) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static bool is_restored_since(const struct inquiry *inquiry, uint32_t position)
+{
+    for (uint32_t at = position; at < inquiry->end; at++) {
+        const uint8_t kind = trace_entry(inquiry->run, at)->kind;
+        if (kind == HOST_JOB_STARTED || kind == HOST_REGION_STARTED) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static enum step_kind kind_of_unsent(const struct inquiry *inquiry)
+{
+    if (inquiry_last(inquiry, HOST_STAGED) != NO_POSITION &&
+        (inquiry_last(inquiry, HOST_FINALISED) != NO_POSITION || !inquiry->diagnosis.is_unsent)) {
+        return kind_of_uncommitted(inquiry);
+    }
+    if (!inquiry->diagnosis.is_unsent && has_committer(inquiry)) {
+        return kind_of_uncommitted(inquiry);
+    }
+    if (!does_writer_send(inquiry, inquiry->from, false) &&
+        does_writer_send(inquiry, inquiry->from + 1, true)) {
+        return STEP_NEVER_SENT;
+    }
+    const bool may_be_in_state = inquiry->run->world->kind_counts[HOST_STATE_PIECE] > 0 ||
+                                 inquiry_last(inquiry, HOST_STAGED) != NO_POSITION;
+    return may_be_in_state &&
+                   is_restored_since(inquiry, inquiry_last(inquiry, HOST_CHECKPOINT_COMPLETED))
+               ? STEP_NOT_RESTORED
+               : STEP_NOT_FLUSHED;
+}
+
+/* A sink that handles errors often treats the two classes apart. */
+static enum step_kind kind_of_error(const struct traced_run *run, uint32_t response)
+{
+    const struct journal_entry *entry = trace_entry(run, response);
+    const uint8_t code = entry->code;
+    return entry->a == PORT_OUTCOME_UNKNOWN || code == PORT_UNAVAILABLE ||
+                   code == PORT_DEADLINE_EXCEEDED || code == PORT_RESOURCE_EXHAUSTED ||
+                   code == PORT_ABORTED || code == PORT_INTERNAL || code == PORT_CANCELLED ||
+                   code == PORT_UNKNOWN
+               ? STEP_TRANSIENT_ERROR_IGNORED
+               : STEP_ERROR_IGNORED;
+}
+
+static void diagnose_unsent(struct inquiry *inquiry)
+{
+    const uint32_t staged = inquiry_last(inquiry, HOST_STAGED);
+    const uint32_t finalised = inquiry_last(inquiry, HOST_FINALISED);
+    const bool is_staged = staged != NO_POSITION && trace_entry(inquiry->run, staged)->record != 0;
+    inquiry->diagnosis.is_unsent = are_requests_legible(inquiry);
+    inquiry->diagnosis.step = kind_of_unsent(inquiry);
+    const char *unsent = is_sent_later(inquiry)         ? "it had not been sent yet"
+                         : inquiry->diagnosis.is_unsent ? "it was never sent"
+                                                        : "no request is known to carry it";
+    if (!is_staged) {
+        say_lost(inquiry,
+                 inquiry->from,
+                 text_format(inquiry->run->texts,
+                             "was handed to %s%s, but %s",
+                             trace_lane(inquiry->run, inquiry->from),
+                             inquiry->covered,
+                             unsent));
+    } else if (finalised != NO_POSITION) {
+        say_but(inquiry, finalised, "staged", unsent);
+    } else {
+        say_lost(inquiry,
+                 staged,
+                 text_format(inquiry->run->texts,
+                             "was staged%s, but its committable was never committed",
+                             inquiry->covered));
+    }
+}
+
+/* The last successful request without records that names a target, or NO_POSITION. */
+static uint32_t last_commit(const struct inquiry *inquiry, struct bytes target)
+{
+    for (uint32_t at = inquiry->end; at > 0; at--) {
+        const struct printed_message *request = trace_message(inquiry->run, at - 1);
+        if (trace_entry(inquiry->run, at - 1)->kind != WIRE_ISSUED || request->record_count > 0 ||
+            !message_has_name(bytes_of_text(request->names), target)) {
+            continue;
+        }
+        const uint32_t response = inquiry_response(inquiry, at - 1);
+        if (response != NO_POSITION && trace_entry(inquiry->run, response)->code == PORT_OK) {
+            return at - 1;
+        }
+    }
+    return NO_POSITION;
+}
+
+static bool stores_records(const struct inquiry *inquiry, uint32_t request)
+{
+    for (uint32_t at = 0; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        if (entry->request == request && entry->record != 0 &&
+            (entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED ||
+             entry->kind == WORLD_VISIBLE)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The step at which what held the record ended without a commit, or NO_POSITION. */
+static uint32_t find_abort(const struct inquiry *inquiry, uint32_t write)
+{
+    const uint32_t removal = inquiry_last(inquiry, WORLD_REMOVED);
+    if (removal == NO_POSITION || removal < write) {
+        return NO_POSITION;
+    }
+    const uint32_t request = trace_entry(inquiry->run, removal)->request;
+    return request != 0 && stores_records(inquiry, request) ? NO_POSITION : removal;
+}
+
+/* A successful request that discards where the record waits, or NO_POSITION. In a session, that is the
+ * writer's next rollback, unless a commit comes first. */
+static uint32_t find_discard(const struct inquiry *inquiry, uint32_t write)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct journal_entry *writer = trace_entry(run, write);
+    for (uint32_t at = write; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind != WIRE_ANSWERED || entry->code != PORT_OK) {
+            continue;
+        }
+        const bool is_own = entry->lane == writer->lane && entry->attempt == writer->attempt;
+        const enum print_meaning meaning = trace_message(run, at)->meaning;
+        if (is_own && meaning == PRINT_COMMITS) {
+            return NO_POSITION;
+        }
+        if ((is_own && meaning == PRINT_ROLLS_BACK) ||
+            (inquiry->diagnosis.chain.has[at] &&
+             trace_message(run, inquiry_request_of(inquiry, at))->meaning == PRINT_DELETES)) {
+            return at;
+        }
+    }
+    return NO_POSITION;
+}
+
+/* The last error between a write and its discarding, or NO_POSITION: it may be the sink's reason. */
+static uint32_t error_before(const struct inquiry *inquiry, uint32_t write, uint32_t discard)
+{
+    const struct journal_entry *sender = trace_entry(inquiry->run, discard);
+    for (uint32_t at = discard - 1; at > write; at--) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        if (entry->kind == WIRE_ANSWERED && entry->lane == sender->lane &&
+            entry->attempt == sender->attempt &&
+            (entry->code != PORT_OK || trace_message(inquiry->run, at)->meaning == PRINT_FAILS)) {
+            return at;
+        }
+    }
+    return NO_POSITION;
+}
+
+static void diagnose_discarded(struct inquiry *inquiry, uint32_t write, uint32_t discard)
+{
+    const struct traced_run *run = inquiry->run;
+    const uint32_t error = error_before(inquiry, write, discard);
+    const bool is_rollback = trace_message(run, discard)->meaning == PRINT_ROLLS_BACK;
+    say_but(inquiry,
+            discard,
+            "sent",
+            is_rollback ? "its transaction was rolled back" : "it was deleted before its commit");
+    inquiry_decide(inquiry, STEP_DISCARDED, discard);
+    inquiry_add_request(inquiry, inquiry->diagnosis.request);
+    if (error == NO_POSITION) {
+        return;
+    }
+    const uint32_t failed = inquiry_request_of(inquiry, error);
+    inquiry_add_request(inquiry, failed);
+    inquiry->diagnosis.why_or_null =
+        text_format(run->texts, "that followed the failure of %s", trace_sentence(run, error));
+}
+
+/* The service refused the record inside a response. A client may take the success of its next request,
+ * which has a later sequence number or offset, for that of both. */
+static void add_next_write(struct inquiry *inquiry, uint32_t write)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct journal_entry *first = trace_entry(run, write);
+    for (uint32_t at = write + 1; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        const struct printed_message *next = trace_message(run, at);
+        if (entry->kind != WIRE_ISSUED || entry->lane != first->lane ||
+            entry->attempt != first->attempt || next->record_count == 0 ||
+            !bytes_equal(chain_target_of(next), chain_target_of(trace_message(run, write)))) {
+            continue;
+        }
+        const uint32_t response = inquiry_response(inquiry, at);
+        if (response != NO_POSITION && trace_entry(run, response)->code == PORT_OK &&
+            trace_message(run, response)->meaning != PRINT_FAILS) {
+            inquiry_add_request(inquiry, at);
+            inquiry->diagnosis.why_or_null =
+                text_format(run->texts,
+                            "the service refused it, and then accepted later rows: %s",
+                            trace_sentence(run, response));
+            return;
+        }
+    }
+}
+
+/* Nothing destroyed the record, so the last response about it decides. */
+static void decide_unstored(struct inquiry *inquiry, uint32_t write, uint32_t last)
+{
+    const struct traced_run *run = inquiry->run;
+    const uint32_t response = inquiry_response(inquiry, write);
+    if (trace_entry(run, last)->code != PORT_OK) {
+        inquiry_decide(inquiry, kind_of_error(run, last), last);
+    } else if (trace_message(run, response)->meaning == PRINT_FAILS) {
+        inquiry_decide(inquiry, STEP_NOT_STORED, response);
+        add_next_write(inquiry, write);
+    } else if (has_committer(inquiry) && duty_at(run, write) != DUTY_COMMIT) {
+        inquiry_decide(inquiry, kind_of_uncommitted(inquiry), last);
+    } else {
+        const bool is_retried = does_writer_send(inquiry, response, false);
+        inquiry_decide(inquiry, is_retried ? STEP_NOT_FLUSHED : STEP_NOT_STORED, last);
+    }
+}
+
+/* The service acknowledged the write, and the record did not become visible. */
+static void diagnose_buffered(struct inquiry *inquiry, uint32_t write)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct printed_message *request = trace_message(run, write);
+    const struct wiring_print *print = message_print_of(request->method->service);
+    const uint32_t commit = last_commit(inquiry, chain_target_of(request));
+    const uint32_t last = inquiry_last(inquiry, WIRE_ANSWERED);
+    const struct print_loss loss = {
+        .write = request,
+        .index = chain_index_in(run, request, inquiry->diagnosis.chain.record),
+        .target = message_short_name(run->texts, chain_target_of(request), 1),
+        .covered = inquiry->covered,
+        .commit_or_null = commit == NO_POSITION ? NULL : trace_message(run, commit),
+    };
+    uint8_t text[SENTENCE_SIZE];
+    struct byte_writer writer;
+    byte_writer_init(&writer, text, sizeof text);
+    if (print->loss != NULL) {
+        print->loss(&loss, &writer);
+    }
+    const uint32_t abort = find_abort(inquiry, write);
+    if (abort != NO_POSITION && (writer.size == 0 || trace_entry(run, last)->code != PORT_OK)) {
+        say_but(inquiry, abort, "sent", "it was lost at this step");
+        inquiry_decide(inquiry, STEP_DISCARDED, abort);
+        return;
+    }
+    const uint32_t discard = writer.size > 0 ? NO_POSITION : find_discard(inquiry, write);
+    if (discard != NO_POSITION) {
+        diagnose_discarded(inquiry, write, discard);
+        return;
+    }
+    if (writer.size > 0) {
+        say_lost(inquiry, last, text_copy(run->texts, byte_writer_view(&writer)));
+    } else {
+        say_but(inquiry, last, "sent", "it was not visible after the last call about it");
+    }
+    decide_unstored(inquiry, write, last);
+}
+
+static void diagnose_acknowledged(struct inquiry *inquiry, uint32_t write)
+{
+    struct text_pool *texts = inquiry->run->texts;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const struct misplaced misplaced =
+        misplaced_find(inquiry->run, &diagnosis->chain, write, inquiry->end);
+    if (misplaced.is_final) {
+        say_lost(inquiry,
+                 misplaced.position,
+                 text_format(texts, "was sent%s, but %s", inquiry->covered, misplaced.sentence));
+        inquiry_decide(inquiry, STEP_MISPLACED, misplaced.position);
+        return;
+    }
+    diagnose_buffered(inquiry, write);
+    if (misplaced.position != NO_POSITION) {
+        diagnosis->message = text_format(texts, "%s; %s", diagnosis->message, misplaced.sentence);
+    }
+}
+
+/* Other readers' views do not count, nor does a step after which the record is stored again. */
+static uint32_t find_ending(const struct inquiry *inquiry, enum journal_kind kind)
+{
+    for (uint32_t at = inquiry->end; at > inquiry->from; at--) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at - 1);
+        if (!inquiry->diagnosis.chain.has[at - 1]) {
+            continue;
+        }
+        if (entry->kind == kind &&
+            (kind != WORLD_HIDDEN || entry->code == 0 || entry->code == inquiry->reader_class)) {
+            return at - 1;
+        }
+        if (kind == WORLD_HIDDEN && entry->kind == WORLD_CREATED && entry->record != 0) {
+            break;
+        }
+    }
+    return NO_POSITION;
+}
+
+void diagnose_loss(struct inquiry *inquiry)
+{
+    static const struct {
+        enum journal_kind kind;
+        enum step_kind step;
+    } endings[] = {
+        {HOST_RECORD_GONE, STEP_SOURCE_GONE},
+        {HOST_NOT_RESTORED, STEP_NOT_RESTORED},
+        {HOST_DROPPED, STEP_DROPPED},
+        {WORLD_HIDDEN, STEP_REMOVED},
+        {WORLD_OVERWRITTEN, STEP_OVERWRITTEN},
+        {WORLD_EXPIRED, STEP_EXPIRED},
+    };
+    const struct traced_run *run = inquiry->run;
+    const uint32_t handed = inquiry_last(inquiry, HOST_RECORD);
+    if (handed == NO_POSITION) {
+        return;
+    }
+    inquiry->from = handed;
+    const uint32_t completed = inquiry_last(inquiry, HOST_CHECKPOINT_COMPLETED);
+    if (completed != NO_POSITION) {
+        inquiry->covered = text_format(run->texts,
+                                       " and covered by checkpoint %" PRIu32,
+                                       trace_entry(run, completed)->checkpoint);
+    }
+    for (size_t i = 0; i < ARRAY_COUNT(endings); i++) {
+        const uint32_t ending = find_ending(inquiry, endings[i].kind);
+        if (ending != NO_POSITION) {
+            say_but(inquiry, ending, "read", "it was lost at this step");
+            inquiry_decide(inquiry, endings[i].step, ending);
+            return;
+        }
+    }
+    const uint32_t write = inquiry_last_write(inquiry, inquiry->end);
+    const uint32_t response = write == NO_POSITION ? NO_POSITION : inquiry_response(inquiry, write);
+    if (write == NO_POSITION) {
+        diagnose_unsent(inquiry);
+    } else if (response == NO_POSITION) {
+        say_lost(inquiry,
+                 write,
+                 text_format(run->texts,
+                             "was sent%s without a response to request %" PRIu32 ": %s",
+                             inquiry->covered,
+                             trace_entry(run, write)->request,
+                             trace_call(run, write)));
+        inquiry_decide(inquiry, STEP_NOT_FLUSHED, write);
+    } else if (trace_entry(run, response)->code != PORT_OK) {
+        say_but(inquiry, response, "sent", "it was not sent again after an error");
+        const bool is_retried = does_writer_send(inquiry, response, false);
+        inquiry_decide(
+            inquiry, is_retried ? STEP_NOT_FLUSHED : kind_of_error(run, response), response);
+    } else {
+        diagnose_acknowledged(inquiry, write);
+    }
+}
+
+/* Effects cannot tell equal records apart, so they are counted. If fewer are stored than were read,
+ * the first ones are taken to be stored, and the chain follows the next. False if none is stored. */
+bool diagnose_equal_loss(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const record_id record = inquiry->diagnosis.chain.record;
+    if (run->transcript_or_null == NULL || !run->transcript_or_null->log->equal_payloads) {
+        return false;
+    }
+    bool *is_read = text_memory(
+        run->texts, (size_t)run->transcript_or_null->log->record_count + 1, sizeof(bool));
+    uint32_t stored = 0;
+    for (uint32_t at = 0; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        const bool is_effect =
+            inquiry->reader_class == 0
+                ? entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED
+                : entry->kind == WORLD_VISIBLE && entry->code == inquiry->reader_class;
+        stored += is_effect && chain_are_equal(run, entry->record, record) ? 1 : 0;
+    }
+    uint32_t read = 0;
+    uint32_t unmatched = NO_POSITION;
+    for (uint32_t at = 0; at < inquiry->end && stored > 0; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind == HOST_RECORD && chain_are_equal(run, entry->record, record)) {
+            inquiry->diagnosis.chain.has[at] = true;
+            read += is_read[entry->record] ? 0 : 1;
+            unmatched = read == stored + 1 && !is_read[entry->record] ? at : unmatched;
+            is_read[entry->record] = true;
+        }
+    }
+    if (unmatched != NO_POSITION) {
+        const record_id lost = trace_entry(run, unmatched)->record;
+        inquiry->diagnosis.position = unmatched;
+        inquiry->diagnosis.record = lost;
+        inquiry->diagnosis.chain_of = "the equal records";
+        inquiry->diagnosis.message = text_format(
+            run->texts,
+            "data loss: %" PRIu32 " records with the same value were read, but only %" PRIu32
+            " reached the destination; in the order of reading, record %" PRIu32
+            " is the first without a write",
+            read,
+            stored,
+            lost);
+    }
+    return stored > 0;
+}

@@ -1,0 +1,120 @@
+/* Changes of a key that reached the destination in the wrong order, or not at all. */
+#include "scenarios/src/run/story/inquiry.h"
+#include "scenarios/src/run/story/key_history.h"
+
+#include <inttypes.h>
+
+/* How the older record's request, sent at `late`, came to follow the newer one's, sent at `early`. */
+static enum step_kind
+kind_of_reordering(const struct inquiry *inquiry, record_id older, uint32_t late, uint32_t early)
+{
+    const struct traced_run *run = inquiry->run;
+    if (late == NO_POSITION || early == NO_POSITION) {
+        return STEP_REORDERED;
+    }
+    const struct journal_entry *request = trace_entry(run, late);
+    if (request->attempt < trace_entry(run, early)->attempt) {
+        return STEP_LATE_WRITE;
+    }
+    for (uint32_t at = 0; at < early && at < late; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        const struct printed_message *message = trace_message(run, at);
+        if (entry->kind == WIRE_ISSUED && entry->lane == request->lane &&
+            entry->attempt == request->attempt && request->lane == trace_entry(run, early)->lane &&
+            chain_index_in(run, message, older) < message->record_count) {
+            return STEP_RETRY_REORDERED;
+        }
+    }
+    return STEP_REORDERED;
+}
+
+void diagnose_order(struct inquiry *inquiry, record_id newer)
+{
+    const uint32_t effect = inquiry->diagnosis.position;
+    uint32_t early = NO_POSITION;
+    for (uint32_t at = 0; at < effect; at++) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        early = entry->record == newer && entry->request != 0 ? at : early;
+    }
+    const enum step_kind step =
+        kind_of_reordering(inquiry,
+                           inquiry->diagnosis.record,
+                           inquiry_request_of(inquiry, effect),
+                           early == NO_POSITION ? early : inquiry_request_of(inquiry, early));
+    inquiry_decide(inquiry, step, effect);
+}
+
+/* The last change was applied, and something came after it. */
+static void diagnose_undone(struct inquiry *inquiry,
+                            const struct key_effect *own,
+                            const struct key_effect *last)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const uint32_t late = inquiry_request_of(inquiry, last->position);
+    const uint32_t early = inquiry_request_of(inquiry, own->position);
+    if (last->record == 0) {
+        inquiry_decide(inquiry, late == NO_POSITION ? STEP_EXPIRED : STEP_REMOVED, last->position);
+        diagnosis->why_or_null = trace_sentence(run, last->position);
+        return;
+    }
+    inquiry_decide(inquiry, kind_of_reordering(inquiry, last->record, late, early), last->position);
+    diagnosis->why_or_null =
+        text_format(run->texts,
+                    "the older record %" PRIu32
+                    " (%s) reached the destination after record %" PRIu32 " (%s), and %s",
+                    last->record,
+                    key_history_kind(run, last->record),
+                    own->record,
+                    key_history_kind(run, own->record),
+                    last->is_removal ? "deleted the key" : "took its place");
+}
+
+/* Add the last effects with their requests, and where their records were read. */
+static void add_history(struct inquiry *inquiry, const struct key_history *history, uint32_t first)
+{
+    for (uint32_t i = first; i < history->count; i++) {
+        const struct key_effect *effect = &history->effects[i];
+        inquiry->diagnosis.chain.has[effect->position] = true;
+        inquiry_add_request(inquiry, inquiry_request_of(inquiry, effect->position));
+        for (uint32_t at = effect->position; at > 0 && effect->record != 0; at--) {
+            const struct journal_entry *entry = trace_entry(inquiry->run, at - 1);
+            if (entry->kind == HOST_RECORD && entry->record == effect->record) {
+                inquiry->diagnosis.chain.has[at - 1] = true;
+                break;
+            }
+        }
+    }
+}
+
+void diagnose_final_value(struct inquiry *inquiry, record_id shown)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const struct key_history history = key_history_of(run, diagnosis->record, inquiry->end);
+    uint32_t own = history.count;
+    for (uint32_t i = 0; i < history.count; i++) {
+        own = history.effects[i].record == diagnosis->record ? i : own;
+    }
+    const bool is_delete =
+        run->transcript_or_null->log->records[diagnosis->record - 1].record.change == SINK_DELETE;
+    if (own + 1 < history.count) {
+        diagnose_undone(inquiry, &history.effects[own], &history.effects[history.count - 1]);
+        add_history(inquiry, &history, own);
+    } else if (own < history.count) {
+        inquiry_decide(inquiry, STEP_KEY_IN_TWO_PLACES, history.effects[own].position);
+        add_history(inquiry, &history, own == 0 ? 0 : own - 1);
+    } else {
+        const char *message = diagnosis->message;
+        diagnose_loss(inquiry);
+        diagnosis->why_or_null = is_delete ? NULL : diagnosis->message;
+        diagnosis->message = message;
+        /* A delete has no value by which its request could be recognised. */
+        const bool is_unknown =
+            diagnosis->step == STEP_NEVER_SENT || diagnosis->step == STEP_NOT_FLUSHED ||
+            diagnosis->step == STEP_NOT_RESTORED || diagnosis->step == STEP_NOT_STORED;
+        if (is_delete && is_unknown && shown != 0) {
+            diagnosis->step = STEP_DELETE_NOT_APPLIED;
+        }
+    }
+}

@@ -1,0 +1,138 @@
+#include "scenarios/src/run/story/key_history.h"
+
+#include <inttypes.h>
+
+#define EFFECTS_SHOWN 8u
+#define VALUE_SHOWN   100
+
+static const struct sink_record *record_at(const struct traced_run *run, record_id record)
+{
+    return &run->transcript_or_null->log->records[record - 1].record;
+}
+
+static bool is_deletion(const struct traced_run *run, record_id record)
+{
+    const uint8_t change = record_at(run, record)->change;
+    return change == SINK_DELETE || change == SINK_UPDATE_BEFORE;
+}
+
+/* The deletion behind a removal: the one that its request names, or else the last that was read before
+ * the request was sent. One that only precedes an update counts if there is no other. */
+static record_id deletion_of(const struct traced_run *run, const bool *is_of_key, uint32_t removal)
+{
+    const uint32_t request = trace_entry(run, removal)->request;
+    const uint32_t issued =
+        request == 0 ? NO_POSITION : trace_find(run, WIRE_ISSUED, request, removal);
+    const struct printed_message *message =
+        &transcript_at(run->transcript_or_null, issued)->message;
+    for (uint32_t i = message->record_count; i > 0; i--) {
+        if (is_of_key[message->records[i - 1]] && is_deletion(run, message->records[i - 1])) {
+            return message->records[i - 1];
+        }
+    }
+    record_id retraction = 0;
+    for (uint32_t at = issued == NO_POSITION ? 0 : issued; at > 0; at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        if (entry->kind != HOST_RECORD || !is_of_key[entry->record]) {
+            continue;
+        }
+        if (record_at(run, entry->record)->change == SINK_DELETE) {
+            return entry->record;
+        }
+        retraction =
+            retraction == 0 && is_deletion(run, entry->record) ? entry->record : retraction;
+    }
+    return retraction;
+}
+
+struct key_history key_history_of(const struct traced_run *run, record_id record, uint32_t end)
+{
+    const uint32_t count = run->transcript_or_null->log->record_count;
+    bool *is_of_key = text_memory(run->texts, (size_t)count + 1, sizeof(bool));
+    bool *holds_key = text_memory(run->texts, (size_t)world_resource_count(run->world) + 1, 1);
+    record_id *records = text_memory(run->texts, (size_t)count + 1, sizeof *records);
+    struct key_effect *effects = text_memory(run->texts, (size_t)end + 1, sizeof *effects);
+    struct key_history history = {.effects = effects, .records = records};
+    for (record_id other = 1; other <= count; other++) {
+        is_of_key[other] = bytes_equal(record_at(run, other)->key, record_at(run, record)->key);
+        records[history.record_count] = other;
+        history.record_count += is_of_key[other] ? 1 : 0;
+    }
+    for (uint32_t at = 0; at < end; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if ((entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED) &&
+            entry->record <= count && is_of_key[entry->record] && entry->code != EFFECT_SHADOWED) {
+            holds_key[entry->resource] = true;
+            effects[history.count++] = (struct key_effect){at, entry->record, false};
+        } else if ((entry->kind == WORLD_REMOVED || entry->kind == WORLD_EXPIRED) &&
+                   holds_key[entry->resource]) {
+            effects[history.count++] =
+                (struct key_effect){at, deletion_of(run, is_of_key, at), true};
+        }
+    }
+    return history;
+}
+
+const char *key_history_kind(const struct traced_run *run, record_id record)
+{
+    static const char *const kinds[] = {"+I", "-U", "+U", "-D"};
+    const uint8_t change = record_at(run, record)->change;
+    return change < ARRAY_COUNT(kinds) ? kinds[change] : "";
+}
+
+static const char *change_text(const struct traced_run *run, record_id record)
+{
+    struct bytes value = record_at(run, record)->value;
+    const bool is_cut = value.size > VALUE_SHOWN;
+    value.size = is_cut ? VALUE_SHOWN : value.size;
+    while (is_cut && value.size > 0 && (value.data[value.size] & 0xc0) == 0x80) {
+        value.size--;
+    }
+    return text_format(run->texts,
+                       "record %" PRIu32 " %s %s%s",
+                       record,
+                       key_history_kind(run, record),
+                       transcript_line(run->texts, value),
+                       is_cut ? "..." : "");
+}
+
+static const char *effect_text(const struct traced_run *run, const struct key_effect *effect)
+{
+    const struct journal_entry *entry = trace_entry(run, effect->position);
+    const uint32_t issued = entry->request == 0
+                                ? NO_POSITION
+                                : trace_find(run, WIRE_ISSUED, entry->request, effect->position);
+    return text_format(run->texts,
+                       "%" PRIu64 ".%03" PRIu64 " s  %s%s\n",
+                       entry->time / NANOS_PER_S,
+                       entry->time % NANOS_PER_S / NANOS_PER_MS,
+                       effect->record == 0 ? "the key is removed"
+                                           : change_text(run, effect->record),
+                       issued == NO_POSITION ? ""
+                                             : text_format(run->texts,
+                                                           ", by request %" PRIu32 " of %s",
+                                                           entry->request,
+                                                           trace_actor(run, issued)));
+}
+
+const char *key_history_text(const struct traced_run *run, const struct key_history *history)
+{
+    const uint32_t first = history->count > EFFECTS_SHOWN ? history->count - EFFECTS_SHOWN : 0;
+    const char *text =
+        first == 0 ? "" : text_format(run->texts, "(%" PRIu32 " earlier changes)\n", first);
+    record_id newest = 0;
+    for (uint32_t i = 0; i < history->count; i++) {
+        newest = history->effects[i].record > newest ? history->effects[i].record : newest;
+        if (i >= first) {
+            text = text_format(run->texts, "%s%s", text, effect_text(run, &history->effects[i]));
+        }
+    }
+    const uint32_t count = history->record_count;
+    for (uint32_t i = count > EFFECTS_SHOWN / 2 ? count - EFFECTS_SHOWN / 2 : 0; i < count; i++) {
+        if (history->records[i] > newest) {
+            text = text_format(
+                run->texts, "%snever    %s\n", text, change_text(run, history->records[i]));
+        }
+    }
+    return text;
+}

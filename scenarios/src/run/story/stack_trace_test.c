@@ -1,0 +1,79 @@
+/* The type and method that identify a stack trace.
+ * link: product
+ */
+#include "scenarios/src/run/story/stack_trace.h"
+
+#include "sinks/base/test.h"
+
+static void expect(const char *text, const char *type, const char *method)
+{
+    struct text_pool texts = {0};
+    const struct stack_trace trace = stack_trace_read(&texts, bytes_of_text(text));
+    assert_string_equal(trace.type, type);
+    assert_string_equal(trace.method, method);
+    text_pool_fini(&texts);
+}
+
+static void java_gives_the_root_cause_and_the_innermost_frame_of_the_sink(void **state)
+{
+    (void)state;
+    expect("java.lang.RuntimeException: wrapped\n"
+           "\tat org.apache.flink.util.ExceptionUtils.rethrow(ExceptionUtils.java:321)\n"
+           "\tat com.acme.sink.Writer.flush(Writer.java:20)\n"
+           "\tat io.sinkproof.flink.Calls.apply(Calls.java:73)\n"
+           "\tSuppressed: java.lang.NullPointerException\n"
+           "\t\tat com.acme.sink.Writer.close(Writer.java:40)\n"
+           "Caused by: org.db.Errors$Refused: port 4711\n"
+           "\tat java.base/java.net.Socket.read(Socket.java:966)\n"
+           "\tat org.db.Client.send(Client.java:5)\n"
+           "\tat com.acme.pool.Pool$1.lambda$send$3(Pool.java:9)\n"
+           "\tat com.acme.sink.Writer.drain(Writer.java:30)\n"
+           "\t... 2 more\n"
+           "last log lines:\n"
+           "Caused by: a.Logged: only logged\n",
+           "Refused",
+           "Pool.send");
+}
+
+static void a_blocked_thread_has_a_method_and_no_type(void **state)
+{
+    (void)state;
+    expect("\tat java.base/java.lang.Object.wait(Native Method)\n"
+           "\tat org.apache.kafka.clients.Result.await(Result.java:1)\n"
+           "\tat org.apache.flink.connector.kafka.Producer.<init>(Producer.java:2)\n",
+           "",
+           "Producer.new");
+}
+
+static void python_gives_the_exception_that_escaped_and_skips_libraries(void **state)
+{
+    (void)state;
+    expect("Traceback (most recent call last):\n"
+           "  File \"/job/venv/lib/site-packages/db/core.py\", line 2, in read\n"
+           "OSError: reset\n\nThe above exception was the direct cause:\n\n"
+           "Traceback (most recent call last):\n"
+           "  File \"/job/sink.py\", line 28, in flush\n"
+           "  File \"/job/common.py\", line 3, in send\n"
+           "  File \"/job/venv/lib/site-packages/db/core.py\", line 6, in commit\n"
+           "db.errors.InterfaceError: network\nsecond line\n",
+           "InterfaceError",
+           "send");
+}
+
+static void any_prefix_of_a_trace_can_be_read(void **state)
+{
+    (void)state;
+    static const char text[] = "\tat $.$(\n\tat a.b.$$.<\n\tat /\nCaused by: $\n\tat A.b";
+    for (size_t size = 0; size < sizeof text; size++) {
+        struct text_pool texts = {0};
+        assert_non_null(
+            stack_trace_read(&texts, (struct bytes){(const uint8_t *)text, size}).method);
+        text_pool_fini(&texts);
+    }
+}
+
+TEST_MAIN(stack_trace,
+          TEST(java_gives_the_root_cause_and_the_innermost_frame_of_the_sink),
+          TEST(a_blocked_thread_has_a_method_and_no_type),
+          TEST(python_gives_the_exception_that_escaped_and_skips_libraries),
+          TEST(any_prefix_of_a_trace_can_be_read))
