@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.sinkproof.jvm.Agent;
+import io.sinkproof.jvm.Command;
 import io.sinkproof.jvm.Logging;
 import io.sinkproof.jvm.Seeds;
 import java.net.URL;
@@ -13,6 +14,7 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -101,7 +103,7 @@ class AgentTest {
   }
 
   @Test
-  void allCopiesOfASinkShareWhatItsBuilderDraws() throws Exception {
+  void onlyTheCopiesOfOneSubmissionShareWhatTheBuilderDraws() throws Exception {
     List<UUID> drawn = new ArrayList<>();
     Job<String> subject =
         Driver.job(
@@ -112,12 +114,23 @@ class AgentTest {
                 }));
     drawn.clear();
     Seeds.restart(1);
-    subject.hello();
-    subject.hello();
+    subject.plan(submission(1));
+    subject.plan(submission(1));
+    subject.plan(submission(2));
     Seeds.restart(2);
-    subject.hello();
+    subject.plan(submission(1));
     assertEquals(drawn.get(0), drawn.get(1));
     assertNotEquals(drawn.get(0), drawn.get(2));
+    assertNotEquals(drawn.get(0), drawn.get(3));
+  }
+
+  private static Command submission(long number) {
+    return new Command(
+        Map.of(
+            "endpoint", "127.0.0.1:9",
+            "parallelism", 1L,
+            "highest_parallelism", 1L,
+            "submission", number));
   }
 
   @Test
