@@ -158,6 +158,9 @@ static const char *allowed_values(enum option_id id)
     case OPTION_CELL:
     case OPTION_WITHOUT:
     case OPTION_IGNORE_UNKNOWN_VALUES:
+    case OPTION_UPGRADE_FROM:
+    case OPTION_UPGRADE_CLASSPATH:
+    case OPTION_ROLLBACK:
     case OPTION_CLASSPATH:
     case OPTION_TABLE:
     case OPTION_SERVICE:
@@ -348,6 +351,10 @@ static bool take(struct options *options, enum option_id id, const char *value)
         return take_text(value, &options->cell);
     case OPTION_WITHOUT:
         return take_text(value, &options->without);
+    case OPTION_UPGRADE_FROM:
+        return take_text(value, &options->upgrade_from);
+    case OPTION_UPGRADE_CLASSPATH:
+        return take_text(value, &options->upgrade_classpath);
     case OPTION_CLASSPATH:
         return take_text(value, &options->classpath);
     case OPTION_TABLE:
@@ -392,6 +399,7 @@ static bool take(struct options *options, enum option_id id, const char *value)
     case OPTION_VIRTUAL_TIME:
     case OPTION_OFFLINE:
     case OPTION_TLS:
+    case OPTION_ROLLBACK:
     case OPTION_STRICT:
     case OPTION_TRACE:
     case OPTION_VERBOSE:

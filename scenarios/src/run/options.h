@@ -94,6 +94,8 @@ struct options {
     nanos hosted_hang_after; /* set by hosted_adjust */
     const char *without;
     const char *classpath;
+    const char *upgrade_from;
+    const char *upgrade_classpath;
     const char *table;
     const char *service;
     const char *server;

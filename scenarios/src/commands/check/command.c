@@ -11,6 +11,7 @@
 #include "scenarios/src/commands/check/scope.h"
 #include "scenarios/src/commands/check/survey.h"
 #include "scenarios/src/commands/check/trial.h"
+#include "scenarios/src/commands/check/upgrades.h"
 #include "scenarios/src/run/hosted/program.h"
 #include "scenarios/src/run/output.h"
 #include "scenarios/src/run/sweep/baseline.h"
@@ -44,6 +45,7 @@ static void print_result(const struct generator *generator,
 {
     const bool is_verbose = generator->session->options->given[OPTION_VERBOSE];
     report_text_check(stdout, run, output_style(), is_verbose);
+    upgrades_print(generator, stdout);
     if (is_verbose || run->verdict != REPORT_HOLDS) {
         (void)fputs(generator->breaches, stdout);
         survey_print_counts(generator, summary, run, stdout);

@@ -5,6 +5,7 @@
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/commands/check/minimize.h"
 #include "scenarios/src/commands/check/saved.h"
+#include "scenarios/src/commands/check/upgrades.h"
 #include "scenarios/src/run/sweep/failures.h"
 #include "scenarios/src/run/sweep/steady.h"
 
@@ -135,6 +136,7 @@ enum status findings_report_saved(struct generator *generator,
         .simplest_or_null = generator->simplest,
     };
     status = failures_collect(session, &options, summary, one);
+    upgrades_blame(generator, scenario, one);
     scenario_destroy(scenario);
     return status;
 }
@@ -191,6 +193,9 @@ static enum status collect_one(struct generator *generator,
         violation->settings_or_null = settings;
         violation->notes =
             conditions_notes(&generator->rules, minimal.recipe, &violation->note_count);
+        if (one.violation_count > 0) {
+            upgrades_join_notes(&generator->session->texts, &one.violations[0], violation);
+        }
     }
     return status;
 }

@@ -3,6 +3,7 @@
 #include "scenarios/src/commands/check/extremes.h"
 #include "scenarios/src/commands/check/optional_field.h"
 #include "scenarios/src/commands/check/untested.h"
+#include "scenarios/src/commands/check/upgrades.h"
 #include "scenarios/src/run/hosted/leaks.h"
 #include "scenarios/src/run/hosted/review.h"
 #include "scenarios/src/setup/hosted/rows.h"
@@ -152,6 +153,7 @@ hosted_after_sweep(struct generator *generator, struct report_run *run, const ch
 {
     const struct review review = {
         generator->session, generator->simplest, generator_scenario_of, generator};
+    upgrades_require_state(generator, run);
     return review_finish(&review, run, notes);
 }
 

@@ -54,6 +54,7 @@ void board_open(struct board *board, uint64_t sample_every)
     board->note_count = 0;
     board->restarts.count = 0;
     board->breaches.count = 0;
+    board->upgrades.count = 0;
     board->sample_count = 0;
     board->violation_trace[0] = '\0';
     board->sample_every = sample_every;

@@ -57,6 +57,7 @@ struct board {
     uint32_t note_count;
     struct board_counts restarts; /* that the sink caused, by call and type of exception */
     struct board_counts breaches; /* runs, by the name of a condition that the sink broke */
+    struct board_counts upgrades; /* runs, by the subjects in sides.h */
     uint64_t violation_seed;      /* the lowest, and the end of its journal */
     char violation_trace[BOARD_TRACE_SIZE];
     /* Why the child cannot go on. Once it is set, no further run is made. */

@@ -7,6 +7,7 @@
 #include "scenarios/src/run/hosted/line_coverage.h"
 #include "scenarios/src/run/hosted/refusals.h"
 #include "scenarios/src/run/hosted/review.h"
+#include "scenarios/src/run/hosted/sides.h"
 #include "scenarios/src/run/hosted/user_reader.h"
 #include "scenarios/src/run/session.h"
 #include "scenarios/src/run/story/trace_text.h"
@@ -140,6 +141,8 @@ static void hear_lines(struct hosted *hosted)
             leaks_count(hosted, json_integer_value(json_object_get(reply, "spare_threads")));
         } else if (words_equal(kind, "stacks")) {
             keep_stacks(hosted, json_object_get(reply, "stacks"));
+        } else if (words_equal(kind, "exported")) {
+            sides_hear_export(hosted, reply);
         } else if (words_equal(kind, "holders")) {
             holders_hear(hosted, reply);
         } else if (number >= 1 && number <= hosted->run.operator_count) {
@@ -254,6 +257,7 @@ void hosted_settle(struct hosted *hosted, nanos now, const struct hosted_operato
 static void stop(struct hosted *hosted)
 {
     guest_stop(&hosted->child);
+    sides_stop(hosted);
     for (uint32_t i = 0; i < BUFFER_COUNT(&hosted->operators, struct hosted_operator *); i++) {
         endpoint_destroy(operator_at(hosted, i)->endpoint);
         free(operator_at(hosted, i));
@@ -267,19 +271,14 @@ static void stop_at_exit(int status, void *hosted)
 {
     (void)status;
     guest_stop(&((struct hosted *)hosted)->child);
+    sides_stop(hosted);
 }
 
-/* Its first line, which may take virtual time; or NULL after hosted_fail. */
-static json_t *start(struct hosted *hosted)
+json_t *hosted_start_child(struct hosted *hosted, const struct launch *launch)
 {
     struct guest *child = &hosted->child;
     struct bytes line = {0};
-    if (hosted->process != 0 && hosted->process != getpid()) {
-        (void)on_exit(stop_at_exit, hosted);
-    }
-    hosted->process = getpid();
-    stop(hosted);
-    const char *problem = guest_start(child, &hosted->launch, hosted->hang_after);
+    const char *problem = guest_start(child, launch, hosted->hang_after);
     for (;;) {
         const bool has_spoken = guest_listen(child);
         if (guest_line(child, &line) || problem != NULL) {
@@ -310,38 +309,69 @@ static json_t *start(struct hosted *hosted)
     return hello;
 }
 
+/* The first line of its child; or NULL after hosted_fail. */
+static json_t *start(struct hosted *hosted)
+{
+    if (hosted->process != 0 && hosted->process != getpid()) {
+        (void)on_exit(stop_at_exit, hosted);
+    }
+    hosted->process = getpid();
+    stop(hosted);
+    json_t *hello = hosted_start_child(hosted, &hosted->launch);
+    if (hello != NULL) {
+        sides_start(hosted);
+    }
+    return hello;
+}
+
+bool hosted_child_is_worn(const struct hosted *hosted)
+{
+    return hosted->child.time.monotonic > SHIM_NEVER / 8 ||
+           guest_memory(&hosted->child) > hosted->memory_at_start + MEMORY_GROWTH_MAX;
+}
+
 /* --- the hooks of a run ------------------------------------------------------------------------ */
 
 void hosted_ensure_started(struct hosted *hosted)
 {
     const bool is_old =
         hosted->child.time.monotonic > SHIM_NEVER / 8; /* its clock would overflow */
-    if ((!guest_is_own(&hosted->child) || is_old) && !has_failed(hosted)) {
+    if ((!guest_is_own(&hosted->child) || is_old || sides_need_start(hosted)) &&
+        !has_failed(hosted)) {
         json_decref(start(hosted));
     }
 }
 
-static void begin(void *context, struct world *world)
+void hosted_enter_child(struct hosted *hosted, uint32_t turn)
 {
-    struct hosted *hosted = context;
-    hosted_ensure_started(hosted);
+    processor_release(&hosted->processor);
     processor_share(&hosted->processor, hosted->child.pid);
     struct shim_time *time = &hosted->child.time;
-    const uint64_t seed = digest_mix(world->choice->identity) >> 1 | 1;
-    hosted->run.world = world;
-    pressure_init(&hosted->run.pressure, world, host_record_count(world));
+    const uint64_t identity = hosted->run.world->choice->identity;
+    const uint64_t seed = digest_mix(turn == 0 ? identity : digest_fold(identity, turn)) >> 1 | 1;
     /* The monotonic clock goes on, by whole seconds. The wall clock starts again, with the models'. */
-    hosted->run.base = (time->monotonic / (int64_t)NANOS_PER_S + 1) * (int64_t)NANOS_PER_S;
-    hosted->run.refused_connections = hosted->child.idle.refused_connections;
-    time->wall_offset = (int64_t)CLOCK_BASE - hosted->run.base;
+    const int64_t second = (int64_t)NANOS_PER_S;
+    hosted->run.base = (time->monotonic / second + 1 - (int64_t)hosted->run.now / second) * second;
+    time->wall_offset = (int64_t)CLOCK_BASE - hosted->run.base + hosted->run.clock_error;
     time->seed = seed;
-    hosted->sample->event_count = 0;
     process_begin_run(hosted);
     guest_clear_log(&hosted->child);
     hosted_say(
         hosted,
         json_pack(
             "{s:s,s:s}", "op", "run", "seed", text_format(&hosted->scratch, "%" PRIu64, seed)));
+}
+
+static void begin(void *context, struct world *world)
+{
+    struct hosted *hosted = context;
+    hosted_ensure_started(hosted);
+    sides_begin_run(hosted, world);
+    hosted->run.world = world;
+    pressure_init(&hosted->run.pressure, world, host_record_count(world));
+    hosted->run.refused_connections = hosted->child.idle.refused_connections;
+    hosted->sample->event_count = 0;
+    hosted_enter_child(hosted, 0);
 }
 
 static void sample_event(struct hosted *hosted)
@@ -374,21 +404,26 @@ static bool run_until(void *context, nanos due)
     return !has_failed(hosted) && !hosted->shared.run.leaks.is_found;
 }
 
-/* No thread or timer of this run may reach into the next. False if one does. */
-static bool drain(struct hosted *hosted)
+bool hosted_run_down(struct hosted *hosted)
 {
-    const bool has_leaked = hosted->shared.run.leaks.is_found;
-    const nanos until = hosted->run.now + (has_leaked ? 0 : DRAIN_TIME);
-    for (uint32_t i = 0; i < hosted->run.operator_count; i++) {
-        operator_kill(operator_at(hosted, i));
-    }
-    job_manager_end(hosted);
+    const nanos until = hosted->run.now + (hosted->shared.run.leaks.is_found ? 0 : DRAIN_TIME);
     run_child(hosted);
     while (!has_failed(hosted) && next_deadline(hosted) < until) {
         hosted->run.now = next_deadline(hosted);
         run_child(hosted);
     }
-    bool is_clean = hosted->child.idle.thread_count < hosted->threads_at_start + THREADS_LEAKED_MAX;
+    return hosted->child.idle.thread_count < hosted->threads_at_start + THREADS_LEAKED_MAX;
+}
+
+/* No thread or timer of this run may reach into the next. False if one does. */
+static bool drain(struct hosted *hosted)
+{
+    const bool has_leaked = hosted->shared.run.leaks.is_found;
+    for (uint32_t i = 0; i < hosted->run.operator_count; i++) {
+        operator_kill(operator_at(hosted, i));
+    }
+    job_manager_end(hosted);
+    bool is_clean = hosted_run_down(hosted);
     for (uint32_t i = 0; i < hosted->run.operator_count; i++) {
         is_clean = is_clean && !operator_at(hosted, i)->run.is_in_child;
         operator_end_run(operator_at(hosted, i));
@@ -504,9 +539,10 @@ static void finish(void *context, struct result *result)
     }
     holders_ask(hosted, result);
     note_other_resources(hosted);
-    const bool is_clean = drain(hosted);
+    bool is_clean = drain(hosted);
     attach_stacks(hosted, result);
     process_end_run(hosted);
+    is_clean &= sides_end_run(hosted);
     line_coverage_save(hosted);
     user_reader_end_run(hosted);
     if (has_failed(hosted) && result->finding_count == 0) {
@@ -546,11 +582,13 @@ void hosted_adjust(struct options *options, const char *name_or_null)
 static enum status describe(struct hosted *hosted, const struct options *options)
 {
     const char *problem = launch_prepare(&hosted->texts, options, &hosted->launch);
+    problem = problem != NULL ? problem : sides_prepare(hosted, options);
     if (problem == NULL && options->given[OPTION_DEBUG_PORT]) {
         complain("waiting for a debugger on 127.0.0.1:%" PRIu64, options->debug_port);
     }
     json_t *hello = problem == NULL ? start(hosted) : NULL;
     problem = hello == NULL ? problem : hosted_type_read(&hosted->texts, hello, &hosted->type);
+    problem = hello == NULL || problem != NULL ? problem : sides_join_types(hosted);
     json_decref(hello);
     if (problem != NULL) {
         complain("%s: %s", hosted->name, problem);
@@ -596,6 +634,7 @@ enum status hosted_open(const struct options *options, struct hosted **hosted)
 void hosted_close(struct hosted *hosted)
 {
     stop(hosted);
+    sides_close(hosted);
     user_reader_detach(hosted);
     decoder_detach(&hosted->type.terms);
     temporary_folder_remove(&hosted->launch.folders);

@@ -9,6 +9,8 @@
 
 #define LAUNCH_JAR_FILE "sinkproof-flink.jar"
 
+struct sides;
+
 struct launch {
     const struct hosted_engine *engine;
     bool has_coverage; /* the host records which lines of the sink run */
@@ -18,6 +20,7 @@ struct launch {
     struct tls *tls_or_null;      /* the caller destroys it */
     /* Holds the folder of each child, so that a killed worker leaves none. The caller removes it. */
     struct temporary_folder folders;
+    struct sides *sides_or_null; /* of an upgrade, which starts a second child; see sides.h */
 };
 
 /* For options->sink. Returns NULL, or what is missing. */

@@ -2,6 +2,7 @@
 
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/run/hosted/job_manager.h"
+#include "scenarios/src/run/hosted/sides.h"
 #include "scenarios/src/setup/hosted/sites.h"
 
 #include <string.h>
@@ -118,7 +119,7 @@ static void prepare_open(struct hosted *hosted, uint32_t number)
 static void choose_instances(struct hosted *hosted, json_t *open)
 {
     struct process_run *run = &hosted->shared.run;
-    if (hosted->shared.may_double && run->last_opened == 0 &&
+    if (hosted->shared.may_double && run->last_opened == 0 && !sides_exist(hosted) &&
         !json_is_true(json_object_get(open, "batch"))) {
         run->is_doubled = pick(hosted, HOSTED_SITE_INSTANCES) != 0;
     }
@@ -137,6 +138,7 @@ void process_prepare(struct hosted *hosted, json_t *command)
     }
     leaks_prepare(hosted);
     if (strcmp(name, "open") == 0) {
+        sides_prepare_open(hosted, operator_of(hosted, (uint32_t)number)->run.env_or_null, command);
         choose_instances(hosted, command);
         prepare_open(hosted, (uint32_t)number);
     }

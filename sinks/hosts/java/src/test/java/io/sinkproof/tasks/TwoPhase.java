@@ -29,6 +29,10 @@ class TwoPhase
     this.directory = directory;
   }
 
+  String stateName() {
+    return "staged";
+  }
+
   void recover(List<String> names) throws IOException {
     for (String name : names) {
       OnFiles.publish(directory, name);
@@ -44,7 +48,7 @@ class TwoPhase
     state =
         context
             .getOperatorStateStore()
-            .getListState(new ListStateDescriptor<>("staged", String.class));
+            .getListState(new ListStateDescriptor<>(stateName(), String.class));
     List<String> names = new ArrayList<>();
     state.get().forEach(names::add);
     recover(names);

@@ -1,0 +1,27 @@
+/* What `check` does differently for an upgrade. Without one, the functions do nothing. */
+#ifndef SCENARIOS_SRC_COMMANDS_CHECK_UPGRADES_H
+#define SCENARIOS_SRC_COMMANDS_CHECK_UPGRADES_H
+
+#include "reports/records.h"
+#include "scenarios/src/commands/check/generator.h"
+
+#include <stdio.h>
+
+/* After the sweep: there is no verdict if no state has crossed. */
+void upgrades_require_state(struct generator *generator, struct report_run *run);
+
+/* Replay the tape of a saved failure from old to old and from new to new, and add a note to the run's
+ * violation that says whose it is. */
+void upgrades_blame(struct generator *generator,
+                    const struct scenario *scenario,
+                    struct report_run *one);
+
+/* The note that upgrades_blame has left, joined to others. */
+void upgrades_join_notes(struct text_pool *texts,
+                         const struct report_violation *blamed,
+                         struct report_violation *violation);
+
+/* Say in how many runs the job was upgraded, and what crossed. */
+void upgrades_print(const struct generator *generator, FILE *file);
+
+#endif
