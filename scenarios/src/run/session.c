@@ -2,6 +2,7 @@
 
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/base/text_file.h"
+#include "scenarios/src/run/hosted/sides.h"
 #include "scenarios/src/run/hosted/sql.h"
 #include "scenarios/src/run/policy.h"
 #include "scenarios/src/run/sweep/summary.h"
@@ -340,8 +341,9 @@ const char *session_selection(struct session *session)
     const bool profile = option_is_given(options, OPTION_PROFILE);
     return text_format(
         &session->texts,
-        "%s%s%s%s%s%s%s%s%s%s%s%s",
+        "%s%s%s%s%s%s%s%s%s%s%s%s%s",
         option_is_given(options, OPTION_TLS) ? " --tls" : "",
+        sides_selection(&session->texts, options),
         sql_selection(&session->texts, options),
         options->without_oracle != NULL ? " --without-oracle " : "",
         options->without_oracle != NULL ? options->without_oracle : "",
