@@ -173,6 +173,9 @@ struct model_type {
     uint32_t (*pending)(const void *state);
     /* Digest of an identity that the request carries (task name), 0 if none. Pure. */
     uint64_t (*identity)(const struct port_method *method, const void *payload);
+    /* Tells apart the uses of an identity that a client may reuse, by the state in which a request is
+     * sent. It must not change that state. NULL: each identity is used once. */
+    uint64_t (*occasion)(void *state, const struct port_method *method, const void *payload);
     /* Whether a message that outlives its connection lands before its sender's next one opens. NULL: yes. */
     bool (*orders_connections)(void *state);
     uint64_t (*digest)(const void *state);

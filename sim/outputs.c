@@ -107,6 +107,16 @@ static bool has_trait(const struct source_log *log, uint32_t from, uint32_t to, 
     return false;
 }
 
+bool outputs_may_be_destination(const struct model_env *env, struct bytes resource)
+{
+    const struct outputs *outputs = env->world->outputs_or_null;
+    if (outputs == NULL) {
+        return true;
+    }
+    return outputs->rejects_or_null != NULL ? !bytes_equal(resource, outputs->letter_topic)
+                                            : is_destination(outputs, env->service, resource);
+}
+
 bool outputs_may_reject(const struct model_env *env)
 {
     const struct outputs *outputs = env->world->outputs_or_null;

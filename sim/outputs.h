@@ -28,7 +28,8 @@ struct outputs {
     bool stops_at_bad;     /* a record that the serializer refuses may end the job */
     bool may_stop;         /* so may one that the service rejects */
     bool may_retry;        /* also by being sent again and again */
-    /* A server has no source log, and sorts its journal out afterwards. It sets only these two. */
+    /* A server has no source log, and sorts its journal out afterwards. It sets only these two, and
+     * letter_topic. */
     bool (*rejects_or_null)(void *context, struct bytes resource, struct bytes value);
     void *context;
 };
@@ -38,6 +39,9 @@ void outputs_classify(struct world *world, struct journal_entry *entry);
 
 /* For an effect outside the destinations, its listed table, queue, topic or directory; otherwise 0. */
 uint32_t outputs_other_of(const struct world *world, const struct journal_entry *entry);
+
+/* Whether a resource may hold data that is judged. A server knows only its dead-letter topic. */
+bool outputs_may_be_destination(const struct model_env *env, struct bytes resource);
 
 /* Whether the service must refuse a value that is written to a resource. The answer never changes. */
 bool outputs_rejects(const struct model_env *env, struct bytes resource, struct bytes value);

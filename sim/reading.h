@@ -39,6 +39,7 @@ struct reading_state {
     bool has_new_request;              /* until the reader's driver has seen it */
     struct model_request last_request; /* of the sink to that model, without its payload */
     bool has_unnamed_letter;           /* a dead letter in which no key was found */
+    struct arena_array ordering_keys;  /* for content_of */
     /* private */
     struct arena_array packs;
     uint32_t pack_count;

@@ -318,6 +318,7 @@ enum broker_error cluster_enrol(struct cluster *cluster,
     }
     if (producer->state != TRANSACTION_ONGOING) {
         producer->state = TRANSACTION_ONGOING;
+        producer->transaction_count++;
         producer->timer = schedule(cluster, producer, EVENT_TIMEOUT, producer->timeout);
         target_note(&cluster->logs.target, WORLD_CREATED, producer->resource, TARGET_CAUSE_NONE);
     }

@@ -68,7 +68,8 @@ struct broker_producer {
     enum transaction_state state;
     uint32_t resource;
     uint64_t id;
-    bool commits; /* the decision, from Prepare on */
+    uint64_t transaction_count; /* that have begun under this transactional id */
+    bool commits;               /* the decision, from Prepare on */
     /* private */
     struct list_link link; /* in cluster.listed while Empty or Ongoing */
     uint32_t epoch;

@@ -2,7 +2,8 @@
  *
  * Guarantees: those of the broker model, for requests that name several topics and partitions, and a
  * log that consumers can fetch. Faults: a closed connection (KP-01), errors of a partition's leader
- * before and after the append (KP-02 to KP-04), errors of the coordinator (KP-05), and the loss of an
+ * before and after the append (KP-02 to KP-04), a partition without a leader (KP-13), errors of the
+ * coordinator (KP-05), and the loss of an
  * unreplicated batch or a producer's state (KP-11, KP-12). Not modelled: retention, compaction, consumer
  * groups, and transactions version 2 (KIP-890). */
 #include "models/clause_probe.h"
@@ -43,6 +44,7 @@ enum option {
     OPTION_TIMEOUT_FLOOR,
     OPTION_ORDERS_INITS,
     OPTION_COMPACTED,
+    OPTION_LEADERLESS_FOR,
 };
 
 /* --- faults ----------------------------------------------------------------------------------- */
@@ -51,6 +53,7 @@ enum option {
 struct injected {
     enum broker_error before;
     enum broker_error after;
+    uint32_t outcome;
 };
 
 static struct injected inject(struct kafka *kafka,
@@ -68,8 +71,9 @@ static struct injected inject(struct kafka *kafka,
                                  errors[outcome] == BROKER_INVALID_RECORD ? PORT_INVALID_ARGUMENT
                                                                           : PORT_UNAVAILABLE);
     }
-    return kind == FAULT_AMBIGUOUS ? ((struct injected){.after = errors[outcome]})
-                                   : ((struct injected){.before = errors[outcome]});
+    return kind == FAULT_AMBIGUOUS
+               ? ((struct injected){.after = errors[outcome], .outcome = outcome})
+               : ((struct injected){.before = errors[outcome], .outcome = outcome});
 }
 
 static struct broker_log *log_of(struct kafka *kafka, const struct kafka_batch *batch)
@@ -87,7 +91,19 @@ static struct broker_slot *losable_state(struct kafka *kafka, const struct kafka
     return slot != NULL && slot->known && slot->open_or_null == NULL ? slot : NULL;
 }
 
-/* KP-02 to KP-04, KP-12. */
+static void lose_leader(struct kafka *kafka, const struct kafka_batch *batch)
+{
+    CLAUSE_APPLIES("KP-13");
+    const struct model_env *env = &kafka->cluster.logs.target.env;
+    const nanos length = cluster_option(&kafka->cluster, OPTION_LEADERLESS_FOR);
+    kafka->leaderless.topic =
+        world_resource_name(env->world, world_resource(env->world, batch->topic));
+    kafka->leaderless.index = batch->partition;
+    kafka->leaderless.until = nanos_add(world_now(env->world), length);
+    model_note_slow(env, length);
+}
+
+/* KP-02 to KP-04, KP-12, KP-13. */
 static struct injected inject_at_leader(struct kafka *kafka, const struct kafka_batch *batch)
 {
     static const enum broker_error errors[] = {
@@ -98,15 +114,25 @@ static struct injected inject_at_leader(struct kafka *kafka, const struct kafka_
         [LEADER_LOSES_REPLICAS] = BROKER_NOT_ENOUGH_REPLICAS_AFTER_APPEND,
         [LEADER_REJECTS] = BROKER_INVALID_RECORD,
         [LEADER_FORGETS] = BROKER_UNKNOWN_PRODUCER_ID,
+        [LEADER_GOES] = BROKER_NOT_LEADER_OR_FOLLOWER,
     };
+    if (kafka_lacks_leader(kafka, batch->topic, batch->partition)) {
+        return (struct injected){.before = BROKER_NOT_LEADER_OR_FOLLOWER};
+    }
+    const bool may_go =
+        cluster_option(&kafka->cluster, OPTION_LEADERLESS_FOR) > 0 && kafka->leaderless.until == 0;
     const bool rejects = cluster_option(&kafka->cluster, OPTION_REJECTS) != 0;
     struct broker_slot *slot = losable_state(kafka, batch);
     const uint32_t unwanted = (rejects ? 0 : UINT32_C(1) << LEADER_REJECTS) |
+                              (may_go ? 0 : UINT32_C(1) << LEADER_GOES) |
                               (slot != NULL ? 0 : UINT32_C(1) << LEADER_FORGETS);
     const struct injected injected = inject(kafka, &sites[SITE_LEADER], ~unwanted, errors);
     if (injected.before == BROKER_UNKNOWN_PRODUCER_ID && slot != NULL) {
         CLAUSE_APPLIES("KP-12");
         broker_log_forget(slot);
+    }
+    if (injected.outcome == LEADER_GOES) {
+        lose_leader(kafka, batch);
     }
     return injected;
 }
@@ -314,6 +340,17 @@ static bool has_rejected_record(const struct target *target, const struct kafka_
     return false;
 }
 
+/* KP-14. Dead letters and other topics beside the destinations are not compacted. */
+static bool lacks_key_for_compaction(const struct broker_logs *logs,
+                                     const struct kafka_batch *batch)
+{
+    bool lacks = false;
+    for (uint32_t i = 0; logs->is_compacted && i < batch->records.count; i++) {
+        lacks |= !((const struct kafka_record *)batch->records.items[i])->has_key;
+    }
+    return lacks && outputs_may_be_destination(&logs->target.env, batch->topic);
+}
+
 /* KP-04. */
 static enum broker_error validate(struct kafka *kafka,
                                   const struct kafka_produce_request *request,
@@ -334,6 +371,10 @@ static enum broker_error validate(struct kafka *kafka,
     }
     if (batch->error != BROKER_NONE) {
         return (enum broker_error)batch->error;
+    }
+    if (lacks_key_for_compaction(&kafka->cluster.logs, batch)) {
+        CLAUSE_APPLIES("KP-14");
+        return BROKER_INVALID_RECORD;
     }
     const bool is_whole =
         batch->records.count > 0 && batch->records.count == batch->timestamps.count;
@@ -387,6 +428,13 @@ static void model_init(void *state, const struct model_env *env)
     cluster->logs.is_compacted = cluster_option(cluster, OPTION_COMPACTED) != 0;
 }
 
+static void model_heal(void *state)
+{
+    struct kafka *kafka = state;
+    kafka->leaderless.topic = (struct bytes){0};
+    cluster_write_late_markers(state);
+}
+
 static void
 model_handle(void *state, const struct model_request *request, struct model_replies *replies)
 {
@@ -428,6 +476,19 @@ static uint64_t model_identity(const struct port_method *method, const void *pay
     return digest_fold(producer, end->epoch);
 }
 
+/* With one epoch a producer runs one transaction after another. Only the coordinator knows which. */
+static uint64_t model_occasion(void *state, const struct port_method *method, const void *payload)
+{
+    (void)method;
+    const struct cluster *cluster = state;
+    const struct broker_end_request *end = payload;
+    const struct broker_producer *producer = cluster->newest;
+    while (producer != NULL && producer->id != end->producer_id) {
+        producer = producer->older;
+    }
+    return producer == NULL ? 0 : producer->transaction_count;
+}
+
 static const struct sink_option options[] = {
     CLUSTER_OPTIONS(3),
     [OPTION_MESSAGE_MAX] = {.key = "message_max",
@@ -464,6 +525,11 @@ static const struct sink_option options[] = {
                           .sentence =
                               "Whether a topic is judged as a table: the last value of each "
                               "message key, which a tombstone deletes."},
+    [OPTION_LEADERLESS_FOR] = {.key = "leaderless_for",
+                               .type = SINK_OPTION_DURATION,
+                               .max = HOURS(1),
+                               .sentence = "How long the fault no_leader leaves a partition "
+                                           "without a leader. With 0 it does not occur."},
 };
 
 static const char *const readers[] = {"read_committed", "read_uncommitted", NULL};
@@ -501,8 +567,9 @@ const struct model_type kafka_model = {
     .state_size = sizeof(struct kafka),
     .init = model_init,
     .handle = model_handle,
-    .heal = cluster_write_late_markers,
+    .heal = model_heal,
     .identity = model_identity,
+    .occasion = model_occasion,
     .digest = target_digest,
     .options = options,
     .option_count = ARRAY_COUNT(options),

@@ -93,21 +93,31 @@ enum broker_error kafka_find_partition(struct kafka *kafka, struct bytes topic, 
     return index < partition_count(kafka) ? BROKER_NONE : BROKER_UNKNOWN_TOPIC_OR_PARTITION;
 }
 
+bool kafka_lacks_leader(struct kafka *kafka, struct bytes topic, uint32_t index)
+{
+    return world_now(target_of(kafka)->env.world) < kafka->leaderless.until &&
+           index == kafka->leaderless.index && bytes_equal(topic, kafka->leaderless.topic);
+}
+
 enum broker_error kafka_metadata(struct kafka *kafka, const void *payload)
 {
     const struct kafka_metadata_request *request = payload;
     struct kafka_list named = {0};
-    for (uint32_t i = 0; i < request->topics.count; i++) {
+    const uint32_t count = request->all_topics ? kafka->topics.count : request->topics.count;
+    for (uint32_t i = 0; i < count; i++) {
         struct kafka_topic *topic = add(kafka, &named, sizeof(*topic));
-        topic->name = request->topics.items[i];
+        topic->name = request->all_topics
+                          ? ((const struct kafka_topic *)kafka->topics.items[i])->name
+                          : request->topics.items[i];
+        topic->has_leaderless = kafka_lacks_leader(kafka, topic->name, kafka->leaderless.index);
+        topic->leaderless = topic->has_leaderless ? kafka->leaderless.index : 0;
         if (kafka_find_partition(kafka, topic->name, 0) == BROKER_NONE) {
             topic->partitions = partition_count(kafka);
         } else {
             topic->error = BROKER_INVALID_TOPIC_EXCEPTION;
         }
     }
-    const struct kafka_list *topics = request->all_topics ? &kafka->topics : &named;
-    kafka->response.metadata.topics = view(topics, 0, topics->count);
+    kafka->response.metadata.topics = view(&named, 0, named.count);
     return BROKER_NONE;
 }
 

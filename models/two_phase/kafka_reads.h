@@ -19,6 +19,11 @@ struct kafka {
     struct arena_array inits;    /* by the resource of a transactional id: the latest to be sent */
     struct kafka_list topics;    /* struct kafka_topic, in the order of their first use */
     nanos wait;                  /* before the response leaves */
+    struct {                     /* the one partition of a run that loses its leader */
+        struct bytes topic;
+        uint32_t index;
+        nanos until; /* 0: none has */
+    } leaderless;
     union {
         struct broker_init_response init;
         struct kafka_results results;
@@ -29,6 +34,9 @@ struct kafka {
 
 /* Topics exist from their first use. Fails for a name that is not legal or a partition too many. */
 enum broker_error kafka_find_partition(struct kafka *kafka, struct bytes topic, uint32_t index);
+
+/* KP-13. */
+bool kafka_lacks_leader(struct kafka *kafka, struct bytes topic, uint32_t index);
 
 /* Make the response a list of `count` zeroed results, and return them. */
 struct kafka_result *kafka_start_results(struct kafka *kafka, uint32_t count);

@@ -270,6 +270,41 @@ static void a_floor_lengthens_a_short_timeout(void **state)
     }
 }
 
+static bool lacks_leader(struct testkit *kit)
+{
+    const struct kafka_metadata_request request = {.all_topics = true};
+    assert_int_equal(call(kit, &kafka_metadata_method, &request), BROKER_NONE);
+    const struct kafka_metadata_response *response = kit->payload;
+    return ((const struct kafka_topic *)response->topics.items[0])->has_leaderless;
+}
+
+static void a_partition_has_no_leader_for_a_while(void **state)
+{
+    (void)state;
+    struct testkit *kit = open_kafka();
+    testkit_option(kit, "leaderless_for", MINUTES(1));
+    (void)testkit_pin(kit, "kafka.leader", "no_leader");
+    assert_int_equal(produce(kit, (struct kafka_batch){0}), BROKER_NOT_LEADER_OR_FOLLOWER);
+    testkit_run_for(kit, SECONDS(59));
+    assert_true(lacks_leader(kit));
+    assert_int_equal(produce(kit, (struct kafka_batch){0}), BROKER_NOT_LEADER_OR_FOLLOWER);
+    assert_int_equal(produce(kit, (struct kafka_batch){.partition = 1}), BROKER_NONE);
+    testkit_run_for(kit, SECONDS(2));
+    assert_false(lacks_leader(kit));
+    assert_int_equal(produce(kit, (struct kafka_batch){0}), BROKER_NONE);
+    testkit_close(kit);
+}
+
+static void a_compacted_topic_needs_keys(void **state)
+{
+    (void)state;
+    struct testkit *kit = testkit_open(&kafka_model, PROFILE_DOCUMENTED);
+    testkit_option(kit, "compacted", 1);
+    testkit_init(kit);
+    assert_int_equal(produce(kit, (struct kafka_batch){0}), BROKER_INVALID_RECORD);
+    testkit_close(kit);
+}
+
 static void tables_agree(void **state)
 {
     (void)state;
@@ -296,4 +331,6 @@ TEST_MAIN(kafka,
           TEST(a_floor_lengthens_a_short_timeout),
           TEST_CLAUSES("KP-11", only_acks_all_keeps_a_batch_from_being_lost),
           TEST_CLAUSES("KP-12", a_forgotten_producer_can_store_a_batch_twice),
+          TEST_CLAUSES("KP-13", a_partition_has_no_leader_for_a_while),
+          TEST_CLAUSES("KP-14", a_compacted_topic_needs_keys),
           TEST(tables_agree))

@@ -57,10 +57,26 @@ int64_t host_clock_error(const struct sink_env *env)
            (int64_t)clock_true_wall(now);
 }
 
-nanos host_checkpoint_interval(const struct sink_env *env)
+uint32_t host_last_begun(const struct sink_env *env)
 {
-    const struct job_config *config = half_of(env)->job->config;
-    return config->checkpointing ? config->checkpoint_interval : 0;
+    return half_of(env)->job->store->checkpoint_count;
+}
+
+uint32_t host_last_completed(const struct sink_env *env)
+{
+    return half_of(env)->job->store->latest_completed;
+}
+
+void host_note_broken_condition(const struct sink_env *env, const char *text)
+{
+    struct half *half = half_of(env);
+    job_note(
+        half->job,
+        (struct journal_entry){.kind = HOST_CONTRACT,
+                               .code = CONTRACT_CONDITION_BROKEN,
+                               .lane = half->acting,
+                               .attempt = half->attempt,
+                               .resource = world_resource(half->job->world, bytes_of_text(text))});
 }
 
 bool host_wake(const struct sink_env *env, nanos at)

@@ -55,7 +55,12 @@ bool host_failure_restarts(const struct sink_env *env);
  * the first subtask. */
 int64_t host_clock_error(const struct sink_env *env);
 
-nanos host_checkpoint_interval(const struct sink_env *env); /* 0: there are no checkpoints */
+/* The numbers of the last checkpoint that has begun, and of the last that has completed; 0 if none has. */
+uint32_t host_last_begun(const struct sink_env *env);
+uint32_t host_last_completed(const struct sink_env *env);
+
+/* Note in the journal that the user's own settings break a condition. The text names them. */
+void host_note_broken_condition(const struct sink_env *env, const char *text);
 
 /* Give it a MORE event at a time that is not before now. False if one is on its way already. */
 bool host_wake(const struct sink_env *env, nanos at);

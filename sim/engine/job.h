@@ -114,6 +114,16 @@ enum job_source_pace {
                             job on, and those that are late are emitted as fast as they are taken */
 };
 
+/* A setting that is the user's own, not one that was drawn. */
+enum job_own_setting {
+    JOB_OWN_INTERVAL = 0,
+    JOB_OWN_MIN_PAUSE,
+    JOB_OWN_RESTART_DELAY,
+    JOB_OWN_DETECTION,
+    JOB_OWN_BARRIERS,
+    JOB_OWN_CLIENT, /* what its requests show */
+};
+
 struct job_config {
     const struct sink_type *sink;
     const struct job_host *host_or_null;
@@ -130,6 +140,7 @@ struct job_config {
     bool chained;      /* committer on the writer's thread */
     bool object_reuse; /* for a hosted sink, like the next */
     bool lacks_timestamps;
+    uint8_t own_settings;      /* a bit per enum job_own_setting */
     uint8_t routing;           /* enum job_routing */
     nanos record_interval;     /* between bursts of one source */
     uint32_t record_burst;     /* records per burst, at least 1 */

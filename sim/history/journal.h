@@ -193,6 +193,7 @@ enum contract_rule {
     /* The process of a hosted sink has more than ever; a = at how many checkpoints or restarts it had. */
     CONTRACT_THREAD_GROWTH,
     CONTRACT_CONNECTION_GROWTH,
+    CONTRACT_CONDITION_BROKEN, /* by the user's settings; resource = a text that names them */
     CONTRACT_RULE_COUNT,
 };
 

@@ -92,6 +92,7 @@ struct judge_facts {
                                      of a staged sink */
     bool shares_thread;          /* processor time delays what a half does */
     bool fencing_token;          /* the sink declares one */
+    bool has_real_client;        /* which may also write outside its destinations */
     bool own_identities;         /* a staged sink's requests have identities of their own, for each
                                      commits many envelopes: which may leave is not told by them */
     uint32_t resources_live_max; /* that the sink may leave alive beside its data */

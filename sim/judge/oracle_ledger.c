@@ -530,6 +530,11 @@ static struct ledger_resource *resource_of(struct ledger *ledger, uint32_t resou
         &ledger->resources, ledger->arena, resource, sizeof(struct ledger_resource));
 }
 
+bool ledger_is_side_effect(const struct ledger *ledger, const struct journal_entry *entry)
+{
+    return ledger->facts->has_real_client && entry->record == 0 && entry->value == 0;
+}
+
 /* Whether one request writes a record again. Equal records in one commit only look that way. */
 static bool is_repeated(const struct ledger *ledger,
                         const struct ledger_identity *identity,
@@ -546,7 +551,7 @@ static void count_effect(struct ledger *ledger, const struct journal_entry *entr
 {
     const struct ledger_request *request = ledger_request(ledger, entry->request);
     ledger->plain = request == NULL || !request->after_end;
-    if (request == NULL || request->identity == 0) {
+    if (request == NULL || request->identity == 0 || ledger_is_side_effect(ledger, entry)) {
         return;
     }
     struct ledger_identity *identity = &ledger->identities[request->identity - 1];

@@ -415,4 +415,7 @@ static inline bool ledger_is_within(struct bytes name, struct bytes destination)
             name.data[destination.size] == '(');
 }
 
+/* Whether a real client's write holds no data of a destination, as one to a ledger topic or table. */
+bool ledger_is_side_effect(const struct ledger *ledger, const struct journal_entry *entry);
+
 #endif

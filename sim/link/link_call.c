@@ -191,6 +191,10 @@ void link_call_issue(struct link *link, struct link_call *call)
         if (type->identity != NULL) {
             call->identity = type->identity(call->known->method, call->payload);
         }
+        if (call->identity != 0 && type->occasion != NULL) {
+            call->identity += type->occasion(
+                world->services[call->service].state, call->known->method, call->payload);
+        }
         entry.identity = call->identity;
     }
     WORLD_DETAIL(world,

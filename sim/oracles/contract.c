@@ -42,6 +42,17 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
     if (entry->code == CONTRACT_THREAD_GROWTH || entry->code == CONTRACT_CONNECTION_GROWTH) {
         return; /* no-leak reports these */
     }
+    if (entry->code == CONTRACT_CONDITION_BROKEN) {
+        const struct bytes text = world_resource_name(judge->world, entry->resource);
+        judge_violation(judge,
+                        (struct violation){.class = FINDING_SETTINGS,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_JOB},
+                        "%.*s",
+                        (int)text.size,
+                        (const char *)text.data);
+        return;
+    }
     judge_violation(judge,
                     (struct violation){.class = FINDING_CONTRACT,
                                        .position = position,

@@ -8,7 +8,8 @@
  * Claims: BQ-EO-3, TX-2PC-2, EA-7. Mutants that must trip it: an expired envelope that is sent again
  * after its name was released (m-cs-04, m-cs-06).
  * Not to be flagged: a second request that the service answers without effect; requests without an
- * identity, of which each is a new one; identities that two records share. */
+ * identity, of which each is a new one; identities that two records share; writes outside the
+ * destinations. */
 #include "sim/judge/oracle_excuse.h"
 #include "sim/judge/oracle_ledger.h"
 #include "sim/judge/oracle_set.h"
@@ -22,7 +23,7 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
     const struct ledger *ledger = judge->ledger;
     const struct ledger_request *request = ledger_request(ledger, entry->request);
     if (entry->service != judge->facts->target_service || request == NULL ||
-        request->identity == 0) {
+        request->identity == 0 || ledger_is_side_effect(ledger, entry)) {
         return;
     }
     const struct ledger_identity *identity = &ledger->identities[request->identity - 1];

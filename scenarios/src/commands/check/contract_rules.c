@@ -41,7 +41,6 @@ static const struct wiring_rule race_rules[] = {
 #define SHARES             "-*4|1/7*2|1/3*2|4/5"
 #define ALLOW_STOP         "excuses+=final_stop engine.restart.after_declared_stop=false"
 
-/* A policy that has bad rows may be only about those, as that of a serializer is. */
 static void add_stops(struct ruleset *rules, const struct hosted_type *type)
 {
     const struct hosted_declarations *declared = &type->declared;
@@ -53,9 +52,13 @@ static void add_stops(struct ruleset *rules, const struct hosted_type *type)
         rule.when = NULL;
     } else if (declared->policy == POLICY_UNDECLARED) {
         rule.condition = "a row that the service rejects may be dropped, or stop the job";
-    } else if (declared->bad.count > 0) {
+    } else if (declared->fails_on_rejected_rows) {
         rule.condition = "a row that the service rejects may stop the job instead of following the "
                          "failure policy";
+    } else if (declared->bad.count > 0) {
+        rule = (struct wiring_rule){.scope = "bad-rows",
+                                    .condition = "bad rows are like those of the contract",
+                                    .without = "excuses-=final_stop"};
     }
     if (rule.condition != NULL &&
         (type->service->rejects_rows || declared->policy == POLICY_FAIL)) {
@@ -134,6 +137,40 @@ static void add_alteration(struct ruleset *rules, const struct hosted_type *type
     }
 }
 
+/* A setting that the user has fixed fails the check if it breaks a condition. */
+static void add_own_settings(struct ruleset *rules)
+{
+    static const struct {
+        const char *path;
+        struct wiring_rule rule;
+    } settings[] = {
+        {"engine.checkpoint.interval", {.set = "engine.own_settings+=interval"}},
+        {"engine.checkpoint.min_pause", {.set = "engine.own_settings+=min_pause"}},
+        {"engine.restart.delay", {.set = "engine.own_settings+=restart_delay"}},
+        {"engine.detection", {.set = "engine.own_settings+=detection"}},
+        {"engine.barriers",
+         {.when = "guarantee=exactly-once", .set = "engine.own_settings+=barriers"}},
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(settings); i++) {
+        if (settings_at(rules->settings, settings[i].path)->pinned) {
+            ruleset_add(rules, &settings[i].rule);
+        }
+    }
+}
+
+static void add_message_size(struct ruleset *rules, const struct hosted_type *type)
+{
+    if (type->served == &served_kafka ||
+        type->declared.letter_model_or_null == served_kafka.model) {
+        ruleset_add(rules,
+                    &(struct wiring_rule){
+                        .scope = "message-size",
+                        .condition = "a row fits Kafka's default limit of 1 MB for a message",
+                        .when = "workload.padding_bytes>900000",
+                        .set = "workload.padding_bytes=900000"});
+    }
+}
+
 void contract_add_rules(struct generator *generator)
 {
     struct ruleset *rules = &generator->rules;
@@ -168,5 +205,7 @@ void contract_add_rules(struct generator *generator)
                                           .set = ALLOW_STOP});
     }
     add_alteration(rules, type);
+    add_message_size(rules, type);
+    add_own_settings(rules);
     optional_field_add_rule(generator);
 }

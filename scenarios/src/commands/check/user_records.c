@@ -136,6 +136,19 @@ static enum record_format format_of(const char *name)
     return RECORD_FORMAT_AUTO;
 }
 
+/* NULL without a declared changelog. */
+static const char *data_fields_of(struct text_pool *texts, const struct hosted_type *type_or_null)
+{
+    if (type_or_null == NULL || type_or_null->declared.changelog == CHANGELOG_NONE) {
+        return NULL;
+    }
+    const char *names = "";
+    for (uint32_t i = 0; i < type_or_null->field_count; i++) {
+        names = text_format(texts, "%s%s ", names, type_or_null->fields_or_null[i].name);
+    }
+    return names;
+}
+
 bool user_records_init(struct user_records *records, struct settings *settings)
 {
     const struct setting *key = settings_at(settings, "workload.key");
@@ -147,6 +160,7 @@ bool user_records_init(struct user_records *records, struct settings *settings)
         .format = format_of(settings_at(settings, "workload.format")->initial.text),
         .finds_changes = hosted == NULL || hosted->declared.changelog != CHANGELOG_NONE,
         .changes_key_or_null = hosted == NULL ? NULL : hosted->key.name,
+        .data_fields_or_null = data_fields_of(settings->texts, hosted),
     };
     if (records->ignores_unknown && schema[0] == '\0') {
         complain("check: --ignore-unknown-values needs --schema");

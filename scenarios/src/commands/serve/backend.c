@@ -124,8 +124,11 @@ static void create_world(struct backend *backend)
     world->keeps_envelopes = keys_name_envelope(backend->settings->key) ||
                              keys_name_envelope(backend->settings->compared);
     backend->outputs = (struct outputs){.rejects_or_null = identify_rejects, .context = backend};
-    world->outputs_or_null =
-        settings->declared.rows[ROW_REJECTED].size > 0 ? &backend->outputs : NULL;
+    const char *letters = settings->declared.dead_letters;
+    backend->outputs.letter_topic = bytes_of_text(letters == NULL ? "" : letters);
+    const bool has_rules =
+        settings->declared.rows[ROW_REJECTED].size > 0 || backend->outputs.letter_topic.size > 0;
+    world->outputs_or_null = has_rules ? &backend->outputs : NULL;
     world->services = backend->services;
     for (uint32_t i = 0; i < SERVED_COUNT; i++) {
         add_service(backend, i);
@@ -149,6 +152,7 @@ static const char *prepare(struct backend *backend, const char *name)
     backend->records.keeps_rows = settings->compared.count > 0 ||
                                   settings->order_by_or_null != NULL ||
                                   settings->declared.routes.count > 0;
+    backend->records.compared = settings->compared;
     backend->records.reads_changes = settings->declared.changelog != CHANGELOG_NONE;
     if (records_mark(&backend->records, &settings->declared, &fault) != ERR_OK) {
         return text_format(&backend->texts, "%s", fault.message);

@@ -107,6 +107,7 @@ static record_id identify_parts(struct backend *backend,
 {
     const struct payload payload = parts_of(backend, scratch, stored);
     if (payload.kind == PAYLOAD_UNREADABLE && backend->records.unreadable_or_null == NULL) {
+        backend->records.unreadable_is_too_large = payload.is_too_large;
         backend->records.unreadable_or_null =
             text_copy(&backend->records.rows,
                       bytes_of_text(keys_describe_payload(scratch, &stored, payload.problem)));

@@ -193,21 +193,28 @@ static enum err read_files(const struct records *records,
                            struct bytes content,
                            struct record_file *files)
 {
+    struct text_pool scratch = {0};
+    const char *compared = "";
+    for (size_t i = 0; i < records->compared.count; i++) {
+        compared = text_format(&scratch, "%s%s ", compared, records->compared.items[i].name);
+    }
     enum err err = ERR_OK;
     for (size_t i = 0; err == ERR_OK && (i == 0 || i < records->key.count); i++) {
         const struct record_file_options options = {
             .path = reader->name,
             .finds_changes = records->reads_changes,
+            .data_fields_or_null = records->reads_changes ? compared : NULL,
             .key_or_null = records->key.count == 0 ? NULL : records->key.items[i].name};
         err = record_file_parse(reader, &options, content, &files[i]);
         if (err == ERR_OK && files[i].count != files[0].count) {
-            return reader_say(
+            err = reader_say(
                 reader,
                 ERR_INVALID,
                 "",
                 "an update changes a key of several fields; give it as a delete and an insert");
         }
     }
+    text_pool_fini(&scratch);
     if (err == ERR_OK && !files[0].has_keys) {
         return reader_say(
             reader, ERR_INVALID, "", "name the field that identifies a record with --key");

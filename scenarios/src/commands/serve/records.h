@@ -44,6 +44,7 @@ struct records {
     struct field_names key;
     bool keeps_rows;
     bool reads_changes; /* the expected records may be change events */
+    struct field_names compared;
     /* read */
     struct map ids;
     struct buffer items;       /* struct served_record by id - 1 */
@@ -56,6 +57,7 @@ struct records {
     bool has_rejected; /* the service has refused a record */
     /* of writes without a key */
     const char *unreadable_or_null; /* the first payload that could not be read */
+    bool unreadable_is_too_large;
     bool has_empty_payload;
     uint32_t arrived_count;   /* records that a model has accepted */
     uint32_t largest_request; /* the most of them that came in one request */

@@ -34,6 +34,22 @@ const struct fired_fault *stopping_excuse(const struct backend *backend)
     return NULL;
 }
 
+bool stopping_was_unanswered(const struct backend *backend, uint32_t request)
+{
+    const struct journal *journal = backend->world.journal;
+    bool is_given_up = false;
+    for (uint32_t i = 0; i < journal->count; i++) {
+        const struct journal_entry *entry = journal_at(journal, i);
+        if ((entry->kind == WIRE_ANSWERED && entry->request == request) ||
+            (entry->kind == WIRE_ISSUED && is_given_up &&
+             backend_request(backend, entry->request)->is_write)) {
+            return false;
+        }
+        is_given_up |= entry->kind == WIRE_CANCELLED && entry->request == request;
+    }
+    return true;
+}
+
 struct stuck_write stopping_find_stuck_write(const struct backend *backend)
 {
     const struct journal *journal = backend->world.journal;

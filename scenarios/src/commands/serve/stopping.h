@@ -8,6 +8,9 @@
  * Google's clients do not retry, a repeated one, or one on a call that is not a write. */
 const struct fired_fault *stopping_excuse(const struct backend *backend);
 
+/* Whether the client got no response to a request, and sent no write after giving it up. */
+bool stopping_was_unanswered(const struct backend *backend, uint32_t request);
+
 struct stuck_write {
     uint32_t request; /* the last such; 0: none */
     uint32_t count;

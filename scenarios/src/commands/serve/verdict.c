@@ -61,10 +61,12 @@ static const char *why_unusable(const struct backend *backend,
                           judgement->missing_count > 0;
     if (backend->records.unreadable_or_null != NULL && (may_hide || judgement->writes == 0)) {
         return text_format(pool,
-                           "cannot read %s; give --decode, or store the key in an attribute or "
-                           "header, and name it "
-                           "with --key FIELD=STORED_NAME",
-                           backend->records.unreadable_or_null);
+                           "cannot read %s; %s",
+                           backend->records.unreadable_or_null,
+                           backend->records.unreadable_is_too_large
+                               ? "that is sinkproof's limit, so test with smaller payloads"
+                               : "give --decode, or store the key in an attribute or header, and "
+                                 "name it with --key FIELD=STORED_NAME");
     }
     if (backend->records.has_empty_payload && may_hide && judgement->writes > 0) {
         return "a write had no payload and no key; for tombstones, give --changelog upserts, or "
@@ -281,6 +283,15 @@ static void judge_unfinished(const struct backend *backend,
                                        stuck.count,
                                        port_code_name(stuck.code),
                                        unfinished);
+    } else if (excuse != NULL && stopping_was_unanswered(backend, excuse->request)) {
+        verdict->may_stop = true;
+        verdict->message =
+            text_format(pool,
+                        "%s while its request was still open: %s=%s left it without "
+                        "a response, and the client neither waited nor sent it again",
+                        unfinished,
+                        excuse->point,
+                        excuse->name);
     } else if (excuse != NULL) {
         verdict->may_stop = true;
         verdict->message = text_format(pool,

@@ -3,6 +3,7 @@
 #include "scenarios/src/edge/kafka/messages.h"
 
 #define BROKER_ID       1
+#define NO_LEADER       (-1)
 #define NO_LEADER_EPOCH (-1) /* so that clients do not validate their positions */
 #define NO_OPERATIONS   INT32_MIN
 
@@ -158,9 +159,10 @@ static void write_topic(struct kafka_response *response, const struct kafka_topi
     put(response, false, 1); /* internal */
     kafka_write_count(&response->writer, topic->partitions);
     for (uint32_t i = 0; i < topic->partitions; i++) {
-        put(response, BROKER_NONE, 2);
+        const bool has_leader = !topic->has_leaderless || topic->leaderless != i;
+        put(response, has_leader ? BROKER_NONE : BROKER_LEADER_NOT_AVAILABLE, 2);
         put(response, i, 4);
-        put(response, BROKER_ID, 4);
+        put(response, has_leader ? BROKER_ID : NO_LEADER, 4);
         put_since(response, 7, NO_LEADER_EPOCH, 4);
         for (uint32_t list = 0; list < 2; list++) { /* the replicas, and those in sync */
             kafka_write_count(&response->writer, 1);

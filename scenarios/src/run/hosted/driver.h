@@ -100,7 +100,8 @@ struct hosted {
             *fatal_refusal_or_null; /* the one before the last restart that the sink caused */
         bool failed_without_client; /* the operator that caused that restart never connected */
         const char *stacks_or_null; /* the last that the host has sent */
-        const char *breaches[4];    /* conditions that are counted for this run */
+        const char *breaches[6];    /* conditions that are counted for this run */
+        void *breach_memory;        /* the service's */
         int64_t clock_error;        /* that the child's wall clock has been given */
         struct buffer notes;        /* const char * */
         struct text_pool texts;

@@ -2,6 +2,7 @@
 
 #include "models/values/json_span.h"
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/setup/hosted/edge_rows.h"
 #include "scenarios/src/setup/hosted/rows.h"
 
 static const char *member(struct text_pool *pool, json_t *object, const char *key)
@@ -205,6 +206,11 @@ static const char *read_policy(struct text_pool *pool, json_t *hello, struct hos
     if (problem == NULL && declared->bad.count > 0 && declared->policy == POLICY_UNDECLARED) {
         return "it has bad rows, but no failure policy that says what becomes of them";
     }
+    declared->fails_on_rejected_rows =
+        json_is_true(json_object_get(hello, "fails_on_rejected_rows"));
+    if (problem == NULL && declared->fails_on_rejected_rows && declared->bad.count == 0) {
+        return "it fails on rejected rows and has no bad rows, so its failure policy is \"fail\"";
+    }
     if (problem == NULL && declared->bad.count == 0 && declared->policy != POLICY_UNDECLARED &&
         !type->service->rejects_rows) {
         return not_for_service(pool, type, "a failure policy without bad rows");
@@ -335,6 +341,9 @@ hosted_declarations_read(struct text_pool *pool, json_t *hello, struct hosted_ty
     const char *problem = NULL;
     for (size_t i = 0; problem == NULL && i < ARRAY_COUNT(steps); i++) {
         problem = steps[i](pool, hello, type);
+    }
+    if (problem == NULL) {
+        edge_rows_add(pool, hello, type);
     }
     return problem;
 }

@@ -39,6 +39,7 @@ struct hosted_declarations {
     const char *version;  /* the field that check counts up in a changelog */
     const char *order_by; /* the field within whose values the rows keep their order */
     enum hosted_policy policy;
+    bool fails_on_rejected_rows; /* the policy is only about bad rows */
     struct hosted_samples bad;
     struct hosted_samples skipped;
     const char *letter_topic;

@@ -4,12 +4,14 @@
 #include "scenarios/src/setup/records/letters.h"
 #include "sim/outputs.h"
 #include "sim/reading.h"
+#include "sinks/base/digest.h"
 
 /* --- what a stored value is -------------------------------------------------------------------- */
 
 /* Applies the contract to a value before the recogniser sees it. */
 struct screen {
     const struct hosted_type *type;
+    const struct source_log *log;
     struct reading_rules rules;
     const struct reading_rules *recogniser;
     void (*explain)(const void *context, struct bytes text, struct byte_writer *writer);
@@ -24,9 +26,43 @@ static bool passes(hosted_value_test *test_or_null, struct bytes value)
     return result;
 }
 
-static bool lacks_ordering_key(const struct hosted_type *type, struct bytes value)
+static bool needs_ordering_key(const struct hosted_type *type)
 {
-    return type->declared.order_by[0] != '\0' && passes(type->service->is_unordered_or_null, value);
+    return type->declared.order_by[0] != '\0' && type->service->ordering_key_or_null != NULL;
+}
+
+/* Its digest, or 0 if the value has none. */
+static uint64_t ordering_key_of(const struct hosted_type *type, struct bytes value)
+{
+    struct text_pool scratch = {0};
+    const struct bytes key = type->service->ordering_key_or_null(&scratch, value);
+    const uint64_t digest = key.size == 0 ? 0 : digest_bytes(key) | 1;
+    text_pool_fini(&scratch);
+    return digest;
+}
+
+/* A sink may derive the ordering key from the field in any way, but must do so alike for all its rows. */
+static bool has_usual_ordering_key(const struct screen *screen,
+                                   struct world *world,
+                                   const struct model_content *content,
+                                   uint64_t key)
+{
+    const struct reading_pack pack = reading_pack_of(world, content);
+    bool has = true;
+    for (uint32_t i = 0; i < pack.count; i++) {
+        const record_id id = pack.rows[i].record;
+        const struct source_record *record = id == 0 ? NULL : &screen->log->records[id - 1];
+        if (record == NULL || record->order_key == 0 || record->traits != 0) {
+            continue;
+        }
+        const uint32_t index =
+            record->order_key * screen->type->declared.destination_count + record->destination;
+        uint64_t *usual = arena_array_at(
+            &world->reading_or_null->ordering_keys, world->arena, index, sizeof(*usual));
+        *usual = *usual == 0 ? key : *usual;
+        has &= *usual == key;
+    }
+    return has;
 }
 
 static struct model_content
@@ -38,19 +74,33 @@ content_of(void *context, struct world *world, struct bytes value, uint64_t dige
         passes(type->service->is_delete_or_null, value)) {
         return (struct model_content){0};
     }
-    return lacks_ordering_key(type, value)
-               ? (struct model_content){.digest = digest}
-               : screen->recogniser->content_of(screen->recogniser->context, world, value, digest);
+    const uint64_t key = needs_ordering_key(type) ? ordering_key_of(type, value) : 0;
+    if (needs_ordering_key(type) && key == 0) {
+        return (struct model_content){.digest = digest};
+    }
+    const struct model_content content =
+        screen->recogniser->content_of(screen->recogniser->context, world, value, digest);
+    return key == 0 || has_usual_ordering_key(screen, world, &content, key)
+               ? content
+               : (struct model_content){.digest = digest};
 }
 
 static void explain(const void *context, struct bytes value, struct byte_writer *writer)
 {
     const struct screen *screen = context;
-    if (lacks_ordering_key(screen->type, value)) {
+    const bool is_ordered = needs_ordering_key(screen->type);
+    if (is_ordered && ordering_key_of(screen->type, value) == 0) {
         byte_writer_text(writer,
                          "a message has no ordering key, so subscribers get it in any order");
-    } else {
-        screen->explain(screen->explain_context, value, writer);
+        return;
+    }
+    const size_t size = writer->size;
+    screen->explain(screen->explain_context, value, writer);
+    if (is_ordered && writer->size == size) {
+        byte_writer_text(writer, "two messages with the same \"");
+        byte_writer_text(writer, screen->type->declared.order_by);
+        byte_writer_text(writer,
+                         "\" have different ordering keys, so subscribers get them in any order");
     }
 }
 
@@ -65,6 +115,7 @@ static enum err add_screen(struct build *build, const struct hosted_type *type)
         return reader_out_of_memory(build->reader);
     }
     *screen = (struct screen){type,
+                              build->log,
                               *config->reading_or_null,
                               config->reading_or_null,
                               config->facts.explain_or_null,
@@ -197,6 +248,7 @@ enum err hosted_destinations_attach(struct build *build,
         .may_retry = may_stop && declared->policy == POLICY_UNDECLARED,
     };
     build->config->outputs_or_null = outputs;
+    build->config->facts.has_real_client = true;
     build->config->facts.destinations = names;
     build->config->facts.destination_count = declared->destination_count;
     return err == ERR_OK ? add_screen(build, type) : err;

@@ -7,6 +7,7 @@
 #include "scenarios/src/setup/services/rules.h"
 #include "scenarios/src/setup/services/service.h"
 #include "scenarios/src/setup/services/wiring.h"
+#include "sim/engine/job.h"
 
 enum column_kind {
     COLUMN_UNKNOWN = 0, /* only null was seen */
@@ -43,8 +44,24 @@ struct hosted_model {
 /* A condition of the service's rules that the sink itself breaks. */
 struct hosted_breach {
     const char *condition_or_null; /* its name */
-    const char *evidence;          /* what the sink sent */
+    const char *evidence;          /* the settings that conflict, in at most 135 characters */
+    bool is_users;                 /* none of them was drawn, so the run fails */
 };
+
+/* The job of a sink that sends a request. */
+struct hosted_job {
+    const struct job_config *config;
+    const char *const *destinations; /* NULL last */
+    uint32_t last_begun;             /* checkpoint */
+    uint32_t last_completed;
+    uint32_t deployment; /* of the sender; 0 if it has been replaced */
+    void **memory;       /* for the service: NULL at the start of a run */
+};
+
+static inline bool hosted_is_own(const struct job_config *config, enum job_own_setting setting)
+{
+    return (config->own_settings >> setting & 1) != 0;
+}
 
 /* A question about a value as the model stores it. */
 typedef bool hosted_value_test(struct text_pool *scratch, struct bytes value);
@@ -64,13 +81,14 @@ struct hosted_service {
     const char
         *altered_or_null; /* and under which they have another schema than the declared one */
     hosted_value_test *is_delete_or_null;
-    hosted_value_test *is_unordered_or_null; /* the service will not keep its order */
+    /* The key within which the service keeps a value's order; empty if it has none. */
+    struct bytes (*ordering_key_or_null)(struct text_pool *scratch, struct bytes value);
     /* ERR_OK, or the reader's error. */
     enum err (*prepare)(struct reader *reader, struct hosted_model *model);
-    /* What a request shows, in a job with this checkpoint interval or none (0). */
+    /* What a request shows. The pool lasts as long as the run. */
     struct hosted_breach (*breach_or_null)(struct text_pool *pool,
                                            const struct port_envelope *request,
-                                           nanos checkpoint_interval);
+                                           const struct hosted_job *job);
     /* A JSON row that fits a schema, with edge values; empty past the last. The first has ordinary values. */
     struct bytes (*sample_or_null)(struct text_pool *pool,
                                    const char *schema,

@@ -5,6 +5,7 @@
 #include "scenarios/src/setup/load/change_events.h"
 #include "scenarios/src/setup/load/csv_rows.h"
 #include "scenarios/src/setup/load/json_rows.h"
+#include "scenarios/src/setup/load/other_changes.h"
 #include "scenarios/src/setup/load/workload.h"
 
 #include <inttypes.h>
@@ -203,7 +204,9 @@ static enum err unwrap_changes(struct reader *reader,
     const bool is_found = options->format == RECORD_FORMAT_AUTO && options->finds_changes &&
                           change_events_fit(rows->items[0].text);
     if (!is_found && options->format != RECORD_FORMAT_CHANGES) {
-        return ERR_OK;
+        return options->format == RECORD_FORMAT_AUTO && options->data_fields_or_null != NULL
+                   ? other_changes_refuse(reader, rows, options->data_fields_or_null)
+                   : ERR_OK;
     }
     options->format = RECORD_FORMAT_CHANGES;
     if (options->key_or_null == NULL) {

@@ -22,6 +22,9 @@ struct record_file_options {
     struct bytes rows;  /* a JSON array to read instead of the file; may be empty */
     bool finds_changes; /* RECORD_FORMAT_AUTO recognises change events; else they are rows */
     const char *changes_key_or_null; /* for change events, in place of a missing key_or_null */
+    /* Set for a declared changelog: events of other forms are then refused, unless their mark is among
+     * these fields, which are separated by spaces. */
+    const char *data_fields_or_null;
     /* The file holds rows of this table. The caller takes their keys from the typed values. */
     const struct bigquery_table_schema *schema_or_null;
 };

@@ -35,6 +35,8 @@ static const char *const source_commits_names[] = {"nothing", "as_emitted", NULL
 static const char *const source_pace_names[] = {"steady", "arrivals", NULL};
 static const char *const excuse_names[] = {
     "window_lapsed", "declared_stop", "late_effect", "final_stop", NULL};
+static const char *const own_setting_names[] = {
+    "interval", "min_pause", "restart_delay", "detection", "barriers", "client", NULL};
 static const char *const expect_names[] = {"holds", "fails", "refused", NULL};
 
 /* clang-format off */

@@ -206,6 +206,11 @@ enum err build_names(struct build *build)
     if (err == ERR_OK) {
         err = name_bits(build, FIELD_EXCUSES, &excuses);
     }
+    uint64_t own_settings = 0;
+    if (err == ERR_OK) {
+        err = name_bits(build, FIELD_ENGINE_OWN_SETTINGS, &own_settings);
+    }
+    build->config->job.own_settings = (uint8_t)own_settings;
     if (!build_value_of(build, FIELD_ENGINE_DOWNTIMES)->given) {
         downtimes = 1u << DOWNTIME_SHORT | 1u << DOWNTIME_REQUEST;
     }

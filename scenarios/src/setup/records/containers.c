@@ -45,7 +45,7 @@ struct payload containers_finish(struct text_pool *pool, struct buffer *rows)
     }
     buffer_fini(rows);
     return count > PAYLOAD_ROWS_MAX
-               ? containers_fail(PAYLOAD_UNREADABLE, TOO_LARGE)
+               ? containers_too_large(TOO_LARGE)
                : (struct payload){.kind = PAYLOAD_ROWS, .rows = {items, count}};
 }
 
@@ -54,7 +54,7 @@ static struct payload table_finish(struct table *table)
     const bool is_too_large = is_full(table);
     const struct payload payload = containers_finish(table->pool, &table->rows);
     workers_memory_free(table->arena.memory, ARENA_SIZE);
-    return is_too_large ? containers_fail(PAYLOAD_UNREADABLE, TOO_LARGE) : payload;
+    return is_too_large ? containers_too_large(TOO_LARGE) : payload;
 }
 
 /* Give room to a writer that has measured a row. False if there is none. */
@@ -238,4 +238,9 @@ containers_read_csv(struct text_pool *pool, struct bytes data, const struct payl
         }
     }
     return containers_fail(PAYLOAD_UNREADABLE, "a payload in an unknown format");
+}
+
+struct payload containers_too_large(const char *problem)
+{
+    return (struct payload){.kind = PAYLOAD_UNREADABLE, .problem = problem, .is_too_large = true};
 }

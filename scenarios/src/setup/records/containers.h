@@ -18,4 +18,6 @@ static inline struct payload containers_fail(enum payload_kind kind, const char 
     return (struct payload){.kind = kind, .problem = problem};
 }
 
+struct payload containers_too_large(const char *problem);
+
 #endif

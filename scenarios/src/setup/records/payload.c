@@ -234,7 +234,7 @@ static struct payload decompress(struct unwrapping *unwrapping,
         return unwrap(unwrapping, kept, depth + 1);
     }
     return err == ERR_LIMIT || damaged_or_null == NULL
-               ? containers_fail(PAYLOAD_UNREADABLE, "a payload that expands to more than 128 MiB")
+               ? containers_too_large("a payload that expands to more than 128 MiB")
                : containers_fail(PAYLOAD_DAMAGED, damaged_or_null);
 }
 

@@ -23,6 +23,7 @@ struct payload {
     enum payload_kind kind;
     struct port_texts rows; /* JSON; there may be none */
     const char *problem;    /* if it is damaged or unreadable: "a gzip stream that is cut off" */
+    bool is_too_large;      /* that is why it is unreadable, so no decoder can help */
     bool is_guess;          /* CSV without a header, whose columns may be others */
 };
 

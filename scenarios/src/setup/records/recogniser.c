@@ -151,13 +151,13 @@ struct outcome {
 static const char *advise(struct text_pool *scratch,
                           const struct stored_record *whole,
                           const char *problem,
-                          bool has_decoder)
+                          bool needs_no_decoder)
 {
     return text_format(
         scratch,
         "cannot judge %s%s",
         keys_describe_payload(scratch, whole, problem),
-        has_decoder
+        needs_no_decoder
             ? ""
             : ". Give the class a decode method that returns the rows of a payload. Or store the "
               "key outside it, in an attribute, a header, a Kafka key or a task name, and compare "
@@ -184,7 +184,10 @@ static struct outcome read_whole(const struct recogniser *recogniser,
             scratch, "the sink stored %s", keys_describe_payload(scratch, whole, payload->problem));
     } else if (payload->kind == PAYLOAD_UNREADABLE) {
         outcome.pack.unreadable_or_null =
-            advise(scratch, whole, payload->problem, recogniser->rules.has_decoder);
+            advise(scratch,
+                   whole,
+                   payload->problem,
+                   recogniser->rules.has_decoder || payload->is_too_large);
     }
     return outcome;
 }

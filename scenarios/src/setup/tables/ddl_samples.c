@@ -43,6 +43,7 @@ static const struct column_type {
 
 struct sampler {
     struct text_pool *pool;
+    struct sql_tokens start;
     struct sql_tokens tokens;
     uint32_t index;
     bool folds_case; /* of names without quotes, as PostgreSQL does */
@@ -80,18 +81,35 @@ static const char *take_value(struct sampler *sampler)
     return NULL;
 }
 
+/* Whether a list after PRIMARY KEY names a column, in any table of the statements. */
+static bool is_in_primary_key(struct sampler sampler, const char *name)
+{
+    bool is = false;
+    for (sampler.tokens = sampler.start; !is && sampler.tokens.current.size > 0;) {
+        if (!sql_accept(&sampler.tokens, "primary key (")) {
+            (void)sql_take(&sampler.tokens);
+            continue;
+        }
+        while (sampler.tokens.current.size > 0 && !sql_is_at(sampler.tokens, ")")) {
+            is |= strcmp(take_name(&sampler), name) == 0;
+        }
+    }
+    return is;
+}
+
 /* Move to the end of a column or constraint. NULL: the row leaves it out. */
-static const char *take_member(struct sampler *sampler)
+static const char *take_member(struct sampler *sampler, const char *name)
 {
     struct sql_tokens *tokens = &sampler->tokens;
     const bool is_array = sql_accept(tokens, "array <");
     const char *value = take_value(sampler);
-    bool is_required = false;
+    bool is_required = value != NULL && is_in_primary_key(*sampler, name);
     bool has_default = false;
     bool is_computed = false;
     for (; tokens->current.size > 0 && !sql_is_at(*tokens, ",") && !sql_is_at(*tokens, ")");
          *tokens = sql_after_parentheses(*tokens)) {
-        is_required |= sql_is_at(*tokens, "not null");
+        is_required |=
+            sql_is_at(*tokens, "not null") || (value != NULL && sql_is_at(*tokens, "primary key"));
         has_default |= sql_is_at(*tokens, "default");
         is_computed |=
             sql_is_at(*tokens, "as") || sql_is_at(*tokens, "options ( allow_commit_timestamp");
@@ -112,7 +130,7 @@ static const char *take_columns(struct sampler *sampler)
     const char *members = "";
     do {
         const char *name = take_name(sampler);
-        const char *value = take_member(sampler);
+        const char *value = take_member(sampler, name);
         if (value != NULL) {
             members = text_format(sampler->pool,
                                   "%s%s\"%s\":%s",
@@ -140,6 +158,7 @@ ddl_sample_row(struct text_pool *pool, const char *ddl, const char *destination,
 {
     const char *slash = strrchr(destination, '/');
     struct sampler sampler = {.pool = pool,
+                              .start = sql_tokens_of(bytes_of_text(ddl)),
                               .tokens = sql_tokens_of(bytes_of_text(ddl)),
                               .index = index,
                               .folds_case = slash == NULL};

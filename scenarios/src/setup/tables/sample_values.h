@@ -7,6 +7,7 @@
 /* The first rows hold values. Then the optional columns are null, and then missing. */
 enum {
     SAMPLE_PLAIN = 0,
+    SAMPLE_LEAST,
     SAMPLE_VALUES = 4,
     SAMPLE_NULLS = SAMPLE_VALUES,
     SAMPLE_MISSING,

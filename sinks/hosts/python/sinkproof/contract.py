@@ -129,6 +129,8 @@ class Contract:
     """For how many seconds a checkpointed row may stay unreadable; by default 300."""
     gives_up_after: float | None = None
     """After how many seconds without a successful request a call fails, at the latest."""
+    fails_on_rejected_rows: bool = False
+    """Whether `on_failure` is only about `bad_rows`, so that a rejected row may fail the job."""
 
     def __post_init__(self) -> None:
         _check_member("service", self.service, get_args(Service))

@@ -147,6 +147,15 @@ class ForgetsLetters(DeadLetters):
         pass
 
 
+class ThrowsAtRejected(DeadLetters):
+    def on_rejected(self, rows: list[sinkproof.Row]) -> None:
+        raise ValueError("rejected")
+
+
+class DeclaresThatItThrows(ThrowsAtRejected):
+    contract = replace(DeadLetters.contract, fails_on_rejected_rows=True)
+
+
 class UnnamedLetters(DeadLetters):
     def discard(self, row: sinkproof.Row) -> None:
         self.publish("letters", [{"error": "invalid"}])
@@ -185,6 +194,22 @@ class Ordered(Publisher):
     def send(self, rows: list[sinkproof.Row]) -> None:
         for key in sorted({row["customer"] for row in rows}):
             super().send([row for row in rows if row["customer"] == key])
+
+
+class DerivesOrderingKey(Ordered):
+    def message(self, row: sinkproof.Row) -> dict[str, str]:
+        return {**super().message(row), "orderingKey": f"customers/{row['customer']}"}
+
+
+class OrdersById(Publisher):
+    contract = Ordered.contract
+
+    def message(self, row: sinkproof.Row) -> dict[str, str]:
+        return {**super().message(row), "orderingKey": row["id"]}
+
+    def send(self, rows: list[sinkproof.Row]) -> None:
+        for row in rows:
+            super().send([row])
 
 
 class WithoutOrderingKey(Publisher):
@@ -345,7 +370,7 @@ def flags(folder: Path) -> list[str | Path]:
 
 @pytest.mark.parametrize(
     "sink",
-    [Publisher, RetriesForEver, DropsRow, Fails],
+    [Publisher, RetriesForEver, DropsRow, Fails, DeclaresThatItThrows],
 )
 def test_a_rejected_row_may_be_dropped_or_stop_the_job(sink: Any, tmp_path: Path) -> None:
     rejected = ["--set", "workload.poison.service=1/13"]
@@ -353,7 +378,7 @@ def test_a_rejected_row_may_be_dropped_or_stop_the_job(sink: Any, tmp_path: Path
 
 
 @pytest.mark.parametrize(
-    "sink", [DeadLetters, Ordered, Routes, Grows, Upserts, Retractions, Unversioned]
+    "sink", [DeadLetters, DerivesOrderingKey, Routes, Grows, Upserts, Retractions, Unversioned]
 )
 def test_a_correct_sink_holds(sink: Any, tmp_path: Path) -> None:
     assert ": holds" in check(sink, "--seeds", "1-12", *flags(tmp_path))
@@ -385,6 +410,8 @@ def test_another_topic_is_listed_and_not_judged(tmp_path: Path) -> None:
         (LettersForNeighbours, "although it is valid"),
         (WritesSkipped, "the contract says that it is skipped"),
         (WithoutOrderingKey, "no ordering key"),
+        (OrdersById, "different ordering keys"),
+        (ThrowsAtRejected, "ValueError"),
         (RestoresLast, "order-per-key"),
         (RoutesByFirstRow, "wrong destination"),
         (WritesElsewhere, 'but request .* in ".*/other", outside .* destination ".*/orders"'),
@@ -423,6 +450,13 @@ def test_change_events_are_a_changelog_with_the_key_of_the_contract(tmp_path: Pa
     assert ": holds" in check(Upserts, *arguments)
     with pytest.raises(AssertionError, match="broken: latest-per-key"):
         check(IgnoresDeletes, *arguments)
+
+
+def test_change_events_of_another_form_are_refused(tmp_path: Path) -> None:
+    events = tmp_path / "events.jsonl"
+    events.write_text('{"id": "a"}\n{"id": "a", "__deleted": "true"}\n')
+    with pytest.raises(RuntimeError, match='line 2: "__deleted" marks a change event of Debezium'):
+        check(Upserts, "--records", events)
 
 
 class ChangelogToPubSub(Publisher):
@@ -519,3 +553,52 @@ def test_a_schema_gives_rows_that_its_table_takes(tmp_path: Path) -> None:
 def test_edge_values_show_a_wrong_conversion(sink: Any, field: str, tmp_path: Path) -> None:
     with pytest.raises(AssertionError, match=f'corrupt data: field "{field}"'):
         check(sink, "--stop-at", "any", *flags(tmp_path))
+
+
+class InsertsSample(Inserts):
+    contract = replace(
+        Inserts.contract,
+        schema=json.dumps([{"name": name, "type": "STRING"} for name in ("id", "item")]),
+        rows=[{"id": "order", "item": "tea"}],
+    )
+
+    def convert(self, row: sinkproof.Row) -> sinkproof.Row:
+        return {**row, "item": self.item(row["item"])}
+
+    def item(self, value: str | None) -> str | None:
+        return value
+
+
+class StoresEmptyAsNull(InsertsSample):
+    def item(self, value: str | None) -> str | None:
+        return value or None
+
+
+class StoresNullAsEmpty(InsertsSample):
+    def item(self, value: str | None) -> str | None:
+        return value or ""
+
+
+class Truncates(InsertsSample):
+    def item(self, value: str | None) -> str | None:
+        return value and value[:255]
+
+
+class NeedsItem(StoresNullAsEmpty):
+    contract = replace(
+        InsertsSample.contract,
+        schema=json.dumps(
+            [{"name": n, "type": "STRING", "mode": "REQUIRED"} for n in ("id", "item")]
+        ),
+    )
+
+
+@pytest.mark.parametrize("sink", [StoresEmptyAsNull, StoresNullAsEmpty, Truncates])
+def test_samples_get_empty_null_and_long_values(sink: Any, tmp_path: Path) -> None:
+    with pytest.raises(AssertionError, match='field "item"'):
+        check(sink, "--seeds", "1-3", *flags(tmp_path))
+
+
+@pytest.mark.parametrize("sink", [InsertsSample, NeedsItem])
+def test_samples_get_only_what_the_schema_allows(sink: Any, tmp_path: Path) -> None:
+    assert ": holds" in check(sink, "--seeds", "1-3", *flags(tmp_path))

@@ -1,8 +1,6 @@
 /* Kafka as the destination of a hosted sink. Topics exist from their first use. */
 #include "scenarios/src/setup/hosted/service.h"
-#include "sinks/port/kafka.h"
-
-#include <inttypes.h>
+#include "scenarios/src/setup/services/kafka/breaches.h"
 
 static const struct wiring_rule rules[] = {
     /* Flink's KafkaSink asks for a timeout of one hour, which a default broker refuses. */
@@ -27,6 +25,10 @@ static const struct wiring_rule rules[] = {
      .without = "model.orders_inits=-"},
     {.scope = "acknowledged-kept",
      .condition = "the cluster keeps every batch that it has acknowledged, which takes acks=all"},
+    {.when = "model.loses_unreplicated=true", .set = "engine.own_settings+=client"},
+    /* The long ones outlast request.timeout.ms, and sometimes delivery.timeout.ms. */
+    {.when = "$plan=requests|outage", .set = "model.leaderless_for=-|1s..10s|45s..3m*2"},
+    {.when = "$plan=recover", .set = "model.leaderless_for=-*8|1s..10s|45s..3m"},
     {0},
 };
 
@@ -41,31 +43,6 @@ static enum err prepare(struct reader *reader, struct hosted_model *model)
     return ERR_OK;
 }
 
-/* A transaction is open for a checkpoint interval, and committed after that. */
-static struct hosted_breach
-breach(struct text_pool *pool, const struct port_envelope *request, nanos checkpoint_interval)
-{
-    if (request->method == &kafka_produce_method) {
-        const struct kafka_produce_request *produce = request->payload;
-        if (produce->acks == 0 || produce->acks == 1) {
-            return (struct hosted_breach){
-                "acknowledged-kept",
-                text_format(pool, "the producer sent acks=%" PRId32, produce->acks)};
-        }
-    } else if (request->method == &kafka_init_method) {
-        const struct broker_init_request *init = request->payload;
-        if (!init->without_transactions && init->timeout_ms > 0 &&
-            init->timeout_ms <= checkpoint_interval / NANOS_PER_MS) {
-            return (struct hosted_breach){"transaction-timeout",
-                                          text_format(pool,
-                                                      "transaction.timeout.ms is %" PRIu64
-                                                      ", not above the checkpoint interval",
-                                                      init->timeout_ms)};
-        }
-    }
-    return (struct hosted_breach){0};
-}
-
 const struct hosted_service hosted_kafka = {
     .destination_form = "TOPIC",
     .rules = rules,
@@ -74,5 +51,5 @@ const struct hosted_service hosted_kafka = {
     .has_rows_by_key = true,
     .keeps_order = true,
     .prepare = prepare,
-    .breach_or_null = breach,
+    .breach_or_null = kafka_breach,
 };

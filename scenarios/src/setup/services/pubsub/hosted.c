@@ -15,10 +15,10 @@ static enum err prepare(struct reader *reader, struct hosted_model *model)
     return ERR_OK;
 }
 
-static bool is_unordered(struct text_pool *scratch, struct bytes value)
+static struct bytes ordering_key(struct text_pool *scratch, struct bytes value)
 {
     const struct pubsub_message *message = service_parse(scratch, &pubsub_message_message, value);
-    return message != NULL && message->ordering_key.size == 0;
+    return message == NULL ? (struct bytes){0} : message->ordering_key;
 }
 
 const struct hosted_service hosted_pubsub = {
@@ -27,6 +27,6 @@ const struct hosted_service hosted_pubsub = {
     .rejects_rows = true,
     .keeps_order = true,
     .missing_or_null = "model.topics_exist=false",
-    .is_unordered_or_null = is_unordered,
+    .ordering_key_or_null = ordering_key,
     .prepare = prepare,
 };

@@ -152,6 +152,7 @@ def describe(sink_class: type[Sink]) -> Message:
         "on_failure": contract.on_failure,
         "dead_letters": contract.dead_letters,
         "bad_rows": _describe_rows("bad_rows", contract.bad_rows),
+        "fails_on_rejected_rows": contract.fails_on_rejected_rows or None,
         "skipped_rows": _describe_rows("skipped_rows", contract.skipped_rows),
         "creates_destination": contract.creates_destination or None,
         "new_fields": None if added is None else _as_json("new_fields", added),

@@ -19,7 +19,7 @@ abstract class Orders implements SinkUnderTest<Orders.Order> {
   /** The table has no unique key, so a row that is written twice shows. */
   static Contract contract(Guarantee guarantee) {
     return new Contract(Service.POSTGRES, guarantee, "orders", "id")
-        .schema("CREATE TABLE orders (id text, item text, quantity bigint)")
+        .schema("CREATE TABLE orders (id text, item text, quantity bigint NOT NULL)")
         .rows("{\"id\": \"order-1\", \"item\": \"café\", \"quantity\": 8}")
         .count("batch_size", 5000, 1, 5000)
         .duration("batch_interval", Duration.ZERO, Duration.ZERO, Duration.ofSeconds(2));
@@ -48,6 +48,6 @@ abstract class Orders implements SinkUnderTest<Orders.Order> {
 
   @Override
   public Order record(Row row) {
-    return new Order(row.text("id"), row.text("item"), row.integer("quantity"));
+    return new Order(row.text("id"), (String) row.fields().get("item"), row.integer("quantity"));
   }
 }

@@ -31,7 +31,8 @@ public final class Routed implements SinkUnderTest<Tuple4<String, String, Long, 
         .orderBy("customer")
         .routeBy("region", Map.of("eu", "orders-eu", "us", "orders-us"))
         .badRows(order.formatted(-1))
-        .deadLetters(DEAD_LETTERS);
+        .deadLetters(DEAD_LETTERS)
+        .failsOnRejectedRows();
   }
 
   @Override

@@ -122,6 +122,15 @@ public final class Contract {
     return this;
   }
 
+  /**
+   * Says that the failure policy is only about the {@link #badRows}: a row that the service rejects
+   * may fail the job.
+   */
+  public Contract failsOnRejectedRows() {
+    entries.put("fails_on_rejected_rows", true);
+    return this;
+  }
+
   /** Gives samples of rows that the sink leaves out on purpose. */
   public Contract skippedRows(String... rows) {
     entries.put("skipped_rows", List.of(rows));

@@ -69,6 +69,9 @@ final class Job<T> {
     hello.put("name", name);
     hello.put("flink", true);
     hello.putAll(contract.toMap());
+    if (!(user instanceof Planned)) {
+      hello.put("unconvertible", EdgeValues.unconvertible(user));
+    }
     if (Decoder.isDeclaredBy(user)) {
       hello.put("decodes", true);
     }
