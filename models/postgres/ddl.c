@@ -1,5 +1,4 @@
-/* CREATE TABLE, CREATE INDEX, CREATE SCHEMA and DROP TABLE. They take effect at once, and no rollback
- * undoes them. */
+/* CREATE TABLE, CREATE INDEX, CREATE SCHEMA and DROP TABLE. */
 #include "models/postgres/sql.h"
 #include "sinks/base/format.h"
 
@@ -23,6 +22,11 @@ static struct pg_index *new_index(struct pg_statement *statement,
                 PG_KEY_COLUMNS_MAX);
     }
     for (uint32_t i = 0; i < columns.count && pg_ok(statement->work); i++) {
+        if (columns.items[i]->declared.type == PG_JSON) {
+            pg_fail(statement->work,
+                    "42704",
+                    "data type json has no default operator class for access method \"btree\"");
+        }
         index->positions[index->count++] = columns.items[i]->position;
         columns.items[i]->is_required |= is_primary;
         usual = is_primary ? usual
@@ -179,11 +183,10 @@ static void create_table(struct pg_statement *statement)
     if (!pg_starts(statement)) {
         return;
     }
-    if (tree_find(&model->tables, table->node.key) == NULL) {
+    if (pg_find_table(model, statement->transaction, table->node.key) == NULL) {
         const size_t size = table->column_count * sizeof(struct pg_column *);
         table->columns = memcpy(pg_take(model, size), table->columns, size);
-        table->number = model->table_count++;
-        tree_insert(&model->tables, &table->node);
+        pg_add_table(model, statement->transaction, table);
     } else if (!may_exist) {
         pg_fail(statement->work,
                 "42P07",
@@ -224,6 +227,10 @@ static void create_index(struct pg_statement *statement, bool is_unique)
             statement->work, PG_NOT_MODELLED, "a new unique index on a table that has had rows");
     } else {
         attach_index(table, index);
+        pg_add_change(statement->model,
+                      statement->transaction,
+                      (struct pg_change){
+                          .kind = PG_CHANGE_CREATE_INDEX, .table = table, .index_or_null = index});
     }
 }
 
@@ -249,7 +256,8 @@ void pg_run_drop(struct pg_statement *statement)
     pg_expect(statement, "table");
     const bool may_lack = pg_accept(statement, "if exists");
     struct bytes bare_name;
-    struct pg_table *table = tree_find(&model->tables, pg_expect_table_name(statement, &bare_name));
+    struct pg_table *table =
+        pg_find_table(model, statement->transaction, pg_expect_table_name(statement, &bare_name));
     statement->table_or_null = table;
     statement->tag = BYTES_LITERAL("DROP TABLE");
     if (!pg_starts_writing(statement) || table == NULL) {
@@ -259,20 +267,5 @@ void pg_run_drop(struct pg_statement *statement)
         }
         return;
     }
-    /* The rows are deleted for the journal, in a transaction of their own. */
-    struct pg_transaction own = {.snapshot = model->commit_count};
-    for (struct pg_row *row = pg_next_row(table, NULL); row != NULL && pg_ok(statement->work);
-         row = pg_next_row(table, row)) {
-        if (row->locked_by != NULL) {
-            pg_fail(statement->work, PG_NOT_MODELLED, "dropping a table with uncommitted changes");
-        } else {
-            pg_replace(model, &own, row, NULL);
-        }
-    }
-    if (pg_ok(statement->work)) {
-        pg_publish(model, &own);
-        tree_remove(&model->tables, &table->node);
-    } else {
-        pg_undo(model, &own, NULL);
-    }
+    pg_drop_table(model, statement->transaction, table);
 }

@@ -165,6 +165,30 @@ static struct pg_value fold(struct pg_statement *statement,
     return expression->op == PG_COUNT ? pg_integer(work, count) : result;
 }
 
+static struct pg_value look_up(struct pg_statement *statement,
+                               const struct pg_expression *in,
+                               const struct pg_value *cells)
+{
+    struct pg_work *work = statement->work;
+    struct pg_value_set *set = in->set_or_null;
+    const enum pg_type type = in->operands[0]->declared.type;
+    for (uint32_t i = 1; !set->is_filled && i < in->count; i++) {
+        const struct pg_value value = pg_evaluate(statement, in->operands[i], NULL);
+        struct tree_node *node = SCRATCH_NEW(&work->scratch, struct tree_node, 1);
+        node->key = value.is_set ? pg_key_text(work, type, value) : value.text;
+        set->has_null |= !value.is_set;
+        if (value.is_set && tree_find(&set->keys, node->key) == NULL) {
+            tree_insert(&set->keys, node);
+        }
+    }
+    set->is_filled = true;
+    const struct pg_value sought = pg_evaluate(statement, in->operands[0], cells);
+    if (sought.is_set && tree_find(&set->keys, pg_key_text(work, type, sought)) != NULL) {
+        return truth(true);
+    }
+    return set->has_null || !sought.is_set ? ((struct pg_value){0}) : truth(false);
+}
+
 /* AND, OR and IN: one operand may decide, and otherwise a NULL makes the result unknown. */
 static struct pg_value search(struct pg_statement *statement,
                               const struct pg_expression *expression,
@@ -257,7 +281,8 @@ struct pg_value pg_evaluate(struct pg_statement *statement,
     case PG_AND:
     case PG_OR:
     case PG_IN:
-        return search(statement, expression, cells_or_null);
+        return expression->set_or_null != NULL ? look_up(statement, expression, cells_or_null)
+                                               : search(statement, expression, cells_or_null);
     case PG_COMPARE:
     case PG_DISTINCT:
     case PG_LIKE:

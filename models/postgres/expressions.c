@@ -438,6 +438,23 @@ negated_if(struct pg_statement *statement, bool is_negated, struct pg_expression
     return is_negated ? logical(statement, PG_NOT, list_of(statement, operand, NULL)) : operand;
 }
 
+static struct pg_expression *parse_in(struct pg_statement *statement, struct pg_expression *left)
+{
+    struct pg_expression *in = comparison(
+        statement, PG_IN, PG_EQUAL, parse_list(statement, list_of(statement, left, NULL)));
+    bool is_fixed = true;
+    for (uint32_t i = 1; i < in->count; i++) {
+        const struct pg_expression *item = in->operands[i];
+        while (item->op == PG_CAST) {
+            item = item->operands[0];
+        }
+        is_fixed &= item->op == PG_CONSTANT || item->op == PG_PARAMETER;
+    }
+    in->set_or_null =
+        is_fixed ? SCRATCH_NEW(&statement->work->scratch, struct pg_value_set, 1) : NULL;
+    return in;
+}
+
 static struct pg_expression *parse_comparison(struct pg_statement *statement)
 {
     static const char *const signs[] = {[PG_LESS] = "<",
@@ -459,8 +476,7 @@ static struct pg_expression *parse_comparison(struct pg_statement *statement)
     const bool is_negated = (pg_is_at(statement, "not in") || pg_is_at(statement, "not like")) &&
                             pg_accept(statement, "not");
     if (pg_accept(statement, "in (")) {
-        left = comparison(
-            statement, PG_IN, PG_EQUAL, parse_list(statement, list_of(statement, left, NULL)));
+        left = parse_in(statement, left);
     } else if (pg_accept(statement, "like")) {
         left = comparison(
             statement, PG_LIKE, 0, list_of(statement, left, parse_concatenation(statement)));

@@ -90,7 +90,7 @@ struct pg_table *pg_expect_table(struct pg_statement *statement)
 {
     const struct bytes name = pg_expect_table_name(statement, &statement->alias);
     struct bytes rest = name;
-    statement->table_or_null = tree_find(&statement->model->tables, name);
+    statement->table_or_null = pg_find_table(statement->model, statement->transaction, name);
     if (statement->table_or_null != NULL) {
         return statement->table_or_null;
     }

@@ -5,7 +5,7 @@
  * prepared transactions. Faults: a connection that is lost before or after a round trip or a commit,
  * a deadlock or serialization failure with another application, a restart, and by option the rollback
  * of a prepared transaction from outside. Not modelled: replication and failover, asynchronous
- * commit, table locks, transactional DDL, privileges, and most of SQL (sql.h). */
+ * commit, table locks other than those of DDL, privileges, and most of SQL (sql.h). */
 #include "models/postgres/postgres.h"
 
 #include "models/clause_probe.h"
@@ -404,6 +404,9 @@ static struct bytes create_schema(struct postgres *model, struct bytes ddl)
             pg_fail(work, "42601", "expected CREATE at \"%.*s\"", FORMAT_BYTES(statement.text));
         }
         pg_run(&statement);
+        if (session.transaction_or_null != NULL) {
+            pg_publish(model, session.transaction_or_null);
+        }
     }
     const bool is_refusal = !pg_ok(work) && strcmp(work->sqlstate_or_null, PG_NOT_MODELLED) == 0;
     const struct bytes error = pg_ok(work)

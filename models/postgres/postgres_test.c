@@ -6,12 +6,14 @@
 
 #include "models/clause_testkit.h"
 #include "models/model_testkit.h"
+#include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 #include "sinks/port/postgres.h"
 
-#define SESSION_COUNT 2u
-#define LITERAL(text) ((struct bytes){(const uint8_t *)(text), sizeof(text) - 1})
-#define INSERT        "INSERT INTO t VALUES (1, 1)"
+#define SESSION_COUNT  2u
+#define QUERY_SIZE_MAX 8192u
+#define LITERAL(text)  ((struct bytes){(const uint8_t *)(text), sizeof(text) - 1})
+#define INSERT         "INSERT INTO t VALUES (1, 1)"
 
 struct server {
     struct testkit *kit;
@@ -27,7 +29,7 @@ static enum port_code send(struct server *server, uint32_t session, struct bytes
 
 static enum port_code query(struct server *server, uint32_t session, const char *sql)
 {
-    uint8_t data[256];
+    uint8_t data[QUERY_SIZE_MAX];
     struct byte_writer writer;
     byte_writer_init(&writer, data, sizeof(data));
     byte_writer_u8(&writer, 'Q');
@@ -147,7 +149,83 @@ static void tables_agree(void **state)
     testkit_check_tables(&postgres_model, 0x3500, 0x35ff);
 }
 
+static void a_rollback_undoes_ddl(void **state)
+{
+    (void)state;
+    struct server server = start();
+    EXPECT(0, INSERT, PORT_OK);
+    EXPECT(0, "BEGIN; DROP TABLE t; CREATE TABLE t (k int); CREATE TABLE u (k int)", PORT_OK);
+    EXPECT(1, "SELECT k FROM u", PORT_NOT_FOUND);
+    EXPECT(0, "ROLLBACK", PORT_OK);
+    EXPECT_ENTRIES(WORLD_REMOVED, 0);
+    EXPECT(0, INSERT, PORT_ALREADY_EXISTS);
+    EXPECT(0, "CREATE TABLE u (k int)", PORT_OK);
+    EXPECT(0, "BEGIN; CREATE UNIQUE INDEX ON u (k); ROLLBACK", PORT_OK);
+    EXPECT(0, "INSERT INTO u VALUES (1), (1)", PORT_OK);
+    EXPECT(0, "BEGIN; DROP TABLE t; CREATE TABLE t (k int PRIMARY KEY, v int)", PORT_OK);
+    EXPECT(1, INSERT, PORT_OK); /* it waits for the new table */
+    EXPECT_ENTRIES(WORLD_CREATED, 3);
+    EXPECT(0, "COMMIT", PORT_OK);
+    testkit_run_for(server.kit, SECONDS(1));
+    EXPECT_ENTRIES(WORLD_REMOVED, 1);
+    EXPECT_ENTRIES(WORLD_CREATED, 4);
+    testkit_close(server.kit);
+}
+
+static enum port_code insert_key(struct server *server, uint32_t size, uint32_t period)
+{
+    char sql[QUERY_SIZE_MAX] = "INSERT INTO u VALUES ('";
+    char *end = sql + strlen(sql);
+    for (uint32_t i = 0; i < size; i++) {
+        *end++ = (char)('a' + digest_mix(i % period) % 26);
+    }
+    memcpy(end, "')", 3);
+    return query(server, 0, sql);
+}
+
+static void keys_and_jsonb_have_limits(void **state)
+{
+    (void)state;
+    struct server server = start();
+    EXPECT(0, "CREATE TABLE j (k json PRIMARY KEY)", PORT_NOT_FOUND);
+    EXPECT(0, "CREATE TABLE u (k text PRIMARY KEY, j jsonb)", PORT_OK);
+    assert_int_equal(insert_key(&server, 2600, 2600), PORT_OK);
+    assert_int_equal(insert_key(&server, 6000, 100), PORT_OK);
+    assert_int_not_equal(insert_key(&server, 2800, 2800), PORT_OK);
+    EXPECT(0, "INSERT INTO u VALUES ('a', '\"\\u0000\"')", PORT_INVALID_ARGUMENT);
+    EXPECT(0, "INSERT INTO u VALUES ('a', '\"\\\\u0000\"')", PORT_OK);
+    testkit_close(server.kit);
+}
+
+static void lists_of_keys_find_each_row_once(void **state)
+{
+    (void)state;
+    struct server server = start();
+    EXPECT(0, INSERT ", (2, 2), (3, 3), (4, 4), (5, NULL)", PORT_OK);
+    EXPECT(0, "UPDATE t SET v = v + 1 WHERE k IN (1, 1.0, NULL, 9) OR k = 1 OR k = 2", PORT_OK);
+    EXPECT_ENTRIES(WORLD_REPLACED, 2);
+    EXPECT(0, "DELETE FROM t WHERE v NOT IN (1, NULL)", PORT_OK);
+    EXPECT_ENTRIES(WORLD_REMOVED, 0);
+    EXPECT(0, "DELETE FROM t WHERE v NOT IN (2, 4)", PORT_OK);
+    EXPECT_ENTRIES(WORLD_REMOVED, 2);
+    testkit_close(server.kit);
+}
+
+static void an_asynchronous_commit_breaks_a_condition(void **state)
+{
+    (void)state;
+    struct server server = start();
+    EXPECT(0, "BEGIN; SET LOCAL synchronous_commit = off; " INSERT "; COMMIT", PORT_OK);
+    EXPECT(0, "UPDATE t SET v = 2", PORT_OK);
+    EXPECT_ENTRIES(HOST_CONTRACT, 1);
+    testkit_close(server.kit);
+}
+
 TEST_MAIN(postgres_model,
+          TEST_CLAUSES("PG-14", a_rollback_undoes_ddl),
+          TEST_CLAUSES("PG-15", keys_and_jsonb_have_limits),
+          TEST(lists_of_keys_find_each_row_once),
+          TEST(an_asynchronous_commit_breaks_a_condition),
           TEST_CLAUSES("PG-01 PG-07 PG-08", rows_appear_at_the_commit_and_keys_are_unique),
           TEST_CLAUSES("PG-03 PG-05", a_failed_transaction_commits_nothing),
           TEST_CLAUSES("PG-06", a_snapshot_cannot_overwrite_a_later_commit),

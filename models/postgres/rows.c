@@ -80,13 +80,14 @@ void pg_index_row(struct postgres *model,
     }
 }
 
-static void
-wait_for(struct postgres *model, struct pg_transaction *transaction, const struct pg_row *row)
+void pg_wait_for(struct postgres *model,
+                 struct pg_transaction *transaction,
+                 struct pg_transaction *holder)
 {
     if (pg_ok(&model->work)) {
         CLAUSE_APPLIES("PG-04");
-        transaction->session_or_null->wait.for_or_null = row->locked_by;
-        pg_fail(&model->work, PG_WAITS, "the row is locked");
+        transaction->session_or_null->wait.for_or_null = holder;
+        pg_fail(&model->work, PG_WAITS, "another transaction holds a lock");
     }
 }
 
@@ -110,7 +111,7 @@ struct pg_row *pg_find_conflict(struct postgres *model,
                 continue;
             }
             if (is_in_doubt) {
-                wait_for(model, transaction, row);
+                pg_wait_for(model, transaction, row->locked_by);
                 return NULL;
             }
             return row;
@@ -119,14 +120,24 @@ struct pg_row *pg_find_conflict(struct postgres *model,
     return NULL;
 }
 
+void pg_add_change(struct postgres *model,
+                   struct pg_transaction *transaction,
+                   struct pg_change change)
+{
+    struct pg_change *kept = pg_take(model, sizeof(*kept));
+    *kept = change;
+    kept->previous = transaction->changes;
+    transaction->changes = kept;
+}
+
 static void add_change(struct postgres *model,
                        struct pg_transaction *transaction,
                        struct pg_row *row,
-                       bool is_lock)
+                       enum pg_change_kind kind)
 {
-    struct pg_change *change = pg_take(model, sizeof(*change));
-    *change = (struct pg_change){transaction->changes, row, is_lock};
-    transaction->changes = change;
+    pg_add_change(model,
+                  transaction,
+                  (struct pg_change){.kind = kind, .row_or_null = row, .table = row->table});
 }
 
 /* Under READ COMMITTED, the snapshot is as new as the statement. */
@@ -143,12 +154,12 @@ void pg_check_unchanged(struct postgres *model,
 void pg_lock(struct postgres *model, struct pg_transaction *transaction, struct pg_row *row)
 {
     if (row->locked_by != NULL && row->locked_by != transaction) {
-        wait_for(model, transaction, row);
+        pg_wait_for(model, transaction, row->locked_by);
     }
     pg_check_unchanged(model, transaction, row);
     if (pg_ok(&model->work) && row->locked_by == NULL) {
         row->locked_by = transaction;
-        add_change(model, transaction, row, true);
+        add_change(model, transaction, row, PG_CHANGE_LOCK);
     }
 }
 
@@ -159,6 +170,7 @@ static void check_keys(struct postgres *model,
                        const struct pg_value *cells)
 {
     for (const struct pg_index *index = table->indexes; index != NULL; index = index->next) {
+        pg_check_key_size(model, table, index, cells);
         const struct pg_row *other = pg_find_conflict(model, transaction, table, index, cells);
         if (other != NULL && other != own_or_null) {
             CLAUSE_APPLIES("PG-07");
@@ -178,7 +190,7 @@ static void add_version(struct postgres *model,
     struct pg_version *version = pg_take(model, sizeof(*version));
     version->previous = row->newest;
     row->newest = version;
-    add_change(model, transaction, row, false);
+    add_change(model, transaction, row, PG_CHANGE_VERSION);
     if (cells_or_null == NULL) {
         return;
     }
@@ -259,8 +271,10 @@ void pg_undo(struct postgres *model,
 {
     for (; transaction->changes != mark_or_null;
          transaction->changes = transaction->changes->previous) {
-        struct pg_row *row = transaction->changes->row;
-        if (transaction->changes->is_lock) {
+        struct pg_row *row = transaction->changes->row_or_null;
+        if (row == NULL) {
+            pg_undo_definition(model, transaction->changes);
+        } else if (transaction->changes->kind == PG_CHANGE_LOCK) {
             row->locked_by = NULL;
             model->has_released = true;
         } else {
@@ -355,6 +369,16 @@ static bool is_journalled(const struct postgres *model, const struct pg_row *row
     return is_judged;
 }
 
+bool pg_has_judged_change(const struct postgres *model, const struct pg_transaction *transaction)
+{
+    const struct pg_change *change = transaction->changes;
+    while (change != NULL &&
+           (change->kind != PG_CHANGE_VERSION || !is_journalled(model, change->row_or_null))) {
+        change = change->previous;
+    }
+    return change != NULL;
+}
+
 static void journal_removal(struct postgres *model, struct pg_row *row)
 {
     if (row->resource != 0 && row->resource != resource_of(model, row)) {
@@ -384,11 +408,15 @@ void pg_publish(struct postgres *model, struct pg_transaction *transaction)
     model->commit_count++;
     for (const struct pg_change *change = transaction->changes; change != NULL;
          change = change->previous) {
-        struct pg_row *row = change->row;
+        struct pg_row *row = change->row_or_null;
+        if (row == NULL) {
+            pg_publish_definition(model, change);
+            continue;
+        }
         struct pg_version *newest = row->newest;
         row->locked_by = NULL;
         model->has_released = true;
-        if (!change->is_lock || newest == NULL || newest->commit != 0) {
+        if (change->kind != PG_CHANGE_LOCK || newest == NULL || newest->commit != 0) {
             continue;
         }
         while (newest->previous != NULL && newest->previous->commit == 0) {

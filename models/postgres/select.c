@@ -1,4 +1,4 @@
-/* SELECT from at most one table, and the search for rows that UPDATE and DELETE share. */
+/* SELECT from at most one table. */
 #include "models/postgres/sql.h"
 #include "models/values/decimal.h"
 
@@ -53,86 +53,6 @@ void pg_emit(struct pg_statement *statement, const struct pg_value *cells_or_nul
         scratch_grow(&statement->work->scratch, statement->rows, statement->row_count);
     statement->rows[statement->row_count++] =
         evaluate_all(statement, statement->outputs, cells_or_null);
-}
-
-/* The value that a column must have for the condition to hold, or NULL. */
-static const struct pg_expression *required_value(const struct pg_expression *condition,
-                                                  uint32_t position)
-{
-    for (uint32_t i = 0; i < (condition->op == PG_AND ? condition->count : 1); i++) {
-        const struct pg_expression *term =
-            condition->op == PG_AND ? condition->operands[i] : condition;
-        if (term->op == PG_COMPARE && term->detail == PG_EQUAL &&
-            term->operands[0]->op == PG_COLUMN && term->operands[0]->detail == position &&
-            !term->operands[1]->reads_row) {
-            return term->operands[1];
-        }
-    }
-    return NULL;
-}
-
-/* An index whose whole key the condition gives, or NULL. */
-static const struct pg_index *choose_index(struct pg_statement *statement,
-                                           const struct pg_expression *condition,
-                                           struct bytes *key)
-{
-    const struct pg_table *table = statement->table_or_null;
-    struct pg_value *cells =
-        scratch_take(&statement->work->scratch, table->column_count * sizeof(*cells));
-    for (const struct pg_index *index = table->indexes; index != NULL; index = index->next) {
-        uint32_t found = 0;
-        for (; found < index->count; found++) {
-            const struct pg_expression *value = required_value(condition, index->positions[found]);
-            if (value == NULL) {
-                break;
-            }
-            cells[index->positions[found]] = pg_evaluate(statement, value, NULL);
-        }
-        if (found == index->count) {
-            *key = pg_key_of(statement->model, table, index, cells);
-            return index;
-        }
-    }
-    return NULL;
-}
-
-static void consider(struct pg_statement *statement,
-                     const struct pg_expression *condition_or_null,
-                     struct pg_row *row_or_null)
-{
-    const struct pg_value *cells =
-        row_or_null == NULL ? NULL : pg_visible(row_or_null, statement->transaction);
-    if ((row_or_null == NULL || cells != NULL) && pg_holds(statement, condition_or_null, cells)) {
-        struct model_scratch *scratch = &statement->work->scratch;
-        struct pg_match *match = scratch_take(scratch, sizeof(*match));
-        *match = (struct pg_match){row_or_null, cells, statement, NULL};
-        statement->matches = scratch_grow(scratch, statement->matches, statement->match_count);
-        statement->matches[statement->match_count++] = match;
-    }
-}
-
-void pg_find_rows(struct pg_statement *statement, const struct pg_expression *condition_or_null)
-{
-    const struct pg_table *table = statement->table_or_null;
-    if (table == NULL) {
-        consider(statement, condition_or_null, NULL);
-        return;
-    }
-    statement->transaction->tables_read |= UINT64_C(1) << table->number % 64;
-    struct bytes key = {0};
-    const struct pg_index *index =
-        condition_or_null == NULL ? NULL : choose_index(statement, condition_or_null, &key);
-    if (index != NULL) {
-        for (const struct pg_entry *entry = pg_next_entry(index, key, NULL); entry != NULL;
-             entry = pg_next_entry(index, key, entry)) {
-            consider(statement, condition_or_null, entry->row);
-        }
-        return;
-    }
-    for (struct pg_row *row = pg_next_row(table, NULL); row != NULL;
-         row = pg_next_row(table, row)) {
-        consider(statement, condition_or_null, row);
-    }
 }
 
 /* NULL sorts after every value. */

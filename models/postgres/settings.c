@@ -69,7 +69,6 @@ static bool apply(struct pg_settings *settings, struct bytes name, struct bytes 
         {"timezone", "utc|etc/utc|gmt"},
         {"search_path", "public"},
         {"standard_conforming_strings", "on"},
-        {"synchronous_commit", "on|local|remote_write|remote_apply"},
         {"idle_in_transaction_session_timeout", "0"},
     };
     for (size_t i = 0; i < ARRAY_COUNT(harmless); i++) {
@@ -77,6 +76,11 @@ static bool apply(struct pg_settings *settings, struct bytes name, struct bytes 
             return harmless[i].values_or_null == NULL ||
                    pg_is_among(value, harmless[i].values_or_null);
         }
+    }
+    if (pg_is_among(name, "synchronous_commit")) {
+        settings->is_asynchronous = pg_is_among(value, "off|false|no|0");
+        return settings->is_asynchronous ||
+               pg_is_among(value, "on|true|yes|1|local|remote_write|remote_apply");
     }
     for (size_t i = 0; i < ARRAY_COUNT(isolations); i++) {
         if (pg_is_among(name, "default_transaction_isolation") &&
@@ -145,6 +149,7 @@ void pg_run_set(struct pg_statement *statement)
     struct pg_settings local = *own;
     pg_set(statement->work, &local, name, value);
     if (statement->executes && pg_ok(statement->work)) {
+        own->is_asynchronous = local.is_asynchronous;
         own->lock_timeout = local.lock_timeout;
         own->statement_timeout = local.statement_timeout;
         pg_set(statement->work, is_local ? &local : &statement->session->settings, name, value);

@@ -41,6 +41,13 @@ enum pg_order {
     PG_GREATER = 4,
 };
 
+/* The values of an IN list that is the same for every row. It is filled at its first use. */
+struct pg_value_set {
+    struct tree keys;
+    bool has_null;
+    bool is_filled;
+};
+
 /* Names are resolved, and operands have the types that the operator needs. */
 struct pg_expression {
     enum pg_operator op;
@@ -53,6 +60,7 @@ struct pg_expression {
     struct bytes name; /* as a column of a result */
     struct pg_expression **operands;
     uint32_t count;
+    struct pg_value_set *set_or_null;
 };
 
 struct pg_expressions {
@@ -154,9 +162,10 @@ bool pg_holds(struct pg_statement *statement,
 /* select.c. Each pg_run_X starts after the statement's first word. */
 void pg_parse_outputs(struct pg_statement *statement);
 void pg_emit(struct pg_statement *statement, const struct pg_value *cells_or_null);
-/* Set the statement's matches. */
-void pg_find_rows(struct pg_statement *statement, const struct pg_expression *condition_or_null);
 void pg_run_select(struct pg_statement *statement);
+
+/* lookup.c: set the statement's matches. */
+void pg_find_rows(struct pg_statement *statement, const struct pg_expression *condition_or_null);
 
 /* dml.c */
 void pg_run_insert(struct pg_statement *statement);

@@ -60,6 +60,11 @@ struct pg_table {
     uint64_t changed_at; /* the number of a commit */
     uint32_t number;
     bool is_catalog;
+    /* While a transaction has created or dropped it, and has not ended. */
+    struct pg_transaction *defined_by;
+    struct pg_table *replaced_or_null; /* the dropped table whose name it took */
+    bool is_new;
+    bool is_dropped;
 };
 
 struct pg_version {
@@ -81,8 +86,16 @@ struct pg_row {
 /* A step that a rollback undoes. */
 struct pg_change {
     struct pg_change *previous;
-    struct pg_row *row;
-    bool is_lock; /* otherwise a new version */
+    enum pg_change_kind {
+        PG_CHANGE_VERSION = 0,
+        PG_CHANGE_LOCK,
+        PG_CHANGE_CREATE_TABLE,
+        PG_CHANGE_DROP_TABLE,
+        PG_CHANGE_CREATE_INDEX,
+    } kind;
+    struct pg_row *row_or_null; /* of a version or lock */
+    struct pg_table *table;
+    struct pg_index *index_or_null;
 };
 
 struct pg_savepoint {
@@ -100,7 +113,8 @@ enum pg_isolation {
 struct pg_settings {
     enum pg_isolation isolation;
     bool is_read_only;
-    nanos lock_timeout; /* 0: none */
+    bool is_asynchronous; /* synchronous_commit is off */
+    nanos lock_timeout;   /* 0: none */
     nanos statement_timeout;
 };
 
@@ -244,12 +258,43 @@ void pg_index_row(struct postgres *model,
 void pg_undo(struct postgres *model,
              struct pg_transaction *transaction,
              const struct pg_change *mark_or_null);
+void pg_add_change(struct postgres *model,
+                   struct pg_transaction *transaction,
+                   struct pg_change change);
+void pg_wait_for(struct postgres *model,
+                 struct pg_transaction *transaction,
+                 struct pg_transaction *holder);
+/* Whether the transaction has changed a table whose rows are judged. */
+bool pg_has_judged_change(const struct postgres *model, const struct pg_transaction *transaction);
 /* Whether the run has chosen this row as one that the table refuses. */
 bool pg_is_rejected(struct postgres *model,
                     const struct pg_table *table,
                     const struct pg_value *cells);
 /* Make the changes visible, and journal them. */
 void pg_publish(struct postgres *model, struct pg_transaction *transaction);
+
+/* tables.c: DDL in transactions. */
+/* The table of a name that a transaction sees, or NULL. */
+struct pg_table *
+pg_find_table(struct postgres *model, const struct pg_transaction *transaction, struct bytes name);
+/* Wait if another transaction has created or dropped a table of this name. */
+void pg_await_table(struct postgres *model, struct pg_transaction *transaction, struct bytes name);
+/* The transaction must see no table of its name. */
+void pg_add_table(struct postgres *model,
+                  struct pg_transaction *transaction,
+                  struct pg_table *table);
+void pg_drop_table(struct postgres *model,
+                   struct pg_transaction *transaction,
+                   struct pg_table *table);
+/* For a change without a row. */
+void pg_undo_definition(struct postgres *model, const struct pg_change *change);
+void pg_publish_definition(struct postgres *model, const struct pg_change *change);
+
+/* btree.c: fail if the key of these cells is too large for an index. */
+void pg_check_key_size(struct postgres *model,
+                       const struct pg_table *table,
+                       const struct pg_index *index,
+                       const struct pg_value *cells);
 
 /* transactions.c */
 struct pg_transaction *pg_begin(struct postgres *model, struct pg_session *session);

@@ -24,7 +24,10 @@ bool pg_starts(struct pg_statement *statement)
     if (transaction->snapshot == 0 || transaction->settings.isolation == PG_READ_COMMITTED) {
         transaction->snapshot = statement->model->commit_count;
     }
-    return true;
+    if (statement->table_or_null != NULL) {
+        pg_await_table(statement->model, transaction, statement->table_or_null->node.key);
+    }
+    return pg_ok(statement->work);
 }
 
 bool pg_starts_writing(struct pg_statement *statement)

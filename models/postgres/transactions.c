@@ -80,6 +80,20 @@ static void leave(struct postgres *model, struct pg_session *session, bool loses
     }
 }
 
+/* The client's own setting breaks the condition commits-kept. */
+static void note_asynchronous_commit(struct postgres *model)
+{
+    const struct model_env *env = &model->target.env;
+    const struct bytes text =
+        BYTES_LITERAL("synchronous_commit is off, but the sink's delivery guarantee needs it on: a "
+                      "crash of the server can lose acknowledged commits");
+    world_note(env->world,
+               (struct journal_entry){.kind = HOST_CONTRACT,
+                                      .code = CONTRACT_CONDITION_BROKEN,
+                                      .lane = env->world->nodes[env->node].lane,
+                                      .resource = world_resource(env->world, text)});
+}
+
 void pg_commit(struct postgres *model, struct pg_session *session)
 {
     struct pg_transaction *transaction = session->transaction_or_null;
@@ -92,6 +106,9 @@ void pg_commit(struct postgres *model, struct pg_session *session)
     if (!pg_ok(&model->work)) {
         pg_rollback(model, session);
         return;
+    }
+    if (transaction->settings.is_asynchronous && pg_has_judged_change(model, transaction)) {
+        note_asynchronous_commit(model);
     }
     if (pg_loses_commit(model)) {
         pg_undo(model, transaction, NULL);

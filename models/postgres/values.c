@@ -255,6 +255,22 @@ static struct bytes without_spaces(struct bytes text)
     return text;
 }
 
+/* jsonb stores its strings as text, which cannot hold a NUL. */
+static struct pg_value input_json(struct pg_work *work, enum pg_type type, struct bytes text)
+{
+    if (span_parse(text).size == 0) {
+        return invalid(work, type, text);
+    }
+    for (struct bytes rest = text; type == PG_JSONB && rest.size > 0;) {
+        if (scan_text(&rest, "\\u0000")) {
+            pg_fail(work, "22P05", "unsupported Unicode escape sequence");
+        } else {
+            (void)scan_bytes(&rest, rest.data[0] == '\\' ? 2 : 1);
+        }
+    }
+    return pg_value_of(text);
+}
+
 struct pg_value pg_input(struct pg_work *work, struct pg_declared to, struct bytes text)
 {
     if (!bytes_is_utf8(text) || (text.size > 0 && memchr(text.data, 0, text.size) != NULL)) {
@@ -280,7 +296,7 @@ struct pg_value pg_input(struct pg_work *work, struct pg_declared to, struct byt
     case PG_CATEGORY_BYTES:
         return input_bytea(work, text);
     case PG_CATEGORY_JSON:
-        return span_parse(text).size > 0 ? pg_value_of(text) : invalid(work, to.type, text);
+        return input_json(work, to.type, text);
     }
     UNREACHABLE();
 }

@@ -72,9 +72,23 @@ void postgres_stream_destroy(struct postgres_stream *stream)
     free(stream);
 }
 
+/* Tell the client why with an ErrorResponse, and close. */
 static void refuse(struct postgres_stream *stream, const char *why)
 {
-    edge_refused(stream->edge, why);
+    static const char fields[] = "SFATAL\0VFATAL\0C54000\0M";
+    struct buffer error = {0};
+    uint8_t head[1 + sizeof(uint32_t)];
+    struct byte_writer writer;
+    byte_writer_init(&writer, head, sizeof(head));
+    byte_writer_u8(&writer, 'E');
+    byte_writer_u32_be(&writer, narrow_u32(sizeof(uint32_t) + sizeof(fields) + strlen(why) + 1));
+    buffer_append(&error, byte_writer_view(&writer));
+    buffer_append(&error, (struct bytes){(const uint8_t *)fields, sizeof(fields) - 1});
+    buffer_append(&error, bytes_of_text(why));
+    buffer_append(&error, (struct bytes){(const uint8_t *)"\0", 2});
+    const bool has_room = edge_buffer(stream->edge, &stream->response, buffer_bytes(&error));
+    buffer_fini(&error);
+    edge_refused(stream->edge, has_room ? why : EDGE_TOO_MUCH);
     stream->is_over = true;
 }
 
