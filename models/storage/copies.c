@@ -18,6 +18,7 @@ void storage_compose_object(struct storage *state,
     }
     struct bytes parts[SOURCES_MAX];
     size_t size = 0;
+    struct object_traits traits = {0};
     for (uint32_t i = 0; i < compose->sources.count; i++) {
         const struct object *source =
             storage_source(state, compose->sources.items[i], request, replies);
@@ -26,6 +27,9 @@ void storage_compose_object(struct storage *state,
         }
         parts[i] = content_view(&source->content);
         size += parts[i].size;
+        const uint32_t count = source->traits.component_count;
+        const uint64_t sum = (uint64_t)traits.component_count + (count > 0 ? count : 1);
+        traits.component_count = sum < INT32_MAX ? (uint32_t)sum : INT32_MAX;
         if (size > CONTENT_SIZE_MAX) {
             (void)model_fail(replies, PORT_UNIMPLEMENTED, CONTENT_TOO_LARGE);
             return;
@@ -35,6 +39,7 @@ void storage_compose_object(struct storage *state,
         storage_store(state,
                       compose->destination,
                       (struct port_texts){parts, compose->sources.count},
+                      traits,
                       request,
                       replies);
     if (stored != NULL) {
@@ -81,8 +86,12 @@ void storage_rewrite_object(struct storage *state,
         return;
     }
     response->total_bytes_rewritten = response->object_size;
-    response->resource = storage_store(
-        state, rewrite->destination, (struct port_texts){&content, 1}, request, replies);
+    response->resource = storage_store(state,
+                                       rewrite->destination,
+                                       (struct port_texts){&content, 1},
+                                       source->traits,
+                                       request,
+                                       replies);
     if (response->resource != NULL) {
         model_reply(replies, PORT_OK, response);
     }

@@ -6,6 +6,7 @@
 #include "models/storage/content.h"
 #include "models/storage/storage.h"
 #include "models/two_phase/file_rows.h"
+#include "models/values/md5.h"
 #include "sinks/port/storage.h"
 
 #define OUTCOME(constant, name, weight, kind, clause) constant
@@ -34,13 +35,21 @@ enum storage_option {
 
 #define UPLOAD_NAME_SIZE 24u
 
+/* What an object keeps beside its content, for real clients. */
+struct object_traits {
+    struct bytes attributes; /* as in struct storage_object */
+    uint32_t component_count;
+};
+
 struct object {
     bool is_there;
     bool was_changed;
     int64_t generation; /* of what is there */
     nanos created;
     nanos changed;
-    uint32_t crc32c; /* for real clients */
+    uint32_t crc32c; /* for real clients, like the next two */
+    uint8_t md5[MD5_SIZE];
+    struct object_traits traits;
     struct content content;
     struct file_rows rows;      /* under `check` */
     struct model_content shown; /* under `serve` */
@@ -78,10 +87,12 @@ const struct object *storage_source(struct storage *state,
                                     const struct storage_get_object_request *source,
                                     const struct model_request *request,
                                     struct model_replies *replies);
-/* Write an object made of these parts, which may lie in it. NULL: the call was refused. */
+/* Write an object made of these parts, which may lie in it. Attributes in the spec replace those of
+ * the traits. NULL: the call was refused. */
 const struct storage_object *storage_store(struct storage *state,
                                            const struct storage_write_object_spec *spec_or_null,
                                            struct port_texts parts,
+                                           struct object_traits traits,
                                            const struct model_request *request,
                                            struct model_replies *replies);
 /* The object, or NULL when there is none (any more, GCS-12). */

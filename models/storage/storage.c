@@ -5,7 +5,7 @@
  * (GCS-04, GCS-05); what was deleted is gone (GCS-09). Freedoms taken. Per call: whether a change that
  * follows another one of the same object too soon is refused (GCS-11). Faults offered. Per call: lost,
  * answer lost, applied later, refused, applied and answered UNAVAILABLE, an outage. Not modelled.
- * Moves, older generations, MD5 hashes; uploads that are given up after a week; a lifecycle that is
+ * Moves, changes of metadata, older generations; uploads that are given up after a week; a lifecycle that is
  * late: what is too old is gone at once.
  *
  * Entries. An object that appears is WORLD_CREATED, or WORLD_REPLACED where one lay: resource
@@ -49,7 +49,9 @@ struct upload {
     bool is_gone; /* cancelled or lost */
     bool is_grpc;
     bool has_condition;
-    int64_t condition;    /* a generation */
+    int64_t condition;                          /* a generation */
+    struct storage_write_object_spec announced; /* only its size and checksums */
+    struct object_traits traits;
     struct object became; /* without its bytes */
     struct content content;
 };
@@ -239,6 +241,11 @@ storage_describe(struct storage *state, uint32_t resource, const struct object *
         .generation = object->generation,
         .size = (int64_t)object->content.size,
         .crc32c = object->crc32c,
+        .attributes = object->traits.attributes,
+        .md5_hash = {object->md5,
+                     state->env.world->served && object->traits.component_count == 0 ? MD5_SIZE
+                                                                                     : 0},
+        .component_count = object->traits.component_count,
         .create_time_ms =
             state->env.world->served
                 ? clock_wall(&state->env.world->nodes[state->env.node].clock, object->created) /
@@ -254,6 +261,7 @@ storage_describe(struct storage *state, uint32_t resource, const struct object *
 static void publish(struct storage *state,
                     uint32_t resource,
                     struct content *content,
+                    struct object_traits traits,
                     const struct model_request *request)
 {
     struct object *object = object_at(state, resource);
@@ -276,7 +284,11 @@ static void publish(struct storage *state,
     object->created = world_now(state->env.world);
     object->changed = object->created;
     object->content = *content;
-    object->crc32c = state->env.world->served ? crc32c_of(content_view(content)) : 0;
+    object->traits = traits;
+    if (state->env.world->served) {
+        object->crc32c = crc32c_of(content_view(content));
+        md5_of(content_view(content), object->md5);
+    }
     *content = (struct content){0};
     storage_show_rows(state, resource, object, request);
     state->digest = digest_fold(state->digest, (uint64_t)resource << 8 | effect.kind);
@@ -318,19 +330,44 @@ static struct bytes data_of(const struct storage_write_object_request *write)
     return write->checksummed_data == NULL ? none : write->checksummed_data->content;
 }
 
+static bool has_other_md5(struct bytes content, struct bytes expected)
+{
+    uint8_t md5[MD5_SIZE];
+    if (expected.size == 0) {
+        return false;
+    }
+    md5_of(content, md5);
+    return !bytes_equal((struct bytes){md5, sizeof(md5)}, expected);
+}
+
 /* GCS-16. False: the call was refused. */
 static bool is_intact(struct storage *state,
                       struct bytes content,
+                      const struct storage_write_object_spec *spec,
                       const struct model_request *request,
                       struct model_replies *replies)
 {
     const struct storage_write_object_request *write = request->payload;
-    if (write->has_crc32c && write->crc32c != crc32c_of(content)) {
+    if ((write->has_crc32c && write->crc32c != crc32c_of(content)) ||
+        (spec->has_crc32c && spec->crc32c != crc32c_of(content)) ||
+        (spec->has_object_size && spec->object_size != (int64_t)content.size) ||
+        has_other_md5(content, write->md5_hash) || has_other_md5(content, spec->md5_hash)) {
         CLAUSE_APPLIES("GCS-16");
         storage_refuse(state, request, PORT_INVALID_ARGUMENT, replies);
         return false;
     }
     return true;
+}
+
+static struct bytes keep(struct storage *state, struct bytes text)
+{
+    return text.size == 0 ? (struct bytes){0} : scratch_keep(&state->scratch, text);
+}
+
+static struct object_traits traits_of(struct storage *state,
+                                      const struct storage_write_object_spec *spec)
+{
+    return (struct object_traits){.attributes = keep(state, spec->resource->attributes)};
 }
 
 /* The resource that a spec names; 0: the call was refused. */
@@ -371,20 +408,21 @@ static void write_whole(struct storage *state,
         return;
     }
     const struct storage_int64 *condition = write->write_object_spec->if_generation_match;
-    if (!is_intact(state, data_of(write), request, replies) ||
+    if (!is_intact(state, data_of(write), write->write_object_spec, request, replies) ||
         !may_finish(
             state, resource, condition == NULL ? NULL : &condition->value, request, replies)) {
         return;
     }
     struct content content = {0};
     content_add(state->env.world->arena, &content, data_of(write));
-    publish(state, resource, &content, request);
+    publish(state, resource, &content, traits_of(state, write->write_object_spec), request);
     reply_written(state, resource, replies);
 }
 
 const struct storage_object *storage_store(struct storage *state,
                                            const struct storage_write_object_spec *spec_or_null,
                                            struct port_texts parts,
+                                           struct object_traits traits,
                                            const struct model_request *request,
                                            struct model_replies *replies)
 {
@@ -401,7 +439,10 @@ const struct storage_object *storage_store(struct storage *state,
     for (uint32_t i = 0; i < parts.count; i++) {
         content_add(state->env.world->arena, &content, parts.items[i]);
     }
-    publish(state, resource, &content, request);
+    if (spec_or_null->resource->attributes.size > 0) {
+        traits.attributes = traits_of(state, spec_or_null).attributes;
+    }
+    publish(state, resource, &content, traits, request);
     return storage_describe(state, resource, object_at(state, resource));
 }
 
@@ -426,7 +467,12 @@ static void start_resumable_write(struct storage *state,
         .is_grpc = is_grpc(start->write_object_spec->resource->bucket),
         .has_condition = condition != NULL,
         .condition = condition == NULL ? 0 : condition->value,
+        .announced = *start->write_object_spec,
+        .traits = traits_of(state, start->write_object_spec),
     };
+    upload->announced.resource = NULL;
+    upload->announced.if_generation_match = NULL;
+    upload->announced.md5_hash = keep(state, upload->announced.md5_hash);
     struct byte_writer writer;
     byte_writer_init(&writer, state->upload_name, sizeof(state->upload_name));
     byte_writer_text(&writer, UPLOAD_NAME);
@@ -593,7 +639,7 @@ static void go_on_writing(struct storage *state,
         reply_persisted(state, upload, replies);
         return;
     }
-    if (!is_intact(state, content_view(&upload->content), request, replies) ||
+    if (!is_intact(state, content_view(&upload->content), &upload->announced, request, replies) ||
         !may_finish(state,
                     upload->resource,
                     upload->has_condition ? &upload->condition : NULL,
@@ -601,7 +647,7 @@ static void go_on_writing(struct storage *state,
                     replies)) {
         return;
     }
-    publish(state, upload->resource, &upload->content, request);
+    publish(state, upload->resource, &upload->content, upload->traits, request);
     upload->is_finished = true;
     upload->became = *object_at(state, upload->resource);
     upload->became.content.data = NULL;

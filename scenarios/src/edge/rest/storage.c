@@ -1,13 +1,17 @@
 /* Turns requests of the JSON API into the port's messages. */
 #include "scenarios/src/edge/rest/storage.h"
 
+#include "models/values/md5.h"
 #include "models/values/scan.h"
 #include "scenarios/src/base/json_text.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/edge/rest/http_route.h"
 #include "scenarios/src/edge/rest/http_upload.h"
+#include "scenarios/src/edge/rest/storage_attributes.h"
 #include "sinks/base/base64.h"
 #include "sinks/port/storage.h"
+
+#include <strings.h>
 
 #define BATCH_MAX  100u
 #define DIGITS_MAX 18u
@@ -69,22 +73,43 @@ static void set_call(struct reading *reading, const struct port_method *method, 
 
 /* --- uploads ----------------------------------------------------------------------------------- */
 
-static void read_checksum(struct reading *reading,
-                          struct bytes text,
-                          struct storage_write_object_request *write)
+/* Empty if the text is. */
+static struct bytes
+read_hash(struct reading *reading, const char *name, struct bytes text, size_t size)
 {
-    uint8_t memory[8];
-    struct bytes sum = {0};
-    if (text.size == 0) {
-        return;
+    struct bytes hash = {0};
+    if (text.size > 0 &&
+        (!base64_decode(text, text_memory(reading->scratch, text.size, 1), &hash) ||
+         hash.size != size)) {
+        reading->call.error_or_null = text_format(reading->scratch, "Invalid value for %s", name);
+        return (struct bytes){0};
     }
-    write->has_crc32c =
-        text.size <= sizeof(memory) && base64_decode(text, memory, &sum) && sum.size == 4;
-    if (write->has_crc32c) {
-        write->crc32c = bytes_u32_be(sum.data);
-    } else {
-        reading->call.error_or_null = "Invalid value for crc32c";
+    return hash;
+}
+
+static bool read_crc32c(struct reading *reading, struct bytes text, uint32_t *crc32c)
+{
+    const struct bytes hash = read_hash(reading, "crc32c", text, sizeof(*crc32c));
+    *crc32c = hash.size == 0 ? 0 : bytes_u32_be(hash.data);
+    return hash.size > 0;
+}
+
+/* From the headers of a multipart upload's second part, which lie between the two contents. */
+static struct bytes type_of_media(struct bytes described, struct bytes media)
+{
+    const struct bytes name = BYTES_LITERAL("content-type:");
+    struct bytes headers = {described.data + described.size,
+                            (size_t)(media.data - described.data) - described.size};
+    while (headers.size > 0) {
+        struct bytes line = scan_line(&headers);
+        if (line.size > name.size &&
+            strncasecmp((const char *)line.data, (const char *)name.data, name.size) == 0) {
+            (void)scan_bytes(&line, name.size);
+            scan_spaces(&line);
+            return line;
+        }
     }
+    return (struct bytes){0};
 }
 
 static struct storage_write_object_request *new_write(struct reading *reading, struct bytes data)
@@ -95,7 +120,9 @@ static struct storage_write_object_request *new_write(struct reading *reading, s
         struct bytes hash = words_split(&rest, ',');
         scan_spaces(&hash);
         if (scan_text(&hash, "crc32c=")) {
-            read_checksum(reading, hash, write);
+            write->has_crc32c = read_crc32c(reading, hash, &write->crc32c);
+        } else if (scan_text(&hash, "md5=")) {
+            write->md5_hash = read_hash(reading, "md5", hash, MD5_SIZE);
         }
     }
     set_call(reading, &storage_write_object_method, write);
@@ -127,22 +154,32 @@ static void read_upload(struct reading *reading)
         read_chunk(reading);
         return;
     }
-    if (words_equal(type, "multipart") && !upload_split(reading->request, &described, &media)) {
+    struct bytes content_type = service_http_header(
+        reading->request, is_resumable ? "x-upload-content-type" : "content-type");
+    if (words_equal(type, "multipart") && upload_split(reading->request, &described, &media)) {
+        content_type = type_of_media(described, media);
+    } else if (words_equal(type, "multipart")) {
         reading->call.error_or_null = "A multipart upload has two parts: metadata and media";
     }
     json_t *metadata = json_or_null(reading, described);
     const struct bytes name = parameter(reading, "name");
-    const struct storage_object *object =
-        POOL_NEW(reading->scratch,
-                 struct storage_object,
-                 .name = name.size > 0 ? name : member(reading, metadata, "name"),
-                 .bucket = reading->bucket);
-    const struct storage_write_object_spec *spec =
+    const struct storage_object *object = POOL_NEW(
+        reading->scratch,
+        struct storage_object,
+        .name = name.size > 0 ? name : member(reading, metadata, "name"),
+        .bucket = reading->bucket,
+        .attributes = storage_attributes_of(
+            reading->scratch, metadata, content_type, parameter(reading, "contentEncoding")));
+    struct storage_write_object_spec *spec =
         POOL_NEW(reading->scratch,
                  struct storage_write_object_spec,
-                 object,
-                 number_or_null(reading, "ifGenerationMatch"));
+                 .resource = object,
+                 .if_generation_match = number_or_null(reading, "ifGenerationMatch"));
+    spec->has_crc32c = read_crc32c(reading, member(reading, metadata, "crc32c"), &spec->crc32c);
+    spec->md5_hash = read_hash(reading, "md5Hash", member(reading, metadata, "md5Hash"), MD5_SIZE);
     if (is_resumable) {
+        struct bytes size = service_http_header(reading->request, "x-upload-content-length");
+        spec->has_object_size = scan_number(&size, DIGITS_MAX, &spec->object_size);
         set_call(reading,
                  &storage_start_resumable_write_method,
                  POOL_NEW(reading->scratch, struct storage_start_resumable_write_request, spec));
@@ -150,7 +187,6 @@ static void read_upload(struct reading *reading)
         struct storage_write_object_request *write = new_write(reading, media);
         write->write_object_spec = spec;
         write->finish_write = true;
-        read_checksum(reading, member(reading, metadata, "crc32c"), write);
     }
     json_decref(metadata);
 }
@@ -184,15 +220,22 @@ generation_or_null(struct reading *reading, json_t *object, const char *name)
     return number;
 }
 
-static const struct storage_write_object_spec *
-destination_of(struct reading *reading, struct bytes bucket, struct bytes name)
+static const struct storage_write_object_spec *destination_of(struct reading *reading,
+                                                              struct bytes bucket,
+                                                              struct bytes name,
+                                                              json_t *resource_or_null)
 {
-    const struct storage_object *object =
-        POOL_NEW(reading->scratch, struct storage_object, .name = name, .bucket = bucket);
+    const struct bytes none = {0};
+    const struct storage_object *object = POOL_NEW(
+        reading->scratch,
+        struct storage_object,
+        .name = name,
+        .bucket = bucket,
+        .attributes = storage_attributes_of(reading->scratch, resource_or_null, none, none));
     return POOL_NEW(reading->scratch,
                     struct storage_write_object_spec,
-                    object,
-                    number_or_null(reading, "ifGenerationMatch"));
+                    .resource = object,
+                    .if_generation_match = number_or_null(reading, "ifGenerationMatch"));
 }
 
 static void read_compose(struct reading *reading)
@@ -214,7 +257,8 @@ static void read_compose(struct reading *reading)
     }
     struct storage_compose_object_request *compose =
         text_memory(reading->scratch, 1, sizeof(*compose));
-    compose->destination = destination_of(reading, reading->bucket, reading->object);
+    compose->destination = destination_of(
+        reading, reading->bucket, reading->object, json_object_get(body, "destination"));
     compose->sources = (struct port_list){items, count};
     if (!json_is_true(json_object_get(body, "deleteSourceObjects"))) { /* which is not served */
         set_call(reading, &storage_compose_object_method, compose);
@@ -232,9 +276,13 @@ static void read_rewrite(struct reading *reading)
     source->generation = number_or_zero(reading, "sourceGeneration");
     source->if_generation_match = number_or_null(reading, "ifSourceGenerationMatch");
     rewrite->source = source;
+    json_t *body =
+        json_loadb((const char *)reading->request->body.data, reading->request->body.size, 0, NULL);
     rewrite->destination = destination_of(reading,
                                           member(reading, reading->members, "toBucket"),
-                                          member(reading, reading->members, "toObject"));
+                                          member(reading, reading->members, "toObject"),
+                                          body);
+    json_decref(body);
     rewrite->rewrite_token = parameter(reading, "rewriteToken");
     rewrite->is_copy = reading->call.context == STORAGE_IS_COPY;
     set_call(reading, &storage_rewrite_object_method, rewrite);
@@ -283,6 +331,12 @@ static void read_get(struct reading *reading)
                                                              : &storage_get_object_method,
              get);
     reading->call.context = range_context(service_http_header(reading->request, "range"));
+    for (struct bytes rest = service_http_header(reading->request, "accept-encoding");
+         rest.size > 0;) {
+        struct bytes coding = words_split(&rest, ',');
+        scan_spaces(&coding);
+        reading->call.context |= scan_text(&coding, "gzip") ? STORAGE_ACCEPTS_GZIP : 0;
+    }
 }
 
 static void read_delete(struct reading *reading)

@@ -18,6 +18,9 @@ struct http_response storage_rest_reply(struct text_pool *scratch,
 #define STORAGE_RANGE_MAX    ((UINT64_C(1) << STORAGE_RANGE_BITS) - 1)
 #define STORAGE_RANGE_SUFFIX (UINT64_C(1) << 63)
 
+/* Also in that context: the client takes gzip as it is stored. */
+#define STORAGE_ACCEPTS_GZIP (UINT64_C(1) << 62)
+
 /* In the context of a rewrite: it is objects.copy, whose response is the object. */
 #define STORAGE_IS_COPY UINT64_C(1)
 

@@ -1,14 +1,19 @@
 /* Turns the model's answers into responses of the JSON API. */
+#include "models/formats/codec.h"
+#include "models/storage/content.h"
 #include "models/values/times.h"
 #include "scenarios/src/base/buffer.h"
 #include "scenarios/src/edge/rest/http_route.h"
 #include "scenarios/src/edge/rest/http_upload.h"
 #include "scenarios/src/edge/rest/storage.h"
+#include "scenarios/src/edge/rest/storage_attributes.h"
 #include "sinks/base/base64.h"
 #include "sinks/port/bigquery.h"
 #include "sinks/port/storage.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
 
 #define BOUNDARY  "batch_sinkproof"
 #define TEXT_SIZE 40u
@@ -45,14 +50,19 @@ static struct http_response error_of(struct text_pool *scratch, const struct rpc
                       reasons[code] == NULL ? "backendError" : reasons[code]);
 }
 
+static const char *base64_text(struct text_pool *scratch, struct bytes data)
+{
+    uint8_t *text = text_memory(scratch, base64_size(data.size) + 1, 1);
+    return (const char *)base64_encode(data, text).data;
+}
+
 static const char *checksum_text(struct text_pool *scratch, uint32_t crc32c)
 {
     uint8_t sum[4];
     struct byte_writer writer;
     byte_writer_init(&writer, sum, sizeof(sum));
     byte_writer_u32_be(&writer, crc32c);
-    uint8_t *text = text_memory(scratch, base64_size(sizeof(sum)) + 1, 1);
-    return (const char *)base64_encode(byte_writer_view(&writer), text).data;
+    return base64_text(scratch, byte_writer_view(&writer));
 }
 
 static json_t *time_json(uint64_t ms)
@@ -66,19 +76,27 @@ static json_t *time_json(uint64_t ms)
 
 static json_t *object_json(struct text_pool *scratch, const struct storage_object *object)
 {
+    const char *generation = text_format(scratch, "%" PRId64, object->generation);
+    const bool has_md5 = object->md5_hash.size > 0;
     /* clang-format off */
-    return json_pack("{s:s,s:o,s:o,s:o,s:s,s:o,s:s,s:s,s:o,s:o}",
-                     "kind", "storage#object",
-                     "name", http_text(object->name),
-                     "bucket", http_text(object->bucket),
-                     "generation", json_sprintf("%" PRId64, object->generation),
-                     "metageneration", "1",
-                     "size", json_sprintf("%" PRId64, object->size),
-                     "crc32c", checksum_text(scratch, object->crc32c),
-                     "storageClass", "STANDARD",
-                     "timeCreated", time_json(object->create_time_ms),
-                     "updated", time_json(object->create_time_ms));
+    json_t *json = json_pack(
+        "{s:s,s:o,s:o,s:s,s:s,s:s,s:o,s:s,s:s*,s:o*,s:s,s:o,s:o}",
+        "kind", "storage#object",
+        "name", http_text(object->name),
+        "bucket", http_text(object->bucket),
+        "generation", generation,
+        "metageneration", "1",
+        "etag", base64_text(scratch, bytes_of_text(generation)),
+        "size", json_sprintf("%" PRId64, object->size),
+        "crc32c", checksum_text(scratch, object->crc32c),
+        "md5Hash", has_md5 ? base64_text(scratch, object->md5_hash) : NULL,
+        "componentCount", object->component_count > 0 ? json_integer(object->component_count) : NULL,
+        "storageClass", "STANDARD",
+        "timeCreated", time_json(object->create_time_ms),
+        "updated", time_json(object->create_time_ms));
     /* clang-format on */
+    storage_attributes_add(json, object->attributes);
+    return json;
 }
 
 static json_t *rewrite_json(struct text_pool *scratch,
@@ -132,17 +150,66 @@ static json_t *list_json(struct text_pool *scratch,
                      token);
 }
 
+static const char *headers_of(struct text_pool *scratch, const struct storage_object *object)
+{
+    const bool has_md5 = object->md5_hash.size > 0;
+    return text_format(
+        scratch,
+        "Content-Type: %s\n"
+        "X-Goog-Generation: %" PRId64 "\n"
+        "X-Goog-Stored-Content-Encoding: %s\n"
+        "X-Goog-Hash: crc32c=%s%s%s\n",
+        storage_attribute(scratch, object->attributes, "contentType", "application/octet-stream"),
+        object->generation,
+        storage_attribute(scratch, object->attributes, "contentEncoding", "identity"),
+        checksum_text(scratch, object->crc32c),
+        has_md5 ? ",md5=" : "",
+        has_md5 ? base64_text(scratch, object->md5_hash) : "");
+}
+
+/* Decompressive transcoding, which ignores a range: https://docs.cloud.google.com/storage/docs/transcoding */
 static struct http_response
-download(struct text_pool *scratch, const struct storage_read_object_response *read, uint64_t range)
+transcode(struct text_pool *scratch, const char *headers, struct bytes content)
+{
+    struct byte_writer plain = {0};
+    enum err err = ERR_LIMIT;
+    for (size_t size = content.size + 1024; err == ERR_LIMIT && size <= 2 * CONTENT_SIZE_MAX;
+         size *= 2) {
+        byte_writer_init(&plain, memory_resize(plain.data, size), size);
+        err = codec_decompress(CODEC_GZIP, content, &plain);
+    }
+    struct bytes body = {0};
+    if (err == ERR_OK) {
+        body = (struct bytes){
+            memcpy(text_memory(scratch, plain.size + 1, 1), plain.data, plain.size), plain.size};
+    }
+    free(plain.data);
+    const struct rpc_status status = {
+        .code = err == ERR_LIMIT ? PORT_UNIMPLEMENTED : PORT_INVALID_ARGUMENT,
+        .message = bytes_of_text(err == ERR_LIMIT
+                                     ? "the object expands beyond sinkproof's limit"
+                                     : "the object's encoding is gzip, but its content is not")};
+    return err == ERR_OK ? (struct http_response){HTTP_OK, bytes_of_text(headers), body}
+                         : error_of(scratch, &status);
+}
+
+static struct http_response download(struct text_pool *scratch,
+                                     const struct storage_read_object_response *read,
+                                     uint64_t context)
 {
     const struct bytes content = read->checksummed_data->content;
-    const char *headers = text_format(scratch,
-                                      "Content-Type: application/octet-stream\n"
-                                      "X-Goog-Generation: %" PRId64 "\n"
-                                      "X-Goog-Stored-Content-Encoding: identity\n"
-                                      "X-Goog-Hash: crc32c=%s\n",
-                                      read->metadata->generation,
-                                      checksum_text(scratch, read->metadata->crc32c));
+    const struct bytes attributes = read->metadata->attributes;
+    const char *encoding = storage_attribute(scratch, attributes, "contentEncoding", "identity");
+    const char *headers = headers_of(scratch, read->metadata);
+    const uint64_t range = context & ~STORAGE_ACCEPTS_GZIP;
+    if (strcmp(encoding, "gzip") == 0 && (context & STORAGE_ACCEPTS_GZIP) == 0 &&
+        strstr(storage_attribute(scratch, attributes, "cacheControl", ""), "no-transform") ==
+            NULL) {
+        return transcode(scratch, headers, content);
+    }
+    if (strcmp(encoding, "identity") != 0) {
+        headers = text_format(scratch, "%sContent-Encoding: %s\n", headers, encoding);
+    }
     if (range == 0) {
         return (struct http_response){HTTP_OK, bytes_of_text(headers), content};
     }
