@@ -118,6 +118,7 @@ static const struct choice_site *site_named(const struct model_type *type, const
 struct testkit_pin *testkit_pin(struct testkit *kit, const char *site, const char *outcome)
 {
     const struct choice_site *found = site_named(kit->type, site);
+    CHECK(found != NULL);
     assert_true(kit->pin_count < TESTKIT_PIN_MAX);
     for (uint32_t i = 0; i < found->outcome_count; i++) {
         if (strcmp(found->outcomes[i].name, outcome) == 0) {

@@ -99,8 +99,13 @@ static void append_line(struct buffer *buffer, struct bytes line)
 static enum MHD_Result
 append_header(void *data, enum MHD_ValueKind kind, const char *name, const char *value)
 {
-    static const char *const kept[] = {
-        "content-", "x-upload-", "x-goog-upload-", "x-guploader-", "x-goog-hash", "range"};
+    static const char *const kept[] = {"content-",
+                                       "x-upload-",
+                                       "x-goog-upload-",
+                                       "x-guploader-",
+                                       "x-goog-hash",
+                                       "range",
+                                       "accept-encoding"};
     (void)kind;
     for (size_t i = 0; value != NULL && i < ARRAY_COUNT(kept); i++) {
         if (strncasecmp(name, kept[i], strlen(kept[i])) == 0) {
