@@ -4,6 +4,7 @@ import io.sinkproof.Setup;
 import io.sinkproof.StreamUnderTest;
 import io.sinkproof.jvm.Refusal;
 import io.sinkproof.jvm.Seeds;
+import io.sinkproof.jvm.Unsupported;
 import java.io.NotSerializableException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -184,9 +185,20 @@ final class Translator {
               uids.get(i),
               isSql && uids.get(i) != null && PLANNER_UID.matcher(uids.get(i)).matches(),
               plainName(node.getOperatorName()),
-              node.getMaxParallelism()));
+              maxParallelism(node)));
     }
     return operators;
+  }
+
+  /** The getter is not public in Flink 1.20. */
+  private static int maxParallelism(StreamNode node) {
+    try {
+      var getter = StreamNode.class.getDeclaredMethod("getMaxParallelism");
+      getter.setAccessible(true);
+      return (int) getter.invoke(node);
+    } catch (ReflectiveOperationException e) {
+      throw new Unsupported("sinkproof does not support this Flink's StreamNode: " + e);
+    }
   }
 
   /** Then the next task takes the records as a chained operator would, but without a copy. */
