@@ -1,4 +1,6 @@
 /* What of an earlier run's failures is still there. */
+#include "reports/escape.h"
+#include "reports/findings.h"
 #include "reports/text.h"
 
 #include <inttypes.h>
@@ -39,11 +41,20 @@ void report_text_baseline(FILE *file, const struct report_baseline *baseline)
                   baseline->new_count,
                   there,
                   fixed);
+    if (baseline->lacks_causes) {
+        (void)fprintf(file, "  caution: %s\n", REPORT_BASELINE_CAUTION);
+    }
     for (size_t i = 0; i < baseline->worse_count; i++) {
         (void)fprintf(file, "  worse: %s\n", baseline->worse[i]);
     }
     for (size_t i = 0; i < baseline->old_count; i++) {
         const struct report_old_failure *old = &baseline->old[i];
+        if (old->cause_or_null != NULL) {
+            (void)fprintf(file, "  %s: ", old->is_there ? "still there" : "fixed");
+            (void)escape_terminal(file, old->cause_or_null, SIZE_MAX);
+            (void)fprintf(file, ": %s\n", old->why);
+            continue;
+        }
         (void)fprintf(file,
                       "  %s: %s, profile %s, %s%s%s: %s\n",
                       old->is_there ? "still there" : "fixed",

@@ -79,8 +79,9 @@ static bool breaks(const struct report_violation *violation, const char *oracle)
 bool failure_repeats(const struct report_violation *violations, size_t index)
 {
     const struct report_violation *later = &violations[index];
-    for (const struct report_violation *earlier = violations; earlier < later; earlier++) {
-
+    for (const struct report_violation *earlier = violations;
+         earlier < later && later->cause_or_null == NULL;
+         earlier++) {
         const bool is_other_view = strcmp(earlier->oracles[0], later->oracles[0]) != 0 &&
                                    breaks(later, earlier->oracles[0]);
         if (earlier->novelty == later->novelty && is_other_view && is_same_class(earlier, later)) {
@@ -189,6 +190,14 @@ void failure_lines(const struct report_violation *violation, void *context, fail
 {
     struct line line = {0};
     take_broken(violation, context, take);
+    if (violation->cause_or_null != NULL) {
+        add(&line, "    finding: %s", violation->cause_or_null);
+        if (violation->runs > 0) {
+            add(&line, ", in %" PRIu64 " run%s", violation->runs, violation->runs == 1 ? "" : "s");
+        }
+        finish(&line, FAILURE_PART_PLAIN, context, take);
+    }
+    take_list(NULL, violation->known, violation->known_count, context, take);
     failure_code_lines(violation, context, take);
     if (violation->settings_or_null != NULL) {
         add(&line, "    with: %s", violation->settings_or_null);
@@ -229,6 +238,11 @@ void failure_lines(const struct report_violation *violation, void *context, fail
         add(&line, "    replay: %s", violation->command);
         finish(&line, FAILURE_PART_COMMAND, context, take);
     }
+    if (violation->accept_or_null != NULL) {
+        add(&line, "    to accept it, add this line to the file that --accept names:");
+        finish(&line, FAILURE_PART_PLAIN, context, take);
+        take_list("", &violation->accept_or_null, 1, context, take);
+    }
 }
 
 void failure_brief(const struct report_violation *violation, void *context, failure_line *take)
@@ -264,8 +278,13 @@ void failure_fingerprint(const char *scenario,
     uint8_t digest[SHA256_SIZE];
     struct line parts = {0};
     CHECK(violation->oracle_count > 0);
-    add(&parts, "%s%c%s%c%s%c", scenario, 0, violation->oracles[0], 0, violation->subject, 0);
-    for (const char *line = violation->tape; *line != '\0';) {
+    const char *cause = violation->cause_or_null;
+    if (cause != NULL) {
+        add(&parts, "%s%c%s%c", scenario, 0, cause, 0);
+    } else {
+        add(&parts, "%s%c%s%c%s%c", scenario, 0, violation->oracles[0], 0, violation->subject, 0);
+    }
+    for (const char *line = cause != NULL ? "" : violation->tape; *line != '\0';) {
         const size_t size = strcspn(line, "\n");
         if (is_entry(line)) {
             add(&parts, "%.*s%c", (int)size, line, 0);

@@ -114,7 +114,26 @@ static json_t *violation_json(const struct report_violation *violation, bool *ok
     put_text(&builder, "tape", violation->tape);
     put_count(&builder, "deviations", violation->deviations);
     put_text(&builder, "message", violation->message);
+    if (violation->cause_or_null != NULL) {
+        put_text(&builder, "finding", violation->cause_or_null);
+        put_count(&builder, "severity", violation->severity);
+        put_count(&builder, "runs", violation->runs);
+    }
     return builder.object;
+}
+
+static json_t *accepted_json(const struct report_run *run, bool *ok)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < run->accepted_count; i++) {
+        const struct builder builder = builder_in(ok);
+        put_text(&builder, "finding", run->accepted[i].cause);
+        put_text(&builder, "reason", run->accepted[i].reason);
+        put_count(&builder, "runs", run->accepted[i].runs);
+        put_seed(&builder, "first_seed", run->accepted[i].first_seed);
+        append(list, builder.object, ok);
+    }
+    return list;
 }
 
 static json_t *violations_json(const struct report_run *run, bool *ok)
@@ -138,6 +157,11 @@ static json_t *run_json(const struct report_run *run, bool *ok)
     put_text(&builder, "expected", report_verdict_name(run->expected));
     put_text(&builder, "verdict", report_verdict_name(run->verdict));
     put(&builder, "violations", violations_json(run, ok));
+    if (run->accepted_count > 0) {
+        put(&builder, "accepted", accepted_json(run, ok));
+        put_count(&builder, "accepted_runs", run->accepted_runs);
+        put_count(&builder, "cut_short", run->cut_short);
+    }
     put_digest(&builder, run->digest);
     put_count(&builder, "elapsed_ms", run->elapsed_ms);
     put_count(&builder, "runs_per_s", run->runs_per_s);
@@ -231,6 +255,8 @@ static json_t *details_json(const struct report_run *run, bool *ok)
         put_optional(&builder, "chain_of", violation->chain_of_or_null);
         put_optional(&builder, "class", violation->class_or_null);
         put_optional(&builder, "settings", violation->settings_or_null);
+        put_lines(&builder, "known_bug", violation->known, violation->known_count);
+        put_optional(&builder, "accept", violation->accept_or_null);
         put_lines(&builder, "notes", violation->notes, violation->note_count);
         put_lines(&builder, "exception", violation->exception, violation->exception_count);
         put_lines(&builder, "stack", violation->stack, violation->stack_count);

@@ -2,6 +2,7 @@
 
 #include "reports/escape.h"
 #include "reports/failure.h"
+#include "reports/findings.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -44,12 +45,40 @@ static bool is_failure(const struct report_run *run)
     return !(run->expected == REPORT_FAILS && run->as_expected);
 }
 
+static enum case_state finding_state(const struct report_violation *violation)
+{
+    return violation->novelty == REPORT_NOVELTY_KNOWN ? CASE_SKIPPED : CASE_FAILED;
+}
+
+static enum case_state accepted_state(const struct report_accepted *accepted)
+{
+    return report_accepted_occurred(accepted) ? CASE_SKIPPED : CASE_PASSED;
+}
+
+/* A finding with a cause has a test case of its own, which stands for the oracles that it broke. */
+static bool is_told_by_finding(const struct report_run *run, const char *oracle)
+{
+    bool is_broken = false;
+    for (size_t i = 0; i < run->violating_by_count; i++) {
+        is_broken = is_broken || strcmp(run->violating_by[i].name, oracle) == 0;
+    }
+    for (size_t i = 0; i < run->violation_count; i++) {
+        is_broken = is_broken || strcmp(run->violations[i].oracles[0], oracle) == 0;
+    }
+    return is_broken && report_has_causes(run);
+}
+
+static bool is_of_property(const struct report_violation *violation, const char *oracle)
+{
+    return violation->cause_or_null == NULL && strcmp(violation->oracles[0], oracle) == 0;
+}
+
 static enum case_state property_state(const struct report_run *run, const char *oracle)
 {
-    enum case_state state = CASE_PASSED;
+    enum case_state state = is_told_by_finding(run, oracle) ? CASE_SKIPPED : CASE_PASSED;
     for (size_t i = 0; i < run->violation_count; i++) {
         const struct report_violation *violation = &run->violations[i];
-        if (strcmp(violation->oracles[0], oracle) != 0 || !is_failure(run)) {
+        if (!is_of_property(violation, oracle) || !is_failure(run)) {
             continue;
         }
         if (violation->novelty != REPORT_NOVELTY_KNOWN) {
@@ -105,6 +134,12 @@ static struct totals totals_of(const struct report_run *run)
         if (is_first_of_unlisted(run, i)) {
             count_case(&totals, property_state(run, run->violations[i].oracles[0]));
         }
+        if (run->violations[i].cause_or_null != NULL) {
+            count_case(&totals, finding_state(&run->violations[i]));
+        }
+    }
+    for (size_t i = 0; i < run->accepted_count; i++) {
+        count_case(&totals, accepted_state(&run->accepted[i]));
     }
     for (size_t i = 0; i < run->not_judged_count; i++) {
         count_case(&totals, CASE_SKIPPED);
@@ -177,14 +212,43 @@ static void write_property(FILE *file, const struct report_run *run, const char 
     }
     (void)fputs(">\n", file);
     if (state == CASE_SKIPPED) {
-        (void)fputs("      <skipped>known from the baseline</skipped>\n", file);
+        (void)fprintf(file,
+                      "      <skipped>%s</skipped>\n",
+                      report_has_causes(run) ? "broken: see the test cases of the findings"
+                                             : "known from the baseline");
     }
     for (size_t i = 0; i < run->violation_count && state == CASE_FAILED; i++) {
         const struct report_violation *violation = &run->violations[i];
-        if (strcmp(violation->oracles[0], oracle) == 0 &&
-            violation->novelty != REPORT_NOVELTY_KNOWN) {
+        if (is_of_property(violation, oracle) && violation->novelty != REPORT_NOVELTY_KNOWN) {
             write_violation(file, violation);
         }
+    }
+    (void)fputs("    </testcase>\n", file);
+}
+
+static void
+write_finding(FILE *file, const struct report_run *run, const struct report_violation *violation)
+{
+    open_case(file, run->scenario, violation->cause_or_null, run->profile);
+    (void)fputs(">\n", file);
+    if (finding_state(violation) == CASE_SKIPPED) {
+        (void)fputs("      <skipped>known from the baseline</skipped>\n", file);
+    } else {
+        write_violation(file, violation);
+    }
+    (void)fputs("    </testcase>\n", file);
+}
+
+static void
+write_accepted(FILE *file, const struct report_run *run, const struct report_accepted *accepted)
+{
+    open_case(file, run->scenario, accepted->cause, run->profile);
+    if (accepted_state(accepted) == CASE_SKIPPED) {
+        (void)fputs(">\n      <skipped>accepted: ", file);
+        escape_xml_content(file, accepted->reason);
+        (void)fputs("</skipped>\n", file);
+    } else {
+        (void)fputs(">\n      <system-out>accepted, but it did not occur</system-out>\n", file);
     }
     (void)fputs("    </testcase>\n", file);
 }
@@ -278,6 +342,12 @@ static void write_suite(FILE *file, const struct report_run *run)
         if (is_first_of_unlisted(run, i)) {
             write_property(file, run, run->violations[i].oracles[0]);
         }
+        if (run->violations[i].cause_or_null != NULL) {
+            write_finding(file, run, &run->violations[i]);
+        }
+    }
+    for (size_t i = 0; i < run->accepted_count; i++) {
+        write_accepted(file, run, &run->accepted[i]);
     }
     for (size_t i = 0; i < run->not_judged_count; i++) {
         write_not_judged(file, run, run->not_judged[i]);

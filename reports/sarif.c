@@ -2,6 +2,7 @@
 
 #include "reports/escape.h"
 #include "reports/failure.h"
+#include "reports/findings.h"
 
 #include <jansson.h>
 
@@ -11,6 +12,7 @@
 
 #define SCHEMA_URI  "https://json.schemastore.org/sarif-2.1.0.json"
 #define FINGERPRINT "sinkproof/v1" /* names how it is made: another way is another name */
+#define FINDING_ID  "sinkproofFinding/v1"
 #define URI_SIZE    4096
 
 /* jansson answers NULL when memory is out, and ok remembers. */
@@ -52,9 +54,28 @@ static json_t *one(const char *key, json_t *value, bool *ok)
     return object.json;
 }
 
+/* SARIF 2.1.0 reads {0} as a placeholder (3.11.5) and [text](target) as a link (3.11.6). Braces are
+ * escaped by doubling them. A backslash escapes only inside a link, so a space breaks the link up. */
 static json_t *message(const char *words, bool *ok)
 {
-    return one("text", text(words), ok);
+    char *plain = malloc(2 * strlen(words) + 1);
+    if (plain == NULL) {
+        *ok = false;
+        return NULL;
+    }
+    size_t size = 0;
+    for (const char *at = words; *at != '\0'; at++) {
+        plain[size++] = *at;
+        if (*at == '{' || *at == '}') {
+            plain[size++] = *at;
+        } else if (at[0] == ']' && at[1] == '(') {
+            plain[size++] = ' ';
+        }
+    }
+    plain[size] = '\0';
+    json_t *json = one("text", text(plain), ok);
+    free(plain);
+    return json;
 }
 
 /* --- rules ------------------------------------------------------------------------------------- */
@@ -209,6 +230,9 @@ facts_json(const struct report_run *run, const struct report_violation *violatio
     const struct object facts = object_in(ok);
     (void)snprintf(seed, sizeof seed, "%" PRIu64, violation->seed);
     put(facts, "profile", text(run->profile));
+    if (violation->cause_or_null != NULL) {
+        put(facts, "finding", text(violation->cause_or_null));
+    }
     put(facts, "subject", text(violation->subject));
     put(facts, "seed", text(seed));
     put(facts, "tape", text(violation->tape));
@@ -247,9 +271,36 @@ static json_t *violation_json(const struct report_sarif *sarif,
         put(result, "codeFlows", flow_json(run, violation, ok));
     }
     failure_fingerprint(run->scenario, violation, fingerprint);
-    put(result, "partialFingerprints", one(FINGERPRINT, text(fingerprint), ok));
+    put(result,
+        "partialFingerprints",
+        one(violation->cause_or_null != NULL ? FINDING_ID : FINGERPRINT, text(fingerprint), ok));
     put_novelty(result, violation->novelty);
     put(result, "properties", facts_json(run, violation, ok));
+    return result.json;
+}
+
+/* An accepted finding is a suppressed result (3.35), with the fingerprint that it had before. */
+static json_t *accepted_json(const struct report_sarif *sarif,
+                             const struct report_run *run,
+                             const struct report_accepted *accepted,
+                             bool *ok)
+{
+    char fingerprint[FAILURE_FINGERPRINT_SIZE];
+    const struct object result = result_in(sarif, run, REPORT_RULE_VERDICT, NULL, ok);
+    const struct object suppression = object_in(ok);
+    const struct report_violation violation = {
+        .oracles = &accepted->cause, .oracle_count = 1, .cause_or_null = accepted->cause};
+    json_t *suppressions = json_array();
+    failure_fingerprint(run->scenario, &violation, fingerprint);
+    put(suppression, "kind", text("external"));
+    put(suppression, "status", text("accepted"));
+    put(suppression, "justification", text(accepted->reason));
+    append(suppressions, suppression.json, ok);
+    put(result, "level", text("note"));
+    put(result, "message", message(accepted->cause, ok));
+    put(result, "partialFingerprints", one(FINDING_ID, text(fingerprint), ok));
+    put(result, "suppressions", suppressions);
+    put(result, "properties", one("finding", text(accepted->cause), ok));
     return result.json;
 }
 
@@ -285,6 +336,11 @@ static void append_results(const struct report_sarif *sarif,
                            json_t *list,
                            bool *ok)
 {
+    for (size_t i = 0; i < run->accepted_count; i++) {
+        if (report_accepted_occurred(&run->accepted[i])) {
+            append(list, accepted_json(sarif, run, &run->accepted[i], ok), ok);
+        }
+    }
     if (run->as_expected) {
         return;
     }

@@ -2,6 +2,7 @@
 
 #include "reports/escape.h"
 #include "reports/failure.h"
+#include "reports/findings.h"
 #include "reports/text.h"
 
 #include <inttypes.h>
@@ -26,21 +27,29 @@ static bool run_is_known(const struct report_run *run)
                                     : run->novelty == REPORT_NOVELTY_KNOWN;
 }
 
+static const char *name_of(const struct report_violation *violation)
+{
+    return violation->cause_or_null != NULL ? violation->cause_or_null : violation->oracles[0];
+}
+
 static void write_row(FILE *file, const struct report_run *run)
 {
     (void)fprintf(file, "| %s ", mark_of(run->as_expected, run_is_known(run)));
     escape_markdown(file, run->scenario);
     (void)fputs(" | ", file);
     escape_markdown(file, run->profile);
+    (void)fprintf(file, " | %s", report_verdict_name(run->verdict));
+    if (run->verdict == REPORT_HOLDS) {
+        report_accepted_clause(file, run);
+    }
     (void)fprintf(file,
-                  " | %s | %s | %" PRIu64 " of %" PRIu64 " | ",
-                  report_verdict_name(run->verdict),
+                  " | %s | %" PRIu64 " of %" PRIu64 " | ",
                   report_verdict_name(run->expected),
                   run->counted,
                   run->runs);
     for (size_t i = 0; i < run->violation_count; i++) {
         (void)fputs(i == 0 ? "" : ", ", file);
-        escape_markdown(file, run->violations[i].oracles[0]);
+        escape_markdown(file, name_of(&run->violations[i]));
         if (run->violations[i].novelty != REPORT_NOVELTY_NONE) {
             (void)fprintf(file, " (%s)", report_novelty_name(run->violations[i].novelty));
         }
@@ -70,7 +79,7 @@ static void open_fold(FILE *file, const char *first, const char *second, const c
 static void write_failure(FILE *file, const struct report_run *run, size_t index)
 {
     const struct report_violation *violation = &run->violations[index];
-    open_fold(file, run->scenario, violation->oracles[0], violation->subject);
+    open_fold(file, run->scenario, name_of(violation), violation->subject);
     failure_lines(violation, file, take_line);
     (void)fputs("</pre>\n</details>\n", file);
 }
@@ -88,6 +97,25 @@ static void write_missing(FILE *file, const struct report_run *run)
     }
 }
 
+static void write_accepted(FILE *file, const struct report_run *run)
+{
+    for (size_t i = 0; i < run->accepted_count; i++) {
+        const struct report_accepted *accepted = &run->accepted[i];
+        (void)fputs("\n- Accepted: ", file);
+        escape_markdown(file, accepted->cause);
+        if (report_accepted_occurred(accepted)) {
+            (void)fprintf(file, " (%" PRIu64 " of the runs): ", accepted->runs);
+        } else {
+            (void)fputs(" (**did not occur**): ", file);
+        }
+        escape_markdown(file, accepted->reason);
+    }
+    if (run->accepted_count > 0) {
+        (void)fprintf(
+            file, "\n- Accepted findings cut %" PRIu64 " of the runs short.\n", run->cut_short);
+    }
+}
+
 static void write_baseline(FILE *file, const struct report_baseline *baseline)
 {
     uint64_t there = 0;
@@ -99,6 +127,9 @@ static void write_baseline(FILE *file, const struct report_baseline *baseline)
                   baseline->new_count,
                   there,
                   fixed);
+    if (baseline->lacks_causes) {
+        (void)fprintf(file, "Caution: %s.\n", REPORT_BASELINE_CAUTION);
+    }
 }
 
 bool report_step_summary_runs(FILE *file,
@@ -125,6 +156,7 @@ bool report_step_summary_runs(FILE *file,
     }
     for (size_t i = 0; i < count; i++) {
         write_missing(file, &runs[i]);
+        write_accepted(file, &runs[i]);
         for (size_t k = 0; k < runs[i].violation_count && !runs[i].as_expected; k++) {
             if (failure_repeats(runs[i].violations, k)) {
                 continue;

@@ -2,6 +2,7 @@
 
 #include "reports/escape.h"
 #include "reports/failure.h"
+#include "reports/findings.h"
 #include "reports/pass.h"
 #include "sinks/base/check.h"
 
@@ -217,7 +218,8 @@ static void print_findings(FILE *file, const struct report_run *run, enum report
     for (size_t i = 0; i < run->violation_count; i++) {
         if (failure_repeats(run->violations, i)) {
             print_repeat(file, run, i);
-        } else if (!shares_its_run(run, i) && shown++ < FULL_VIOLATIONS) {
+        } else if (run->violations[i].cause_or_null != NULL ||
+                   (!shares_its_run(run, i) && shown++ < FULL_VIOLATIONS)) {
             failure_lines(&run->violations[i], &page, print_failure_line);
         } else {
             failure_brief(&run->violations[i], &page, print_failure_line);
@@ -317,6 +319,7 @@ void report_text_check(FILE *file,
     if (holds) {
         (void)fprintf(file, "%s: ", run->scenario);
         print_in(file, style, GREEN, report_verdict_name(run->verdict));
+        report_accepted_clause(file, run);
         (void)fputs(": ", file);
         report_pass_claim(file, run);
         (void)fputc('\n', file);
@@ -327,7 +330,9 @@ void report_text_check(FILE *file,
         report_pass_tried(file, run->scope_or_null);
         print_sweep(file, run, style);
         report_pass_never_ran(file, run->scope_or_null);
+        report_accepted_lines(file, run);
     } else if (holds) {
+        report_accepted_lines(file, run);
         report_pass_lines(file, run);
     } else {
         (void)fprintf(file,
@@ -339,6 +344,7 @@ void report_text_check(FILE *file,
                       run->violating);
         report_pass_not_ensured(file, run);
         print_findings(file, run, style);
+        report_accepted_lines(file, run);
     }
 }
 

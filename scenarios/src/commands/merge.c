@@ -1,6 +1,7 @@
 /* merge: the JSON files of all shards of a command, joined to what one unsharded run would have
  * written, but for times. Records of mutants are taken in turn from the files, so those stand in the
  * order of their shards. */
+#include "reports/findings.h"
 #include "reports/pass.h"
 #include "reports/text.h"
 #include "scenarios/src/base/progress.h"
@@ -69,6 +70,11 @@ static struct group *group_of(struct merger *merger, const struct report_run *ru
     return group;
 }
 
+static const char *cause_text(const struct report_violation *violation)
+{
+    return violation->cause_or_null != NULL ? violation->cause_or_null : "";
+}
+
 /* Put a shard's violations behind those of others, and into the summary, which picks. */
 static void add_violations(struct json_input *input,
                            json_t *list,
@@ -90,6 +96,8 @@ static void add_violations(struct json_input *input,
         }
         struct summary_finding *finding = &summary->findings[summary->finding_count++];
         finding->seed = violation->seed;
+        finding->runs = violation->runs;
+        (void)snprintf(finding->cause, sizeof finding->cause, "%s", cause_text(violation));
         finding->subject_kind = run_record_subject_kind(violation->subject);
         if (summary_oracle_parse(violation->oracles[0], &finding->oracle) == ERR_OK) {
             group->violation_count++;
@@ -294,6 +302,7 @@ add_run(struct merger *merger, struct json_input *input, json_t *object, json_t 
     add_reached(input, json_input_list(input, evidence, "reached"), group);
     add_never(input, evidence, group);
     run_record_scope(input, evidence, part, &group->demand, &group->run);
+    run_record_accepted(input, object, part, &group->run);
     merged_scope_add(&group->scope, input, evidence, part);
     group->run.pair_count = json_input_number(input, evidence, "pairs");
     group->demand.must_after = json_input_number(input, evidence, "must_after");
@@ -320,7 +329,7 @@ add_run(struct merger *merger, struct json_input *input, json_t *object, json_t 
 
 static bool is_of(const struct summary_finding *finding, const struct report_violation *violation)
 {
-    return finding->seed == violation->seed &&
+    return finding->seed == violation->seed && strcmp(finding->cause, cause_text(violation)) == 0 &&
            finding->subject_kind == run_record_subject_kind(violation->subject) &&
            strcmp(violation->oracles[0], summary_oracle_name(finding->oracle)) == 0;
 }
@@ -353,12 +362,17 @@ static void pick_violations(struct text_pool *texts, struct group *group)
     for (size_t i = 0; i < group->violation_count; i++) {
         for (uint32_t k = 0; k < group->summary.finding_count; k++) {
             if (is_of(&group->summary.findings[k], &group->violations[i])) {
-                kept[count++] = group->violations[i];
+                kept[count] = group->violations[i];
+                kept[count++].runs = group->summary.findings[k].runs;
                 break;
             }
         }
     }
-    qsort(kept, count, sizeof *kept, compare_violations);
+    if (group->run.scope_or_null != NULL) {
+        report_findings_sort(kept, count);
+    } else {
+        qsort(kept, count, sizeof *kept, compare_violations);
+    }
     group->run.violations = kept;
     group->run.violation_count = count;
 }

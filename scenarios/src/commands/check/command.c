@@ -22,9 +22,10 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define OUT_DEFAULT "sinkproof-failures"
+#define OUT_DEFAULT       "sinkproof-failures"
+#define PATIENCE_FRACTION 4u /* of the budget, without a new finding */
 
-/* The first failure is enough, unless the user chose the budget or may compare or merge results. */
+/* A check that fails may end early, unless the user chose the budget or may compare or merge results. */
 static bool is_whole(const struct options *options)
 {
     return options->given[OPTION_SEEDS] || options->given[OPTION_FOR] ||
@@ -33,9 +34,13 @@ static bool is_whole(const struct options *options)
            options->given[OPTION_COVERAGE];
 }
 
-static uint64_t stop_oracles_of(const struct options *options)
+static struct trial_end end_of(const struct options *options, struct seed_range seeds)
 {
-    return is_whole(options) ? summary_stop_oracles(options->stop_at) : SUMMARY_ORACLES_ALL;
+    if (is_whole(options)) {
+        return (struct trial_end){.stop_oracles = summary_stop_oracles(options->stop_at)};
+    }
+    return (struct trial_end){.stop_oracles = UINT64_C(1) << SUMMARY_ORACLE_HANG,
+                              .patience = (seeds.last - seeds.first + 1) / PATIENCE_FRACTION};
 }
 
 static void print_result(const struct generator *generator,
@@ -94,7 +99,8 @@ static enum status search(struct generator *generator,
     struct session *session = generator->session;
     const struct options *options = session->options;
     enum status status = saved_replay(generator, saved);
-    if (options->baseline == NULL && summary_breaks(&saved->summary, stop_oracles_of(options))) {
+    if (options->baseline == NULL &&
+        summary_breaks(&saved->summary, summary_stop_oracles(options->stop_at))) {
         const uint64_t seed = saved->violations[0].seed;
         sweep->summary = saved->summary;
         trial_record(generator,
@@ -105,13 +111,14 @@ static enum status search(struct generator *generator,
         const struct seed_range seeds = trial_seeds(generator, 1);
         hosted_before_sweep(generator, shard_seed_count(options->shard, seeds));
         minimize_reserve(generator);
-        const enum status swept = trial_run(generator, seeds, stop_oracles_of(options), sweep, run);
+        const enum status swept = trial_run(generator, seeds, end_of(options, seeds), sweep, run);
         status = swept != STATUS_OK
                      ? swept
                      : status_worse(status, examine(generator, &sweep->summary, run, hosted_notes));
         minimize_release(generator);
     }
     saved_join(&session->texts, saved, run);
+    findings_finish(generator, &sweep->summary, run);
     return status;
 }
 
@@ -135,7 +142,7 @@ static enum status check(struct generator *generator, struct baseline *baseline_
     scope_add_saved(&session->texts, scope, saved);
     /* Shards that are inconclusive alone may hold together. */
     const bool may_hold =
-        run.verdict == REPORT_HOLDS || (run.shard_count > 1 && run.violating == 0);
+        run.verdict == REPORT_HOLDS || (run.shard_count > 1 && run.violating == run.accepted_runs);
     if (may_hold || session->options->coverage != NULL) {
         status = status_worse(status, scope_add_never_ran(session, scope));
     }
@@ -177,6 +184,9 @@ static enum status check_sink(struct session *session, const struct sink_type *s
     session->flink_overlay = (struct bytes){0}; /* saved scenarios contain these settings */
     if (status == STATUS_OK) {
         status = check_outputs(session);
+    }
+    if (status == STATUS_OK && session->options->accept != NULL) {
+        status = accepted_read(&session->texts, session->options->accept, &generator.accepted);
     }
     if (status == STATUS_OK && session->options->baseline != NULL) {
         status = baseline_read(session, session->options->baseline, &baseline);

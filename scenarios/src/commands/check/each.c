@@ -27,8 +27,7 @@ static void keep_worst(struct summary *summary)
 {
     const uint64_t harmful = data_oracles();
     uint32_t worst = 0;
-    while (worst < summary->finding_count &&
-           (harmful >> summary->findings[worst].oracle & 1) == 0) {
+    while (worst < summary->finding_count && (harmful & summary->findings[worst].oracles) == 0) {
         worst++;
     }
     summary->findings[0] = summary->findings[worst < summary->finding_count ? worst : 0];
@@ -41,7 +40,8 @@ static enum status search(struct generator *generator, struct summary *summary)
     const struct seed_range all = trial_seeds(generator, BUDGET_FRACTION);
     struct sweep *sweep = memory_take(sizeof *sweep);
     struct report_run run;
-    enum status status = trial_run(generator, all, SUMMARY_ORACLES_ALL, sweep, &run);
+    enum status status = trial_run(
+        generator, all, (struct trial_end){.stop_oracles = SUMMARY_ORACLES_ALL}, sweep, &run);
     *summary = sweep->summary;
     const uint64_t events_max = summary->events + EVENTS_MAX;
     const bool is_hosted = generator->simplest->config.job.host_or_null != NULL;
@@ -52,7 +52,8 @@ static enum status search(struct generator *generator, struct summary *summary)
         const uint64_t left = all.last - sweep->last_seed;
         const struct seed_range next = {
             sweep->last_seed + 1, sweep->last_seed + (left < SEEDS_AT_ONCE ? left : SEEDS_AT_ONCE)};
-        status = trial_run(generator, next, harmful, sweep, &run);
+        status =
+            trial_run(generator, next, (struct trial_end){.stop_oracles = harmful}, sweep, &run);
         summary_join(summary, &sweep->summary);
         sweep->last_seed = next.last;
     }
@@ -117,6 +118,7 @@ enum status each_lift(struct generator *generator, struct report_run *run)
         memcpy(text_memory(&generator->session->texts, size + 1, 1), run->conditions, size);
     enum status status = STATUS_OK;
     run->conditions = conditions;
+    generator->saved_or_null = NULL;
     (void)printf("Without one condition at a time:\n");
     for (uint32_t i = 0; i < generator->rules.condition_count && !interrupt_is_pending(); i++) {
         status = status_worse(status, try_without(generator, i, &conditions[i].state));

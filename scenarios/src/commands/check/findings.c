@@ -2,6 +2,7 @@
  * that the report prints is known to reproduce it. */
 #include "scenarios/src/commands/check/findings.h"
 
+#include "reports/findings.h"
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/commands/check/minimize.h"
 #include "scenarios/src/commands/check/saved.h"
@@ -57,6 +58,9 @@ static const char *save(struct generator *generator, json_t *json, const char *w
         *at = isalnum((unsigned char)*at) || *at == '_' ? *at : '-';
     }
     const char *path = text_format(texts, "%s/%s.json", folder, stem);
+    for (uint32_t number = 2; saved_is_foreign(generator, path); number++) {
+        path = text_format(texts, "%s/%s-%" PRIu32 ".json", folder, stem, number);
+    }
     const bool has_folder = folder_make(folder) == ERR_OK;
     const bool is_saved = write_json(texts, path, json) && has_folder;
     if (!is_saved) {
@@ -158,6 +162,9 @@ unsaved_violation(struct text_pool *texts, const struct minimal *minimal, const 
         .message = text_format(texts, "%s", finding->message),
         .decisive = "",
         .command = "",
+        .cause_or_null =
+            finding->cause[0] != '\0' ? text_format(texts, "%s", finding->cause) : NULL,
+        .severity = finding->severity,
     };
     violation.choice_count = failures_choices(texts, tape, &violation.choices);
     return violation;
@@ -165,12 +172,13 @@ unsaved_violation(struct text_pool *texts, const struct minimal *minimal, const 
 
 static enum status collect_one(struct generator *generator,
                                const struct summary_finding *finding,
+                               uint32_t sharers,
                                struct report_violation *violations,
                                size_t *count)
 {
     struct minimal minimal;
     struct report_run one = {0};
-    enum status status = minimize(generator, finding, &minimal);
+    enum status status = minimize(generator, finding, sharers, &minimal);
     if (status != STATUS_OK) {
         return status;
     }
@@ -179,8 +187,10 @@ static enum status collect_one(struct generator *generator,
         failures_tape_text(&generator->session->texts, generator->simplest, &minimal.tape);
     json_object_set_new(json, "tape", lines_of(tape));
     const char *settings = describe(generator, minimal.recipe);
-    saved_stamp(generator, json, settings, finding->seed);
-    const char *path = save(generator, json, summary_oracle_name(finding->oracle), finding->seed);
+    saved_stamp(generator, json, settings, finding);
+    const char *what =
+        finding->cause[0] != '\0' ? finding->cause : summary_oracle_name(finding->oracle);
+    const char *path = save(generator, json, what, finding->seed);
     status = path == NULL ? STATUS_USAGE
                           : findings_report_saved(generator, &minimal.finding, path, &one);
     if (one.violation_count > 0 || status != STATUS_OK) {
@@ -200,38 +210,68 @@ static enum status collect_one(struct generator *generator,
     return status;
 }
 
-/* A run that several oracles reject is one failure. */
-static bool begins_run(const struct summary *summary, uint32_t index)
+/* The findings that no saved file shows. Returns their number. */
+static uint32_t select_unsaved(const struct generator *generator,
+                               const struct summary *summary,
+                               const struct summary_finding *selected[SUMMARY_FINDING_MAX])
 {
-    return index == 0 || summary->findings[index].seed != summary->findings[index - 1].seed;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < summary->finding_count; i++) {
+        if (generator->saved_or_null == NULL ||
+            !summary_has(generator->saved_or_null, &summary->findings[i])) {
+            selected[count++] = &summary->findings[i];
+        }
+    }
+    return count;
 }
 
 void findings_shrink_early(void *context, const struct summary *summary)
 {
     struct generator *generator = context;
+    const struct summary_finding *selected[SUMMARY_FINDING_MAX];
+    const uint32_t count = select_unsaved(generator, summary, selected);
     board_close(hosted_board(generator->session->hosted_or_null));
-    for (uint32_t i = 0; i < summary->finding_count; i++) {
-        if (begins_run(summary, i)) {
-            minimize_early(generator, summary_leading_finding(summary, i), i);
-        }
+    for (uint32_t i = 0; i < count; i++) {
+        minimize_early(generator, selected[i], i, count);
     }
 }
 
 enum status
 findings_collect(struct generator *generator, const struct summary *summary, struct report_run *run)
 {
+    const struct summary_finding *selected[SUMMARY_FINDING_MAX];
+    const uint32_t count = select_unsaved(generator, summary, selected);
     struct report_violation *violations =
-        text_memory(&generator->session->texts, summary->finding_count + 1, sizeof *violations);
+        text_memory(&generator->session->texts, count + 1, sizeof *violations);
     enum status status = STATUS_OK;
     run->violations = violations;
-    for (uint32_t i = 0; i < summary->finding_count; i++) {
-        if (begins_run(summary, i)) {
-            const enum status one = collect_one(
-                generator, summary_leading_finding(summary, i), violations, &run->violation_count);
-            status = status_worse(status, one);
-        }
+    for (uint32_t i = 0; i < count; i++) {
+        status = status_worse(
+            status, collect_one(generator, selected[i], count, violations, &run->violation_count));
     }
     return status;
+}
+
+void findings_finish(struct generator *generator,
+                     const struct summary *summary,
+                     struct report_run *run)
+{
+    struct text_pool *texts = &generator->session->texts;
+    struct report_violation *all = text_memory(texts, run->violation_count + 1, sizeof *all);
+    for (size_t i = 0; i < run->violation_count; i++) {
+        all[i] = run->violations[i];
+        const char *cause = all[i].cause_or_null;
+        if (cause == NULL) {
+            continue;
+        }
+        for (uint32_t k = 0; k < summary->finding_count; k++) {
+            all[i].runs +=
+                strcmp(summary->findings[k].cause, cause) == 0 ? summary->findings[k].runs : 0;
+        }
+        all[i].accept_or_null = text_format(texts, "%s  %s", cause, ACCEPTED_NO_REASON);
+    }
+    report_findings_sort(all, run->violation_count);
+    run->violations = all;
 }
 
 /* The first seed whose scenario has crashes and enough records to fill a sink's tables. */

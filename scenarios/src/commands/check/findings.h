@@ -5,7 +5,7 @@
 #include "scenarios/src/commands/check/generator.h"
 #include "scenarios/src/run/sweep/summary.h"
 
-/* Shrink each finding, save it under --out and fill run->violations. Any status other than STATUS_OK
+/* Shrink each finding that no saved file shows, save it under --out and fill run->violations. Any status other than STATUS_OK
  * comes with a line on standard error. */
 MUST_USE enum status findings_collect(struct generator *generator,
                                       const struct summary *summary,
@@ -19,6 +19,12 @@ MUST_USE enum status findings_report_saved(struct generator *generator,
                                            const struct summary_finding *finding,
                                            const char *path,
                                            struct report_run *one);
+
+/* Once run->violations is complete: count the runs of each cause, say how to accept it, and sort by
+ * severity. */
+void findings_finish(struct generator *generator,
+                     const struct summary *summary,
+                     struct report_run *run);
 
 /* Save the scenario of a seed under --out. Returns its path, or NULL with a line on standard error. */
 const char *findings_save_seed(struct generator *generator, uint64_t seed);

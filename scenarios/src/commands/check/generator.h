@@ -7,6 +7,7 @@
 #include "scenarios/src/commands/check/steering.h"
 #include "scenarios/src/commands/check/user_records.h"
 #include "scenarios/src/run/session.h"
+#include "scenarios/src/run/sweep/summary.h"
 
 /* For a sink in C, consecutive seeds share a scenario, because building one costs about as much as a
  * run. A hosted sink gets one for each seed. */
@@ -36,6 +37,9 @@ struct generator {
     struct condition *focus_or_null;
     struct steering steering;
     void *shrunk_or_null; /* see minimize_reserve */
+    struct accepted accepted;
+    const struct summary
+        *saved_or_null; /* findings that a saved file shows, and need no shrinking */
 };
 
 /* STATUS_OK, or another status with a line on standard error. Call generator_close in any case. */

@@ -23,7 +23,8 @@
 #define EVENTS_PER_HOSTED_RUN 15000u
 #define FRESH_SEEDS_HOSTED    4u
 /* Events say little about the cost of a hosted run, so that search also has a limit of real time. */
-#define HOSTED_MS_DEFAULT 45000u
+#define HOSTED_MS_DEFAULT 45000u /* for all findings */
+#define HOSTED_MS_MIN     15000u /* for each */
 
 /* In memory shared with the worker. */
 struct best {
@@ -44,6 +45,7 @@ struct search {
     struct progress progress;
     uint64_t runs;
     uint64_t events;
+    uint32_t sharers;     /* findings that share the time */
     uint64_t best_events; /* of one run of the best */
     uint64_t deadline_ms; /* on wall_milliseconds; 0: none */
     bool is_impatient;    /* see run_config */
@@ -67,7 +69,8 @@ static uint64_t limit_ms(const struct search *search)
     if (options->given[OPTION_SHRINK_FOR]) {
         return (uint64_t)options->shrink_for / NANOS_PER_MS;
     }
-    return is_hosted(search) ? HOSTED_MS_DEFAULT : UINT64_MAX;
+    const uint64_t share = HOSTED_MS_DEFAULT / search->sharers;
+    return !is_hosted(search) ? UINT64_MAX : share > HOSTED_MS_MIN ? share : HOSTED_MS_MIN;
 }
 
 static bool is_late(const struct search *search)
@@ -80,8 +83,14 @@ static bool has_budget(const struct search *search)
     return search->events < EVENTS_MAX && !is_late(search);
 }
 
-static void keep_finding(struct search *search)
+static void keep_finding(struct search *search, const struct run_request *request)
 {
+    if (search->culprit.cause_or_null != NULL) {
+        const struct causes *causes = reproducer_causes(search->reproducer, request);
+        search->best->finding = summary_finding_of(
+            search->best->finding.seed, causes_get(causes, search->culprit.cause_or_null));
+        return;
+    }
     const struct result *result = reproducer_result(search->reproducer);
     struct summary *summary = memory_take(sizeof *summary);
     (void)summary_add(summary, search->best->finding.seed, result);
@@ -115,7 +124,7 @@ static bool fails(struct search *search, struct run_request request)
         best->entries[i] = recorded.entries[i];
     }
     if (!ends_process(search)) {
-        keep_finding(search);
+        keep_finding(search, &request);
     }
     return true;
 }
@@ -370,16 +379,20 @@ static size_t best_size(const struct generator *generator)
     return sizeof(struct best) + generator_recipe_size(generator);
 }
 
-static struct search
-search_for(struct generator *generator, const struct summary_finding *finding, struct best *best)
+static struct search search_for(struct generator *generator,
+                                const struct summary_finding *finding,
+                                uint32_t count,
+                                struct best *best)
 {
     best->finding = *finding;
     return (struct search){
         .generator = generator,
         .best = best,
+        .sharers = count,
         .culprit = {.oracle = finding->oracle,
                     .subject_kind = finding->subject_kind,
-                    .subject = CULPRIT_ANY_RECORD},
+                    .subject = CULPRIT_ANY_RECORD,
+                    .cause_or_null = finding->cause[0] != '\0' ? finding->cause : NULL},
     };
 }
 
@@ -406,9 +419,10 @@ static struct best *early_best(const struct generator *generator, uint32_t index
 
 void minimize_early(struct generator *generator,
                     const struct summary_finding *finding,
-                    uint32_t index)
+                    uint32_t index,
+                    uint32_t count)
 {
-    struct search search = search_for(generator, finding, early_best(generator, index));
+    struct search search = search_for(generator, finding, count, early_best(generator, index));
     struct reproducer *reproducer = start(&search);
     if (reproducer != NULL) {
         (void)work(&search, reproducer, NULL, 0);
@@ -418,11 +432,14 @@ void minimize_early(struct generator *generator,
 
 enum status minimize(struct generator *generator,
                      const struct summary_finding *finding,
+                     uint32_t count,
                      struct minimal *minimal)
 {
     for (uint32_t i = 0; generator->shrunk_or_null != NULL && i < SUMMARY_FINDING_MAX; i++) {
         const struct best *early = early_best(generator, i);
-        if (early->is_reproduced && early->finding.seed == finding->seed) {
+        if (early->is_reproduced && early->finding.seed == finding->seed &&
+            early->finding.oracle == finding->oracle &&
+            strcmp(early->finding.cause, finding->cause) == 0) {
             return take_best(generator, early, minimal);
         }
     }
@@ -431,7 +448,7 @@ enum status minimize(struct generator *generator,
         complain("no memory to shrink with");
         return STATUS_INTERNAL;
     }
-    struct search search = search_for(generator, finding, best);
+    struct search search = search_for(generator, finding, count, best);
     enum status status = STATUS_INTERNAL;
     if (search_in_worker(&search)) {
         status = take_best(generator, best, minimal);

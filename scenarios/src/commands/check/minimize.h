@@ -12,11 +12,12 @@ struct minimal {
     uint32_t deviations_found;      /* on the tape before shrinking */
 };
 
-/* Fill *minimal, in the session's pool, with the simplest run found that the same oracle rejects.
- * STATUS_OK; or, with a line on standard error, STATUS_NONDETERMINISM if the finding's seed does not
+/* Fill *minimal, in the session's pool, with the simplest run found that has the same cause.
+ * `count` findings share the time for that. STATUS_OK; or, with a line on standard error, STATUS_NONDETERMINISM if the finding's seed does not
  * fail again, and STATUS_INTERNAL. */
 MUST_USE enum status minimize(struct generator *generator,
                               const struct summary_finding *finding,
+                              uint32_t count,
                               struct minimal *minimal);
 
 /* The process of a hosted sink needs about 100 runs to warm up, so a worker of the sweep shrinks what
@@ -24,9 +25,10 @@ MUST_USE enum status minimize(struct generator *generator,
 void minimize_reserve(struct generator *generator);
 void minimize_release(struct generator *generator);
 
-/* In that worker. Each finding has an index of its own, counted from 0. */
+/* In that worker. Each of the `count` findings has an index of its own, counted from 0. */
 void minimize_early(struct generator *generator,
                     const struct summary_finding *finding,
-                    uint32_t index);
+                    uint32_t index,
+                    uint32_t count);
 
 #endif

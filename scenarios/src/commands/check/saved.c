@@ -5,6 +5,7 @@
 #include "scenarios/src/commands/check/findings.h"
 #include "scenarios/src/run/sweep/inputs.h"
 #include "scenarios/src/run/sweep/reproducer.h"
+#include "scenarios/src/run/sweep/run_reports.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -15,8 +16,13 @@ enum about_line {
     ABOUT_INPUTS = 0,
     ABOUT_SETTINGS,
     ABOUT_SEED,
+    ABOUT_SINK, /* files up to 0.4.0 end before it */
+    ABOUT_CAUSE,
 };
-static const char *const about_labels[] = {"saved by check with ", "needs: ", "first seed: "};
+static const char *const about_labels[] = {
+    "saved by check with ", "needs: ", "first seed: ", "sink: ", "finding: "};
+
+#define LIFTED "a lifted condition" /* for the inputs, under --without each */
 
 /* The fingerprint up to the sink's code and the version, which may change. */
 static const char *stamp_of(struct generator *generator)
@@ -26,13 +32,30 @@ static const char *stamp_of(struct generator *generator)
         &generator->session->texts, "%.*s", (int)(strstr(inputs, " sink=") - inputs), inputs);
 }
 
-void saved_stamp(struct generator *generator, json_t *scenario, const char *settings, uint64_t seed)
+/* The sink as the user named it: its file or class, and the table of a SQL file. */
+static const char *origin_of(struct generator *generator)
+{
+    struct text_pool *texts = &generator->session->texts;
+    const struct options *options = generator->session->options;
+    const char *origin = text_format(texts,
+                                     "%s%s%s",
+                                     run_reports_path(texts, options->arguments[0]),
+                                     options->table != NULL ? ", table " : "",
+                                     options->table != NULL ? options->table : "");
+    return bytes_is_utf8(bytes_of_text(origin)) ? origin : "";
+}
+
+void saved_stamp(struct generator *generator,
+                 json_t *scenario,
+                 const char *settings,
+                 const struct summary_finding *finding)
 {
     const char *const texts[] = {
-        [ABOUT_INPUTS] =
-            generator->focus_or_null == NULL ? stamp_of(generator) : "a lifted condition",
+        [ABOUT_INPUTS] = generator->focus_or_null == NULL ? stamp_of(generator) : LIFTED,
         [ABOUT_SETTINGS] = bytes_is_utf8(bytes_of_text(settings)) ? settings : "",
-        [ABOUT_SEED] = text_format(&generator->session->texts, "%" PRIu64, seed),
+        [ABOUT_SEED] = text_format(&generator->session->texts, "%" PRIu64, finding->seed),
+        [ABOUT_SINK] = origin_of(generator),
+        [ABOUT_CAUSE] = finding->cause,
     };
     json_t *about = json_array();
     for (size_t i = 0; i < ARRAY_COUNT(texts); i++) {
@@ -48,6 +71,30 @@ static const char *about(json_t *scenario, enum about_line line)
     return text != NULL && strncmp(text, about_labels[line], size) == 0 ? text + size : "";
 }
 
+/* NULL if the file cannot be read or parsed. */
+static json_t *load(struct text_pool *texts, const char *path)
+{
+    struct bytes text = {0};
+    const enum err error = file_read_text(texts, path, &text);
+    text_file_release(path); /* this command may write a file of that name */
+    return error != ERR_OK ? NULL
+                           : json_loadb((const char *)text.data, text.size, JSON_ALLOW_NUL, NULL);
+}
+
+static bool is_foreign(struct generator *generator, json_t *scenario)
+{
+    const char *origin = about(scenario, ABOUT_SINK);
+    return origin[0] != '\0' && strcmp(origin, origin_of(generator)) != 0;
+}
+
+bool saved_is_foreign(struct generator *generator, const char *path)
+{
+    json_t *scenario = load(&generator->session->texts, path);
+    const bool is_of_another = is_foreign(generator, scenario);
+    json_decref(scenario);
+    return is_of_another;
+}
+
 struct replaying {
     struct generator *generator;
     struct saved *saved;
@@ -61,15 +108,37 @@ static void caution(const struct replaying *file, const char *what)
         text_format(&file->generator->session->texts, "the saved failure %s %s", file->path, what);
 }
 
-static enum status report(const struct replaying *file, const struct summary *summary)
+/* The finding that the file was shrunk for, or else the most telling one. */
+static const struct summary_finding *own_finding(const struct replaying *file,
+                                                 const struct summary *summary)
+{
+    for (uint32_t i = 0; i < summary->finding_count; i++) {
+        if (strcmp(summary->findings[i].cause, about(file->json, ABOUT_CAUSE)) == 0) {
+            return &summary->findings[i];
+        }
+    }
+    return summary_leading_finding(summary, 0);
+}
+
+/* The summary is that of the file's run. */
+static enum status report(const struct replaying *file, struct summary *summary)
 {
     struct text_pool *texts = &file->generator->session->texts;
-    const struct summary_finding *finding = summary_leading_finding(summary, 0);
     if (strcmp(about(file->json, ABOUT_INPUTS), stamp_of(file->generator)) != 0) {
-        caution(file, "still fails, but is of other flags, another contract or another release");
+        if (summary->finding_count > 0) {
+            caution(file,
+                    "still fails, but is of other flags, another contract or another release");
+        }
         return STATUS_OK;
     }
-    if (summary_breaks(&file->saved->summary, UINT64_C(1) << finding->oracle)) {
+    if (summary->finding_count == 0) {
+        summary_join(&file->saved->summary, summary);
+        return STATUS_OK;
+    }
+    summary->findings[0] = *own_finding(file, summary);
+    summary->finding_count = 1;
+    const struct summary_finding *finding = &summary->findings[0];
+    if (summary_has(&file->saved->summary, finding)) {
         return STATUS_OK;
     }
     struct report_run one = {0};
@@ -89,8 +158,9 @@ static enum status report(const struct replaying *file, const struct summary *su
 static enum status judge(const struct replaying *file, struct reproducer *reproducer)
 {
     struct session *session = file->generator->session;
-    const struct run_request request =
-        reproducer_tape_request(&reproducer_scenario(reproducer)->tape);
+    struct run_request request = reproducer_tape_request(&reproducer_scenario(reproducer)->tape);
+    request.keep_trace = true;
+    reproducer_keep_details(reproducer);
     const uint64_t seed = strtoull(about(file->json, ABOUT_SEED), NULL, 10);
     struct summary *summary = text_memory(&session->texts, 1, sizeof *summary);
     int detail = 0;
@@ -106,7 +176,13 @@ static enum status judge(const struct replaying *file, struct reproducer *reprod
                          message);
         return report(file, summary);
     }
-    if (end == REPRODUCER_DONE && summary_add(summary, seed, result) != 0) {
+    if (end == REPRODUCER_DONE && result->finding_count > 0) {
+        summary_add_counts(summary, seed, result);
+        (void)summary_add_causes(summary,
+                                 seed,
+                                 (enum run_end)result->end,
+                                 reproducer_causes(reproducer, &request),
+                                 &file->generator->accepted);
         return report(file, summary);
     }
     if (end != REPRODUCER_DONE || result->verdict == RUN_LIMIT || result->verdict == RUN_REFUSED) {
@@ -150,27 +226,25 @@ enum status saved_replay(struct generator *generator, struct saved *saved)
     enum status status = STATUS_OK;
     for (size_t i = 0; i < count; i++) {
         const char *ending = strrchr(names[i], '.');
-        if (ending == NULL || strcmp(ending, ".json") != 0 ||
-            strstr(names[i], "-without-") != NULL) {
+        if (ending == NULL || strcmp(ending, ".json") != 0) {
             continue;
         }
         struct replaying file = {
             generator, saved, text_format(texts, "%s/%s", options->out, names[i]), NULL};
-        struct bytes text = {0};
-        if (file_read_text(texts, file.path, &text) == ERR_OK) {
-            file.json = json_loadb((const char *)text.data, text.size, JSON_ALLOW_NUL, NULL);
-        }
+        file.json = load(texts, file.path);
         const char *sink =
             json_string_value(json_object_get(json_object_get(file.json, "sink"), "type"));
         if (file.json == NULL && strstr(names[i], "-seed") != NULL) {
             caution(&file, "is not valid JSON");
         } else if (sink != NULL && strcmp(sink, generator->settings.sink->name) == 0 &&
-                   json_object_get(file.json, "tape") != NULL) {
+                   json_object_get(file.json, "tape") != NULL &&
+                   !is_foreign(generator, file.json) &&
+                   strcmp(about(file.json, ABOUT_INPUTS), LIFTED) != 0) {
             status = status_worse(status, replay(&file));
         }
         json_decref(file.json);
-        text_file_release(file.path); /* this command may write a file of that name */
     }
+    generator->saved_or_null = &saved->summary;
     return status;
 }
 
@@ -178,20 +252,13 @@ void saved_join(struct text_pool *texts, const struct saved *saved, struct repor
 {
     struct report_violation *all =
         text_memory(texts, run->violation_count + saved->violation_count + 1, sizeof *all);
-    const size_t found = run->violation_count;
-    for (size_t i = 0; i < found; i++) {
+    for (size_t i = 0; i < run->violation_count; i++) {
         all[i] = run->violations[i];
     }
     run->violations = all;
     for (size_t i = 0; i < saved->violation_count; i++) {
-        bool is_found = false;
-        for (size_t k = 0; k < found; k++) {
-            is_found |= strcmp(all[k].oracles[0], saved->violations[i].oracles[0]) == 0;
-        }
-        if (!is_found) {
-            all[run->violation_count++] = saved->violations[i];
-            run->verdict = REPORT_FAILS;
-            run->as_expected = false;
-        }
+        all[run->violation_count++] = saved->violations[i];
+        run->verdict = REPORT_FAILS;
+        run->as_expected = false;
     }
 }

@@ -6,7 +6,7 @@
 #include "scenarios/src/run/sweep/summary.h"
 
 struct saved {
-    struct summary summary; /* of the runs that fail again */
+    struct summary summary; /* of the runs that fail again; its findings are the violations */
     struct report_violation *violations;
     size_t violation_count;
     const char **cautions; /* about files that neither pass nor count as a failure */
@@ -18,13 +18,16 @@ struct saved {
 void saved_stamp(struct generator *generator,
                  json_t *scenario,
                  const char *settings,
-                 uint64_t seed);
+                 const struct summary_finding *finding);
+
+/* Whether a check of another sink saved this file. Two sinks may have one name. */
+bool saved_is_foreign(struct generator *generator, const char *path);
 
 /* A failure counts only if it was saved with the present flags and contract, because another may lie
  * outside the present conditions. Any status other than STATUS_OK comes with a line on standard error. */
 MUST_USE enum status saved_replay(struct generator *generator, struct saved *saved);
 
-/* Add the violations of oracles that the sweep did not break, and change its verdict accordingly. */
+/* Add the violations to those of the sweep, and change its verdict accordingly. */
 void saved_join(struct text_pool *texts, const struct saved *saved, struct report_run *run);
 
 #endif

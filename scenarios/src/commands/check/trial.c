@@ -62,6 +62,7 @@ run_steered(struct generator *generator, const struct sweep_options *plan, struc
         part.shard = (struct shard){.index = 1, .count = 1};
         part.duration = 0;
         part.stop_oracles = UINT64_C(1) << SUMMARY_ORACLE_HANG;
+        part.patience = 0;
         part.progress_or_null = NULL;
     }
     struct sweep *pilot = memory_take(sizeof *pilot);
@@ -81,11 +82,10 @@ run_steered(struct generator *generator, const struct sweep_options *plan, struc
         part.seeds.first = STEERING_PILOT_SEEDS + 1;
         part.duration -= plan->duration > 0 ? spent : 0;
         part.done_before = STEERING_PILOT_SEEDS;
+        part.before_or_null = &pilot->summary;
     }
     error = sweep_run(&part, sweep);
     if (is_part) {
-        summary_join(&pilot->summary, &sweep->summary);
-        sweep->summary = pilot->summary;
         sweep->last_seed = sweep->seeds_taken > 0 ? sweep->last_seed : pilot->last_seed;
         sweep->seeds_taken += pilot->seeds_taken;
         sweep->elapsed_ms += pilot->elapsed_ms;
@@ -96,7 +96,7 @@ run_steered(struct generator *generator, const struct sweep_options *plan, struc
 
 enum status trial_run(struct generator *generator,
                       struct seed_range seeds,
-                      uint64_t stop_oracles,
+                      struct trial_end end,
                       struct sweep *sweep,
                       struct report_run *run)
 {
@@ -113,7 +113,9 @@ enum status trial_run(struct generator *generator,
         .jobs = options->jobs,
         .duration = options->duration,
         .hang_after = options->hang_after,
-        .stop_oracles = stop_oracles,
+        .stop_oracles = end.stop_oracles,
+        .accepted_or_null = &generator->accepted,
+        .patience = end.patience,
         .progress_or_null = &progress,
     };
     const uint64_t count = shard_seed_count(plan.shard, plan.seeds);
@@ -140,6 +142,27 @@ enum status trial_run(struct generator *generator,
     return STATUS_OK;
 }
 
+static void
+list_accepted(struct generator *generator, const struct summary *summary, struct report_run *run)
+{
+    const struct accepted *accepted = &generator->accepted;
+    struct report_accepted *list =
+        text_memory(&generator->session->texts, accepted->count + 1, sizeof *list);
+    for (uint32_t i = 0; i < accepted->count; i++) {
+        list[i] = (struct report_accepted){
+            .cause = accepted->entries[i].cause,
+            .reason = accepted->entries[i].reason,
+            .runs = summary->accepted[i].runs,
+            .first_seed = summary->accepted[i].first_seed,
+        };
+        if (list[i].runs == 0 && generator->saved_or_null != NULL) {
+            list[i].first_seed = generator->saved_or_null->accepted[i].first_seed;
+        }
+    }
+    run->accepted = list;
+    run->accepted_count = accepted->count;
+}
+
 void trial_record(struct generator *generator,
                   const struct sweep *sweep,
                   const char *seeds,
@@ -161,4 +184,5 @@ void trial_record(struct generator *generator,
     };
     judge(generator, sweep, run);
     survey_fill(generator, &sweep->summary, run);
+    list_accepted(generator, &sweep->summary, run);
 }

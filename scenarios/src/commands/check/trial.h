@@ -8,11 +8,17 @@
 /* The seeds of --seeds, or else the default budget divided by `fraction`. */
 struct seed_range trial_seeds(const struct generator *generator, uint32_t fraction);
 
-/* Run the seeds until one breaks one of `stop_oracles`, and judge the result. The violations of the
+/* When a sweep ends before its last seed; see sweep_options. */
+struct trial_end {
+    uint64_t stop_oracles;
+    uint64_t patience;
+};
+
+/* Run the seeds, and judge the result. The violations of the
  * record are left to findings_collect. STATUS_OK, or STATUS_INTERNAL with a line on standard error. */
 MUST_USE enum status trial_run(struct generator *generator,
                                struct seed_range seeds,
-                               uint64_t stop_oracles,
+                               struct trial_end end,
                                struct sweep *sweep,
                                struct report_run *run);
 

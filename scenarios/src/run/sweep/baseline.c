@@ -52,6 +52,7 @@ read_violation(struct json_input *input, json_t *json, struct report_violation *
         json_object_get(json, "seed") == NULL ? 0 : json_input_number(input, json, "seed");
     violation->tape = json_input_text(input, json, "tape");
     violation->message = json_input_text(input, json, "message");
+    run_record_cause(input, json, violation);
     if (violation->oracle_count == 0) {
         json_input_complain(input, "oracles", "at least one name");
     }
@@ -147,6 +148,25 @@ static bool is_of_check(const struct old_run *old)
     return strncmp(old->scenario, "check/", strlen("check/")) == 0;
 }
 
+static bool names_oracle(const struct report_violation *violation, const char *oracle)
+{
+    for (size_t i = 0; i < violation->oracle_count; i++) {
+        if (strcmp(violation->oracles[i], oracle) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A check of 0.4.0 or earlier has no causes, and names each failing run after one of its oracles. */
+static bool is_alike_in_check(const struct report_violation *a, const struct report_violation *b)
+{
+    if (a->cause_or_null != NULL && b->cause_or_null != NULL) {
+        return strcmp(a->cause_or_null, b->cause_or_null) == 0;
+    }
+    return names_oracle(a, b->oracles[0]) || names_oracle(b, a->oracles[0]);
+}
+
 /* Its place in a list, or the list's length. */
 static size_t find_alike(const struct old_run *old,
                          const struct report_violation *wanted,
@@ -165,7 +185,7 @@ static size_t find_alike(const struct old_run *old,
             run_record_subject_kind(wanted->subject) == run_record_subject_kind(list[i].subject);
         const bool is_same_run = wanted->seed != 0 && wanted->seed == list[i].seed && is_same_kind;
         if (is_of_check(old) && old->inputs_or_null != NULL
-                ? is_same_kind /* is_worse looks for a second bug of that kind */
+                ? is_alike_in_check(wanted, &list[i])
                 : strcmp(left, right) == 0 || (old->inputs_or_null == NULL && is_same_run)) {
             break;
         }
@@ -173,15 +193,32 @@ static size_t find_alike(const struct old_run *old,
     return i;
 }
 
+/* Whether a check of 0.4.0 or earlier had findings. A crash or hang has no cause in any release. */
+static bool lacks_causes(const struct old_run *old)
+{
+    for (size_t i = 0; i < old->violation_count && is_of_check(old); i++) {
+        uint8_t oracle = 0;
+        if (old->violations[i].cause_or_null == NULL &&
+            (summary_oracle_parse(old->violations[i].oracles[0], &oracle) != ERR_OK ||
+             oracle < SUMMARY_ORACLE_CRASH)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool was_known(const struct baseline *baseline,
                       const struct report_run *run,
                       const struct report_violation *violation)
 {
+    uint8_t oracle = 0;
+    const bool has_oracle = summary_oracle_parse(violation->oracles[0], &oracle) == ERR_OK;
     for (size_t i = 0; i < baseline->run_count; i++) {
         const struct old_run *old = &baseline->runs[i];
         if (is_of(old, run) && !is_as_expected(old) &&
-            find_alike(old, violation, old->violations, old->violation_count) <
-                old->violation_count) {
+            (find_alike(old, violation, old->violations, old->violation_count) <
+                 old->violation_count ||
+             (lacks_causes(old) && has_oracle && old->violating_by[oracle] > 0))) {
             return true;
         }
     }
@@ -217,24 +254,52 @@ static bool has_risen(struct text_pool *texts,
     return report_baseline_share_rose(before, old->runs, now, run->runs);
 }
 
-/* A sweep reports only the first failure of each oracle, so a new bug can hide behind a known one.
- * It shows in the number of runs that fail. */
-static bool is_worse(struct baseline *baseline, const struct report_run *run, const char *name)
+/* In how many runs a finding occurred then and now. */
+struct frequency {
+    const char *name; /* of its cause, or else its oracle */
+    uint64_t before;
+    uint64_t now;
+};
+
+static struct frequency frequency_of(const struct old_run *old,
+                                     const struct report_run *run,
+                                     const struct report_violation *violation)
+{
+    const size_t place = find_alike(old, violation, old->violations, old->violation_count);
+    if (violation->cause_or_null != NULL && place < old->violation_count &&
+        old->violations[place].cause_or_null != NULL) {
+        return (struct frequency){
+            violation->cause_or_null, old->violations[place].runs, violation->runs};
+    }
+    struct frequency frequency = {.name = violation->oracles[0]};
+    uint8_t oracle = 0;
+    if (summary_oracle_parse(frequency.name, &oracle) == ERR_OK) {
+        frequency.before = old->violating_by[oracle];
+    }
+    for (size_t i = 0; i < run->violating_by_count; i++) {
+        frequency.now +=
+            strcmp(run->violating_by[i].name, frequency.name) == 0 ? run->violating_by[i].count : 0;
+    }
+    return frequency;
+}
+
+/* A new bug that looks like a known one shows in the number of runs that fail. */
+static bool is_worse(struct baseline *baseline,
+                     const struct report_run *run,
+                     const struct report_violation *violation)
 {
     struct text_pool *texts = &baseline->session->texts;
     struct report_baseline *record = &baseline->record;
-    uint8_t oracle = 0;
-    uint64_t now = 0;
-    if (run->inputs_or_null == NULL || summary_oracle_parse(name, &oracle) != ERR_OK) {
+    if (run->inputs_or_null == NULL) {
         return false;
-    }
-    for (size_t i = 0; i < run->violating_by_count; i++) {
-        now += strcmp(run->violating_by[i].name, name) == 0 ? run->violating_by[i].count : 0;
     }
     for (const struct old_run *old = baseline->runs; old < baseline->runs + baseline->run_count;
          old++) {
-        if (!is_of(old, run) || old->inputs_or_null == NULL ||
-            !has_risen(texts, old, run, old->violating_by[oracle], now)) {
+        if (!is_of(old, run) || old->inputs_or_null == NULL) {
+            continue;
+        }
+        const struct frequency frequency = frequency_of(old, run, violation);
+        if (!has_risen(texts, old, run, frequency.before, frequency.now)) {
             continue;
         }
         const char **worse = text_memory(texts, record->worse_count + 1, sizeof *worse);
@@ -245,10 +310,10 @@ static bool is_worse(struct baseline *baseline, const struct report_run *run, co
                                                    "%s, %s: %" PRIu64 " of %" PRIu64
                                                    " runs fail; before, %" PRIu64 " of %" PRIu64,
                                                    run->scenario,
-                                                   name,
-                                                   now,
+                                                   frequency.name,
+                                                   frequency.now,
                                                    run->runs,
-                                                   old->violating_by[oracle],
+                                                   frequency.before,
                                                    old->runs);
         record->worse = worse;
         return true;
@@ -264,7 +329,7 @@ static void mark(struct baseline *baseline, struct report_run *run)
     for (size_t i = 0; i < run->violation_count; i++) {
         marked[i] = run->violations[i];
         marked[i].novelty =
-            was_known(baseline, run, &marked[i]) && !is_worse(baseline, run, marked[i].oracles[0])
+            was_known(baseline, run, &marked[i]) && !is_worse(baseline, run, &marked[i])
                 ? REPORT_NOVELTY_KNOWN
                 : REPORT_NOVELTY_NEW;
         baseline->record.new_count += marked[i].novelty == REPORT_NOVELTY_NEW ? 1 : 0;
@@ -349,6 +414,16 @@ static struct report_old_failure *add_old(struct baseline *baseline, const struc
     return failure;
 }
 
+static bool is_accepted_now(const struct report_run *run, const struct report_violation *old)
+{
+    for (size_t i = 0; i < run->accepted_count && old->cause_or_null != NULL; i++) {
+        if (run->accepted[i].runs > 0 && strcmp(run->accepted[i].cause, old->cause_or_null) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void follow_violations(struct baseline *baseline,
                               const struct scenario *scenario,
                               const struct old_run *old,
@@ -360,10 +435,14 @@ static void follow_violations(struct baseline *baseline,
         failure->oracle = violation->oracles[0];
         failure->subject = violation->subject;
         failure->message = violation->message;
+        failure->cause_or_null = violation->cause_or_null;
         failure->is_there = find_alike(old, violation, run->violations, run->violation_count) <
                             run->violation_count;
         failure->why = "found again";
-        if (!failure->is_there && scenario == NULL) {
+        if (is_accepted_now(run, violation)) {
+            failure->is_there = true;
+            failure->why = "found again, and accepted";
+        } else if (!failure->is_there && scenario == NULL) {
             failure->why = "no seed found it";
         } else if (!failure->is_there) {
             failure->is_there = look_again(scenario, violation, &failure->why);
@@ -400,6 +479,7 @@ void baseline_compare(struct baseline *baseline,
         if (is_as_expected(old)) {
             continue;
         }
+        baseline->record.lacks_causes |= lacks_causes(old);
         follow_violations(baseline, scenario, old, run);
         if (verdict_speaks(old->violation_count, old->verdict)) {
             follow_verdict(baseline, old, run);

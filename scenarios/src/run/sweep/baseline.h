@@ -1,6 +1,6 @@
 /* An earlier run's results, read from its JSON: what of the failures found now is new, and what of the
- * ones known then is still there. A failure is known by its fingerprint (reports/failure.h). One that no
- * seed found again is looked for where it was: its tape is run. */
+ * ones known then is still there. A failure of a check is known by its cause, any other by its fingerprint
+ * (reports/failure.h). One that no seed found again is looked for where it was: its tape is run. */
 #ifndef SCENARIOS_SRC_RUN_SWEEP_BASELINE_H
 #define SCENARIOS_SRC_RUN_SWEEP_BASELINE_H
 

@@ -121,6 +121,7 @@ static struct culprit culprit_of(const struct examination *examination)
         .subject_kind = finding->subject_kind,
         .subject =
             examination->collector->options->any_record ? CULPRIT_ANY_RECORD : finding->subject,
+        .cause_or_null = finding->cause[0] != '\0' ? finding->cause : NULL,
     };
 }
 
@@ -161,8 +162,7 @@ static void explain(const struct examination *examination)
 {
     struct slot *slot = examination->slot;
     const struct culprit culprit = culprit_of(examination);
-    const struct finding *found =
-        culprit_find(&culprit, reproducer_result(examination->reproducer));
+    const struct finding *found = reproducer_find(examination->reproducer, &culprit);
     const struct world *world = reproducer_world(examination->reproducer);
     struct byte_writer writer;
     byte_writer_init(&writer, (uint8_t *)slot->decisive, sizeof slot->decisive - 1);
@@ -515,6 +515,10 @@ static void take(void *context, const void *memory)
         violation->class_or_null = finding_class_heading(slot->class);
     }
     violation->story_decisive = slot->story_decisive;
+    if (finding->cause[0] != '\0') {
+        violation->cause_or_null = text_copy(texts, bytes_of_text(finding->cause));
+        violation->severity = finding->severity;
+    }
     if (collector->options->explored_or_null != NULL) {
         violation->seed = 0;
         violation->run_or_null = stem_of_run(texts, collector, finding);

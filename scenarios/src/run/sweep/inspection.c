@@ -183,7 +183,7 @@ void inspection_add(struct session *session,
                     struct report_violation *violation)
 {
     struct text_pool *texts = &session->texts;
-    const struct finding *finding = culprit_find(culprit, reproducer_result(reproducer));
+    const struct finding *finding = reproducer_find(reproducer, culprit);
     if (finding == NULL) {
         return;
     }

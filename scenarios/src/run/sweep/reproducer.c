@@ -34,6 +34,9 @@ struct reproducer {
     bool is_scheduled;
     uint32_t done;       /* runs that the process of its own has made */
     uint64_t digests[2]; /* of these */
+    bool is_traced;      /* the last run kept its journal and all its violations */
+    struct causes causes;
+    struct judge_log violations;
 };
 
 static struct reproducer *create(const struct scenario *scenario, void *take(size_t size))
@@ -117,6 +120,9 @@ const struct result *reproducer_run(struct reproducer *reproducer,
     struct run_request made = *request;
     reproducer->runner.world = NULL;
     reproducer->transcript_or_null = NULL;
+    reproducer->is_traced = made.keep_trace;
+    reproducer->causes.count = 0;
+    made.violations_or_null = made.keep_trace ? &reproducer->violations : NULL;
     if (made.keep_trace && reproducer->details_or_null != NULL) {
         reproducer->transcript_or_null =
             transcript_init(reproducer->details_or_null, scenario->config.job.log);
@@ -135,6 +141,30 @@ const struct result *reproducer_run(struct reproducer *reproducer,
     }
     runner_run(&reproducer->runner, &scenario->config, &made, &reproducer->result);
     return &reproducer->result;
+}
+
+const struct result *reproducer_run_for_causes(struct reproducer *reproducer,
+                                               const struct run_request *request)
+{
+    struct run_request made = *request;
+    made.keep_trace = made.keep_trace || reproducer->scenario->config.job.host_or_null != NULL;
+    reproducer_keep_details(reproducer);
+    return reproducer_run(reproducer, &made);
+}
+
+const struct causes *reproducer_causes(struct reproducer *reproducer,
+                                       const struct run_request *request)
+{
+    if (reproducer->result.finding_count > 0 && !reproducer->is_traced) {
+        struct run_request traced = *request;
+        traced.keep_trace = true;
+        (void)reproducer_run_for_causes(reproducer, &traced);
+    }
+    if (reproducer->result.finding_count > 0 && reproducer->causes.count == 0) {
+        const struct traced_run run = reproducer_traced(reproducer, NULL);
+        causes_find(&run, &reproducer->result, &reproducer->causes);
+    }
+    return &reproducer->causes;
 }
 
 uint32_t reproducer_deviations(struct reproducer *reproducer,
@@ -356,6 +386,27 @@ const struct finding *culprit_find(const struct culprit *culprit, const struct r
     return NULL;
 }
 
+const struct finding *reproducer_find(const struct reproducer *reproducer,
+                                      const struct culprit *culprit)
+{
+    if (culprit->cause_or_null == NULL) {
+        return culprit_find(culprit, &reproducer->result);
+    }
+    const struct cause *cause = causes_get(&reproducer->causes, culprit->cause_or_null);
+    return cause != NULL && cause->violation.oracle == culprit->oracle ? &cause->violation.finding
+                                                                       : NULL;
+}
+
+static bool breaks(const struct result *result, uint8_t oracle)
+{
+    for (uint32_t i = 0; i < result->finding_count; i++) {
+        if (result->findings[i].oracle == oracle) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool reproducer_shows(struct reproducer *reproducer,
                       const struct run_request *request,
                       const struct culprit *culprit,
@@ -368,5 +419,10 @@ bool reproducer_shows(struct reproducer *reproducer,
         return end ==
                (culprit->oracle == SUMMARY_ORACLE_HANG ? REPRODUCER_HUNG : REPRODUCER_CRASHED);
     }
-    return culprit_find(culprit, reproducer_run(reproducer, request)) != NULL;
+    if (culprit->cause_or_null == NULL) {
+        (void)reproducer_run(reproducer, request);
+    } else if (breaks(reproducer_run_for_causes(reproducer, request), culprit->oracle)) {
+        (void)reproducer_causes(reproducer, request);
+    }
+    return reproducer_find(reproducer, culprit) != NULL;
 }

@@ -4,6 +4,7 @@
 #define SCENARIOS_SRC_RUN_SWEEP_REPRODUCER_H
 
 #include "scenarios/src/base/text.h"
+#include "scenarios/src/run/story/cause.h"
 #include "scenarios/src/run/story/transcript.h"
 #include "scenarios/src/setup/load/scenario.h"
 #include "sim/search/pct.h"
@@ -34,6 +35,16 @@ struct run_request reproducer_tape_request(const struct tape *tape);
  * policy says. */
 const struct result *reproducer_run(struct reproducer *reproducer,
                                     const struct run_request *request);
+
+/* The same for a run whose causes may be asked for. A hosted sink's run keeps its trace, which costs
+ * little beside it. */
+const struct result *reproducer_run_for_causes(struct reproducer *reproducer,
+                                               const struct run_request *request);
+
+/* The causes of the last run, which this request made; they stand until the next run. A failing run
+ * without a trace is made again to get one, and has no causes if it then passes. */
+const struct causes *reproducer_causes(struct reproducer *reproducer,
+                                       const struct run_request *request);
 
 /* Run a tape in this process and list its single deviations from a draw on, as deviations_list
  * (sim/search/deviation.h) does. */
@@ -86,6 +97,7 @@ struct culprit {
     uint8_t subject_kind;
     uint64_t subject; /* must be the same for records; what else a name stands for changes with the
                          attempt that made it */
+    const char *cause_or_null; /* its id; any subject will then do */
 };
 
 /* The culprit of a finding. */
@@ -100,7 +112,11 @@ bool reproducer_shows(struct reproducer *reproducer,
                       const struct culprit *culprit,
                       nanos hang_after);
 
-/* The finding that is the culprit's, or NULL. */
+/* After reproducer_shows: the violation that is the culprit's, or NULL. */
+const struct finding *reproducer_find(const struct reproducer *reproducer,
+                                      const struct culprit *culprit);
+
+/* The same for a culprit without a cause. */
 const struct finding *culprit_find(const struct culprit *culprit, const struct result *result);
 
 #endif

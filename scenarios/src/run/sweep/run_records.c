@@ -78,6 +78,58 @@ run_record_sources(struct json_input *input, json_t *object, const char *key, si
     return sources;
 }
 
+void run_record_cause(struct json_input *input, json_t *object, struct report_violation *violation)
+{
+    violation->cause_or_null = optional_text(input, object, "finding");
+    if (violation->cause_or_null == NULL) {
+        return;
+    }
+    const uint64_t severity = json_input_number(input, object, "severity");
+    violation->severity = (uint32_t)severity;
+    violation->runs = json_input_number(input, object, "runs");
+    if (violation->cause_or_null[0] == '\0' || strlen(violation->cause_or_null) >= CAUSE_ID_SIZE) {
+        json_input_complain(input, "finding", "the id of a finding");
+    } else if (severity > SEVERITY_OTHER) {
+        json_input_complain(input, "severity", "a severity of this version");
+    }
+}
+
+void run_record_accepted(struct json_input *input,
+                         json_t *object,
+                         struct summary *summary,
+                         struct report_run *run)
+{
+    if (json_object_get(object, "accepted") == NULL) {
+        return;
+    }
+    json_t *list = json_input_list(input, object, "accepted");
+    summary->accepted_runs = json_input_number(input, object, "accepted_runs");
+    summary->cut_short = json_input_number(input, object, "cut_short");
+    struct report_accepted *all =
+        text_memory(input->texts, run->accepted_count + json_array_size(list) + 1, sizeof *all);
+    for (size_t i = 0; i < run->accepted_count; i++) {
+        all[i] = run->accepted[i];
+    }
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        json_t *item = json_array_get(list, i);
+        const char *cause = json_input_text(input, item, "finding");
+        const uint64_t runs = json_input_number(input, item, "runs");
+        const uint64_t seed = json_input_number(input, item, "first_seed");
+        size_t at = 0;
+        while (at < run->accepted_count && strcmp(all[at].cause, cause) != 0) {
+            at++;
+        }
+        run->accepted_count += at == run->accepted_count ? 1 : 0;
+        all[at].cause = cause;
+        all[at].reason = json_input_text(input, item, "reason");
+        if (all[at].runs == 0 || (runs > 0 && seed < all[at].first_seed)) {
+            all[at].first_seed = seed;
+        }
+        all[at].runs += runs;
+    }
+    run->accepted = all;
+}
+
 void run_record_violation(struct json_input *input,
                           json_t *object,
                           json_t *detail,
@@ -89,6 +141,9 @@ void run_record_violation(struct json_input *input,
     violation->tape = json_input_text(input, object, "tape");
     violation->deviations = (uint32_t)json_input_number(input, object, "deviations");
     violation->message = json_input_text(input, object, "message");
+    run_record_cause(input, object, violation);
+    violation->known = optional_texts(input, detail, "known_bug", &violation->known_count);
+    violation->accept_or_null = optional_text(input, detail, "accept");
     violation->decisive = json_input_text(input, detail, "decisive");
     violation->command = json_input_text(input, detail, "command");
     violation->deviations_found = (uint32_t)json_input_number(input, detail, "deviations_found");

@@ -22,6 +22,15 @@ void run_record_violation(struct json_input *input,
                           json_t *detail,
                           struct report_violation *violation);
 
+/* The id, severity and runs of a violation's cause, which results up to 0.4.0 lack. */
+void run_record_cause(struct json_input *input, json_t *object, struct report_violation *violation);
+
+/* Add the accepted findings of a shard to those of the others, and its counts to its summary. */
+void run_record_accepted(struct json_input *input,
+                         json_t *object,
+                         struct summary *summary,
+                         struct report_run *run);
+
 /* Add to *summary in how many runs each fault kind of the list fired. A bit for each kind listed. */
 uint32_t run_record_kinds(struct json_input *input, json_t *list, struct summary *summary);
 

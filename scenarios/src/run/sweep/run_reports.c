@@ -56,8 +56,7 @@ static void make_plain(char *path)
     path[used] = '\0';
 }
 
-/* Without the current folder before it, so that it means the same in another clone. */
-static const char *path_from_here(struct text_pool *texts, const char *path)
+const char *run_reports_path(struct text_pool *texts, const char *path)
 {
     char *whole = text_format(texts, "%s", path_whole(texts, path));
     const char *here = path_whole(texts, "");
@@ -85,7 +84,8 @@ void run_reports_describe(struct session *session,
     }
     run->oracles = oracles;
     run->inputs_or_null = inputs_of(session, scenario);
-    run->file = scenario_find(word, path, sizeof path) ? path_from_here(&session->texts, path) : "";
+    run->file =
+        scenario_find(word, path, sizeof path) ? run_reports_path(&session->texts, path) : "";
 }
 
 /* --- writing ----------------------------------------------------------------------------------- */

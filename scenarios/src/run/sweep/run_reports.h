@@ -25,4 +25,7 @@ MUST_USE enum status run_reports_write_claims(const struct options *options,
                                               const struct report_claim *claims,
                                               size_t count);
 
+/* A path without the current folder before it, so that it means the same in another clone. */
+const char *run_reports_path(struct text_pool *texts, const char *path);
+
 #endif

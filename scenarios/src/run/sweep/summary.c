@@ -34,44 +34,101 @@ void summary_marks_of(const struct run_config *config, struct summary_marks *mar
 
 static bool is_same_place(const struct summary_finding *a, const struct summary_finding *b)
 {
-    return a->oracle == b->oracle && a->subject_kind == b->subject_kind;
+    return strcmp(a->cause, b->cause) == 0 &&
+           (a->cause[0] != '\0' || (a->oracle == b->oracle && a->subject_kind == b->subject_kind));
+}
+
+static uint32_t place_of(const struct summary *summary, const struct summary_finding *finding)
+{
+    uint32_t place = 0;
+    while (place < summary->finding_count && !is_same_place(&summary->findings[place], finding)) {
+        place++;
+    }
+    return place;
+}
+
+bool summary_has(const struct summary *summary, const struct summary_finding *finding)
+{
+    return place_of(summary, finding) < summary->finding_count;
 }
 
 /* Keep a finding if it is the first of its kind or its seed is lower than what is kept. */
 static void keep(struct summary *summary, const struct summary_finding *finding)
 {
-    for (uint32_t i = 0; i < summary->finding_count; i++) {
-        struct summary_finding *kept = &summary->findings[i];
-        if (is_same_place(kept, finding)) {
-            if (finding->seed < kept->seed) {
-                *kept = *finding;
-            }
-            return;
-        }
-    }
-    if (summary->finding_count < SUMMARY_FINDING_MAX) {
+    const uint32_t place = place_of(summary, finding);
+    if (place < summary->finding_count) {
+        struct summary_finding *kept = &summary->findings[place];
+        const uint64_t runs = kept->runs + finding->runs;
+        *kept = finding->seed < kept->seed ? *finding : *kept;
+        kept->runs = runs;
+    } else if (place < SUMMARY_FINDING_MAX) {
         summary->findings[summary->finding_count++] = *finding;
     }
 }
 
-static void
-add_findings(struct summary *summary, uint64_t seed, uint64_t oracles, const struct result *result)
+static struct summary_finding
+finding_of(uint64_t seed, uint64_t oracles, const struct result_finding *found)
 {
-    for (uint32_t i = 0; i < result->finding_count; i++) {
-        const struct result_finding *found = &result->findings[i];
-        summary->violating_by[found->oracle]++;
-        struct summary_finding finding = {
-            .seed = seed,
-            .oracles = oracles,
-            .subject = found->finding.subject,
-            .oracle = found->oracle,
-            .subject_kind = found->finding.subject_kind,
-            .class = found->finding.class,
-        };
-        memcpy(finding.message, found->finding.message, sizeof finding.message);
-        finding.message[sizeof finding.message - 1] = '\0';
-        keep(summary, &finding);
+    struct summary_finding finding = {
+        .seed = seed,
+        .oracles = oracles,
+        .subject = found->finding.subject,
+        .oracle = found->oracle,
+        .subject_kind = found->finding.subject_kind,
+        .class = found->finding.class,
+    };
+    memcpy(finding.message, found->finding.message, sizeof finding.message);
+    finding.message[sizeof finding.message - 1] = '\0';
+    return finding;
+}
+
+struct summary_finding summary_finding_of(uint64_t seed, const struct cause *cause)
+{
+    struct summary_finding finding = finding_of(seed, cause->oracles, &cause->violation);
+    memcpy(finding.cause, cause->id, sizeof finding.cause);
+    finding.severity = (uint8_t)cause->severity;
+    finding.runs = 1;
+    return finding;
+}
+
+void summary_add_violation(struct summary *summary,
+                           uint64_t seed,
+                           uint64_t oracles,
+                           const struct result_finding *found)
+{
+    const struct summary_finding finding = finding_of(seed, oracles, found);
+    keep(summary, &finding);
+}
+
+static void join_accepted(struct summary_accepted *accepted, struct summary_accepted later)
+{
+    accepted->first_seed = accepted->runs == 0 ? later.first_seed : accepted->first_seed;
+    accepted->runs += later.runs;
+}
+
+uint64_t summary_add_causes(struct summary *summary,
+                            uint64_t seed,
+                            enum run_end end,
+                            const struct causes *causes,
+                            const struct accepted *accepted)
+{
+    uint64_t broken = 0;
+    for (uint32_t i = 0; i < causes->count; i++) {
+        const uint32_t entry = accepted_find(accepted, causes->list[i].id);
+        if (entry < accepted->count) {
+            join_accepted(&summary->accepted[entry], (struct summary_accepted){1, seed});
+        } else {
+            const struct summary_finding finding = summary_finding_of(seed, &causes->list[i]);
+            keep(summary, &finding);
+            broken |= finding.oracles;
+        }
     }
+    summary->broken_by_causes |= broken;
+    if (causes->count > 0 && causes->count < CAUSES_MAX && broken == 0) {
+        summary->accepted_runs++;
+        summary->cut_short += end != RUN_END_COMPLETE ? 1 : 0;
+    }
+    return broken;
 }
 
 static void add_counted(struct summary *summary, uint64_t seed, const struct result *result)
@@ -116,16 +173,17 @@ static void count_limit(struct summary *summary, uint64_t seed, const char *mess
     summary->limited++;
 }
 
-uint64_t summary_add(struct summary *summary, uint64_t seed, const struct result *result)
+void summary_add_counts(struct summary *summary, uint64_t seed, const struct result *result)
 {
-    const uint64_t oracles = broken_oracles(result);
     summary->runs++;
     summary->events += result->events;
     summary->digest += digest_fold(digest_fold(0, seed), result->digest);
     switch ((enum run_verdict)result->verdict) {
     case RUN_VIOLATION:
         summary->violating++;
-        add_findings(summary, seed, oracles, result);
+        for (uint32_t i = 0; i < result->finding_count; i++) {
+            summary->violating_by[result->findings[i].oracle]++;
+        }
         add_counted(summary, seed, result);
         break;
     case RUN_OK:
@@ -141,6 +199,15 @@ uint64_t summary_add(struct summary *summary, uint64_t seed, const struct result
         summary->refused++;
         copy_message(summary->refusal, result->message);
         break;
+    }
+}
+
+uint64_t summary_add(struct summary *summary, uint64_t seed, const struct result *result)
+{
+    const uint64_t oracles = broken_oracles(result);
+    summary_add_counts(summary, seed, result);
+    for (uint32_t i = 0; i < result->finding_count; i++) {
+        summary_add_violation(summary, seed, oracles, &result->findings[i]);
     }
     return oracles;
 }
@@ -255,6 +322,12 @@ void summary_join(struct summary *summary, const struct summary *later)
     behaviour_join(&summary->behaviour, &later->behaviour);
     copy_message(summary->limit, later->limit);
     copy_message(summary->refusal, later->refusal);
+    summary->accepted_runs += later->accepted_runs;
+    summary->cut_short += later->cut_short;
+    summary->broken_by_causes |= later->broken_by_causes;
+    for (uint32_t i = 0; i < ACCEPTED_MAX; i++) {
+        join_accepted(&summary->accepted[i], later->accepted[i]);
+    }
     for (uint32_t i = 0; i < later->finding_count; i++) {
         keep(summary, &later->findings[i]);
     }
@@ -277,7 +350,7 @@ bool summary_breaks(const struct summary *summary, uint64_t oracles)
             return true;
         }
     }
-    return false;
+    return (summary->broken_by_causes & oracles) != 0;
 }
 
 const char *summary_oracle_name(uint8_t oracle)
@@ -610,6 +683,9 @@ static void judge_substance(struct judgement *judgement, struct report_run *run)
                    "any run: none falls into this shard or range, so there is no verdict");
     } else if (run->idle == summary->counted && summary->limited == 0) {
         fall_short(judgement, "a run in which a record is written: nothing was checked");
+    } else if (summary->cut_short * 10 > summary->counted * 9) {
+        fall_short(judgement,
+                   "runs that finish: accepted findings cut more than nine in ten short");
     }
 }
 
@@ -743,6 +819,8 @@ void summary_judge(const struct summary *summary,
     run->digest = summary->digest;
     run->budget = demand->budget;
     run->violating = summary->violating;
+    run->accepted_runs = summary->accepted_runs;
+    run->cut_short = summary->cut_short;
     run->vacuous = summary->vacuous;
     run->refused = summary->refused;
     run->limited = summary->limited;

@@ -7,6 +7,8 @@
 #include "reports/records.h"
 #include "scenarios/src/base/status.h"
 #include "scenarios/src/base/text.h"
+#include "scenarios/src/run/story/cause.h"
+#include "scenarios/src/run/sweep/accepted.h"
 #include "scenarios/src/run/sweep/behaviour.h"
 #include "scenarios/src/setup/load/scenario.h"
 
@@ -28,15 +30,25 @@
 #define KIND_RUNS       100
 #define KIND_RUNS_SHARE 100
 
-/* The first violation of an oracle on a kind of subject: at the lowest seed. */
+/* The violation at the lowest seed that has a cause. Where causes are not looked for, and for a crash or
+ * hang, it is that of an oracle on a kind of subject. */
 struct summary_finding {
     uint64_t seed;
-    uint64_t oracles; /* bit per oracle that the same run broke */
+    uint64_t oracles; /* bit per oracle that the same run broke, with this cause if it has one */
     uint64_t subject;
     uint8_t oracle;
     uint8_t subject_kind;
     uint8_t class; /* enum finding_class; none for a crash or hang */
     char message[ORACLE_MESSAGE_SIZE];
+    char cause[CAUSE_ID_SIZE]; /* its id, or empty */
+    uint8_t severity;
+    uint64_t runs; /* with this cause */
+};
+
+/* How often the cause of an entry of the accepted findings occurred. */
+struct summary_accepted {
+    uint64_t runs;
+    uint64_t first_seed;
 };
 
 struct summary {
@@ -64,7 +76,11 @@ struct summary {
     uint64_t limit_seed;
     char limit[ORACLE_MESSAGE_SIZE];
     char refusal[ORACLE_MESSAGE_SIZE];
-    uint32_t finding_count;
+    uint64_t accepted_runs; /* violating, with accepted causes only */
+    uint64_t cut_short;     /* of these, runs in which the job did not finish */
+    struct summary_accepted accepted[ACCEPTED_MAX];
+    uint64_t broken_by_causes; /* bit per oracle that a cause broke which is not accepted */
+    uint32_t finding_count;    /* accepted causes are not among these */
     struct summary_finding findings[SUMMARY_FINDING_MAX];
 };
 
@@ -83,6 +99,26 @@ void summary_marks_of(const struct run_config *config, struct summary_marks *mar
 
 /* Add a run. Returns the bits of the oracles it broke. */
 uint64_t summary_add(struct summary *summary, uint64_t seed, const struct result *result);
+
+/* The same without its findings, which one of the next two functions must add. */
+void summary_add_counts(struct summary *summary, uint64_t seed, const struct result *result);
+
+/* Returns the bits of the oracles that were broken by causes which are not accepted. */
+uint64_t summary_add_causes(struct summary *summary,
+                            uint64_t seed,
+                            enum run_end end,
+                            const struct causes *causes,
+                            const struct accepted *accepted);
+void summary_add_violation(struct summary *summary,
+                           uint64_t seed,
+                           uint64_t oracles,
+                           const struct result_finding *found);
+
+/* The finding of one run with this cause. */
+struct summary_finding summary_finding_of(uint64_t seed, const struct cause *cause);
+
+/* Whether the summary has a finding of the same cause, or else of the same oracle and kind of subject. */
+bool summary_has(const struct summary *summary, const struct summary_finding *finding);
 
 /* Add how far a run went. */
 void summary_add_extent(struct summary *summary,
@@ -110,7 +146,7 @@ void summary_join(struct summary *summary, const struct summary *later);
 const struct summary_finding *summary_leading_finding(const struct summary *summary,
                                                       uint32_t first);
 
-/* Whether any run broke one of these oracles. */
+/* Whether any run broke one of these oracles, other than by an accepted cause. */
 bool summary_breaks(const struct summary *summary, uint64_t oracles);
 
 /* The kinds of the menu that some site can offer here: the profile licenses an outcome of theirs,

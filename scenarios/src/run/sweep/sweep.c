@@ -9,10 +9,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CHUNK_MAX      256u
-#define CHUNKS_PER_JOB 8u
-#define TIMED_CHUNK    32u
-#define HANGS_MAX      8u /* each costs hang_after: enough to be sure of */
+#define CHUNK_MAX       256u
+#define CHUNKS_PER_JOB  8u
+#define TIMED_CHUNK     32u
+#define GOING_ON_CHUNK  4u        /* whatever the jobs, since the sweep may end after any of them */
+#define GOING_ON_EVENTS 20000000u /* after the first finding; a restart loop makes a run long */
+#define HANGS_MAX       8u        /* each costs hang_after: enough to be sure of */
 
 /* What a worker may have at most, so that a sink that eats memory ends itself and not the machine.
  * Sanitizers map far more than they use. */
@@ -39,6 +41,11 @@ struct sweeper {
     struct sweep *sweep;
     uint64_t started_ms;
     uint32_t hangs;
+    uint64_t first_item;   /* of the present pool */
+    uint64_t stop_oracles; /* of the present pool */
+    uint64_t runs_at_new;  /* when the last finding was new */
+    uint64_t events_at_first;
+    bool is_over; /* patience is used up */
 };
 
 static uint64_t seed_of(const struct sweep_options *options, uint64_t item)
@@ -63,21 +70,49 @@ static void note_schedule(struct summary *summary, const struct pct *pct_or_null
     }
 }
 
+/* Returns the bits of the oracles that findings broke which are not accepted. */
+static uint64_t add_by_cause(const struct sweep_options *options,
+                             struct reproducer *reproducer,
+                             const struct run_request *request,
+                             uint64_t seed,
+                             struct summary *summary)
+{
+    const struct result *result = reproducer_result(reproducer);
+    summary_add_counts(summary, seed, result);
+    if (result->finding_count == 0) {
+        return 0;
+    }
+    const struct result_finding first = result->findings[0];
+    const uint64_t digest = result->digest;
+    const struct causes *causes = reproducer_causes(reproducer, request);
+    if (result->digest == digest && causes->count > 0) {
+        const uint64_t broken = summary_add_causes(
+            summary, seed, (enum run_end)result->end, causes, options->accepted_or_null);
+        if (broken != 0 || causes->count < CAUSES_MAX) {
+            return broken;
+        }
+    }
+    /* The run did not repeat, or may have more causes than were listed. Nothing can accept that. */
+    summary_add_violation(summary, seed, UINT64_C(1) << first.oracle, &first);
+    return UINT64_C(1) << first.oracle;
+}
+
 static bool work(void *context, void *state, void *memory, uint64_t item)
 {
     const struct sweeper *sweeper = context;
     const struct sweep_options *options = sweeper->options;
     struct reproducer *reproducer = state;
     struct slot *slot = memory;
-    const uint64_t seed = seed_of(options, item);
+    const uint64_t seed = seed_of(options, sweeper->first_item + item);
+    const bool is_by_cause = options->accepted_or_null != NULL;
     if (options->scenario_of != NULL) {
         reproducer_use(reproducer, options->scenario_of(options->context, seed));
     }
     const struct run_request request =
         options->tape ? reproducer_tape_request(&options->scenario->tape)
                       : reproducer_seed_request(reproducer_scenario(reproducer), seed);
-    const struct result *result = reproducer_run(reproducer, &request);
-    const uint64_t broken = summary_add(&slot->summary, seed, result);
+    const struct result *result = is_by_cause ? reproducer_run_for_causes(reproducer, &request)
+                                              : reproducer_run(reproducer, &request);
     note_schedule(&slot->summary, reproducer_pct(reproducer));
     const struct world *world = reproducer_world(reproducer);
     if (world != NULL) {
@@ -88,7 +123,10 @@ static bool work(void *context, void *state, void *memory, uint64_t item)
     }
     slot->last_digest = result->digest;
     slot->alignment = result->alignment;
-    return (broken & options->stop_oracles) == 0 && !interrupt_is_pending();
+    const uint64_t broken = is_by_cause
+                                ? add_by_cause(options, reproducer, &request, seed, &slot->summary)
+                                : summary_add(&slot->summary, seed, result);
+    return (broken & sweeper->stop_oracles) == 0 && !interrupt_is_pending();
 }
 
 /* Killed without our doing: the system had no memory left for it. */
@@ -101,7 +139,7 @@ static bool lost(void *context, void *memory, uint64_t item, enum workers_loss l
 {
     struct sweeper *sweeper = context;
     struct slot *slot = memory;
-    const uint64_t seed = seed_of(sweeper->options, item);
+    const uint64_t seed = seed_of(sweeper->options, sweeper->first_item + item);
     char message[ORACLE_MESSAGE_SIZE];
     const uint8_t oracle = loss == WORKERS_LOSS_HANG ? SUMMARY_ORACLE_HANG : SUMMARY_ORACLE_CRASH;
     if (is_out_of_memory(loss, detail)) {
@@ -112,14 +150,24 @@ static bool lost(void *context, void *memory, uint64_t item, enum workers_loss l
     summary_loss_message(message, loss == WORKERS_LOSS_HANG, detail, sweeper->options->hang_after);
     summary_add_lost(&slot->summary, seed, oracle, message);
     return sweeper->hangs < HANGS_MAX && !interrupt_is_pending() &&
-           (sweeper->options->stop_oracles >> oracle & 1) == 0;
+           (sweeper->stop_oracles >> oracle & 1) == 0;
 }
 
 static void take(void *context, const void *memory)
 {
     struct sweeper *sweeper = context;
     const struct slot *slot = memory;
-    summary_join(&sweeper->sweep->summary, &slot->summary);
+    struct summary *summary = &sweeper->sweep->summary;
+    const uint32_t known = summary->finding_count;
+    if (sweeper->is_over) {
+        return;
+    }
+    summary_join(summary, &slot->summary);
+    sweeper->runs_at_new = summary->finding_count > known ? summary->runs : sweeper->runs_at_new;
+    sweeper->events_at_first = known == 0 ? summary->events : sweeper->events_at_first;
+    sweeper->is_over = sweeper->options->patience > 0 && summary->finding_count > 0 &&
+                       (summary->runs - sweeper->runs_at_new >= sweeper->options->patience ||
+                        summary->events - sweeper->events_at_first >= GOING_ON_EVENTS);
     sweeper->sweep->last_digest = slot->last_digest;
     sweeper->sweep->alignment = slot->alignment;
     sweeper->sweep->elapsed_ms = wall_milliseconds() - sweeper->started_ms;
@@ -129,14 +177,16 @@ static bool go_on(void *context)
 {
     const struct sweeper *sweeper = context;
     const nanos duration = sweeper->options->duration;
-    return duration == 0 || wall_milliseconds() - sweeper->started_ms < duration / NANOS_PER_MS;
+    return !sweeper->is_over &&
+           (duration == 0 || wall_milliseconds() - sweeper->started_ms < duration / NANOS_PER_MS);
 }
 
 static void tick(void *context, uint64_t done)
 {
     const struct sweeper *sweeper = context;
     if (sweeper->options->progress_or_null != NULL) {
-        progress_show(sweeper->options->progress_or_null, sweeper->options->done_before + done);
+        progress_show(sweeper->options->progress_or_null,
+                      sweeper->options->done_before + sweeper->first_item + done);
     }
 }
 
@@ -161,10 +211,19 @@ static void conclude(void *context, const void *memory)
     sweeper->options->conclude(sweeper->options->context, &slot->summary);
 }
 
-static uint32_t chunk_of(const struct sweep_options *options, uint64_t count)
+static bool is_hosted(const struct sweep_options *options)
 {
-    if (options->scenario->config.job.host_or_null != NULL) {
+    return options->scenario->config.job.host_or_null != NULL;
+}
+
+static uint32_t chunk_of(const struct sweeper *sweeper, uint64_t count)
+{
+    const struct sweep_options *options = sweeper->options;
+    if (is_hosted(options)) {
         return 1; /* a hosted run costs far more than handing it out */
+    }
+    if (options->patience > 0 && sweeper->sweep->summary.finding_count > 0) {
+        return GOING_ON_CHUNK;
     }
     if (options->duration > 0) {
         return TIMED_CHUNK;
@@ -173,26 +232,17 @@ static uint32_t chunk_of(const struct sweep_options *options, uint64_t count)
     return fair < 1 ? 1 : fair > CHUNK_MAX ? CHUNK_MAX : (uint32_t)fair;
 }
 
-enum err sweep_run(const struct sweep_options *options, struct sweep *sweep)
+/* Run the items from sweeper->first_item on. */
+static enum err run_pool(struct sweeper *sweeper, uint64_t count)
 {
-    memset(sweep, 0, sizeof *sweep);
-    summary_marks_of(&options->scenario->config, &sweep->marks);
-    struct sweeper sweeper = {
-        .options = options,
-        .sweep = sweep,
-        .started_ms = wall_milliseconds(),
-    };
-    /* A tape is one run, of the first shard. */
-    const uint64_t count = options->tape ? (options->shard.index == 1 ? 1 : 0)
-                                         : shard_seed_count(options->shard, options->seeds);
     const struct workers_options pool = {
-        .jobs = options->jobs,
+        .jobs = sweeper->options->jobs,
         .memory_max = MEMORY_MAX,
         .slot_size = sizeof(struct slot),
-        .hang_after = options->hang_after,
-        .count = count,
-        .chunk = chunk_of(options, count),
-        .context = &sweeper,
+        .hang_after = sweeper->options->hang_after,
+        .count = count - sweeper->first_item,
+        .chunk = chunk_of(sweeper, count),
+        .context = sweeper,
         .start = start,
         .work = work,
         .lost = lost,
@@ -203,8 +253,46 @@ enum err sweep_run(const struct sweep_options *options, struct sweep *sweep)
         .conclude = conclude,
     };
     uint64_t items = 0;
-    const enum err error = workers_run(&pool, &items);
-    sweep->seeds_taken = sweep->summary.runs;
+    return workers_run(&pool, &items);
+}
+
+enum err sweep_run(const struct sweep_options *options, struct sweep *sweep)
+{
+    struct summary *summary = &sweep->summary;
+    memset(sweep, 0, sizeof *sweep);
+    summary_marks_of(&options->scenario->config, &sweep->marks);
+    if (options->before_or_null != NULL) {
+        *summary = *options->before_or_null;
+    }
+    const uint64_t runs_before = summary->runs;
+    struct sweeper sweeper = {
+        .options = options,
+        .sweep = sweep,
+        .started_ms = wall_milliseconds(),
+        .events_at_first = summary->events,
+    };
+    for (uint32_t i = 0; i < summary->finding_count; i++) {
+        const uint64_t seed = summary->findings[i].seed; /* the seeds before began at 1 */
+        sweeper.runs_at_new = seed > sweeper.runs_at_new ? seed : sweeper.runs_at_new;
+    }
+    /* A tape is one run, of the first shard. */
+    const uint64_t count = options->tape ? (options->shard.index == 1 ? 1 : 0)
+                                         : shard_seed_count(options->shard, options->seeds);
+    enum err error = ERR_OK;
+    bool goes_on = true;
+    /* Small chunks are slow, so they begin only at the first finding. */
+    if (options->patience > 0 && !is_hosted(options) && summary->finding_count == 0) {
+        sweeper.stop_oracles = SUMMARY_ORACLES_ALL;
+        error = run_pool(&sweeper, count);
+        sweeper.first_item = summary->runs - runs_before;
+        goes_on = error == ERR_OK && summary->finding_count > 0 && !interrupt_is_pending() &&
+                  !summary_breaks(summary, options->stop_oracles);
+    }
+    if (goes_on) {
+        sweeper.stop_oracles = options->stop_oracles;
+        error = run_pool(&sweeper, count);
+    }
+    sweep->seeds_taken = summary->runs - runs_before;
     sweep->last_seed =
         sweep->seeds_taken > 0 ? seed_of(options, sweep->seeds_taken - 1) : options->seeds.first;
     return error;

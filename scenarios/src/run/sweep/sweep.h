@@ -22,7 +22,11 @@ struct sweep_options {
     nanos duration; /* hand out seeds for so long; 0: all of the range */
     nanos hang_after;
     uint64_t stop_oracles; /* end behind the first seed that breaks one of these; 0: never */
-    bool tape;             /* the scenario's own tape, once, instead of seeds */
+    /* Group violations by cause, and count these causes apart. NULL: group by oracle. */
+    const struct accepted *accepted_or_null;
+    uint64_t patience; /* end so many runs after the last finding that was new; 0: never */
+    const struct summary *before_or_null; /* of the seeds before these: the sweep adds to it */
+    bool tape;                            /* the scenario's own tape, once, instead of seeds */
     struct progress *progress_or_null;
     uint64_t done_before; /* runs of earlier sweeps that the progress includes */
 };
@@ -38,7 +42,7 @@ struct sweep {
 };
 
 /* Make the runs. ERR_OK, ERR_SYSTEM (no processes), ERR_LIMIT (no memory for runs). The result
- * depends on scenario, range, shard and stop_oracles only, unless a duration is given or a run
+ * depends on scenario, range, shard, stop_oracles and patience only, unless a duration is given or a run
  * hangs: behind the eighth hang the sweep ends. */
 MUST_USE enum err sweep_run(const struct sweep_options *options, struct sweep *sweep);
 

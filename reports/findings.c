@@ -1,0 +1,107 @@
+#include "reports/findings.h"
+
+#include "reports/escape.h"
+#include "reports/matrix.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+static int compare(const void *a, const void *b)
+{
+    const struct report_violation *left = a;
+    const struct report_violation *right = b;
+    if (left->severity != right->severity) {
+        return left->severity < right->severity ? -1 : 1;
+    }
+    if (left->seed != right->seed) {
+        return left->seed < right->seed ? -1 : 1;
+    }
+    return strcmp(left->cause_or_null != NULL ? left->cause_or_null : left->oracles[0],
+                  right->cause_or_null != NULL ? right->cause_or_null : right->oracles[0]);
+}
+
+void report_findings_sort(struct report_violation *violations, size_t count)
+{
+    qsort(violations, count, sizeof *violations, compare);
+}
+
+bool report_accepted_occurred(const struct report_accepted *accepted)
+{
+    return accepted->runs > 0 || accepted->first_seed > 0;
+}
+
+bool report_has_causes(const struct report_run *run)
+{
+    for (size_t i = 0; i < run->violation_count; i++) {
+        if (run->violations[i].cause_or_null != NULL) {
+            return true;
+        }
+    }
+    return report_accepted_count(run) > 0;
+}
+
+size_t report_accepted_count(const struct report_run *run)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < run->accepted_count; i++) {
+        count += report_accepted_occurred(&run->accepted[i]) ? 1 : 0;
+    }
+    return count;
+}
+
+void report_accepted_clause(FILE *file, const struct report_run *run)
+{
+    const size_t count = report_accepted_count(run);
+    if (count > 0) {
+        (void)fprintf(file, " except for %zu accepted finding%s", count, count == 1 ? "" : "s");
+    }
+}
+
+static void print_runs(FILE *file, uint64_t runs)
+{
+    char number[REPORT_NUMBER_SIZE];
+    report_number(runs, number);
+    (void)fprintf(file, "%s run%s", number, runs == 1 ? "" : "s");
+}
+
+static void print_occurred(FILE *file, const struct report_accepted *accepted)
+{
+    (void)fputs("  accepted:   ", file);
+    (void)escape_terminal(file, accepted->cause, SIZE_MAX);
+    (void)fputs(" (", file);
+    if (accepted->runs > 0) {
+        print_runs(file, accepted->runs);
+        (void)fprintf(file, ", first at seed %" PRIu64, accepted->first_seed);
+    } else {
+        (void)fputs("only in a saved failure", file);
+    }
+    (void)fputs(")\n                ", file);
+    (void)escape_terminal(file, accepted->reason, SIZE_MAX);
+    (void)fputc('\n', file);
+}
+
+void report_accepted_lines(FILE *file, const struct report_run *run)
+{
+    for (size_t i = 0; i < run->accepted_count; i++) {
+        if (report_accepted_occurred(&run->accepted[i])) {
+            print_occurred(file, &run->accepted[i]);
+        }
+    }
+    if (run->accepted_runs > 0) {
+        (void)fputs("  affected:   ", file);
+        print_runs(file, run->accepted_runs);
+        (void)fputs(" had only accepted findings, which cut ", file);
+        print_runs(file, run->cut_short);
+        (void)fputs(" short\n", file);
+    }
+    for (size_t i = 0; i < run->accepted_count; i++) {
+        if (!report_accepted_occurred(&run->accepted[i])) {
+            (void)fputs("  not seen:   the accepted finding ", file);
+            (void)escape_terminal(file, run->accepted[i].cause, SIZE_MAX);
+            (void)fputs(" did not occur in ", file);
+            print_runs(file, run->runs);
+            (void)fputs("; if it is fixed, remove its line\n", file);
+        }
+    }
+}

@@ -1,0 +1,31 @@
+/* What all reports of a check say about causes: their ids, their order, and which are accepted. */
+#ifndef REPORTS_FINDINGS_H
+#define REPORTS_FINDINGS_H
+
+#include "reports/records.h"
+
+#include <stdio.h>
+
+#define REPORT_BASELINE_CAUTION                                                                    \
+    "the baseline has no ids of findings, so it hides new bugs that break the same oracles; "      \
+    "write it again with --json"
+
+/* By severity, then by seed, then by id. */
+void report_findings_sort(struct report_violation *violations, size_t count);
+
+/* Whether a run or a saved failure had the cause. */
+bool report_accepted_occurred(const struct report_accepted *accepted);
+
+/* Whether the violations of the run were told apart by cause, or some causes were accepted. */
+bool report_has_causes(const struct report_run *run);
+
+/* The number of accepted findings that occurred. */
+size_t report_accepted_count(const struct report_run *run);
+
+/* " except for 2 accepted findings", to follow "holds"; nothing if none occurred. */
+void report_accepted_clause(FILE *file, const struct report_run *run);
+
+/* A line for each entry of the file, and one on the runs that they affected. */
+void report_accepted_lines(FILE *file, const struct report_run *run);
+
+#endif
