@@ -1,4 +1,5 @@
 /* list: what there is, one item per line, its name first. */
+#include "scenarios/src/commands/check/known_bugs.h"
 #include "scenarios/src/commands/matrix/claims.h"
 #include "scenarios/src/commands/mutants/mutants.h"
 #include "scenarios/src/run/command.h"
@@ -217,6 +218,13 @@ static enum status list_mutants(const struct options *options)
     return mutants_list(options);
 }
 
+static enum status list_known_bugs(const struct options *options)
+{
+    (void)options;
+    known_bugs_print(stdout);
+    return STATUS_OK;
+}
+
 static const struct {
     const char *name;
     const char *sentence;
@@ -232,6 +240,7 @@ static const struct {
     {"sites", "the choices on a tape, with their outcomes; the first is fault-free", list_sites},
     {"marks", "coverage points: branches, phases, faults in phases", list_marks},
     {"fields", "the fields of a scenario file, as a table in Markdown", list_fields},
+    {"known-bugs", "bugs in published software, as a table in Markdown", list_known_bugs},
 };
 
 enum status command_list(const struct options *options)
@@ -248,7 +257,7 @@ enum status command_list(const struct options *options)
         }
     }
     complain("list \"%s\": no such list; allowed: scenarios, sinks, models, oracles, claims, "
-             "clauses, mutants, sites, marks, fields",
+             "clauses, mutants, sites, marks, fields, known-bugs",
              options->arguments[0]);
     return STATUS_USAGE;
 }

@@ -79,7 +79,7 @@
 
 static const struct command commands[] = {
     {"list",
-     "[scenarios|sinks|models|oracles|claims|clauses|mutants|sites|marks|fields]",
+     "[scenarios|sinks|models|oracles|claims|clauses|mutants|sites|marks|fields|known-bugs]",
      "list what is available, one item per line",
      0,
      1,

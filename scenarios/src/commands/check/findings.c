@@ -4,6 +4,7 @@
 
 #include "reports/findings.h"
 #include "scenarios/src/base/files.h"
+#include "scenarios/src/commands/check/known_bugs.h"
 #include "scenarios/src/commands/check/minimize.h"
 #include "scenarios/src/commands/check/saved.h"
 #include "scenarios/src/commands/check/upgrades.h"
@@ -269,6 +270,11 @@ void findings_finish(struct generator *generator,
                 strcmp(summary->findings[k].cause, cause) == 0 ? summary->findings[k].runs : 0;
         }
         all[i].accept_or_null = text_format(texts, "%s  %s", cause, ACCEPTED_NO_REASON);
+        const struct known_subject subject = known_subject_of(texts, generator->session->options);
+        const struct known_bug *bug = known_bug_find(&subject, &all[i]);
+        if (bug != NULL) {
+            known_bug_annotate(texts, bug, &all[i]);
+        }
     }
     report_findings_sort(all, run->violation_count);
     run->violations = all;

@@ -20,7 +20,7 @@ MUST_USE enum status findings_report_saved(struct generator *generator,
                                            const char *path,
                                            struct report_run *one);
 
-/* Once run->violations is complete: count the runs of each cause, say how to accept it, and sort by
+/* Once run->violations is complete: count the runs of each cause, add known bugs and how to accept it, and sort by
  * severity. */
 void findings_finish(struct generator *generator,
                      const struct summary *summary,

@@ -32,14 +32,20 @@ static const char *stamp_of(struct generator *generator)
         &generator->session->texts, "%.*s", (int)(strstr(inputs, " sink=") - inputs), inputs);
 }
 
-/* The sink as the user named it: its file or class, and the table of a SQL file. */
+/* The sink's file or Java class, and the table of a SQL file. The class in FILE.py:CLASS is left out,
+ * since it is optional and a saved file has the sink's name anyway. */
 static const char *origin_of(struct generator *generator)
 {
     struct text_pool *texts = &generator->session->texts;
     const struct options *options = generator->session->options;
+    char *name = text_format(texts, "%s", options->arguments[0]);
+    char *class_name = strstr(name, ".py:");
+    if (class_name != NULL) {
+        class_name[strlen(".py")] = '\0';
+    }
     const char *origin = text_format(texts,
                                      "%s%s%s",
-                                     run_reports_path(texts, options->arguments[0]),
+                                     run_reports_path(texts, name),
                                      options->table != NULL ? ", table " : "",
                                      options->table != NULL ? options->table : "");
     return bytes_is_utf8(bytes_of_text(origin)) ? origin : "";

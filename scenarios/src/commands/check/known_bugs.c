@@ -1,0 +1,184 @@
+#include "scenarios/src/commands/check/known_bugs.h"
+
+#include "reports/failure.h"
+#include "scenarios/src/base/files.h"
+#include "scenarios/src/base/words.h"
+#include "scenarios/src/run/hosted/sql.h"
+
+#include <fnmatch.h>
+#include <string.h>
+
+const struct known_bug known_bugs[] = {
+#include "scenarios/src/commands/check/known_bugs.def"
+};
+const size_t known_bug_count = ARRAY_COUNT(known_bugs);
+
+static const char *jars_of(struct text_pool *texts, const char *option)
+{
+    struct bytes rest = bytes_of_text(option);
+    if (words_skip(&rest, "@") && file_read_text(texts, option + 1, &rest) != ERR_OK) {
+        return "";
+    }
+    const char *jars = "";
+    for (rest = words_trim(rest); rest.size > 0;) {
+        char *path = text_copy(texts, words_split(&rest, ':'));
+        char *name = strrchr(path, '/') != NULL ? strrchr(path, '/') + 1 : path;
+        const char *const *names = (const char *const[]){name};
+        size_t count = 1;
+        if (strcmp(name, "*") == 0) {
+            *name = '.';
+            count = folder_names(texts, path, &names);
+        }
+        for (size_t i = 0; i < count; i++) {
+            jars = text_format(texts, "%s %s", jars, names[i]);
+        }
+    }
+    return jars;
+}
+
+static const char *sql_of(struct text_pool *texts, const char *path)
+{
+    struct bytes rest = {0};
+    if (file_read_text(texts, path, &rest) != ERR_OK) {
+        return "";
+    }
+    char *sql = text_copy(texts, rest);
+    for (char *line = sql; *line != '\0';) {
+        const size_t size = strcspn(line, "\n");
+        if (strncmp(line + strspn(line, " \t"), "--", 2) == 0) {
+            memset(line, ' ', size);
+        }
+        line += line[size] == '\n' ? size + 1 : size;
+    }
+    return sql;
+}
+
+struct known_subject known_subject_of(struct text_pool *texts, const struct options *options)
+{
+    return (struct known_subject){
+        .jars = options->classpath != NULL ? jars_of(texts, options->classpath) : "",
+        .sql = sql_is_file(options->sink) ? sql_of(texts, options->sink) : "",
+    };
+}
+
+/* Whether any of the names matches any of the patterns. */
+static bool matches_any(struct text_pool *texts, const char *patterns, const char *names)
+{
+    for (struct bytes rest = bytes_of_text(patterns); rest.size > 0;) {
+        const char *pattern = text_copy(texts, words_split(&rest, ' '));
+        for (struct bytes more = bytes_of_text(names); more.size > 0;) {
+            if (fnmatch(pattern, text_copy(texts, words_split(&more, ' ')), 0) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+struct sign {
+    const char *word;
+    bool is_seen;
+};
+
+static void look_for_sign(void *context, enum failure_part part, const char *line)
+{
+    struct sign *sign = context;
+    sign->is_seen |= part != FAILURE_PART_COMMAND && strstr(line, sign->word) != NULL;
+}
+
+bool known_bug_matches(const struct known_bug *bug,
+                       const struct known_subject *subject,
+                       const struct report_violation *violation)
+{
+    struct text_pool texts = {0};
+    bool matches = bug->jars != NULL && violation->cause_or_null != NULL &&
+                   matches_any(&texts, bug->findings, violation->cause_or_null) &&
+                   matches_any(&texts, bug->jars, subject->jars);
+    for (struct bytes rest = bytes_of_text(bug->signs != NULL ? bug->signs : "");
+         matches && rest.size > 0;) {
+        struct sign sign = {.word = text_copy(&texts, words_split(&rest, ' '))};
+        failure_lines(violation, &sign, look_for_sign);
+        matches = sign.is_seen || strstr(subject->sql, sign.word) != NULL;
+    }
+    text_pool_fini(&texts);
+    return matches;
+}
+
+const struct known_bug *known_bug_find(const struct known_subject *subject,
+                                       const struct report_violation *violation)
+{
+    for (size_t i = 0; i < known_bug_count; i++) {
+        if (known_bug_matches(&known_bugs[i], subject, violation)) {
+            return &known_bugs[i];
+        }
+    }
+    return NULL;
+}
+
+static const char *without_markup(char *text)
+{
+    size_t size = 0;
+    for (const char *at = text; *at != '\0'; at++) {
+        if (*at != '`') {
+            text[size++] = *at;
+        }
+    }
+    text[size] = '\0';
+    return text;
+}
+
+void known_bug_annotate(struct text_pool *texts,
+                        const struct known_bug *bug,
+                        struct report_violation *violation)
+{
+    const char *name =
+        without_markup(text_format(texts, "%s %s: %s", bug->software, bug->versions, bug->what));
+    const char **lines = text_memory(texts, 3, sizeof *lines);
+    lines[0] = text_format(texts, "this looks like a known bug of %s", name);
+    lines[1] = without_markup(
+        text_format(texts,
+                    "it needs %s (%s%s)",
+                    bug->needs,
+                    bug->confirmed_or_null != NULL ? "" : "unconfirmed; ",
+                    bug->link_or_null != NULL ? bug->link_or_null : "sinkproof list known-bugs"));
+    lines[2] = without_markup(
+        text_format(texts,
+                    "to avoid it: %s",
+                    bug->avoid_or_null != NULL ? bug->avoid_or_null : "no way is known"));
+    violation->known = lines;
+    violation->known_count = 3;
+    violation->accept_or_null = text_format(texts, "%s  %s", violation->cause_or_null, name);
+}
+
+static void print_row(FILE *file, const struct known_bug *bug)
+{
+    if (bug->link_or_null != NULL) {
+        (void)fprintf(file, "| %s [%s](%s)", bug->software, bug->versions, bug->link_or_null);
+    } else {
+        (void)fprintf(file, "| %s %s", bug->software, bug->versions);
+    }
+    (void)fprintf(file,
+                  " | %s | %s | %s | `%s` | ",
+                  bug->what,
+                  bug->needs,
+                  bug->avoid_or_null != NULL ? bug->avoid_or_null : "",
+                  bug->command);
+    if (bug->confirmed_or_null != NULL && bug->program_or_null != NULL) {
+        (void)fprintf(file, "[%s](%s) |\n", bug->confirmed_or_null, bug->program_or_null);
+    } else {
+        (void)fprintf(file,
+                      "%s |\n",
+                      bug->confirmed_or_null != NULL ? bug->confirmed_or_null : "unconfirmed");
+    }
+}
+
+void known_bugs_print(FILE *file)
+{
+    (void)fputs(
+        "| Software | Bug | It needs | To avoid it | Found by | Confirmed outside our models |\n"
+        "|---|---|---|---|---|---|\n",
+        file);
+    for (size_t i = 0; i < known_bug_count; i++) {
+        print_row(file, &known_bugs[i]);
+    }
+}

@@ -1,0 +1,55 @@
+/* Bugs in published software. They annotate findings, and never change a verdict. */
+#ifndef SCENARIOS_SRC_COMMANDS_CHECK_KNOWN_BUGS_H
+#define SCENARIOS_SRC_COMMANDS_CHECK_KNOWN_BUGS_H
+
+#include "reports/records.h"
+#include "scenarios/src/base/text.h"
+#include "scenarios/src/run/options.h"
+
+#include <stdio.h>
+
+/* Texts may have `code` as in Markdown. The last three members are words separated by spaces. */
+struct known_bug {
+    const char *software;
+    const char *versions;          /* in which it was seen */
+    const char *what;              /* goes wrong */
+    const char *needs;             /* options and events */
+    const char *avoid_or_null;     /* what a user can do about it */
+    const char *link_or_null;      /* to its ticket or fix, or else to the code */
+    const char *command;           /* finds it with sinkproof */
+    const char *confirmed_or_null; /* how, outside sinkproof's models */
+    const char *program_or_null;   /* in this repository, which shows it without sinkproof */
+    /* A finding matches if it meets all three. Without `jars` none does. */
+    const char *jars;     /* shell patterns: one matches a file on the class path */
+    const char *findings; /* shell patterns: one matches the finding's id */
+    const char *signs;    /* each occurs in the SQL file or in the finding's report; or NULL */
+};
+
+extern const struct known_bug known_bugs[];
+extern const size_t known_bug_count;
+
+/* What is checked. */
+struct known_subject {
+    const char *jars; /* names without their folders, separated by spaces */
+    const char *sql;  /* without lines of comments; empty for any other sink */
+};
+
+struct known_subject known_subject_of(struct text_pool *texts, const struct options *options);
+
+bool known_bug_matches(const struct known_bug *bug,
+                       const struct known_subject *subject,
+                       const struct report_violation *violation);
+
+/* The first bug that a finding matches, or NULL. */
+const struct known_bug *known_bug_find(const struct known_subject *subject,
+                                       const struct report_violation *violation);
+
+/* Give a finding three lines on the bug, and a reason for accepting it. */
+void known_bug_annotate(struct text_pool *texts,
+                        const struct known_bug *bug,
+                        struct report_violation *violation);
+
+/* All of them, as a table in Markdown. */
+void known_bugs_print(FILE *file);
+
+#endif

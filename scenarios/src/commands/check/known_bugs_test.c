@@ -1,0 +1,107 @@
+/* The data on known bugs, and which findings match it.
+ *
+ * link: product binary scenarios/src/base/workshop_testkit
+ */
+#include "scenarios/src/commands/check/known_bugs.h"
+
+#include "scenarios/src/base/workshop_testkit.h"
+#include "sinks/base/test.h"
+
+#include <string.h>
+
+static const struct known_bug bug = {
+    .software = "`Shop`",
+    .versions = "1.2",
+    .what = "rows are lost",
+    .needs = "`buffer`",
+    .avoid_or_null = "remove `buffer`",
+    .jars = "shop-1.1.jar shop-1.2*.jar",
+    .findings = "loss/flush/*",
+    .signs = "'buffer' ShopWriter",
+};
+
+static struct report_violation violation_with(const char *cause, const char *message)
+{
+    static const char *const oracles[] = {"at-least-once"};
+    return (struct report_violation){.oracles = oracles,
+                                     .oracle_count = 1,
+                                     .subject = "record 1",
+                                     .tape = "",
+                                     .message = message,
+                                     .decisive = "",
+                                     .command = "sinkproof replay ShopWriter.json",
+                                     .cause_or_null = cause};
+}
+
+static void a_finding_matches_by_version_id_and_signs(void **state)
+{
+    static const struct {
+        struct known_subject subject;
+        const char *cause;
+        const char *message;
+        bool matches;
+    } cases[] = {
+        {{" a.jar shop-1.2-x.jar", "'buffer' = '1'"}, "loss/flush/not-sent", "ShopWriter", true},
+        {{" a.jar shop-1.3.jar", "'buffer' = '1'"}, "loss/flush/not-sent", "ShopWriter", false},
+        {{" shop-1.1.jar", "'buffer' = '1'"}, "loss/commit/not-sent", "ShopWriter", false},
+        {{" shop-1.1.jar", "'other' = '1'"}, "loss/flush/not-sent", "ShopWriter", false},
+        {{" shop-1.1.jar", "'buffer' = '1'"}, "loss/flush/not-sent", "OwnWriter", false},
+        {{" shop-1.1.jar", "'buffer' = '1'"}, NULL, "ShopWriter", false},
+    };
+    (void)state;
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        const struct report_violation violation = violation_with(cases[i].cause, cases[i].message);
+        assert_int_equal(known_bug_matches(&bug, &cases[i].subject, &violation), cases[i].matches);
+    }
+}
+
+static void a_match_gets_three_lines_and_a_reason(void **state)
+{
+    struct text_pool texts = {0};
+    struct report_violation violation = violation_with("loss/flush/not-sent", "");
+    (void)state;
+    known_bug_annotate(&texts, &bug, &violation);
+    assert_int_equal(violation.known_count, 3);
+    assert_non_null(strstr(violation.known[1], "unconfirmed"));
+    assert_string_equal(violation.known[2], "to avoid it: remove buffer");
+    assert_string_equal(violation.accept_or_null, "loss/flush/not-sent  Shop 1.2: rows are lost");
+    text_pool_fini(&texts);
+}
+
+static void the_subject_has_all_jars_and_no_comments(void **state)
+{
+    struct workshop *workshop = *state;
+    struct text_pool *texts = &workshop->texts;
+    workshop_must(workshop,
+                  "mkdir lib && touch lib/a.jar lib/b.jar && echo \"$PWD/lib/*:/x/c.jar\" >path &&"
+                  " printf ' -- hidden\\nshown\\n' >sink.sql",
+                  0);
+    const struct options options = {.classpath = text_format(texts, "@%s/path", workshop->folder),
+                                    .sink = text_format(texts, "%s/sink.sql", workshop->folder)};
+    const struct known_subject subject = known_subject_of(texts, &options);
+    assert_string_equal(subject.jars, " a.jar b.jar c.jar");
+    assert_null(strstr(subject.sql, "hidden"));
+    assert_non_null(strstr(subject.sql, "shown"));
+}
+
+static void each_bug_is_complete(void **state)
+{
+    struct workshop *workshop = *state;
+    for (const struct known_bug *at = known_bugs; at < known_bugs + known_bug_count; at++) {
+        assert_true(at->software != NULL && at->versions != NULL && at->what != NULL);
+        assert_true(at->needs != NULL && at->command != NULL);
+        assert_true((at->jars == NULL) == (at->findings == NULL));
+        if (at->program_or_null != NULL) {
+            assert_non_null(at->confirmed_or_null);
+            workshop_must(
+                workshop, text_format(&workshop->texts, "ls \"$ROOT\"/%s", at->program_or_null), 0);
+        }
+    }
+}
+
+#define IN_WORKSHOP(test) cmocka_unit_test_setup_teardown(test, workshop_open, workshop_close)
+TEST_MAIN(known_bugs,
+          TEST(a_finding_matches_by_version_id_and_signs),
+          TEST(a_match_gets_three_lines_and_a_reason),
+          IN_WORKSHOP(the_subject_has_all_jars_and_no_comments),
+          IN_WORKSHOP(each_bug_is_complete))

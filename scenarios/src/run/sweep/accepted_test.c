@@ -1,0 +1,76 @@
+/* The file of accepted findings.
+ *
+ * link: product
+ */
+#include "scenarios/src/run/sweep/accepted.h"
+
+#include "sinks/base/digest.h"
+#include "sinks/base/test.h"
+
+#include <string.h>
+
+static void a_bad_line_is_named_and_nothing_is_accepted(void **state)
+{
+    static const char *const cases[][2] = {
+        {"a/b why\nloss/x\n", "line 2: loss/x has no reason"},
+        {"loss/x  #\n", "line 1: loss/x has no reason"},
+        {"loss/x  " ACCEPTED_NO_REASON, "line 1: loss/x has no reason"},
+        {"\n# all\nloss/* why\n", "line 3: \"loss/*\" is not the id"},
+        {"at-least-once why\n", "line 1: \"at-least-once\" is not the id"},
+        {"crash why\n", "line 1: \"crash\" is not the id"},
+        {"a/b why\n\na/b again\n", "line 3: a/b is already on line 1"},
+        {"a/b \033[2J\n", "line 1: the reason has a control character"},
+    };
+    struct text_pool texts = {0};
+    struct accepted accepted;
+    (void)state;
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        const char *problem = accepted_parse(&texts, bytes_of_text(cases[i][0]), &accepted);
+        assert_non_null(problem);
+        assert_memory_equal(problem, cases[i][1], strlen(cases[i][1]));
+        assert_int_equal(accepted.count, 0);
+    }
+    text_pool_fini(&texts);
+}
+
+static const char *pick(uint64_t *random, const char *const choices[4])
+{
+    *random = digest_fold(*random, 1);
+    return choices[*random >> 62];
+}
+
+/* Files of 0 to ACCEPTED_MAX + 1 entries, with seeded spacing, comments and reasons. */
+static void layout_does_not_change_the_entries(void **state)
+{
+    static const char *const befores[] = {"", "\n", "  # a/b no entry\n", " \t"};
+    static const char *const gaps[] = {" ", "\t", "    ", " # "};
+    static const char *const reasons[] = {"x", "see #12: a/b", "d\xc3\xa9j\xc3\xa0 vu", "a\tb"};
+    static const char *const ends[] = {"\n", "  \n", "\n\n", "\t\n"};
+    (void)state;
+    for (uint32_t count = 0; count <= ACCEPTED_MAX + 1; count++) {
+        struct text_pool texts = {0};
+        struct accepted accepted;
+        const char *wanted[ACCEPTED_MAX + 1];
+        const char *text = "";
+        uint64_t random = count;
+        for (uint32_t i = 0; i < count; i++) {
+            text = text_format(&texts, "%s%sloss/Call.m/%u", text, pick(&random, befores), i);
+            text = text_format(&texts, "%s%s", text, pick(&random, gaps));
+            wanted[i] = pick(&random, reasons);
+            text = text_format(&texts, "%s%s%s", text, wanted[i], pick(&random, ends));
+        }
+        const char *problem = accepted_parse(&texts, bytes_of_text(text), &accepted);
+        assert_int_equal(problem != NULL, count > ACCEPTED_MAX);
+        assert_int_equal(accepted.count, problem != NULL ? 0 : count);
+        for (uint32_t i = 0; i < count && problem == NULL; i++) {
+            assert_int_equal(accepted_find(&accepted, text_format(&texts, "loss/Call.m/%u", i)), i);
+            assert_string_equal(accepted.entries[i].reason, wanted[i]);
+        }
+        assert_int_equal(accepted_find(&accepted, "loss/Call.m"), accepted.count);
+        text_pool_fini(&texts);
+    }
+}
+
+TEST_MAIN(accepted,
+          TEST(a_bad_line_is_named_and_nothing_is_accepted),
+          TEST(layout_does_not_change_the_entries))
