@@ -32,11 +32,9 @@ struct reproducer {
     struct result result;
     struct pct pct; /* of the last run, if it was scheduled */
     bool is_scheduled;
-    uint32_t done;       /* runs that the process of its own has made */
-    uint64_t digests[2]; /* of these */
-    bool is_traced;      /* the last run kept its journal and all its violations */
-    struct causes causes;
-    struct judge_log violations;
+    uint32_t done;        /* runs that the process of its own has made */
+    uint64_t digests[2];  /* of these */
+    struct causes causes; /* of the last run, once they were asked for */
 };
 
 static struct reproducer *create(const struct scenario *scenario, void *take(size_t size))
@@ -120,13 +118,12 @@ const struct result *reproducer_run(struct reproducer *reproducer,
     struct run_request made = *request;
     reproducer->runner.world = NULL;
     reproducer->transcript_or_null = NULL;
-    reproducer->is_traced = made.keep_trace;
     reproducer->causes.count = 0;
-    made.violations_or_null = made.keep_trace ? &reproducer->violations : NULL;
     if (made.keep_trace && reproducer->details_or_null != NULL) {
         reproducer->transcript_or_null =
             transcript_init(reproducer->details_or_null, scenario->config.job.log);
         made.observer_or_null = &reproducer->transcript_or_null->observer;
+        made.violations_or_null = &reproducer->transcript_or_null->violations;
     }
     reproducer->is_scheduled =
         made.choice.mode == CHOICE_SEEDED && policy_is_pct(scenario, made.choice.seed);
@@ -155,7 +152,7 @@ const struct result *reproducer_run_for_causes(struct reproducer *reproducer,
 const struct causes *reproducer_causes(struct reproducer *reproducer,
                                        const struct run_request *request)
 {
-    if (reproducer->result.finding_count > 0 && !reproducer->is_traced) {
+    if (reproducer->result.finding_count > 0 && reproducer->transcript_or_null == NULL) {
         struct run_request traced = *request;
         traced.keep_trace = true;
         (void)reproducer_run_for_causes(reproducer, &traced);
