@@ -1,5 +1,6 @@
 /* JUnit XML: whole files of small literals, and who counts as failed.
  * link: reports/junit reports/escape reports/failure reports/records reports/report_testkit
+ * link: reports/findings reports/certificate reports/timeline
  */
 #include "reports/junit.h"
 
