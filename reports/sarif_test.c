@@ -125,6 +125,18 @@ static void a_scenario_lies_at_a_uri(void **state)
     json_decref(root);
 }
 
+static void text_is_neither_a_link_nor_a_placeholder(void **state)
+{
+    (void)state;
+    json_t *root = NULL;
+    struct report_run run = kit_inconclusive();
+    run.shortfalls = (const char *const[]){"[see](https://example.com) {0}"};
+    assert_text(json_object_get(json_array_get(results_of(&run, &root), 0), "message"),
+                "text",
+                "inconclusive, expected holds: [see] (https://example.com) {{0}}");
+    json_decref(root);
+}
+
 static void a_stream_that_takes_nothing_is_told(void **state)
 {
     (void)state;
@@ -145,4 +157,5 @@ TEST_MAIN(sarif,
           TEST(a_result_names_its_rule_and_whether_it_is_new),
           TEST(an_inconclusive_verdict_is_a_result),
           TEST(a_scenario_lies_at_a_uri),
+          TEST(text_is_neither_a_link_nor_a_placeholder),
           TEST(a_stream_that_takes_nothing_is_told))

@@ -76,7 +76,13 @@ static enum status examine(struct generator *generator,
     if (status == STATUS_NONDETERMINISM) {
         hosted_print_unrepeated(generator, stdout);
     }
-    status = status_worse(status, repeated);
+    /* A finding that was shown again stands, whatever the repeats of other runs say. */
+    if (status == STATUS_OK && run->violation_count > 0 && repeated == STATUS_NONDETERMINISM &&
+        session->options->baseline == NULL) {
+        run->verdict = REPORT_FAILS;
+    } else {
+        status = status_worse(status, repeated);
+    }
     if (session->hosted_or_null == NULL && session_sink(session) != NULL &&
         !interrupt_is_pending() && !summary_breaks(summary, UINT64_C(1) << SUMMARY_ORACLE_HANG)) {
         status = status_worse(status, findings_check_determinism(generator, run));

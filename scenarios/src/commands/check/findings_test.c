@@ -11,7 +11,7 @@
 /* Prints the lines that would accept the findings of a report. */
 #define ACCEPT_LINES "sed -n 's/^ *\\(.*\\)YOUR REASON/\\1a [ticket](x) is open/p' "
 
-/* Both bugs lose records: a.so does not wait for its requests at a checkpoint, b.so drops a record after
+/* Both bugs lose records: a.so never sends some of them, b.so drops a record after
  * a permanent error, and ab.so does both. */
 static int build_sinks(void **state)
 {
@@ -20,7 +20,12 @@ static int build_sinks(void **state)
     workshop_must(
         workshop, "\"$SINKPROOF\" new-sink my-sink && cp \"$ROOT/build/libsinkproof.a\" kit.a", 0);
     const char *source = workshop_read(workshop, "my-sink/sink.c");
-    const char *with_a = workshop_edit(workshop, source, "writer->pending == 0", "writer != NULL");
+    const char *with_a =
+        workshop_edit(workshop,
+                      source,
+                      "    struct bytes bytes",
+                      "    if (record->position % 16 == 5) { effects_token(effects, "
+                      "SINK_EFFECT_ACCEPTED, record->token); return; }\n    struct bytes bytes");
     const char *fails = "call_fail(&writer->op, call, &answer->status);";
     const char *drops = "remove_put(writer, LIST_ITEM(call, struct put, call));";
     workshop_build(workshop, "correct", source);
@@ -76,8 +81,9 @@ static void saved_failures_belong_to_their_sink_whatever_their_names(void **stat
     workshop_must(*state, CHECK_SINK "./correct.so" QUICK "--out a >other.log", 0);
     workshop_must(*state, "grep 'saved failure' other.log", 1);
     workshop_must(*state,
-                  "cp a.so twin.so; cp -r a both; " CHECK_SINK "./twin.so" QUICK "--out both;"
-                  " test $(ls both | wc -l) -eq $(($(ls a | wc -l) * 2))",
+                  "cp a.so twin.so; mkdir both; cp a/*.json both; " CHECK_SINK "./twin.so" QUICK
+                  "--out both;"
+                  " test $(ls both/*.json | wc -l) -eq $(($(ls a/*.json | wc -l) * 2))",
                   0);
     workshop_must(*state,
                   "mkdir named && for file in a/*.json; do cp $file named/a-without-${file#a/};"

@@ -3,6 +3,7 @@
  * seeds does. The search runs in a worker, whose best result so far survives a crash of the sink. */
 #include "scenarios/src/commands/check/minimize.h"
 
+#include "scenarios/src/base/interrupt.h"
 #include "scenarios/src/base/progress.h"
 #include "scenarios/src/base/workers.h"
 #include "scenarios/src/run/search/shrinking.h"
@@ -80,7 +81,7 @@ static bool is_late(const struct search *search)
 
 static bool has_budget(const struct search *search)
 {
-    return search->events < EVENTS_MAX && !is_late(search);
+    return search->events < EVENTS_MAX && !is_late(search) && !interrupt_is_pending();
 }
 
 static void keep_finding(struct search *search, const struct run_request *request)
@@ -296,7 +297,7 @@ static bool work(void *context, void *state, void *slot, uint64_t item)
     best->deviations_found = best->tape.count;
     const uint64_t limit = limit_ms(search);
     const bool shrinks = best->is_reproduced && limit > 0;
-    search->deadline_ms = limit == UINT64_MAX ? 0 : wall_milliseconds() + limit;
+    search->deadline_ms = limit == UINT64_MAX || limit == 0 ? 0 : wall_milliseconds() + limit;
     if (shrinks && !ends_process(search) && reproducer_result(search->reproducer)->is_livelocked) {
         simplify_livelock(search);
     } else if (shrinks && search->culprit.oracle != SUMMARY_ORACLE_HANG) {

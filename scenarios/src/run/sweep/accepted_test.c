@@ -19,7 +19,7 @@ static void a_bad_line_is_named_and_nothing_is_accepted(void **state)
         {"at-least-once why\n", "line 1: \"at-least-once\" is not the id"},
         {"crash why\n", "line 1: \"crash\" is not the id"},
         {"a/b why\n\na/b again\n", "line 3: a/b is already on line 1"},
-        {"a/b \033[2J\n", "line 1: the reason has a control character"},
+        {"a/b x\033[2J\n", "line 1: the reason has a control character"},
     };
     struct text_pool texts = {0};
     struct accepted accepted;

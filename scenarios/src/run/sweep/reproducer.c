@@ -32,9 +32,10 @@ struct reproducer {
     struct result result;
     struct pct pct; /* of the last run, if it was scheduled */
     bool is_scheduled;
-    uint32_t done;        /* runs that the process of its own has made */
-    uint64_t digests[2];  /* of these */
-    struct causes causes; /* of the last run, once they were asked for */
+    uint32_t done;               /* runs that the process of its own has made */
+    uint64_t digests[2];         /* of these */
+    struct run_config impatient; /* see reproducer_causes */
+    struct causes causes;        /* of the last run, once they were asked for */
 };
 
 static struct reproducer *create(const struct scenario *scenario, void *take(size_t size))
@@ -111,8 +112,9 @@ struct run_request reproducer_tape_request(const struct tape *tape)
     };
 }
 
-const struct result *reproducer_run(struct reproducer *reproducer,
-                                    const struct run_request *request)
+static const struct result *run_with(struct reproducer *reproducer,
+                                     const struct run_config *config,
+                                     const struct run_request *request)
 {
     const struct scenario *scenario = reproducer->scenario;
     struct run_request made = *request;
@@ -136,8 +138,14 @@ const struct result *reproducer_run(struct reproducer *reproducer,
                  });
         made.choice.order = &reproducer->pct.order;
     }
-    runner_run(&reproducer->runner, &scenario->config, &made, &reproducer->result);
+    runner_run(&reproducer->runner, config, &made, &reproducer->result);
     return &reproducer->result;
+}
+
+const struct result *reproducer_run(struct reproducer *reproducer,
+                                    const struct run_request *request)
+{
+    return run_with(reproducer, &reproducer->scenario->config, request);
 }
 
 const struct result *reproducer_run_for_causes(struct reproducer *reproducer,
@@ -155,7 +163,11 @@ const struct causes *reproducer_causes(struct reproducer *reproducer,
     if (reproducer->result.finding_count > 0 && reproducer->transcript_or_null == NULL) {
         struct run_request traced = *request;
         traced.keep_trace = true;
-        (void)reproducer_run_for_causes(reproducer, &traced);
+        /* The whole trace of a livelock takes seconds, and only repeats itself. */
+        reproducer->impatient = reproducer->scenario->config;
+        reproducer->impatient.is_impatient |= reproducer->result.is_livelocked;
+        reproducer_keep_details(reproducer);
+        (void)run_with(reproducer, &reproducer->impatient, &traced);
     }
     if (reproducer->result.finding_count > 0 && reproducer->causes.count == 0) {
         const struct traced_run run = reproducer_traced(reproducer, NULL);

@@ -42,7 +42,8 @@ const struct result *reproducer_run_for_causes(struct reproducer *reproducer,
                                                const struct run_request *request);
 
 /* The causes of the last run, which this request made; they stand until the next run. A failing run
- * without a trace is made again to get one, and has no causes if it then passes. */
+ * without a trace is made again to get one, and has no causes if it then passes. A livelock
+ * is then followed only to its first signs. */
 const struct causes *reproducer_causes(struct reproducer *reproducer,
                                        const struct run_request *request);
 

@@ -12,9 +12,9 @@
 #define CHUNK_MAX       256u
 #define CHUNKS_PER_JOB  8u
 #define TIMED_CHUNK     32u
-#define GOING_ON_CHUNK  4u        /* whatever the jobs, since the sweep may end after any of them */
-#define GOING_ON_EVENTS 20000000u /* after the first finding; a restart loop makes a run long */
-#define HANGS_MAX       8u        /* each costs hang_after: enough to be sure of */
+#define GOING_ON_CHUNK  4u       /* whatever the jobs, since the sweep may end after any of them */
+#define GOING_ON_EVENTS 5000000u /* after the first finding; a restart loop makes a run long */
+#define HANGS_MAX       8u       /* each costs hang_after: enough to be sure of */
 
 /* What a worker may have at most, so that a sink that eats memory ends itself and not the machine.
  * Sanitizers map far more than they use. */
@@ -84,8 +84,12 @@ static uint64_t add_by_cause(const struct sweep_options *options,
     }
     const struct result_finding first = result->findings[0];
     const uint64_t digest = result->digest;
+    const uint32_t broken_count = result->finding_count;
+    const bool is_livelocked = result->is_livelocked;
     const struct causes *causes = reproducer_causes(reproducer, request);
-    if (result->digest == digest && causes->count > 0) {
+    const bool has_repeated =
+        is_livelocked ? result->finding_count >= broken_count : result->digest == digest;
+    if (has_repeated && causes->count > 0) {
         const uint64_t broken = summary_add_causes(
             summary, seed, (enum run_end)result->end, causes, options->accepted_or_null);
         if (broken != 0 || causes->count < CAUSES_MAX) {
