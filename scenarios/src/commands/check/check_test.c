@@ -49,8 +49,10 @@ static void bugs_in_the_template_are_found_and_replay(void **state)
     workshop_must(workshop, CHECK_SINK "./correct.so --seeds 1-200", 0);
     for (size_t i = 0; i < ARRAY_COUNT(bugs); i++) {
         workshop_build(workshop, "bug", workshop_edit(workshop, source, bugs[i].old, bugs[i].new));
-        workshop_must(
-            workshop, CHECK_SINK "./bug.so >report; status=$?; cat report; exit $status", 1);
+        workshop_must(workshop,
+                      CHECK_SINK
+                      "./bug.so --stop-at any >report; status=$?; cat report; exit $status",
+                      1);
         workshop_says(workshop, bugs[i].report);
         workshop_must(
             workshop, "sed -n 's/^ *replay: //p' report | head -n 1 >again && sh again", 1);
@@ -83,7 +85,7 @@ static void a_verdict_does_not_depend_on_the_names_of_options(void **state)
                   "initial_backoff=b,retry_max_backoff=c");
     for (size_t i = 0; i < ARRAY_COUNT(bugs); i++) {
         workshop_build(workshop, "bug", workshop_edit(workshop, source, bugs[i][0], bugs[i][1]));
-        workshop_must(workshop, CHECK_SINK "./bug.so", 1);
+        workshop_must(workshop, CHECK_SINK "./bug.so --stop-at any", 1);
         workshop_says(workshop, bugs[i][2]);
     }
 }
