@@ -79,10 +79,10 @@ static void a_loss_is_found_and_every_command_takes_it(void **state)
         "sed -n 's/^ *replay: //p' report | head -n 1 | sed 's/$/ --trace/' >again && sh again",
         1);
     workshop_says(*state, "create_writer()");
-    workshop_must(
-        *state,
-        "cp sinkproof-failures/*.json saved.json && jq 'del(.tape)' saved.json >open.json",
-        0);
+    workshop_must(*state,
+                  "cp $(ls sinkproof-failures/*.json | head -n 1) saved.json && jq 'del(.tape)' "
+                  "saved.json >open.json",
+                  0);
     workshop_must(*state, RUN "shrink saved.json --sink sink.py --attempts 20 --below 10", 0);
     workshop_must(*state, RUN "explain saved.json --sink sink.py --attempts 20 --below 10", 0);
     workshop_must(
