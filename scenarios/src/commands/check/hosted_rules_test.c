@@ -43,11 +43,12 @@ static const char correct[] =
 static void check(struct workshop *workshop, const char *methods, const char *flags, int status)
 {
     workshop_write(workshop, "sink.py", text_format(&workshop->texts, "%s%s", correct, methods));
-    workshop_must(workshop,
-                  text_format(&workshop->texts,
-                              "\"$SINKPROOF\" check sink.py:Orders --jobs 1 --shrink-for 0s %s",
-                              flags),
-                  status);
+    workshop_must(
+        workshop,
+        text_format(&workshop->texts,
+                    "\"$SINKPROOF\" check sink.py:Orders --jobs 1 --shrink-for 0s --stop-at any %s",
+                    flags),
+        status);
 }
 
 static void an_exception_from_close_restarts_a_job_that_has_finished(void **state)
@@ -119,7 +120,7 @@ static void errors_that_clients_do_not_retry_come_early(void **state)
     check(*state,
           "    def send(self, rows):\n"
           "        if self.post(rows) not in (200, 401, 403, 404): raise OSError('again')\n",
-          "--seeds 1-200 --stop-at any",
+          "--seeds 1-200",
           1);
     workshop_says(*state, "data loss");
 }
@@ -158,7 +159,7 @@ static void output_must_not_wait_for_the_end_of_input(void **state)
 
 static void a_declared_retry_budget_forbids_needless_restarts(void **state)
 {
-    check(*state, DECLARES("attempts=3"), "--seeds 1-60 --stop-at any", 1);
+    check(*state, DECLARES("attempts=3"), "--seeds 1-60", 1);
     workshop_says(*state, "no-needless-restart");
     check(*state, DECLARES("attempts=0"), "", 2);
     workshop_says(*state, "number of attempts");

@@ -70,8 +70,10 @@ static void a_correct_sink_holds_alike_in_any_number_of_processes(void **state)
 static void a_loss_is_found_and_every_command_takes_it(void **state)
 {
     plant(*state, REFUSAL, "pass");
-    workshop_must(
-        *state, CHECK_SINK "--set size=2 >report; status=$?; cat report; exit $status", 1);
+    workshop_must(*state,
+                  CHECK_SINK
+                  "--stop-at any --set size=2 >report; status=$?; cat report; exit $status",
+                  1);
     workshop_says(*state, "data loss");
     workshop_says(*state, "option.size=2");
     workshop_must(
@@ -109,10 +111,10 @@ static void the_users_rows_are_compared_by_field(void **state)
           WRITE,
           "        self.rows.append(dict(row, payload=row['payload'].encode('ascii', "
           "'replace').decode()))\n");
-    workshop_must(*state, CHECK_SINK "--shrink-for 0s", 1);
+    workshop_must(*state, CHECK_SINK "--stop-at any --shrink-for 0s", 1);
     workshop_says(*state, " ???\", expected");
     plant(*state, WRITE, "        self.rows.append(dict(row, price=int(row['price'])))\n");
-    workshop_must(*state, CHECK_SINK "--records rows.jsonl --key sku", 1);
+    workshop_must(*state, CHECK_SINK "--stop-at any --records rows.jsonl --key sku", 1);
     workshop_says(*state, "field \"price\" of the row with key 7 is 1, expected 1.25");
 }
 
@@ -123,7 +125,7 @@ static void a_job_that_never_recovers_is_a_violation(void **state)
         "        return Writer(context)\n",
         "        if context.attempt == 1: raise OSError('only once')\n"
         "        assert context.attempt == 0, 'cannot restore'\n        return Writer(context)\n");
-    workshop_must(*state, CHECK_SINK "--shrink-for 0s", 1);
+    workshop_must(*state, CHECK_SINK "--stop-at any --shrink-for 0s", 1);
     workshop_says(*state, "shrinking stopped at its time limit");
     workshop_says(*state, "liveness");
     workshop_says(*state, "AssertionError: cannot restore");
@@ -209,7 +211,7 @@ static void a_violation_that_does_not_come_again_keeps_its_trace(void **state)
           WRITE,
           "        if not os.path.exists('once'):\n            return open('once', "
           "'w').close()\n" WRITE);
-    workshop_must(*state, CHECK_SINK "--set faults.kinds=order", 3);
+    workshop_must(*state, CHECK_SINK "--stop-at any --set faults.kinds=order", 3);
     workshop_says(*state, "when it was first run");
     workshop_says(*state, "the end of its journal");
 
@@ -241,7 +243,7 @@ static void an_interrupt_ends_the_repetitions(void **state)
           "            os.runs = getattr(os, 'runs', 0) + 1; os.mkdir(f'run{os.runs}')\n"
           "            return os.kill(os.getppid(), 15) if os.runs == 2 else None\n" WRITE);
     workshop_must(*state,
-                  CHECK_SINK "--set faults.kinds=order --set workload.records=1 "
+                  CHECK_SINK "--stop-at any --set faults.kinds=order --set workload.records=1 "
                              "--seeds 1-4 --repeat 4 || exit 9",
                   9);
     workshop_says(*state, "determinism: the command was interrupted");

@@ -210,7 +210,8 @@ static void a_thread_is_preempted_and_shrinking_keeps_only_that_choice(void **st
                                  "        done.wait()\n"
                                  "        if batch: super().send(batch)\n";
     write_sink(*state, source);
-    workshop_must(*state, RUN "check sink.py:Tested --jobs 1 --repeat 0 --shrink-for 10m", 1);
+    workshop_must(
+        *state, RUN "check sink.py:Tested --jobs 1 --repeat 0 --shrink-for 10m --stop-at any", 1);
     workshop_must(*state,
                   "jq -r .tape $(ls sinkproof-failures/*.json | head -n 1) >tape && grep -q "
                   "preempted tape && test $(grep -c host.threads tape) = 1",

@@ -429,7 +429,7 @@ def test_a_bug_is_found(sink: Any, finding: str, tmp_path: Path) -> None:
 
 def test_a_key_must_stay_in_its_partition(tmp_path: Path) -> None:
     with pytest.raises(AssertionError, match="latest-per-key"):
-        check(PartitionsByValue, "--set", "model.partitions=2", *flags(tmp_path))
+        check(PartitionsByValue, "--set", "model.partitions=2", "--stop-at=any", *flags(tmp_path))
 
 
 def test_a_file_with_repeated_keys_is_a_changelog(tmp_path: Path) -> None:
