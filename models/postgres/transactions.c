@@ -94,6 +94,16 @@ static void note_asynchronous_commit(struct postgres *model)
                                       .resource = world_resource(env->world, text)});
 }
 
+/* A commit of nothing but DDL meets no fault, so scripts count only the commits of rows. */
+static bool has_row_change(const struct pg_transaction *transaction)
+{
+    const struct pg_change *change = transaction->changes;
+    while (change != NULL && change->row_or_null == NULL) {
+        change = change->previous;
+    }
+    return change != NULL;
+}
+
 void pg_commit(struct postgres *model, struct pg_session *session)
 {
     struct pg_transaction *transaction = session->transaction_or_null;
@@ -102,15 +112,23 @@ void pg_commit(struct postgres *model, struct pg_session *session)
         return;
     }
     check_reads(model, transaction);
-    const bool loses_connection = pg_ok(&model->work) && pg_risk_commit(model, session);
+    const bool is_asynchronous =
+        transaction->settings.is_asynchronous && pg_has_judged_change(model, transaction);
+    const struct world *world = model->target.env.world;
+    if (is_asynchronous && world->served && world->reading_or_null == NULL) {
+        /* `serve` has no conditions. */
+        pg_fail(&model->work, PG_NOT_MODELLED, "a commit with synchronous_commit = off");
+    }
+    const bool has_rows = has_row_change(transaction);
+    const bool loses_connection = pg_ok(&model->work) && has_rows && pg_risk_commit(model, session);
     if (!pg_ok(&model->work)) {
         pg_rollback(model, session);
         return;
     }
-    if (transaction->settings.is_asynchronous && pg_has_judged_change(model, transaction)) {
+    if (is_asynchronous) {
         note_asynchronous_commit(model);
     }
-    if (pg_loses_commit(model)) {
+    if (has_rows && pg_loses_commit(model)) {
         pg_undo(model, transaction, NULL);
     } else {
         pg_publish(model, transaction);

@@ -121,7 +121,7 @@ void served_settings_stamp(json_t *json, const uint64_t *seed_or_null, nanos epo
     if (seed_or_null != NULL) {
         (void)json_object_set_new(json, "seed", json_sprintf("%" PRIu64, *seed_or_null));
     }
-    put_text(json, "revision", "1"); /* of the models' behaviour; 0.3.0 wrote none */
+    put_text(json, "revision", "2"); /* of the models' behaviour; 0.3.0 wrote none, 0.4.0 wrote 1 */
     (void)json_object_set_new(json, "epoch", json_sprintf("%" PRIu64, epoch));
 }
 
@@ -243,6 +243,14 @@ static void override_options(json_t *defaults, json_t *given)
     (void)json_object_update(defaults, given);
 }
 
+/* Whether a history of 0.4.0 or earlier is replayed. */
+static bool is_of_0_4(const struct served_settings *settings)
+{
+    const char *revision = text_of(settings->json, "revision");
+    return text_of(settings->json, "history") != NULL &&
+           (revision == NULL || strcmp(revision, "1") == 0);
+}
+
 static enum err
 read_model(struct reader *reader, json_t *models, uint32_t index, struct served_settings *settings)
 {
@@ -257,6 +265,9 @@ read_model(struct reader *reader, json_t *models, uint32_t index, struct served_
     for (uint32_t i = 0; i < model->option_count; i++) {
         if (strcmp(model->options[i].key, "as_in_0_3") == 0 && settings->is_of_0_3) {
             (void)json_object_set_new(options, "as_in_0_3", json_true());
+        }
+        if (strcmp(model->options[i].key, "as_in_0_4") == 0 && is_of_0_4(settings)) {
+            (void)json_object_set_new(options, "as_in_0_4", json_true());
         }
         if (strcmp(model->options[i].key, "compacted") == 0 &&
             text_of(settings->json, "changelog") != NULL) {

@@ -78,15 +78,16 @@ static json_t *object_json(struct text_pool *scratch, const struct storage_objec
 {
     const char *generation = text_format(scratch, "%" PRId64, object->generation);
     const bool has_md5 = object->md5_hash.size > 0;
+    const bool has_etag = has_md5 || object->component_count > 0; /* neither as in 0.4 */
     /* clang-format off */
     json_t *json = json_pack(
-        "{s:s,s:o,s:o,s:s,s:s,s:s,s:o,s:s,s:s*,s:o*,s:s,s:o,s:o}",
+        "{s:s,s:o,s:o,s:s,s:s,s:s*,s:o,s:s,s:s*,s:o*,s:s,s:o,s:o}",
         "kind", "storage#object",
         "name", http_text(object->name),
         "bucket", http_text(object->bucket),
         "generation", generation,
         "metageneration", "1",
-        "etag", base64_text(scratch, bytes_of_text(generation)),
+        "etag", has_etag ? base64_text(scratch, bytes_of_text(generation)) : NULL,
         "size", json_sprintf("%" PRId64, object->size),
         "crc32c", checksum_text(scratch, object->crc32c),
         "md5Hash", has_md5 ? base64_text(scratch, object->md5_hash) : NULL,
