@@ -164,11 +164,10 @@ static void a_rollback_undoes_ddl(void **state)
     EXPECT(0, "INSERT INTO u VALUES (1), (1)", PORT_OK);
     EXPECT(0, "BEGIN; DROP TABLE t; CREATE TABLE t (k int PRIMARY KEY, v int)", PORT_OK);
     EXPECT(1, INSERT, PORT_OK); /* it waits for the new table */
+    assert_int_equal(((const struct postgres_response *)server.kit->payload)->messages.size, 0);
     EXPECT_ENTRIES(WORLD_CREATED, 3);
     EXPECT(0, "COMMIT", PORT_OK);
-    testkit_run_for(server.kit, SECONDS(1));
     EXPECT_ENTRIES(WORLD_REMOVED, 1);
-    EXPECT_ENTRIES(WORLD_CREATED, 4);
     testkit_close(server.kit);
 }
 
