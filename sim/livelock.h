@@ -33,4 +33,11 @@ struct livelock {
  * requests, or in events at one instant. */
 bool livelock_look(struct livelock *livelock, const struct livelock_sample *sample);
 
+/* True if the job has sent many times its patience in requests between two samples, and has waited
+ * longer than a service takes. `quiet` is how long its sources and checkpoints may pause. */
+bool livelock_is_hopeless(const struct livelock *livelock,
+                          const struct livelock_sample *since,
+                          const struct livelock_sample *sample,
+                          nanos quiet);
+
 #endif

@@ -38,7 +38,22 @@ static void timers_count_only_while_time_stands_still(void **state)
     assert_true(livelock_look(&livelock, &sample));
 }
 
+static void hopeless_needs_both_many_requests_and_a_long_wait(void **state)
+{
+    (void)state;
+    const struct livelock livelock = {.patience = 100};
+    const struct livelock_sample since = {.requests = 50, .now = HOURS(1)};
+    const struct livelock_sample slow = {.requests = 451, .now = HOURS(1) + MINUTES(21)};
+    const struct livelock_sample few = {.requests = 450, .now = DAYS(1)};
+    const struct livelock_sample fast = {.requests = 2451, .now = HOURS(1) + MINUTES(3)};
+    assert_true(livelock_is_hopeless(&livelock, &since, &slow, 0));
+    assert_true(livelock_is_hopeless(&livelock, &since, &fast, 0));
+    assert_false(livelock_is_hopeless(&livelock, &since, &few, 0));
+    assert_false(livelock_is_hopeless(&livelock, &since, &fast, MINUTES(1)));
+}
+
 TEST_MAIN(livelock,
+          cmocka_unit_test(hopeless_needs_both_many_requests_and_a_long_wait),
           cmocka_unit_test(only_requests_since_the_last_progress_count),
           cmocka_unit_test(requests_during_a_fault_do_not_count),
           cmocka_unit_test(timers_count_only_while_time_stands_still))

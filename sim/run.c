@@ -52,6 +52,7 @@ struct run {
     /* Of a hosted sink. */
     uint32_t changes; /* faults and covered records */
     uint32_t restarts_at_change;
+    struct livelock_sample last_progress;
 };
 
 static_assert(LEDGER_LANES >= JOB_SUBTASK_MAX, "the ledger has a lane for each subtask");
@@ -121,6 +122,7 @@ static void create_run(struct runner *runner,
     run->crash_points_seen = 0;
     run->changes = 0;
     run->restarts_at_change = 0;
+    run->last_progress = (struct livelock_sample){0};
     run->livelock = (struct livelock){.patience = PATIENCE_LEAST + config->chunk_requests +
                                                   16 * (uint64_t)config->job.log->record_count +
                                                   4 * (uint64_t)config->link.outage_calls};
@@ -352,6 +354,29 @@ static bool is_where_to_stop(const struct run *run)
     return false;
 }
 
+/* A hosted run is too dear to retry until its deadline, which may be a day away. Records that are
+ * handed over again without a restart, as after a rewind, are no progress. */
+static bool retries_in_vain(struct run *run)
+{
+    const uint32_t *counts = run->world.kind_counts;
+    const struct job_config *job = &run->config->job;
+    const uint64_t readable = (uint64_t)job->log->record_count * (job_restarts(run->job) + 2);
+    const struct livelock_sample sample = {
+        .progress = (counts[HOST_RECORD] < readable ? counts[HOST_RECORD] : readable) +
+                    counts[HOST_FINALISED] + run->changes,
+        .requests = counts[WIRE_ISSUED],
+        .now = run->sched.now,
+    };
+    if (!run->healed || sample.now < run->fault.last_at ||
+        sample.progress != run->last_progress.progress) {
+        run->last_progress = sample;
+    }
+    const nanos pace = nanos_add(nanos_add(job->checkpoint_interval, job->checkpoint_min_pause),
+                                 nanos_add(job->checkpoint_duration, job->record_interval));
+    return livelock_is_hopeless(
+        &run->livelock, &run->last_progress, &sample, nanos_add(job->idle, nanos_mul(pace, 4)));
+}
+
 NOINLINE static bool run_host(struct run *run)
 {
     const struct job_host *host = run->config->job.host_or_null;
@@ -367,7 +392,9 @@ NOINLINE static bool run_host(struct run *run)
     if (slot_drain_if_due(run->job)) {
         heal(run);
     }
-    if (!host->run_until(host->context, sched_next_due(&run->sched))) {
+    if (retries_in_vain(run)) {
+        run->end = RUN_END_STUCK;
+    } else if (!host->run_until(host->context, sched_next_due(&run->sched))) {
         run->end = RUN_END_LIMIT;
     }
     return run->end == RUN_END_NONE;

@@ -2,6 +2,7 @@
 #define _DEFAULT_SOURCE /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming) */
 #include "scenarios/src/base/workers.h"
 
+#include "scenarios/src/base/interrupt.h"
 #include "scenarios/src/base/watchdog.h"
 
 #include <errno.h>
@@ -408,6 +409,9 @@ static void pool_loop(struct pool *pool)
         }
         if (pool->error != ERR_OK || pool->stopped || !pool_wait(pool)) {
             return;
+        }
+        if (pool->options->go_on != NULL && interrupt_is_overdue()) {
+            return; /* a search may end anywhere */
         }
         if (pool->options->tick != NULL) {
             pool->options->tick(pool->options->context, pool->taken_items);

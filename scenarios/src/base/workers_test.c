@@ -1,5 +1,5 @@
 /* The pool: all items once, in order, whatever the workers do to themselves.
- * link: scenarios/src/base/workers scenarios/src/base/watchdog
+ * link: scenarios/src/base/workers scenarios/src/base/watchdog scenarios/src/base/interrupt scenarios/src/base/ending
  */
 #include "scenarios/src/base/workers.h"
 

@@ -25,6 +25,9 @@
 #define SPEECH_SIZE      2048u /* less than a socket takes, even in small writes */
 #define LOG_TAIL_SIZE    4096
 #define START_FACTOR     3u /* loading classes or modules may take this many times --hang-after */
+#define RUN_FACTOR       3u /* and so may a whole run */
+#define RUN_TIME_MIN     SECONDS(20)
+#define ROUNDS_PER_LOOK  64u
 #define EXIT_NO_PROGRAM  127
 
 /* --- in the child ------------------------------------------------------------------------------ */
@@ -299,8 +302,35 @@ bool guest_has_unsent(const struct guest *child)
     return child->said.size > 0;
 }
 
+/* The cost of a run depends on the machine, so this limit gives no verdict. */
+static const char *refuse_costly_run(struct guest *child)
+{
+    if (child->hang_after == 0 ||
+        (child->time.seed == 0 && ++child->rounds % ROUNDS_PER_LOOK != 0)) {
+        return NULL;
+    }
+    const nanos used = processor_time(child->pid) + processor_time(child->parent);
+    const nanos given = nanos_mul(child->hang_after, RUN_FACTOR);
+    const nanos limit = given > RUN_TIME_MIN ? given : RUN_TIME_MIN;
+    child->run_began = child->time.seed != 0 ? used : child->run_began;
+    if (child->run_began == 0 || nanos_sub(used, child->run_began) <= limit) {
+        return NULL;
+    }
+    (void)reap(child);
+    (void)snprintf(child->problem,
+                   sizeof(child->problem),
+                   "one run took more than %" PRIu64
+                   " s of processor time: does a thread spin or poll? (three times --hang-after)",
+                   limit / NANOS_PER_S);
+    return child->problem;
+}
+
 const char *guest_run(struct guest *child)
 {
+    const char *cost = child->pid > 0 ? refuse_costly_run(child) : NULL;
+    if (cost != NULL) {
+        return cost;
+    }
     if (child->said.size > 0) {
         const ssize_t sent = send(child->lines,
                                   child->said.data + child->said_sent,

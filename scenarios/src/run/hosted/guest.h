@@ -19,6 +19,8 @@ struct guest {
     nanos hang_after; /* 0: never */
     /* private */
     pid_t parent;
+    nanos run_began; /* in processor time; 0 before the first seed */
+    uint32_t rounds;
     int clock;
     int lines;
     int log;
@@ -33,7 +35,8 @@ struct guest {
  * it has then been killed, and its log and lines can still be read. */
 const char *guest_start(struct guest *child, const struct launch *launch, nanos hang_after);
 
-/* Send what was said and the time, and wait until it is idle again. */
+/* Send what was said and the time, and wait until it is idle again. A new seed begins a run, which
+ * may take only a few times hang_after of processor time. */
 const char *guest_run(struct guest *child);
 
 /* Kill it, unless another process started it, and free everything. */

@@ -1,4 +1,5 @@
 #define _DEFAULT_SOURCE /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming): on_exit */
+#include "scenarios/src/base/interrupt.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/run/hosted/decoder.h"
 #include "scenarios/src/run/hosted/driver.h"
@@ -509,6 +510,10 @@ static void post(struct hosted *hosted, const struct result *result)
     }
     if (result->finding_count > 0) {
         const struct traced_run traced = {&hosted->run.texts, hosted->run.world, NULL};
+        interrupt_keep_result(text_format(&hosted->run.texts,
+                                          "seed %" PRIu64 " has a violation: %s",
+                                          sample->seed,
+                                          result->findings[0].finding.message));
         board_add_violation(board, sample->seed, review_violation(&traced, result));
     }
     if (result->verdict != RUN_LIMIT && digest_mix(sample->seed) % board->sample_every == 0) {

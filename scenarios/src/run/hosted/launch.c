@@ -1,6 +1,8 @@
 #include "scenarios/src/run/hosted/launch.h"
 
+#include "scenarios/src/base/ending.h"
 #include "scenarios/src/base/files.h"
+#include "scenarios/src/base/interrupt.h"
 #include "scenarios/src/run/command.h"
 #include "scenarios/src/run/hosted/hosted.h"
 #include "scenarios/src/run/hosted/program.h"
@@ -94,9 +96,11 @@ launch_prepare(struct text_pool *pool, const struct options *options, struct lau
     if (launch->shim == NULL) {
         return "the shim (" SHIM_FILE ") is missing; in a checkout, run make";
     }
+    interrupt_bound();
     if (temporary_folder_make(&launch->folders, NULL) != 0) {
         return "no temporary folder can be made; TMPDIR names another place for it";
     }
+    ending_add_folder(launch->folders.path);
     launch->has_coverage =
         !options->given[OPTION_NO_COVERAGE] && !options->given[OPTION_DEBUG_PORT];
     struct engine_command command = {0};

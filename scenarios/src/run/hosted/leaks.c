@@ -3,10 +3,6 @@
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/run/hosted/driver.h"
 
-/* Restarts that add more than any static pool would hold need fewer intervals. */
-#define STEEP_RISES  3u
-#define STEEP_GROWTH 200
-
 /* Work may pile up during a fault, and an operator that crashes need not free anything. */
 void leaks_prepare(struct hosted *hosted)
 {
@@ -19,9 +15,11 @@ void leaks_prepare(struct hosted *hosted)
     if (disturbances != leaks->disturbances) {
         *leaks = (struct leaks){.disturbances = disturbances, .counted_at = now};
     }
-    if ((leaks->threads.has_levelled && leaks->descriptors.has_levelled) ||
-        now - leaks->counted_at <
-            (fails_over ? LEAKS_FAILOVER_INTERVAL : LEAKS_CHECKPOINT_INTERVAL)) {
+    const uint32_t interval = fails_over ? LEAKS_FAILOVER_INTERVAL : LEAKS_CHECKPOINT_INTERVAL;
+    /* If the last count was a pause, the few that still fit into the run tell a leak from a pool. */
+    const bool is_undecided = leaks->threads.length > LEAKS_RISES;
+    if ((leaks->threads.has_levelled && leaks->descriptors.has_levelled) || leaks->is_found ||
+        now - leaks->counted_at < (is_undecided ? interval / 4 : interval)) {
         return;
     }
     leaks->counted_at = now;
@@ -34,17 +32,13 @@ void leaks_prepare(struct hosted *hosted)
 
 /* Libraries keep some threads from run to run, so the counts themselves stay out of the journal. */
 static void
-extend(struct hosted *hosted, struct leaks_series *series, int64_t count, enum contract_rule rule)
+extend(struct hosted *hosted, struct leak_trend *trend, int64_t count, enum contract_rule rule)
 {
     struct world *world = hosted->run.world;
     const bool fails_over = host_has_failovers(world);
-    const uint32_t rises = series->length++;
-    series->has_levelled |= rises > 0 && count <= series->last;
-    series->first = rises == 0 ? count : series->first;
-    series->last = count;
-    const bool is_steep =
-        fails_over && rises == STEEP_RISES && count - series->first > STEEP_GROWTH;
-    if (!series->has_levelled && (rises == LEAKS_RISES || is_steep)) {
+    const uint32_t rises = trend->length < LEAKS_RISES ? trend->length : LEAKS_RISES;
+    leak_trend_add(trend, count);
+    if (leak_trend_is_leak(trend) || (fails_over && leak_trend_is_steep(trend))) {
         hosted->shared.run.leaks.is_found = true;
         const uint64_t interval = fails_over ? LEAKS_FAILOVER_INTERVAL : LEAKS_CHECKPOINT_INTERVAL;
         world_note(

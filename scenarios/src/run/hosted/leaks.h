@@ -1,34 +1,28 @@
 /* Whether the threads or descriptors of a hosted sink keep growing in number.
  *
- * A pool grows too, but only until it is full. So they are counted at intervals, and only a number that
- * rises in each of the first LEAKS_RISES intervals is a leak. Before each count the host collects
- * garbage, and says how many threads are idle members of a pool. */
+ * A pool grows too, but only until it is full. So they are counted at intervals, and judged by
+ * their trend. Before each count the host collects garbage, and
+ * says how many threads are idle members of a pool. */
 #ifndef SCENARIOS_SRC_RUN_HOSTED_LEAKS_H
 #define SCENARIOS_SRC_RUN_HOSTED_LEAKS_H
+
+#include "scenarios/src/run/hosted/leak_trend.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 
-#define LEAKS_RISES               8
 #define LEAKS_CHECKPOINT_INTERVAL 32 /* without a fault */
 #define LEAKS_FAILOVER_INTERVAL   5
 
 struct hosted;
-
-struct leaks_series {
-    int64_t first;
-    int64_t last;
-    uint32_t length;
-    bool has_levelled;
-};
 
 /* Of one run. */
 struct leaks {
     bool is_found; /* read: the run ends, since each further leaked client makes it slower */
     uint32_t disturbances;
     uint32_t counted_at; /* in checkpoints or restarts */
-    struct leaks_series threads;
-    struct leaks_series descriptors;
+    struct leak_trend threads;
+    struct leak_trend descriptors;
 };
 
 /* Before a command: ask the host for a census if one is due. */

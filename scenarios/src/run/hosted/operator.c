@@ -8,6 +8,7 @@
 #include "scenarios/src/run/hosted/job_manager.h"
 #include "scenarios/src/run/hosted/refusals.h"
 #include "scenarios/src/run/hosted/slot.h"
+#include "scenarios/src/run/hosted/state_bytes.h"
 #include "scenarios/src/setup/services/service.h"
 #include "sim/engine/job.h"
 #include "sinks/base/base64.h"
@@ -185,8 +186,9 @@ static void take_input(void *context, const struct input *input)
 
 /* --- commands ---------------------------------------------------------------------------------- */
 
-static json_t *encoded(struct bytes data)
+static json_t *encoded(struct hosted *hosted, struct bytes kept)
 {
+    const struct bytes data = state_bytes_for_child(&hosted->scratch, &hosted->child, kept);
     uint8_t *text = memory_resize(NULL, base64_size(data.size) + 1);
     json_t *json = json_stringn_nocheck((const char *)text, base64_encode(data, text).size);
     free(text);
@@ -252,7 +254,7 @@ static void open_operator(struct hosted_operator *op, const struct sink_event *e
     const uint64_t job = digest_bytes(env->job_id);
     json_t *states = json_array();
     for (uint32_t i = 0; i < event->u.open.piece_count; i++) {
-        (void)json_array_append_new(states, encoded(event->u.open.pieces[i].data));
+        (void)json_array_append_new(states, encoded(op->hosted, event->u.open.pieces[i].data));
     }
     /* clang-format off */
     json_t *arguments = json_pack("{s:s,s:i,s:i,s:i,s:s,s:s,s:b,s:o,s:o,s:o}",
@@ -321,7 +323,8 @@ static void commit(struct hosted_operator *op, const struct sink_event *event)
 {
     json_t *committables = json_array();
     for (uint32_t i = 0; i < event->u.commit.count; i++) {
-        (void)json_array_append_new(committables, encoded(event->u.commit.requests[i].data));
+        (void)json_array_append_new(committables,
+                                    encoded(op->hosted, event->u.commit.requests[i].data));
     }
     op->run.commit_count = event->u.commit.count;
     operator_command(op,
@@ -428,6 +431,7 @@ static void add_data(struct hosted_operator *op, json_t *reply, enum sink_effect
         if (!base64_decode(text, text_memory(&op->run.queue_memory, text.size + 1, 1), &data)) {
             hosted_fail(op->hosted, "the host sent data that is not base64");
         }
+        data = state_bytes_from_child(&op->run.queue_memory, &op->hosted->child, data);
         (void)add_effect(op, (struct sink_effect){(uint8_t)kind, .u.piece = data});
     }
 }
@@ -509,16 +513,46 @@ static void hear_return(struct hosted_operator *op, json_t *reply)
     UNREACHABLE();
 }
 
+/* Whose code has thrown. */
+enum origin {
+    ORIGIN_SINK = 0,
+    ORIGIN_TEST,
+    ORIGIN_HOST,
+};
+
+/* A host that sends no origin has reserved names for the call. */
+static enum origin origin_of(json_t *reply)
+{
+    static const struct {
+        const char *key;
+        const char *value;
+        enum origin origin;
+    } words[] = {
+        {"origin", "sink", ORIGIN_SINK},
+        {"origin", "test", ORIGIN_TEST},
+        {"origin", "host", ORIGIN_HOST},
+        {"call", "unsupported", ORIGIN_HOST},
+        {"call", "sink", ORIGIN_TEST},
+        {"call", "attach", ORIGIN_TEST},
+        {"call", "record", ORIGIN_TEST},
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(words); i++) {
+        if (strcmp(text_of(reply, words[i].key), words[i].value) == 0) {
+            return words[i].origin;
+        }
+    }
+    return ORIGIN_SINK;
+}
+
 static void hear_failure(struct hosted_operator *op, json_t *reply)
 {
     struct text_pool *memory = &op->run.queue_memory;
     op->run.has_failed = true;
     const char *stack = text_of(reply, "stack");
     const char *call = text_of(reply, "call");
-    if (strcmp(call, "unsupported") == 0) {
+    if (origin_of(reply) == ORIGIN_HOST) {
         hosted_fail(op->hosted, text_of(reply, "exception"));
-    } else if (strcmp(call, "sink") == 0 || strcmp(call, "attach") == 0 ||
-               strcmp(call, "record") == 0) { /* the test's code, not the sink's */
+    } else if (origin_of(reply) == ORIGIN_TEST) {
         hosted_fail(
             op->hosted,
             text_format(memory, "its method %s threw %s", call, text_of(reply, "exception")));
@@ -541,23 +575,14 @@ static void hear_failure(struct hosted_operator *op, json_t *reply)
                                               log));
 }
 
-/* The exception is one line that begins with its type. */
-static void hear_close_failure(struct hosted_operator *op, const char *exception)
+static void hear_close_failure(struct hosted_operator *op, json_t *reply)
 {
     if (op->run.env_or_null == NULL || op->run.has_failed ||
         !host_failure_restarts(op->run.env_or_null)) {
         return;
     }
-    json_t *failure = json_pack("{s:s,s:s%,s:s}",
-                                "call",
-                                "close",
-                                "type",
-                                exception,
-                                strcspn(exception, ":"),
-                                "exception",
-                                exception);
-    hear_failure(op, failure);
-    json_decref(failure);
+    (void)json_object_set_new(reply, "call", json_string("close"));
+    hear_failure(op, reply);
 }
 
 void operator_hear(struct hosted_operator *op, json_t *reply)
@@ -568,7 +593,7 @@ void operator_hear(struct hosted_operator *op, json_t *reply)
             hosted_note(op->hosted, text_of(reply, "note"));
         }
         if (text_of(reply, "exception")[0] != '\0') {
-            hear_close_failure(op, text_of(reply, "exception"));
+            hear_close_failure(op, reply);
         }
         op->run.is_in_child = false;
         op->run.is_cut_off = true;

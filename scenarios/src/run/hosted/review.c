@@ -143,6 +143,17 @@ static const char *notes_of(struct text_pool *texts, const struct board *board)
     return notes;
 }
 
+/* A violation is certain, whatever the repetitions show; the notes still tell of them. */
+static enum status
+doubt(struct session *session, struct report_run *run, enum status status, const char *why)
+{
+    if (run->verdict == REPORT_FAILS) {
+        return session->options->baseline == NULL ? STATUS_OK : status;
+    }
+    summary_doubt(run, &session->texts, why);
+    return status;
+}
+
 enum status review_finish(const struct review *review, struct report_run *run, const char **notes)
 {
     struct session *session = review->session;
@@ -172,14 +183,12 @@ enum status review_finish(const struct review *review, struct report_run *run, c
     reproducer_destroy(reproducer);
     if (interrupt_is_pending()) {
         *notes = text_format(&session->texts, "%s%s", *notes, found.violation);
-        summary_doubt(run, &session->texts, "determinism: the command was interrupted");
-        return STATUS_OK;
+        return doubt(session, run, STATUS_OK, "determinism: the command was interrupted");
     }
     board->repeated = board->sample_count;
     board->agreed = board->sample_count - found.count;
     if (board->failure[0] != '\0') {
-        summary_doubt(run, &session->texts, "a repetition of the sampled runs");
-        return STATUS_INTERNAL;
+        return doubt(session, run, STATUS_INTERNAL, "a repetition of the sampled runs");
     }
     *notes =
         text_format(&session->texts,
@@ -191,13 +200,14 @@ enum status review_finish(const struct review *review, struct report_run *run, c
                     found.where,
                     found.violation);
     if (found.violation[0] != '\0') {
-        summary_doubt(run, &session->texts, "determinism: a run failed when it was repeated");
-        return STATUS_NONDETERMINISM;
+        return doubt(
+            session, run, STATUS_NONDETERMINISM, "determinism: a run failed when it was repeated");
     }
     if (found.count * DIFFERING_SHARE <= board->sample_count) {
         return STATUS_OK;
     }
-    summary_doubt(
-        run, &session->texts, "determinism: more than a tenth of the repeated runs differ");
-    return STATUS_NONDETERMINISM;
+    return doubt(session,
+                 run,
+                 STATUS_NONDETERMINISM,
+                 "determinism: more than a tenth of the repeated runs differ");
 }

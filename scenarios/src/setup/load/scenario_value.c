@@ -305,7 +305,13 @@ static enum err read_lines(struct reader *reader,
     }
     const size_t lines = json_array_size(json);
     size_t size = 0;
-    bool ok = json_is_array(json) && lines <= field->max;
+    if (lines > field->max) {
+        char seen[READER_SEEN_SIZE];
+        reader_seen(json, seen);
+        return reader_reject(
+            reader, ERR_INVALID, path, seen, "at most %" PRIu64 " lines", field->max);
+    }
+    bool ok = json_is_array(json);
     for (size_t i = 0; ok && i < lines; i++) {
         ok = json_is_string(json_array_get(json, i));
         size += json_string_length(json_array_get(json, i)) + 1;

@@ -1,6 +1,7 @@
 /* The listening socket and the poll loop. The server only accepts; it never connects anywhere. */
 #include "scenarios/src/commands/serve/server.h"
 
+#include "scenarios/src/base/interrupt.h"
 #include "scenarios/src/commands/serve/history.h"
 #include "scenarios/src/commands/serve/net/child.h"
 #include "scenarios/src/commands/serve/net/offline.h"
@@ -22,6 +23,7 @@
 #define POLL_MAX           MS(250) /* how often stalls and timeouts are looked for */
 #define DRAIN_MAX          SECONDS(2)
 #define CLEAN_UP_MAX       SECONDS(10) /* between a signal and SIGKILL */
+#define INTERRUPTED_MAX    SECONDS(3)  /* the same, if serve itself got the signal */
 #define OUTSIDER_TURNS_MAX 240u
 #define VIRTUAL_RUN_MAX    HOURS(24)
 
@@ -236,7 +238,8 @@ static void read_signals(struct server *server)
     while (read(server->signals, &info, sizeof(info)) == sizeof(info)) {
         if (info.ssi_signo != SIGCHLD) {
             ask_to_stop(server, (int)info.ssi_signo, CLIENT_END_OTHER);
-            server->run.kill_at = server->is_signalled ? monotonic_now() : server->run.kill_at;
+            const nanos latest = monotonic_now() + (server->is_signalled ? 0 : INTERRUPTED_MAX);
+            server->run.kill_at = latest < server->run.kill_at ? latest : server->run.kill_at;
             server->is_signalled = true;
         }
     }
@@ -423,7 +426,7 @@ static void serve(struct server *server)
     }
     child_kill(&run->child);
     /* What the client sent just before it ended would reach a real service too. */
-    const nanos until = monotonic_now() + DRAIN_MAX;
+    const nanos until = monotonic_now() + (server->is_signalled ? DRAIN_MAX / 2 : DRAIN_MAX);
     for (bool is_busy = true;
          is_busy && monotonic_now() < until && !server->backend->is_over_limit;) {
         is_busy = turn(server, MS(1)) || http_is_sending(server->http);
@@ -485,6 +488,7 @@ static enum status watch_signals(struct server *server)
     if (hangup.sa_handler != SIG_IGN) { /* as it is under nohup */
         (void)sigaddset(&handled, SIGHUP);
     }
+    interrupt_bound_unread();
     (void)signal(SIGCHLD, SIG_DFL); /* an inherited SIG_IGN would discard the exit status */
     (void)sigprocmask(SIG_BLOCK, &handled, &server->blocked_before);
     server->signals = signalfd(-1, &handled, SFD_NONBLOCK | SFD_CLOEXEC);

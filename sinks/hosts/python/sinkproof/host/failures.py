@@ -19,6 +19,11 @@ def summary(error: BaseException) -> str:
     return f"{module}{kind.__qualname__}: {message}".removesuffix(": ")
 
 
+def describe(error: BaseException) -> dict[str, str]:
+    """Return the keys that the protocol has for an exception."""
+    return {"type": type(error).__qualname__, "exception": summary(error), "stack": stack(error)}
+
+
 def stack(error: BaseException) -> str:
     """Return the traceback from the first frame that belongs to the sink."""
     frames = error.__traceback__

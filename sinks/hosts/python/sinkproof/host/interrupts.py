@@ -36,7 +36,7 @@ class InterruptibleThread(threading.Thread):
     def interrupt_anywhere(self) -> None:
         """Raise at the thread's next instruction, for a loop that has no interruptible wait."""
         self.interrupt()
-        if self.is_starting_thread:
+        if self.is_starting_thread or not self.is_alive():  # another thread may have its ident
             return
         self._may_raise_anywhere = True
         ident = ctypes.c_ulong(self.ident or 0)

@@ -63,27 +63,29 @@ class Operator:
             self._send({"op": op, "operator": self._number, **keys})
 
     def _run(self) -> None:
-        try:
-            self._work()
-        except BaseException as error:
-            self._leave_sink()
-            failure = {
-                "call": self._role.call,
-                "type": type(error).__qualname__,
-                "exception": failures.summary(error),
-                "stack": failures.stack(error),
-            }
-            self._reply("failed", failure)
+        if (error := self._attempt(self._work)) is not None:
+            self._reply("failed", {"call": self._role.call, **failures.describe(error)})
         self._stopped.wait()
-        reply = {}
-        try:
-            self._is_closing = True
-            self._role.close()
-        except BaseException as error:
-            reply["exception"] = failures.summary(error)
-        self._leave_sink()
+        error = self._attempt(self._close)
         self._closed.set()
-        self._reply("closed", reply)
+        self._reply("closed", {} if error is None else failures.describe(error))
+
+    def _attempt(self, action: Callable[[], None]) -> BaseException | None:
+        """Return what the action raises."""
+        failure = None
+        try:
+            try:
+                action()
+            except BaseException as error:
+                failure = error
+            self._leave_sink()
+        except Interrupted:  # it was still pending when a call in C raised its own exception
+            self._leave_sink()
+        return failure
+
+    def _close(self) -> None:
+        self._is_closing = True
+        self._role.close()
 
     def _work(self) -> None:
         continues = False

@@ -15,6 +15,9 @@ import org.apache.flink.util.ExceptionUtils;
 
 /** A slot's replies to sinkproof. It falls silent when the slot fails or is stopped. */
 final class Reporter {
+  /** Those of SinkUnderTest and StreamUnderTest that an attempt calls. */
+  private static final List<String> TEST_METHODS = List.of("sink", "attach", "record");
+
   private final Consumer<Map<String, Object>> replies;
   private final Queue<CompletableFuture<Long>> questions = new ArrayDeque<>();
   private volatile boolean isConnected = true;
@@ -82,7 +85,8 @@ final class Reporter {
     replies.accept(
         Map.of(
             "op", "failed",
-            "call", gap.isPresent() ? "unsupported" : call,
+            "call", call,
+            "origin", gap.isPresent() ? "host" : TEST_METHODS.contains(call) ? "test" : "sink",
             "type", failure.getClass().getName(),
             "exception", gap.map(Throwable::getMessage).orElse(Failures.summary(failure)),
             "stack", Failures.stack(failure)));

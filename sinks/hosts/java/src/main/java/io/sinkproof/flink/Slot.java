@@ -127,7 +127,7 @@ final class Slot {
     }
     stopped.join();
     Map<String, Object> reply = new HashMap<>(Map.of("op", "closed"));
-    endTasks().ifPresent(failure -> reply.put("exception", Failures.summary(failure)));
+    endTasks().ifPresent(failure -> reply.putAll(Failures.describe(failure)));
     if (endsJob && open.count("subtask") == 0) {
       job.closeJobManager().join();
     }

@@ -6,6 +6,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.net.http.HttpTimeoutException;
+import java.util.Map;
 
 /** Describes exceptions. */
 public final class Failures {
@@ -39,6 +40,14 @@ public final class Failures {
       cause = cause.getCause();
     }
     return false;
+  }
+
+  /** Returns the keys that the protocol has for an exception. */
+  public static Map<String, Object> describe(Throwable failure) {
+    return Map.of(
+        "type", failure.getClass().getName(),
+        "exception", summary(failure),
+        "stack", stack(failure));
   }
 
   public static String stack(Throwable failure) {

@@ -49,7 +49,7 @@ class BuildRequestsTest {
   void wronglyDeclaredCommittersEndTheCheck() throws Exception {
     Driver driver = new Driver(Driver.job(new User(Committers.NONE, ScriptedSink::new)));
     Map<String, Object> reply = driver.open();
-    assertEquals("unsupported", reply.get("call"));
+    assertEquals("host", reply.get("origin"));
     assertTrue(reply.get("exception").toString().contains("the sink has a committer"));
     driver.close();
   }

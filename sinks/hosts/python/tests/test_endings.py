@@ -1,0 +1,88 @@
+"""A check ends, with the right verdict, whatever the sink does."""
+
+import json
+import os
+import signal
+import subprocess
+import tempfile
+import time
+from pathlib import Path
+
+import pytest
+from test_check import RestSink, RestWriter
+
+from sinkproof.testing import check
+
+QUICK = ["--jobs", "1", "--shrink-for", "0s", "--no-coverage"]
+
+
+class SpoolingWriter(RestWriter):
+    def snapshot_state(self, checkpoint):
+        return [json.dumps({"folder": tempfile.gettempdir()}).encode()]
+
+
+class Spooling(RestSink):
+    def create_writer(self, context):
+        return SpoolingWriter(context.endpoint)
+
+    def restore_writer(self, context, states):
+        assert all(json.loads(state)["folder"] == tempfile.gettempdir() for state in states)
+        return self.create_writer(context)
+
+
+def test_the_temporary_folder_in_a_state_does_not_make_runs_differ():
+    assert "6 agreed" in check(Spooling, "--seeds", "1-6", "--repeat", "6", "--verbose", *QUICK)
+
+
+def spin():
+    daemon = subprocess.Popen(["sleep", "60"], env={"PATH": os.environ["PATH"]})
+    marker = Path(os.environ["MARKER"])
+    marker.with_suffix(".new").write_text(f"{os.getpid()} {daemon.pid}")
+    marker.with_suffix(".new").rename(marker)
+    while True:
+        pass
+
+
+class SpinningInRun(RestSink):
+    def create_writer(self, context):
+        spin()
+
+
+class SpinningInReport(RestSink):
+    """Loses its rows, and spins when that run is made again."""
+
+    def create_writer(self, context):
+        seen = Path(os.environ["MARKER"] + ".seen")
+        if seen.exists() and seen.read_text() != str(os.getpid()):
+            spin()
+        seen.write_text(str(os.getpid()))
+        writer = RestWriter(context.endpoint)
+        writer.publish = lambda: True
+        return writer
+
+
+if os.environ.get("SPIN_WHILE_LOADING"):
+    spin()
+
+
+@pytest.mark.parametrize("phase", ["loading", "SpinningInRun", "SpinningInReport"])
+def test_a_signal_ends_a_check_and_all_that_it_started(tmp_path, phase):
+    marker, temporary = tmp_path / "marker", tmp_path / "temporary"
+    temporary.mkdir()
+    variables = {"MARKER": str(marker), "TMPDIR": str(temporary)}
+    variables["SPIN_WHILE_LOADING"] = "yes" if phase == "loading" else ""
+    name = f"{__file__}:{'SpinningInRun' if phase == 'loading' else phase}"
+    command = [os.environ["SINKPROOF"], "check", name, "--out", tmp_path / "out", *QUICK]
+    with subprocess.Popen(
+        command, env=os.environ | variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
+    ) as process:
+        while not marker.exists():
+            assert process.poll() is None, process.stdout.read()
+            time.sleep(0.05)
+        process.terminate()
+        output = process.communicate(timeout=15)[0].decode()  # --hang-after would take longer
+    assert process.returncode == -signal.SIGTERM
+    assert ": holds" not in output
+    assert ("data loss" in output or "seed 1 " in output) == (phase == "SpinningInReport")
+    assert not [pid for pid in marker.read_text().split() if Path(f"/proc/{pid}").exists()]
+    assert not list(temporary.iterdir())
