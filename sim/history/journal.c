@@ -48,6 +48,7 @@ static const char *const rule_names[] = {
     [CONTRACT_NOT_OPENED] = "effect before opened",
     [CONTRACT_STATE_OUTSIDE_BARRIER] = "state outside a barrier",
     [CONTRACT_CLOSE_UNANSWERED] = "close did not finish in time",
+    [CONTRACT_CLOSE_THREW] = "close threw without cause",
     [CONTRACT_LEAK] = "memory not freed",
     [CONTRACT_MALFORMED_SEND] = "malformed send",
     [CONTRACT_UNKNOWN_EFFECT] = "effect of an unknown kind",

@@ -190,6 +190,7 @@ enum contract_rule {
     CONTRACT_MALFORMED_SEND,   /* an envelope that no service could take */
     CONTRACT_UNKNOWN_EFFECT,   /* of no kind that sinks/sink.h has */
     CONTRACT_CONNECTION_LEAK,  /* streams neither cancelled nor half-closed at CLOSED */
+    CONTRACT_CLOSE_THREW,      /* in a finished job, without an open or failed request */
     /* The process of a hosted sink has more than ever; a = at how many checkpoints or restarts it had. */
     CONTRACT_THREAD_GROWTH,
     CONTRACT_CONNECTION_GROWTH,

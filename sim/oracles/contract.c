@@ -39,6 +39,16 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
         on_effect(judge, entry, position);
         return;
     }
+    if (entry->code == CONTRACT_CLOSE_THREW) {
+        judge_violation(judge,
+                        (struct violation){.class = FINDING_CONTRACT,
+                                           .position = position,
+                                           .subject_kind = SUBJECT_LANE,
+                                           .subject = entry->lane},
+                        "an exception from close failed the finished job, although no request "
+                        "was open or failing");
+        return;
+    }
     if (entry->code == CONTRACT_THREAD_GROWTH || entry->code == CONTRACT_CONNECTION_GROWTH) {
         return; /* no-leak reports these */
     }

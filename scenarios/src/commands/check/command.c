@@ -230,6 +230,7 @@ enum status command_check(const struct options *options)
 {
     const char *name = options->arguments[0];
     const bool is_hosted = hosted_is_named(options, name);
+    interrupt_bound();
     const struct sink_type *built_in = is_hosted ? NULL : catalogue_sink(bytes_of_text(name));
     if (built_in == NULL && !is_hosted && !may_be_plugin(name)) {
         return STATUS_USAGE;

@@ -5,6 +5,7 @@
  * engine steps this one. A barrier is three calls, each in a step of its own, so that the journal shows
  * which requests each caused. */
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/run/hosted/closing.h"
 #include "scenarios/src/run/hosted/job_manager.h"
 #include "scenarios/src/run/hosted/refusals.h"
 #include "scenarios/src/run/hosted/slot.h"
@@ -226,6 +227,7 @@ void operator_command(struct hosted_operator *op,
             op->run.env_or_null,
             engine_spell(&op->hosted->scratch, op->hosted->launch.engine, shown_or_null));
     }
+    closing_see_call(op, call);
     op->run.call = call;
     op->run.called_at = world_now(op->hosted->run.world);
     hosted_say(op->hosted, arguments);
@@ -409,6 +411,7 @@ static void tell(struct hosted_operator *op, const struct sink_event *event)
                 kind == SINK_EVENT_STREAM_END) &&
                calls_awaits(&op->run.calls, &event->u.answer)) {
         refusals_see_response(op, &event->u.answer);
+        closing_see_response(op, &event->u.answer);
         calls_answer(&op->run.calls, &event->u.answer);
         op->hosted->run.has_news = true;
     }
@@ -582,6 +585,7 @@ static void hear_close_failure(struct hosted_operator *op, json_t *reply)
         return;
     }
     (void)json_object_set_new(reply, "call", json_string("close"));
+    closing_see_exception(op);
     hear_failure(op, reply);
 }
 

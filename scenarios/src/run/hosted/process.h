@@ -27,6 +27,8 @@ struct process {
         uint32_t last_crashed; /* operators up to this one were in a process that has gone */
         uint32_t stepping;     /* the operator whose event the child is handling, or 0 */
         uint32_t orders_drawn;
+        uint32_t faults_at_last_row; /* of closing.c, like the next */
+        bool close_may_throw;
         uint32_t first_slot;  /* the operator of subtask 0 that was opened last */
         uint32_t job_manager; /* the operator whose endpoint the coordinators use, or 0 */
         bool is_doubled;

@@ -57,6 +57,8 @@ public final class ProcessSinks {
       rows.forEach(row -> create(endpoint, row));
     }
 
+    void closed() {}
+
     final void create(String endpoint, String row) {
       String body =
           """
@@ -102,7 +104,9 @@ public final class ProcessSinks {
             }
 
             @Override
-            public void close() {}
+            public void close() {
+              closed();
+            }
           };
     }
   }
@@ -229,6 +233,14 @@ public final class ProcessSinks {
     void send(String endpoint, List<String> rows) throws InterruptedException {
       Executors.newFixedThreadPool(2).execute(() -> {});
       super.send(endpoint, rows);
+    }
+  }
+
+  /** Wrong: fails a job that has finished. */
+  public static final class ThrowingInClose extends Tasks {
+    @Override
+    void closed() {
+      throw new IllegalStateException("nothing to close");
     }
   }
 

@@ -34,6 +34,21 @@ def test_the_temporary_folder_in_a_state_does_not_make_runs_differ():
     assert "6 agreed" in check(Spooling, "--seeds", "1-6", "--repeat", "6", "--verbose", *QUICK)
 
 
+class ThrowingWriter(RestWriter):
+    def close(self):
+        raise ValueError("nothing to close")
+
+
+class Throwing(RestSink):
+    def create_writer(self, context):
+        return ThrowingWriter(context.endpoint)
+
+
+def test_an_exception_from_close_fails_a_finished_job(tmp_path):
+    with pytest.raises(AssertionError, match="exception from close failed the finished job"):
+        check(Throwing, "--seeds", "1", "--repeat", "0", "--out", tmp_path, *QUICK)
+
+
 def spin():
     daemon = subprocess.Popen(["sleep", "60"], env={"PATH": os.environ["PATH"]})
     marker = Path(os.environ["MARKER"])

@@ -163,19 +163,27 @@ def test_a_loop_without_an_interruptible_wait_ends_later(writer: Parent) -> None
     assert writer.advance(40) == [CLOSED]
 
 
+def test_a_call_in_c_may_raise_while_an_interrupt_is_pending(writer: Parent) -> None:
+    writer.run("import socket; near, far = socket.socketpair(); near.settimeout(35)")
+    writer.run("near.recv(1)")
+    assert writer.send("kill") == []
+    assert writer.advance(40) == [CLOSED]
+
+
 def test_an_interrupt_passes_over_the_start_of_a_thread(writer: Parent) -> None:
     writer.run("lock = threading.Lock(); lock.acquire()")
     start = "threading.Thread(target=int).start()"
     writer.run(f"lock.acquire(timeout=7); {start}; on_close = '1 / 0'; time.sleep(600)")
     assert writer.send("kill") == []
-    assert writer.advance(7) == [{**CLOSED, "exception": "ZeroDivisionError: division by zero"}]
+    [reply] = writer.advance(7)
+    assert (reply["op"], reply["type"]) == ("closed", "ZeroDivisionError")
 
 
 def test_only_a_crash_interrupts_close(writer: Parent) -> None:
     writer.run("on_close = 'while True: time.sleep(1)'")
     assert writer.send("close") + writer.advance(100) == []
     (reply,) = writer.send("kill") + writer.advance(31)
-    assert reply == {**CLOSED, "exception": "sinkproof.sink.Interrupted"}
+    assert (reply["op"], reply["exception"]) == ("closed", "sinkproof.sink.Interrupted")
 
 
 def test_random_values_depend_only_on_the_seed(host: Parent) -> None:
