@@ -4,6 +4,7 @@
 #include "reports/html.h"
 #include "reports/pass.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 
 #define ID_SIZE     40
@@ -85,26 +86,53 @@ static void write_diagrams(FILE *file, const struct report_violation *violation,
     (void)fputs("</div>\n", file);
 }
 
-static void write_violation(FILE *file, const struct report_violation *violation, size_t index)
+/* The same as the first lines of the text report. */
+static void write_summary(FILE *file, const struct report_violation *violation)
 {
-    (void)fputs("<section class=\"story\">\n", file);
-    write_element(file, "h2", violation->message);
+    const struct report_summary *summary = &violation->summary;
+    if (summary->title == NULL) {
+        write_element(file, "h2", violation->message);
+    } else {
+        (void)fprintf(file, "<h2>%c", toupper((unsigned char)summary->title[0]));
+        html_text(file, summary->title + 1);
+        (void)fputs("</h2>\n", file);
+    }
     (void)fputs("<dl class=\"facts\">\n", file);
+    write_fact(file, "Finding", violation->cause_or_null);
+    write_items(file, "Known bug", violation->known, violation->known_count);
+    write_fact(file, "In this run", summary->title == NULL ? NULL : violation->message);
+    write_fact(file, "Why", summary->why);
+    write_fact(file, "The row", summary->row);
     write_fact(file, "The call", violation->harm_or_null);
     write_sources(file, "Look at", violation->source_or_null, violation->source_or_null != NULL);
     write_sources(
         file, "Ran only in the failing run", violation->suspects, violation->suspect_count);
     write_fact(file, "Decided by", violation->decisive);
+    (void)fputs("</dl>\n", file);
+    write_block(file,
+                "The changes of its key, as the destination applied them",
+                summary->history,
+                summary->history_count);
+}
+
+static void write_violation(FILE *file, const struct report_violation *violation, size_t index)
+{
+    (void)fputs("<section class=\"story\">\n", file);
+    write_summary(file, violation);
+    write_diagrams(file, violation, index);
+    write_block(file,
+                violation->summary.is_injected ? "The sink's exception, after an injected error"
+                                               : "The sink's exception",
+                violation->exception,
+                violation->exception_count);
+    write_block(file, "The sink's blocked thread", violation->stack, violation->stack_count);
+    write_block(file, "To repeat it", &violation->command, 1);
+    (void)fputs("<dl class=\"facts\">\n", file);
     write_fact(file, "Oracle", violation->oracles[0]);
     write_fact(file, "Settings", violation->settings_or_null);
     write_items(file, "Faults and other choices", violation->choices, violation->choice_count);
     write_items(file, "Notes", violation->notes, violation->note_count);
-    (void)fputs("</dl>\n", file);
-    write_diagrams(file, violation, index);
-    write_block(file, "The sink's exception", violation->exception, violation->exception_count);
-    write_block(file, "The sink's blocked thread", violation->stack, violation->stack_count);
-    write_block(file, "To repeat it", &violation->command, 1);
-    (void)fputs("</section>\n", file);
+    (void)fputs("</dl>\n</section>\n", file);
 }
 
 static void write_conditions(FILE *file, const struct report_run *run)

@@ -167,6 +167,28 @@ static bool is_in_state(const struct report_condition *condition, const char *st
     return strcmp(condition->state, state) == 0;
 }
 
+/* The conditions that a setting of the job, its table or its service decides, by the harm of a mistake. */
+static void print_settings(FILE *file, const struct report_run *run)
+{
+    static const char *const names[] = {"transaction-timeout",
+                                        "acknowledged-kept",
+                                        "commits-kept",
+                                        "durable-prepare",
+                                        "posix-or-hdfs",
+                                        "exactly-once-barriers"};
+    for (size_t name = 0; name < ARRAY_COUNT(names); name++) {
+        for (size_t i = 0; i < run->condition_count; i++) {
+            const struct report_condition *condition = &run->conditions[i];
+            if (strcmp(condition->name, names[name]) == 0 && is_in_state(condition, "assumed")) {
+                struct line line = {.file = file, .label = "make sure"};
+                add(&line, "%s", condition->sentence);
+                finish(&line);
+                break;
+            }
+        }
+    }
+}
+
 static void print_assumed(FILE *file, const struct report_run *run)
 {
     const struct report_condition *leading = NULL;
@@ -335,6 +357,7 @@ void report_pass_terms(FILE *file, const struct report_run *run)
 void report_pass_lines(FILE *file, const struct report_run *run)
 {
     const struct report_scope *scope = run->scope_or_null;
+    print_settings(file, run);
     report_pass_tried(file, scope);
     print_untested(file, run, false);
     print_not_judged(file, run);

@@ -47,6 +47,24 @@ static void a_plain_pass_says_what_it_tried_and_assumes(void **state)
     free(text);
 }
 
+static void a_pass_begins_with_the_conditions_that_settings_decide(void **state)
+{
+    (void)state;
+    const struct report_condition conditions[] = {
+        {.name = "exactly-once-barriers", .sentence = "barriers align", .state = "assumed"},
+        {.name = "commits-kept", .sentence = "commits stay", .state = "lifted"},
+        {.name = "transaction-timeout", .sentence = "it commits in time", .state = "assumed"},
+    };
+    const struct report_scope scope = {0};
+    const struct report_run run = {
+        .runs = 1000, .conditions = conditions, .condition_count = 3, .scope_or_null = &scope};
+    char *text = lines_of(&run);
+    assert_ptr_equal(
+        strstr(text, "  make sure:  it commits in time\n  make sure:  barriers align\n  tried: "),
+        text);
+    free(text);
+}
+
 /* Every list is long and has line breaks, and each is still named or counted. */
 static void all_that_limits_a_verdict_fits_a_dozen_lines(void **state)
 {
@@ -118,6 +136,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_plain_pass_says_what_it_tried_and_assumes),
+        cmocka_unit_test(a_pass_begins_with_the_conditions_that_settings_decide),
         cmocka_unit_test(all_that_limits_a_verdict_fits_a_dozen_lines),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -42,6 +42,16 @@ struct report_source {
 
 struct report_timeline;
 
+/* What a report says first about a cause. Any text may be NULL. */
+struct report_summary {
+    const char *title;          /* true of every run with that cause */
+    const char *why;            /* the deciding step, where the message does not tell it */
+    const char *row;            /* the key and values of the record */
+    const char *const *history; /* the changes of its key, as the destination applied them */
+    size_t history_count;
+    bool is_injected; /* the exception follows an error that sinkproof injected */
+};
+
 /* A finding at its lowest seed. In a check it stands for a cause, elsewhere for the violations of one
  * oracle on one kind of subject. */
 struct report_violation {
@@ -85,6 +95,7 @@ struct report_violation {
     uint64_t runs;             /* with this cause; 0: only a saved failure */
     const char *const *known;  /* lines on the known bug that it matches */
     size_t known_count;
+    struct report_summary summary;
     const char *accept_or_null; /* the line that would accept it */
 };
 

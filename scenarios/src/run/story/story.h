@@ -19,7 +19,17 @@ const char *story_chain_text(const struct traced_run *run,
                              const struct finding *finding,
                              const struct diagnosis *diagnosis);
 
-/* The stack trace and last log lines of a hosted sink's failure in the same form, or "". */
+/* The key and values of the record, or "". */
+const char *story_row_text(const struct traced_run *run, const struct diagnosis *diagnosis);
+
+/* For a wrong final value, the changes of the record's key in the same form; otherwise "". */
+const char *story_history_text(const struct traced_run *run, const struct diagnosis *diagnosis);
+
+/* Whether the failure follows an error that was injected. */
+bool story_is_injected(const struct traced_run *run, const struct diagnosis *diagnosis);
+
+/* The stack trace and last log lines of a hosted sink's failure in the same form, if it belongs to the
+ * cause; otherwise "". */
 const char *story_exception_text(const struct traced_run *run, const struct diagnosis *diagnosis);
 
 /* Where the threads of a hosted sink are blocked in a job that is stuck, in the same form, or "". */

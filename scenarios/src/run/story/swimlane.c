@@ -11,6 +11,7 @@
 #define ROWS_NEAR      8u /* but for these on each side of the decisive row */
 #define ROWS_LAST      16u
 #define REQUESTS_SHOWN 8u /* where the story is about no record */
+#define CHOICES_SHOWN  8u
 #define LIVES_MAX      64u
 
 /* A line of the journal that becomes a row. */
@@ -30,6 +31,7 @@ struct maker {
     struct chain chain; /* of the subject */
     bool *writes;       /* by request: it has an effect that is the subject's */
     bool *is_followed;  /* by request */
+    bool is_focused;    /* the run has so many faults that only those of the chain are shown */
 
     uint32_t request_count;
     struct shown *shown;
@@ -79,6 +81,8 @@ static void follow_requests(struct maker *maker)
     const struct tape recorded = reproducer_recorded(maker->reproducer);
     const bool is_about_record = maker->options->culprit->subject_kind == SUBJECT_RECORD ||
                                  maker->options->culprit->subject_kind == SUBJECT_IDENTITY;
+    maker->is_focused =
+        maker->options->chain_or_null != NULL && is_about_record && recorded.count > CHOICES_SHOWN;
     maker->is_followed = text_memory(maker->texts, (size_t)maker->request_count + 1, sizeof(bool));
     maker->writes = text_memory(maker->texts, (size_t)maker->request_count + 1, sizeof(bool));
 
@@ -93,7 +97,7 @@ static void follow_requests(struct maker *maker)
             maker->is_followed[entry->request] = true;
         }
     }
-    for (uint32_t i = 0; i < recorded.count; i++) {
+    for (uint32_t i = 0; i < recorded.count && !maker->is_focused; i++) {
         const struct tape_entry *choice = &recorded.entries[i];
         if (choice->span_kind == SPAN_REQUEST && choice->span < maker->request_count) {
             maker->is_followed[choice->span] = true;
@@ -141,7 +145,8 @@ static bool is_noise(uint8_t kind)
 static bool is_of_others(const struct maker *maker, const struct journal_entry *entry)
 {
     return is_world(entry->kind) && entry->record != 0 && entry->request != 0 &&
-           maker->writes[entry->request] && entry->record != maker->chain.record;
+           (maker->writes[entry->request] || maker->is_focused) &&
+           entry->record != maker->chain.record;
 }
 
 static bool is_chosen(const struct maker *maker, uint32_t position)
@@ -157,10 +162,15 @@ static bool is_chosen(const struct maker *maker, uint32_t position)
 static bool is_shown(const struct maker *maker, uint32_t position)
 {
     const struct journal_entry *entry = journal_at(maker->journal, position);
+    if (maker->is_focused && entry->kind == HOST_INJECTED && entry->request != 0 &&
+        !maker->is_followed[entry->request]) {
+        return false;
+    }
     if (position == maker->options->decisive || tells_of_job(entry)) {
         return true;
     }
-    if (is_of_others(maker, entry) && !is_chosen(maker, position)) {
+    if (is_of_others(maker, entry) && !is_chosen(maker, position) &&
+        !(maker->is_focused && maker->chain.has[position])) {
         return false;
     }
     const bool is_followed = entry->request != 0 && maker->is_followed[entry->request];
