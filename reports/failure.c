@@ -4,6 +4,7 @@
 #include "sinks/base/check.h"
 #include "sinks/base/sha256.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -124,7 +125,10 @@ take_choices(const struct report_violation *violation, void *context, failure_li
     }
 }
 
-static void take_broken(const struct report_violation *violation, void *context, failure_line *take)
+static void take_oracles(const struct report_violation *violation,
+                         enum failure_part part,
+                         void *context,
+                         failure_line *take)
 {
     struct line line = {0};
     CHECK(violation->oracle_count > 0);
@@ -135,10 +139,7 @@ static void take_broken(const struct report_violation *violation, void *context,
     if (violation->novelty != REPORT_NOVELTY_NONE) {
         add(&line, " (%s)", report_novelty_name(violation->novelty));
     }
-    finish(&line, FAILURE_PART_BROKEN, context, take);
-    add(&line, "    ");
-    add_message(&line, violation);
-    finish(&line, FAILURE_PART_PLAIN, context, take);
+    finish(&line, part, context, take);
 }
 
 /* With a heading the lines are indented, also under an empty one, which is not printed. */
@@ -184,12 +185,20 @@ void failure_code_lines(const struct report_violation *violation, void *context,
     }
 }
 
-/* Lines: verdict, subject with message, a heading, up to CHOICE_LINES choices, the decisive event,
- * the command. */
-void failure_lines(const struct report_violation *violation, void *context, failure_line *take)
+static void
+take_fact(const char *label, const char *text_or_null, void *context, failure_line *take)
 {
     struct line line = {0};
-    take_broken(violation, context, take);
+    if (text_or_null != NULL) {
+        add(&line, "    %s%s", label, text_or_null);
+        finish(&line, FAILURE_PART_PLAIN, context, take);
+    }
+}
+
+static void
+take_finding(const struct report_violation *violation, void *context, failure_line *take)
+{
+    struct line line = {0};
     if (violation->cause_or_null != NULL) {
         add(&line, "    finding: %s", violation->cause_or_null);
         if (violation->runs > 0) {
@@ -198,7 +207,12 @@ void failure_lines(const struct report_violation *violation, void *context, fail
         finish(&line, FAILURE_PART_PLAIN, context, take);
     }
     take_list(NULL, violation->known, violation->known_count, context, take);
-    failure_code_lines(violation, context, take);
+}
+
+static void
+take_settings(const struct report_violation *violation, void *context, failure_line *take)
+{
+    struct line line = {0};
     if (violation->settings_or_null != NULL) {
         add(&line, "    with: %s", violation->settings_or_null);
         finish(&line, FAILURE_PART_PLAIN, context, take);
@@ -217,6 +231,16 @@ void failure_lines(const struct report_violation *violation, void *context, fail
     if (violation->tape[0] != '\0') {
         take_choices(violation, context, take);
     }
+}
+
+static void take_events(const struct report_violation *violation, void *context, failure_line *take)
+{
+    struct line line = {0};
+    take_list("the changes of its key, as the destination applied them:",
+              violation->summary.history,
+              violation->summary.history_count,
+              context,
+              take);
     if (violation->chain_of_or_null != NULL && violation->chain_count > 0) {
         add(&line, "    the chain of %s:", violation->chain_of_or_null);
         finish(&line, FAILURE_PART_PLAIN, context, take);
@@ -230,10 +254,43 @@ void failure_lines(const struct report_violation *violation, void *context, fail
         add(&line, "    decided by: %s", violation->decisive);
         finish(&line, FAILURE_PART_PLAIN, context, take);
     }
-    take_list(
-        "the sink's exception:", violation->exception, violation->exception_count, context, take);
+    take_list(violation->summary.is_injected ? "the sink's exception, after an injected error:"
+                                             : "the sink's exception:",
+              violation->exception,
+              violation->exception_count,
+              context,
+              take);
     take_list(
         "the sink's blocked thread:", violation->stack, violation->stack_count, context, take);
+}
+
+/* A cause is told first, and the oracle, settings and choices of its run last. A violation of `run` has
+ * no cause, and begins with those. */
+void failure_lines(const struct report_violation *violation, void *context, failure_line *take)
+{
+    struct line line = {0};
+    const struct report_summary *summary = &violation->summary;
+    if (summary->title != NULL) {
+        add(&line, "  %c%s.", toupper((unsigned char)summary->title[0]), summary->title + 1);
+        finish(&line, FAILURE_PART_BROKEN, context, take);
+        take_finding(violation, context, take);
+        take_fact("", violation->message, context, take);
+        take_fact("why: ", summary->why, context, take);
+        take_fact("the row: ", summary->row, context, take);
+        failure_code_lines(violation, context, take);
+        take_events(violation, context, take);
+        take_oracles(violation, FAILURE_PART_PLAIN, context, take);
+        take_settings(violation, context, take);
+    } else {
+        take_oracles(violation, FAILURE_PART_BROKEN, context, take);
+        add(&line, "    ");
+        add_message(&line, violation);
+        finish(&line, FAILURE_PART_PLAIN, context, take);
+        take_finding(violation, context, take);
+        failure_code_lines(violation, context, take);
+        take_settings(violation, context, take);
+        take_events(violation, context, take);
+    }
     if (violation->command[0] != '\0') {
         add(&line, "    replay: %s", violation->command);
         finish(&line, FAILURE_PART_COMMAND, context, take);

@@ -261,6 +261,18 @@ static json_t *details_json(const struct report_run *run, bool *ok)
         put_lines(&builder, "exception", violation->exception, violation->exception_count);
         put_lines(&builder, "stack", violation->stack, violation->stack_count);
         put_optional(&builder, "call", violation->harm_or_null);
+        put_optional(&builder, "title", violation->summary.title);
+        put_optional(&builder, "why", violation->summary.why);
+        put_optional(&builder, "row", violation->summary.row);
+        if (violation->summary.history_count > 0) {
+            put_lines(&builder,
+                      "key_history",
+                      violation->summary.history,
+                      violation->summary.history_count);
+        }
+        if (violation->summary.is_injected) {
+            put_bool(&builder, "after_injected_error", true);
+        }
         if (violation->source_or_null != NULL) {
             put(&builder, "source", source_json(violation->source_or_null, ok));
         }

@@ -4,6 +4,7 @@
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/base/workers.h"
 #include "scenarios/src/run/search/shrinking.h"
+#include "scenarios/src/run/story/cause_name.h"
 #include "scenarios/src/run/story/story.h"
 #include "scenarios/src/run/sweep/entry.h"
 #include "scenarios/src/run/sweep/inspection.h"
@@ -31,6 +32,11 @@ struct slot {
     char subject[DECISIVE_MAX]; /* as in the shrunk run; empty: as the sweep saw it */
     char chain[DECISIVE_MAX * REPORT_CHAIN_LINES];
     char chain_of[DECISIVE_MAX];
+    char title[CAUSE_TITLE_SIZE]; /* this and the next four only for a cause */
+    char why[MESSAGE_MAX];
+    char row[DECISIVE_MAX];
+    char history[DECISIVE_MAX * REPORT_CHAIN_LINES];
+    bool is_injected;
     char exception[DECISIVE_MAX * (STORY_LINES + 1)];
     char stack[DECISIVE_MAX * (STORY_LINES + 1)];
     uint8_t class; /* enum finding_class */
@@ -157,6 +163,23 @@ static void write_slot_tape(const struct examination *examination, const struct 
     slot->deviations = tape->count;
 }
 
+static void summarize(const struct examination *examination,
+                      const struct traced_run *run,
+                      const struct finding *found,
+                      const struct diagnosis *diagnosis)
+{
+    struct slot *slot = examination->slot;
+    struct cause cause = {.violation = {examination->finding->oracle, *found}};
+    cause_name(run, diagnosis, &cause);
+    (void)snprintf(slot->title, sizeof slot->title, "%s", cause.title);
+    if (diagnosis->why_or_null != NULL) {
+        (void)snprintf(slot->why, sizeof slot->why, "%s", diagnosis->why_or_null);
+    }
+    (void)snprintf(slot->row, sizeof slot->row, "%s", story_row_text(run, diagnosis));
+    (void)snprintf(slot->history, sizeof slot->history, "%s", story_history_text(run, diagnosis));
+    slot->is_injected = story_is_injected(run, diagnosis);
+}
+
 /* Say what decided, from the run that the reproducer holds. */
 static void explain(const struct examination *examination)
 {
@@ -190,6 +213,9 @@ static void explain(const struct examination *examination)
             slot->exception, sizeof slot->exception, "%s", story_exception_text(&run, &diagnosis));
         (void)snprintf(slot->stack, sizeof slot->stack, "%s", story_stack_text(&run));
         slot->class = (uint8_t)diagnosis.class;
+        if (culprit.cause_or_null != NULL) {
+            summarize(examination, &run, found, &diagnosis);
+        }
         reproducer_describe(examination->reproducer, diagnosis.position, &writer);
         text_pool_fini(&texts);
     } else if (world != NULL && world->journal->count > 0) {
@@ -483,6 +509,21 @@ static size_t split_lines(struct text_pool *texts, const char *text, const char 
     return count;
 }
 
+static const char *copy_or_null(struct text_pool *texts, const char *text)
+{
+    return text[0] == '\0' ? NULL : text_copy(texts, bytes_of_text(text));
+}
+
+static struct report_summary summary_of(struct text_pool *texts, const struct slot *slot)
+{
+    struct report_summary summary = {.title = copy_or_null(texts, slot->title),
+                                     .why = copy_or_null(texts, slot->why),
+                                     .row = copy_or_null(texts, slot->row),
+                                     .is_injected = slot->is_injected};
+    summary.history_count = split_lines(texts, slot->history, &summary.history);
+    return summary;
+}
+
 static void take(void *context, const void *memory)
 {
     struct collector *collector = context;
@@ -515,6 +556,7 @@ static void take(void *context, const void *memory)
         violation->class_or_null = finding_class_heading(slot->class);
     }
     violation->story_decisive = slot->story_decisive;
+    violation->summary = summary_of(texts, slot);
     if (finding->cause[0] != '\0') {
         violation->cause_or_null = text_copy(texts, bytes_of_text(finding->cause));
         violation->severity = finding->severity;

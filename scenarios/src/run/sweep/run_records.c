@@ -156,6 +156,13 @@ void run_record_violation(struct json_input *input,
     violation->exception = optional_texts(input, detail, "exception", &violation->exception_count);
     violation->stack = optional_texts(input, detail, "stack", &violation->stack_count);
     violation->harm_or_null = optional_text(input, detail, "call");
+    struct report_summary *summary = &violation->summary;
+    summary->title = optional_text(input, detail, "title");
+    summary->title = summary->title != NULL && summary->title[0] == '\0' ? NULL : summary->title;
+    summary->why = optional_text(input, detail, "why");
+    summary->row = optional_text(input, detail, "row");
+    summary->history = optional_texts(input, detail, "key_history", &summary->history_count);
+    summary->is_injected = json_is_true(json_object_get(detail, "after_injected_error"));
     json_t *place = json_object_get(detail, "source");
     if (place != NULL) {
         struct report_source *source = text_memory(input->texts, 1, sizeof *source);
