@@ -103,6 +103,10 @@ static uint32_t find_origin(const struct judge_log *all,
     if (!is_pending(diagnosis->step) || diagnosis->handed == NO_POSITION) {
         return all->count;
     }
+    const uint32_t discarded = find_first(all, FINDING_DISCARDED, diagnosis->record, 0);
+    if (discarded < all->count) {
+        return discarded;
+    }
     /* A row that was stored with a wrong value is not recognised, and so is also missing. */
     const uint32_t corrupt = find_first(all, FINDING_CORRUPT, 0, diagnosis->handed);
     if (corrupt < all->count && all->items[corrupt].finding.position <= finding->position) {

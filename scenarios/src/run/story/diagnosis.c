@@ -61,6 +61,8 @@ static void diagnose_duplicate(struct inquiry *inquiry)
             first = trace_find(run, WIRE_ISSUED, entry->request, at);
         }
     }
+    const bool was_stored = first != NO_POSITION;
+    inquiry_decide(inquiry, was_stored ? STEP_RETRIED : STEP_REPEATED_COMMIT, inquiry->diagnosis.position);
     /* A commit only shows what was buffered: two writes before it are the cause, if there are two. */
     const uint32_t write = inquiry_last_write(inquiry, inquiry->end);
     if (!inquiry->diagnosis.chain.carries[again->request] && write != NO_POSITION &&
@@ -73,8 +75,10 @@ static void diagnose_duplicate(struct inquiry *inquiry)
     }
     const uint32_t early = first < second ? first : second;
     const uint32_t late = first < second ? second : first;
-    inquiry->diagnosis.step = kind_of_repeat(inquiry, early, late);
-    inquiry->diagnosis.request = late;
+    if (was_stored) {
+        inquiry->diagnosis.step = kind_of_repeat(inquiry, early, late);
+        inquiry->diagnosis.request = late;
+    }
     inquiry->diagnosis.message =
         text_format(run->texts,
                     "%s; request %" PRIu32 " (%s) followed request %" PRIu32 " %s",

@@ -208,6 +208,7 @@ static struct harmful_call blame_step(const struct inquiry *inquiry)
     case STEP_REPLAYED:
     case STEP_RETRIED:
     case STEP_RESTORED:
+    case STEP_REPEATED_COMMIT:
     case STEP_ZOMBIE:
         return blame_request(inquiry, "wrote the record again");
     case STEP_EARLY:
