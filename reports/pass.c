@@ -261,7 +261,12 @@ static void print_restarts(FILE *file, const struct report_scope *scope)
         const struct number total = grouped(all);
         const struct number part = grouped(most->count);
         struct line line = {.file = file, .label = "restarts"};
-        add(&line, "the sink caused %s, %s of them when %s", total.text, part.text, most->name);
+        add(&line,
+            "%sthe sink caused %s, %s of them when %s",
+            scope->tried.outage_ns > 0 ? "under injected errors, " : "",
+            total.text,
+            part.text,
+            most->name);
         finish(&line);
     }
 }

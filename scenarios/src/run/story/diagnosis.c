@@ -62,7 +62,8 @@ static void diagnose_duplicate(struct inquiry *inquiry)
         }
     }
     const bool was_stored = first != NO_POSITION;
-    inquiry_decide(inquiry, was_stored ? STEP_RETRIED : STEP_REPEATED_COMMIT, inquiry->diagnosis.position);
+    inquiry_decide(
+        inquiry, was_stored ? STEP_RETRIED : STEP_REPEATED_COMMIT, inquiry->diagnosis.position);
     /* A commit only shows what was buffered: two writes before it are the cause, if there are two. */
     const uint32_t write = inquiry_last_write(inquiry, inquiry->end);
     if (!inquiry->diagnosis.chain.carries[again->request] && write != NO_POSITION &&

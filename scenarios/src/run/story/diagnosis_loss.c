@@ -72,7 +72,7 @@ static enum step_kind kind_of_uncommitted(const struct inquiry *inquiry)
 }
 
 /* Whether the attempt that was handed the record sends it at or after a position; or with `is_later`,
- * a record that it was handed afterwards. */
+ * a record that it was handed afterwards, and then acknowledges a barrier. */
 static bool does_writer_send(const struct inquiry *inquiry, uint32_t from, bool is_later)
 {
     const struct traced_run *run = inquiry->run;
@@ -80,6 +80,7 @@ static bool does_writer_send(const struct inquiry *inquiry, uint32_t from, bool 
     const uint32_t count = run->transcript_or_null == NULL ? 0 : run->world->journal->count;
     bool *is_wanted = text_memory(
         run->texts, count == 0 ? 1 : (size_t)run->transcript_or_null->log->record_count + 1, 1);
+    bool has = false;
     for (uint32_t at = from; at < count; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
         if (entry->lane != handed->lane || entry->attempt != handed->attempt) {
@@ -89,13 +90,13 @@ static bool does_writer_send(const struct inquiry *inquiry, uint32_t from, bool 
             is_wanted[entry->record] = is_later;
         } else if (entry->kind == WIRE_ISSUED) {
             const struct printed_message *request = trace_message(run, at);
-            bool has = !is_later && inquiry->diagnosis.chain.carries[entry->request];
+            has = has || (!is_later && inquiry->diagnosis.chain.carries[entry->request]);
             for (uint32_t i = 0; i < request->record_count && !has; i++) {
                 has = is_wanted[request->records[i]];
             }
-            if (has) {
-                return true;
-            }
+        }
+        if (has && (!is_later || entry->kind == HOST_BARRIER_DONE)) {
+            return true;
         }
     }
     return false;

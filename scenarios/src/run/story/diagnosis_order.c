@@ -55,7 +55,10 @@ static void diagnose_undone(struct inquiry *inquiry,
     const uint32_t early = inquiry_request_of(inquiry, own->position);
     if (last->record == 0) {
         inquiry_decide(inquiry, late == NO_POSITION ? STEP_EXPIRED : STEP_REMOVED, last->position);
-        diagnosis->why_or_null = trace_sentence(run, last->position);
+        diagnosis->why_or_null = text_format(run->texts,
+                                             "after record %" PRIu32 " had been stored, %s",
+                                             own->record,
+                                             trace_sentence(run, last->position));
         return;
     }
     inquiry_decide(inquiry, kind_of_reordering(inquiry, last->record, late, early), last->position);

@@ -177,6 +177,17 @@ summarize_kafka(const struct port_message *message, const void *value, struct by
     }
 }
 
+static void print_kafka_effect(const struct journal_entry *entry,
+                               const char *resource,
+                               struct byte_writer *writer)
+{
+    if (entry->kind == WORLD_REMOVED && entry->code == TARGET_CAUSE_NONE) {
+        format_append(writer, "a tombstone for %s was written", resource);
+    } else {
+        print_effect(entry, resource, writer);
+    }
+}
+
 static enum print_meaning meaning_of_kafka(const struct port_message *message, const void *value)
 {
     const struct kafka_results *results = value;
@@ -200,7 +211,7 @@ static const struct print_label kafka_labels[] = {{"transactional_id", "id"},
 static const char *const kafka_record_fields[] = {"records", NULL};
 static const struct wiring_print kafka_print = {.labels = kafka_labels,
                                                 .record_fields = kafka_record_fields,
-                                                .effect = print_effect,
+                                                .effect = print_kafka_effect,
                                                 .summary = summarize_kafka,
                                                 .meaning = meaning_of_kafka,
                                                 .has_transactions = true};
