@@ -46,6 +46,10 @@ python-bug-sample: python-clients ## `check` finds five bugs planted in the Pyth
 	@$(call sampled,$(words $(SAMPLE_PYTHON_BUGS)) of the planted bugs)
 	CHECK_FLAGS='--jobs 1 --repeat 1' $(PLANTED_IN_PYTHON) $(SAMPLE_PYTHON_BUGS)
 
+.PHONY: bug-pairs
+bug-pairs: python-clients ## two bugs planted in one Python sink give two findings, and one gives at most two
+	$(PYTHON_WITH_CLIENTS) tools/interop/offline tools/bug-pairs
+
 PYTHON_EXAMPLES ?= $(wildcard docs/examples/python/*_sink.py)
 python-examples: python-clients ## the Python example sinks hold; PYTHON_SEEDS=1-3000
 	for sink in $(PYTHON_EXAMPLES); do $(check_python) $$sink --seeds $(PYTHON_SEEDS) || exit; done

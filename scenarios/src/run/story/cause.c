@@ -100,11 +100,12 @@ static uint32_t find_origin(const struct judge_log *all,
     if (diagnosis->step == STEP_UNKNOWN && diagnosis->class == FINDING_JOB_FAILED) {
         return find_first(all, FINDING_STUCK, 0, 0); /* checkpoints that time out restart it */
     }
-    if (!is_pending(diagnosis->step) || diagnosis->handed == NO_POSITION) {
+    const bool is_unread = diagnosis->class == FINDING_LOSS && diagnosis->handed == NO_POSITION;
+    if (!is_pending(diagnosis->step) && !is_unread) {
         return all->count;
     }
     const uint32_t discarded = find_first(all, FINDING_DISCARDED, diagnosis->record, 0);
-    if (discarded < all->count) {
+    if (discarded < all->count && diagnosis->record != 0) {
         return discarded;
     }
     /* A row that was stored with a wrong value is not recognised, and so is also missing. */

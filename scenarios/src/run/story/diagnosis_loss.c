@@ -115,20 +115,15 @@ static bool is_restored_since(const struct inquiry *inquiry, uint32_t position)
 
 static enum step_kind kind_of_unsent(const struct inquiry *inquiry)
 {
-    if (inquiry_last(inquiry, HOST_STAGED) != NO_POSITION &&
-        (inquiry_last(inquiry, HOST_FINALISED) != NO_POSITION || !inquiry->diagnosis.is_unsent)) {
-        return kind_of_uncommitted(inquiry);
-    }
-    if (!inquiry->diagnosis.is_unsent && has_committer(inquiry)) {
+    /* What a sink stages may be compressed, so that only some of its records are recognised. */
+    if (has_committer(inquiry)) {
         return kind_of_uncommitted(inquiry);
     }
     if (!does_writer_send(inquiry, inquiry->from, false) &&
         does_writer_send(inquiry, inquiry->from + 1, true)) {
         return STEP_NEVER_SENT;
     }
-    const bool may_be_in_state = inquiry->run->world->kind_counts[HOST_STATE_PIECE] > 0 ||
-                                 inquiry_last(inquiry, HOST_STAGED) != NO_POSITION;
-    return may_be_in_state &&
+    return inquiry->run->world->kind_counts[HOST_STATE_PIECE] > 0 &&
                    is_restored_since(inquiry, inquiry_last(inquiry, HOST_CHECKPOINT_COMPLETED))
                ? STEP_NOT_RESTORED
                : STEP_NOT_FLUSHED;

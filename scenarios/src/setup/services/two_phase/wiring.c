@@ -183,6 +183,8 @@ static void print_kafka_effect(const struct journal_entry *entry,
 {
     if (entry->kind == WORLD_REMOVED && entry->code == TARGET_CAUSE_NONE) {
         format_append(writer, "a tombstone for %s was written", resource);
+    } else if (entry->kind == WORLD_VISIBLE && entry->value == 0 && entry->request != 0) {
+        format_append(writer, "a record without a value was appended to %s", resource);
     } else {
         print_effect(entry, resource, writer);
     }
