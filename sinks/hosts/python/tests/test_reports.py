@@ -134,7 +134,7 @@ def test_a_loss_names_the_call_and_its_lines(first):
 
 def test_an_exception_is_located_and_stays_text(tmp_path):
     (tmp_path / "sink.py").write_text(SINK.replace("not self.post()", "True"))
-    report = run(tmp_path, 1, *CHECK, "--shrink-for", "0s", "--html", "folder")
+    report = run(tmp_path, 1, *CHECK, "--shrink-for", "0s", "--html", "folder", "--stop-at", "any")
     assert "look at: sink.py:15 (flush)" in report
     page = (tmp_path / "folder/index.html").read_text()
     assert "&lt;script&gt;" in page and "<script" not in page
