@@ -141,7 +141,7 @@ def test_an_exception_is_located_and_stays_text(tmp_path):
 
 
 def test_a_saved_failure_is_replayed_first_until_it_is_fixed(failed):
-    assert "the saved failure of seed" in run(failed, 1, *CHECK)
+    assert "the saved failure of seed" in run(failed, 1, *CHECK, "--stop-at", "any")
     (failed / "sink.py").write_text(SINK)
     assert "saved failures were replayed, and now pass" in run(failed, 0, *CHECK, "--seeds", "1-2")
 
@@ -170,7 +170,8 @@ def test_pytest_shows_progress_and_links_to_the_diagram(tmp_path):
     (tmp_path / "sink.py").write_text(CARELESS)
     (tmp_path / "test_it.py").write_text(
         "from sinkproof.testing import check\n"
-        "def test_it(): check('sink.py', '--jobs', '1', '--shrink-for', '0s', '--repeat', '0')\n"
+        "def test_it(): check('sink.py', '--jobs', '1', '--shrink-for', '0s', '--repeat', '0',\n"
+        "    '--stop-at', 'any')\n"
     )
     command = [sys.executable, "-m", "pytest", "-p", "sinkproof.pytest_plugin"]
     printed = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True).stdout
