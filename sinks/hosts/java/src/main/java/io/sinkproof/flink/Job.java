@@ -69,8 +69,10 @@ final class Job<T> {
     hello.put("name", name);
     hello.put("flink", true);
     hello.putAll(contract.toMap());
-    if (!(user instanceof Planned)) {
-      hello.put("unconvertible", EdgeValues.unconvertible(user));
+    Map<String, Object> unconvertible =
+        user instanceof Planned ? Map.of() : EdgeValues.unconvertible(user);
+    if (!unconvertible.isEmpty()) {
+      hello.put("unconvertible", unconvertible);
     }
     if (Decoder.isDeclaredBy(user)) {
       hello.put("decodes", true);
