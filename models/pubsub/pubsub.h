@@ -1,4 +1,4 @@
-/* The model of Pub/Sub; docs/services.md describes it. */
+/* The model of Pub/Sub; docs/destinations/pubsub.md describes it. */
 #ifndef MODELS_PUBSUB_PUBSUB_H
 #define MODELS_PUBSUB_PUBSUB_H
 

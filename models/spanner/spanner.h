@@ -1,4 +1,4 @@
-/* The model of Spanner; docs/services.md describes it. */
+/* The model of Spanner; docs/destinations/spanner.md describes it. */
 #ifndef MODELS_SPANNER_SPANNER_H
 #define MODELS_SPANNER_SPANNER_H
 
