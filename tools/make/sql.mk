@@ -24,6 +24,15 @@ sql-must-fail: build/sinkproof shim java-host $(firstword $(SQL_PATHS)) ## check
 	    --classpath @$(firstword $(SQL_PATHS)) --stop-at latest-per-key --jobs 1 --repeat 1 \
 	    --shrink-for 0s --out build/sql/found
 
+.PHONY: sql-unit
+TEST_STEPS += sql-unit
+sql-unit: build/java/tests.ok $(firstword $(SQL_PATHS)) build/java/flink-2.2.0.classpath ## the unit tests that need Flink's planner
+	tools/interop/offline $${JAVA_HOME:+$$JAVA_HOME/bin/}java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
+	    -Dsinkproof.test.sql=true --add-opens=java.base/java.util=ALL-UNNAMED \
+	    -cp "$(JAVA_HOST):build/java/host/test-classes:$$(cat $(firstword $(SQL_PATHS))):$$(cat build/java/flink-2.2.0.classpath)" \
+	    org.junit.platform.console.ConsoleLauncher execute -c io.sinkproof.flink.sql.SqlSinkTest \
+	    --details summary --disable-banner --disable-ansi-colors --fail-if-no-tests
+
 # In batch mode, the Kafka connector for Flink 1.20 loses rows (FLINK-37622).
 sql-test: build/sinkproof shim java-host $(SQL_PATHS) ## SQL files on Flink 2.2 and 1.20: verdicts and errors; SQL_SEEDS=1-30
 	tools/interop/offline tools/sql-test all @$(firstword $(SQL_PATHS)) $(SQL_SEEDS)

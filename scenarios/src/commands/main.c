@@ -19,7 +19,8 @@
     OPTION_JOBS, OPTION_HANG_AFTER, OPTION_SEEDS, OPTION_JSON, OPTION_OUT, OPTION_SHARD
 #define SQL_OPTIONS                                                                                \
     OPTION_TABLE, OPTION_SERVICE, OPTION_DESTINATION, OPTION_GUARANTEE, OPTION_COMPARE,            \
-        OPTION_ENDPOINT_OPTION, OPTION_CHANGELOG
+        OPTION_ENDPOINT_OPTION, OPTION_CHANGELOG, OPTION_DEFINE, OPTION_VARIABLES,                 \
+        OPTION_FLINK_HOME
 #define UPGRADE_OPTIONS OPTION_UPGRADE_FROM, OPTION_UPGRADE_CLASSPATH, OPTION_ROLLBACK
 #define SELECTION_OPTIONS                                                                          \
     OPTION_PROFILE, OPTION_FLINK_CONFIG, OPTION_SINK, OPTION_CLASSPATH, UPGRADE_OPTIONS,           \
@@ -100,10 +101,10 @@ static const struct command commands[] = {
      OPTIONS(OPTION_NONE),
      command_schema},
     {"check",
-     "SINK|PLUGIN.so|CLASS|FILE.py|FILE.sql",
+     "SINK|PLUGIN.so|CLASS|FILE.py|FILE.sql...|FOLDER",
      "test the guarantee that a sink declares, on generated scenarios",
      1,
-     1,
+     ANY_NUMBER,
      OPTIONS(CHECK_OPTIONS),
      command_check},
     {"run",
@@ -383,7 +384,14 @@ run_command(const struct command *command, const char *program, size_t count, co
     options.given[OPTION_NO_COVERAGE] |=
         command->run != command_check && command->run != command_replay;
     hosted_adjust(&options, sink);
-    return command->run(&options);
+    struct text_pool texts = {0};
+    const char *problem = sql_adjust(&texts, &options, command->run == command_check);
+    if (problem != NULL) {
+        complain("%s: %s", command->name, problem);
+    }
+    const enum status status = problem == NULL ? command->run(&options) : STATUS_USAGE;
+    text_pool_fini(&texts);
+    return status;
 }
 
 static enum status dispatch(size_t count, const char **words, const char *program)

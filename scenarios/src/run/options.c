@@ -74,6 +74,8 @@ static const char *allowed_values(enum option_id id)
         return "a number with ms, s, m or h, as in 90s";
     case OPTION_SET:
         return "OPTION=VALUE, up to 128 times";
+    case OPTION_DEFINE:
+        return "NAME=VALUE, up to 128 times";
     case OPTION_JOBS:
         return "a number from 1 to 256";
     case OPTION_SHARD:
@@ -163,6 +165,8 @@ static const char *allowed_values(enum option_id id)
     case OPTION_ROLLBACK:
     case OPTION_CLASSPATH:
     case OPTION_TABLE:
+    case OPTION_VARIABLES:
+    case OPTION_FLINK_HOME:
     case OPTION_SERVICE:
     case OPTION_SERVER:
     case OPTION_ENDPOINT_OPTION:
@@ -359,6 +363,13 @@ static bool take(struct options *options, enum option_id id, const char *value)
         return take_text(value, &options->classpath);
     case OPTION_TABLE:
         return take_text(value, &options->table);
+    case OPTION_DEFINE:
+        return options->define_count < SETS_MAX && strchr(value, '=') != NULL &&
+               take_text(value, &options->defines[options->define_count++]);
+    case OPTION_VARIABLES:
+        return take_text(value, &options->variables);
+    case OPTION_FLINK_HOME:
+        return take_text(value, &options->flink_home);
     case OPTION_SERVICE:
         return take_text(value, &options->service);
     case OPTION_SERVER:
@@ -471,7 +482,7 @@ static enum err take_option(const struct parse *parse,
                         name,
                         parse->rule->command);
     }
-    if (options->given[id] && id != OPTION_SET) {
+    if (options->given[id] && id != OPTION_SET && id != OPTION_DEFINE) {
         return complain(parse, "%s: given twice; once is allowed", name);
     }
     options->given[id] = true;

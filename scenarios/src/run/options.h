@@ -97,6 +97,10 @@ struct options {
     const char *upgrade_from;
     const char *upgrade_classpath;
     const char *table;
+    const char *defines[SETS_MAX];
+    size_t define_count;
+    const char *variables;
+    const char *flink_home;
     const char *service;
     const char *server;
     const char *endpoint_option;

@@ -51,6 +51,9 @@ static enum status read_flink_config(struct session *session, const char *path)
         return STATUS_USAGE;
     }
     (void)fprintf(stderr, "Flink settings from %s:\n%s", path, settings.report);
+    if (!settings.has_interval && !sql_is_file(session->options->sink)) {
+        (void)fputs("  no checkpoint interval: assuming that the job's code sets one\n", stderr);
+    }
     session->flink_overlay = settings.overlay;
     return STATUS_OK;
 }

@@ -9,10 +9,12 @@
 #include "scenarios/src/commands/check/hosted.h"
 #include "scenarios/src/commands/check/minimize.h"
 #include "scenarios/src/commands/check/scope.h"
+#include "scenarios/src/commands/check/sql_job.h"
 #include "scenarios/src/commands/check/survey.h"
 #include "scenarios/src/commands/check/trial.h"
 #include "scenarios/src/commands/check/upgrades.h"
 #include "scenarios/src/run/hosted/program.h"
+#include "scenarios/src/run/hosted/sql.h"
 #include "scenarios/src/run/output.h"
 #include "scenarios/src/run/sweep/baseline.h"
 #include "scenarios/src/run/sweep/result_page.h"
@@ -128,7 +130,9 @@ static enum status search(struct generator *generator,
     return status;
 }
 
-static enum status check(struct generator *generator, struct baseline *baseline_or_null)
+static enum status check(struct generator *generator,
+                         struct baseline *baseline_or_null,
+                         struct sql_outcome *outcome_or_null)
 {
     struct session *session = generator->session;
     struct sweep *sweep = text_memory(&session->texts, 1, sizeof *sweep);
@@ -154,6 +158,9 @@ static enum status check(struct generator *generator, struct baseline *baseline_
     }
     run.scope_or_null = scope;
     print_result(generator, &sweep->summary, &run, hosted_notes);
+    if (outcome_or_null != NULL) {
+        sql_job_keep(outcome_or_null, session, &run);
+    }
     if (compared != NULL) {
         report_text_baseline(stdout, compared);
     }
@@ -182,7 +189,9 @@ static enum status check_outputs(struct session *session)
     return status == STATUS_OK ? run_reports_check(options) : status;
 }
 
-static enum status check_sink(struct session *session, const struct sink_type *sink)
+static enum status check_sink(struct session *session,
+                              const struct sink_type *sink,
+                              struct sql_outcome *outcome_or_null)
 {
     struct baseline *baseline = NULL;
     struct generator generator;
@@ -198,7 +207,7 @@ static enum status check_sink(struct session *session, const struct sink_type *s
         status = baseline_read(session, session->options->baseline, &baseline);
     }
     if (status == STATUS_OK) {
-        status = check(&generator, baseline);
+        status = check(&generator, baseline, outcome_or_null);
     }
     generator_close(&generator);
     return status;
@@ -226,7 +235,7 @@ static bool may_be_plugin(const char *name)
     return refusal == NULL;
 }
 
-enum status command_check(const struct options *options)
+static enum status check_named(const struct options *options, struct sql_outcome *outcome_or_null)
 {
     const char *name = options->arguments[0];
     const bool is_hosted = hosted_is_named(options, name);
@@ -242,8 +251,15 @@ enum status command_check(const struct options *options)
     enum status status = session_open(&session, &own);
     own.flink_config = NULL; /* keeps it out of the replay commands */
     if (status == STATUS_OK) {
-        status = check_sink(&session, built_in != NULL ? built_in : session_sink(&session));
+        status = check_sink(
+            &session, built_in != NULL ? built_in : session_sink(&session), outcome_or_null);
     }
     session_close(&session);
     return status;
+}
+
+enum status command_check(const struct options *options)
+{
+    return sql_is_file(options->arguments[0]) ? sql_job_check(options, check_named)
+                                              : check_named(options, NULL);
 }

@@ -1,14 +1,11 @@
 /* From options of the command line to pinned settings. */
 #include "scenarios/src/commands/check/pins.h"
 
-#include "scenarios/src/base/text_file.h"
-#include "scenarios/src/run/hosted/sql.h"
 #include "scenarios/src/setup/flink/settings.h"
+#include "scenarios/src/setup/hosted/type.h"
 
 #include <inttypes.h>
 #include <string.h>
-
-#define SCRIPT_SIZE_MAX ((size_t)16 << 20)
 
 static bool pin(struct settings *settings, const char *assignment)
 {
@@ -63,26 +60,34 @@ static bool pin_overlay(struct settings *settings, struct bytes overlay)
     return is_good;
 }
 
-/* As in Flink, the SET statements of a SQL job override the cluster's configuration. */
-static bool pin_script(struct settings *settings, const char *path)
+/* As in Flink, the SET statements of a SQL job override the cluster's configuration. That is the
+ * distribution's, unless --flink-config names another. */
+static bool
+pin_table(struct settings *settings, const struct session *session, const struct sql_table *table)
 {
-    struct text_file file;
+    const struct flink_entry *last = NULL;
+    for (size_t i = 0; i < table->setting_count; i++) {
+        const struct sql_setting *setting = &table->settings[i];
+        const bool is_set = setting->place[0] != '\0';
+        const struct flink_entry entry = {.key = setting->key,
+                                          .value_or_null = setting->value,
+                                          .line = i + 1,
+                                          .place_or_null =
+                                              is_set ? setting->place : "Flink's conf"};
+        if (is_set || session->flink_overlay.size == 0) {
+            last = flink_entry_add(settings->texts, last, entry);
+        }
+    }
     struct flink_settings found = {0};
-    if (text_file_read(path, SCRIPT_SIZE_MAX, &file) != ERR_OK) {
-        complain("%s: %s", path, file.problem);
-        return false;
-    }
-    const char *text = text_copy(settings->texts, text_file_bytes(&file));
-    text_file_fini(&file);
-    const char *problem = flink_settings_of_script(settings->texts, text, &found);
-    if (problem != NULL) {
-        complain("%s: %s; its checkpointing and restart settings are not used", path, problem);
-        return true;
-    }
+    flink_settings_of_entries(settings->texts, last, &found);
     if (found.report[0] != '\0') {
-        (void)fprintf(stderr, "Flink settings from %s:\n%s", path, found.report);
+        (void)fprintf(stderr, "Flink settings from %s:\n%s", session->options->sink, found.report);
     }
-    return pin_overlay(settings, found.overlay);
+    bool is_good = pin_overlay(settings, found.overlay);
+    for (size_t i = 0; i < table->pins.count && is_good; i++) {
+        is_good = pin(settings, table->pins.items[i]);
+    }
+    return is_good;
 }
 
 /* Flink refuses such a job, and here it would never end. */
@@ -98,9 +103,11 @@ bool pins_apply(struct settings *settings, const struct session *session)
 {
     const struct options *options = session->options;
     const char *profile = options->given[OPTION_PROFILE] ? profile_name(options->profile) : NULL;
+    const struct hosted_type *type = hosted_type_of(settings->sink);
     bool is_good =
         (session->flink_overlay.size == 0 || pin_overlay(settings, session->flink_overlay)) &&
-        (!sql_is_file(options->sink) || pin_script(settings, options->sink)) &&
+        (type == NULL || type->sql_or_null == NULL ||
+         pin_table(settings, session, type->sql_or_null)) &&
         pin_field(settings, "profile", profile) &&
         pin_field(settings, "workload.file", options->records) &&
         pin_field(settings, "workload.schema", options->schema) &&

@@ -4,6 +4,7 @@
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/commands/check/hosted.h"
 #include "scenarios/src/run/hosted/line_coverage.h"
+#include "scenarios/src/setup/hosted/type.h"
 #include "sim/judge/oracle_set.h"
 
 #include <stdlib.h>
@@ -31,10 +32,32 @@ static void fill_untested(struct generator *generator, struct report_scope *scop
     scope->untested = keep(texts, &lines);
 }
 
+static void add_cautions_of_table(struct generator *generator, struct buffer *lines)
+{
+    const struct hosted_type *type = hosted_type_of(generator->settings.sink);
+    const struct sql_table *table = type == NULL ? NULL : type->sql_or_null;
+    if (table == NULL) {
+        return;
+    }
+    for (size_t i = 0; i < table->cautions.count; i++) {
+        *BUFFER_ADD(lines, const char *) =
+            text_format(&generator->session->texts, "%s", table->cautions.items[i]);
+    }
+    if (table->without_checkpoints[0] != '\0' &&
+        !settings_at(&generator->settings, "engine.checkpoint.interval")->pinned) {
+        *BUFFER_ADD(lines, const char *) =
+            text_format(&generator->session->texts,
+                        "the job does not SET 'execution.checkpointing.interval', and the verdict "
+                        "assumes that the cluster does. Without it, %s",
+                        table->without_checkpoints);
+    }
+}
+
 static void fill_cautions(struct generator *generator, struct report_scope *scope)
 {
     struct text_pool *texts = &generator->session->texts;
     struct buffer lines = {0};
+    add_cautions_of_table(generator, &lines);
     const char *keys_only = hosted_not_judged(generator, &oracle_value_intact);
     if (keys_only != NULL) {
         *BUFFER_ADD(&lines, const char *) = keys_only;
@@ -154,6 +177,10 @@ enum status scope_add_never_ran(struct session *session, struct report_scope *sc
 {
     const struct options *options = session->options;
     if (session->hosted_or_null == NULL) {
+        return STATUS_OK;
+    }
+    const struct sql_table *table = hosted_type_of(session_sink(session))->sql_or_null;
+    if (table != NULL && table->is_published && options->coverage == NULL) {
         return STATUS_OK;
     }
     const struct code code =

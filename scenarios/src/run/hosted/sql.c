@@ -1,9 +1,19 @@
 #include "scenarios/src/run/hosted/sql.h"
 
-#include <string.h>
+#include "scenarios/src/base/files.h"
+#include "scenarios/src/base/process.h"
+#include "scenarios/src/base/words.h"
+#include "scenarios/src/run/hosted/engines/jvm.h"
+#include "scenarios/src/run/hosted/launch.h"
 
-#define ENDING     ".sql"
-#define FLAG_COUNT 8u
+#include <jansson.h>
+
+#include <string.h>
+#include <strings.h>
+
+#define ENDING        ".sql"
+#define LISTING_CLASS "io.sinkproof.flink.sql.Listing"
+#define FLAG_COUNT    10u
 
 struct flag {
     const char *name;
@@ -25,23 +35,48 @@ static struct flags flags_of(const struct options *options)
         {"endpoint-option", options->endpoint_option},
         {"changelog", options->changelog},
         {"key", options->key},
+        {"variables", options->variables},
+        {"flink-home", options->flink_home},
     }};
 }
 
+static bool has_ending(const char *name)
+{
+    const char *ending = strrchr(name, '.');
+    return ending != NULL && strcasecmp(ending, ENDING) == 0;
+}
+
+/* Without a slash at its end, a folder could also be the name of a sink, unless it has a SQL file. */
 bool sql_is_file(const char *name_or_null)
 {
-    const char *ending = name_or_null == NULL ? NULL : strrchr(name_or_null, '.');
-    return ending != NULL && strcmp(ending, ENDING) == 0;
+    if (name_or_null == NULL) {
+        return false;
+    }
+    const char *comma = strrchr(name_or_null, ',');
+    const char *last = comma == NULL ? name_or_null : comma + 1;
+    bool is = has_ending(last) || (folder_is_readable(last) && last[strlen(last) - 1] == '/');
+    struct text_pool pool = {0};
+    const char *const *names = NULL;
+    for (size_t i = is ? 0 : folder_names(&pool, last, &names); i > 0; i--) {
+        is |= has_ending(names[i - 1]);
+    }
+    text_pool_fini(&pool);
+    return is;
 }
 
 const char *const *sql_properties(struct text_pool *pool, const struct options *options)
 {
     const struct flags flags = flags_of(options);
-    const char **words = text_memory(pool, FLAG_COUNT + 2, sizeof(*words));
+    const char **words = text_memory(pool, FLAG_COUNT + options->define_count + 4, sizeof(*words));
     if (!sql_is_file(options->sink)) {
         return words;
     }
     size_t count = 0;
+    words[count++] = "-Dsinkproof.sql.job";
+    words[count++] = "-Duser.timezone=UTC"; /* in which JDBC and Parquet write timestamps */
+    for (size_t i = 0; i < options->define_count; i++) {
+        words[count++] = text_format(pool, "-Dsinkproof.sql.define.%s", options->defines[i]);
+    }
     for (const struct flag *flag = flags.items; flag < flags.items + FLAG_COUNT; flag++) {
         if (flag->value_or_null != NULL) {
             words[count++] =
@@ -52,6 +87,29 @@ const char *const *sql_properties(struct text_pool *pool, const struct options *
     return words;
 }
 
+/* A replay needs neither an address nor a credential. */
+static bool may_be_secret(const char *definition)
+{
+    static const char *const words[] = {"pass",
+                                        "pwd",
+                                        "secret",
+                                        "token",
+                                        "key",
+                                        "cred",
+                                        "user",
+                                        "jaas",
+                                        "host",
+                                        "server",
+                                        "broker"};
+    bool may = strpbrk(definition, ":/@") != NULL;
+    for (const char *at = definition; *at != '\0' && *at != '='; at++) {
+        for (size_t i = 0; i < ARRAY_COUNT(words); i++) {
+            may |= strncasecmp(at, words[i], strlen(words[i])) == 0;
+        }
+    }
+    return may;
+}
+
 const char *sql_selection(struct text_pool *pool, const struct options *options)
 {
     const struct flags flags = flags_of(options);
@@ -60,6 +118,12 @@ const char *sql_selection(struct text_pool *pool, const struct options *options)
         if (flag->value_or_null != NULL && sql_is_file(options->sink)) {
             text = text_format(
                 pool, "%s --%s %s", text, flag->name, text_shell_word(pool, flag->value_or_null));
+        }
+    }
+    for (size_t i = 0; i < options->define_count; i++) {
+        if (!may_be_secret(options->defines[i])) {
+            text = text_format(
+                pool, "%s --define %s", text, text_shell_word(pool, options->defines[i]));
         }
     }
     return text;
@@ -85,5 +149,103 @@ const char *sql_misplaced_flag(const struct options *options, const enum option_
             return flag->name;
         }
     }
+    return options->define_count > 0 ? "define" : NULL;
+}
+
+static const char *add_distribution(struct text_pool *pool, struct options *options)
+{
+    const char *home = options->flink_home;
+    if (!folder_is_readable(text_format(pool, "%s/lib", home))) {
+        return text_format(pool, "--flink-home or FLINK_HOME \"%s\": it has no folder lib", home);
+    }
+    struct bytes own = bytes_of_text(options->classpath == NULL ? "" : options->classpath);
+    if (words_skip(&own, "@") && file_read_text(pool, options->classpath + 1, &own) != ERR_OK) {
+        return text_format(pool, "--classpath %s: the file cannot be read", options->classpath);
+    }
+    const char *first = text_copy(pool, words_split(&own, '\n'));
+    options->classpath = text_format(pool, "%s%s%s/lib/*", first, first[0] ? ":" : "", home);
     return NULL;
+}
+
+const char *sql_adjust(struct text_pool *pool, struct options *options, bool is_check)
+{
+    if (is_check && options->argument_count > 1) {
+        const char **job = text_memory(pool, 2, sizeof(*job));
+        for (size_t i = 0; i < options->argument_count; i++) {
+            const char *name = options->arguments[i];
+            if (!sql_is_file(name) || strchr(name, ',') != NULL) {
+                return text_format(
+                    pool,
+                    "\"%s\": allowed: one sink, or SQL files and folders without commas",
+                    name);
+            }
+            *job = i == 0 ? name : text_format(pool, "%s,%s", *job, name);
+        }
+        options->arguments = job;
+        options->argument_count = 1;
+    }
+    if (!sql_is_file(is_check ? options->arguments[0] : options->sink)) {
+        return NULL;
+    }
+    if (options->flink_home == NULL && options->classpath == NULL &&
+        engine_variable("FLINK_HOME")[0] != '\0') {
+        options->flink_home = engine_variable("FLINK_HOME");
+    }
+    return options->flink_home == NULL ? NULL : add_distribution(pool, options);
+}
+
+static const char *text_or_null(struct text_pool *pool, json_t *json)
+{
+    return json_is_string(json) ? text_format(pool, "%s", json_string_value(json)) : NULL;
+}
+
+static struct sql_listing read_listing(struct text_pool *pool, json_t *json)
+{
+    json_t *all = json_object_get(json, "sinks");
+    json_t *texts = json_object_get(json, "problems");
+    struct sql_sink *sinks = text_memory(pool, json_array_size(all) + 1, sizeof(*sinks));
+    const char **problems = text_memory(pool, json_array_size(texts) + 1, sizeof(*problems));
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        json_t *sink = json_array_get(all, i);
+        sinks[i] = (struct sql_sink){
+            .table = text_or_null(pool, json_object_get(sink, "table")),
+            .place = text_or_null(pool, json_object_get(sink, "place")),
+            .connector = text_or_null(pool, json_object_get(sink, "connector")),
+            .discards = json_is_true(json_object_get(sink, "discards")),
+            .problem_or_null = text_or_null(pool, json_object_get(sink, "problem")),
+        };
+    }
+    for (size_t i = 0; i < json_array_size(texts); i++) {
+        problems[i] = text_or_null(pool, json_array_get(texts, i));
+    }
+    return (struct sql_listing){sinks, json_array_size(all), problems, json_array_size(texts)};
+}
+
+struct sql_listing sql_list(struct text_pool *pool, const struct options *options, const char *job)
+{
+    struct options own = *options;
+    own.sink = job;
+    struct engine_command host = {0};
+    const char **problem = text_memory(pool, 1, sizeof(*problem));
+    struct sql_listing listing = {.problems = problem, .problem_count = 1};
+    *problem = jvm_prepare(pool, &own, &host);
+    if (*problem == NULL) {
+        struct buffer words = {0};
+        engine_add(&words, *BUFFER_AT(&host.words, const char *, 0));
+        engine_add(&words, "-XX:TieredStopAtLevel=1");
+        for (const char *const *at = sql_properties(pool, &own); *at != NULL; at++) {
+            engine_add(&words, *at);
+        }
+        const char *const rest[] = {"-cp", launch_jar(pool), LISTING_CLASS, job, NULL};
+        buffer_append(&words, (struct bytes){(const uint8_t *)rest, sizeof(rest)});
+        struct bytes output = {0};
+        (void)process_read(BUFFER_AT(&words, const char *, 0), pool, &output);
+        json_t *json = json_loadb((const char *)output.data, output.size, 0, NULL);
+        *problem = "java could not list the sinks of the job";
+        listing = json == NULL ? listing : read_listing(pool, json);
+        json_decref(json);
+        buffer_fini(&words);
+    }
+    buffer_fini(&host.words);
+    return listing;
 }

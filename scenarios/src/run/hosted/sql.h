@@ -1,11 +1,34 @@
-/* A file of Flink SQL as a sink. The Java host reads it, and gets the flags that describe its table. */
+/* A job of Flink SQL as a sink. The Java host reads it, and gets the flags that describe its table. */
 #ifndef SCENARIOS_SRC_RUN_HOSTED_SQL_H
 #define SCENARIOS_SRC_RUN_HOSTED_SQL_H
 
 #include "scenarios/src/base/text.h"
 #include "scenarios/src/run/options.h"
 
+/* Whether a name is that of a job: a file, a folder, or several of them with commas between. */
 bool sql_is_file(const char *name_or_null);
+
+/* Make one name of check's arguments, and add the jars of --flink-home or FLINK_HOME to the class
+ * path. Returns NULL, or what is wrong. */
+const char *sql_adjust(struct text_pool *pool, struct options *options, bool is_check);
+
+struct sql_sink {
+    const char *table; /* for --table */
+    const char *place;
+    const char *connector;
+    bool discards;
+    const char *problem_or_null; /* why it cannot be checked, whatever the class path has */
+};
+
+struct sql_listing {
+    const struct sql_sink *sinks;
+    size_t sink_count;
+    const char *const *problems; /* of whole files */
+    size_t problem_count;
+};
+
+/* Have a JVM without Flink list the sinks that --table allows. Without sinks, there is a problem. */
+struct sql_listing sql_list(struct text_pool *pool, const struct options *options, const char *job);
 
 /* The flags as arguments of the JVM. The list ends with NULL, and is empty for any other sink. */
 const char *const *sql_properties(struct text_pool *pool, const struct options *options);

@@ -10,9 +10,10 @@ struct flink_entry {
     const char *key;
     const char *value_or_null; /* NULL for a list */
     size_t line;
-    size_t conflict_line; /* where another container or job gets another value; 0: nowhere */
-    bool is_reset;        /* it removes the key */
-    bool is_after_job;    /* so it has no effect */
+    const char *place_or_null; /* for messages, instead of the line */
+    size_t conflict_line;      /* where another container or job gets another value; 0: nowhere */
+    bool is_reset;             /* it removes the key */
+    bool is_after_job;         /* so it has no effect */
 };
 
 const struct flink_entry *

@@ -79,14 +79,20 @@ static const char *quote(struct translation *work, const char *text)
     return quoted;
 }
 
+static const char *place_of(struct translation *work, const struct flink_entry *entry)
+{
+    return entry->place_or_null != NULL ? entry->place_or_null
+                                        : text_format(work->texts, "line %zu", entry->line);
+}
+
 static void reject(struct translation *work, const struct flink_entry *entry, const char *allowed)
 {
     if (work->is_tolerant) {
         (void)fprintf(work->report,
-                      "  not used: %s: %s (line %zu); allowed: %s\n",
+                      "  not used: %s: %s (%s); allowed: %s\n",
                       entry->key,
                       quote(work, value_of(entry)),
-                      entry->line,
+                      place_of(work, entry),
                       allowed);
         (void)json_object_set_new(work->reported, entry->key, json_true());
     } else if (work->problem == NULL) {
@@ -345,16 +351,12 @@ static void report_unused(struct translation *work)
             if (starts_with(entry->key, related[i]) &&
                 (entry->is_after_job || json_object_get(work->reported, entry->key) == NULL)) {
                 (void)fprintf(work->report,
-                              "  not used: %s (line %zu%s)\n",
+                              "  not used: %s (%s%s)\n",
                               quote(work, entry->key),
-                              entry->line,
+                              place_of(work, entry),
                               entry->is_after_job ? ", after the last INSERT" : "");
             }
         }
-    }
-    if (!work->is_tolerant && find(work, CHECKPOINTING "interval") == NULL) {
-        (void)fputs("  no checkpoint interval: assuming that the job's code sets one\n",
-                    work->report);
     }
 }
 
@@ -376,6 +378,7 @@ static const char *translate(struct translation *work, struct flink_settings *se
     (void)fclose(work->report);
     settings->overlay = bytes_of_text(dump(work, work->overlay));
     settings->report = text_copy(work->texts, (struct bytes){(const uint8_t *)report, report_size});
+    settings->has_interval = find(work, CHECKPOINTING "interval") != NULL;
     free(report);
     json_decref(work->reported);
     json_decref(work->overlay);
@@ -395,12 +398,12 @@ const char *flink_settings_parse(struct text_pool *texts,
     return problem != NULL ? problem : translate(&work, settings);
 }
 
-const char *
-flink_settings_of_script(struct text_pool *texts, const char *text, struct flink_settings *settings)
+void flink_settings_of_entries(struct text_pool *texts,
+                               const struct flink_entry *last_or_null,
+                               struct flink_settings *settings)
 {
-    struct translation work = {.texts = texts, .is_tolerant = true};
-    const char *problem = flink_sql_parse(texts, text, &work.last);
-    return problem != NULL ? problem : translate(&work, settings);
+    struct translation work = {.texts = texts, .last = last_or_null, .is_tolerant = true};
+    (void)translate(&work, settings);
 }
 
 const char *

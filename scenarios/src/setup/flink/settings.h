@@ -3,10 +3,12 @@
 #define SCENARIOS_SRC_SETUP_FLINK_SETTINGS_H
 
 #include "scenarios/src/base/text.h"
+#include "scenarios/src/setup/flink/config_file.h"
 
 struct flink_settings {
     struct bytes overlay; /* JSON, for scenario_options.overlay */
     const char *report;   /* a line per setting that was used, and per related one that was not */
+    bool has_interval;    /* of checkpoints */
 };
 
 /* Both return NULL, or the place and cause of an error. Results live in texts. */
@@ -19,8 +21,8 @@ const char *flink_settings_parse(struct text_pool *texts,
 
 /* The same for the SET statements of a SQL job that is being checked. It need not have any. A value that
  * cannot be used is only reported, so that the other settings still apply. */
-const char *flink_settings_of_script(struct text_pool *texts,
-                                     const char *text,
-                                     struct flink_settings *settings);
+void flink_settings_of_entries(struct text_pool *texts,
+                               const struct flink_entry *last_or_null,
+                               struct flink_settings *settings);
 
 #endif

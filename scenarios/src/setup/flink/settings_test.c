@@ -181,13 +181,14 @@ static void a_job_keeps_the_settings_that_can_be_used(void **state)
     (void)state;
     struct text_pool texts = {0};
     struct flink_settings settings = {0};
-    assert_null(flink_settings_of_script(&texts, "CREATE TABLE t (id INT);", &settings));
+    flink_settings_of_entries(&texts, NULL, &settings);
     assert_string_equal(settings.report, "");
-    assert_null(flink_settings_of_script(&texts,
-                                         "SET 'parallelism.default' = '${N}';\n"
-                                         "SET 'execution.checkpointing.interval' = '5 min';",
-                                         &settings));
-    assert_non_null(strstr(settings.report, "not used: parallelism.default: \"${N}\" (line 1)"));
+    const struct flink_entry first = {
+        .key = "parallelism.default", .value_or_null = "${N}", .place_or_null = "a.sql:1"};
+    const struct flink_entry last = {
+        .previous = &first, .key = "execution.checkpointing.interval", .value_or_null = "5 min"};
+    flink_settings_of_entries(&texts, &last, &settings);
+    assert_non_null(strstr(settings.report, "not used: parallelism.default: \"${N}\" (a.sql:1)"));
     assert_non_null(strstr(text_copy(&texts, settings.overlay), "\"interval_ms\":300000"));
     text_pool_fini(&texts);
 }

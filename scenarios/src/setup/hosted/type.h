@@ -4,6 +4,7 @@
 
 #include "scenarios/src/setup/hosted/abilities.h"
 #include "scenarios/src/setup/hosted/declarations.h"
+#include "scenarios/src/setup/hosted/sql_table.h"
 #include "scenarios/src/setup/records/terms.h"
 #include "sim/engine/host.h"
 
@@ -34,7 +35,9 @@ struct hosted_type {
         bool needs_streaming;
         bool needs_unbounded;
     } tasks;
-    bool is_on_flink; /* it knows object reuse, and records without a timestamp */
+    bool is_on_flink;   /* it knows object reuse, and records without a timestamp */
+    bool never_deletes; /* its changelog has only inserts and updates */
+    const struct sql_table *sql_or_null;
     struct hosted_declarations declared;
 };
 

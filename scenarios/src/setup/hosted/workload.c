@@ -256,9 +256,10 @@ static enum err append_change(struct maker *maker, uint32_t index, struct bytes 
     const struct source_record *before = latest_of(maker, row);
     const bool exists = before != NULL && before->record.change != SINK_DELETE;
     const bool retracts = exists && maker->declared->changelog == CHANGELOG_RETRACTIONS;
-    const bool deletes = maker->given.json_rows
-                             ? like->record.change == SINK_DELETE || fields_mark_delete(row)
-                             : exists && draw(maker, "delete", index, 3) == 0;
+    const bool deletes =
+        maker->given.json_rows
+            ? like->record.change == SINK_DELETE || fields_mark_delete(row)
+            : exists && !maker->type->never_deletes && draw(maker, "delete", index, 3) == 0;
     if (maker->given.json_rows && like->record.change == SINK_UPDATE_BEFORE) {
         return ERR_OK;
     }

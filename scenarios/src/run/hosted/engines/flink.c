@@ -15,7 +15,9 @@ prepare(struct text_pool *pool, const struct options *options, struct engine_com
         return problem;
     }
     if (options->classpath == NULL) {
-        return "a SQL file needs --classpath, with Flink's jars and the connector's, as in 'lib/*'";
+        return "a SQL job needs --flink-home, or --classpath with Flink's jars and the "
+               "connector's, "
+               "as in 'lib/*'";
     }
     for (const char *const *at = sql_properties(pool, options); *at != NULL; at++) {
         engine_add(&command->words, *at);

@@ -2,6 +2,7 @@ package io.sinkproof.flink;
 
 import io.sinkproof.SinkUnderTest;
 import io.sinkproof.StreamUnderTest;
+import io.sinkproof.flink.sql.SqlFile;
 import io.sinkproof.jvm.Failures;
 import io.sinkproof.jvm.Json;
 import io.sinkproof.jvm.Logging;
@@ -28,7 +29,10 @@ public final class Decoder {
   public static void main(String[] args) throws Exception {
     System.setIn(InputStream.nullInputStream());
     Logging.install();
-    Object user = Class.forName(args[0]).getConstructor().newInstance();
+    Object user =
+        SqlFile.isJob(args[0])
+            ? SqlFile.loadTable(args[0])
+            : Class.forName(args[0]).getConstructor().newInstance();
     OutputStream replies = new FileOutputStream(FileDescriptor.in);
     BufferedReader lines =
         new BufferedReader(

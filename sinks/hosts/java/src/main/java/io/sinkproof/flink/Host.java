@@ -25,6 +25,9 @@ final class Host {
     if (command.op().equals("run")) {
       Seeds.restart(Long.parseUnsignedLong(command.text("seed")));
       job.reset();
+      if (job.user() instanceof Planned<?> sql) {
+        sql.forgetRun();
+      }
       StateHolders.clear();
       return;
     }

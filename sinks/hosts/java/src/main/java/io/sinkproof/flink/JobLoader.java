@@ -10,7 +10,7 @@ final class JobLoader {
   private JobLoader() {}
 
   static Job<?> load(String className) throws Refusal, ReflectiveOperationException {
-    if (className.endsWith(".sql")) {
+    if (SqlFile.isJob(className)) {
       Planned<?> sql = SqlFile.load(className);
       return new Job<>(sql, sql.name());
     }

@@ -36,7 +36,9 @@ final class KeptPlans {
   synchronized Plan get(Setup setup, Map<String, Object> options, Plan.Settings settings)
       throws Exception {
     int port = setup.port();
-    Variant variant = new Variant(port, options, settings);
+    Map<String, Object> ofPlan = new HashMap<>(options);
+    ofPlan.keySet().removeIf(option -> !sql.shapesPlan(option));
+    Variant variant = new Variant(port, ofPlan, settings);
     if (placeholder == null) {
       placeholder = sql.usesEndpoint() ? choosePlaceholder(setup.host(), variant) : NO_PORT;
     }

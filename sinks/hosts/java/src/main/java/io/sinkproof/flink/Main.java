@@ -67,7 +67,11 @@ public final class Main {
       GsFileSystem.install();
       Job<?> job = JobLoader.load(className);
       Map<String, Object> hello = new LinkedHashMap<>(job.hello());
-      hello.put("reads", Reader.isDeclaredBy(className));
+      if (job.user() instanceof Planned<?> sql) {
+        sql.describe(hello);
+      } else {
+        hello.put("reads", Reader.isDeclaredBy(className));
+      }
       send(hello);
       return new Host(job, Main::send);
     } catch (Refusal e) {

@@ -3,6 +3,7 @@ package io.sinkproof.flink;
 import io.sinkproof.Setup;
 import io.sinkproof.StreamUnderTest;
 import io.sinkproof.jvm.Refusal;
+import java.util.Map;
 
 /**
  * Operators that come from Flink's planner instead of a class of the user's. Their plan may be kept
@@ -19,6 +20,17 @@ public interface Planned<T> extends StreamUnderTest<T> {
 
   /** Called for each attempt of a slot, on the thread that starts its tasks. */
   void enter(Setup setup) throws Refusal;
+
+  /** Adds to the protocol's first line what a contract cannot say. */
+  default void describe(Map<String, Object> hello) throws Refusal {}
+
+  /** Called before each run. */
+  default void forgetRun() {}
+
+  /** Returns whether the plan depends on an option of the contract. */
+  default boolean shapesPlan(String option) {
+    return true;
+  }
 
   /** Returns whether the plan depends on the endpoint. */
   boolean usesEndpoint() throws Refusal;

@@ -2,6 +2,7 @@ package io.sinkproof.flink;
 
 import io.sinkproof.DestinationReader;
 import io.sinkproof.Setup;
+import io.sinkproof.flink.sql.SqlFile;
 import io.sinkproof.jvm.Command;
 import io.sinkproof.jvm.CommandReader;
 import io.sinkproof.jvm.Failures;
@@ -16,6 +17,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 
 /** The process that runs a {@link DestinationReader}. A reply has rows, or an exception. */
 public final class Reader {
@@ -26,27 +28,28 @@ public final class Reader {
     System.setIn(InputStream.nullInputStream());
     Logging.install();
     GsFileSystem.install();
-    Class<?> type = Class.forName(args[0]);
+    Object sql = SqlFile.isJob(args[0]) ? SqlFile.loadTable(args[0]) : null;
+    Callable<?> readers =
+        () -> sql != null ? sql : Class.forName(args[0]).getConstructor().newInstance();
     OutputStream replies = new FileOutputStream(FileDescriptor.in);
     CommandReader commands = new CommandReader(new FileInputStream(FileDescriptor.in));
     for (Command command = commands.next(); command != null; command = commands.next()) {
-      replies.write(Json.toLine(reply(type, command)));
+      replies.write(Json.toLine(reply(readers, command)));
     }
     // Shutdown hooks could wait for virtual time, which no longer moves.
     Runtime.getRuntime().halt(0);
   }
 
   static boolean isDeclaredBy(String subject) throws ClassNotFoundException {
-    return !subject.endsWith(".sql")
-        && DestinationReader.class.isAssignableFrom(Class.forName(subject));
+    return DestinationReader.class.isAssignableFrom(Class.forName(subject));
   }
 
-  private static Map<String, Object> reply(Class<?> type, Command command) {
+  private static Map<String, Object> reply(Callable<?> readers, Command command) {
     Seeds.restart(Long.parseUnsignedLong(command.text("seed")));
     Routes.enter(command.text("endpoint"));
     Setup setup = new Setup(command.text("endpoint"), command.options());
     try {
-      DestinationReader user = (DestinationReader) type.getConstructor().newInstance();
+      DestinationReader user = (DestinationReader) readers.call();
       if (command.op().equals("prepare")) {
         user.prepare(setup, command.text("destination"));
         return Map.of("rows", List.of());

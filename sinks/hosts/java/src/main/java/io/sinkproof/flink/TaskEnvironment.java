@@ -79,6 +79,7 @@ record TaskEnvironment(Slot slot, Execution execution, JobVertex vertex, int ind
         .returns("getUserCodeClassLoader", slot.userCode)
         .returns("getMetricGroup", UnregisteredMetricGroups.createUnregisteredTaskMetricGroup())
         .returns("getMemoryManager", MEMORY)
+        .computes("getIOManager", arguments -> SpillFolders.manager())
         .returns("getDistributedCacheEntries", Map.of())
         .returns("getAccumulatorRegistry", new AccumulatorRegistry(jobId, id))
         .returns(

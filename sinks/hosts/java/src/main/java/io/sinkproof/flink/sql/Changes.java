@@ -6,27 +6,45 @@ import org.apache.flink.table.connector.ChangelogMode;
 
 /** The kinds of query result that a table may be given. They lead to different plans. */
 enum Changes {
-  INSERTS,
+  /** A table with a primary key may get several for one key. */
+  INSERTS("none"),
 
   /** Changes under the table's own key, as from a GROUP BY on it. The planner adds nothing. */
-  BY_KEY,
+  BY_KEY("same"),
 
   /**
    * Upserts under a key that the table lacks, as from an upsert-kafka source. A delete holds only
    * that key, so the planner adds a ChangelogNormalize, and a SinkMaterializer for a primary key.
    */
-  BY_OTHER_KEY;
+  BY_OTHER_KEY("other");
 
   private static final String OPTION = "upsert_key";
-  private static final String OTHER = "other";
 
-  /** Lets the runs of a changelog vary between both kinds. */
-  static void declare(Contract contract) {
-    contract.choice(OPTION, "same", OTHER);
+  private final String choice;
+
+  Changes(String choice) {
+    this.choice = choice;
+  }
+
+  /** Takes the query's kind, or null to let the runs vary between both kinds of upserts. */
+  static void declare(Contract contract, Changes known) {
+    if (known == INSERTS) {
+      contract.choice(OPTION, INSERTS.choice, BY_KEY.choice, BY_OTHER_KEY.choice);
+    } else {
+      contract.choice(OPTION, BY_KEY.choice, BY_OTHER_KEY.choice);
+    }
   }
 
   static Changes ofChangelog(Setup setup) {
-    return setup.choice(OPTION).equals(OTHER) ? BY_OTHER_KEY : BY_KEY;
+    String chosen = setup.choice(OPTION);
+    return chosen.equals(BY_KEY.choice)
+        ? BY_KEY
+        : chosen.equals(INSERTS.choice) ? INSERTS : BY_OTHER_KEY;
+  }
+
+  /** Returns what --set takes to give all runs this kind. */
+  String pin() {
+    return OPTION + "=" + choice;
   }
 
   ChangelogMode mode() {

@@ -1,17 +1,13 @@
 package io.sinkproof.flink.sql;
 
-import io.sinkproof.Changelog;
-import io.sinkproof.Contract;
-import io.sinkproof.jvm.Json;
 import io.sinkproof.jvm.Refusal;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.flink.table.catalog.Column;
@@ -20,45 +16,50 @@ import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.apache.flink.table.types.logical.RowType;
-import org.apache.flink.table.types.logical.VarCharType;
 import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 
-/** Derives the key, the sample rows and the compared fields from a table's columns. */
-record Columns(ResolvedCatalogTable table, Wiring wiring) {
+/**
+ * Says where each column of a table is stored, and which tell its rows apart.
+ *
+ * @param computed the columns of the primary key that the plan computes, as the query does
+ */
+record Columns(ResolvedCatalogTable table, Wiring wiring, Set<String> computed) {
   /** sinkproof appends a number to a short key, and overwrites the end of a key of this length. */
   private static final int LONG_KEY = 13;
 
   private static final int SHORT_KEY = 8;
+  private static final int DIGITS = 6;
+  private static final int UNFIT = 9;
 
-  private static final int VERSION_DIGITS = 6;
+  Columns(ResolvedCatalogTable table, Wiring wiring) {
+    this(table, wiring, Set.of());
+  }
 
-  /** Returns a row whose fields FAMILY:QUALIFIER are moved into the column of that family. */
-  static Map<String, Object> withCellsInFamilies(Map<String, Object> fields, RowType type) {
-    Map<String, Object> row = new HashMap<>(fields);
-    for (String name : fields.keySet()) {
-      String[] parts = name.split(":", 2);
-      if (parts.length == 2 && type.getFieldIndex(name) < 0) {
-        Map<Object, Object> cells =
-            new HashMap<>(row.get(parts[0]) instanceof Map<?, ?> family ? family : Map.of());
-        cells.put(parts[1], fields.get(name));
-        row.put(parts[0], cells);
-      }
-    }
-    return row;
+  static LogicalType type(Column column) {
+    return column.getDataType().getLogicalType();
+  }
+
+  static boolean isText(Column column) {
+    return type(column).is(LogicalTypeFamily.CHARACTER_STRING);
   }
 
   /** Returns the key as a contract takes it: the key column, and the rest of the primary key. */
   String key() throws Refusal {
     Column first = keyColumn();
     List<String> fields = new ArrayList<>(List.of(firstOfKey()));
-    findable()
-        .filter(column -> !column.equals(first) && primaryKey().contains(column.getName()))
-        .forEach(column -> fields.add(keyField(column)));
+    restOfKey().filter(it -> !it.equals(first)).forEach(it -> fields.add(keyField(it)));
     return String.join(",", fields);
   }
 
+  /** Returns the columns of the primary key whose values may vary between rows. */
+  Stream<Column> restOfKey() {
+    return findable()
+        .filter(column -> primaryKey().contains(column.getName()))
+        .filter(column -> hasOneForm(column) && !isCompoundKey(column));
+  }
+
   /** Returns the field that can tell the changes of a key apart. Whole numbers come first. */
-  private Optional<String> version() {
+  Optional<String> version() {
     Map<String, LogicalType> fields = new LinkedHashMap<>();
     for (Column column : inValue().filter(it -> !primaryKey().contains(it.getName())).toList()) {
       fields.put(column.getName(), type(column));
@@ -71,43 +72,6 @@ record Columns(ResolvedCatalogTable table, Wiring wiring) {
     return fields.keySet().stream()
         .filter(name -> holdsVersions(fields.get(name)))
         .min(Comparator.comparing(it -> !fields.get(it).is(LogicalTypeFamily.INTEGER_NUMERIC)));
-  }
-
-  void describe(Contract contract, boolean isChangelog) throws Refusal {
-    Column key = keyColumn();
-    Optional<String> version = version().filter(name -> isChangelog);
-    List<String> rows = new ArrayList<>();
-    for (Samples kind : Samples.values()) {
-      Map<String, Object> row = row(kind, key);
-      version.ifPresent(name -> row.put(name, 1L));
-      rows.add(new String(Json.toLine(row), StandardCharsets.UTF_8).strip());
-    }
-    contract.rows(rows.toArray(String[]::new));
-    List<Column> others =
-        inValue()
-            .filter(column -> !column.equals(key) && !version.equals(Optional.of(column.getName())))
-            .toList();
-    List<String> compared = new ArrayList<>(wiring.flags().compared());
-    if (compared.isEmpty()) {
-      compared.add(firstOfKey());
-      others.stream().filter(Columns::hasOneForm).forEach(it -> compared.add(field(it.getName())));
-    }
-    version
-        .filter(name -> compared.stream().noneMatch(it -> it.split("=")[0].equals(name)))
-        .ifPresent(name -> compared.add(field(name)));
-    contract.fields(compared.toArray(String[]::new));
-    if (version.isPresent()) {
-      contract.changelog(Changelog.UPSERTS, version.get());
-    } else if (isChangelog) {
-      contract.changelog(Changelog.UPSERTS);
-    }
-    if (!wiring.rule().flag("small_rows")) {
-      others.stream()
-          .filter(column -> isText(column) && length(column) == VarCharType.MAX_LENGTH)
-          .filter(column -> !primaryKey().contains(column.getName()))
-          .findFirst()
-          .ifPresent(column -> contract.padding(column.getName()));
-    }
   }
 
   /** A table of column families has its row key as such, whether or not it says so. */
@@ -124,58 +88,169 @@ record Columns(ResolvedCatalogTable table, Wiring wiring) {
         .toList();
   }
 
-  private boolean hasFamilies() {
-    return wiring.rule().flag("families");
+  /**
+   * Returns the column whose equal values the service keeps in order: the first of a Kafka key, or
+   * an ordering key. Rows share its values, so another column must tell them apart.
+   */
+  Optional<Column> order() {
+    String partitioner = wiring.options().getOrDefault("sink.partitioner", "default");
+    if (!primaryKey().isEmpty() || !partitioner.equals("default")) {
+      return Optional.empty();
+    }
+    return written()
+        .filter(it -> messageKey().contains(it.getName()) || "ordering-key".equals(metadataKey(it)))
+        .filter(it -> rank(it) == 0 && !isGivenKey(it))
+        .findFirst()
+        .filter(order -> candidates().anyMatch(it -> !isCompoundKey(it) && !it.equals(order)));
   }
 
-  private String firstOfKey() throws Refusal {
+  /** Returns whether a Kafka key has this column beside the one that orders rows. */
+  boolean isCompoundKey(Column column) {
+    return primaryKey().isEmpty() && messageKey().contains(column.getName());
+  }
+
+  boolean hasKey() {
+    return candidates().findAny().isPresent();
+  }
+
+  /** A table keeps one row for each primary key, so only a part of that can tell rows apart. */
+  Column keyColumn() throws Refusal {
+    String given = wiring.flags().key();
+    boolean isOrdered = order().isPresent();
+    return candidates()
+        .filter(column -> given == null || isGivenKey(column))
+        .filter(column -> !isOrdered || !isCompoundKey(column))
+        .min(Comparator.comparing(this::rank))
+        .orElseThrow(
+            () ->
+                wiring
+                    .target()
+                    .place()
+                    .refusal(
+                        ("%sto tell rows apart, sinkproof needs a stored column%s that holds"
+                                + " text, bytes, a date, a timestamp or numbers up to 32767")
+                            .formatted(
+                                given == null ? "" : "--key " + given + ": ",
+                                primaryKey().isEmpty() ? "" : " in the primary key")));
+  }
+
+  /** Returns a value from which sinkproof makes others of the same type. */
+  Object keySample(Column column) {
+    LogicalType type = type(column);
+    if (isText(column)) {
+      boolean isFixed = type.is(LogicalTypeRoot.CHAR) && rank(column) == 0;
+      return Samples.text("k", LogicalTypeChecks.getLength(type), isFixed);
+    }
+    if (type.is(LogicalTypeFamily.BINARY_STRING)) {
+      return "AAAAAAAAAAAAAAAA";
+    }
+    return type.is(LogicalTypeFamily.NUMERIC) ? (Object) 1L : Samples.PLAIN.of(type);
+  }
+
+  String firstOfKey() throws Refusal {
     String given = wiring.flags().key();
     return given != null && given.contains("=") ? given : keyField(keyColumn());
   }
 
-  private String keyField(Column column) {
+  /** Returns the column as a contract names it, with its name at the service. */
+  String keyField(Column column) {
     String name = column.getName();
     return storedName(column).map(stored -> name + "=" + stored).orElse(field(name));
   }
 
-  private String field(String name) {
+  String field(String name) {
     String stored = wiring.storedName(name);
     return stored.equals(name) ? name : name + "=" + stored;
   }
 
   /** Returns the columns whose stored values sinkproof can find. */
-  private Stream<Column> findable() {
-    return Stream.concat(inValue(), written().filter(it -> storedName(it).isPresent())).distinct();
+  Stream<Column> findable() {
+    List<Column> inValue = inValue().toList();
+    return written().filter(it -> inValue.contains(it) || storedName(it).isPresent());
   }
 
-  /** A table keeps one row for each primary key, so only a part of that can tell rows apart. */
-  private Column keyColumn() throws Refusal {
+  /** Returns the columns that sinkproof's rows have. */
+  Stream<Column> written() {
+    Target.Write write = wiring.target().write();
+    return table.getResolvedSchema().getColumns().stream()
+        .filter(column -> column.isPersisted() && !computed.contains(column.getName()))
+        .filter(column -> !write.partition().containsKey(column.getName()))
+        .filter(column -> write.columns().isEmpty() || write.columns().contains(column.getName()));
+  }
+
+  /** Returns the columns that are stored in the value, and not in a path, a key or metadata. */
+  Stream<Column> inValue() {
+    return written().filter(this::isInValue);
+  }
+
+  boolean isInValue(Column column) {
+    String option = wiring.rule().part("message_key").text("left_out_by", "");
+    boolean isInKey =
+        "EXCEPT_KEY".equalsIgnoreCase(wiring.options().get(option))
+            && messageKey().contains(column.getName());
+    boolean isInPath = isPartitionKey(column) && !wiring.rule().flag("catalog");
+    return column.isPhysical() && !isInKey && !isInPath;
+  }
+
+  boolean isPartitionKey(Column column) {
+    return table.getPartitionKeys().contains(column.getName());
+  }
+
+  /** Returns null for a column that is no metadata. */
+  static String metadataKey(Column column) {
+    return column instanceof Column.MetadataColumn metadata
+        ? metadata.getMetadataKey().orElse(column.getName())
+        : null;
+  }
+
+  /** Returns whether every service and format has the same text for the column's values. */
+  static boolean hasOneForm(Column column) {
+    return isText(column)
+        || type(column).is(LogicalTypeFamily.INTEGER_NUMERIC)
+        || type(column).is(LogicalTypeRoot.BOOLEAN);
+  }
+
+  boolean hasFamilies() {
+    return wiring.rule().flag("families");
+  }
+
+  /** With a computed primary key, a row is known by the rest of that key, or by any column. */
+  private Stream<Column> candidates() {
+    List<String> key = primaryKey().stream().filter(it -> !computed.contains(it)).toList();
+    return findable()
+        .filter(column -> key.isEmpty() || key.contains(column.getName()))
+        .filter(column -> rank(column) < UNFIT);
+  }
+
+  private boolean isGivenKey(Column column) {
     String given = wiring.flags().key();
-    List<Column> usable =
-        findable()
-            .filter(column -> primaryKey().isEmpty() || primaryKey().contains(column.getName()))
-            .filter(Columns::holdsKeys)
-            .toList();
-    for (Column column : usable) {
-      if (given == null || given.split("=", 2)[0].equals(column.getName())) {
-        return column;
-      }
-    }
-    throw place()
-        .refusal(
-            "%sto tell rows apart, sinkproof needs a column%s of the type INT, BIGINT, STRING,"
-                    .formatted(
-                        given == null ? "" : "--key " + given + ": ",
-                        primaryKey().isEmpty() ? "" : " in the primary key")
-                + " VARCHAR(%d) or CHAR(%d), or longer".formatted(SHORT_KEY, LONG_KEY));
+    return given != null && given.split("=", 2)[0].equals(column.getName());
   }
 
-  /** Returns where the key's column is found, unless that is the field of its own name. */
+  /** Returns how well a column holds many keys; 0 is best. Flink ignores lengths by default. */
+  private int rank(Column column) {
+    LogicalType type = type(column);
+    int ifShort = Values.of(wiring.target()).enforcesLengths() ? UNFIT : 2;
+    int rank =
+        switch (type.getTypeRoot()) {
+          case INTEGER, BIGINT -> 0;
+          case VARCHAR -> LogicalTypeChecks.getLength(type) >= SHORT_KEY ? 0 : ifShort;
+          case CHAR -> LogicalTypeChecks.getLength(type) >= LONG_KEY ? 0 : ifShort;
+          case DATE, TIMESTAMP_WITHOUT_TIME_ZONE, TIMESTAMP_WITH_LOCAL_TIME_ZONE, DOUBLE -> 1;
+          case DECIMAL -> holdsVersions(type) ? 1 : UNFIT;
+          case FLOAT, SMALLINT, BINARY, VARBINARY -> 3;
+          default -> UNFIT;
+        };
+    // Each value of a partition key makes a directory.
+    return rank < UNFIT && isPartitionKey(column) ? rank + 4 : rank;
+  }
+
+  /** Returns where a column is found, unless that is the field of its own name. */
   private Optional<String> storedName(Column column) {
     Rule rule = wiring.rule().part("message_key");
     if (!messageKey().contains(column.getName())) {
       return Optional.ofNullable(wiring.rule().text("stored_key", null))
-          .filter(name -> column.isPhysical());
+          .filter(name -> column.isPhysical() && !type(column).is(LogicalTypeRoot.ROW));
     }
     String prefix = wiring.options().getOrDefault(rule.text("prefix", ""), "");
     String field = column.getName().replaceFirst("^" + Pattern.quote(prefix), "");
@@ -194,95 +269,13 @@ record Columns(ResolvedCatalogTable table, Wiring wiring) {
     return fields == null ? primaryKey() : List.of(fields.strip().split("\\s*;\\s*"));
   }
 
-  private Map<String, Object> row(Samples kind, Column key) throws Refusal {
-    Map<String, Object> row = new LinkedHashMap<>();
-    for (Column column : written().toList()) {
-      try {
-        row.put(column.getName(), column.equals(key) ? keySample(key) : sample(kind, column));
-      } catch (IllegalArgumentException e) {
-        throw place().refusal("the column " + column.getName() + ": " + e.getMessage());
-      }
-    }
-    return row;
-  }
-
-  /** Metadata such as a task's name or a record's topic decides whether and where a row is kept. */
-  private Object sample(Samples kind, Column column) {
-    if (column instanceof Column.MetadataColumn metadata
-        && !wiring.rule().lists("metadata", metadata.getMetadataKey().orElse(column.getName()))) {
-      if (!type(column).isNullable()) {
-        throw new IllegalArgumentException("sinkproof knows no valid value of this metadata");
-      }
-      return null;
-    }
-    if (primaryKey().contains(column.getName())
-        && !(hasOneForm(column) && findable().anyMatch(column::equals))) {
-      return Samples.PLAIN.of(type(column));
-    }
-    boolean isInPath = table.getPartitionKeys().contains(column.getName());
-    return (kind == Samples.EXTREME && isInPath ? Samples.PLAIN : kind).of(type(column));
-  }
-
-  private static Object keySample(Column key) {
-    return isText(key) ? Samples.text("k", length(key), type(key).is(LogicalTypeRoot.CHAR)) : 1L;
-  }
-
-  private Stream<Column> written() {
-    List<String> listed = wiring.target().columns();
-    return table.getResolvedSchema().getColumns().stream()
-        .filter(column -> column.isPersisted())
-        .filter(column -> listed.isEmpty() || listed.contains(column.getName()));
-  }
-
-  /** Returns the columns that are stored in the value, and not in a path, a key or metadata. */
-  private Stream<Column> inValue() {
-    List<String> elsewhere = new ArrayList<>(table.getPartitionKeys());
-    String option = wiring.rule().part("message_key").text("left_out_by", "");
-    if ("EXCEPT_KEY".equalsIgnoreCase(wiring.options().get(option))) {
-      elsewhere.addAll(messageKey());
-    }
-    return written().filter(column -> column.isPhysical() && !elsewhere.contains(column.getName()));
-  }
-
-  private static boolean holdsKeys(Column column) {
-    return switch (type(column).getTypeRoot()) {
-      case INTEGER, BIGINT -> true;
-      case VARCHAR -> length(column) >= SHORT_KEY;
-      case CHAR -> length(column) >= LONG_KEY;
-      default -> false;
-    };
-  }
-
   private static boolean holdsVersions(LogicalType type) {
     return switch (type.getTypeRoot()) {
       case INTEGER, BIGINT, DOUBLE -> true;
-      case VARCHAR -> LogicalTypeChecks.getLength(type) >= VERSION_DIGITS;
+      case VARCHAR -> LogicalTypeChecks.getLength(type) >= DIGITS;
       case DECIMAL ->
-          LogicalTypeChecks.getPrecision(type) - LogicalTypeChecks.getScale(type) >= VERSION_DIGITS;
+          LogicalTypeChecks.getPrecision(type) - LogicalTypeChecks.getScale(type) >= DIGITS;
       default -> false;
     };
-  }
-
-  /** How a time, a fraction, bytes or a nested value is written depends on format and options. */
-  private static boolean hasOneForm(Column column) {
-    return isText(column)
-        || type(column).is(LogicalTypeFamily.INTEGER_NUMERIC)
-        || type(column).is(LogicalTypeRoot.BOOLEAN);
-  }
-
-  private static boolean isText(Column column) {
-    return type(column).is(LogicalTypeFamily.CHARACTER_STRING);
-  }
-
-  private static int length(Column column) {
-    return LogicalTypeChecks.getLength(type(column));
-  }
-
-  private static LogicalType type(Column column) {
-    return column.getDataType().getLogicalType();
-  }
-
-  private Token place() {
-    return wiring.target().definition().statement().first();
   }
 }

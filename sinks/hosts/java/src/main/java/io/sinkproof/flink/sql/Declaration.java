@@ -1,101 +1,166 @@
 package io.sinkproof.flink.sql;
 
-import io.sinkproof.flink.sql.Script.Definition;
-import io.sinkproof.flink.sql.Script.Name;
-import io.sinkproof.flink.sql.Script.Target;
+import io.sinkproof.flink.sql.Definition.Name;
 import io.sinkproof.jvm.Refusal;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
-import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.internal.TableEnvironmentInternal;
-import org.apache.flink.table.catalog.Catalog;
 import org.apache.flink.table.catalog.CatalogDatabaseImpl;
-import org.apache.flink.table.catalog.GenericInMemoryCatalog;
+import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.catalog.exceptions.DatabaseAlreadyExistException;
-import org.apache.flink.table.connector.ChangelogMode;
+import org.apache.flink.table.connector.sink.DynamicTableSink;
 import org.apache.flink.table.factories.DynamicTableSinkFactory;
 import org.apache.flink.table.factories.FactoryUtil;
-import org.apache.flink.types.RowKind;
+import org.apache.flink.table.operations.CreateTableASOperation;
+import org.apache.flink.table.operations.Operation;
+import org.apache.flink.table.operations.ReplaceTableAsOperation;
 
-/** Has Flink resolve the sink's definition. Every catalog is in memory, whatever the file says. */
+/** Has Flink resolve a job's definitions. Every catalog has stand-ins, whatever the job says. */
 final class Declaration {
-  private Declaration() {}
+  final TableEnvironmentInternal tables;
+  final boolean isBatch;
 
-  /** Returns the table, with the options of the INSERT's hints. */
-  static ResolvedCatalogTable resolve(Target target) throws Refusal {
-    TableEnvironment tables = Planner.environment(new StreamExecutionEnvironment(), target, false);
-    execute(tables, target.definition());
+  /** The sources whose changes are not known. */
+  final Set<String> unknownSources = new TreeSet<>();
+
+  /** What the planner gets for the table that is written. */
+  Supplier<DynamicTableSink> sink = StandIns.Output::new;
+
+  private final Target target;
+  private final Set<Definition> executed = new HashSet<>();
+
+  /** By the name of what Flink has refused. That matters only to a statement which needs it. */
+  private final Map<String, Refusal> failures = new HashMap<>();
+
+  Declaration(Target target) throws Refusal {
+    this.target = target;
+    isBatch = target.isBatch() || target.write().overwrites() && !isStreamingSet();
+    try {
+      tables =
+          (TableEnvironmentInternal)
+              Planner.environment(new StreamExecutionEnvironment(), target, isBatch);
+    } catch (RuntimeException e) {
+      throw target.place().refusal("a setting of the job is wrong: " + FlinkErrors.message(e));
+    }
+  }
+
+  /** Returns the sink table, with the options of the INSERT's hints. */
+  ResolvedCatalogTable resolve() throws Refusal {
+    execute(target.definition());
     ResolvedCatalogTable table =
-        ((TableEnvironmentInternal) tables)
-            .getCatalogManager()
-            .getTableOrError(Planner.identifier(target.name()))
-            .getResolvedTable();
+        tables.getCatalogManager().getTableOrError(identifier(target.name())).getResolvedTable();
     Map<String, String> options = new LinkedHashMap<>(table.getOptions());
-    target.hints().forEach((key, hint) -> options.put(key, hint.value()));
+    options.putAll(Target.values(target.write().hints()));
     return table.copy(options);
   }
 
+  /** Defines what a statement may need, and goes to its catalog and database. */
+  void enter(Name scope, List<Definition> uses) {
+    for (Definition used : uses) {
+      try {
+        execute(used);
+      } catch (Refusal e) {
+        failures.put(used.name.table(), e);
+      }
+    }
+    createDatabase(scope);
+    tables.useCatalog(scope.catalog());
+    tables.useDatabase(scope.database());
+  }
+
+  /** Returns the error in the definition of what a statement did not find, or else its own. */
+  Refusal explain(Throwable failure, Statement statement) {
+    String message = FlinkErrors.message(failure);
+    return failures.entrySet().stream()
+        .filter(it -> message.contains("Object '" + it.getKey() + "' not found"))
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElseGet(() -> FlinkErrors.inStatement(failure, statement));
+  }
+
+  static ObjectIdentifier identifier(Name name) {
+    return ObjectIdentifier.of(name.catalog(), name.database(), name.table());
+  }
+
   /** Returns the rule of the connector that the class path has under the table's identifier. */
-  static Rule rule(Target target, ResolvedCatalogTable table) throws Refusal {
-    Token place = target.placeOf("connector");
-    String connector = table.getOptions().get("connector");
-    if (connector == null) {
-      throw place.refusal("the table has no 'connector' option; a catalog's tables are not read");
+  static Rule rule(Target target, Map<String, String> options) throws Refusal {
+    String connector = target.connector();
+    if (Lake.isType(connector)) {
+      return Rule.of(connector, Lake.factory(target).getClass().getName(), options);
     }
     try {
       ClassLoader loader = Declaration.class.getClassLoader();
       Object factory =
           FactoryUtil.discoverFactory(loader, DynamicTableSinkFactory.class, connector);
-      return Rule.of(connector, factory.getClass().getName());
+      return Rule.of(connector, factory.getClass().getName(), options);
     } catch (RuntimeException | LinkageError e) {
-      throw FlinkErrors.inOptions(e, target.options().values(), place);
+      throw FlinkErrors.inOptions(e, target.options().values(), target.placeOf("connector"));
     }
   }
 
-  /** Has the connector validate these options, and returns whether it then accepts deletes. */
-  static boolean acceptsDeletes(
-      Target target, ResolvedCatalogTable table, Map<String, String> options) throws Refusal {
+  /** Has the connector validate the table's options. */
+  static DynamicTableSink sinkOf(Target target, ResolvedCatalogTable table) {
+    return FactoryUtil.createDynamicTableSink(
+        null,
+        identifier(target.name()),
+        table,
+        Map.of(),
+        new Configuration(),
+        Declaration.class.getClassLoader(),
+        true);
+  }
+
+  private boolean isStreamingSet() {
+    return target.setting("execution.runtime-mode").equalsIgnoreCase("streaming");
+  }
+
+  private void execute(Definition definition) throws Refusal {
+    if (!executed.add(definition)) {
+      return;
+    }
+    if (definition.base != null) {
+      execute(definition.base);
+    }
+    // A statement has its own name in it, which an earlier file may have used too.
+    enter(
+        definition.scope,
+        definition.uses.stream().filter(it -> !it.name.equals(definition.name)).toList());
+    createDatabase(definition.name);
     try {
-      return FactoryUtil.createDynamicTableSink(
-              null,
-              Planner.identifier(target.name()),
-              table.copy(options),
-              Map.of(),
-              new Configuration(),
-              Declaration.class.getClassLoader(),
-              true)
-          .getChangelogMode(ChangelogMode.all())
-          .contains(RowKind.DELETE);
+      Operation operation = tables.getParser().parse(definition.statement.textInPlace()).get(0);
+      if (operation instanceof CreateTableASOperation create) {
+        operation = create.getCreateTableOperation();
+      } else if (operation instanceof ReplaceTableAsOperation replace) {
+        operation = replace.getCreateTableOperation();
+      }
+      tables.executeInternal(operation);
     } catch (RuntimeException | LinkageError e) {
-      throw FlinkErrors.inOptions(
-          e, target.options().values(), target.definition().statement().first());
+      throw explain(e, definition.statement);
     }
   }
 
-  private static void execute(TableEnvironment tables, Definition definition) throws Refusal {
-    if (definition.base() != null) {
-      execute(tables, definition.base());
-    }
-    try {
-      createDatabase(tables, definition.name());
-      createDatabase(tables, definition.scope());
-      tables.useCatalog(definition.scope().catalog());
-      tables.useDatabase(definition.scope().database());
-      tables.executeSql(definition.statement().textInPlace());
-    } catch (RuntimeException | DatabaseAlreadyExistException e) {
-      throw FlinkErrors.inStatement(e, definition.statement());
-    }
-  }
-
-  private static void createDatabase(TableEnvironment tables, Name name)
-      throws DatabaseAlreadyExistException {
+  private void createDatabase(Name name) {
     if (tables.getCatalog(name.catalog()).isEmpty()) {
-      Planner.register(tables, new GenericInMemoryCatalog(name.catalog()));
+      String type = target.catalogType(name.catalog());
+      StandIns catalog = new StandIns(name.catalog(), type, () -> sink.get(), unknownSources);
+      Planner.register(tables, name.catalog(), catalog);
     }
-    Catalog catalog = tables.getCatalog(name.catalog()).orElseThrow();
-    catalog.createDatabase(name.database(), new CatalogDatabaseImpl(Map.of(), null), true);
+    try {
+      tables
+          .getCatalog(name.catalog())
+          .orElseThrow()
+          .createDatabase(name.database(), new CatalogDatabaseImpl(Map.of(), null), true);
+    } catch (DatabaseAlreadyExistException e) {
+      throw new IllegalStateException(e);
+    }
   }
 }

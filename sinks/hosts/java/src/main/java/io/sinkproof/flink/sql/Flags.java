@@ -1,7 +1,9 @@
 package io.sinkproof.flink.sql;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Collectors;
 
 /** What the command line says about the table. A text that was not given is null. */
 record Flags(
@@ -13,7 +15,10 @@ record Flags(
     String changelog,
     List<String> compared,
     List<String> endpointOptions,
-    boolean tls) {
+    boolean tls,
+    String variables,
+    Map<String, String> defined,
+    String flinkHome) {
   private static final String PREFIX = "sinkproof.sql.";
 
   /** The launcher passes each flag as a system property. */
@@ -27,7 +32,21 @@ record Flags(
         properties.getProperty(PREFIX + "changelog"),
         list(properties.getProperty(PREFIX + "compare")),
         list(properties.getProperty(PREFIX + "endpoint-option")),
-        properties.containsKey(PREFIX + "tls"));
+        properties.containsKey(PREFIX + "tls"),
+        properties.getProperty(PREFIX + "variables"),
+        defined(properties),
+        properties.getProperty(PREFIX + "flink-home"));
+  }
+
+  static boolean isGiven(Properties properties) {
+    return properties.containsKey(PREFIX + "job");
+  }
+
+  private static Map<String, String> defined(Properties properties) {
+    String prefix = PREFIX + "define.";
+    return properties.stringPropertyNames().stream()
+        .filter(name -> name.startsWith(prefix))
+        .collect(Collectors.toMap(it -> it.substring(prefix.length()), properties::getProperty));
   }
 
   private static List<String> list(String text) {

@@ -15,6 +15,8 @@ final class FlinkErrors {
   private static final Pattern LIST =
       Pattern.compile("Was expecting one of:|Supported options:|Table options are:");
 
+  private static final Pattern ADDRESS = Pattern.compile("(\\w://)[^\\s'\"]+");
+
   private FlinkErrors() {}
 
   /** For a statement of the file, whose positions Flink reports itself. */
@@ -22,7 +24,7 @@ final class FlinkErrors {
     String message = message(failure);
     Matcher position = POSITION.matcher(message);
     return position.find()
-        ? new Refusal(position.group() + ": " + message)
+        ? new Refusal(statement.first().source().prefix() + position.group() + ": " + message)
         : statement.first().refusal(message);
   }
 
@@ -45,7 +47,7 @@ final class FlinkErrors {
   }
 
   /** Joins the messages of the causes, without the wrappers that only repeat them. */
-  private static String message(Throwable failure) {
+  static String message(Throwable failure) {
     String text = "";
     Throwable cause = failure;
     for (int i = 0; i < MAX_CAUSES && cause != null; i++, cause = cause.getCause()) {
@@ -53,6 +55,7 @@ final class FlinkErrors {
       if (cause instanceof NoClassDefFoundError || cause instanceof ClassNotFoundException) {
         return "the class path lacks a jar: it has no class " + own.replace('/', '.');
       }
+      own = ADDRESS.matcher(own).replaceAll("$1...");
       boolean isWrapper = own.contains("Table options are:") && cause.getCause() != null;
       own = LIST.split(own, 2)[0].strip().replaceAll("\\s+", " ");
       if (!isWrapper && !text.contains(own)) {

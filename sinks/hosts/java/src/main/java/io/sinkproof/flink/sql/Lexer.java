@@ -4,6 +4,7 @@ import io.sinkproof.flink.sql.Token.Kind;
 import io.sinkproof.jvm.Refusal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
 
 /** Splits a file into statements. Comments are dropped, but the content of a hint is kept. */
 final class Lexer {
@@ -11,18 +12,20 @@ final class Lexer {
   static final String HINT_END = "*/";
   private static final char BYTE_ORDER_MARK = '\uFEFF';
 
+  private final Source source;
   private final String text;
   private int at;
   private int line = 1;
   private int lineStart;
   private Token openHint;
 
-  private Lexer(String text) {
-    this.text = text;
+  private Lexer(Source source) {
+    this.source = source;
+    text = source.text();
   }
 
-  static List<Statement> split(String text) throws Refusal {
-    Lexer lexer = new Lexer(text);
+  static List<Statement> split(Source source) throws Refusal {
+    Lexer lexer = new Lexer(source);
     List<Statement> statements = new ArrayList<>();
     List<Token> tokens = new ArrayList<>();
     Token token;
@@ -33,7 +36,7 @@ final class Lexer {
       } else if (lexer.openHint != null) {
         throw lexer.openHint.refusal("this hint is not closed");
       } else if (!tokens.isEmpty()) {
-        statements.add(new Statement(text, List.copyOf(tokens)));
+        statements.add(new Statement(List.copyOf(tokens)));
         tokens.clear();
       }
     } while (token != null);
@@ -58,7 +61,11 @@ final class Lexer {
       return take(Kind.SYMBOL, HINT_END, at + HINT_END.length());
     }
     int end = at;
+    Matcher variable = Variables.USE.matcher(text);
     while (end < text.length() && Character.isJavaIdentifierPart(text.charAt(end))) {
+      if (text.charAt(end) == '$' && variable.region(end, text.length()).lookingAt()) {
+        throw take(Kind.SYMBOL, "", at).refusal(Variables.missing(variable.group(1)));
+      }
       end++;
     }
     return end > at
@@ -98,7 +105,7 @@ final class Lexer {
   }
 
   private Token take(Kind kind, String value, int end) {
-    Token token = new Token(kind, value, at, end, line, at - lineStart + 1);
+    Token token = new Token(source, kind, value, at, end, line, at - lineStart + 1);
     moveTo(end);
     return token;
   }

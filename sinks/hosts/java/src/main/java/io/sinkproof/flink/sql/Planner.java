@@ -1,11 +1,11 @@
 package io.sinkproof.flink.sql;
 
-import io.sinkproof.flink.sql.Script.Name;
-import io.sinkproof.flink.sql.Script.Target;
 import io.sinkproof.jvm.Json;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.flink.api.common.RuntimeExecutionMode;
@@ -20,9 +20,9 @@ import org.apache.flink.table.api.TableDescriptor;
 import org.apache.flink.table.api.TableEnvironment;
 import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
 import org.apache.flink.table.api.internal.TableEnvironmentInternal;
-import org.apache.flink.table.catalog.AbstractCatalog;
+import org.apache.flink.table.catalog.Catalog;
+import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.catalog.ObjectIdentifier;
-import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.data.StringData;
@@ -31,8 +31,12 @@ import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.table.utils.EncodingUtils;
 import org.apache.flink.types.RowKind;
 
-/** Has Flink's planner attach an INSERT into the table to a stream of its rows. */
-record Planner(Target target, ResolvedCatalogTable table, List<String> key) {
+/**
+ * Has Flink's planner attach an INSERT into the table to a stream of its rows.
+ *
+ * @param computed the SQL for each column that the rows lack
+ */
+record Planner(Columns columns, Map<String, String> computed) {
   private static final String OTHER_KEY = "sinkproof$key";
 
   /** The settings that shape a plan. Others name paths, or are drawn for each run. */
@@ -46,20 +50,17 @@ record Planner(Target target, ResolvedCatalogTable table, List<String> key) {
     configuration.setString("table.local-time-zone", "UTC");
     // Since Flink 2.3, a query whose key may differ from the table's must ask for a materializer.
     configuration.setString("table.exec.sink.require-on-conflict", "false");
-    target.settings().entrySet().stream()
+    Target.values(target.settings()).entrySet().stream()
         .filter(setting -> APPLIED.matcher(setting.getKey()).matches())
         .forEach(setting -> configuration.setString(setting.getKey(), setting.getValue()));
+    configuration.setString("table.builtin-catalog-name", "sinkproof$builtin");
     return StreamTableEnvironment.create(
         streams, EnvironmentSettings.newInstance().withConfiguration(configuration).build());
   }
 
-  static ObjectIdentifier identifier(Name name) {
-    return ObjectIdentifier.of(name.catalog(), name.database(), name.table());
-  }
-
   @SuppressWarnings("deprecation") // Its replacement needs a registered factory.
-  static void register(TableEnvironment tables, AbstractCatalog catalog) {
-    tables.registerCatalog(catalog.getName(), catalog);
+  static void register(TableEnvironment tables, String name, Catalog catalog) {
+    tables.registerCatalog(name, catalog);
   }
 
   /** Returns the columns that an INSERT writes. */
@@ -69,13 +70,12 @@ record Planner(Target target, ResolvedCatalogTable table, List<String> key) {
 
   /** Returns the type of the stream. */
   DataType dataType(Changes changes) {
-    DataType written = table.getResolvedSchema().toSinkRowDataType();
     List<DataTypes.Field> fields = new ArrayList<>();
-    for (DataTypes.Field field : DataType.getFields(written)) {
+    for (Column field : columns.written().toList()) {
       DataType type = field.getDataType();
       if (changes == Changes.BY_OTHER_KEY) {
         type = type.nullable();
-      } else if (key.contains(field.getName())) {
+      } else if (columns.primaryKey().contains(field.getName())) {
         type = type.notNull();
       }
       fields.add(DataTypes.FIELD(field.getName(), type));
@@ -92,40 +92,91 @@ record Planner(Target target, ResolvedCatalogTable table, List<String> key) {
     for (int i = 0; i < row.getArity() && row.getRowKind() != RowKind.DELETE; i++) {
       change.setField(i, row.getField(i));
     }
-    byte[] text = Json.toLine(key.stream().map(fields::get).toList());
+    byte[] text = Json.toLine(columns.primaryKey().stream().map(fields::get).toList());
     change.setField(row.getArity(), StringData.fromBytes(text));
     return change;
   }
 
+  /** Writes through the table's connector, with these options. */
   void attach(DataStream<RowData> rows, Map<String, String> options, Changes changes) {
-    StreamExecutionEnvironment streams = rows.getExecutionEnvironment();
-    boolean batch =
-        streams.getConfiguration().get(ExecutionOptions.RUNTIME_MODE) == RuntimeExecutionMode.BATCH;
-    StreamTableEnvironment tables = environment(streams, target, batch);
-    register(tables, new InputCatalog(rows, changes.mode(), batch));
+    StreamTableEnvironment tables = withInput(rows, changes);
+    ObjectIdentifier name = Declaration.identifier(target().name());
+    ((TableEnvironmentInternal) tables)
+        .getCatalogManager()
+        .createTemporaryTable(columns.table().copy(options), name, false);
+    tables.createStatementSet().addInsertSql(insert(rows, name, Map.of())).attachAsDataStream();
+  }
+
+  /** Writes to the table of a lake's catalog. */
+  void attach(DataStream<RowData> rows, Catalog lake, Changes changes) {
+    StreamTableEnvironment tables = withInput(rows, changes);
+    register(tables, Lake.CATALOG, lake);
+    ObjectIdentifier name =
+        ObjectIdentifier.of(Lake.CATALOG, Lake.PATH.getDatabaseName(), Lake.PATH.getObjectName());
+    String insert = insert(rows, name, Target.values(target().write().hints()));
+    tables.createStatementSet().addInsertSql(insert).attachAsDataStream();
+  }
+
+  private Target target() {
+    return columns.wiring().target();
+  }
+
+  private static boolean isBatch(DataStream<RowData> rows) {
+    var configuration = rows.getExecutionEnvironment().getConfiguration();
+    return configuration.get(ExecutionOptions.RUNTIME_MODE) == RuntimeExecutionMode.BATCH;
+  }
+
+  private StreamTableEnvironment withInput(DataStream<RowData> rows, Changes changes) {
+    StreamTableEnvironment tables =
+        environment(rows.getExecutionEnvironment(), target(), isBatch(rows));
+    register(tables, InputCatalog.NAME, new InputCatalog(rows, changes.mode(), isBatch(rows)));
     Schema.Builder schema = Schema.newBuilder().fromRowDataType(dataType(changes));
     if (changes != Changes.INSERTS) {
-      schema.primaryKey(changes == Changes.BY_KEY ? key : List.of(OTHER_KEY));
+      schema.primaryKey(changes == Changes.BY_KEY ? keyOfRows() : List.of(OTHER_KEY));
     }
     tables.createTable(
         InputCatalog.TABLE,
         TableDescriptor.forConnector(InputCatalog.NAME).schema(schema.build()).build());
-    ((TableEnvironmentInternal) tables)
-        .getCatalogManager()
-        .createTemporaryTable(table.copy(options), identifier(target.name()), false);
-    tables.createStatementSet().addInsertSql(insert()).attachAsDataStream();
+    return tables;
   }
 
-  private String insert() {
-    List<String> listed = target.columns();
-    String list =
-        (listed.isEmpty() ? rowType().getFieldNames() : listed)
-            .stream().map(EncodingUtils::escapeIdentifier).collect(Collectors.joining(", "));
-    return "INSERT INTO %s %s SELECT %s FROM %s"
+  /** A static partition may be part of the primary key. */
+  private List<String> keyOfRows() {
+    return columns.primaryKey().stream().filter(rowType().getFieldNames()::contains).toList();
+  }
+
+  /** Flink takes OVERWRITE only in batch mode. */
+  private String insert(
+      DataStream<RowData> rows, ObjectIdentifier name, Map<String, String> hints) {
+    Map<String, String> values = new LinkedHashMap<>();
+    rowType().getFieldNames().forEach(it -> values.put(it, EncodingUtils.escapeIdentifier(it)));
+    values.putAll(computed);
+    Target.Write write = target().write();
+    boolean listsColumns = !write.columns().isEmpty() || !computed.isEmpty();
+    return "INSERT %s %s %s %s %s SELECT %s FROM %s"
         .formatted(
-            identifier(target.name()).asSerializableString(),
-            listed.isEmpty() ? "" : "(" + list + ")",
-            list,
+            write.overwrites() && isBatch(rows) ? "OVERWRITE" : "INTO",
+            name.asSerializableString(),
+            list("/*+ OPTIONS(", hints, it -> quoted(it) + "=" + quoted(hints.get(it)), ") */"),
+            list(
+                "PARTITION (",
+                write.partition(),
+                it -> EncodingUtils.escapeIdentifier(it) + "=" + write.partition().get(it),
+                ")"),
+            listsColumns ? list("(", values, EncodingUtils::escapeIdentifier, ")") : "",
+            String.join(", ", values.values()),
             InputCatalog.TABLE);
+  }
+
+  /** Returns an empty text if there are no items. */
+  private static String list(
+      String start, Map<String, String> items, UnaryOperator<String> text, String end) {
+    return items.isEmpty()
+        ? ""
+        : items.keySet().stream().map(text).collect(Collectors.joining(", ", start, end));
+  }
+
+  private static String quoted(String text) {
+    return "'" + EncodingUtils.escapeSingleQuotes(text) + "'";
   }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,8 @@ import java.util.Set;
  *   <li>plan_sends_requests, needs_streaming: whether it does so
  *   <li>stored_key: the key's name at the service, if it is not the column's
  *   <li>commits_at_end: whether a streaming job commits at the end of input, without a checkpoint
+ *   <li>catalog: whether its tables are in a catalog, for which {@link Lake} stands in
+ *   <li>pins: the settings of a run that the connector requires
  *   <li>small_rows: whether the client refuses large rows by default
  * </ul>
  */
@@ -40,14 +43,18 @@ record Rule(Map<?, ?> members) {
   static final Rule NONE = new Rule(Map.of());
   private static final Map<String, Object> ALL = load();
 
-  /** Returns NONE for an unknown connector. */
-  static Rule of(String connector, String factoryClass) {
+  /** Returns NONE for an unknown connector. Among several entries, "starts" decides. */
+  static Rule of(String connector, String factoryClass, Map<String, String> options) {
     return connectors().stream()
         .filter(name -> name.split(" ")[0].equals(connector))
         .map(Rule::named)
         .filter(rule -> factoryClass.startsWith(rule.text("factory", "")))
-        .findFirst()
+        .min(Comparator.comparing(rule -> !rule.fits(options)))
         .orElse(NONE);
+  }
+
+  static boolean knows(String connector) {
+    return connectors().stream().anyMatch(name -> name.split(" ")[0].equals(connector));
   }
 
   static Set<String> connectors() {
@@ -76,6 +83,12 @@ record Rule(Map<?, ?> members) {
 
   List<String> names() {
     return members.keySet().stream().map(String::valueOf).toList();
+  }
+
+  private boolean fits(Map<String, String> options) {
+    Rule starts = part("starts");
+    return starts.names().stream()
+        .allMatch(key -> options.getOrDefault(key, "").startsWith(starts.text(key, "")));
   }
 
   private static Rule named(String connector) {

@@ -43,7 +43,7 @@ final class Schemas {
         default -> {}
       }
     } catch (IllegalArgumentException e) {
-      throw wiring.target().definition().statement().first().refusal(e.getMessage());
+      throw wiring.target().place().refusal(e.getMessage());
     }
   }
 

@@ -1,17 +1,22 @@
 package io.sinkproof.flink.sql;
 
+import io.sinkproof.flink.sql.Definition.Name;
 import io.sinkproof.flink.sql.Statement.Option;
+import io.sinkproof.flink.sql.Target.Query;
+import io.sinkproof.flink.sql.Target.Write;
 import io.sinkproof.jvm.Refusal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the sink of a file, and the statements that define it. This reads only the outline of each
- * statement. Flink must not see the others, as it would open catalogs, jars and sources for them.
+ * Finds the sinks of a job, and the statements that each depends on. This reads only the outline of
+ * a statement. Flink must not see the others, as it would open catalogs and jars for them.
  */
 final class Script {
   private static final List<String> IGNORED =
@@ -20,132 +25,65 @@ final class Script {
           "DESCRIBE", "DROP", "END", "EXECUTE", "EXIT", "EXPLAIN", "LOAD", "QUIT", "REMOVE",
           "SELECT", "SHOW", "STOP", "TRUNCATE", "UNLOAD", "UPDATE", "USE", "VALUES", "WITH", "(");
 
-  /** A table's full name. */
-  record Name(String catalog, String database, String table) {
-    @Override
-    public String toString() {
-      return catalog + "." + database + "." + table;
-    }
-  }
-
-  /**
-   * A CREATE TABLE, or an ALTER TABLE.
-   *
-   * @param scope has the catalog and the database that were in use
-   * @param base the definition that this one alters or is LIKE, or null
-   * @param query the AS of CREATE TABLE AS, or null
-   */
-  record Definition(
-      Name name,
-      Name scope,
-      Statement statement,
-      Map<String, Option> options,
-      Definition base,
-      Token query) {}
-
-  /**
-   * A table and how the file writes to it.
-   *
-   * @param columns the INSERT's list of columns, or none
-   * @param hints the INSERT's OPTIONS
-   * @param settings what SET has set by then
-   * @param problem why this cannot be checked, or null
-   */
-  record Target(
-      Name name,
-      Definition definition,
-      List<String> columns,
-      Map<String, Option> hints,
-      Map<String, String> settings,
-      Refusal problem) {
-    /** Returns the options that the file gives the table, with their places. */
-    Map<String, Option> options() {
-      Map<String, Option> all = new LinkedHashMap<>(hints);
-      for (Definition step = definition; step != null; step = step.base()) {
-        step.options().forEach(all::putIfAbsent);
-      }
-      return all;
-    }
-
-    /** Returns the place of an option, or else that of the table. */
-    Token placeOf(String key) {
-      Option option = options().get(key);
-      return option == null ? definition.statement().first() : option.key();
-    }
-
-    private boolean writesLike(Target other) {
-      return definition == other.definition
-          && columns.equals(other.columns)
-          && hints.keySet().equals(other.hints.keySet())
-          && hints.keySet().stream()
-              .allMatch(key -> hints.get(key).value().equals(other.hints.get(key).value()));
-    }
-  }
-
   private final Map<Name, Definition> tables = new LinkedHashMap<>();
-  private final Map<Name, Target> written = new LinkedHashMap<>();
-  private final Map<String, String> settings = new LinkedHashMap<>();
+  private final Map<Name, Definition> views = new LinkedHashMap<>();
+  private final Map<Name, Definition> functions = new LinkedHashMap<>();
+  private final Map<String, Map<String, Option>> catalogs = new LinkedHashMap<>();
+  private final List<Target> written = new ArrayList<>();
+  private Map<String, Option> settings = new LinkedHashMap<>();
   private Name scope = new Name("default_catalog", "default_database", "");
 
-  private Script() {}
+  /** Returns whether a file has an INSERT, unlike one that the SQL client reads with -i. */
+  static boolean isJob(List<Statement> file) {
+    return file.stream().flatMap(it -> it.tokens().stream()).anyMatch(it -> it.is("INSERT"));
+  }
 
-  /** Takes the name that --table gives, or null. */
-  static Target sinkOf(String text, String wanted) throws Refusal {
-    Script script = new Script();
-    for (Statement statement : Lexer.split(text)) {
-      script.read(statement);
-    }
-    Target target = script.choose(wanted);
-    if (target.problem() != null) {
-      throw target.problem();
-    }
-    for (Definition step = target.definition(); step != null; step = step.base()) {
-      if (step.query() != null) {
-        throw step.query()
-            .refusal("the columns of this table depend on a query; declare them, and use INSERT");
+  /** Later files see its definitions. They get its SET and USE only if it is no job. */
+  void read(List<Statement> file) throws Refusal {
+    Map<String, Option> settingsBefore = new LinkedHashMap<>(settings);
+    Name scopeBefore = scope;
+    try {
+      for (Statement statement : file) {
+        read(statement);
+      }
+    } finally {
+      if (isJob(file) && !written.isEmpty()) {
+        settings = settingsBefore;
+        scope = scopeBefore;
       }
     }
-    return target;
   }
 
-  private Target choose(String wanted) throws Refusal {
-    List<Name> all = Stream.concat(tables.keySet().stream(), written.keySet().stream()).toList();
-    List<Name> candidates =
-        wanted != null
-            ? all.stream().distinct().filter(name -> ("." + name).endsWith("." + wanted)).toList()
-            : List.copyOf(written.isEmpty() ? tables.keySet() : written.keySet());
-    if (all.isEmpty()) {
-      throw new Refusal("the file has no CREATE TABLE");
-    }
-    if (candidates.isEmpty()) {
-      throw new Refusal("--table " + wanted + ": no such table; the file has " + list(all));
-    }
-    if (candidates.size() > 1) {
-      throw new Refusal("the sink could be any of " + list(candidates) + "; name it with --table");
-    }
-    Name name = candidates.get(0);
-    return written.getOrDefault(
-        name, new Target(name, tables.get(name), List.of(), Map.of(), settings, null));
+  List<Target> written() {
+    return List.copyOf(written);
   }
 
-  private static String list(List<Name> names) {
-    List<Name> distinct = names.stream().distinct().toList();
-    boolean isClear = distinct.stream().map(Name::table).distinct().count() == distinct.size();
-    return distinct.stream()
-        .map(name -> isClear ? name.table() : name.toString())
-        .collect(Collectors.joining(", "));
+  /** Returns each table as if the job ended with a plain INSERT into it. */
+  List<Target> declared() {
+    return tables.values().stream()
+        .map(it -> new Target(it.name, it, Write.PLAIN, List.of(), settings, catalogs))
+        .toList();
   }
 
   private void read(Statement statement) throws Refusal {
     if (statement.accept("EXECUTE", "STATEMENT", "SET", "BEGIN")
         || statement.sees("EXECUTE", "INSERT") && statement.accept("EXECUTE")
         || statement.sees("INSERT")) {
-      insert(statement);
+      insert(statement.rest());
     } else if (statement.accept("CREATE", "TABLE")
         || statement.accept("CREATE", "TEMPORARY", "TABLE")
         || statement.accept("CREATE", "OR", "REPLACE", "TABLE")
         || statement.accept("REPLACE", "TABLE")) {
       create(statement);
+    } else if (statement.accept("CREATE", "VIEW")
+        || statement.accept("CREATE", "TEMPORARY", "VIEW")) {
+      define(statement, views);
+    } else if (statement.accept("CREATE", "FUNCTION")
+        || statement.accept("CREATE", "TEMPORARY", "FUNCTION")
+        || statement.accept("CREATE", "TEMPORARY", "SYSTEM", "FUNCTION")) {
+      define(statement, functions);
+    } else if (statement.accept("CREATE", "CATALOG")) {
+      catalog(statement);
     } else if (statement.accept("ALTER", "TABLE")) {
       alter(statement);
     } else if (statement.accept("DROP", "TABLE")
@@ -158,7 +96,8 @@ final class Script {
       settings.keySet().removeAll(
           statement.isAtEnd() ? List.copyOf(settings.keySet()) : List.of(statement.setting()));
     } else if (statement.accept("USE", "CATALOG")) {
-      scope = new Name(statement.names(".").get(0), "default_database", "");
+      String catalog = statement.names(".").get(0);
+      scope = new Name(catalog, defaultDatabase(catalog), "");
     } else if (!statement.sees("USE", "MODULES") && statement.accept("USE")) {
       List<String> parts = statement.names(".");
       scope =
@@ -170,90 +109,149 @@ final class Script {
 
   private void set(Statement statement) throws Refusal {
     if (!statement.isAtEnd()) {
+      Token place = statement.here();
       String key = statement.setting();
       statement.expect("=");
-      settings.put(key, statement.setting());
+      settings.put(key, new Option(place, statement.setting()));
       requireEnd(statement, statement.isAtEnd());
     }
+  }
+
+  private void catalog(Statement statement) throws Refusal {
+    statement.accept("IF", "NOT", "EXISTS");
+    String name = statement.names(".").get(0);
+    while (!statement.isAtEnd() && !statement.sees("WITH")) {
+      statement.skip();
+    }
+    catalogs.put(name, statement.accept("WITH") ? statement.options() : Map.of());
+  }
+
+  private String defaultDatabase(String catalog) {
+    return catalogs.containsKey(catalog)
+        ? Target.values(catalogs.get(catalog)).getOrDefault("default-database", "default")
+        : "default_database";
+  }
+
+  private void define(Statement statement, Map<Name, Definition> all) throws Refusal {
+    statement.accept("IF", "NOT", "EXISTS");
+    Name name = name(statement);
+    all.remove(name);
+    all.put(name, new Definition(name, scope, statement, namedIn(statement)));
   }
 
   private void create(Statement statement) throws Refusal {
     boolean mayExist = statement.accept("IF", "NOT", "EXISTS");
     Name name = name(statement);
-    Map<String, Option> options = Map.of();
-    Definition base = null;
-    Token query = null;
-    while (!statement.isAtEnd() && query == null) {
+    Definition definition = new Definition(name, scope, statement, namedIn(statement));
+    while (!statement.isAtEnd() && definition.query == null) {
       requireEnd(statement, !statement.sees("CREATE") && !statement.sees("INSERT"));
       if (statement.accept("WITH")) {
-        options = statement.options();
+        definition.ownOptions = statement.options();
       } else if (statement.accept("LIKE")) {
-        base = tables.get(name(statement));
-      } else if (statement.sees("AS")) {
-        query = statement.here();
+        definition.base = tables.get(name(statement));
+      } else if (statement.accept("AS")) {
+        definition.query = statement.rest();
       } else {
         statement.skip();
       }
     }
-    if (mayExist && tables.containsKey(name)) {
+    // Each job of a folder may declare the table again, for a session of its own.
+    Definition earlier = tables.get(name);
+    if (mayExist && earlier != null && isSameFile(earlier.statement, statement)) {
       return;
     }
-    Definition definition = new Definition(name, scope, statement, options, base, query);
     tables.put(name, definition);
-    if (query != null) {
-      written.put(name, new Target(name, definition, List.of(), Map.of(), Map.of(), null));
+    if (definition.query != null) {
+      add(name, Write.PLAIN, definition.query);
     }
+  }
+
+  private static boolean isSameFile(Statement first, Statement second) {
+    return first.first().source().name().equals(second.first().source().name());
   }
 
   private void alter(Statement statement) throws Refusal {
     statement.accept("IF", "EXISTS");
     Name name = name(statement);
+    List<Definition> uses = namedIn(statement);
     Definition base = tables.remove(name);
     Map<String, Option> options = statement.accept("SET") ? statement.options() : Map.of();
     if (statement.accept("RENAME", "TO")) {
       name = new Name(name.catalog(), name.database(), name(statement).table());
     }
     if (base != null) {
-      tables.put(name, new Definition(name, scope, statement, options, base, null));
+      Definition definition = new Definition(name, scope, statement, uses);
+      definition.ownOptions = options;
+      definition.base = base;
+      tables.put(name, definition);
     }
   }
 
   private void insert(Statement statement) throws Refusal {
-    Token start = statement.here();
     statement.expect("INSERT");
-    Refusal problem = null;
-    if (statement.accept("OVERWRITE")) {
-      problem = start.refusal("INSERT OVERWRITE cannot be checked");
-      statement.accept("TABLE");
-    } else {
+    boolean overwrites = statement.accept("OVERWRITE");
+    if (!overwrites) {
       statement.expect("INTO");
     }
-    Token place = statement.here();
+    statement.accept("TABLE");
     Name name = name(statement);
     Map<String, Option> hints = hints(statement);
-    if (statement.sees("PARTITION")) {
-      problem = statement.here().refusal("an INSERT into a static partition cannot be checked");
-    }
+    Map<String, String> partition = partition(statement);
     List<String> columns = new ArrayList<>();
     if (Stream.of("SELECT", "WITH", "VALUES", "TABLE", "(").noneMatch(w -> statement.sees("(", w))
         && statement.accept("(")) {
       columns.addAll(statement.names(","));
       statement.expect(")");
     }
-    if (!tables.containsKey(name)) {
-      problem = place.refusal("no CREATE TABLE before this statement declares " + name.table());
-    }
+    add(name, new Write(columns, hints, partition, overwrites), statement);
+  }
+
+  private void add(Name name, Write write, Statement statement) {
+    Query query = new Query(statement, scope, namedIn(statement));
     Target target =
-        new Target(name, tables.get(name), columns, hints, Map.copyOf(settings), problem);
-    Target earlier = written.get(name);
-    if (earlier != null && problem == null) {
-      problem =
-          earlier.writesLike(target)
-              ? earlier.problem()
-              : start.refusal("an earlier statement writes to this table in another way");
-      target = new Target(name, target.definition(), columns, hints, target.settings(), problem);
+        new Target(
+            name,
+            tables.get(name),
+            write,
+            new ArrayList<>(List.of(query)),
+            new LinkedHashMap<>(settings),
+            Map.copyOf(catalogs));
+    written.stream()
+        .filter(target::writesLike)
+        .findFirst()
+        .ifPresentOrElse(earlier -> earlier.queries().add(query), () -> written.add(target));
+  }
+
+  /** This may find too much, such as a table that has the name of a column. */
+  private List<Definition> namedIn(Statement statement) {
+    Set<String> words =
+        statement.tokens().stream()
+            .filter(Token::isName)
+            .map(token -> token.text().toLowerCase(Locale.ROOT))
+            .collect(Collectors.toSet());
+    return Stream.of(functions, tables, views)
+        .flatMap(all -> all.values().stream())
+        .filter(it -> words.contains(it.name.table().toLowerCase(Locale.ROOT)))
+        .toList();
+  }
+
+  private static Map<String, String> partition(Statement statement) throws Refusal {
+    Map<String, String> partition = new LinkedHashMap<>();
+    if (statement.accept("PARTITION")) {
+      statement.expect("(");
+      do {
+        String column = statement.names(".").get(0);
+        if (statement.accept("=")) {
+          Token start = statement.here();
+          do {
+            statement.skip();
+          } while (!statement.sees(",") && !statement.sees(")"));
+          partition.put(column, statement.textFrom(start));
+        }
+      } while (statement.accept(","));
+      statement.expect(")");
     }
-    written.put(name, target);
+    return partition;
   }
 
   private static Map<String, Option> hints(Statement statement) throws Refusal {

@@ -1,15 +1,10 @@
 package io.sinkproof.flink.sql;
 
 import io.sinkproof.flink.Planned;
-import io.sinkproof.flink.sql.Script.Target;
 import io.sinkproof.jvm.Refusal;
-import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The entry to this package. It loads without Flink's table jars, to say which are missing. */
 public final class SqlFile {
@@ -28,24 +23,28 @@ public final class SqlFile {
 
   private SqlFile() {}
 
-  /** Reads the file and the flags, and returns the file's sink. */
-  public static Planned<?> load(String path) throws Refusal {
-    Flags flags = Flags.of(System.getProperties());
-    Target target = Script.sinkOf(read(path), flags.table());
-    requireJars();
-    return new SqlSink(target, flags);
+  /** Returns whether a name is that of files or folders of SQL, and not of a class. */
+  public static boolean isJob(String name) {
+    return Source.hasEnding(name) || Flags.isGiven(System.getProperties());
   }
 
-  private static String read(String path) throws Refusal {
-    try {
-      return Files.readString(Path.of(path));
-    } catch (NoSuchFileException e) {
-      throw new Refusal("there is no such file");
-    } catch (CharacterCodingException e) {
-      throw new Refusal("the file is not in UTF-8");
-    } catch (IOException e) {
-      throw new Refusal("the file cannot be read: " + e);
-    }
+  /** Reads the job's files and the flags, and returns the sink that they name. */
+  public static Planned<?> load(String job) throws Refusal {
+    return load(job, true);
+  }
+
+  /** Like {@link #load}, for a process that only reads what the sink has stored. */
+  public static Planned<?> loadTable(String job) throws Refusal {
+    return load(job, false);
+  }
+
+  private static Planned<?> load(String job, boolean plansQuery) throws Refusal {
+    Flags flags = Flags.of(System.getProperties());
+    Map.Entry<String, Target> sink = Sinks.read(job, flags).only(flags.table());
+    sink.getValue().requireDestination(flags);
+    requireJars();
+    Target target = Distribution.withSettings(sink.getValue(), flags.flinkHome());
+    return new SqlSink(sink.getKey(), target, flags, plansQuery);
   }
 
   private static void requireJars() throws Refusal {

@@ -2,80 +2,128 @@ package io.sinkproof.flink.sql;
 
 import io.sinkproof.Committers;
 import io.sinkproof.Contract;
+import io.sinkproof.DestinationReader;
 import io.sinkproof.Guarantee;
 import io.sinkproof.Row;
 import io.sinkproof.Service;
 import io.sinkproof.Setup;
 import io.sinkproof.files.ModelFileSystem;
 import io.sinkproof.flink.Planned;
-import io.sinkproof.flink.sql.Script.Target;
 import io.sinkproof.jvm.Refusal;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.flink.api.common.typeinfo.TypeInformation;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
+import org.apache.flink.table.connector.ChangelogMode;
+import org.apache.flink.table.connector.sink.DynamicTableSink;
 import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.runtime.typeutils.InternalTypeInfo;
+import org.apache.flink.table.types.logical.LogicalType;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
+import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.types.RowKind;
+import org.apache.flink.util.ExceptionUtils;
 
-/** The sink table of a file, as the host runs it. */
-final class SqlSink implements Planned<RowData> {
+/** A sink table of a job, as the host runs it. */
+final class SqlSink implements Planned<RowData>, DestinationReader {
   private static final String HOST = "127.0.0.1";
 
+  private final String name;
   private final Target target;
+  private final ResolvedCatalogTable table;
   private final Wiring wiring;
+  private final QueryPlan query;
+  private final Advice advice;
   private final Planner planner;
   private final RowType rowType;
   private final Values values;
+  private final Format format;
   private final Contract contract;
   private final boolean isChangelog;
 
   /** Of the current run. */
   private volatile Changes changes = Changes.INSERTS;
 
-  SqlSink(Target target, Flags flags) throws Refusal {
+  /** A process that only reads what was stored need not plan the query. */
+  SqlSink(String name, Target target, Flags flags, boolean plansQuery) throws Refusal {
+    this.name = name;
     this.target = target;
-    ResolvedCatalogTable table = Declaration.resolve(target);
-    wiring = new Wiring(target, table.getOptions(), Declaration.rule(target, table), flags);
-    Columns columns = new Columns(table, wiring);
-    planner = new Planner(target, table, columns.primaryKey());
-    rowType = planner.rowType();
-    String lengths = target.settings().get("table.exec.sink.type-length-enforcer");
-    values = new Values(lengths != null && !lengths.equalsIgnoreCase("IGNORE"));
-    contract =
-        new Contract(wiring.service(), wiring.guarantee(), wiring.destination(), columns.key());
-    wiring.declareDurations(contract);
-    Map<String, String> options = wiring.optionsFor(new Setup(HOST + ":1", contract.defaults()));
+    Declaration declaration = new Declaration(target);
+    table = declaration.resolve();
+    Map<String, String> options = table.getOptions();
+    wiring = new Wiring(target, options, Declaration.rule(target, options), flags);
+    List<String> primaryKey = new Columns(table, wiring).primaryKey();
+    DynamicTableSink sink = connect();
+    query = new QueryPlan(target, table, primaryKey);
+    if (plansQuery) {
+      // In batch mode, filesystem makes its staging directory while it is planned.
+      boolean needsService = planSendsRequests() || declaration.isBatch && isInFiles();
+      declaration.sink = needsService ? StandIns.Output::new : sink::copy;
+      query.plan(declaration);
+    }
+    Map<String, String> computed = computedKey();
+    Columns columns = new Columns(table, wiring, computed.keySet());
     isChangelog =
-        wiring.keepsLatestRows()
-            && Declaration.acceptsDeletes(target, table, options)
-            && !columns.primaryKey().isEmpty();
+        wiring.keepsLatestRows() && !primaryKey.isEmpty() && computed.isEmpty() && upserts(sink);
     if (!isChangelog && "upserts".equals(flags.changelog())) {
       throw target
           .placeOf("connector")
           .refusal("--changelog upserts needs a primary key, and a connector that accepts deletes");
     }
-    columns.describe(contract, isChangelog);
+    planner = new Planner(columns, computed);
+    rowType = planner.rowType();
+    values = Values.of(target);
+    format = new Format(columns);
+    Guarantee guarantee = computed.isEmpty() ? wiring.guarantee() : Guarantee.EFFECTIVELY_ONCE;
+    contract = new Contract(wiring.service(), guarantee, wiring.destination(), columns.key());
+    declare(contract);
+    Rows rows = new Rows(columns);
+    rows.describe(contract, isChangelog);
     if (isChangelog) {
-      Changes.declare(contract);
+      Changes.declare(contract, query.changes);
     }
     if (planSendsRequests()) {
-      boolean commits = wiring.guarantee() == Guarantee.EXACTLY_ONCE;
+      boolean commits = guarantee == Guarantee.EXACTLY_ONCE;
       contract.buildSendsRequests(commits ? Committers.SUBTASK : Committers.NONE);
     }
     Schemas.declare(contract, wiring, table);
+    advice = new Advice(wiring);
+    advise(rows);
   }
 
   @Override
   public String name() {
-    return Samples.text(target.name().table().replaceAll("[^\\w-]", "_"), NAME_LENGTH_MAX, false);
+    return Samples.text(name.replaceAll("[^\\w-]", "_"), NAME_LENGTH_MAX, false);
   }
 
   @Override
   public Contract contract() {
     return contract;
+  }
+
+  @Override
+  public void describe(Map<String, Object> hello) throws Refusal {
+    hello.put("decodes", format.canDecode());
+    hello.put("reads", isLake());
+    hello.put("never_deletes", isChangelog && query.changes != null && !query.deletes);
+    hello.put(
+        "sql",
+        Map.of(
+            "cautions", advice.cautions,
+            "pins", advice.pins,
+            "settings", settings(),
+            "options", String.join(" ", wiring.options().keySet()),
+            "connector", target.connector(),
+            "published", !wiring.rule().names().isEmpty(),
+            "remedies", advice.remedies(),
+            "without_checkpoints", target.isBatch() ? "" : advice.withoutCheckpoints()));
   }
 
   @Override
@@ -89,12 +137,24 @@ final class SqlSink implements Planned<RowData> {
     if (wiring.service() == Service.FILES) {
       ModelFileSystem.mount(setup, false);
     }
+    if (wiring.usesRegistry()) {
+      Registry.enter(setup);
+    }
+  }
+
+  @Override
+  public void forgetRun() {
+    Registry.forgetRun();
+  }
+
+  @Override
+  public boolean shapesPlan(String option) {
+    return !Registry.isFault(option);
   }
 
   @Override
   public boolean usesEndpoint() throws Refusal {
-    Map<String, String> first = wiring.optionsFor(new Setup(HOST + ":1", contract.defaults()));
-    return !first.equals(wiring.optionsFor(new Setup(HOST + ":2", contract.defaults())));
+    return !optionsAt(1).equals(optionsAt(2));
   }
 
   /** Only the streaming planner takes a changelog. */
@@ -109,24 +169,159 @@ final class SqlSink implements Planned<RowData> {
   }
 
   @Override
-  public void attach(DataStream<RowData> records, Setup setup) throws Refusal {
+  public void attach(DataStream<RowData> records, Setup setup) throws Exception {
     try {
-      planner.attach(records, wiring.optionsFor(setup), changes);
+      if (isLake()) {
+        planner.attach(records, lake().open(setup), changes);
+      } else {
+        planner.attach(records, wiring.optionsFor(setup), changes);
+      }
     } catch (RuntimeException | LinkageError e) {
-      if (planSendsRequests() && !(e instanceof ValidationException || e instanceof LinkageError)) {
+      boolean isOfService = ExceptionUtils.findThrowable(e, IOException.class).isPresent();
+      boolean isOfJob = e instanceof ValidationException && !isLake() || e instanceof LinkageError;
+      if (planSendsRequests() && (isOfService || !isOfJob)) {
         throw e; // The job starts again.
       }
-      throw FlinkErrors.inOptions(
-          e, target.options().values(), target.definition().statement().first());
+      throw refusal(e);
     }
   }
 
   @Override
   public RowData record(Row row) {
-    Map<String, Object> fields = Columns.withCellsInFamilies(row.fields(), rowType);
+    Map<String, Object> fields = Rows.withEntriesInColumns(row.fields(), rowType);
     GenericRowData record = values.row(fields, rowType, "");
-    record.setRowKind(row.kind());
+    if (changes == Changes.INSERTS && row.kind() == RowKind.DELETE) {
+      throw new IllegalArgumentException("the query only inserts; --set upsert_key=same deletes");
+    }
+    record.setRowKind(changes == Changes.INSERTS ? RowKind.INSERT : row.kind());
     return changes == Changes.BY_OTHER_KEY ? planner.underOtherKey(record, fields) : record;
+  }
+
+  @Override
+  public List<String> decode(byte[] payload) throws Exception {
+    return format.decode(payload, optionsAt(1));
+  }
+
+  @Override
+  public void prepare(Setup setup, String destination) throws Exception {
+    lake().create(setup);
+  }
+
+  @Override
+  public List<String> read(Setup setup, String destination) throws Exception {
+    return lake().read(setup);
+  }
+
+  /** Those of a distribution have the table's place, for want of their own. */
+  private List<Map<String, String>> settings() {
+    List<Map<String, String>> all = new ArrayList<>();
+    target
+        .settings()
+        .forEach(
+            (key, it) -> {
+              String place = it.key() == target.place() ? "" : it.key().place();
+              all.add(Map.of("key", key, "value", it.value(), "place", place));
+            });
+    return all;
+  }
+
+  private Contract declare(Contract any) throws Refusal {
+    wiring.declareDurations(any);
+    if (wiring.usesRegistry()) {
+      Registry.declare(any);
+    }
+    return any;
+  }
+
+  /** Returns the options for a port at which nothing listens. */
+  private Map<String, String> optionsAt(int port) throws Refusal {
+    Contract defaults = declare(new Contract(Service.KAFKA, Guarantee.AT_LEAST_ONCE, "", ""));
+    return wiring.optionsFor(new Setup(HOST + ":" + port, defaults.defaults()));
+  }
+
+  private DynamicTableSink connect() throws Refusal {
+    Map<String, String> options = optionsAt(1);
+    try {
+      return isLake() ? new StandIns.Output() : Declaration.sinkOf(target, table.copy(options));
+    } catch (RuntimeException | LinkageError e) {
+      throw refusal(e);
+    }
+  }
+
+  private boolean upserts(DynamicTableSink sink) throws Refusal {
+    if (isLake()) {
+      return lake().keepsLastRows(wiring.options());
+    }
+    try {
+      return sink.getChangelogMode(ChangelogMode.all()).contains(RowKind.DELETE);
+    } catch (RuntimeException e) {
+      throw refusal(e);
+    }
+  }
+
+  /**
+   * A primary key should make a replay harmless. To show that this one does not, the plan computes
+   * it like the query. Returns the SQL for each such column.
+   */
+  private Map<String, String> computedKey() throws Refusal {
+    Map<String, String> computed = new LinkedHashMap<>();
+    boolean isUnique = false;
+    for (String column : query.unstableKeys.keySet()) {
+      LogicalType type = Columns.type(table.getResolvedSchema().getColumn(column).orElseThrow());
+      if (query.unstableKeys.get(column).equals("UUID()") && type.is(LogicalTypeRoot.VARCHAR)) {
+        computed.put(column, "UUID()");
+        isUnique = true;
+      } else if (type.is(LogicalTypeFamily.TIMESTAMP)) {
+        computed.put(column, "CAST(CURRENT_ROW_TIMESTAMP() AS " + type.copy(true) + ")");
+      }
+    }
+    Columns rest = new Columns(table, wiring, computed.keySet());
+    boolean isShown =
+        query.changes == Changes.INSERTS
+            && wiring.flags().guarantee() == null
+            && wiring.guarantee() == Guarantee.AT_LEAST_ONCE
+            && (isUnique || computed.size() < rest.primaryKey().size())
+            && rest.hasKey();
+    return isShown ? computed : Map.of();
+  }
+
+  private void advise(Rows rows) throws Refusal {
+    advice.cautions.addAll(0, query.cautions);
+    if (isChangelog && query.changes != null) {
+      advice.pins.add(query.changes.pin());
+    } else if (query.changes != null && query.changes != Changes.INSERTS) {
+      advice.cautions.add("the query updates rows, but only inserts were sent to the table");
+    }
+    rows.uncompared.forEach(
+        (why, names) ->
+            advice.cautions.add("not compared: %s (%s)".formatted(String.join(", ", names), why)));
+    boolean hasBatchPlan = !needsStreaming() && !isInFiles();
+    if ((target.isBatch() || target.write().overwrites()) && !hasBatchPlan) {
+      advice.pins.addAll(List.of("engine.runtime=streaming", "engine.bounded=false"));
+      advice.cautions.add(
+          "this is a batch job, but only the connector's streaming writer was checked, with INSERT"
+              + " INTO; its commit in batch mode was not");
+    }
+    Rule pins = wiring.rule().part("pins");
+    pins.names().forEach(it -> advice.pins.add(it + "=" + pins.text(it, null)));
+  }
+
+  private Refusal refusal(Throwable failure) {
+    return FlinkErrors.inOptions(failure, target.options().values(), target.place());
+  }
+
+  private Lake lake() throws Refusal {
+    Map<String, String> options = optionsAt(1);
+    options.keySet().removeAll(target.write().hints().keySet());
+    return new Lake(target, table.copy(options));
+  }
+
+  private boolean isInFiles() {
+    return target.connector().equals("filesystem");
+  }
+
+  private boolean isLake() {
+    return wiring.rule().flag("catalog");
   }
 
   private boolean planSendsRequests() {

@@ -16,8 +16,8 @@ final class Statement {
   private final List<Token> tokens;
   private int at;
 
-  Statement(String file, List<Token> tokens) {
-    this.file = file;
+  Statement(List<Token> tokens) {
+    file = tokens.get(0).source().text();
     this.tokens = tokens;
   }
 
@@ -25,11 +25,40 @@ final class Statement {
     return tokens.get(0);
   }
 
-  /** Returns the text, indented so that Flink's lines and columns are those of the file. */
+  List<Token> tokens() {
+    return tokens;
+  }
+
+  /** Returns what has not been read as a statement of its own. */
+  Statement rest() throws Refusal {
+    if (isAtEnd()) {
+      throw unexpected("more");
+    }
+    return new Statement(tokens.subList(at, tokens.size()));
+  }
+
+  /** Returns what has been read from a token on. */
+  String textFrom(Token start) {
+    return file.substring(start.start(), tokens.get(at - 1).end());
+  }
+
+  /**
+   * Returns the text, indented so that Flink's lines and columns are those of the file. A table is
+   * never temporary, or it would not get its catalog's stand-ins, and a function loads no jar.
+   */
   String textInPlace() {
-    return "\n".repeat(first().line() - 1)
-        + " ".repeat(first().column() - 1)
-        + file.substring(first().start(), tokens.get(tokens.size() - 1).end());
+    int end = tokens.get(tokens.size() - 1).end();
+    for (int i = 1; i < tokens.size(); i++) {
+      if (tokens.get(i - 1).is("USING") && tokens.get(i).is("JAR")) {
+        end = tokens.get(i - 1).start();
+      }
+    }
+    StringBuilder text = new StringBuilder(file.substring(first().start(), end));
+    if (tokens.size() > 2 && tokens.get(1).is("TEMPORARY") && tokens.get(2).is("TABLE")) {
+      int from = tokens.get(1).start() - first().start();
+      text.replace(from, from + "TEMPORARY".length(), " ".repeat("TEMPORARY".length()));
+    }
+    return "\n".repeat(first().line() - 1) + " ".repeat(first().column() - 1) + text;
   }
 
   boolean isAtEnd() {
@@ -81,7 +110,7 @@ final class Statement {
   List<String> names(String separator) throws Refusal {
     List<String> names = new ArrayList<>();
     do {
-      if (isAtEnd() || here().kind() != Kind.WORD && here().kind() != Kind.QUOTED_NAME) {
+      if (isAtEnd() || !here().isName()) {
         throw unexpected("a name");
       }
       names.add(tokens.get(at++).text());

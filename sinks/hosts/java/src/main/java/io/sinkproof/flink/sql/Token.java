@@ -9,7 +9,7 @@ import io.sinkproof.jvm.Refusal;
  * @param start the index of its first character in the file
  * @param end the index after its last character
  */
-record Token(Kind kind, String text, int start, int end, int line, int column) {
+record Token(Source source, Kind kind, String text, int start, int end, int line, int column) {
   enum Kind {
     WORD,
     QUOTED_NAME,
@@ -23,6 +23,16 @@ record Token(Kind kind, String text, int start, int end, int line, int column) {
   }
 
   Refusal refusal(String message) {
-    return new Refusal("line %d, column %d: %s".formatted(line, column, message));
+    return new Refusal(
+        "%sline %d, column %d: %s".formatted(source.prefix(), line, column, message));
+  }
+
+  /** Returns the line, for the middle of a sentence. */
+  String place() {
+    return source.name().isEmpty() ? "line " + line : source.name() + ":" + line;
+  }
+
+  boolean isName() {
+    return kind == Kind.WORD || kind == Kind.QUOTED_NAME;
   }
 }

@@ -32,6 +32,11 @@ import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
 record Values(boolean enforcesLengths) {
   private static final int NANOS_PER_MS = 1_000_000;
 
+  static Values of(Target target) {
+    String enforcer = target.setting("table.exec.sink.type-length-enforcer");
+    return new Values(!enforcer.isEmpty() && !enforcer.equalsIgnoreCase("IGNORE"));
+  }
+
   /** Throws IllegalArgumentException, with the name of the column. */
   GenericRowData row(Map<?, ?> fields, RowType type, String prefix) {
     GenericRowData row = new GenericRowData(type.getFieldCount());

@@ -4,7 +4,6 @@ import io.sinkproof.Contract;
 import io.sinkproof.Guarantee;
 import io.sinkproof.Service;
 import io.sinkproof.Setup;
-import io.sinkproof.flink.sql.Script.Target;
 import io.sinkproof.jvm.Refusal;
 import java.time.Duration;
 import java.util.Arrays;
@@ -21,6 +20,13 @@ import java.util.stream.Stream;
 /** Derives from a table's options where it writes, and points them at the model instead. */
 record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags) {
   private static final String ENDPOINT = "{endpoint}";
+  private static final String BUCKET_PATH = "gs://sinkproof/table";
+
+  /** Options that only name something, so that any value will do for a variable in them. */
+  private static final String NAMES =
+      "topic|table|table-name|project|dataset|instance|database|location|queue|index|collection"
+          + "|sink\\.transactional-id-prefix|properties\\.(group|client)\\.id|.*\\.subject";
+
   private static final Pattern OPTION = Pattern.compile("\\{([^}]+)}");
 
   /** A URL, a path, an IP address, or a host with a port. */
@@ -35,7 +41,8 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
 
   Service service() throws Refusal {
     String name = flags.service() != null ? flags.service() : rule.text("service", null);
-    return constant(Service.class, "--service", require(name));
+    Service service = constant(Service.class, "--service", require(name));
+    return service == Service.FILES && isOnCloudStorage() ? Service.STORAGE : service;
   }
 
   Guarantee guarantee() throws Refusal {
@@ -63,6 +70,9 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
     if (flags.destination() != null) {
       return flags.destination();
     }
+    if (service() == Service.STORAGE && isOnCloudStorage()) {
+      return BUCKET_PATH;
+    }
     Matcher match = OPTION.matcher(require(rule.text("destination", null)));
     StringBuilder destination = new StringBuilder();
     while (match.find()) {
@@ -71,9 +81,10 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
       if (value == null || value.contains(";")) {
         throw target.placeOf(key).refusal("the option '" + key + "' must name one destination");
       }
-      match.appendReplacement(destination, Matcher.quoteReplacement(value));
+      match.appendReplacement(destination, Matcher.quoteReplacement(withStandIns(value)));
     }
-    return storedName(match.appendTail(destination).toString());
+    String name = storedName(match.appendTail(destination).toString());
+    return service() == Service.POSTGRES ? name.replaceFirst("^public\\.", "") : name;
   }
 
   /** Returns whether the destination is judged by the last change of each key. */
@@ -85,6 +96,7 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
       return flags.changelog().equals("upserts");
     }
     return rule.flag("compacted")
+        || rule.flag("catalog")
         || List.of(Service.BIGQUERY, Service.BIGTABLE, Service.SPANNER, Service.POSTGRES)
             .contains(service());
   }
@@ -116,9 +128,14 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
     }
     for (Map.Entry<String, String> option : options.entrySet()) {
       String key = option.getKey();
-      if (!replacements.containsKey(key) && !rule.matches("remove", key)) {
+      if (Registry.isAddress(key) && !replacements.containsKey(key)) {
+        result.put(key, Registry.ADDRESS);
+      } else if (!replacements.containsKey(key)
+          && !rule.matches("remove", key)
+          && !Registry.isCredential(key)) {
         requireNoAddress(key, option.getValue());
-        result.put(key, option.getValue());
+        result.put(key, key.matches(NAMES) ? withStandIns(option.getValue()) : option.getValue());
+        requireValues(key, result.get(key));
       }
     }
     replacements.forEach(
@@ -149,10 +166,14 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
     for (String key : rule.part("starts").names()) {
       String start = rule.part("starts").text(key, null);
       if (!spelling(options.getOrDefault(key, start)).startsWith(spelling(start))) {
+        requireValues(key, options.get(key));
         throw target
             .placeOf(key)
             .refusal("sinkproof has a model only if '%s' starts with %s".formatted(key, start));
       }
+    }
+    if (isOnCloudStorage()) {
+      replacements.put("path", BUCKET_PATH);
     }
     for (String flag : flags.endpointOptions()) {
       String[] parts = flag.split("=", 2);
@@ -160,6 +181,7 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
     }
     // Otherwise the connector would use its default address.
     if (rule.part("set").names().isEmpty()
+        && !rule.flag("catalog")
         && !flags.tls()
         && replacements.values().stream().noneMatch(v -> v.matches(".*\\{(endpoint|port)}.*"))) {
       throw rule.names().isEmpty()
@@ -177,6 +199,29 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
             .filter(parameter -> rule.part("parameters").matches(key, parameter))
             .collect(Collectors.joining("&"));
     return kept.isEmpty() ? "" : "?" + kept;
+  }
+
+  boolean usesRegistry() {
+    return options.keySet().stream().anyMatch(Registry::isAddress);
+  }
+
+  /** Returns whether Flink's own file system for the table's path is there to be run. */
+  private boolean isOnCloudStorage() {
+    return "filesystem".equals(options.get("connector"))
+        && options.getOrDefault("path", "").startsWith("gs://")
+        && ClassLoader.getSystemResource("org/apache/flink/fs/gs/GSFileSystem.class") != null;
+  }
+
+  /** Replaces each variable without a value by its name. */
+  private static String withStandIns(String name) {
+    return Variables.USE.matcher(name).replaceAll(use -> use.group(1).replaceAll("\\W", "_"));
+  }
+
+  private void requireValues(String key, String value) throws Refusal {
+    Matcher variable = Variables.USE.matcher(value);
+    if (variable.find()) {
+      throw target.placeOf(key).refusal(Variables.missing(variable.group(1)));
+    }
   }
 
   private void requireNoAddress(String key, String value) throws Refusal {

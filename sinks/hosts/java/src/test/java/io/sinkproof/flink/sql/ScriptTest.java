@@ -4,14 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.sinkproof.flink.sql.Script.Target;
 import io.sinkproof.jvm.Refusal;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ScriptTest {
   private static final String JOB =
@@ -30,11 +33,56 @@ class ScriptTest {
       SET 'a' = 'later'
       """;
 
+  static Target sinkOf(String text, String wanted) throws Refusal {
+    return Sinks.of(new Source("", text)).only(wanted).getValue();
+  }
+
+  @Test
+  void aJobSeesAllTablesButOnlyTheSettingsOfFilesWithoutAnInsert() throws Refusal {
+    Sinks sinks =
+        Sinks.of(
+            new Source("a.sql", "SET 'x' = 'a'; INSERT INTO t SELECT 1"),
+            new Source("b.sql", "INSERT OVERWRITE t PARTITION (d = DATE '2026-01-02', h) VALUES 1"),
+            new Source("c.sql", "CRATE"),
+            new Source("tables.sql", "SET 'y' = 'all';\nCREATE TABLE t (i INT)"));
+    Map<String, Target> all = sinks.named(null);
+    assertEquals(Map.of("x", "a", "y", "all"), Target.values(all.get("t").settings()));
+    assertEquals(Map.of("y", "all"), Target.values(all.get("t-2").settings()));
+    assertEquals(Map.of("d", "DATE '2026-01-02'"), all.get("t-2").write().partition());
+    assertEquals("tables.sql:2", all.get("t").place().place());
+    assertTrue(sinks.problems().get(0).getMessage().startsWith("c.sql: line 1"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+  void everyEncodingGivesTheSameText(String charset) throws Refusal {
+    String text = JOB + "-- \u00e9\n";
+    for (String saved : List.of(text, "\uFEFF" + text.replace("\n", "\r\n"))) {
+      assertEquals(text, Source.decode("", saved.getBytes(Charset.forName(charset))).text());
+    }
+  }
+
+  @Test
+  void aLegacyCodePageIsRefusedWithItsLine() {
+    byte[] saved = "SET;\n-- \u00e9\n".getBytes(StandardCharsets.ISO_8859_1);
+    String message = assertThrows(Refusal.class, () -> Source.decode("", saved)).getMessage();
+    assertTrue(message.startsWith("line 2: the file is not valid UTF-8"), message);
+  }
+
+  @Test
+  void aFlagOutranksTheEnvironmentAndThatADefault() throws Refusal {
+    Properties flags = new Properties();
+    flags.put("sinkproof.sql.define.A", "$1");
+    Variables variables = Variables.of(Flags.of(flags), Map.of("A", "no", "B", "b"));
+    Source source = new Source("", "${A} ${B:-no} ${C:-c} ${D}");
+    assertEquals("$1 b c ${D}", variables.expand(source).text());
+  }
+
   @Test
   void theInsertNamesTheSinkAndAddsItsHints() throws Refusal {
-    Target target = Script.sinkOf(JOB, null);
+    Target target = sinkOf(JOB, null);
     assertEquals("hive.shop.the`sink", target.name().toString());
-    assertEquals(List.of("id"), target.columns());
+    assertEquals(List.of("id"), target.write().columns());
     assertEquals("new", target.options().get("topic").value());
     assertEquals("5", target.options().get("linger").value());
     assertEquals("a;'b", target.options().get("x").value());
@@ -43,24 +91,25 @@ class ScriptTest {
 
   @Test
   void settingsAreThoseAtTheInsert() throws Refusal {
-    assertEquals(Map.of("a", "one", "b.c", "10 s"), Script.sinkOf(JOB, null).settings());
+    assertEquals(
+        Map.of("a", "one", "b.c", "10 s"), Target.values(sinkOf(JOB, null).settings()));
   }
 
   @Test
   void theFlagOutranksTheInsert() throws Refusal {
-    assertEquals("source", Script.sinkOf(JOB, "shop.source").name().table());
+    assertEquals("source", sinkOf(JOB, "shop.source").name().table());
   }
 
   @Test
   void flinkSeesAStatementAtItsPlaceInTheFile() throws Refusal {
-    Target target = Script.sinkOf("SET;\n  CREATE TABLE t (id INT);", null);
-    assertEquals("\n  CREATE TABLE t (id INT)", target.definition().statement().textInPlace());
+    Target target = sinkOf("SET;\n  CREATE TABLE t (id INT);", null);
+    assertEquals("\n  CREATE TABLE t (id INT)", target.definition().statement.textInPlace());
   }
 
   @Test
   void aQueryInParenthesesIsNoListOfColumns() throws Refusal {
     String text = "CREATE TABLE t (id INT); INSERT INTO t (SELECT 1)";
-    assertEquals(List.of(), Script.sinkOf(text, null).columns());
+    assertEquals(List.of(), sinkOf(text, null).write().columns());
   }
 
   @ParameterizedTest
@@ -69,7 +118,7 @@ class ScriptTest {
       quoteCharacter = '"',
       textBlock =
           """
-          -- nothing | the file has no CREATE TABLE
+          -- nothing | the job has no CREATE TABLE
           SET 'a' = 'b | line 1, column 11: this ' is not closed
           SET; /* | line 1, column 6: this comment is not closed
           SET 'a' = 'b' CREATE TABLE t (i INT) | line 1, column 15: expected ;
@@ -78,19 +127,15 @@ class ScriptTest {
           CREATE TABLE t WITH ('a'='b' 'c'='d') | line 1, column 30: expected a comma
           CREATE TABLE t (i INT) INSERT INTO t | line 1, column 24: expected ;
           CREATE TABLE t (i INT); CREATE TABLE u (i INT) | the sink could be any of t, u;
-          CREATE TABLE t (i INT); INSERT INTO u | line 1, column 37: no CREATE TABLE
-          CREATE TABLE t (i INT); INSERT OVERWRITE t | line 1, column 25: INSERT OVERWRITE
-          CREATE TABLE t; INSERT INTO t PARTITION (i=1) | line 1, column 31: an INSERT into
-          CREATE TABLE t; INSERT INTO t (i); INSERT INTO t | line 1, column 36: an earlier
+          CREATE TABLE t_${ENV} (i INT) | line 1, column 14: ${ENV} has no value
+          CREATE TABLE t; INSERT INTO t (i); INSERT INTO t | the sink could be any of t, t-2;
           CREATE TABLE t; INSERT INTO t /*+ A | line 1, column 31: this hint
-          CREATE TABLE t AS SELECT 1 | line 1, column 16: the columns
           """)
   void anErrorGivesItsPlace(String text, String start) {
-    String message = assertThrows(Refusal.class, () -> Script.sinkOf(text, null)).getMessage();
+    String message = assertThrows(Refusal.class, () -> sinkOf(text, null)).getMessage();
     assertTrue(message.startsWith(start), message);
   }
 
-  /** Flink would run the query of a CREATE TABLE AS, and with it the file's sources. */
   @Test
   void aDamagedFileIsRefusedOrGivesOnlyDefinitions() {
     Random random = new Random(1);
@@ -104,9 +149,9 @@ class ScriptTest {
         text.replace(at, at + random.nextInt(8), JOB.substring(from, from + random.nextInt(8)));
       }
       try {
-        Script.Definition step = Script.sinkOf(text.toString(), null).definition();
-        for (; step != null; step = step.base()) {
-          String statement = step.statement().textInPlace().strip();
+        Definition step = sinkOf(text.toString(), null).definition();
+        for (; step != null; step = step.base) {
+          String statement = step.statement.textInPlace().strip();
           assertTrue(statement.matches("(?s)(CREATE|ALTER)\\b.*"), statement);
         }
       } catch (Refusal e) {

@@ -24,14 +24,14 @@ class WiringTest {
 
   /** Takes the flags as names and values in turn. */
   static Wiring wiring(String with, String factory, String... flags) throws Refusal {
-    Script.Target target = Script.sinkOf("CREATE TABLE t WITH (\n" + with + ")", null);
+    Target target = ScriptTest.sinkOf("CREATE TABLE t WITH (\n" + with + ")", null);
     Map<String, String> options = new HashMap<>();
     target.options().forEach((key, option) -> options.put(key, option.value()));
     Properties properties = new Properties();
     for (int i = 0; i < flags.length; i += 2) {
       properties.put("sinkproof.sql." + flags[i], flags[i + 1]);
     }
-    Rule rule = Rule.of(options.get("connector"), factory);
+    Rule rule = Rule.of(options.get("connector"), factory, options);
     return new Wiring(target, options, rule, Flags.of(properties));
   }
 
@@ -122,6 +122,15 @@ class WiringTest {
   }
 
   @Test
+  void aVariableNeedsAValueOnlyWhereThatMatters() throws Refusal {
+    Wiring wiring = kafka(",'topic'='a-${ENV}', 'properties.bootstrap.servers'='${KAFKA}'");
+    assertEquals("a-ENV", wiring.destination());
+    assertEquals("a-ENV", wiring.optionsFor(SETUP).get("topic"));
+    assertRefused(
+        "line 3, column 1: ${F} has no value", () -> kafka(",\n'format'='${F}'").optionsFor(SETUP));
+  }
+
+  @Test
   void aConnectorWithoutAnEndpointNeedsTls() throws Refusal {
     String with = "'connector'='bigquery', 'credentials.file'='/key.json'";
     String factory = "com.google.cloud.flink.Factory";
@@ -134,6 +143,9 @@ class WiringTest {
   void everyRuleGivesAServiceAGuaranteeAndAnEndpoint() throws Refusal {
     for (String name : Rule.connectors()) {
       String connector = name.split(" ")[0];
+      if (Lake.isType(connector)) {
+        continue;
+      }
       String factory = connector.matches(".*kafka|filesystem|jdbc") ? "org.apache" : "io.github";
       Wiring wiring = wiring("'connector'='" + connector + "'", factory + ".flink.gcp.Factory");
       assertEquals(wiring.service() == Service.FILES, wiring.guarantee() == Guarantee.EXACTLY_ONCE);

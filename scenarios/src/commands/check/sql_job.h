@@ -1,0 +1,21 @@
+/* check of a SQL job: each of its sinks in turn, the changes that avoid a finding, and a summary. */
+#ifndef SCENARIOS_SRC_COMMANDS_CHECK_SQL_JOB_H
+#define SCENARIOS_SRC_COMMANDS_CHECK_SQL_JOB_H
+
+#include "reports/records.h"
+#include "scenarios/src/run/session.h"
+
+/* What is kept of one check after its session has ended. */
+struct sql_outcome;
+
+/* Checks options->arguments[0], and calls sql_job_keep if it made any run. */
+typedef enum status sql_checker(const struct options *options, struct sql_outcome *outcome);
+
+enum status sql_job_check(const struct options *options, sql_checker *check);
+
+/* Call it after the report was printed. A report of a failure gets the table's cautions. */
+void sql_job_keep(struct sql_outcome *outcome,
+                  const struct session *session,
+                  const struct report_run *run);
+
+#endif

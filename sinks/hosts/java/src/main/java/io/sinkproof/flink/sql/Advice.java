@@ -1,0 +1,105 @@
+package io.sinkproof.flink.sql;
+
+import io.sinkproof.Guarantee;
+import io.sinkproof.Service;
+import io.sinkproof.jvm.Refusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** What a report says about a table in the terms of SQL, for the protocol's first line. */
+final class Advice {
+  /** A change of one option that has avoided a failure in some table. Empty values remove it. */
+  private record Change(String connectors, String ifSet, String option, String value) {}
+
+  private static final List<Change> CHANGES =
+      List.of(
+          new Change(".*", "sink.parallelism", "sink.parallelism", ""),
+          new Change("filesystem", "auto-compaction", "auto-compaction", "false"),
+          new Change("paimon", "precommit-compact", "precommit-compact", "false"),
+          new Change(
+              ".*kafka",
+              "properties.transaction.timeout.ms",
+              "properties.transaction.timeout.ms",
+              "900000"),
+          new Change(".*kafka", "properties.acks", "properties.acks", ""),
+          new Change(
+              ".*kafka",
+              "sink.transactional-id-prefix",
+              "sink.transaction-naming-strategy",
+              "POOLING"));
+
+  /** Printed with every verdict. */
+  final List<String> cautions = new ArrayList<>();
+
+  /** Settings that follow from the job, as --set takes them. */
+  final List<String> pins = new ArrayList<>();
+
+  private final Wiring wiring;
+  private final Target target;
+
+  Advice(Wiring wiring) throws Refusal {
+    this.wiring = wiring;
+    target = wiring.target();
+    String path = wiring.options().getOrDefault("path", "");
+    if (wiring.rule().flag("catalog")) {
+      cautions.add(
+          "the job's catalog and file system did not run; the table was in the library's catalog of"
+              + " files, on sinkproof's model of a file system that renames atomically");
+    } else if (wiring.service() == Service.STORAGE) {
+      cautions.add("gs:// was written by flink-gs-fs-hadoop, to the model of Cloud Storage");
+    } else if (wiring.service() == Service.FILES && path.matches("(?s)(?!file:)\\w+:/.*")) {
+      cautions.add(
+          ("the file system for %s:// (%s) did not run; Flink's file writer ran on sinkproof's"
+                  + " model of a local or HDFS file system")
+              .formatted(path.split(":")[0], target.placeOf("path").place()));
+    }
+    if (wiring.usesRegistry()) {
+      cautions.add("the schema registry is a stand-in that takes every schema for compatible");
+    }
+    if (isOn("auto-compaction") && !isOn("sink.parallelism")) {
+      cautions.add(
+          ("known bug of Flink up to 2.3: with 'auto-compaction' (%s), a restore with more subtasks"
+                  + " can fail for ever")
+              .formatted(target.placeOf("auto-compaction").place()));
+    }
+    if (target.connector().equals("upsert-kafka")
+        && isOn("sink.parallelism")
+        && isOn("sink.buffer-flush.max-rows")) {
+      cautions.add(
+          ("known bug of upsert-kafka 5.0.0: with a buffer and 'sink.parallelism' (%s), changes are"
+                  + " not shuffled by key")
+              .formatted(target.placeOf("sink.parallelism").place()));
+    }
+  }
+
+  /** Returns what becomes of the rows of a job that takes no checkpoints. */
+  String withoutCheckpoints() throws Refusal {
+    return wiring.guarantee() == Guarantee.EXACTLY_ONCE
+        ? "nothing is committed while the job runs, so readers see no rows"
+        : "a failure restarts the job without state, so rows that were on their way can be lost";
+  }
+
+  /** Returns the changes that are worth a try after a failure, each as text and as a flag. */
+  List<Map<String, String>> remedies() {
+    List<Map<String, String>> remedies = new ArrayList<>();
+    for (Change change : CHANGES) {
+      String option = change.option();
+      if (target.connector().matches(change.connectors())
+          && wiring.options().containsKey(change.ifSet())
+          && !change.value().equalsIgnoreCase(wiring.options().get(option))) {
+        String place = target.placeOf(option).place();
+        String text =
+            change.value().isEmpty()
+                ? "remove '%s' (%s)".formatted(option, place)
+                : "set '%s' = '%s' (%s)".formatted(option, change.value(), place);
+        remedies.add(Map.of("text", text, "option", option + "=" + change.value()));
+      }
+    }
+    return remedies;
+  }
+
+  private boolean isOn(String option) {
+    return !wiring.options().getOrDefault(option, "0").matches("(?i)0|false");
+  }
+}

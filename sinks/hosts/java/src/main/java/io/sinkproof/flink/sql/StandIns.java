@@ -1,0 +1,216 @@
+package io.sinkproof.flink.sql;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.apache.flink.api.common.functions.MapFunction;
+import org.apache.flink.configuration.ConfigOption;
+import org.apache.flink.streaming.api.datastream.DataStream;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
+import org.apache.flink.table.catalog.Column;
+import org.apache.flink.table.catalog.GenericInMemoryCatalog;
+import org.apache.flink.table.catalog.ResolvedCatalogTable;
+import org.apache.flink.table.connector.ChangelogMode;
+import org.apache.flink.table.connector.ProviderContext;
+import org.apache.flink.table.connector.sink.DynamicTableSink;
+import org.apache.flink.table.connector.sink.SinkV2Provider;
+import org.apache.flink.table.connector.sink.abilities.SupportsOverwrite;
+import org.apache.flink.table.connector.sink.abilities.SupportsPartitioning;
+import org.apache.flink.table.connector.source.DataStreamScanProvider;
+import org.apache.flink.table.connector.source.DynamicTableSource;
+import org.apache.flink.table.connector.source.LookupTableSource;
+import org.apache.flink.table.connector.source.ScanTableSource;
+import org.apache.flink.table.connector.source.abilities.SupportsReadingMetadata;
+import org.apache.flink.table.connector.source.abilities.SupportsSourceWatermark;
+import org.apache.flink.table.connector.source.lookup.LookupFunctionProvider;
+import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.factories.DynamicTableFactory;
+import org.apache.flink.table.factories.DynamicTableSinkFactory;
+import org.apache.flink.table.factories.DynamicTableSourceFactory;
+import org.apache.flink.table.factories.Factory;
+import org.apache.flink.table.functions.LookupFunction;
+import org.apache.flink.table.types.DataType;
+
+/**
+ * A catalog whose tables can be planned but never run. No source's connector is loaded: only the
+ * kind of changes that it would give follows from its options.
+ */
+final class StandIns extends GenericInMemoryCatalog {
+  private static final String CHANGELOG_FORMATS = "(debezium|canal|maxwell|ogg|changelog)-.*";
+
+  /** Connectors that give upserts if the table has a primary key. */
+  private static final String UPSERTS = "upsert-.*|paimon|hudi|fluss";
+
+  private static final String INSERTS =
+      "kafka|datagen|faker|filesystem|jdbc|iceberg|hive|hbase-.*|kinesis|pulsar|mongodb|pubsub";
+
+  private final Tables tables;
+
+  /**
+   * Takes the type of the catalog that this stands in for, or null.
+   *
+   * @param unknown collects the sources whose changes could only be guessed
+   */
+  StandIns(String name, String type, Supplier<DynamicTableSink> sink, Set<String> unknown) {
+    super(name, "default");
+    tables = new Tables(type == null ? "" : type, sink, unknown);
+  }
+
+  @Override
+  public Optional<Factory> getFactory() {
+    return Optional.of(tables);
+  }
+
+  /** Flink 1.20 would look for a factory of managed tables if a table has no connector. */
+  public boolean supportsManagedTable() {
+    return false;
+  }
+
+  private record Tables(String type, Supplier<DynamicTableSink> sink, Set<String> unknown)
+      implements DynamicTableSourceFactory, DynamicTableSinkFactory {
+    @Override
+    public DynamicTableSource createDynamicTableSource(DynamicTableFactory.Context context) {
+      ResolvedCatalogTable table = context.getCatalogTable();
+      Map<String, String> options = table.getOptions();
+      String connector = options.getOrDefault("connector", type);
+      String format = options.getOrDefault("value.format", options.getOrDefault("format", ""));
+      boolean hasKey = table.getResolvedSchema().getPrimaryKey().isPresent();
+      ChangelogMode mode = ChangelogMode.insertOnly();
+      if (connector.matches(UPSERTS) && hasKey || connector.equals("mongodb-cdc")) {
+        mode = ChangelogMode.upsert();
+      } else if (connector.endsWith("-cdc") || format.matches(CHANGELOG_FORMATS)) {
+        boolean upserts = "upsert".equals(options.get("changelog-mode"));
+        mode = upserts ? ChangelogMode.upsert() : ChangelogMode.all();
+      } else if (!connector.matches(INSERTS) && !connector.matches(UPSERTS) && hasKey) {
+        unknown.add(context.getObjectIdentifier().getObjectName());
+      }
+      String runtime = context.getConfiguration().toMap().get("execution.runtime-mode");
+      boolean isBatch = "batch".equalsIgnoreCase(runtime);
+      return new Input(table, isBatch ? ChangelogMode.insertOnly() : mode, isBatch);
+    }
+
+    @Override
+    public DynamicTableSink createDynamicTableSink(DynamicTableFactory.Context context) {
+      return sink.get();
+    }
+
+    @Override
+    public String factoryIdentifier() {
+      return "stand-in";
+    }
+
+    @Override
+    public Set<ConfigOption<?>> requiredOptions() {
+      return Set.of();
+    }
+
+    @Override
+    public Set<ConfigOption<?>> optionalOptions() {
+      return Set.of();
+    }
+  }
+
+  private record Input(ResolvedCatalogTable table, ChangelogMode mode, boolean isBounded)
+      implements ScanTableSource,
+          LookupTableSource,
+          DataStreamScanProvider,
+          SupportsReadingMetadata,
+          SupportsSourceWatermark {
+    @Override
+    public ChangelogMode getChangelogMode() {
+      return mode;
+    }
+
+    @Override
+    public ScanRuntimeProvider getScanRuntimeProvider(ScanContext context) {
+      return this;
+    }
+
+    @Override
+    public DataStream<RowData> produceDataStream(
+        ProviderContext context, StreamExecutionEnvironment environment) {
+      return environment.fromSequence(0, 0).map(new Nothing()).returns(RowData.class);
+    }
+
+    @Override
+    public LookupRuntimeProvider getLookupRuntimeProvider(LookupContext context) {
+      return LookupFunctionProvider.of(new Nothing());
+    }
+
+    @Override
+    public Map<String, DataType> listReadableMetadata() {
+      Map<String, DataType> all = new LinkedHashMap<>();
+      for (Column column : table.getResolvedSchema().getColumns()) {
+        if (column instanceof Column.MetadataColumn metadata) {
+          all.put(metadata.getMetadataKey().orElse(column.getName()), column.getDataType());
+        }
+      }
+      return all;
+    }
+
+    @Override
+    public void applyReadableMetadata(List<String> keys, DataType type) {}
+
+    @Override
+    public void applySourceWatermark() {}
+
+    @Override
+    public DynamicTableSource copy() {
+      return this;
+    }
+
+    @Override
+    public String asSummaryString() {
+      return "stand-in";
+    }
+  }
+
+  /** The planner requires a function to be public. */
+  public static final class Nothing extends LookupFunction implements MapFunction<Long, RowData> {
+    private static final long serialVersionUID = 1;
+
+    @Override
+    public Collection<RowData> lookup(RowData key) {
+      return List.of();
+    }
+
+    @Override
+    public RowData map(Long number) {
+      return null;
+    }
+  }
+
+  /** For a connector that cannot be planned without its service. It accepts any query. */
+  record Output() implements DynamicTableSink, SupportsOverwrite, SupportsPartitioning {
+    @Override
+    public ChangelogMode getChangelogMode(ChangelogMode requested) {
+      return requested;
+    }
+
+    @Override
+    public SinkRuntimeProvider getSinkRuntimeProvider(DynamicTableSink.Context context) {
+      return SinkV2Provider.of(new DiscardingSink<>());
+    }
+
+    @Override
+    public void applyOverwrite(boolean overwrites) {}
+
+    @Override
+    public void applyStaticPartition(Map<String, String> partition) {}
+
+    @Override
+    public DynamicTableSink copy() {
+      return this;
+    }
+
+    @Override
+    public String asSummaryString() {
+      return "stand-in";
+    }
+  }
+}
