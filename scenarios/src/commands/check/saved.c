@@ -11,6 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define SAVED_SIZE_MAX ((size_t)256 << 20) /* as for any scenario */
+
 /* The lines of a saved file's "about". */
 enum about_line {
     ABOUT_INPUTS = 0,
@@ -78,13 +80,17 @@ static const char *about(json_t *scenario, enum about_line line)
 }
 
 /* NULL if the file cannot be read or parsed. */
-static json_t *load(struct text_pool *texts, const char *path)
+static json_t *load(const char *path)
 {
-    struct bytes text = {0};
-    const enum err error = file_read_text(texts, path, &text);
+    struct text_file text;
+    json_t *json = NULL;
+    if (text_file_read(path, SAVED_SIZE_MAX, &text) == ERR_OK) {
+        const struct bytes content = text_file_bytes(&text);
+        json = json_loadb((const char *)content.data, content.size, JSON_ALLOW_NUL, NULL);
+    }
+    text_file_fini(&text);
     text_file_release(path); /* this command may write a file of that name */
-    return error != ERR_OK ? NULL
-                           : json_loadb((const char *)text.data, text.size, JSON_ALLOW_NUL, NULL);
+    return json;
 }
 
 static bool is_foreign(struct generator *generator, json_t *scenario)
@@ -95,7 +101,7 @@ static bool is_foreign(struct generator *generator, json_t *scenario)
 
 bool saved_is_foreign(struct generator *generator, const char *path)
 {
-    json_t *scenario = load(&generator->session->texts, path);
+    json_t *scenario = load(path);
     const bool is_of_another = is_foreign(generator, scenario);
     json_decref(scenario);
     return is_of_another;
@@ -237,7 +243,7 @@ enum status saved_replay(struct generator *generator, struct saved *saved)
         }
         struct replaying file = {
             generator, saved, text_format(texts, "%s/%s", options->out, names[i]), NULL};
-        file.json = load(texts, file.path);
+        file.json = load(file.path);
         const char *sink =
             json_string_value(json_object_get(json_object_get(file.json, "sink"), "type"));
         if (file.json == NULL && strstr(names[i], "-seed") != NULL) {

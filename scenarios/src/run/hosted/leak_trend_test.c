@@ -1,4 +1,6 @@
-/* Which series of counts are leaks. */
+/* Which series of counts are leaks.
+ * link: scenarios/src/run/hosted/leak_trend
+ */
 #include "scenarios/src/run/hosted/leak_trend.h"
 
 #include "sinks/base/test.h"

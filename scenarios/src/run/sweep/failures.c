@@ -14,13 +14,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TAPE_TEXT_MAX  ((size_t)512 << 10)
+#define TAPE_TEXT_MAX  ((size_t)8 << 20)
 #define DECISIVE_MAX   1024
 #define MESSAGE_MAX    2048
 #define STORY_MAX      ((size_t)DECISIVE_MAX * STORY_LINES)
 #define SHRINK_RECORDS 20000000u /* over all attempts, so that a large run is reported in time */
 #define SHRINK_HANGS   MINUTES(10)
-#define CHOICES_MAX    4096u
+#define CHOICES_MAX    65536u
 
 /* What a worker leaves for one finding. */
 struct slot {

@@ -49,6 +49,17 @@ def test_an_exception_from_close_fails_a_finished_job(tmp_path):
         check(Throwing, "--seeds", "1", "--repeat", "0", "--out", tmp_path, *QUICK)
 
 
+def test_a_saved_tape_may_have_very_many_lines(tmp_path):
+    with pytest.raises(AssertionError):
+        check(Throwing, "--seeds", "1", "--repeat", "0", "--out", tmp_path, *QUICK)
+    path = next(tmp_path.glob("*-seed1.json"))
+    saved = json.loads(path.read_text())
+    saved["tape"][1:1] = ["# a comment"] * 20000
+    path.write_text(json.dumps(saved))
+    command = [os.environ["SINKPROOF"], "replay", path, "--sink", f"{__file__}:Throwing"]
+    assert subprocess.run(command, capture_output=True, check=False).returncode == 1
+
+
 def spin():
     daemon = subprocess.Popen(["sleep", "60"], env={"PATH": os.environ["PATH"]})
     marker = Path(os.environ["MARKER"])
