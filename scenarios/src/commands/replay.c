@@ -435,7 +435,7 @@ static enum status draw(const struct replay *replay)
     return status;
 }
 
-enum status command_replay(const struct options *options)
+static enum status replay_one(const struct options *options)
 {
     struct session session;
     struct replay replay = {.session = &session, .word = options->arguments[0]};
@@ -469,5 +469,18 @@ enum status command_replay(const struct options *options)
         scenario_destroy(replay.scenario);
     }
     session_close(&session);
+    return status;
+}
+
+/* A check saves a file for each finding, so a pattern for its failures may name several. */
+enum status command_replay(const struct options *options)
+{
+    enum status status = STATUS_OK;
+    for (size_t i = 0; i < options->argument_count; i++) {
+        struct options one = *options;
+        one.arguments = &options->arguments[i];
+        one.argument_count = 1;
+        status = status_worse(status, replay_one(&one));
+    }
     return status;
 }

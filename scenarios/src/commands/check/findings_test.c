@@ -72,6 +72,7 @@ static void a_saved_failure_ends_the_search_only_on_request(void **state)
     workshop_must(*state, "cp ab.so sink.so && " CHECK_SINK "./sink.so --out saved >again.log", 1);
     workshop_must(*state, "grep 'saved failure' again.log", 0);
     workshop_must(*state, ACCEPT_LINES "again.log | grep -Ff b.txt", 0);
+    workshop_must(*state, "\"$SINKPROOF\" replay saved/*.json --sink ./sink.so", 1);
     workshop_must(*state, CHECK_SINK "./sink.so --out saved --stop-at any", 1);
     workshop_says(*state, "the saved failure of seed");
 }

@@ -99,9 +99,19 @@ static void each_bug_is_complete(void **state)
     }
 }
 
+/* If this fails, run `make known-bugs-table`. */
+static void the_table_in_the_readme_is_current(void **state)
+{
+    workshop_must(*state,
+                  "\"$SINKPROOF\" list known-bugs >table && sed '1,/^<!-- known bugs: begin/d;"
+                  " /^<!-- known bugs: end/,$d' \"$ROOT/README.md\" | diff table -",
+                  0);
+}
+
 #define IN_WORKSHOP(test) cmocka_unit_test_setup_teardown(test, workshop_open, workshop_close)
 TEST_MAIN(known_bugs,
           TEST(a_finding_matches_by_version_id_and_signs),
           TEST(a_match_gets_three_lines_and_a_reason),
           IN_WORKSHOP(the_subject_has_all_jars_and_no_comments),
-          IN_WORKSHOP(each_bug_is_complete))
+          IN_WORKSHOP(each_bug_is_complete),
+          IN_WORKSHOP(the_table_in_the_readme_is_current))

@@ -14,7 +14,9 @@
 #define TIMED_CHUNK     32u
 #define GOING_ON_CHUNK  4u       /* whatever the jobs, since the sweep may end after any of them */
 #define GOING_ON_EVENTS 5000000u /* after the first finding; a restart loop makes a run long */
-#define HANGS_MAX       8u       /* each costs hang_after: enough to be sure of */
+#define FAILING_DIVISOR 10u      /* of the patience: a failing run costs several that pass */
+#define FAILING_MIN     100u
+#define HANGS_MAX       8u /* each costs hang_after: enough to be sure of */
 
 /* What a worker may have at most, so that a sink that eats memory ends itself and not the machine.
  * Sanitizers map far more than they use. */
@@ -44,6 +46,7 @@ struct sweeper {
     uint64_t first_item;   /* of the present pool */
     uint64_t stop_oracles; /* of the present pool */
     uint64_t runs_at_new;  /* when the last finding was new */
+    uint64_t failing_at_new;
     uint64_t events_at_first;
     bool is_over; /* patience is used up */
 };
@@ -157,6 +160,22 @@ static bool lost(void *context, void *memory, uint64_t item, enum workers_loss l
            (sweeper->stop_oracles >> oracle & 1) == 0;
 }
 
+static uint64_t failing_runs(const struct summary *summary)
+{
+    return summary->violating - summary->accepted_runs;
+}
+
+static bool is_out_of_patience(const struct sweeper *sweeper)
+{
+    const struct summary *summary = &sweeper->sweep->summary;
+    const uint64_t patience = sweeper->options->patience;
+    const uint64_t failing = failing_runs(summary) - sweeper->failing_at_new;
+    return patience > 0 && summary->finding_count > 0 &&
+           (summary->runs - sweeper->runs_at_new >= patience ||
+            (failing >= FAILING_MIN && failing >= patience / FAILING_DIVISOR) ||
+            summary->events - sweeper->events_at_first >= GOING_ON_EVENTS);
+}
+
 static void take(void *context, const void *memory)
 {
     struct sweeper *sweeper = context;
@@ -167,11 +186,12 @@ static void take(void *context, const void *memory)
         return;
     }
     summary_join(summary, &slot->summary);
-    sweeper->runs_at_new = summary->finding_count > known ? summary->runs : sweeper->runs_at_new;
+    if (summary->finding_count > known) {
+        sweeper->runs_at_new = summary->runs;
+        sweeper->failing_at_new = failing_runs(summary);
+    }
     sweeper->events_at_first = known == 0 ? summary->events : sweeper->events_at_first;
-    sweeper->is_over = sweeper->options->patience > 0 && summary->finding_count > 0 &&
-                       (summary->runs - sweeper->runs_at_new >= sweeper->options->patience ||
-                        summary->events - sweeper->events_at_first >= GOING_ON_EVENTS);
+    sweeper->is_over = is_out_of_patience(sweeper);
     sweeper->sweep->last_digest = slot->last_digest;
     sweeper->sweep->alignment = slot->alignment;
     sweeper->sweep->elapsed_ms = wall_milliseconds() - sweeper->started_ms;
@@ -273,6 +293,7 @@ enum err sweep_run(const struct sweep_options *options, struct sweep *sweep)
         .options = options,
         .sweep = sweep,
         .started_ms = wall_milliseconds(),
+        .failing_at_new = failing_runs(summary),
         .events_at_first = summary->events,
     };
     for (uint32_t i = 0; i < summary->finding_count; i++) {

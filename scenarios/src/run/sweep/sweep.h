@@ -24,7 +24,8 @@ struct sweep_options {
     uint64_t stop_oracles; /* end behind the first seed that breaks one of these; 0: never */
     /* Group violations by cause, and count these causes apart. NULL: group by oracle. */
     const struct accepted *accepted_or_null;
-    uint64_t patience; /* end so many runs after the last finding that was new; 0: never */
+    uint64_t
+        patience; /* end so many runs after the last new finding, sooner if most fail; 0: never */
     const struct summary *before_or_null; /* of the seeds before these: the sweep adds to it */
     bool tape;                            /* the scenario's own tape, once, instead of seeds */
     struct progress *progress_or_null;
