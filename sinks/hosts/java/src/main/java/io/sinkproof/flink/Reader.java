@@ -2,7 +2,6 @@ package io.sinkproof.flink;
 
 import io.sinkproof.DestinationReader;
 import io.sinkproof.Setup;
-import io.sinkproof.flink.sql.SqlFile;
 import io.sinkproof.jvm.Command;
 import io.sinkproof.jvm.CommandReader;
 import io.sinkproof.jvm.Failures;
@@ -17,7 +16,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 
 /** The process that runs a {@link DestinationReader}. A reply has rows, or an exception. */
 public final class Reader {
@@ -28,13 +26,11 @@ public final class Reader {
     System.setIn(InputStream.nullInputStream());
     Logging.install();
     GsFileSystem.install();
-    Object sql = SqlFile.isJob(args[0]) ? SqlFile.loadTable(args[0]) : null;
-    Callable<?> readers =
-        () -> sql != null ? sql : Class.forName(args[0]).getConstructor().newInstance();
+    Class<?> type = Class.forName(args[0]);
     OutputStream replies = new FileOutputStream(FileDescriptor.in);
     CommandReader commands = new CommandReader(new FileInputStream(FileDescriptor.in));
     for (Command command = commands.next(); command != null; command = commands.next()) {
-      replies.write(Json.toLine(reply(readers, command)));
+      replies.write(Json.toLine(reply(type, command)));
     }
     // Shutdown hooks could wait for virtual time, which no longer moves.
     Runtime.getRuntime().halt(0);
@@ -44,12 +40,12 @@ public final class Reader {
     return DestinationReader.class.isAssignableFrom(Class.forName(subject));
   }
 
-  private static Map<String, Object> reply(Callable<?> readers, Command command) {
+  private static Map<String, Object> reply(Class<?> type, Command command) {
     Seeds.restart(Long.parseUnsignedLong(command.text("seed")));
     Routes.enter(command.text("endpoint"));
     Setup setup = new Setup(command.text("endpoint"), command.options());
     try {
-      DestinationReader user = (DestinationReader) readers.call();
+      DestinationReader user = (DestinationReader) type.getConstructor().newInstance();
       if (command.op().equals("prepare")) {
         user.prepare(setup, command.text("destination"));
         return Map.of("rows", List.of());

@@ -16,7 +16,6 @@ final class Advice {
       List.of(
           new Change(".*", "sink.parallelism", "sink.parallelism", ""),
           new Change("filesystem", "auto-compaction", "auto-compaction", "false"),
-          new Change("paimon", "precommit-compact", "precommit-compact", "false"),
           new Change(
               ".*kafka",
               "properties.transaction.timeout.ms",
@@ -42,11 +41,7 @@ final class Advice {
     this.wiring = wiring;
     target = wiring.target();
     String path = wiring.options().getOrDefault("path", "");
-    if (wiring.rule().flag("catalog")) {
-      cautions.add(
-          "the job's catalog and file system did not run; the table was in the library's catalog of"
-              + " files, on sinkproof's model of a file system that renames atomically");
-    } else if (wiring.service() == Service.STORAGE) {
+    if (wiring.service() == Service.STORAGE) {
       cautions.add("gs:// was written by flink-gs-fs-hadoop, to the model of Cloud Storage");
     } else if (wiring.service() == Service.FILES && path.matches("(?s)(?!file:)\\w+:/.*")) {
       cautions.add(

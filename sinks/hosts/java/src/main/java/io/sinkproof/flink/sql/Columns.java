@@ -188,8 +188,7 @@ record Columns(ResolvedCatalogTable table, Wiring wiring, Set<String> computed) 
     boolean isInKey =
         "EXCEPT_KEY".equalsIgnoreCase(wiring.options().get(option))
             && messageKey().contains(column.getName());
-    boolean isInPath = isPartitionKey(column) && !wiring.rule().flag("catalog");
-    return column.isPhysical() && !isInKey && !isInPath;
+    return column.isPhysical() && !isInKey && !isPartitionKey(column);
   }
 
   boolean isPartitionKey(Column column) {

@@ -94,9 +94,6 @@ final class Declaration {
   /** Returns the rule of the connector that the class path has under the table's identifier. */
   static Rule rule(Target target, Map<String, String> options) throws Refusal {
     String connector = target.connector();
-    if (Lake.isType(connector)) {
-      return Rule.of(connector, Lake.factory(target).getClass().getName(), options);
-    }
     try {
       ClassLoader loader = Declaration.class.getClassLoader();
       Object factory =

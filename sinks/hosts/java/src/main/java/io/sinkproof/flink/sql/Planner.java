@@ -104,17 +104,7 @@ record Planner(Columns columns, Map<String, String> computed) {
     ((TableEnvironmentInternal) tables)
         .getCatalogManager()
         .createTemporaryTable(columns.table().copy(options), name, false);
-    tables.createStatementSet().addInsertSql(insert(rows, name, Map.of())).attachAsDataStream();
-  }
-
-  /** Writes to the table of a lake's catalog. */
-  void attach(DataStream<RowData> rows, Catalog lake, Changes changes) {
-    StreamTableEnvironment tables = withInput(rows, changes);
-    register(tables, Lake.CATALOG, lake);
-    ObjectIdentifier name =
-        ObjectIdentifier.of(Lake.CATALOG, Lake.PATH.getDatabaseName(), Lake.PATH.getObjectName());
-    String insert = insert(rows, name, Target.values(target().write().hints()));
-    tables.createStatementSet().addInsertSql(insert).attachAsDataStream();
+    tables.createStatementSet().addInsertSql(insert(rows, name)).attachAsDataStream();
   }
 
   private Target target() {
@@ -146,18 +136,16 @@ record Planner(Columns columns, Map<String, String> computed) {
   }
 
   /** Flink takes OVERWRITE only in batch mode. */
-  private String insert(
-      DataStream<RowData> rows, ObjectIdentifier name, Map<String, String> hints) {
+  private String insert(DataStream<RowData> rows, ObjectIdentifier name) {
     Map<String, String> values = new LinkedHashMap<>();
     rowType().getFieldNames().forEach(it -> values.put(it, EncodingUtils.escapeIdentifier(it)));
     values.putAll(computed);
     Target.Write write = target().write();
     boolean listsColumns = !write.columns().isEmpty() || !computed.isEmpty();
-    return "INSERT %s %s %s %s %s SELECT %s FROM %s"
+    return "INSERT %s %s %s %s SELECT %s FROM %s"
         .formatted(
             write.overwrites() && isBatch(rows) ? "OVERWRITE" : "INTO",
             name.asSerializableString(),
-            list("/*+ OPTIONS(", hints, it -> quoted(it) + "=" + quoted(hints.get(it)), ") */"),
             list(
                 "PARTITION (",
                 write.partition(),
@@ -174,9 +162,5 @@ record Planner(Columns columns, Map<String, String> computed) {
     return items.isEmpty()
         ? ""
         : items.keySet().stream().map(text).collect(Collectors.joining(", ", start, end));
-  }
-
-  private static String quoted(String text) {
-    return "'" + EncodingUtils.escapeSingleQuotes(text) + "'";
   }
 }

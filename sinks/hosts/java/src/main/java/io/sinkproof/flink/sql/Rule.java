@@ -34,8 +34,6 @@ import java.util.Set;
  *   <li>plan_sends_requests, needs_streaming: whether it does so
  *   <li>stored_key: the key's name at the service, if it is not the column's
  *   <li>commits_at_end: whether a streaming job commits at the end of input, without a checkpoint
- *   <li>catalog: whether its tables are in a catalog, for which {@link Lake} stands in
- *   <li>pins: the settings of a run that the connector requires
  *   <li>small_rows: whether the client refuses large rows by default
  * </ul>
  */

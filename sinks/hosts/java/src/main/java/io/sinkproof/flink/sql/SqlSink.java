@@ -2,7 +2,6 @@ package io.sinkproof.flink.sql;
 
 import io.sinkproof.Committers;
 import io.sinkproof.Contract;
-import io.sinkproof.DestinationReader;
 import io.sinkproof.Guarantee;
 import io.sinkproof.Row;
 import io.sinkproof.Service;
@@ -10,7 +9,6 @@ import io.sinkproof.Setup;
 import io.sinkproof.files.ModelFileSystem;
 import io.sinkproof.flink.Planned;
 import io.sinkproof.jvm.Refusal;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,10 +27,9 @@ import org.apache.flink.table.types.logical.LogicalTypeFamily;
 import org.apache.flink.table.types.logical.LogicalTypeRoot;
 import org.apache.flink.table.types.logical.RowType;
 import org.apache.flink.types.RowKind;
-import org.apache.flink.util.ExceptionUtils;
 
 /** A sink table of a job, as the host runs it. */
-final class SqlSink implements Planned<RowData>, DestinationReader {
+final class SqlSink implements Planned<RowData> {
   private static final String HOST = "127.0.0.1";
 
   private final String name;
@@ -111,7 +108,7 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
   @Override
   public void describe(Map<String, Object> hello) throws Refusal {
     hello.put("decodes", format.canDecode());
-    hello.put("reads", isLake());
+    hello.put("reads", false);
     hello.put("never_deletes", isChangelog && query.changes != null && !query.deletes);
     hello.put(
         "sql",
@@ -171,15 +168,9 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
   @Override
   public void attach(DataStream<RowData> records, Setup setup) throws Exception {
     try {
-      if (isLake()) {
-        planner.attach(records, lake().open(setup), changes);
-      } else {
-        planner.attach(records, wiring.optionsFor(setup), changes);
-      }
+      planner.attach(records, wiring.optionsFor(setup), changes);
     } catch (RuntimeException | LinkageError e) {
-      boolean isOfService = ExceptionUtils.findThrowable(e, IOException.class).isPresent();
-      boolean isOfJob = e instanceof ValidationException && !isLake() || e instanceof LinkageError;
-      if (planSendsRequests() && (isOfService || !isOfJob)) {
+      if (planSendsRequests() && !(e instanceof ValidationException || e instanceof LinkageError)) {
         throw e; // The job starts again.
       }
       throw refusal(e);
@@ -200,16 +191,6 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
   @Override
   public List<String> decode(byte[] payload) throws Exception {
     return format.decode(payload, optionsAt(1));
-  }
-
-  @Override
-  public void prepare(Setup setup, String destination) throws Exception {
-    lake().create(setup);
-  }
-
-  @Override
-  public List<String> read(Setup setup, String destination) throws Exception {
-    return lake().read(setup);
   }
 
   /** Those of a distribution have the table's place, for want of their own. */
@@ -242,16 +223,13 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
   private DynamicTableSink connect() throws Refusal {
     Map<String, String> options = optionsAt(1);
     try {
-      return isLake() ? new StandIns.Output() : Declaration.sinkOf(target, table.copy(options));
+      return Declaration.sinkOf(target, table.copy(options));
     } catch (RuntimeException | LinkageError e) {
       throw refusal(e);
     }
   }
 
   private boolean upserts(DynamicTableSink sink) throws Refusal {
-    if (isLake()) {
-      return lake().keepsLastRows(wiring.options());
-    }
     try {
       return sink.getChangelogMode(ChangelogMode.all()).contains(RowKind.DELETE);
     } catch (RuntimeException e) {
@@ -302,26 +280,14 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
           "this is a batch job, but only the connector's streaming writer was checked, with INSERT"
               + " INTO; its commit in batch mode was not");
     }
-    Rule pins = wiring.rule().part("pins");
-    pins.names().forEach(it -> advice.pins.add(it + "=" + pins.text(it, null)));
   }
 
   private Refusal refusal(Throwable failure) {
     return FlinkErrors.inOptions(failure, target.options().values(), target.place());
   }
 
-  private Lake lake() throws Refusal {
-    Map<String, String> options = optionsAt(1);
-    options.keySet().removeAll(target.write().hints().keySet());
-    return new Lake(target, table.copy(options));
-  }
-
   private boolean isInFiles() {
     return target.connector().equals("filesystem");
-  }
-
-  private boolean isLake() {
-    return wiring.rule().flag("catalog");
   }
 
   private boolean planSendsRequests() {

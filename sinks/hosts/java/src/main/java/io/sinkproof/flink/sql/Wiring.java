@@ -96,7 +96,6 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
       return flags.changelog().equals("upserts");
     }
     return rule.flag("compacted")
-        || rule.flag("catalog")
         || List.of(Service.BIGQUERY, Service.BIGTABLE, Service.SPANNER, Service.POSTGRES)
             .contains(service());
   }
@@ -181,7 +180,6 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
     }
     // Otherwise the connector would use its default address.
     if (rule.part("set").names().isEmpty()
-        && !rule.flag("catalog")
         && !flags.tls()
         && replacements.values().stream().noneMatch(v -> v.matches(".*\\{(endpoint|port)}.*"))) {
       throw rule.names().isEmpty()

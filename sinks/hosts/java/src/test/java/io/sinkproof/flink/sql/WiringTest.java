@@ -143,9 +143,6 @@ class WiringTest {
   void everyRuleGivesAServiceAGuaranteeAndAnEndpoint() throws Refusal {
     for (String name : Rule.connectors()) {
       String connector = name.split(" ")[0];
-      if (Lake.isType(connector)) {
-        continue;
-      }
       String factory = connector.matches(".*kafka|filesystem|jdbc") ? "org.apache" : "io.github";
       Wiring wiring = wiring("'connector'='" + connector + "'", factory + ".flink.gcp.Factory");
       assertEquals(wiring.service() == Service.FILES, wiring.guarantee() == Guarantee.EXACTLY_ONCE);
