@@ -63,10 +63,11 @@ struct match {
     struct stored_record stored;
     struct stored_field key[KEY_FIELDS_MAX];
     struct bytes key_texts[KEY_FIELDS_MAX];
-    record_id record; /* the best so far */
-    uint32_t rank;    /* of that */
-    const char *why;  /* it is no record */
-    bool lacks_field; /* which may lie in a payload that was not read */
+    record_id record;  /* the best so far */
+    uint32_t rank;     /* of that */
+    const char *why;   /* it is no record */
+    uint32_t distance; /* the fields that differ from those of the record that `why` is about */
+    bool lacks_field;  /* which may lie in a payload that was not read */
 };
 
 static bool fields_agree(struct match *match, const struct sink_record *record)
@@ -75,8 +76,11 @@ static bool fields_agree(struct match *match, const struct sink_record *record)
                                       match->recogniser->type->terms.added};
     const struct field_comparison found =
         fields_compare(match->scratch, rules, record->value, &match->stored);
-    if (found.first_or_null != NULL) {
-        match->lacks_field |= found.is_missing;
+    /* A key of a changelog has several records. The closest one shows what the sink got wrong. */
+    const uint32_t distance = found.wrong_count + (found.is_missing ? 1u : 0u);
+    match->lacks_field |= found.is_missing;
+    if (found.first_or_null != NULL && (match->why == NULL || distance <= match->distance)) {
+        match->distance = distance;
         match->why = text_format(match->scratch,
                                  "field \"%s\" of the row with key %s %s",
                                  found.first_or_null->stored_name,
