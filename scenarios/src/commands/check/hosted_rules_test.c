@@ -56,9 +56,12 @@ static void an_exception_from_close_restarts_a_job_that_has_finished(void **stat
     check(*state, "    def close(self): raise KeyError('pool')\n", "", 1);
     workshop_says(*state, "close threw KeyError");
     workshop_says(*state, "liveness");
+    check(*state, "    def close(self): assert self.context.attempt > 0\n", UNDISTURBED, 1);
+    workshop_says(*state, "exception from close failed the finished job");
+    /* A request that has failed is a cause. */
     check(*state,
-          "    def close(self): assert self.context.attempt > 0\n",
-          UNDISTURBED "--set engine.subtasks=1 --set engine.savepoint.at=never --json j",
+          "    def close(self): assert self.context.attempt > 0 or self.post([]) == 200\n",
+          UNDISTURBED "--set engine.subtasks=1 --set engine.savepoint.at=never --json j --out new",
           0);
     workshop_says(*state, "the sink caused 5, 5 of them when close threw AssertionError\n");
     workshop_must(*state, "jq -c '.. | .check? // empty | .restarts' j", 0);
