@@ -148,6 +148,11 @@ void pg_run_set(struct pg_statement *statement)
     }
     struct pg_settings local = *own;
     pg_set(statement->work, &local, name, value);
+    const struct world *world = statement->model->target.env.world;
+    if (local.is_asynchronous && world != NULL && world->served && world->reading_or_null == NULL) {
+        /* Only `check` has a condition that this can break. */
+        pg_fail(statement->work, PG_NOT_MODELLED, "the setting synchronous_commit = off");
+    }
     if (statement->executes && pg_ok(statement->work)) {
         own->is_asynchronous = local.is_asynchronous;
         own->lock_timeout = local.lock_timeout;

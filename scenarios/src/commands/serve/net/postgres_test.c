@@ -343,9 +343,9 @@ static void limits_end_a_statement_or_a_connection(void **state)
     EXPECT(0, nested, "0A000,I");
     EXPECT(0, chained, "0A000,I");
     send_bytes(&server, 0, LITERAL("Q\2\0\0\1"));
-    assert_string_equal(receive(&server, 0, 0), "closed");
+    assert_string_equal(receive(&server, 0, 0), "54000,closed");
     send_bytes(&server, 0, LITERAL("Q\0\0\0\3"));
-    assert_string_equal(receive(&server, 0, 0), "closed");
+    assert_string_equal(receive(&server, 0, 0), "08P01,closed");
     send_bytes(&server, 0, LITERAL("?\0\0\0\4"));
     assert_string_equal(receive(&server, 0, MS(1)), "08P01,closed");
     stop(&server);

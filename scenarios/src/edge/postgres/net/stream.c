@@ -73,9 +73,10 @@ void postgres_stream_destroy(struct postgres_stream *stream)
 }
 
 /* Tell the client why with an ErrorResponse, and close. */
-static void refuse(struct postgres_stream *stream, const char *why)
+static void refuse(struct postgres_stream *stream, const char *sqlstate, const char *why)
 {
-    static const char fields[] = "SFATAL\0VFATAL\0C54000\0M";
+    char fields[] = "SFATAL\0VFATAL\0C.....\0M";
+    memcpy(fields + sizeof("SFATAL\0VFATAL\0C") - 1, sqlstate, sizeof(".....") - 1);
     struct buffer error = {0};
     uint8_t head[1 + sizeof(uint32_t)];
     struct byte_writer writer;
@@ -136,7 +137,7 @@ bool postgres_stream_receive(struct postgres_stream *stream, struct bytes data)
 {
     struct buffer *received = &stream->received;
     if (!edge_buffer(stream->edge, received, data)) {
-        refuse(stream, EDGE_TOO_MUCH);
+        refuse(stream, "54000", EDGE_TOO_MUCH);
     }
     size_t taken = 0;
     for (enum err err = ERR_OK; err == ERR_OK && !stream->is_over;) {
@@ -150,6 +151,7 @@ bool postgres_stream_receive(struct postgres_stream *stream, struct bytes data)
             taken = stream->framed;
         } else if (err != ERR_OK && err != ERR_TRUNCATED) {
             refuse(stream,
+                   err == ERR_LIMIT ? "54000" : "08P01",
                    err == ERR_LIMIT
                        ? EDGE_TOO_LARGE
                        : "a PostgreSQL connection was closed: a message has an invalid length");
