@@ -297,7 +297,7 @@ static bool work(void *context, void *state, void *slot, uint64_t item)
     best->deviations_found = best->tape.count;
     const uint64_t limit = limit_ms(search);
     const bool shrinks = best->is_reproduced && limit > 0;
-    search->deadline_ms = limit == UINT64_MAX || limit == 0 ? 0 : wall_milliseconds() + limit;
+    search->deadline_ms = limit == UINT64_MAX ? 0 : wall_milliseconds() + limit;
     if (shrinks && !ends_process(search) && reproducer_result(search->reproducer)->is_livelocked) {
         simplify_livelock(search);
     } else if (shrinks && search->culprit.oracle != SUMMARY_ORACLE_HANG) {
