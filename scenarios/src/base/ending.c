@@ -18,13 +18,15 @@ struct children {
     unsigned count;
 };
 
-/* NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables): a handler has no context */
-static struct {
+struct ending {
     pid_t owner;
     struct children spared;
     char folders[FOLDERS_MAX][PATH_SIZE];
     unsigned folder_count;
-} ending;
+};
+
+/* NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables): a handler has no context */
+static struct ending ending;
 
 /* A kernel without this file shows none. Workers and hosts then still die with their parent. */
 static void list_children(struct children *children)
