@@ -1,7 +1,7 @@
 # PostgreSQL's protocol: real clients compared with a real server, and Flink's JdbcSink under `check`.
 
 JDBC_EXAMPLE := docs/examples/jdbc
-JDBC_SOURCES := $(wildcard $(JDBC_EXAMPLE)/src/main/java/example/*.java) $(wildcard tools/interop/postgres/*.java)
+JDBC_SOURCES := $(wildcard $(JDBC_EXAMPLE)/src/main/java/example/*.java) $(wildcard $(JDBC_EXAMPLE)/upstream/*.java) $(wildcard tools/interop/postgres/*.java)
 JDBC_SEEDS ?= 1-2000
 POSTGRES_SCRIPTS ?= 100
 compare_postgres = tools/interop/offline /usr/bin/python3 -B tools/interop/postgres/compare.py $(POSTGRES_SCRIPTS)
