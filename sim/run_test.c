@@ -3,7 +3,9 @@
  */
 #include "sim/run.h"
 
+#include "sim/engine/host.h"
 #include "sim/engine/toy_testkit.h"
+#include "sim/engine/upgrade.h"
 #include "sim/judge/oracle_set.h"
 #include "sim/link/link_internal.h"
 #include "sinks/base/test.h"
@@ -152,6 +154,29 @@ static void count_taken(void)
     }
 }
 
+static void plan_upgrades(void *context, struct world *world)
+{
+    (void)context;
+    upgrade_plan(world, 2);
+}
+
+static bool go_on(void *context, nanos due)
+{
+    (void)context;
+    (void)due;
+    return true;
+}
+
+static void leave_result(void *context, struct result *result)
+{
+    (void)context;
+    (void)result;
+}
+
+/* Only a host asks for upgrades. */
+static const struct job_host upgrading_host = {
+    .begin = plan_upgrades, .run_until = go_on, .finish = leave_result};
+
 /* Goal: no outcome of the engine's menus is dead. */
 static void every_outcome_of_the_engine_is_reached(void **state)
 {
@@ -174,6 +199,12 @@ static void every_outcome_of_the_engine_is_reached(void **state)
             (struct job_savepoint){.at = seed % 3 == 0 ? JOB_SAVEPOINT_NEVER : JOB_SAVEPOINT_DRAWN,
                                    .kind = seed % 3 == 1 ? JOB_SAVEPOINT_ONLY : JOB_SAVEPOINT_STOP,
                                    .failure = JOB_SAVEPOINT_FAILURE_DRAWN};
+        toy_run_seed(&toy, seed);
+        count_taken();
+    }
+    for (uint32_t seed = 0; seed < SEED_COUNT; seed++) {
+        prepare_any(seed);
+        toy.config.job.host_or_null = &upgrading_host;
         toy_run_seed(&toy, seed);
         count_taken();
     }
