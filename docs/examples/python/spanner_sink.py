@@ -23,7 +23,8 @@ LINGER_SECONDS = 60
 def mutation_of(rows: list[sinkproof.Row]) -> spanner_v1.Mutation:
     write = spanner_v1.Mutation.Write(table="orders", columns=["id", "item", "quantity"])
     for row in rows:
-        write.values.append([row["id"], row["item"], str(row["quantity"])])
+        quantity = None if row["quantity"] is None else str(row["quantity"])
+        write.values.append([row["id"], row["item"], quantity])
     return spanner_v1.Mutation(insert_or_update=write)
 
 
