@@ -111,8 +111,9 @@ bool diagnose_older_kept(struct inquiry *inquiry)
     const uint32_t request =
         history.count == 0 ? NO_POSITION : inquiry_request_of(inquiry, last->position);
     const uint32_t write = inquiry_last_write(inquiry, run->world->journal->count);
-    if (request == NO_POSITION || last->record == 0 || request < diagnosis->handed ||
-        (write != NO_POSITION && write != request) ||
+    const bool is_sent_apart = write != NO_POSITION && write != request &&
+                               key_history_named(run, diagnosis->record, write) == 1;
+    if (request == NO_POSITION || last->record == 0 || request < diagnosis->handed || is_sent_apart ||
         trace_entry(run, request)->attempt != trace_entry(run, diagnosis->handed)->attempt) {
         return false;
     }

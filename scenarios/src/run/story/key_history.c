@@ -1,5 +1,7 @@
 #include "scenarios/src/run/story/key_history.h"
 
+#include "scenarios/src/base/words.h"
+
 #include <inttypes.h>
 
 #define EFFECTS_SHOWN 8u
@@ -16,19 +18,49 @@ static bool is_deletion(const struct traced_run *run, record_id record)
     return change == SINK_DELETE || change == SINK_UPDATE_BEFORE;
 }
 
-/* The deletion behind a removal: the one that its request names, or else the last that was read before
- * the request was sent. One that only precedes an update counts if there is no other. */
-static record_id deletion_of(const struct traced_run *run, const bool *is_of_key, uint32_t removal)
+static uint32_t issue_of(const struct traced_run *run, uint32_t effect)
 {
-    const uint32_t request = trace_entry(run, removal)->request;
-    const uint32_t issued =
-        request == 0 ? NO_POSITION : trace_find(run, WIRE_ISSUED, request, removal);
+    const uint32_t request = trace_entry(run, effect)->request;
+    return request == 0 ? NO_POSITION : trace_find(run, WIRE_ISSUED, request, effect);
+}
+
+uint32_t key_history_named(const struct traced_run *run, record_id record, uint32_t issued)
+{
     const struct printed_message *message =
         &transcript_at(run->transcript_or_null, issued)->message;
-    for (uint32_t i = message->record_count; i > 0; i--) {
-        if (is_of_key[message->records[i - 1]] && is_deletion(run, message->records[i - 1])) {
-            return message->records[i - 1];
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < message->record_count; i++) {
+        const struct bytes key = record_at(run, message->records[i])->key;
+        count += bytes_equal(key, record_at(run, record)->key) ? 1 : 0;
+    }
+    return count;
+}
+
+/* No record has been stored under the key, so only the name of the row tells whose it is. */
+static bool deletes_absent_key(const struct traced_run *run, record_id record, uint32_t removal)
+{
+    const struct bytes name = world_resource_name(run->world, trace_entry(run, removal)->resource);
+    return words_find(name, record_at(run, record)->key, 0) < name.size &&
+           key_history_named(run, record, issue_of(run, removal)) > 0;
+}
+
+/* The deletion behind a removal: the only one that its request names, or else the last that was read
+ * before the request was sent. One that only precedes an update counts if there is no other. */
+static record_id deletion_of(const struct traced_run *run, const bool *is_of_key, uint32_t removal)
+{
+    const uint32_t issued = issue_of(run, removal);
+    const struct printed_message *message =
+        &transcript_at(run->transcript_or_null, issued)->message;
+    record_id named = 0;
+    uint32_t named_count = 0;
+    for (uint32_t i = 0; i < message->record_count; i++) {
+        if (is_of_key[message->records[i]] && is_deletion(run, message->records[i])) {
+            named = message->records[i];
+            named_count++;
         }
+    }
+    if (named_count == 1) {
+        return named;
     }
     record_id retraction = 0;
     for (uint32_t at = issued == NO_POSITION ? 0 : issued; at > 0; at--) {
@@ -81,7 +113,7 @@ struct key_history key_history_of(const struct traced_run *run, record_id record
             }
             effects[history.count++] = (struct key_effect){at, entry->record, false};
         } else if ((entry->kind == WORLD_REMOVED || entry->kind == WORLD_EXPIRED) &&
-                   holds_key[entry->resource]) {
+                   (holds_key[entry->resource] || deletes_absent_key(run, record, at))) {
             effects[history.count++] =
                 (struct key_effect){at, deletion_of(run, is_of_key, at), true};
         }
@@ -115,9 +147,7 @@ static const char *change_text(const struct traced_run *run, record_id record)
 static const char *effect_text(const struct traced_run *run, const struct key_effect *effect)
 {
     const struct journal_entry *entry = trace_entry(run, effect->position);
-    const uint32_t issued = entry->request == 0
-                                ? NO_POSITION
-                                : trace_find(run, WIRE_ISSUED, entry->request, effect->position);
+    const uint32_t issued = issue_of(run, effect->position);
     return text_format(run->texts,
                        "%" PRIu64 ".%03" PRIu64 " s  %s%s\n",
                        entry->time / NANOS_PER_S,

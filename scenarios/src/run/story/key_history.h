@@ -29,4 +29,7 @@ const char *key_history_kind(const struct traced_run *run, record_id record);
 /* A line for each of the last effects, and for each later change that had none, each ended by a newline. */
 const char *key_history_text(const struct traced_run *run, const struct key_history *history);
 
+/* How many changes of a record's key a request names. One that has only the key names them all. */
+uint32_t key_history_named(const struct traced_run *run, record_id record, uint32_t issued);
+
 #endif
