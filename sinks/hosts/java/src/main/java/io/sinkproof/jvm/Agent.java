@@ -9,6 +9,7 @@ import static org.objectweb.asm.Opcodes.GETFIELD;
 import static org.objectweb.asm.Opcodes.GETSTATIC;
 import static org.objectweb.asm.Opcodes.ICONST_0;
 import static org.objectweb.asm.Opcodes.IFNE;
+import static org.objectweb.asm.Opcodes.IFNULL;
 import static org.objectweb.asm.Opcodes.ILOAD;
 import static org.objectweb.asm.Opcodes.INEG;
 import static org.objectweb.asm.Opcodes.INVOKEINTERFACE;
@@ -89,6 +90,7 @@ public final class Agent {
     jvm.addTransformer(new CaffeineQuirks());
     Class<?> stream = Class.forName("java.util.stream.AbstractPipeline");
     Class<?> net = Class.forName("sun.nio.ch.Net", false, null);
+    Class<?> finalizer = Class.forName("java.lang.ref.Finalizer");
     Patcher patcher =
         new Patcher(
             List.of(
@@ -98,6 +100,7 @@ public final class Agent {
                 new Patch(SplittableRandom.class, "<init>()V", false, Agent::seedSplittable),
                 new Patch(stream, "isParallel()Z", false, Agent::returnFalse),
                 new Patch(net, CONNECT, false, Agent::reportConnection),
+                new Patch(finalizer, "register(Ljava/lang/Object;)V", true, Agent::returnOutsideJdk),
                 new Patch(SecureRandom.class, "nextBytes([B)V", false, Agent::fillArgument)));
     jvm.addTransformer(patcher, true);
     jvm.retransformClasses(
@@ -106,7 +109,8 @@ public final class Agent {
         SplittableRandom.class,
         SecureRandom.class,
         stream,
-        net);
+        net,
+        finalizer);
     jvm.removeTransformer(patcher);
     if (!patcher.pending.isEmpty()) {
       Patch patch = patcher.pending.get(0);
@@ -186,6 +190,23 @@ public final class Agent {
   private static void returnFalse(MethodVisitor code) {
     code.visitInsn(POP);
     code.visitInsn(ICONST_0);
+  }
+
+  /**
+   * Inserts {@code if (finalizee.getClass().getClassLoader() != null) return}. A finalizer that
+   * closes a stream would send requests whenever garbage is collected, even in a later run.
+   */
+  private static void returnOutsideJdk(MethodVisitor code) {
+    Label ofJdk = new Label();
+    code.visitVarInsn(ALOAD, 0);
+    code.visitMethodInsn(
+        INVOKEVIRTUAL, "java/lang/Object", "getClass", "()Ljava/lang/Class;", false);
+    code.visitMethodInsn(
+        INVOKEVIRTUAL, "java/lang/Class", "getClassLoader", "()Ljava/lang/ClassLoader;", false);
+    code.visitJumpInsn(IFNULL, ofJdk);
+    code.visitInsn(RETURN);
+    code.visitLabel(ofJdk);
+    code.visitFrame(F_SAME, 0, null, 0, null);
   }
 
   /** Inserts {@code seed = Seeds.next(); gamma = ODD_GAMMA}. */

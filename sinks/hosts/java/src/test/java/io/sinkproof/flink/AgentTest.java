@@ -8,6 +8,7 @@ import io.sinkproof.jvm.Agent;
 import io.sinkproof.jvm.Command;
 import io.sinkproof.jvm.Logging;
 import io.sinkproof.jvm.Seeds;
+import java.lang.ref.PhantomReference;
 import java.net.URL;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -75,6 +76,20 @@ class AgentTest {
   @Test
   void aHashCodeThatBuildsOnAnEnumIsTheSameInEveryProcess() {
     assertEquals(List.of("INSERT").hashCode(), List.of(RowKind.INSERT).hashCode());
+  }
+
+  private static final class Unclosed {
+    @Override
+    @SuppressWarnings({"deprecation", "removal"})
+    protected void finalize() {}
+  }
+
+  /** An object with a finalizer would survive its first collection. */
+  @Test
+  void aFinalizerOutsideTheJdkIsNotRun() {
+    PhantomReference<Unclosed> unclosed = new PhantomReference<>(new Unclosed(), null);
+    System.gc();
+    assertTrue(unclosed.refersTo(null));
   }
 
   private static List<Integer> orderOf(Set<Library> set, long seed) {
