@@ -25,6 +25,20 @@ mysql-jdbc: build/sinkproof shim build/jdbc/classpath build/sql/5.0.0-2.2_2.2.0.
 	tools/interop/two_phase/expect 1 'early visibility' check 'example.MySql$$ExactlyOnce' \
 	    --classpath @build/jdbc/classpath --stop-at no-early-visibility --repeat 1 --shrink-for 0s --out build/jdbc/found
 
+DOCUMENTS := docs/examples/documents
+DOCUMENT_SEEDS ?= 1-1000
+CHECK_DOCUMENTS = tools/interop/offline build/sinkproof check --classpath @build/documents/classpath \
+    --seeds $(DOCUMENT_SEEDS) --out build/documents/found
+
+build/documents/classpath: $(DOCUMENTS)/pom.xml $(wildcard $(DOCUMENTS)/src/main/java/example/*.java) | java-host
+	$(call example_classpath,)
+
+.PHONY: document-sinks
+document-sinks: build/sinkproof shim build/documents/classpath ## Flink's connectors for MongoDB, OpenSearch and Elasticsearch, whose servers must be on the PATH; DOCUMENT_SEEDS=1-1000
+	for sink in example.MongoOrders example.OpenSearchOrders $(DOCUMENTS)/*.sql; do \
+	    $(CHECK_DOCUMENTS) $$sink || exit; \
+	done
+
 server-tests: python-clients shim build/linters/pytest-installed ## real servers: life cycle, schemas, types, locks and guards; MongoDB and OpenSearch if they are on the PATH
 	tools/setup packages mariadb-server-core postgresql redis-server
 	$(SERVER_TESTS) tools/interop/servers

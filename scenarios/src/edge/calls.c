@@ -1,6 +1,7 @@
 #include "scenarios/src/edge/calls.h"
 
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/edge/frames/messages.h"
 #include "scenarios/src/edge/kafka/exchange.h"
 #include "sinks/base/digest.h"
 #include "sinks/port/kafka.h"
@@ -109,7 +110,9 @@ static void fold_response(
 {
     /* Only what models answer counts: `judge` may be given other expectations than the server had. */
     if (call->route.method != NULL) {
-        const uint64_t content = is_error && !calls->digests_wording ? 0 : digest_bytes(data);
+        const bool varies =
+            call->route.method == &relay_round_trip_method || (is_error && !calls->digests_wording);
+        const uint64_t content = varies ? 0 : digest_bytes(data);
         const uint64_t digest = digest_fold(digest_fold(call->id, code), content);
         calls->response_digest = digest_fold(calls->response_digest, digest);
         calls->error_count += is_error;

@@ -186,6 +186,7 @@ static const char *start(struct backend *backend, json_t *json, const char *name
 
 static void finish(struct backend *backend)
 {
+    relay_end(&backend->relay);
     served_settings_fini(backend->settings);
     fault_plan_fini(&backend->plan);
     late_writes_fini(&backend->late_writes);
@@ -252,12 +253,14 @@ static void reset(struct backend *backend)
     json_t *first_json = json_incref(backend->first_json);
     const uint64_t digest = backend->calls.response_digest;
     struct served_decoder *decoder = backend->decoder_or_null;
+    struct server_pool *server_or_null = backend->relay.server;
     finish(backend);
     backend->is_over_limit = start(backend, json, "body") != NULL;
     backend->first_json = first_json;
     backend->decoder_or_null = decoder;
     backend->calls.response_digest = digest;
     if (!backend->is_over_limit) {
+        relayed_begin(backend, server_or_null);
         backend_note(backend, "only what came after the last reset was judged");
     }
     json_decref(json);
@@ -355,6 +358,7 @@ void backend_input(struct backend *backend, const struct input *input)
         take_input(backend, input);
     }
     run_due(backend, backend->sched.now + LOOK_AHEAD);
+    relayed_see_input(backend, input);
     text_pool_fini(&backend->scratch);
     if (backend->next_json_or_null != NULL) {
         reset(backend);

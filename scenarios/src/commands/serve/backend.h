@@ -6,7 +6,8 @@
  *   traffic.c   requests and their faults
  *   identify.c  the records in stored values
  *   control.c   the control endpoint
- *   creation.c  destinations that the user declares */
+ *   creation.c  destinations that the user declares
+ *   relayed.c   a real server, with which a replay gives the same journal but other responses */
 #ifndef SCENARIOS_SRC_COMMANDS_SERVE_BACKEND_H
 #define SCENARIOS_SRC_COMMANDS_SERVE_BACKEND_H
 
@@ -16,6 +17,7 @@
 #include "scenarios/src/commands/serve/records.h"
 #include "scenarios/src/commands/serve/settings.h"
 #include "scenarios/src/edge/calls.h"
+#include "scenarios/src/run/servers/relay.h"
 #include "scenarios/src/setup/services/service.h"
 #include "sim/link/link.h"
 #include "sim/outputs.h"
@@ -75,6 +77,7 @@ struct backend {
     uint64_t sending_call;
     struct buffer failing_calls;
     struct late_writes late_writes;
+    struct relay relay;
     struct text_pool scratch; /* emptied after each input */
     struct text_pool texts;
 };
@@ -86,6 +89,10 @@ struct backend *backend_create(json_t *json,
                                const char *expected_name_or_null,
                                struct bytes expected);
 void backend_destroy(struct backend *backend);
+
+/* Before the first input: reset this server, if any, and put it behind the link. */
+void relayed_begin(struct backend *backend, struct server_pool *server_or_null);
+bool relayed_has_failed(const struct backend *backend);
 
 /* Any sequence of inputs is safe. */
 void backend_input(struct backend *backend, const struct input *input);
@@ -119,6 +126,7 @@ uint32_t backend_current_request(const struct backend *backend);
 const char *backend_request_reset(struct backend *backend, json_t *json);
 record_id identify_value(void *context, struct bytes value, uint64_t digest);
 bool identify_rejects(void *context, struct bytes resource, struct bytes value);
+void relayed_see_input(struct backend *backend, const struct input *input);
 void traffic_init(struct backend *backend);
 choice_policy traffic_pick;
 /* Land the late writes that waited for an entry of the journal from this position on. */

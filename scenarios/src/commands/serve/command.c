@@ -3,6 +3,7 @@
 
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/commands/serve/explore.h"
+#include "scenarios/src/commands/serve/real_server.h"
 #include "scenarios/src/commands/serve/report.h"
 #include "scenarios/src/commands/serve/server.h"
 #include "scenarios/src/commands/serve/timeline.h"
@@ -28,6 +29,7 @@ struct serving {
     struct served_report report;
     struct server_options server;
     struct server *listening;
+    struct served_server real;
     struct coverage coverage;
     json_t *settings;
     struct served_decoder decoder;
@@ -71,6 +73,14 @@ static enum status check_options(const struct options *options)
     if (option_is_given(options, OPTION_TLS) && (options->host != NULL || options->port != 0)) {
         return usage(
             "--tls listens on port 443 of its own namespace; give it without --host and --port");
+    }
+    if (options->server != NULL && strcmp(options->server, "private") != 0 &&
+        option_is_given(options, OPTION_OFFLINE)) {
+        return usage("--offline cannot reach the server at --server");
+    }
+    if (option_is_given(options, OPTION_TLS) &&
+        (options->service != NULL || options->server != NULL)) {
+        return usage("--tls is for Google's services, not for a real server");
     }
     if (option_is_given(options, OPTION_EXPLORE) && (has_range || options->faults != NULL)) {
         return usage("--explore chooses its own faults; give it without --seeds and --faults");
@@ -117,6 +127,7 @@ static enum status prepare(struct serving *serving)
         .port = has_tls ? GOOGLE_PORT : (uint16_t)options->port,
         .is_offline = has_tls || option_is_given(options, OPTION_OFFLINE),
         .has_tls = has_tls,
+        .has_real_server = json_object_get(serving->settings, "service") != NULL,
         .shim_or_null = option_is_given(options, OPTION_VIRTUAL_TIME) ? launch_shim(texts) : NULL,
         .linger_timeout = options->stall_after == 0 ? LINGER_TIMEOUT_DEFAULT : options->stall_after,
         .command_or_null = options->trailing_count > 0 ? command : NULL,
@@ -138,7 +149,9 @@ static enum status prepare(struct serving *serving)
         served_settings_declare(serving->settings, options->create)) {
         serving->listening = server_open(&serving->server);
     }
-    return serving->listening == NULL ? STATUS_USAGE : STATUS_OK;
+    return serving->listening == NULL
+               ? STATUS_USAGE
+               : served_server_open(&serving->real, serving->settings, options);
 }
 
 static nanos start_time(const struct serving *serving)
@@ -185,7 +198,11 @@ static enum status run_once(struct serving *serving,
         backend->plan.trial_or_null = trial_or_null;
         backend->expects_faults = trial_or_null->point != NULL;
     }
-    const enum status status = server_run(serving->listening, backend, &serving->is_interrupted);
+    relayed_begin(backend, serving->real.pool_or_null);
+    enum status status = relayed_has_failed(backend)
+                             ? STATUS_OK
+                             : server_run(serving->listening, backend, &serving->is_interrupted);
+    status = status == STATUS_OK ? served_server_status(&serving->real) : status;
     *verdict = verdict_judge(backend, backend->unfinished_or_null, &serving->session.texts);
     if (serving->server.hides_output && verdict->verdict == REPORT_NO_VIOLATION) {
         follow_failure(serving, backend, verdict);
@@ -323,6 +340,9 @@ static const char *repeat_command(struct serving *serving)
         {"", option_is_given(options, OPTION_OFFLINE) ? "--offline" : NULL},
         {"", serving->server.has_tls ? "--tls" : NULL},
         {"", serving->server.shim_or_null != NULL ? "--virtual-time" : NULL},
+        {"--service ", options->service},
+        {"--classpath ", options->classpath},
+        {"--server ", options->server},
         {"--create ", options->create},
         {"--expect ", options->expect},
         {"--key ", options->key},
@@ -391,6 +411,7 @@ enum status command_serve(const struct options *options)
         investigate(&serving);
     }
     status = status == STATUS_OK ? served_report_finish(&serving.report) : status;
+    served_server_close(&serving.real);
     server_close(serving.listening);
     coverage_fini(&serving.coverage);
     json_decref(serving.settings);

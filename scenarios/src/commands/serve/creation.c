@@ -45,8 +45,16 @@ static const char *run_statements(struct backend *backend, uint32_t index, struc
     return problem.size == 0 ? NULL : words_printable(&backend->scratch, problem);
 }
 
+static bool has_real_server(const struct backend *backend)
+{
+    return json_object_get(backend->json, "service") != NULL;
+}
+
 static const char *create(struct backend *backend, struct bytes name, struct bytes schema)
 {
+    if (has_real_server(backend)) {
+        return "a real server takes one schema at its start or reset, as in schema=@FILE";
+    }
     for (uint32_t i = 0; i < SERVED_COUNT; i++) {
         if (served_services[i]->create_by_statements != NULL &&
             words_equal(name, served_services[i]->model->name)) {
@@ -87,7 +95,10 @@ const char *creation_of_settings(struct backend *backend)
 {
     json_t *list = json_object_get(backend->json, "create");
     const char *problem = NULL;
-    for (size_t i = 0; problem == NULL && i < json_array_size(list); i++) {
+    const bool has_schema =
+        has_real_server(backend) &&
+        json_string_length(json_object_get(json_array_get(list, 0), "schema")) > 0;
+    for (size_t i = has_schema ? 1 : 0; problem == NULL && i < json_array_size(list); i++) {
         const json_t *item = json_array_get(list, i);
         problem = creation_of_one(backend,
                                   json_string_bytes(json_object_get(item, "name")),

@@ -1,5 +1,6 @@
 /* sinkproof judge: replays a history of `serve` without the client, and judges it again. */
 #include "scenarios/src/commands/serve/history.h"
+#include "scenarios/src/commands/serve/real_server.h"
 #include "scenarios/src/commands/serve/report.h"
 #include "scenarios/src/commands/serve/timeline.h"
 #include "scenarios/src/run/command.h"
@@ -69,10 +70,18 @@ static enum status replay(struct session *session,
     }
     struct served_decoder decoder = {.command = options->decode, .pool = &session->texts};
     backend->decoder_or_null = decoder.command != NULL ? &decoder : NULL;
-    const enum err err = history_replay(reader, backend);
-    const enum status status =
-        err == ERR_OK ? report(session, backend) : explain(path, reader, err);
+    struct served_server real = {0};
+    enum status status = served_server_open(&real, settings, options);
+    if (status == STATUS_OK) {
+        relayed_begin(backend, real.pool_or_null);
+        const enum err err = history_replay(reader, backend);
+        status = served_server_status(&real);
+        if (status == STATUS_OK) {
+            status = err == ERR_OK ? report(session, backend) : explain(path, reader, err);
+        }
+    }
     backend_destroy(backend);
+    served_server_close(&real);
     return status;
 }
 

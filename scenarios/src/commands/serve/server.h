@@ -13,6 +13,7 @@ struct server_options {
     uint16_t port;                      /* 0: any free one */
     bool is_offline;                    /* in a network namespace of its own */
     bool has_tls;                       /* there, under Google's host names and port */
+    bool has_real_server;               /* on that port; the models and control get another */
     const char *shim_or_null;           /* under which the command runs in virtual time */
     const char *const *command_or_null; /* NULL-terminated */
     bool hides_output;                  /* of the command */

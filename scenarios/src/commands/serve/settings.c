@@ -4,6 +4,7 @@
 
 #include "scenarios/src/base/text_file.h"
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/run/servers/server.h"
 #include "scenarios/src/setup/load/scenario_build.h"
 #include "scenarios/src/setup/services/catalogue.h"
 
@@ -32,6 +33,20 @@ static void put_text(json_t *json, const char *key, const char *text_or_null)
     }
 }
 
+/* NULL without a real server. */
+static const char *service_of(const struct options *options)
+{
+    const bool is_postgres =
+        options->service != NULL
+            ? strcmp(options->service, "postgres") == 0
+            : options->server != NULL && strncmp(options->server, "mysql:", strlen("mysql:")) != 0;
+    if (is_postgres) {
+        return options->server != NULL ? server_postgres.service : NULL;
+    }
+    return options->service != NULL || options->server == NULL ? options->service
+                                                               : server_mariadb.service;
+}
+
 void served_settings_override(json_t *json, const struct options *options)
 {
     put_text(json, "key", options->key);
@@ -48,6 +63,9 @@ void served_settings_override(json_t *json, const struct options *options)
     put_text(json, "on-failure", options->on_failure);
     put_text(json, "dead-letters", options->dead_letters);
     put_text(json, "faults", options->faults);
+    if (json_object_get(json, "service") == NULL && json_object_get(json, "history") == NULL) {
+        put_text(json, "service", service_of(options));
+    }
     put_text(json, "max-memory", options->max_memory);
     put_text(json, "virtual-time", option_is_given(options, OPTION_VIRTUAL_TIME) ? "yes" : NULL);
     if (option_is_given(options, OPTION_PROFILE)) {
@@ -251,6 +269,13 @@ static bool is_of_0_4(const struct served_settings *settings)
            (revision == NULL || strcmp(revision, "1") == 0);
 }
 
+/* With a real server, --create has one item: its schema. NULL if there is none. */
+static const char *server_schema(const json_t *json)
+{
+    const json_t *first = json_array_get(json_object_get(json, "create"), 0);
+    return text_of(json, "service") == NULL ? NULL : text_of(first, "schema");
+}
+
 static enum err
 read_model(struct reader *reader, json_t *models, uint32_t index, struct served_settings *settings)
 {
@@ -273,6 +298,9 @@ read_model(struct reader *reader, json_t *models, uint32_t index, struct served_
             text_of(settings->json, "changelog") != NULL) {
             (void)json_object_set_new(options, "compacted", json_true());
         }
+    }
+    if (index == SERVED_INDEX_server) {
+        put_text(options, "ddl", server_schema(settings->json));
     }
     if (served_settings_has_scheme_of(settings, index)) {
         put_text(options, "destinations", settings->destination_or_null);

@@ -137,16 +137,73 @@ static bool inject(struct text_pool *pool,
     return true;
 }
 
-const struct protocol protocol_opensearch = {
-    .name = "opensearch",
-    .is_stateless = true,
-    .frame_request = http1_frame_request,
-    .classify = http1_classify,
-    .expect = http1_expect,
-    .frame_response = http1_frame_response,
-    .describe = http1_describe,
-    .inject = inject,
-    .items_of = items_of,
-    .without_items = without_items,
-    .with_item_errors = with_item_errors,
-};
+/* --- clients of Elasticsearch -------------------------------------------------------------------- */
+
+static struct bytes
+replaced(struct text_pool *pool, struct bytes text, const char *old, const char *new)
+{
+    struct buffer changed = {0};
+    for (size_t at = frame_find(text, old); at < text.size; at = frame_find(text, old)) {
+        buffer_append(&changed, (struct bytes){text.data, at});
+        buffer_append(&changed, bytes_of_text(new));
+        text = frame_from(text, at + strlen(old));
+    }
+    buffer_append(&changed, text);
+    return frame_keep(pool, &changed);
+}
+
+static struct bytes joined(struct text_pool *pool, struct bytes head, struct bytes rest)
+{
+    struct buffer whole = {0};
+    buffer_append(&whole, head);
+    buffer_append(&whole, rest);
+    return frame_keep(pool, &whole);
+}
+
+/* From version 8 on, clients ask for media types such as application/vnd.elasticsearch+json. */
+static struct bytes with_plain_types(struct text_pool *pool,
+                                     const struct dialogue *dialogue,
+                                     struct bytes request,
+                                     const char *user,
+                                     const char *database)
+{
+    (void)dialogue;
+    (void)user;
+    (void)database;
+    const struct bytes head = {request.data, frame_find(request, "\r\n\r\n")};
+    return joined(
+        pool, replaced(pool, head, "vnd.elasticsearch+", ""), frame_from(request, head.size));
+}
+
+/* Clients of version 7 need the type of each written document, which OpenSearch 2 has dropped. Those
+ * from 7.14 on need the header. */
+static struct bytes
+as_elasticsearch(struct text_pool *pool, struct bytes request, struct bytes response)
+{
+    const struct bytes target = http1_word(request, 1);
+    if (!words_equal(http1_word(request, 0), "HEAD") &&
+        frame_find(target, "/_search") == target.size) {
+        const struct bytes body = plain_body(pool, response);
+        response = http1_with_body(
+            pool,
+            response,
+            replaced(pool, body, "{\"_index\":", "{\"_type\":\"_doc\",\"_index\":"));
+    }
+    const struct bytes line = {response.data, frame_find(response, "\r\n")};
+    return joined(pool,
+                  joined(pool, line, BYTES_LITERAL("\r\nX-Elastic-Product: Elasticsearch")),
+                  frame_from(response, line.size));
+}
+
+#define BULK_PROTOCOL                                                                              \
+    .is_stateless = true, .frame_request = http1_frame_request, .classify = http1_classify,        \
+    .expect = http1_expect, .frame_response = http1_frame_response, .describe = http1_describe,    \
+    .inject = inject, .items_of = items_of, .without_items = without_items,                        \
+    .with_item_errors = with_item_errors
+
+const struct protocol protocol_opensearch = {.name = "opensearch", BULK_PROTOCOL};
+
+const struct protocol protocol_elasticsearch = {.name = "elasticsearch",
+                                                .redirect = with_plain_types,
+                                                .translate = as_elasticsearch,
+                                                BULK_PROTOCOL};

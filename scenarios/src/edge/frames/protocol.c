@@ -19,6 +19,7 @@ const struct protocol *protocol_named(struct bytes name)
                                                  &protocol_mongodb,
                                                  &protocol_mysql,
                                                  &protocol_opensearch,
+                                                 &protocol_elasticsearch,
                                                  &protocol_postgres,
                                                  &protocol_resp};
     for (size_t i = 0; i < ARRAY_COUNT(all); i++) {

@@ -126,6 +126,8 @@ struct protocol {
                              const char *database);
     /* Remove from a whole response the offers that would let a client escape the framers. */
     void (*screen)(const struct dialogue *dialogue, uint8_t *response, size_t size);
+    /* A whole response as the client of another product expects it. */
+    struct bytes (*translate)(struct text_pool *pool, struct bytes request, struct bytes response);
     /* False if this write cannot fail so. */
     bool (*inject)(struct text_pool *pool,
                    const struct dialogue *dialogue,
@@ -149,6 +151,7 @@ struct protocol {
                                      struct bytes response);
 };
 
+extern const struct protocol protocol_elasticsearch;
 extern const struct protocol protocol_http;
 extern const struct protocol protocol_mongodb;
 extern const struct protocol protocol_mysql;

@@ -17,12 +17,12 @@ static void set_option(int socket, int level, int name, int value)
     (void)setsockopt(socket, level, name, &value, sizeof(value));
 }
 
-void connection_open(struct connection *connection, struct edge *edge, int socket)
+void connection_open(struct connection *connection, struct edge *edge, int socket, bool is_relayed)
 {
     *connection = (struct connection){.socket = socket, .active_at = edge->now};
     (void)fcntl(socket, F_SETFL, O_NONBLOCK);
     set_option(socket, IPPROTO_TCP, TCP_NODELAY, 1);
-    if (edge->protocol_or_null != NULL) {
+    if (is_relayed) {
         connection->relay_or_null = relay_stream_create(edge);
         return;
     }

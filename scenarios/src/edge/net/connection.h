@@ -23,7 +23,7 @@ struct connection {
     nanos active_at;
 };
 
-void connection_open(struct connection *connection, struct edge *edge, int socket);
+void connection_open(struct connection *connection, struct edge *edge, int socket, bool is_relayed);
 void connection_close(struct connection *connection);
 
 /* The poll events to wait for. */

@@ -24,16 +24,6 @@ void real_server_choose(const struct options *options, json_t *hello)
     }
 }
 
-static void print_log(const struct server_pool *server)
-{
-    struct text_pool pool = {0};
-    struct bytes rest = server->is_users_problem ? ((struct bytes){0}) : server_log(server, &pool);
-    while (rest.size > 0) {
-        (void)fprintf(stderr, "  | %s\n", words_printable(&pool, words_split(&rest, '\n')));
-    }
-    text_pool_fini(&pool);
-}
-
 bool real_server_has_failed(struct hosted *hosted)
 {
     if (hosted->server_or_null == NULL || !server_has_failed(&hosted->server_or_null->server)) {
@@ -42,7 +32,7 @@ bool real_server_has_failed(struct hosted *hosted)
     const struct server_pool *server = &hosted->server_or_null->server;
     if (board_fail(hosted->board, server->problem)) {
         complain("%s: %s", hosted->name, server->problem);
-        print_log(server);
+        server_print_log(server);
     }
     return true;
 }
@@ -180,6 +170,11 @@ void real_server_end_run(struct hosted *hosted)
     if (hosted->server_or_null != NULL) {
         relay_end(&hosted->server_or_null->relay);
     }
+}
+
+struct server_pool *real_server_pool(const struct hosted *hosted)
+{
+    return hosted->server_or_null == NULL ? NULL : &hosted->server_or_null->server;
 }
 
 const char *real_server_version(const struct hosted *hosted_or_null)

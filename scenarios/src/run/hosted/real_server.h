@@ -4,6 +4,7 @@
 #define SCENARIOS_SRC_RUN_HOSTED_REAL_SERVER_H
 
 #include "scenarios/src/run/hosted/driver.h"
+#include "scenarios/src/run/servers/server.h"
 
 /* Apply --server to a host's first line. */
 void real_server_choose(const struct options *options, json_t *hello);
@@ -27,6 +28,9 @@ bool real_server_has_failed(struct hosted *hosted);
 const char *real_server_excuse(const struct hosted *hosted);
 
 void real_server_end_run(struct hosted *hosted);
+
+/* NULL for a model. */
+struct server_pool *real_server_pool(const struct hosted *hosted);
 
 /* Such as "MariaDB 10.11.6"; NULL for a model. */
 const char *real_server_version(const struct hosted *hosted_or_null);

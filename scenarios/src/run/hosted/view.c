@@ -76,11 +76,12 @@ static void note_copy(const struct view *view,
                       uint64_t copy)
 {
     struct text_pool scratch = {0};
-    const char *name = text_format(&scratch,
-                                   "%s(row %" PRIu32 "%s)",
-                                   view->destination,
-                                   effect.content.record,
-                                   copy == 1 ? "" : text_format(&scratch, ", copy %" PRIu64, copy));
+    const char *row = text_format(&scratch,
+                                  "row %" PRIu32 "%s",
+                                  effect.content.record,
+                                  copy == 1 ? "" : text_format(&scratch, ", copy %" PRIu64, copy));
+    const char *name = env->world->served ? text_format(&scratch, "%s/%s", view->destination, row)
+                                          : text_format(&scratch, "%s(%s)", view->destination, row);
     effect.resource = world_resource(env->world, bytes_of_text(name));
     model_note(env, &effect);
     text_pool_fini(&scratch);
@@ -121,14 +122,24 @@ static bool note_changes(struct view *view,
     if (count > 0) {
         qsort(changes->data, count, sizeof(struct change), compare_changes);
     }
+    bool has_changed = false;
     for (uint32_t i = 1; i < count; i++) {
         struct change *change = BUFFER_AT(changes, struct change, i);
-        if (compare_rows(&change[-1].content, &change->content) == 0) {
-            change->difference += change[-1].difference;
-            change[-1].difference = 0;
+        if (compare_rows(&change[-1].content, &change->content) != 0) {
+            continue;
         }
+        if (view->shows_updates && change[-1].difference * change->difference < 0) {
+            change->content = change->difference > 0 ? change->content : change[-1].content;
+            const struct model_effect update = {.kind = WORLD_REPLACED,
+                                                .generation = 1,
+                                                .content = change->content,
+                                                .request_or_null = cause_or_null};
+            note_copy(view, env, update, 1);
+            has_changed = true;
+        }
+        change->difference += change[-1].difference;
+        change[-1].difference = 0;
     }
-    bool has_changed = false;
     for (int64_t sign = -1; sign <= 1; sign += 2) {
         for (uint32_t i = 0; i < count; i++) {
             const struct change *change = BUFFER_AT(changes, struct change, i);

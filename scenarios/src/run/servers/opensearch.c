@@ -152,16 +152,16 @@ static enum server_reading read_rows(struct server_pool *server,
     return server_has_failed(server) ? SERVER_READ_NOTHING : SERVER_READ_ALL;
 }
 
-const struct server_kind server_opensearch = {
-    .service = "opensearch",
-    .name = "OpenSearch",
-    .protocol = &protocol_opensearch,
-    .program = "opensearch",
-    .folders = "",
-    .install_hint = "`micromamba create -p DIR -c conda-forge opensearch` installs it in DIR/bin",
-    .process = {.stop_signal = SIGKILL, .refuses_root = true},
-    .start_words = start_words,
-    .log_in = log_in,
-    .reset = reset,
-    .read = read_rows,
-};
+#define NODE_SPEAKING(service_, protocol_)                                                         \
+    {                                                                                              \
+        .service = (service_), .name = "OpenSearch", .protocol = (protocol_),                      \
+        .program = "opensearch", .folders = "",                                                    \
+        .install_hint =                                                                            \
+            "`micromamba create -p DIR -c conda-forge opensearch` installs it in DIR/bin",         \
+        .process = {.stop_signal = SIGKILL, .refuses_root = true}, .start_words = start_words,     \
+        .log_in = log_in, .reset = reset, .read = read_rows,                                       \
+    }
+
+const struct server_kind server_opensearch = NODE_SPEAKING("opensearch", &protocol_opensearch);
+const struct server_kind server_elasticsearch =
+    NODE_SPEAKING("elasticsearch", &protocol_elasticsearch);

@@ -361,6 +361,9 @@ static void finish_request(struct relay *relay,
     } else if (attempt->is_cancelled && protocol->time_out != NULL) {
         response = protocol->time_out(&attempt->texts, response);
     }
+    if (protocol->translate != NULL && response.size > 0) {
+        response = protocol->translate(&attempt->texts, attempt->request, response);
+    }
     if (!attempt->loses_response && !dialogue->exchange.is_unacknowledged) {
         buffer_append(&session->output, response);
     }
@@ -742,6 +745,8 @@ list_rejected(struct relay *relay, const struct world *world, struct server_cont
     const struct outputs *outputs = world->outputs_or_null;
     const struct source_log *log = outputs == NULL ? NULL : outputs->log;
     if (log == NULL || !log->has_rejected) {
+        contents->rejected_keys = relay->rejected_keys.items;
+        contents->rejected_count = relay->rejected_keys.count;
         return;
     }
     struct bytes *keys = text_memory(&relay->scratch, log->record_count, sizeof(*keys));
@@ -785,7 +790,8 @@ void relay_begin(struct relay *relay, struct world *world)
     for (uint32_t i = 0; i < count; i++) {
         relay->views[i] = (struct view){.destination = relay->destinations[i],
                                         .is_changelog = relay->is_changelog,
-                                        .hides_other_fields = true};
+                                        .hides_other_fields = !world->served,
+                                        .shows_updates = world->served};
     }
     const struct bytes schema = state->target.env.options[OPTION_DDL].text;
     struct server_contents contents = {.schema = schema,
@@ -838,6 +844,12 @@ bool relay_has_lock_waits(const struct relay *relay)
         has |= session_at(relay, i)->wait != 0;
     }
     return has;
+}
+
+bool relay_model_has_lock_waits(const void *state)
+{
+    const struct relay *relay = ((const struct state *)state)->relay_or_null;
+    return relay != NULL && relay_has_lock_waits(relay);
 }
 
 /* --- the model --------------------------------------------------------------------------------- */

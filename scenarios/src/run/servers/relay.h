@@ -11,6 +11,7 @@ struct relay {
     struct server_pool *server;
     const char *const *destinations; /* NULL last */
     const char *key_column;
+    struct port_texts rejected_keys; /* in a served run, which has no source log */
     bool is_changelog;
     /* private */
     struct target *target;

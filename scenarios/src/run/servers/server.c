@@ -35,8 +35,11 @@ struct server_slots {
 
 const struct server_kind *server_kind_of(const char *service)
 {
-    static const struct server_kind *const kinds[] = {
-        &server_mariadb, &server_mongodb, &server_opensearch, &server_postgres};
+    static const struct server_kind *const kinds[] = {&server_elasticsearch,
+                                                      &server_mariadb,
+                                                      &server_mongodb,
+                                                      &server_opensearch,
+                                                      &server_postgres};
     for (size_t i = 0; i < ARRAY_COUNT(kinds); i++) {
         if (strcmp(kinds[i]->service, service) == 0) {
             return kinds[i];
@@ -407,4 +410,14 @@ void server_crash(struct server_pool *server)
         server->slots->items[server->slot].is_ready = false;
         start(server);
     }
+}
+
+void server_print_log(const struct server_pool *server)
+{
+    struct text_pool pool = {0};
+    struct bytes rest = server->is_users_problem ? ((struct bytes){0}) : server_log(server, &pool);
+    while (rest.size > 0) {
+        (void)fprintf(stderr, "  | %s\n", words_printable(&pool, words_split(&rest, '\n')));
+    }
+    text_pool_fini(&pool);
 }

@@ -85,6 +85,7 @@ struct server_kind {
                            struct bytes request);
 };
 
+extern const struct server_kind server_elasticsearch;
 extern const struct server_kind server_mariadb;
 extern const struct server_kind server_mongodb;
 extern const struct server_kind server_opensearch;
@@ -149,6 +150,9 @@ void server_refuse(struct server_pool *server, const char *what, struct bytes na
 
 /* The last lines of the leased server's output. */
 struct bytes server_log(const struct server_pool *server, struct text_pool *pool);
+
+/* Print them on standard error, unless the problem is the user's. */
+void server_print_log(const struct server_pool *server);
 
 /* Make a request on server.admin. Empty after a failure. The response lasts until the next one. */
 struct bytes server_ask(struct server_pool *server, struct bytes request);

@@ -113,7 +113,8 @@ bool diagnose_older_kept(struct inquiry *inquiry)
     const uint32_t write = inquiry_last_write(inquiry, run->world->journal->count);
     const bool is_sent_apart = write != NO_POSITION && write != request &&
                                key_history_named(run, diagnosis->record, write) == 1;
-    if (request == NO_POSITION || last->record == 0 || request < diagnosis->handed || is_sent_apart ||
+    if (request == NO_POSITION || last->record == 0 || request < diagnosis->handed ||
+        is_sent_apart ||
         trace_entry(run, request)->attempt != trace_entry(run, diagnosis->handed)->attempt) {
         return false;
     }

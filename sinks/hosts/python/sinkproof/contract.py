@@ -17,6 +17,7 @@ Service = Literal[
     "postgres_server",
     "mongodb",
     "opensearch",
+    "elasticsearch",
     "custom",
 ]
 Guarantee = Literal["at-least-once", "effectively-once", "exactly-once"]

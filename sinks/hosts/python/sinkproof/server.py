@@ -71,7 +71,7 @@ class Server:
 
     def control(self, action: str, body: object) -> Any:
         """Post to a control route, such as `checkpoint` or `advance`, and return the response."""
-        with closing(http.client.HTTPConnection(self.endpoint)) as connection:
+        with closing(http.client.HTTPConnection(self.environment["SINKPROOF_CONTROL"])) as connection:
             connection.request("POST", f"/sinkproof/{action}", json.dumps(body).encode())
             response = connection.getresponse()
             answer = json.load(response)

@@ -12,17 +12,21 @@
 
 extern char **environ; /* NOLINT(cppcoreguidelines-avoid-non-const-global-variables): POSIX */
 
-struct lines child_variables(struct text_pool *pool, const char *endpoint, bool names_emulators)
+struct lines child_variables(struct text_pool *pool,
+                             const char *endpoint,
+                             const char *control,
+                             bool names_emulators)
 {
     struct lines variables = {0};
     lines_add(&variables, pool, text_format(pool, "SINKPROOF_ENDPOINT=%s", endpoint));
+    lines_add(&variables, pool, text_format(pool, "SINKPROOF_CONTROL=%s", control));
     for (uint32_t i = 0; names_emulators && i < SERVED_COUNT; i++) {
         const struct served_service *service = served_services[i];
         for (struct bytes names = bytes_of_text(service->host_variable); names.size > 0;) {
             const char *name = text_copy(pool, words_split(&names, ' '));
             lines_add(&variables,
                       pool,
-                      text_format(pool, "%s=%s%s", name, service->host_prefix, endpoint));
+                      text_format(pool, "%s=%s%s", name, service->host_prefix, control));
         }
     }
     return variables;

@@ -19,7 +19,10 @@ struct child {
 };
 
 /* NAME=VALUE for each variable that points a client at the server. */
-struct lines child_variables(struct text_pool *pool, const char *endpoint, bool names_emulators);
+struct lines child_variables(struct text_pool *pool,
+                             const char *endpoint,
+                             const char *control,
+                             bool names_emulators);
 
 /* 0 or an errno. `clock` is a descriptor that the command inherits as CHILD_CLOCK, or -1. */
 #define CHILD_CLOCK 200

@@ -29,6 +29,7 @@
 
 enum {
     POLL_LISTENER = 0,
+    POLL_RELAY,
     POLL_SIGNALS,
     POLL_HTTP,
     POLL_TUNNELS,
@@ -57,11 +58,13 @@ struct server {
     struct tls *tls_or_null;
     char *tls_folder_or_null;
     int listener;
+    int relay_listener; /* -1 without a real server */
     int signals;
     sigset_t blocked_before;
     bool is_signalled;
     struct run run;
     const char *endpoint;
+    const char *control; /* the same, without a real server */
     struct text_pool texts;
     uint8_t *chunk;
     size_t connection_count;
@@ -84,7 +87,8 @@ static enum status fail(const char *action, const char *object, int error)
     return STATUS_USAGE;
 }
 
-static enum status start_listening(struct server *server)
+static enum status
+listen_on(struct server *server, uint16_t wanted_port, int *socket_made, const char **endpoint)
 {
     const char *host =
         strcmp(server->options->address, "localhost") == 0 ? "127.0.0.1" : server->options->address;
@@ -92,7 +96,7 @@ static enum status start_listening(struct server *server)
                                    .ai_socktype = SOCK_STREAM};
     struct addrinfo *address = NULL;
     char port[sizeof("65535")];
-    (void)snprintf(port, sizeof(port), "%u", server->options->port);
+    (void)snprintf(port, sizeof(port), "%u", wanted_port);
     if (getaddrinfo(host, port, &hints, &address) != 0) {
         (void)fprintf(
             stderr, "sinkproof serve: --host \"%s\": allowed: an IPv4 or IPv6 address\n", host);
@@ -109,13 +113,28 @@ static enum status start_listening(struct server *server)
             address->ai_addr, address->ai_addrlen, NULL, 0, port, sizeof(port), NI_NUMERICSERV) ==
             0;
     const int error = errno;
-    server->listener = listener;
+    *socket_made = listener;
     server->edge.is_loopback =
         strncmp(host, "127.", strlen("127.")) == 0 || strcmp(host, "::1") == 0;
-    server->endpoint = text_format(
+    *endpoint = text_format(
         &server->texts, address->ai_family == AF_INET6 ? "[%s]:%s" : "%s:%s", host, port);
     freeaddrinfo(address);
-    return listens ? STATUS_OK : fail("listen on", server->endpoint, error);
+    return listens ? STATUS_OK : fail("listen on", *endpoint, error);
+}
+
+/* Some servers speak first, so their connections cannot be told from others by their first bytes. */
+static enum status start_listening(struct server *server)
+{
+    const struct server_options *options = server->options;
+    const enum status status =
+        listen_on(server,
+                  options->port,
+                  options->has_real_server ? &server->relay_listener : &server->listener,
+                  &server->endpoint);
+    server->control = server->endpoint;
+    return status == STATUS_OK && options->has_real_server
+               ? listen_on(server, 0, &server->listener, &server->control)
+               : status;
 }
 
 static void take_input(void *context, const struct input *input)
@@ -157,7 +176,8 @@ static enum status start_history(struct server *server)
 static enum status start_client(struct server *server)
 {
     struct text_pool *texts = &server->run.texts;
-    struct lines variables = child_variables(texts, server->endpoint, server->tls_or_null == NULL);
+    struct lines variables =
+        child_variables(texts, server->endpoint, server->control, server->tls_or_null == NULL);
     if (server->options->command_or_null == NULL) {
         (void)printf("export %s\n", lines_join(variables, texts, "\nexport "));
         (void)printf("# Listening on %s. Stop with Ctrl-C or POST /sinkproof/finish.\n",
@@ -211,11 +231,12 @@ static struct connection *free_connection(struct server *server)
     return oldest;
 }
 
-static void accept_connection(struct server *server)
+static void accept_connection(struct server *server, int listener)
 {
-    const int socket = accept(server->listener, NULL, NULL);
+    const int socket = accept(listener, NULL, NULL);
     if (socket >= 0) {
-        connection_open(free_connection(server), &server->edge, socket);
+        connection_open(
+            free_connection(server), &server->edge, socket, listener == server->relay_listener);
     } else if (errno != EAGAIN && errno != ECONNABORTED) {
         server->run.accepts_from = server->edge.now + POLL_MAX;
     }
@@ -256,8 +277,9 @@ static bool wait_for_events(struct server *server, nanos delay)
     delay = backend_delay < delay ? backend_delay : delay;
     delay = rest_delay < delay ? rest_delay : delay;
     struct pollfd *polled = server->polled;
-    polled[POLL_LISTENER] = (struct pollfd){
-        server->edge.now < server->run.accepts_from ? -1 : server->listener, POLLIN, 0};
+    const bool accepts = server->edge.now >= server->run.accepts_from;
+    polled[POLL_LISTENER] = (struct pollfd){accepts ? server->listener : -1, POLLIN, 0};
+    polled[POLL_RELAY] = (struct pollfd){accepts ? server->relay_listener : -1, POLLIN, 0};
     polled[POLL_SIGNALS] = (struct pollfd){server->signals, POLLIN, 0};
     polled[POLL_HTTP] = (struct pollfd){http_descriptor(server->http), POLLIN, 0};
     polled[POLL_TUNNELS] = (struct pollfd){tunnels_descriptor(&server->edge), POLLIN, 0};
@@ -306,8 +328,10 @@ static bool turn(struct server *server, nanos delay)
     }
     write_connections(server);
     tunnels_run(edge);
-    if (server->polled[POLL_LISTENER].revents != 0) {
-        accept_connection(server);
+    for (size_t i = POLL_LISTENER; i <= POLL_RELAY; i++) {
+        if (server->polled[i].revents != 0) {
+            accept_connection(server, server->polled[i].fd);
+        }
     }
     if (server->polled[POLL_SIGNALS].revents != 0) {
         read_signals(server);
@@ -320,8 +344,9 @@ static bool turn(struct server *server, nanos delay)
 static void watch_for_outsiders(struct server *server)
 {
     struct run *run = &server->run;
-    struct pollfd listener = {server->listener, POLLIN, 0};
-    if (poll(&listener, 1, 0) > 0) {
+    struct pollfd listeners[] = {{server->listener, POLLIN, 0},
+                                 {server->relay_listener, POLLIN, 0}};
+    if (poll(listeners, ARRAY_COUNT(listeners), 0) > 0) {
         run->outsider_turns += child_has_children(&run->child) ? 20u : !run->clock.has_spoken;
     }
     if (run->outsider_turns >= OUTSIDER_TURNS_MAX) {
@@ -382,7 +407,7 @@ static bool goes_on(struct server *server)
 {
     const struct backend *backend = server->backend;
     const struct run *run = &server->run;
-    if (backend->is_over_limit || !flush_history(server)) {
+    if (backend->is_over_limit || relayed_has_failed(backend) || !flush_history(server)) {
         return false;
     }
     if (run->child.group == 0) {
@@ -461,6 +486,8 @@ enum status server_run(struct server *server, struct backend *backend, bool *int
     server->run = (struct run){.clock.socket = -1, .started = monotonic_now()};
     server->edge.now = 0;
     server->edge.call_count = 0;
+    server->edge.protocol_or_null =
+        backend->relay.server == NULL ? NULL : backend->relay.server->kind->protocol;
     enum status status = start_history(server);
     if (status == STATUS_OK) {
         status = run_client(server);
@@ -532,6 +559,7 @@ struct server *server_open(const struct server_options *options)
                                  .stall_timeout = options->stall_timeout};
     server->chunk = memory_resize(NULL, CONNECTION_CHUNK_SIZE);
     server->listener = -1;
+    server->relay_listener = -1;
     if (watch_signals(server) != STATUS_OK || start_listening(server) != STATUS_OK ||
         (options->has_tls && start_tls(server) != STATUS_OK)) {
         server_close(server);
@@ -551,6 +579,7 @@ void server_close(struct server *server_or_null)
         offline_remove_folder(server->tls_folder_or_null);
     }
     (void)close(server->listener);
+    (void)close(server->relay_listener);
     (void)close(server->signals);
     (void)sigprocmask(SIG_SETMASK, &server->blocked_before, NULL);
     text_pool_fini(&server->texts);

@@ -142,7 +142,7 @@ static void accept_connection(struct endpoint *endpoint)
         endpoint->chunk = memory_resize(NULL, CONNECTION_CHUNK_SIZE);
     }
     struct connection *connection = BUFFER_ADD(&endpoint->connections, struct connection);
-    connection_open(connection, &endpoint->edge, socket);
+    connection_open(connection, &endpoint->edge, socket, endpoint->edge.protocol_or_null != NULL);
     connection->client_port = ntohs(client.sin_port);
 }
 

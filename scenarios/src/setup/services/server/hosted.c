@@ -126,6 +126,9 @@ static const char *mysql_schema(struct text_pool *pool,
     }
 
 #define UNTESTED_WITHOUT_KILLS UNTESTED_ON_ANY "a server that is killed or restarted\n"
+#define UNTESTED_ON_SEARCH                                                                         \
+    UNTESTED_WITHOUT_KILLS "several nodes, and the wait for a refresh\n"                           \
+                           "errors of single items in a bulk request with filter_path\n"
 
 static const struct hosted_server servers[] = {
     {SQL_SERVICE(mysql_schema, ddl_sample_row_of_mysql),
@@ -141,10 +144,10 @@ static const struct hosted_server servers[] = {
      "mongodb",
      UNTESTED_WITHOUT_KILLS "replica sets, and so transactions and retryable writes\n",
      NULL},
+    {OTHER_SERVICE("INDEX", true), "opensearch", UNTESTED_ON_SEARCH, NULL},
     {OTHER_SERVICE("INDEX", true),
-     "opensearch",
-     UNTESTED_WITHOUT_KILLS "several nodes, and the wait for a refresh\nerrors of single items in "
-                            "a bulk request with filter_path\n",
+     "elasticsearch",
+     UNTESTED_ON_SEARCH "Elasticsearch itself, where it differs from OpenSearch\n",
      NULL},
     {OTHER_SERVICE("[PATH]", false),
      "custom",

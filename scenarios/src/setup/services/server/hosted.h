@@ -4,7 +4,8 @@
 
 #include "scenarios/src/setup/hosted/type.h"
 
-#define HOSTED_SERVER_NAMES "mysql, postgres_server, mongodb, opensearch, custom"
+#define HOSTED_SERVER_KINDS "mysql, postgres_server, mongodb, opensearch, elasticsearch"
+#define HOSTED_SERVER_NAMES HOSTED_SERVER_KINDS ", custom"
 
 /* Give a type, whose terms are read, the service that a host's first line names, if it is a server. */
 void hosted_server_read(struct text_pool *pool, json_t *hello, struct hosted_type *type);

@@ -9,4 +9,6 @@
 
 extern const struct model_type relay_model;
 
+bool relay_model_has_lock_waits(const void *state);
+
 #endif

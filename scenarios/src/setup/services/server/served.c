@@ -15,10 +15,11 @@ const struct served_service served_server = {
     .apis = apis,
     .host_variable = "",
     .host_prefix = "",
-    .default_options = "{}",
+    .default_options = "{\"ddl\": \"" RELAY_NO_TABLES "\", \"kills\": true}",
     .write_methods = "RoundTrip",
     .destination_segments = 1,
     .record_key = service_json_key,
     .record_field = record_field,
     .updates = UPDATES_ROWS,
+    .has_lock_waits = relay_model_has_lock_waits,
 };

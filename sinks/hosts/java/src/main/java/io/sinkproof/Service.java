@@ -29,5 +29,7 @@ public enum Service {
   /** An OpenSearch node that sinkproof starts: {@code INDEX} */
   OPENSEARCH,
   /** What the class describes as a {@link DestinationServer} or {@link HttpHandler}: any name */
-  CUSTOM
+  CUSTOM,
+  /** An OpenSearch node that responds like Elasticsearch: {@code INDEX} */
+  ELASTICSEARCH
 }

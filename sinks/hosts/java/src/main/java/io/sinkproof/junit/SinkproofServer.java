@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -28,12 +29,14 @@ import org.junit.jupiter.api.function.Executable;
  */
 public final class SinkproofServer
     implements BeforeAllCallback, BeforeEachCallback, AfterAllCallback {
+  private static final String CONTROL = "export SINKPROOF_CONTROL=";
   private static final Pattern LISTENING = Pattern.compile("# Listening on (\\S+:\\d+)\\b.*");
 
   private final List<String> arguments = new ArrayList<>(List.of("serve"));
   private final List<Map<String, Object>> destinations = new ArrayList<>();
   private Process process;
   private String endpoint;
+  private String control;
   private int openClasses;
 
   /** Takes the flags of {@code serve}, such as {@code "--guarantee", "at-least-once"}. */
@@ -103,6 +106,7 @@ public final class SinkproofServer
     BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
     StringBuilder log = new StringBuilder();
     for (String line = output.readLine(); line != null; line = output.readLine()) {
+      control = line.startsWith(CONTROL) ? line.substring(CONTROL.length()) : control;
       Matcher listening = LISTENING.matcher(line);
       if (listening.matches()) {
         endpoint = listening.group(1);
@@ -150,7 +154,8 @@ public final class SinkproofServer
 
   private Map<String, Object> post(String route, byte[] body) {
     try {
-      URI uri = URI.create("http://" + endpoint() + "/sinkproof/" + route);
+      String address = Objects.requireNonNullElse(control, endpoint());
+      URI uri = URI.create("http://" + address + "/sinkproof/" + route);
       HttpURLConnection http = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
       http.setDoOutput(true);
       http.setRequestProperty("Content-Type", "application/json");

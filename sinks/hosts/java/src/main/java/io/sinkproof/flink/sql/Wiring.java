@@ -7,10 +7,12 @@ import io.sinkproof.Setup;
 import io.sinkproof.jvm.Refusal;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,6 +28,18 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
   private static final String NAMES =
       "topic|table|table-name|project|dataset|instance|database|location|queue|index|collection"
           + "|sink\\.transactional-id-prefix|properties\\.(group|client)\\.id|.*\\.subject";
+
+  /** The services that keep one row for each key. */
+  private static final Set<Service> KEYED =
+      EnumSet.of(
+          Service.BIGQUERY,
+          Service.BIGTABLE,
+          Service.SPANNER,
+          Service.POSTGRES,
+          Service.MYSQL,
+          Service.MONGODB,
+          Service.OPENSEARCH,
+          Service.ELASTICSEARCH);
 
   private static final Pattern OPTION = Pattern.compile("\\{([^}]+)}");
 
@@ -78,7 +92,8 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
     while (match.find()) {
       String key = match.group(1);
       String value = options.get(key);
-      if (value == null || value.contains(";")) {
+      // A list of topics, or an index that is named after a field, as in users-{day}.
+      if (value == null || value.contains(";") || withStandIns(value).contains("{")) {
         throw target.placeOf(key).refusal("the option '" + key + "' must name one destination");
       }
       match.appendReplacement(destination, Matcher.quoteReplacement(withStandIns(value)));
@@ -97,9 +112,7 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
     }
     return rule.flag("compacted")
         || lake() != null && lake().whyNoUpserts(options).isEmpty()
-        || service() == Service.MYSQL
-        || List.of(Service.BIGQUERY, Service.BIGTABLE, Service.SPANNER, Service.POSTGRES)
-            .contains(service());
+        || KEYED.contains(service());
   }
 
   /** Returns the name that the service has for a table or column of the file. */
