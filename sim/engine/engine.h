@@ -216,6 +216,7 @@ struct task {
     bool ended; /* its writer has closed behind the end of input, while the job goes on (FW8) */
     uint32_t notice; /* highest notice the writer still has to get */
     uint32_t noticed;
+    uint32_t half_noticed; /* in a slot: a notice that only its first task got */
     uint32_t aborted; /* highest aborted checkpoint that the writer still has to hear of; 0 none */
     uint32_t last_barrier;
     uint32_t barrier_before_end;

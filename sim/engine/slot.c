@@ -40,13 +40,33 @@ bool task_awaits_final_notice(const struct task *task)
 {
     const struct job *job = task->job;
     return job_has_slots(job) && (job->config->checkpointing || job_is_batch(job)) &&
-           !follows_every_end(job, task->noticed);
+           (!follows_every_end(job, task->noticed) || task->half_noticed == task->noticed);
 }
 
 bool slot_notice_is_final(const struct sink_env *env)
 {
     const struct task *task = half_of(env)->task_or_null;
     return task->noticed == task->job->stopping || follows_every_end(task->job, task->noticed);
+}
+
+bool slot_may_finish_apart(const struct sink_env *env)
+{
+    const struct half *half = half_of(env);
+    const struct job *job = half->job;
+    return !half_is_orphan(half) && !job_is_batch(job) && job->stopping == 0 &&
+           job->config->next_sink_or_null == NULL;
+}
+
+void slot_lose_notice(const struct sink_env *env)
+{
+    const struct half *half = half_of(env);
+    struct task *task = half->task_or_null;
+    task->half_noticed = task->noticed;
+    job_note(half->job,
+             (struct journal_entry){.kind = HOST_NOTICE_LOST,
+                                    .lane = lane_make(LANE_COMMITTER, half->subtask),
+                                    .attempt = half->attempt,
+                                    .checkpoint = task->noticed});
 }
 
 static nanos earlier(nanos time, const struct source_record *record)

@@ -24,6 +24,12 @@ uint32_t slot_restored(const struct sink_env *env);
 /* Whether the job may end or stop after the notification that its writer has just been given. */
 bool slot_notice_is_final(const struct sink_env *env);
 
+/* Whether, after such a notification, a later checkpoint could have one of its tasks as finished. */
+bool slot_may_finish_apart(const struct sink_env *env);
+
+/* That notification reaches only its first task, so the others need another checkpoint. */
+void slot_lose_notice(const struct sink_env *env);
+
 /* The earliest event time of the records that it may still get; TIME_NEVER if there are none. */
 nanos slot_earliest_input(const struct sink_env *env);
 

@@ -66,7 +66,7 @@ java-exactly-once: $(EXAMPLES_BUILT) ## an exactly-once sink in Java holds throu
 	@$(call sampled,100 seeds)
 	$(CHECK_EXAMPLE) example.BigQueryExactlyOnce --seeds 1-100 --jobs 1
 
-java-conformance-quick: shim build/java/tests.ok $(firstword $(JAVA_TEST_PATHS)) ## the host makes the calls of a MiniCluster, for six schedules
+java-conformance-quick: build/sinkproof shim build/java/tests.ok $(firstword $(JAVA_TEST_PATHS)) ## the host makes the calls of a MiniCluster, for six schedules
 	@$(call sampled,six schedules on one version of Flink)
 	tools/interop/offline tools/java-conformance 6 $(firstword $(JAVA_TEST_PATHS))
 

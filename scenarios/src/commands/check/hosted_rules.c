@@ -122,6 +122,14 @@ static const struct wiring_rule first_rules[] = {
     {0},
 };
 
+/* SinkMaterializer counts the copies of a row, so one that it gets twice outlives its delete. */
+static const struct wiring_rule materializer_rule = {
+    .scope = "materializer-barriers",
+    .condition = "checkpoints run in EXACTLY_ONCE mode if the planner adds a SinkMaterializer",
+    .when = "option.upsert_key=other guarantee=at-least-once",
+    .set = "engine.barriers=exactly_once*7|unaligned",
+    .without = "engine.barriers=at_least_once"};
+
 static const struct wiring_rule last_rules[] = {
     /* A zombie harms most if input is left after a checkpoint, and comes in another order than its
      * replacement sees. */
@@ -248,6 +256,9 @@ void hosted_add_rules(struct generator *generator)
         if (!is_second &&
             (undrawn == NULL || !words_contain(undrawn, bytes_of_text(option->key)))) {
             add_option(&generator->rules, option);
+        }
+        if (type->sql_or_null != NULL && strcmp(option->key, "upsert_key") == 0) {
+            ruleset_add(&generator->rules, &materializer_rule);
         }
     }
     ruleset_add_table(&generator->rules, type->service->rules);

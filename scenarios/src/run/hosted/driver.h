@@ -62,6 +62,8 @@ struct hosted_operator {
         /* Of a slot. */
         uint32_t committer_calls; /* in progress */
         bool acts_as_committer;
+        bool may_finish_apart; /* its first task could finish before the others */
+        bool has_finished_task;
         struct buffer committer_requests; /* uint64_t: the requests and streams of those calls */
     } run;
 };

@@ -90,6 +90,34 @@ static void send_barrier(struct hosted_operator *op, uint64_t checkpoint)
     operator_command(op, CALL_BARRIER, arguments, NULL);
 }
 
+static const struct choice_outcome *pick(const struct hosted_operator *op, enum hosted_site site)
+{
+    const lane task = lane_make(LANE_TASK, op->run.env_or_null->subtask);
+    struct fault *fault = op->hosted->run.world->fault;
+    return &hosted_sites[site].outcomes[fault_pick(fault, &hosted_sites[site], task, CHOICE_ALL)];
+}
+
+/* The value of `finish` in a final notification. Few runs get a checkpoint with a finished task, and
+ * only a restore shows whether the sink needs that task, so half of them fail there. */
+static const char *choose_finish(struct hosted_operator *op)
+{
+    const struct sink_env *env = op->run.env_or_null;
+    if (op->run.has_finished_task && slot_may_lose_event(env) &&
+        (op->hosted->run.world->fault->menu->kinds >> FAULT_CRASH & 1) != 0) {
+        return pick(op, HOSTED_SITE_FINISHED)->name;
+    }
+    if (!op->run.may_finish_apart || !slot_may_finish_apart(env)) {
+        return "together";
+    }
+    const struct choice_outcome *outcome = pick(op, HOSTED_SITE_FINISH);
+    op->run.has_finished_task = outcome->kind != FAULT_NONE;
+    op->run.may_finish_apart = !op->run.has_finished_task;
+    if (outcome->kind == FAULT_NOTICE_LOST) {
+        slot_lose_notice(env);
+    }
+    return outcome->name;
+}
+
 static bool
 tell(struct hosted_operator *op, const struct sink_event *event, struct sink_effects *effects)
 {
@@ -106,12 +134,13 @@ tell(struct hosted_operator *op, const struct sink_event *event, struct sink_eff
         const bool is_final = is_complete && slot_notice_is_final(op->run.env_or_null);
         /* Not through the queue, where it could wait behind requests. */
         effects->items[effects->count++] = (struct sink_effect){.kind = SINK_EFFECT_BUSY};
+        json_t *arguments = json_pack(
+            "{s:I,s:b}", "checkpoint", (json_int_t)event->u.checkpoint, "final", is_final);
+        if (is_final) {
+            (void)json_object_set_new(arguments, "finish", json_string(choose_finish(op)));
+        }
         operator_command(
-            op,
-            is_complete ? CALL_NOTIFY_COMPLETE : CALL_NOTIFY_ABORTED,
-            json_pack(
-                "{s:I,s:b}", "checkpoint", (json_int_t)event->u.checkpoint, "final", is_final),
-            NULL);
+            op, is_complete ? CALL_NOTIFY_COMPLETE : CALL_NOTIFY_ABORTED, arguments, NULL);
     } else {
         return false;
     }
@@ -211,6 +240,12 @@ static bool hear(struct hosted_operator *op, json_t *reply)
         proceed(op, job_manager_open_endpoint(op->hosted));
     } else if (words_equal(kind, "isolated")) {
         slot_allow_regions(env);
+    } else if (words_equal(kind, "finishes_apart")) {
+        op->run.may_finish_apart = true;
+    } else if (words_equal(kind, "task_fails")) {
+        if (slot_may_lose_event(env)) {
+            slot_lose_event(env);
+        }
     } else {
         hosted_fail(op->hosted, "the host sent a reply that the protocol does not have");
     }

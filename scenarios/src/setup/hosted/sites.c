@@ -62,6 +62,31 @@ static const char *const instance_words[] = {
     "the job has a second instance of the sink, which gets no records",
 };
 
+static const struct choice_outcome finish_outcomes[] = {
+    {"together", 4, FAULT_NONE, NULL},
+    {"first_task_first", 1, FAULT_ORDER, NULL},
+    {"first_task_only", 2, FAULT_NOTICE_LOST, "C9"},
+};
+
+static const char *const finish_words[] = {
+    "the tasks of a slot finish together",
+    "the first task finishes before the others hear of the final checkpoint",
+    "only the first task hears of the final checkpoint, so the next one has it as finished",
+};
+
+static const struct choice_outcome finished_outcomes[] = {
+    {"together", 1, FAULT_NONE, NULL},
+    {"task_fails",
+     1,
+     FAULT_ORDER,
+     "FW12"}, /* not a crash by its kind, since those are aimed elsewhere */
+};
+
+static const char *const finished_words[] = {
+    "the other tasks hear of a checkpoint that has the first one as finished",
+    "a task fails after a checkpoint that has the first one as finished",
+};
+
 const struct choice_site hosted_sites[HOSTED_SITE_COUNT] = {
     [HOSTED_SITE_PROCESS] = {0x0500,
                              ARRAY_COUNT(process_outcomes),
@@ -88,7 +113,22 @@ const struct choice_site hosted_sites[HOSTED_SITE_COUNT] = {
                                "host.instances",
                                instance_outcomes,
                                "how many instances of a Java sink the job has"},
+    [HOSTED_SITE_FINISH] = {0x0513,
+                            ARRAY_COUNT(finish_outcomes),
+                            "host.finish",
+                            finish_outcomes,
+                            "in which order Flink's tasks finish after the end of input"},
+    [HOSTED_SITE_FINISHED] = {0x0514,
+                              ARRAY_COUNT(finished_outcomes),
+                              "host.finished",
+                              finished_outcomes,
+                              "whether a checkpoint with a finished task is restored"},
 };
 
-const char *const *const hosted_site_words[HOSTED_SITE_COUNT] = {
-    process_words, thread_words, channel_words, event_words, instance_words};
+const char *const *const hosted_site_words[HOSTED_SITE_COUNT] = {process_words,
+                                                                 thread_words,
+                                                                 channel_words,
+                                                                 event_words,
+                                                                 instance_words,
+                                                                 finish_words,
+                                                                 finished_words};

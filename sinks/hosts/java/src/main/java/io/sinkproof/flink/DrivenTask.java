@@ -33,7 +33,7 @@ import org.apache.flink.util.function.ThrowingConsumer;
 /** Flink's own task, with its chain, mailbox, timers and snapshots. Its input is a {@link Gate}. */
 final class DrivenTask extends StreamTask<Object, OneInputStreamOperator<Object, Object>> {
   /** The first byte of a watermark in the format of StreamElementSerializer. */
-  private static final byte WATERMARK_TAG = 2;
+  static final byte WATERMARK_TAG = 2;
 
   private static final String SINK_OPERATORS = "org.apache.flink.streaming.runtime.operators.sink";
   private static final int NAME_MAX = 100;

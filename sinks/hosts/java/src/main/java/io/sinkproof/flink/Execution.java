@@ -51,6 +51,7 @@ final class Execution {
   private volatile boolean canceled;
   private volatile boolean isClosing;
   private volatile Throwable failure;
+  private volatile boolean hasFinished;
 
   /** Takes null for a task that starts without state. */
   Execution(Slot slot, Plan plan, JobVertex vertex, int index, Snapshot restored)
@@ -67,6 +68,7 @@ final class Execution {
     committables = new Committables(slot.job, reporter);
     caller = new Caller(reporter, committables, !slot.job.isSink());
     JobManagerTaskRestore state = null;
+    hasFinished = restored != null && !hasChannels && restored.isFinished(vertex);
     if (restored != null) {
       state = restored.share(vertex, index, slot.reversesState);
       committables.expect(
@@ -82,7 +84,10 @@ final class Execution {
   }
 
   void start() {
-    if (reporter.isConnected()) {
+    if (hasFinished) {
+      new FinishedTask(slot, this).endOutputs();
+      List.of(running, ended).forEach(step -> step.complete(null));
+    } else if (reporter.isConnected()) {
       slot.deployment.coordinators().register(this);
       thread.start();
     }
@@ -99,7 +104,24 @@ final class Execution {
   }
 
   boolean takesRecords() {
-    return !hasChannels && !hasEndOfData;
+    return !hasChannels && !hasEndOfData && !hasFinished;
+  }
+
+  /** Returns whether it has finished before the other tasks, or was restored as finished. */
+  boolean hasFinished() {
+    return hasFinished;
+  }
+
+  /** Lets it finish while the other tasks go on. It must have heard of the final checkpoint. */
+  CompletableFuture<Void> finishAlone() {
+    finish();
+    return slot.deployment
+        .finished(vertex, index)
+        .thenRun(
+            () -> {
+              hasFinished = true;
+              gate.close();
+            });
   }
 
   /** Passes on the watermark of a command, if it has one. */
@@ -132,8 +154,10 @@ final class Execution {
 
   /** Lets the task close its operators after the end of its data. */
   void finish() {
-    isClosing = true;
-    gate.give(Gate.Event.END_OF_PARTITION);
+    if (!isClosing && !hasFinished) {
+      isClosing = true;
+      gate.give(Gate.Event.END_OF_PARTITION);
+    }
   }
 
   /** Returns the task, once it is created. */
@@ -145,7 +169,7 @@ final class Execution {
   void cancel() {
     boolean isFirst = !canceled;
     canceled = true;
-    if (task == null) {
+    if (task == null || hasFinished) {
       return;
     }
     try {

@@ -147,6 +147,14 @@ final class Gate {
     return isWaiting && channels.stream().noneMatch(channel -> channel.isDelayed);
   }
 
+  /** Its task has finished, and takes nothing more. */
+  void close() {
+    synchronized (deployment) {
+      isWaiting = true;
+    }
+    deployment.noteIdle();
+  }
+
   /** Notes a channel's watermark, and returns the least of all channels. */
   long advance(Channel channel, long watermark) {
     channel.watermark = Math.max(channel.watermark, watermark);

@@ -149,7 +149,9 @@ final class Slot {
       int end = deployment.runs(plan, vertex) ? vertex.getParallelism() : 0;
       // Flink restores nothing to a vertex without state. A chained source always has some.
       boolean hasSource = open.flag("chained") && plan.inputs(vertex).isEmpty();
-      boolean restores = snapshot != null && (hasSource || snapshot.hasState(vertex));
+      boolean restores =
+          snapshot != null
+              && (hasSource || snapshot.hasState(vertex) || snapshot.isFinished(vertex));
       for (int index = index(); index < end; index += slots) {
         executions.add(new Execution(this, plan, vertex, index, restores ? snapshot : null));
       }
@@ -160,7 +162,7 @@ final class Slot {
     mode =
         deployment.isBatch
             ? new BatchMode(this, plan, executions)
-            : new StreamingMode(this, executions, open.flag("checkpoints"));
+            : new StreamingMode(this, plan, executions, open.flag("checkpoints"));
     mode.open().thenRun(reporter::returned);
   }
 

@@ -4,8 +4,10 @@ import io.sinkproof.jvm.Refusal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -26,9 +28,11 @@ import org.apache.flink.runtime.state.StreamStateHandle;
 
 /** The serialized state of all operators at one checkpoint. Flink's own code redistributes it. */
 final class Snapshot {
-  /** An operator's state and committables, by subtask. */
+  /** An operator's state and committables, by subtask, and the subtasks that had finished. */
   record Part(
-      Map<Integer, OperatorSubtaskState> states, Map<Integer, List<Committables.Held>> held) {}
+      Map<Integer, OperatorSubtaskState> states,
+      Map<Integer, List<Committables.Held>> held,
+      Set<Integer> finished) {}
 
   private final long number;
   private final long id;
@@ -57,7 +61,8 @@ final class Snapshot {
   }
 
   synchronized Part part(OperatorID operator) {
-    return parts.computeIfAbsent(operator, key -> new Part(new TreeMap<>(), new TreeMap<>()));
+    return parts.computeIfAbsent(
+        operator, key -> new Part(new TreeMap<>(), new TreeMap<>(), new HashSet<>()));
   }
 
   synchronized void addCoordinator(OperatorID operator, byte[] state) {
@@ -87,6 +92,28 @@ final class Snapshot {
       holdsData |= !committables.containsKey(operator) && holdsData(state);
     }
     return holdsData;
+  }
+
+  synchronized void addFinished(JobVertex vertex, int index) {
+    vertex
+        .getOperatorIDs()
+        .forEach(ids -> part(ids.getGeneratedOperatorID()).finished().add(index));
+  }
+
+  /** Returns whether all subtasks had finished, so that Flink does not run its operators again. */
+  synchronized boolean isFinished(JobVertex vertex) {
+    return vertex.getOperatorIDs().stream()
+        .map(ids -> part(ids.getGeneratedOperatorID()))
+        .allMatch(
+            part -> !part.states().isEmpty() && part.finished().equals(part.states().keySet()));
+  }
+
+  synchronized boolean hasUnionState(JobVertex vertex) {
+    return vertex.getOperatorIDs().stream()
+        .flatMap(ids -> part(ids.getGeneratedOperatorID()).states().values().stream())
+        .flatMap(state -> state.getManagedOperatorState().stream())
+        .flatMap(handle -> handle.getStateNameToPartitionOffsets().values().stream())
+        .anyMatch(list -> list.getDistributionMode() == OperatorStateHandle.Mode.UNION);
   }
 
   synchronized boolean hasState(JobVertex vertex) {

@@ -34,20 +34,32 @@ final class StreamingMode implements Mode {
   private final Slot slot;
   private final List<Execution> executions;
   private final List<Execution> heads;
+
+  /** Those heads that could finish before the tasks behind them. */
+  private final List<Execution> separable;
+
   private final boolean takesCheckpoints;
   private final Map<Long, Pending> pending = new HashMap<>();
   private long lastCompleted;
   private volatile boolean mayFinish;
 
-  StreamingMode(Slot slot, List<Execution> executions, boolean takesCheckpoints) {
+  StreamingMode(Slot slot, Plan plan, List<Execution> executions, boolean takesCheckpoints) {
     this.slot = slot;
     this.executions = executions;
     this.takesCheckpoints = takesCheckpoints;
     heads = executions.stream().filter(it -> it == executions.get(0) || !it.hasChannels()).toList();
+    separable =
+        heads.stream()
+            .filter(it -> !it.hasChannels() && !it.hasFinished() && !plan.commits(it.vertex))
+            .filter(it -> !it.vertex.isOutputVertex() && plan.coordinators(it.vertex).isEmpty())
+            .toList();
   }
 
   @Override
   public CompletableFuture<?> open() {
+    if (!separable.isEmpty() && executions.size() > heads.size()) {
+      slot.reporter.tell(Map.of("op", "finishes_apart"));
+    }
     for (Execution execution : executions) {
       execution.onSnapshot((checkpoint, state) -> acknowledge(execution, checkpoint, state));
       execution.start();
@@ -60,7 +72,7 @@ final class StreamingMode implements Mode {
     return switch (command.op()) {
       case "barrier" -> barrier(command);
       case "end" -> end();
-      case "notify_complete" -> notifyComplete(command.number("checkpoint"), command.flag("final"));
+      case "notify_complete" -> notifyComplete(command);
       case "notify_aborted" -> notifyAborted(command.number("checkpoint"));
       default -> throw new IllegalArgumentException("a slot has no command " + command.op());
     };
@@ -92,8 +104,11 @@ final class StreamingMode implements Mode {
             });
   }
 
-  private static CompletableFuture<Void> pass(
-      Execution head, CheckpointBarrier barrier, boolean stops) {
+  private CompletableFuture<Void> pass(Execution head, CheckpointBarrier barrier, boolean stops) {
+    if (head.hasFinished()) {
+      new FinishedTask(slot, head).checkpoint(barrier);
+      return FutureUtils.completedVoidFuture();
+    }
     CompletableFuture<Void> passed = new CompletableFuture<>();
     if (stops) {
       head.endData(StopMode.NO_DRAIN);
@@ -125,10 +140,14 @@ final class StreamingMode implements Mode {
       pending.remove(checkpoint);
       slot.reporter.tell(
           Map.of(
-              "op", "acknowledged",
-              "snapshot", snapshot.number(),
-              "state", sum.hasState,
-              "committables", sum.committables));
+              "op",
+              "acknowledged",
+              "snapshot",
+              snapshot.number(),
+              "state",
+              sum.hasState,
+              "committables",
+              sum.committables));
     }
   }
 
@@ -139,23 +158,59 @@ final class StreamingMode implements Mode {
         : settled(Execution.all(executions, each -> each.ended));
   }
 
-  private CompletableFuture<?> notifyComplete(long checkpoint, boolean isFinal) {
+  private CompletableFuture<?> notifyComplete(Command command) {
+    long checkpoint = command.number("checkpoint");
     lastCompleted = checkpoint;
     CompletableFuture<?> coordinators = slot.deployment.coordinators().notify(checkpoint, true);
-    var tasks = notifyTasks(task -> task.notifyCheckpointCompleteAsync(checkpoint));
-    return isFinal
-        ? settled(CompletableFuture.allOf(coordinators, FutureUtils.waitForAll(tasks)))
-        : tasks.get(0);
+    Function<DrivenTask, Future<Void>> call =
+        task -> task.notifyCheckpointCompleteAsync(checkpoint);
+    if (!command.flag("final")) {
+      return first(notifyTasks(executions, call));
+    }
+    Object order = command.keys().getOrDefault("finish", "together");
+    if (order.equals("task_fails")) {
+      slot.reporter.tell(Map.of("op", "task_fails"));
+      return new CompletableFuture<>();
+    }
+    List<Execution> early = order.equals("together") ? List.of() : finishingAlone(checkpoint);
+    CompletableFuture<Void> finished =
+        FutureUtils.waitForAll(notifyTasks(early, call))
+            .thenCompose(done -> Execution.all(early, Execution::finishAlone));
+    if (order.equals("first_task_only")) {
+      return finished;
+    }
+    return settled(
+        finished
+            .thenCompose(done -> FutureUtils.waitForAll(notifyTasks(executions, call)))
+            .thenCompose(done -> coordinators));
+  }
+
+  /** Flink fails a checkpoint in which only some subtasks of an operator with union state are. */
+  private List<Execution> finishingAlone(long checkpoint) {
+    Snapshot last = slot.deployment.snapshots.get(checkpoint);
+    return separable.stream()
+        .filter(it -> it.vertex.getParallelism() == 1 || !last.hasUnionState(it.vertex))
+        .toList();
   }
 
   private CompletableFuture<?> notifyAborted(long checkpoint) {
     slot.deployment.coordinators().notify(checkpoint, false);
-    return notifyTasks(task -> task.notifyCheckpointAbortAsync(checkpoint, lastCompleted)).get(0);
+    return first(
+        notifyTasks(
+            executions, task -> task.notifyCheckpointAbortAsync(checkpoint, lastCompleted)));
+  }
+
+  private static CompletableFuture<Void> first(List<CompletableFuture<Void>> steps) {
+    return steps.isEmpty() ? FutureUtils.completedVoidFuture() : steps.get(0);
   }
 
   /** StreamTask declares less than it returns. */
-  private List<CompletableFuture<Void>> notifyTasks(Function<DrivenTask, Future<Void>> call) {
-    return executions.stream().map(it -> (CompletableFuture<Void>) call.apply(it.task())).toList();
+  private static List<CompletableFuture<Void>> notifyTasks(
+      List<Execution> tasks, Function<DrivenTask, Future<Void>> call) {
+    return tasks.stream()
+        .filter(it -> !it.hasFinished())
+        .map(it -> (CompletableFuture<Void>) call.apply(it.task()))
+        .toList();
   }
 
   private CompletableFuture<Void> settled(CompletableFuture<?> step) {

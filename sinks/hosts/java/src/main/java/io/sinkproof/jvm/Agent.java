@@ -62,6 +62,7 @@ public final class Agent {
   private static final String SUPPLIER = "java/util/function/LongSupplier";
   private static final String CONSUMER = "java/util/function/Consumer";
   private static final String ATOMIC_LONG = "java/util/concurrent/atomic/AtomicLong";
+  private static final String REGISTER = "register(Ljava/lang/Object;)V";
   private static final String CONNECT =
       "connect(Ljava/net/ProtocolFamily;Ljava/io/FileDescriptor;Ljava/net/InetAddress;I)I";
 
@@ -100,7 +101,7 @@ public final class Agent {
                 new Patch(SplittableRandom.class, "<init>()V", false, Agent::seedSplittable),
                 new Patch(stream, "isParallel()Z", false, Agent::returnFalse),
                 new Patch(net, CONNECT, false, Agent::reportConnection),
-                new Patch(finalizer, "register(Ljava/lang/Object;)V", true, Agent::returnOutsideJdk),
+                new Patch(finalizer, REGISTER, true, Agent::returnOutsideJdk),
                 new Patch(SecureRandom.class, "nextBytes([B)V", false, Agent::fillArgument)));
     jvm.addTransformer(patcher, true);
     jvm.retransformClasses(

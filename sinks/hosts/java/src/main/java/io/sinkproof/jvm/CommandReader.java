@@ -34,6 +34,7 @@ public final class CommandReader {
       }
       keys.put("row", row);
     }
+    CommandLog.add(keys);
     return command;
   }
 

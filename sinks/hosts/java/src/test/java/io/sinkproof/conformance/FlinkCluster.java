@@ -34,7 +34,7 @@ public final class FlinkCluster implements Cluster {
   private int parallelism;
   private String savepoint;
 
-  private FlinkCluster() throws Exception {
+  FlinkCluster() throws Exception {
     Configuration configuration =
         Configuration.fromMap(
             Map.of(
@@ -102,13 +102,16 @@ public final class FlinkCluster implements Cluster {
 
   @Override
   public void snapshot(String kind, long watermark) throws Exception {
-    while (!isRunning()) {
-      Thread.sleep(20);
-    }
     for (int subtask = 0; subtask < parallelism; subtask++) {
       FedSource.give(subtask, output -> output.emitWatermark(new Watermark(watermark)));
     }
     Log.await(parallelism, "writeWatermark " + watermark);
+    snapshot(kind);
+  }
+
+  /** Likewise, without a watermark. */
+  void snapshot(String kind) throws Exception {
+    awaitRunning();
     String folder = savepoints.toUri().toString();
     SavepointFormatType format = SavepointFormatType.CANONICAL;
     switch (kind) {
@@ -130,6 +133,30 @@ public final class FlinkCluster implements Cluster {
         .requestJobResult(id)
         .get(1, TimeUnit.MINUTES)
         .toJobExecutionResult(getClass().getClassLoader());
+  }
+
+  /** Has a subtask of the source throw. */
+  void fail(int subtask) throws Exception {
+    awaitRunning();
+    FedSource.give(
+        subtask,
+        output -> {
+          throw new IllegalStateException("a staged crash");
+        });
+  }
+
+  /** Ends the last job, if it is still there. */
+  void cancel() throws Exception {
+    if (id != null && !cluster.getJobStatus(id).get().isTerminalState()) {
+      cluster.cancelJob(id).get();
+      cluster.requestJobResult(id).get(1, TimeUnit.MINUTES);
+    }
+  }
+
+  private void awaitRunning() throws Exception {
+    while (!isRunning()) {
+      Thread.sleep(20);
+    }
   }
 
   private boolean isRunning() throws Exception {

@@ -1,5 +1,6 @@
 package io.sinkproof.conformance;
 
+import io.sinkproof.jvm.CommandLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ final class Log {
   static synchronized void add(String subtask, String call) {
     CALLS.computeIfAbsent(subtask, key -> new ArrayList<>()).add(subtask + ": " + call);
     RECENT.add(call);
+    CommandLog.add(Map.of("op", "call", "call", subtask + ": " + call));
     Log.class.notifyAll();
   }
 
@@ -38,6 +40,17 @@ final class Log {
       }
       Log.class.wait(PATIENCE_MS);
     }
+  }
+
+  /** Returns the calls of a subtask once there are so many, or when no more come. */
+  static synchronized List<String> awaitCalls(String subtask, int count)
+      throws InterruptedException {
+    long deadline = System.currentTimeMillis() + PATIENCE_MS;
+    while (CALLS.getOrDefault(subtask, List.of()).size() < count
+        && System.currentTimeMillis() < deadline) {
+      Log.class.wait(PATIENCE_MS);
+    }
+    return List.copyOf(CALLS.getOrDefault(subtask, List.of()));
   }
 
   static synchronized List<String> take() {

@@ -25,6 +25,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
+import org.apache.flink.shaded.netty4.io.netty.buffer.PooledByteBufAllocator;
 import org.apache.flink.types.RowKind;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -78,16 +79,12 @@ class AgentTest {
     assertEquals(List.of("INSERT").hashCode(), List.of(RowKind.INSERT).hashCode());
   }
 
-  private static final class Unclosed {
-    @Override
-    @SuppressWarnings({"deprecation", "removal"})
-    protected void finalize() {}
-  }
-
-  /** An object with a finalizer would survive its first collection. */
+  /** An object with a finalizer, such as this one, would survive its first collection. */
   @Test
   void aFinalizerOutsideTheJdkIsNotRun() {
-    PhantomReference<Unclosed> unclosed = new PhantomReference<>(new Unclosed(), null);
+    var unclosed =
+        new PhantomReference<>(
+            new PooledByteBufAllocator(false).metric().heapArenas().get(0), null);
     System.gc();
     assertTrue(unclosed.refersTo(null));
   }
@@ -142,10 +139,14 @@ class AgentTest {
   private static Command submission(long number) {
     return new Command(
         Map.of(
-            "endpoint", "127.0.0.1:9",
-            "parallelism", 1L,
-            "highest_parallelism", 1L,
-            "submission", number));
+            "endpoint",
+            "127.0.0.1:9",
+            "parallelism",
+            1L,
+            "highest_parallelism",
+            1L,
+            "submission",
+            number));
   }
 
   @Test
