@@ -46,7 +46,8 @@ void relayed_begin(struct backend *backend, struct server_pool *server_or_null)
                                     .destinations = destinations_of(backend),
                                     .key_column = key.count == 0 ? NULL : key.items[0].stored_name,
                                     .rejected_keys = rejected_keys(backend),
-                                    .is_changelog = true};
+                                    .is_changelog = true,
+                                    .is_for_serve = true};
     backend->active_service = SERVED_INDEX_server;
     relay_begin(&backend->relay, &backend->world);
     backend_note(backend,

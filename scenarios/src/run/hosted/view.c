@@ -80,7 +80,7 @@ static void note_copy(const struct view *view,
                                   "row %" PRIu32 "%s",
                                   effect.content.record,
                                   copy == 1 ? "" : text_format(&scratch, ", copy %" PRIu64, copy));
-    const char *name = env->world->served ? text_format(&scratch, "%s/%s", view->destination, row)
+    const char *name = view->is_for_serve ? text_format(&scratch, "%s/%s", view->destination, row)
                                           : text_format(&scratch, "%s(%s)", view->destination, row);
     effect.resource = world_resource(env->world, bytes_of_text(name));
     model_note(env, &effect);
@@ -128,7 +128,7 @@ static bool note_changes(struct view *view,
         if (compare_rows(&change[-1].content, &change->content) != 0) {
             continue;
         }
-        if (view->shows_updates && change[-1].difference * change->difference < 0) {
+        if (view->is_for_serve && change[-1].difference * change->difference < 0) {
             change->content = change->difference > 0 ? change->content : change[-1].content;
             const struct model_effect update = {.kind = WORLD_REPLACED,
                                                 .generation = 1,

@@ -13,7 +13,8 @@ struct view {
     bool is_changelog; /* a row that goes was updated or deleted, not lost */
     /* The fields that are not compared stay out of the journal: a server fills them in real time. */
     bool hides_other_fields;
-    bool shows_updates; /* a record is only a key, so another text for it is a write */
+    /* There a record is only a key, so another text for it is a write, and a row is below a slash. */
+    bool is_for_serve;
     /* private */
     struct allocator allocator;
     struct map indexes;  /* of texts, by their digests */

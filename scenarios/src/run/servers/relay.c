@@ -790,8 +790,8 @@ void relay_begin(struct relay *relay, struct world *world)
     for (uint32_t i = 0; i < count; i++) {
         relay->views[i] = (struct view){.destination = relay->destinations[i],
                                         .is_changelog = relay->is_changelog,
-                                        .hides_other_fields = !world->served,
-                                        .shows_updates = world->served};
+                                        .hides_other_fields = !relay->is_for_serve,
+                                        .is_for_serve = relay->is_for_serve};
     }
     const struct bytes schema = state->target.env.options[OPTION_DDL].text;
     struct server_contents contents = {.schema = schema,

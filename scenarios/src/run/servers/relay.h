@@ -13,6 +13,7 @@ struct relay {
     const char *key_column;
     struct port_texts rejected_keys; /* in a served run, which has no source log */
     bool is_changelog;
+    bool is_for_serve;
     /* private */
     struct target *target;
     struct view *views; /* by destination */

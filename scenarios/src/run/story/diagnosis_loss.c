@@ -1,9 +1,13 @@
 /* A record that is missing: the step after which it could no longer arrive. */
+#include "scenarios/src/base/words.h"
 #include "scenarios/src/run/story/inquiry.h"
 #include "scenarios/src/run/story/message_text.h"
 #include "scenarios/src/run/story/misplaced.h"
+#include "sim/history/store.h"
 
 #include <inttypes.h>
+
+#define KEY_SIZE_MIN 6u /* a shorter one may be in a state by chance */
 
 static void say_lost(struct inquiry *inquiry, uint32_t position, const char *how)
 {
@@ -157,11 +161,51 @@ static bool ends_with_unsent_rows(const struct inquiry *inquiry)
     return false;
 }
 
+/* Whether the record's key can be read in the writers' state of the checkpoint that an entry names. */
+static bool is_in_state(const struct inquiry *inquiry, uint32_t position)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct store *store = run->world->store_or_null;
+    if (store == NULL || run->transcript_or_null == NULL) {
+        return false;
+    }
+    const struct stored_checkpoint *stored =
+        store_get(store, trace_entry(run, position)->checkpoint);
+    const struct bytes key =
+        run->transcript_or_null->log->records[inquiry->diagnosis.chain.record - 1].record.key;
+    for (uint32_t i = 0; key.size >= KEY_SIZE_MIN && i < stored->piece_count; i++) {
+        if (words_find(stored->pieces[i].data, key, 0) < stored->pieces[i].data.size) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The completion of the last checkpoint whose state shows the record, or NO_POSITION. */
+static uint32_t last_held(const struct inquiry *inquiry)
+{
+    for (uint32_t at = inquiry->end; at > inquiry->from; at--) {
+        if (trace_entry(inquiry->run, at - 1)->kind == HOST_CHECKPOINT_COMPLETED &&
+            is_in_state(inquiry, at - 1)) {
+            return at - 1;
+        }
+    }
+    return NO_POSITION;
+}
+
 static enum step_kind kind_of_unsent(struct inquiry *inquiry)
 {
     /* What a sink stages may be compressed, so that only some of its records are recognised. */
     if (diagnose_has_commits(inquiry)) {
         return diagnose_uncommitted(inquiry);
+    }
+    const uint32_t held = last_held(inquiry);
+    if (held != NO_POSITION && !is_restored_since(inquiry, held)) {
+        return STEP_NOT_FLUSHED;
+    }
+    if (held != NO_POSITION &&
+        held != trace_find(inquiry->run, HOST_CHECKPOINT_COMPLETED, 0, inquiry->end)) {
+        return STEP_NOT_RESTORED;
     }
     if (!does_writer_send(inquiry, inquiry->from, false) &&
         does_writer_send(inquiry, inquiry->from + 1, true)) {
