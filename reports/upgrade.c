@@ -4,7 +4,7 @@
 #include <string.h>
 
 #define BOTH_PASS  "This run passes from old to old and from new to new"
-#define NOT_CAUSED "not caused by the upgrade: this run does not pass "
+#define NOT_CAUSED "not caused by the upgrade: this scenario does not pass "
 
 static const struct {
     const char *name;

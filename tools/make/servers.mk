@@ -25,6 +25,22 @@ mysql-jdbc: build/sinkproof shim build/jdbc/classpath build/sql/5.0.0-2.2_2.2.0.
 	tools/interop/two_phase/expect 1 'early visibility' check 'example.MySql$$ExactlyOnce' \
 	    --classpath @build/jdbc/classpath --stop-at no-early-visibility --repeat 1 --shrink-for 0s --out build/jdbc/found
 
+FRAMEWORKS := docs/examples/frameworks
+FRAMEWORK_SEEDS ?= 1-1000
+
+build/frameworks/installed: $(FRAMEWORKS)/requirements.txt
+	python3 -m venv $(@D) && $(@D)/bin/pip install -q --disable-pip-version-check -r $<
+	touch $@
+
+.PHONY: postgres-frameworks
+INTEROP_STEPS += postgres-frameworks,FRAMEWORK_SEEDS=1-10
+postgres-frameworks: build/sinkproof shim build/frameworks/installed ## SQLAlchemy, pandas, Django and dlt on a real PostgreSQL; FRAMEWORK_SEEDS=1-1000
+	tools/setup packages postgresql
+	for sink in $(FRAMEWORKS)/*_sink.py; do \
+	    SINKPROOF_PYTHON=$(abspath build/frameworks/bin/python) tools/interop/offline \
+	        build/sinkproof check $$sink --seeds $(FRAMEWORK_SEEDS) --out build/frameworks/found || exit; \
+	done
+
 DOCUMENTS := docs/examples/documents
 DOCUMENT_SEEDS ?= 1-1000
 CHECK_DOCUMENTS = tools/interop/offline build/sinkproof check --classpath @build/documents/classpath \

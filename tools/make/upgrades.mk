@@ -7,9 +7,12 @@ FLINK_1_20_1 := build/kafka/3.4.0-1.20_1.20.1
 final_checkpoint = tools/interop/offline java -cp "build/files/$(FILES_NEWEST)/classes:$$(cat $(1)/jars)" \
     upstream.FinalCheckpointUpgrade build/upgrades/$(2)
 
-known-bug-upgrade: $(FILES_BUILT) $(FLINK_1_20_1)/classpath ## Flink loses the last committables of a checkpoint that 1.20.1 took
+known-bug-upgrade: $(FILES_BUILT) $(FLINK_1_20_1)/classpath ## upgrades that go wrong: from a last checkpoint of Flink 1.20.1, and FileSink without its compaction
 	rm -rf build/upgrades/same build/upgrades/later
 	$(call final_checkpoint,$(FLINK_1_20_1),same) | grep 'failed in its last commit'
 	cp -r build/upgrades/same build/upgrades/later
 	$(call final_checkpoint,$(FLINK_1_20_1),same) | grep 'committed 3 of 3'
 	$(call final_checkpoint,build/files/$(FILES_NEWEST),later) | grep 'committed 0 of 3'
+	$(call expect_files,1,'caused by the upgrade. which fails loudly',example.JsonFiles \
+	    --upgrade-from example.MergedFiles $(FIND_ONLY) --seeds 1-20)
+	tools/interop/offline java -cp "$$(cat $(FILES_PATH))" upstream.CompactionSwitchedOff

@@ -8,6 +8,8 @@
 
 #include <string.h>
 
+#define SEEDS_OF_SIDE 48u
+
 static uint64_t runs_with(const struct generator *generator, const char *subject)
 {
     const struct board_counts *counts = &hosted_board(generator->session->hosted_or_null)->upgrades;
@@ -62,14 +64,37 @@ static bool fails(struct hosted *hosted, struct reproducer *reproducer, enum sid
     return result->finding_count > 0 || result->verdict == RUN_LIMIT;
 }
 
-static enum report_blame blame(struct hosted *hosted, struct reproducer *reproducer)
+/* One side makes other requests than both together, so the tape may pass only because its choices
+ * then fall elsewhere. So other seeds of the same scenario must not show the cause either. */
+static bool has_cause(struct hosted *hosted,
+                      struct reproducer *reproducer,
+                      enum sides_course course,
+                      const char *id)
+{
+    bool has = false;
+    sides_set_course(hosted, course);
+    for (uint64_t seed = 1; seed <= SEEDS_OF_SIDE && !has && !interrupt_is_pending(); seed++) {
+        const struct run_request request =
+            reproducer_seed_request(reproducer_scenario(reproducer), seed);
+        has = reproducer_run_for_causes(reproducer, &request)->finding_count > 0 &&
+              causes_get(reproducer_causes(reproducer, &request), id) != NULL;
+    }
+    sides_set_course(hosted, SIDES_OLD_TO_NEW);
+    return has;
+}
+
+static enum report_blame
+blame(struct hosted *hosted, struct reproducer *reproducer, const char *id_or_null)
 {
     const struct run_request request =
         reproducer_tape_request(&reproducer_scenario(reproducer)->tape);
     const bool is_loud = reproducer_run(reproducer, &request)->end == RUN_END_FAILED;
-    const bool old_fails =
-        !sides_have_changed(hosted) || fails(hosted, reproducer, SIDES_OLD_TO_OLD);
-    const bool new_fails = fails(hosted, reproducer, SIDES_NEW_TO_NEW);
+    bool old_fails = !sides_have_changed(hosted) || fails(hosted, reproducer, SIDES_OLD_TO_OLD);
+    bool new_fails = fails(hosted, reproducer, SIDES_NEW_TO_NEW);
+    if (!old_fails && !new_fails && id_or_null != NULL) {
+        new_fails = has_cause(hosted, reproducer, SIDES_NEW_TO_NEW, id_or_null);
+        old_fails = !new_fails && has_cause(hosted, reproducer, SIDES_OLD_TO_OLD, id_or_null);
+    }
     if (old_fails) {
         return new_fails ? REPORT_BLAME_BOTH : REPORT_BLAME_OLD;
     }
@@ -91,7 +116,7 @@ void upgrades_blame(struct generator *generator,
     struct text_pool *texts = &generator->session->texts;
     struct report_violation *violation = text_memory(texts, 1, sizeof(*violation));
     *violation = one->violations[0];
-    violation->blame = blame(hosted, reproducer);
+    violation->blame = blame(hosted, reproducer, violation->cause_or_null);
     reproducer_destroy(reproducer);
     const char **note = text_memory(texts, 1, sizeof(*note));
     *note = report_blame_sentence(violation->blame);

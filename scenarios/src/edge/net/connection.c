@@ -194,6 +194,7 @@ static bool send_output(struct connection *connection, struct edge *edge)
         if (output->size == 0) {
             return true;
         }
+        edge->has_large_output |= output->size >= EDGE_OUTPUT_LARGE;
         const ssize_t sent = send(connection->socket,
                                   output->data + connection->output_sent,
                                   output->size - connection->output_sent,

@@ -7,7 +7,8 @@
 #include "scenarios/src/edge/tls.h"
 #include "sinks/base/err.h"
 
-#define EDGE_MESSAGE_MAX ((size_t)32 << 20) /* one request, also after decompression */
+#define EDGE_OUTPUT_LARGE ((size_t)32 << 10)
+#define EDGE_MESSAGE_MAX  ((size_t)32 << 20) /* one request, also after decompression */
 #define EDGE_BUFFERED_MAX                                                                          \
     ((size_t)512 << 20) /* incomplete requests and unread responses together */
 #define EDGE_TOO_LARGE       "the request exceeds sinkproof's limit of 32 MiB"
@@ -23,8 +24,8 @@ struct edge {
     nanos stall_timeout;
     bool is_loopback; /* then an HTTP request must be addressed to localhost or an IP address */
     const struct tls *tls_or_null;
-    const struct protocol
-        *protocol_or_null;           /* of a real server, which every connection then speaks */
+    const struct protocol *protocol_or_null; /* of a real server, which relayed connections speak */
+    bool has_large_output; /* set when more is sent than the kernel surely delivers at once */
     struct tunnels *tunnels_or_null; /* private to tunnels.c */
     uint64_t call_count;
     size_t buffered;

@@ -62,6 +62,7 @@ static void queue_end(struct peer *peer, uint32_t status, struct bytes text, str
     exchange->status =
         edge_buffer(http->edge, &exchange->response, text) ? status : MHD_HTTP_INSUFFICIENT_STORAGE;
     http->sending_count++;
+    http->edge->has_large_output |= text.size >= EDGE_OUTPUT_LARGE;
     if (exchange->is_suspended) {
         exchange->is_suspended = false;
         list_remove(&http->suspended, &exchange->link);

@@ -30,6 +30,10 @@ uint16_t endpoint_client_port(const struct endpoint *endpoint);
 /* Send the responses that were queued. */
 void endpoint_write(struct endpoint *endpoint);
 
+/* Whether the kernel has passed on more of a large response since endpoint_write. It may do so only at
+ * a timer, so this waits in real time, once, for a child that has stopped. */
+bool endpoint_has_delivered_more(struct endpoint *endpoint);
+
 /* Accept and read what has arrived at each, in their order, without waiting. False if that was nothing. */
 bool endpoints_read(struct endpoint *const *endpoints, size_t count);
 

@@ -19,16 +19,17 @@
 #include <time.h>
 #include <unistd.h>
 
-#define CLOCK_DESCRIPTOR 200
-#define TICK_MS          100u
-#define READ_SIZE        ((size_t)64 << 10)
-#define SPEECH_SIZE      2048u /* less than a socket takes, even in small writes */
-#define LOG_TAIL_SIZE    4096
-#define START_FACTOR     3u /* loading classes or modules may take this many times --hang-after */
-#define RUN_FACTOR       3u /* and so may a whole run */
-#define RUN_TIME_MIN     SECONDS(20)
-#define ROUNDS_PER_LOOK  64u
-#define EXIT_NO_PROGRAM  127
+#define CLOCK_DESCRIPTOR   200
+#define TICK_MS            100u
+#define READ_SIZE          ((size_t)64 << 10)
+#define SPEECH_SIZE        2048u /* less than a socket takes, even in small writes */
+#define LOG_TAIL_SIZE      4096
+#define START_FACTOR       3u /* loading classes or modules may take this many times --hang-after */
+#define PROGRESS_PER_LIMIT 50u
+#define RUN_FACTOR         3u /* and so may a whole run */
+#define RUN_TIME_MIN       SECONDS(20)
+#define ROUNDS_PER_LOOK    64u
+#define EXIT_NO_PROGRAM    127
 
 /* --- in the child ------------------------------------------------------------------------------ */
 
@@ -361,7 +362,8 @@ static const char *refuse_costly_run(struct guest *child)
     }
     const nanos used = processor_time(child->pid) + processor_time(child->parent);
     const nanos given = nanos_mul(child->hang_after, RUN_FACTOR);
-    const nanos limit = given > RUN_TIME_MIN ? given : RUN_TIME_MIN;
+    const nanos limit = nanos_mul(given > RUN_TIME_MIN ? given : RUN_TIME_MIN,
+                                  1 + child->progress / PROGRESS_PER_LIMIT);
     child->run_began = child->time.seed != 0 ? used : child->run_began;
     if (child->run_began == 0 || nanos_sub(used, child->run_began) <= limit) {
         return NULL;

@@ -15,6 +15,7 @@ struct guest {
     struct shim_idle idle; /* as of its last stop */
     struct temporary_folder folder;
     bool was_too_costly; /* it was killed for the processor time of one run */
+    uint32_t progress;   /* set by the caller: checkpoints of this run, which raise its limit */
     /* to be changed between rounds */
     struct shim_time time;
     nanos hang_after; /* 0: never */

@@ -7,18 +7,19 @@
 
 #define TEXT_SIZE_MIN 6u /* a shorter one may be in a state by chance */
 
-static void ask(struct hosted *hosted, struct bytes text, uint32_t since)
+/* `snapshots` are the numbers of those to search. */
+static void ask(struct hosted *hosted, struct bytes text, json_t *snapshots)
 {
     if (text.size >= TEXT_SIZE_MIN && bytes_is_utf8(text)) {
         hosted_say(hosted,
-                   json_pack("{s:s,s:s%,s:I}",
+                   json_pack("{s:s,s:s%,s:O}",
                              "op",
                              "holders",
                              "text",
                              text.data,
                              text.size,
-                             "since",
-                             (json_int_t)since));
+                             "snapshots",
+                             snapshots));
     }
 }
 
@@ -34,16 +35,22 @@ static void ask_about(struct hosted *hosted, record_id record)
         const struct journal_entry *entry = trace_entry(&run, at);
         handed = entry->kind == HOST_RECORD && entry->record == record ? at : handed;
     }
-    const uint32_t before = trace_find(&run, HOST_CHECKPOINT_COMPLETED, 0, handed);
-    const uint32_t since = before == NO_POSITION ? 0 : trace_entry(&run, before)->checkpoint + 1;
+    json_t *completed = json_array();
+    for (uint32_t at = handed; at < world->journal->count; at++) {
+        const struct journal_entry *entry = trace_entry(&run, at);
+        if (entry->kind == HOST_CHECKPOINT_COMPLETED) {
+            (void)json_array_append_new(completed, json_integer(entry->checkpoint));
+        }
+    }
     /* In the order of the record's way, since the last answer counts. */
-    ask(hosted, transcript->log->records[record - 1].record.key, since);
+    ask(hosted, transcript->log->records[record - 1].record.key, completed);
     for (uint32_t at = handed; stages && at < world->journal->count; at++) {
         const struct journal_entry *entry = trace_entry(&run, at);
         if (entry->kind == WIRE_ISSUED && chain.carries[entry->request]) {
-            ask(hosted, chain_target_of(&transcript_at(transcript, at)->message), since);
+            ask(hosted, chain_target_of(&transcript_at(transcript, at)->message), completed);
         }
     }
+    json_decref(completed);
 }
 
 void holders_ask(struct hosted *hosted, const struct result *result)
@@ -80,6 +87,8 @@ void holders_hear(struct hosted *hosted, json_t *reply)
                         message_short_name(&hosted->scratch, bytes_of_text(text), 1),
                         operators,
                         snapshot);
-        WORLD_DETAIL(hosted->run.world, .text = bytes_of_text(sentence));
+        WORLD_DETAIL(hosted->run.world,
+                     .text = bytes_of_text(sentence),
+                     .data = json_string_bytes(json_object_get(reply, "between")));
     }
 }

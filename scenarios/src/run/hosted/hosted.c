@@ -213,6 +213,9 @@ static bool run_round(struct hosted *hosted)
     for (uint32_t i = 0; i < count; i++) {
         refuse_calls(operator_at(hosted, i), has_traffic);
     }
+    for (uint32_t i = 0; i < count; i++) {
+        has_traffic |= endpoint_has_delivered_more(operator_at(hosted, i)->endpoint);
+    }
     const bool has_spoken = guest_listen(&hosted->child);
     hosted->run.active_at = has_traffic || has_spoken ? hosted->run.now : hosted->run.active_at;
     return has_traffic || hosted->run.has_news || guest_has_unsent(&hosted->child) ||
@@ -448,6 +451,9 @@ static bool run_until(void *context, nanos due)
     user_reader_follow(hosted);
     sample_event(hosted);
     pressure_update(&hosted->run.pressure, hosted->run.world);
+    const uint32_t checkpoints = hosted->run.world->kind_counts[HOST_CHECKPOINT_COMPLETED];
+    const uint32_t records = host_record_count(hosted->run.world);
+    hosted->child.progress = checkpoints < records ? checkpoints : records;
     const nanos now = world_now(hosted->run.world);
     hosted->run.now = now > hosted->run.now ? now : hosted->run.now;
     if (hosted->run.has_news) {

@@ -44,6 +44,12 @@ void endpoint_write(struct endpoint *endpoint)
     (void)endpoint;
 }
 
+bool endpoint_has_delivered_more(struct endpoint *endpoint)
+{
+    (void)endpoint;
+    return false;
+}
+
 bool endpoints_read(struct endpoint *const *endpoints, size_t count)
 {
     (void)endpoints;

@@ -21,6 +21,7 @@ enum names {
     NAMES_ROLE,    /* writer or committer */
     NAMES_REQUEST, /* the role, if the service has only one method */
     NAMES_METHOD,  /* the sink's innermost, or else what the operator was asked to do */
+    NAMES_HOLDER,  /* the operator whose state last had the record */
 };
 
 static const struct {
@@ -174,6 +175,9 @@ static const char *call_name(const struct traced_run *run, const struct diagnosi
         return request_name(run, diagnosis->request);
     case NAMES_METHOD:
         return method_name(run, diagnosis);
+    case NAMES_HOLDER:
+        return text_copy(run->texts,
+                         transcript_at(run->transcript_or_null, run->world->journal->count)->data);
     }
     UNREACHABLE();
 }

@@ -213,10 +213,18 @@ static void diagnose_held_up(struct inquiry *inquiry)
 static void add_holder(struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;
-    const char *holder = transcript_at(run->transcript_or_null, run->world->journal->count)->text;
+    const struct transcript_detail *detail =
+        transcript_at(run->transcript_or_null, run->world->journal->count);
+    const char *holder = detail->text;
     if (holder[0] != '\0' && run->world->kind_counts[HOST_CALL] > 0) {
         inquiry->diagnosis.message =
             text_format(run->texts, "%s; %s", inquiry->diagnosis.message, holder);
+    }
+    /* Whatever the writer and the committer did, the record stopped at an operator between them. */
+    if (holder[0] != '\0' && detail->data.size > 0 && step_is_pending(inquiry->diagnosis.step) &&
+        diagnose_has_commits(inquiry)) {
+        inquiry->diagnosis.step = STEP_LEFT_IN_STATE;
+        inquiry->diagnosis.circumstances = 0;
     }
 }
 

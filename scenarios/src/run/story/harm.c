@@ -222,6 +222,8 @@ static struct harmful_call blame_step(const struct inquiry *inquiry)
         return blame_flush(inquiry);
     case STEP_NOT_RESTORED:
         return blame_restore(inquiry);
+    case STEP_LEFT_IN_STATE:
+        return blame(inquiry, NO_POSITION, "");
     case STEP_MISPLACED:
         return blame_request(inquiry, "wrote there; compare the sink's settings with the contract");
     case STEP_DISCARDED:

@@ -7,13 +7,16 @@
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/sockios.h>
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <stdlib.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #define HTTP_ROUNDS_MAX 1000u
+#define DELIVERY_MS_MAX 300 /* above TCP's delayed ACK and its first window probe */
 
 enum {
     POLL_LISTENER = 0,
@@ -29,6 +32,9 @@ struct endpoint {
     uint16_t port;
     uint16_t client_port;      /* of the connection that is being read or written */
     struct buffer connections; /* struct connection */
+    struct buffer sockets; /* int: all that were accepted, also those that HTTP has taken over */
+    int undelivered;       /* bytes in them when the child was last resumed */
+    int stalled_at;        /* that number, when the child was found not to read them */
     uint8_t *chunk;
 };
 
@@ -78,6 +84,7 @@ void endpoint_disconnect(struct endpoint *endpoint)
         }
     }
     endpoint->connections.size = 0;
+    endpoint->sockets.size = 0;
     tunnels_close(&endpoint->edge);
     http_destroy(endpoint->http);
     endpoint->http = http_create(&endpoint->edge);
@@ -89,6 +96,7 @@ void endpoint_destroy(struct endpoint *endpoint)
     tunnels_close(&endpoint->edge);
     (void)close(endpoint->listener);
     buffer_fini(&endpoint->connections);
+    buffer_fini(&endpoint->sockets);
     free(endpoint->chunk);
     free(endpoint);
 }
@@ -101,6 +109,40 @@ uint16_t endpoint_port(const struct endpoint *endpoint)
 uint16_t endpoint_client_port(const struct endpoint *endpoint)
 {
     return endpoint->client_port;
+}
+
+static int undelivered_bytes(const struct endpoint *endpoint)
+{
+    int sum = 0;
+    for (uint32_t i = 0; i < BUFFER_COUNT(&endpoint->sockets, int); i++) {
+        int bytes = 0;
+        sum += ioctl(*BUFFER_AT(&endpoint->sockets, int, i), SIOCOUTQNSD, &bytes) == 0 ? bytes : 0;
+    }
+    return sum;
+}
+
+static void remember_socket(struct endpoint *endpoint, int socket)
+{
+    for (uint32_t i = 0; i < BUFFER_COUNT(&endpoint->sockets, int); i++) {
+        if (*BUFFER_AT(&endpoint->sockets, int, i) == socket) {
+            return;
+        }
+    }
+    *BUFFER_ADD(&endpoint->sockets, int) = socket;
+}
+
+bool endpoint_has_delivered_more(struct endpoint *endpoint)
+{
+    const int before = endpoint->undelivered;
+    if (before == 0) {
+        return false;
+    }
+    const int patience_ms = before == endpoint->stalled_at ? 0 : DELIVERY_MS_MAX;
+    for (int waited = 0; undelivered_bytes(endpoint) == before && waited < patience_ms; waited++) {
+        (void)poll(NULL, 0, 1);
+    }
+    endpoint->stalled_at = undelivered_bytes(endpoint) == before ? before : 0;
+    return endpoint->stalled_at == 0;
 }
 
 void endpoint_write(struct endpoint *endpoint)
@@ -122,6 +164,10 @@ void endpoint_write(struct endpoint *endpoint)
         http_run(endpoint->http);
     }
     tunnels_run(&endpoint->edge);
+    endpoint->undelivered = endpoint->edge.has_large_output ? undelivered_bytes(endpoint) : 0;
+    endpoint->edge.has_large_output =
+        endpoint->undelivered > 0 ||
+        (endpoint->edge.has_large_output && http_is_sending(endpoint->http));
 }
 
 static void accept_connection(struct endpoint *endpoint)
@@ -143,6 +189,7 @@ static void accept_connection(struct endpoint *endpoint)
     }
     struct connection *connection = BUFFER_ADD(&endpoint->connections, struct connection);
     connection_open(connection, &endpoint->edge, socket, endpoint->edge.protocol_or_null != NULL);
+    remember_socket(endpoint, socket);
     connection->client_port = ntohs(client.sin_port);
 }
 

@@ -81,10 +81,17 @@ static const char *infer_schema(struct text_pool *pool,
     }
     const char *ddl = "";
     for (const char *const *name = destinations; *name != NULL; name++) {
+        const char *dot = strchr(*name, '.');
+        const char *table = quoted(pool, dot == NULL ? *name : dot + 1);
+        if (dot != NULL) {
+            const char *schema = quoted(pool, text_format(pool, "%.*s", (int)(dot - *name), *name));
+            ddl = text_format(pool, "%sCREATE SCHEMA IF NOT EXISTS %s;", ddl, schema);
+            table = text_format(pool, "%s.%s", schema, table);
+        }
         ddl = text_format(pool,
                           "%sCREATE TABLE %s (%s%s%s%s);",
                           ddl,
-                          quoted(pool, *name),
+                          table,
                           list,
                           key[0] == '\0' ? "" : ", PRIMARY KEY (",
                           key,

@@ -39,22 +39,44 @@ final class StateHolders {
   static synchronized Map<String, Object> find(Command command) {
     String text = command.text("text");
     String bytes = new String(text.getBytes(UTF_8), ISO_8859_1);
-    for (long snapshot : BY_SNAPSHOT.tailMap(command.number("since"), true).descendingKeySet()) {
+    List<?> completed = (List<?>) command.keys().get("snapshots");
+    for (long snapshot : BY_SNAPSHOT.descendingKeySet()) {
+      if (!completed.contains(snapshot)) {
+        continue;
+      }
       TreeSet<String> names = new TreeSet<>();
       for (Task task : BY_SNAPSHOT.get(snapshot)) {
         new StreamConfig(task.vertex().getConfiguration())
-            .getTransitiveChainedTaskConfigsWithSelf(StateHolders.class.getClassLoader())
-            .values()
-            .stream()
-            .filter(it -> has(task.state().getSubtaskStateByOperatorID(it.getOperatorID()), bytes))
-            .forEach(it -> names.add(it.getOperatorName()));
+                .getTransitiveChainedTaskConfigsWithSelf(StateHolders.class.getClassLoader())
+                .values()
+                .stream()
+                .filter(
+                    it -> has(task.state().getSubtaskStateByOperatorID(it.getOperatorID()), bytes))
+                .forEach(it -> names.add(it.getOperatorName()));
       }
       if (!names.isEmpty()) {
         String all = String.join(" and ", names);
-        return Map.of("op", "holders", "text", text, "snapshot", snapshot, "operators", all);
+        String between = names.size() > 1 ? "" : asPartOfId(all);
+        return Map.of(
+            "op",
+            "holders",
+            "text",
+            text,
+            "snapshot",
+            snapshot,
+            "operators",
+            all,
+            "between",
+            between);
       }
     }
     return Map.of("op", "holders");
+  }
+
+  /** Returns an empty text for a writer or a committer, whose calls the journal shows. */
+  private static String asPartOfId(String operator) {
+    String name = Translator.plainName(operator).replaceAll(".*: ", "");
+    return name.matches("(?i).*(writer|committer).*") ? "" : name;
   }
 
   private static boolean has(OperatorSubtaskState state, String bytes) {
