@@ -25,6 +25,11 @@ mysql-jdbc: build/sinkproof shim build/jdbc/classpath build/sql/5.0.0-2.2_2.2.0.
 	tools/interop/two_phase/expect 1 'early visibility' check 'example.MySql$$ExactlyOnce' \
 	    --classpath @build/jdbc/classpath --stop-at no-early-visibility --repeat 1 --shrink-for 0s --out build/jdbc/found
 
+.PHONY: server-bench
+server-bench: python-clients shim ## the cost of a run on a real PostgreSQL, beside the model
+	tools/setup packages postgresql
+	$(PYTHON_WITH_CLIENTS) tools/interop/offline python3 -B tools/interop/servers/bench.py
+
 FRAMEWORKS := docs/examples/frameworks
 FRAMEWORK_SEEDS ?= 1-1000
 

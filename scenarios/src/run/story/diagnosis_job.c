@@ -314,8 +314,11 @@ void diagnose_stalled_readers(struct inquiry *inquiry)
     const struct traced_run *run = inquiry->run;
     const uint32_t write = inquiry_last_write(inquiry, inquiry->end);
     uint32_t until = inquiry->end - 1;
-    while (until > 0 && trace_entry(run, until - 1)->time == trace_entry(run, until)->time) {
-        until--; /* the wait may have ended with the transaction */
+    /* The wait may have ended with the transaction, or a little later with its markers. */
+    const nanos ended = trace_entry(run, until)->time;
+    const nanos waited = write == NO_POSITION ? 0 : ended - trace_entry(run, write)->time;
+    while (until > 0 && trace_entry(run, until - 1)->time >= ended - waited / 8) {
+        until--;
     }
     const uint32_t open =
         write == NO_POSITION ? NO_POSITION : find_open_transaction(inquiry, 0, until, NULL);
