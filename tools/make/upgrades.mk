@@ -16,3 +16,17 @@ known-bug-upgrade: $(FILES_BUILT) $(FLINK_1_20_1)/classpath ## upgrades that go 
 	$(call expect_files,1,'caused by the upgrade. which fails loudly',example.JsonFiles \
 	    --upgrade-from example.MergedFiles $(FIND_ONLY) --seeds 1-20)
 	tools/interop/offline java -cp "$$(cat $(FILES_PATH))" upstream.CompactionSwitchedOff
+
+.PHONY: known-bug-guarantee
+known-bug: known-bug-guarantee
+WEAKENED := build/upgrades/weakened
+WEAKENED_PATH = $(WEAKENED):$$(cat build/kafka/$(KAFKA_NEWEST)/jars)
+
+known-bug-guarantee: $(call kafka_releases,$(KAFKA_NEWEST)) build/interop/kafka/fetched build/interop/librdkafka/installed ## KafkaSink loses pending transactions when its guarantee is weakened
+	rm -rf $(WEAKENED)
+	tools/interop/two_phase/expect 1 'caused by the upgrade. which does its harm silently' check example.AtLeastOnce \
+	    --upgrade-from example.ExactlyOnce --classpath @build/kafka/$(KAFKA_NEWEST)/classpath $(FIND_ONLY) --out $(WEAKENED)
+	javac -proc:none -nowarn -d $(WEAKENED) -cp "$(WEAKENED_PATH)" $(KAFKA_EXAMPLE)/upstream/WeakenedGuarantee.java \
+	    $(FILES_EXAMPLE)/src/main/java/upstream/SteppedJob.java
+	tools/interop/offline build/interop/librdkafka/bin/python -B tools/interop/connect/with_broker.py $(WEAKENED) \
+	    java -cp "$(WEAKENED_PATH)" upstream.WeakenedGuarantee

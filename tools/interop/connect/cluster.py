@@ -6,7 +6,7 @@ import subprocess
 import time
 import urllib.request
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -29,6 +29,9 @@ controller.quorum.voters=1@127.0.0.1:19093
 log.cleaner.enable=false
 offsets.topic.num.partitions=1
 offsets.topic.replication.factor=1
+transaction.state.log.num.partitions=1
+transaction.state.log.replication.factor=1
+transaction.state.log.min.isr=1
 group.initial.rebalance.delay.ms=0
 """
 WORKER_SETTINGS = f"""
@@ -85,29 +88,38 @@ class Cluster:
 
 
 @contextmanager
+def running(jars: str, main: str, settings: Path) -> Iterator[subprocess.Popen[bytes]]:
+    """The server's log goes beside its settings."""
+    command = [*JAVA, "-cp", jars, main, str(settings)]
+    with (
+        settings.with_suffix(".log").open("w") as log,
+        subprocess.Popen(command, stdout=log, stderr=log) as process,
+    ):
+        try:
+            yield process
+        finally:
+            process.kill()
+
+
+def broker(folder: Path) -> AbstractContextManager[subprocess.Popen[bytes]]:
+    settings = folder / "broker.properties"
+    settings.write_text(f"{BROKER_SETTINGS}log.dirs={folder}/data\n")
+    tool = [*JAVA, "-cp", BROKER_JARS, "kafka.tools.StorageTool", "format", f"--config={settings}"]
+    subprocess.run([*tool, "--cluster-id=" + "A" * 21 + "Q"], check=True, capture_output=True)
+    return running(BROKER_JARS, "kafka.Kafka", settings)
+
+
+@contextmanager
 def start(folder: Path, plugins: Path, commit_interval_ms: int = 86_400_000) -> Iterator[Cluster]:
-    """The logs of both servers go to the folder."""
-    broker, worker = folder / "broker.properties", folder / "worker.properties"
-    broker.write_text(f"{BROKER_SETTINGS}log.dirs={folder}/data\n")
-    worker.write_text(
+    settings = folder / "worker.properties"
+    settings.write_text(
         f"{WORKER_SETTINGS}plugin.path={plugins}\noffset.storage.file.filename={folder}/offsets\n"
         f"offset.flush.interval.ms={commit_interval_ms}\n"
     )
-    tool = [*JAVA, "-cp", BROKER_JARS, "kafka.tools.StorageTool", "format", f"--config={broker}"]
-    subprocess.run([*tool, "--cluster-id=" + "A" * 21 + "Q"], check=True, capture_output=True)
-    with ExitStack() as stack:
-
-        def run(jars: str, main: str, settings: Path) -> subprocess.Popen[bytes]:
-            log = stack.enter_context(settings.with_suffix(".log").open("w"))
-            command = [*JAVA, "-cp", jars, main, str(settings)]
-            process = stack.enter_context(subprocess.Popen(command, stdout=log, stderr=log))
-            stack.callback(process.kill)
-            return process
-
-        processes = [
-            run(BROKER_JARS, "kafka.Kafka", broker),
-            run(WORKER_JARS, "org.apache.kafka.connect.cli.ConnectStandalone", worker),
-        ]
+    with (
+        broker(folder) as first,
+        running(WORKER_JARS, "org.apache.kafka.connect.cli.ConnectStandalone", settings) as worker,
+    ):
         wait_until(is_worker_up, f"the worker; see {folder}")
         client = {"bootstrap.servers": BROKER}
-        yield Cluster(processes, AdminClient(client), Producer(client))
+        yield Cluster([first, worker], AdminClient(client), Producer(client))

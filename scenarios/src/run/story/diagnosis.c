@@ -235,7 +235,8 @@ static void diagnose_missing(struct inquiry *inquiry)
         diagnose_held_up(inquiry);
         return;
     }
-    if (diagnosis->record == 0 || diagnose_equal_loss(inquiry) || diagnose_older_kept(inquiry)) {
+    if (diagnosis->record == 0 || diagnose_equal_loss(inquiry) || diagnose_older_kept(inquiry) ||
+        diagnose_blocked_write(inquiry)) {
         return;
     }
     diagnose_loss(inquiry);

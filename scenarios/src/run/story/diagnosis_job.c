@@ -337,3 +337,34 @@ void diagnose_stalled_readers(struct inquiry *inquiry)
                     (unsigned)trace_entry(run, open)->attempt,
                     trace_resource(run, trace_entry(run, open)->resource));
 }
+
+static bool has_opened_transaction(const struct inquiry *inquiry, uint16_t attempt)
+{
+    for (uint32_t at = 0; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        if (entry->kind == WORLD_CREATED && entry->value == 0 && entry->attempt == attempt) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool diagnose_blocked_write(struct inquiry *inquiry)
+{
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const uint32_t stored = inquiry_last(inquiry, WORLD_VISIBLE);
+    if (stored == NO_POSITION || diagnosis->handed == NO_POSITION || stored < diagnosis->handed ||
+        has_opened_transaction(inquiry, trace_entry(inquiry->run, diagnosis->handed)->attempt)) {
+        return false;
+    }
+    diagnose_stalled_readers(inquiry);
+    if (diagnosis->step != STEP_OPEN_TRANSACTION && diagnosis->step != STEP_ZOMBIE_TRANSACTION) {
+        return false;
+    }
+    diagnosis->class = FINDING_STALLED_READERS;
+    diagnosis->message = text_format(inquiry->run->texts,
+                                     "%s: record %" PRIu32 " was stored, but is not readable yet",
+                                     finding_class_heading(FINDING_STALLED_READERS),
+                                     diagnosis->record);
+    return true;
+}

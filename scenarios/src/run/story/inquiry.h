@@ -41,6 +41,8 @@ void diagnose_add_failure(struct inquiry *inquiry);
 void diagnose_stuck(struct inquiry *inquiry);
 void diagnose_lock_wait(struct inquiry *inquiry);
 void diagnose_stalled_readers(struct inquiry *inquiry);
+/* False unless a missing record was stored outside any transaction, behind one that is still open. */
+bool diagnose_blocked_write(struct inquiry *inquiry);
 
 /* In diagnosis_loss.c. The second is false if the loss is not one among equal records. */
 void diagnose_loss(struct inquiry *inquiry);

@@ -91,6 +91,16 @@ public final class SteppedJob implements AutoCloseable {
     return this;
   }
 
+  /** Takes a savepoint, which commits nothing, cancels the job, and resumes from the savepoint. */
+  public SteppedJob redeploy() throws Exception {
+    String target = folder.resolve("savepoints").toString();
+    var path = cluster.triggerSavepoint(job, target, false, SavepointFormatType.CANONICAL).get();
+    cluster.cancelJob(job).get();
+    cluster.requestJobResult(job).get();
+    submit(1, SavepointRestoreSettings.forPath(path));
+    return this;
+  }
+
   /** Ends the input. Returns "N rows", or "failed: CAUSE" if five restarts did not help. */
   public String finish() throws Exception {
     var result = cluster.requestJobResult(job);
@@ -145,7 +155,7 @@ public final class SteppedJob implements AutoCloseable {
 
   private long countRows() throws IOException {
     long rows = 0;
-    try (var paths = Files.walk(output)) {
+    try (var paths = Files.walk(Files.createDirectories(output))) {
       for (Path file : paths.filter(Files::isRegularFile).toList()) {
         if (file.getFileName().toString().matches("(compacted-)?part-.*")) {
           rows += Files.readAllLines(file).size();

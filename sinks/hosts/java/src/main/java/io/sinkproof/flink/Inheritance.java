@@ -13,6 +13,11 @@ import java.util.function.Predicate;
  * @param notes takes a note for the report
  */
 record Inheritance(Layout old, Layout later, boolean isOneSink, Consumer<String> notes) {
+  private static final String UUID = "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}";
+  private static final String RANDOM_UID =
+      "the uid of \"%s\" differs in each build; it had no state here, but Flink refuses a restore"
+          + " if an unaligned checkpoint has records on their way to it";
+
   /**
    * Returns the heir of an operator of the old job.
    *
@@ -32,6 +37,9 @@ record Inheritance(Layout old, Layout later, boolean isOneSink, Consumer<String>
       return heir;
     }
     if (!hasState) {
+      if (operator.uid() != null && !old.isForeign() && old.parallelism() == later.parallelism()) {
+        notes.accept(RANDOM_UID.formatted(operator.name().replaceAll(UUID, "...")));
+      }
       return heir;
     }
     if (!isExcused(operator)) {

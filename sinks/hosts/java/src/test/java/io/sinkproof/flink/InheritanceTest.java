@@ -51,6 +51,18 @@ class InheritanceTest {
   }
 
   @Test
+  void aRandomUidWithoutStateIsNoted() throws Refusal {
+    Operator old = new Operator(OLD.running(), OLD.id(), null, "a", false, "map", 128);
+    Operator later =
+        new Operator(OLD.running(), new OperatorID(2, 2), null, "b", false, "map", 128);
+    Layout before = new Layout(1, 1, List.of(old), false);
+    var inheritance =
+        new Inheritance(before, new Layout(2, 1, List.of(later), false), true, notes::add);
+    assertEquals(Optional.empty(), inheritance.heirOf(old, false, false));
+    assertTrue(notes.get(0).contains("differs in each build"), notes.toString());
+  }
+
+  @Test
   void aRefusalThatOnlyRescalingCausesIsNotedForOtherOperators() throws Refusal {
     Operator changed = operator(1, 11);
     assertEquals(Optional.of(changed), heir(new Layout(2, 2, List.of(changed), false), false));
