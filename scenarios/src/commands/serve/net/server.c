@@ -1,4 +1,4 @@
-/* The listening socket and the poll loop. The server only accepts; it never connects anywhere. */
+/* The listening socket and the poll loop. Only the relay connects anywhere, to a real server. */
 #include "scenarios/src/commands/serve/server.h"
 
 #include "scenarios/src/base/interrupt.h"
