@@ -495,6 +495,15 @@ static void diagnose_refused(struct inquiry *inquiry, uint32_t write, uint32_t r
                     trace_call(inquiry->run, retry));
 }
 
+/* A response may refuse only other records of its request. */
+static bool is_refused(const struct inquiry *inquiry, uint32_t response)
+{
+    const uint32_t shown = inquiry_last(inquiry, WORLD_VISIBLE);
+    return trace_message(inquiry->run, response)->meaning == PRINT_FAILS &&
+           (shown == NO_POSITION || trace_entry(inquiry->run, shown)->request !=
+                                        trace_entry(inquiry->run, response)->request);
+}
+
 /* Nothing destroyed the record, so the last response about it decides. */
 static void decide_unstored(struct inquiry *inquiry, uint32_t write, uint32_t last)
 {
@@ -502,7 +511,7 @@ static void decide_unstored(struct inquiry *inquiry, uint32_t write, uint32_t la
     const uint32_t response = inquiry_response(inquiry, write);
     if (trace_entry(run, last)->code != PORT_OK && !diagnose_is_commit_cut(inquiry, last)) {
         inquiry_decide(inquiry, kind_of_error(run, last), last);
-    } else if (trace_message(run, response)->meaning == PRINT_FAILS ||
+    } else if (is_refused(inquiry, response) ||
                find_wrong_retry(inquiry, write, response) != NO_POSITION) {
         diagnose_refused(inquiry, write, response);
     } else if (diagnose_has_commits(inquiry) && duty_at(run, write) != DUTY_COMMIT) {
@@ -528,9 +537,9 @@ static uint32_t find_refused_commit(const struct inquiry *inquiry, uint32_t writ
         if (trace_entry(run, at - 1)->kind == WIRE_ISSUED &&
             message_has_name(bytes_of_text(request->names), target)) {
             const uint32_t response = inquiry_response(inquiry, at - 1);
-            const bool is_refused =
+            const bool is_refusal =
                 request->record_count == 0 && response != NO_POSITION && is_conflict(run, response);
-            return is_refused ? response : NO_POSITION;
+            return is_refusal ? response : NO_POSITION;
         }
     }
     return NO_POSITION;
