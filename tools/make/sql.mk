@@ -25,6 +25,13 @@ sql-must-fail: build/sinkproof shim java-host $(firstword $(SQL_PATHS)) ## check
 	    --shrink-for 0s --out build/sql/found --html build/sql/found.html
 	grep -o -m 1 '>writer1</text>' build/sql/found.html
 
+.PHONY: sql-one-finding
+CHECK_STEPS += sql-one-finding
+sql-one-finding: build/sinkproof shim java-host $(firstword $(SQL_PATHS)) ## every symptom of that table's bug has the same finding
+	echo 'corruption/Produce/reordered  the changes are not shuffled by key' >build/sql/totals-accepted.txt
+	tools/interop/two_phase/expect 0 'except for 1 accepted finding' check docs/examples/sql/totals.sql \
+	    --classpath @$(firstword $(SQL_PATHS)) --accept build/sql/totals-accepted.txt --out build/sql/found
+
 .PHONY: sql-unit
 TEST_STEPS += sql-unit
 sql-unit: build/java/tests.ok $(firstword $(SQL_PATHS)) build/java/flink-2.2.0.classpath ## the unit tests that need Flink's planner

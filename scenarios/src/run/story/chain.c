@@ -489,6 +489,16 @@ uint32_t chain_call_before(const struct traced_run *run, uint32_t position)
     return NO_POSITION;
 }
 
+uint32_t chain_subtask_call_before(const struct traced_run *run, uint32_t position)
+{
+    const lane subtask = trace_subtask_lane(run, position);
+    uint32_t call = chain_call_before(run, position);
+    while (call != NO_POSITION && trace_subtask_lane(run, call) != subtask) {
+        call = chain_call_before(run, call);
+    }
+    return call;
+}
+
 static bool ends_call(const struct journal_entry *call, const struct journal_entry *entry)
 {
     static const bool ends[] = {[HOST_OPENED] = true,

@@ -33,6 +33,9 @@ void chain_add_calls(const struct traced_run *run, struct chain *chain);
 /* The last call of a hosted sink by the operator of an entry, before that entry; or NO_POSITION. */
 uint32_t chain_call_before(const struct traced_run *run, uint32_t position);
 
+/* The same of the entry's own subtask. After a shuffle, several may run in one slot. */
+uint32_t chain_subtask_call_before(const struct traced_run *run, uint32_t position);
+
 /* A call of a hosted sink that is still in progress at a position, or NO_POSITION. */
 uint32_t chain_open_call(const struct traced_run *run, uint32_t end);
 

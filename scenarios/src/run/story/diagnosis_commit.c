@@ -38,7 +38,7 @@ static bool is_bare_commit(const struct traced_run *run, uint32_t position)
     const struct journal_entry *entry = trace_entry(run, position);
     return run->world->kind_counts[HOST_STAGED] == 0 && entry->kind == HOST_CALL &&
            lane_kind_of(entry->lane) == LANE_COMMITTER && duty_at(run, position) == DUTY_COMMIT &&
-           chain_call_before(run, position) != NO_POSITION;
+           chain_subtask_call_before(run, position) != NO_POSITION;
 }
 
 bool diagnose_has_commits(const struct inquiry *inquiry)

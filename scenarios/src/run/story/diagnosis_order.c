@@ -4,6 +4,19 @@
 
 #include <inttypes.h>
 
+/* Whether two writers of one attempt sent the requests, so that nothing orders them. */
+static bool are_of_two_writers(const struct traced_run *run, uint32_t a, uint32_t b)
+{
+    if (a == NO_POSITION || b == NO_POSITION) {
+        return false;
+    }
+    const struct journal_entry *first = trace_entry(run, a);
+    const struct journal_entry *second = trace_entry(run, b);
+    return first->attempt == second->attempt &&
+           trace_subtask_lane(run, a) != trace_subtask_lane(run, b) &&
+           lane_kind_of(first->lane) == LANE_WRITER && lane_kind_of(second->lane) == LANE_WRITER;
+}
+
 /* How the older record's request, sent at `late`, came to follow the newer one's, sent at `early`. */
 static enum step_kind
 kind_of_reordering(const struct inquiry *inquiry, record_id older, uint32_t late, uint32_t early)
@@ -16,7 +29,7 @@ kind_of_reordering(const struct inquiry *inquiry, record_id older, uint32_t late
     if (request->attempt < trace_entry(run, early)->attempt) {
         return STEP_LATE_WRITE;
     }
-    for (uint32_t at = 0; at < early && at < late; at++) {
+    for (uint32_t at = 0; at < early && at < late && !are_of_two_writers(run, early, late); at++) {
         const struct journal_entry *entry = trace_entry(run, at);
         const struct printed_message *message = trace_message(run, at);
         if (entry->kind == WIRE_ISSUED && entry->lane == request->lane &&
@@ -53,12 +66,25 @@ static void diagnose_undone(struct inquiry *inquiry,
     struct diagnosis *diagnosis = &inquiry->diagnosis;
     const uint32_t late = inquiry_request_of(inquiry, last->position);
     const uint32_t early = inquiry_request_of(inquiry, own->position);
-    if (last->record == 0) {
+    const bool is_split = are_of_two_writers(run, early, late);
+    if (last->record == 0 && !is_split) {
         inquiry_decide(inquiry, late == NO_POSITION ? STEP_EXPIRED : STEP_REMOVED, last->position);
         diagnosis->why_or_null = text_format(run->texts,
                                              "after record %" PRIu32 " had been stored, %s",
                                              own->record,
                                              trace_sentence(run, last->position));
+        return;
+    }
+    if (is_split) {
+        inquiry_decide(inquiry, STEP_REORDERED, last->position);
+        diagnosis->why_or_null = text_format(
+            run->texts,
+            "two subtasks wrote this key: %s stored record %" PRIu32 " (%s), and then %s %s",
+            trace_lane(run, early),
+            own->record,
+            key_history_kind(run, own->record),
+            trace_lane(run, late),
+            last->is_removal ? "deleted the key" : "wrote an older change");
         return;
     }
     inquiry_decide(inquiry, kind_of_reordering(inquiry, last->record, late, early), last->position);

@@ -24,7 +24,7 @@ static struct harmful_call blame_request(const struct inquiry *inquiry, const ch
     if (issued == NO_POSITION) {
         return blame(inquiry, NO_POSITION, "");
     }
-    const uint32_t call = chain_call_before(run, issued);
+    const uint32_t call = chain_subtask_call_before(run, issued);
     const char *sender = trace_sender(run, issued);
     const char *request = text_format(
         run->texts, "request %" PRIu32 ", which %s", trace_entry(run, issued)->request, did);

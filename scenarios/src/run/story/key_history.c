@@ -90,6 +90,14 @@ static bool is_part_of_update(const struct traced_run *run,
     return transcript_at(run->transcript_or_null, issued)->message.record_count == 0;
 }
 
+static bool
+stores_key(const struct traced_run *run, const bool *is_of_key, const struct journal_entry *entry)
+{
+    return (entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED) &&
+           entry->record <= run->transcript_or_null->log->record_count &&
+           is_of_key[entry->record] && entry->code != EFFECT_SHADOWED;
+}
+
 struct key_history key_history_of(const struct traced_run *run, record_id record, uint32_t end)
 {
     const uint32_t count = run->transcript_or_null->log->record_count;
@@ -103,11 +111,15 @@ struct key_history key_history_of(const struct traced_run *run, record_id record
         records[history.record_count] = other;
         history.record_count += is_of_key[other] ? 1 : 0;
     }
+    /* A removal may overtake the first write of its row. */
+    for (uint32_t at = 0; at < end; at++) {
+        if (stores_key(run, is_of_key, trace_entry(run, at))) {
+            holds_key[trace_entry(run, at)->resource] = true;
+        }
+    }
     for (uint32_t at = 0; at < end; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
-        if ((entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED) &&
-            entry->record <= count && is_of_key[entry->record] && entry->code != EFFECT_SHADOWED) {
-            holds_key[entry->resource] = true;
+        if (stores_key(run, is_of_key, entry)) {
             if (history.count > 0 && is_part_of_update(run, &effects[history.count - 1], entry)) {
                 history.count--;
             }
