@@ -184,16 +184,14 @@ static bool fits(const struct csv_record *record, uint32_t count, bool has_heade
 /* Any text that is offered may get here, so most are ruled out before memory is mapped for a table. */
 static bool may_be_csv(struct csv_file file, const struct payload_hints *hints)
 {
-    struct csv_record record = {.capacity = 0};
-    const uint8_t *start = file.rest.data;
+    struct csv_field fields[64];
+    struct csv_record record = {.fields = fields, .capacity = ARRAY_COUNT(fields)};
     if (!csv_next(&file, NULL, &record) || record.problem != CSV_SOUND) {
         return false;
     }
-    const struct bytes first = {start, (size_t)(file.rest.data - start)};
     const char *key = hints->key_or_null;
-    return fits(&record, hints->column_count, false) ||
-           (key != NULL &&
-            (strchr(key, '"') != NULL || words_find(first, bytes_of_text(key), 0) < first.size));
+    return record.count > record.capacity || fits(&record, hints->column_count, false) ||
+           is_header(&record, key) || (key != NULL && strchr(key, '"') != NULL);
 }
 
 /* False unless every record has a cell for each column. */
