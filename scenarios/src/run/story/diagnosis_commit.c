@@ -82,6 +82,10 @@ static uint32_t find_return(const struct inquiry *inquiry, uint32_t position)
         if (entry->kind == HOST_COMMIT_RETURNED && trace_is_same_operator(entry, call)) {
             return at;
         }
+        if ((entry->kind == HOST_CLOSED || entry->kind == HOST_CRASHED) &&
+            trace_is_same_operator(entry, call)) {
+            break;
+        }
     }
     return NO_POSITION;
 }

@@ -275,15 +275,24 @@ static void diagnose_unsent(struct inquiry *inquiry)
 /* The last successful request without records that names a target, or NO_POSITION. */
 static uint32_t last_commit(const struct inquiry *inquiry, struct bytes target)
 {
-    for (uint32_t at = inquiry->end; at > 0; at--) {
-        const struct printed_message *request = trace_message(inquiry->run, at - 1);
-        if (trace_entry(inquiry->run, at - 1)->kind != WIRE_ISSUED || request->record_count > 0 ||
-            !message_has_name(bytes_of_text(request->names), target)) {
+    const struct traced_run *run = inquiry->run;
+    /* By request, so that a long series of failed commits is read only once. 0: none so far. */
+    uint32_t *responses = text_memory(run->texts, (size_t)inquiry->end + 1, sizeof *responses);
+    for (uint32_t at = inquiry->end; at-- > 0;) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->request > inquiry->end) {
             continue;
         }
-        const uint32_t response = inquiry_response(inquiry, at - 1);
-        if (response != NO_POSITION && trace_entry(inquiry->run, response)->code == PORT_OK) {
-            return at - 1;
+        const uint32_t response = responses[entry->request];
+        if (entry->kind == WIRE_ANSWERED && response == 0) {
+            responses[entry->request] = at;
+        } else if (entry->kind == WIRE_ISSUED && response != 0 &&
+                   trace_entry(run, response)->code == PORT_OK) {
+            const struct printed_message *request = trace_message(run, at);
+            if (request->record_count == 0 &&
+                message_has_name(bytes_of_text(request->names), target)) {
+                return at;
+            }
         }
     }
     return NO_POSITION;
