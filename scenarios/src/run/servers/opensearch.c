@@ -25,6 +25,7 @@ static const char start_script[] =
     "    echo 'plugins.security.disabled: true' >>config/opensearch.yml\n"
     "[ ! -d \"$home/../../lib/jvm/bin\" ] || export OPENSEARCH_JAVA_HOME=\"$home/../../lib/jvm\"\n"
     "export OPENSEARCH_PATH_CONF=\"$PWD/config\" OPENSEARCH_TMPDIR=\"$PWD\"\n"
+    "export XDG_CACHE_HOME=\"$PWD\"\n" /* for JNA, which would write below the home folder */
     "export OPENSEARCH_JAVA_OPTS='-Xms512m -Xmx1g -XX:-UseG1GC -XX:+UseSerialGC "
     "-XX:TieredStopAtLevel=1 "
     "-XX:-UsePerfData'\n"
