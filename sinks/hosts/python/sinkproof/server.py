@@ -71,7 +71,8 @@ class Server:
 
     def control(self, action: str, body: object) -> Any:
         """Post to a control route, such as `checkpoint` or `advance`, and return the response."""
-        with closing(http.client.HTTPConnection(self.environment["SINKPROOF_CONTROL"])) as connection:
+        address = self.environment.get("SINKPROOF_CONTROL", self.endpoint)
+        with closing(http.client.HTTPConnection(address)) as connection:
             connection.request("POST", f"/sinkproof/{action}", json.dumps(body).encode())
             response = connection.getresponse()
             answer = json.load(response)

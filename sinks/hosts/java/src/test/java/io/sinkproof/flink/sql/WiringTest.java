@@ -149,6 +149,7 @@ class WiringTest {
       String factory =
           switch (connector) {
             case "kafka", "upsert-kafka", "filesystem", "jdbc" -> "org.apache.flink";
+            case "mongodb", "opensearch", "opensearch-2", "elasticsearch-7" -> "org.apache.flink";
             case "iceberg", "paimon" -> "org.apache." + connector;
             default -> "io.github.flink.gcp";
           };
