@@ -144,16 +144,24 @@ static void note(struct bigquery *state,
     model_note(&state->env, &effect);
 }
 
+/* Only a real client may write rows by key without declaring a changelog. */
+static void note_destroyed(struct bigquery *state,
+                           const struct keyed_row *row,
+                           struct model_content content,
+                           const struct model_request *request_or_null)
+{
+    if (state->env.world->served || state->env.world->reading_or_null != NULL) {
+        note(state, row, WORLD_OVERWRITTEN, content, request_or_null);
+    }
+}
+
 void bigquery_remove_keys(struct bigquery *state,
                           const struct table *table,
                           const struct model_request *request_or_null)
 {
     for (const struct keyed_row *row = table->keys; row != NULL; row = row->next) {
-        if (row->present && state->env.world->served) {
-            /* Unlike a DELETE in the changelog, this loses the record. */
-            note(state, row, WORLD_OVERWRITTEN, row->row.content, request_or_null);
-        }
         if (row->present) {
+            note_destroyed(state, row, row->row.content, request_or_null);
             note(state, row, WORLD_REMOVED, (struct model_content){0}, request_or_null);
         }
     }
@@ -186,6 +194,7 @@ void bigquery_change(struct bigquery *state,
         COVER(state->env.world, BIGQUERY_CHANGE_REPEATED);
     }
     const bool is_delete = bytes_equal(type, BYTES_LITERAL("DELETE"));
+    const struct model_content before = keyed->row.content;
     keyed->row = bigquery_row_of(state, table->columns, stored);
     const struct model_content content = keyed->row.content;
     keyed->latest = version;
@@ -197,6 +206,7 @@ void bigquery_change(struct bigquery *state,
         keyed->deleted_at = world_now(state->env.world);
         if (keyed->present) {
             keyed->present = false;
+            note_destroyed(state, keyed, before, request);
             note(state, keyed, WORLD_REMOVED, content, request);
         }
         return;
@@ -205,4 +215,7 @@ void bigquery_change(struct bigquery *state,
     keyed->generation += keyed->present ? 0 : 1;
     keyed->present = true;
     note(state, keyed, kind, content, request);
+    if (kind == WORLD_REPLACED && before.digest != content.digest) {
+        note_destroyed(state, keyed, before, request);
+    }
 }

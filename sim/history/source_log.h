@@ -37,6 +37,7 @@ struct source_log {
     bool equal_payloads;     /* the scenario asked for records with equal values */
     bool
         by_key; /* the sink encodes the values in its own way, and only their keys are recognised */
+    bool allows_deletes; /* deleting a record does not lose it, as in a changelog */
     bool has_rejected; /* the models refuse the records that have RECORD_POISON_SERVICE */
     bool json_rows;    /* every value is a JSON object from the user's file */
 };

@@ -88,6 +88,7 @@ struct judge_facts {
     bool identity_changes_allowed;
     bool equal_is_one;           /* records of one payload are one input: one effect is enough, and
                                      all that may be */
+    bool counts_every_write;     /* a write counts as a duplicate even if the first was deleted */
     bool at_destination;         /* a checkpoint's records must be at the destination itself, also
                                      of a staged sink */
     bool shares_thread;          /* processor time delays what a half does */

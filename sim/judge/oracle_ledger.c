@@ -678,6 +678,13 @@ note_world(struct ledger *ledger, const struct journal_entry *entry, uint32_t po
         return;
     }
     ledger->plain = true;
+    if (UNLIKELY(ledger->log->by_key)) {
+        ledger_note_deletes(ledger, entry);
+    }
+    if (entry->kind == WORLD_OVERWRITTEN) {
+        ledger->plain = false;
+        return;
+    }
     if (entry->kind == WORLD_CREATED) {
         note_created(ledger, entry, position);
         count_effect(ledger, entry);
@@ -808,6 +815,7 @@ void ledger_note(struct ledger *ledger, const struct journal_entry *entry, uint3
     case WORLD_REMOVED:
     case WORLD_VISIBLE:
     case WORLD_HIDDEN:
+    case WORLD_OVERWRITTEN:
         note_world(ledger, entry, position);
         return;
     case WORLD_SECONDARY:
@@ -839,7 +847,6 @@ void ledger_note(struct ledger *ledger, const struct journal_entry *entry, uint3
     case WORLD_CHANGED:
     case WORLD_REFUSED:
     case WORLD_CONFIGURED:
-    case WORLD_OVERWRITTEN:
     case WORLD_FOREIGN:
         return;
     case JOURNAL_KIND_COUNT:

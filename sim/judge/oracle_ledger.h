@@ -63,6 +63,7 @@ struct ledger_record {
     bool ambiguous;            /* another record is equal, so an effect may be of either */
     bool is_optional;          /* as its source record */
     bool is_committed;         /* a task has asked to commit a later offset */
+    uint32_t destroyed_by;     /* the request of a real client that destroyed its last copy; 0 none */
     /* of the kin */
     uint32_t dead_letters;    /* at the dead letter service */
     uint32_t dropped;         /* by the failure policy when they were first covered */
@@ -197,6 +198,7 @@ enum ledger_saw {
 };
 
 struct judge_facts;
+struct ledger_deletes;
 
 struct ledger {
     struct arena *arena;
@@ -220,6 +222,7 @@ struct ledger {
     uint32_t fault_capacity;
     uint32_t lane_count; /* of each kind: at least the subtasks of this run */
     struct ledger_lane (*lanes)[LANE_KIND_COUNT];
+    struct ledger_deletes *deletes_or_null; /* private: for a real client */
     uint64_t *covered_to; /* private, per split: covered in the running timeline */
     uint64_t *handed_to;  /* private, per split: handed to a writer in any attempt */
     /* running totals */

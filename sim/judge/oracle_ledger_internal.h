@@ -2,6 +2,7 @@
  *
  *   oracle_ledger.c            records, checkpoints, wire, world, dispatch, end
  *   oracle_ledger_envelopes.c  identities and envelopes
+ *   oracle_ledger_deletes.c    records that a real client deletes again
  *   oracle_ledger_faults.c     injected faults and stretches without them
  */
 #ifndef SIM_JUDGE_ORACLE_LEDGER_INTERNAL_H
@@ -40,6 +41,9 @@ void ledger_note_restored(struct ledger *ledger, const struct journal_entry *ent
 void ledger_note_not_restored(struct ledger *ledger, const struct journal_entry *entry);
 void ledger_note_commit_request(struct ledger *ledger, const struct journal_entry *entry);
 void ledger_note_finalised(struct ledger *ledger, const struct journal_entry *entry);
+
+/* Deletes: takes every change of data at the target service. */
+void ledger_note_deletes(struct ledger *ledger, const struct journal_entry *entry);
 
 /* Faults. */
 void ledger_note_fault(struct ledger *ledger, const struct journal_entry *entry);

@@ -41,6 +41,13 @@ static void judge_finalised(struct judge *judge)
 static void report_missing(struct judge *judge, record_id record)
 {
     const uint32_t covered_by = ledger_record(judge->ledger, record)->covered_by;
+    if (ledger_record(judge->ledger, record)->destroyed_by != 0) {
+        judge_violation(
+            judge,
+            (struct violation){.class = FINDING_LOSS, .position = POSITION_END, .record = record},
+            "{record} was stored, and then deleted");
+        return;
+    }
     if (covered_by == 0) {
         judge_violation(
             judge,

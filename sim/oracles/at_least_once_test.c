@@ -1,6 +1,7 @@
 /* at-least-once: losses at the end, silent drops, and what is none.
  * link: sim/judge/oracle_testkit
  */
+#include "sim/judge/oracle_ledger.h"
 #include "sim/judge/oracle_testkit.h"
 #include "sinks/base/test.h"
 
@@ -35,6 +36,58 @@ static void a_covered_record_without_an_effect_is_lost(void **state)
     kit_restart(&kit, 1);
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_VIOLATION);
     assert_int_equal(kit_finding(&kit)->subject, 2);
+}
+
+static void delete_row(struct kit *kit, record_id record, uint32_t resource, bool is_like_a_write)
+{
+    const uint32_t request = kit_send(kit, kit_writer, 0);
+    if (is_like_a_write) {
+        kit_effect(kit, WORLD_REPLACED, 0, resource, request);
+    }
+    kit_effect(kit, WORLD_OVERWRITTEN, record, resource, request);
+    kit_effect(kit, WORLD_REMOVED, 0, resource, request);
+}
+
+static void prepare_stored_row(struct kit *kit)
+{
+    prepare(kit, false);
+    kit->log.by_key = true;
+    kit_accept(kit, 1, 1);
+    kit_deliver(kit, 1, 0, 11);
+    kit_checkpoint(kit, 1, NULL);
+}
+
+static void a_record_that_a_real_client_deletes_is_lost(void **state)
+{
+    (void)state;
+    struct kit kit;
+    for (int is_like_a_write = 0; is_like_a_write <= 1; is_like_a_write++) {
+        prepare_stored_row(&kit);
+        delete_row(&kit, 1, 11, is_like_a_write != 0);
+        assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_VIOLATION);
+        assert_non_null(strstr(kit_finding(&kit)->message, "deleted"));
+    }
+}
+
+static void a_deleted_record_may_come_back_or_have_another_copy(void **state)
+{
+    (void)state;
+    struct kit kit;
+    prepare_stored_row(&kit);
+    delete_row(&kit, 1, 11, false);
+    kit_deliver(&kit, 1, 0, 11);
+    assert_int_equal(ledger_writes(kit.judge->ledger, 1), 1);
+    assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_OK);
+
+    prepare_stored_row(&kit);
+    kit_deliver(&kit, 1, 0, 12);
+    delete_row(&kit, 1, 11, false);
+    assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_OK);
+
+    prepare_stored_row(&kit);
+    kit.log.allows_deletes = true;
+    delete_row(&kit, 1, 11, false);
+    assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_OK);
 }
 
 static void a_record_that_nothing_covers_is_not_lost(void **state)
@@ -177,6 +230,8 @@ static void another_class_is_no_effect(void **state)
 TEST_MAIN(oracle_at_least_once,
           TEST(covered_records_with_effects_are_kept),
           TEST(a_covered_record_without_an_effect_is_lost),
+          TEST(a_record_that_a_real_client_deletes_is_lost),
+          TEST(a_deleted_record_may_come_back_or_have_another_copy),
           TEST(a_record_that_nothing_covers_is_not_lost),
           TEST(finished_work_owes_every_record),
           TEST(dropped_records_are_not_lost),

@@ -7,13 +7,11 @@
  * Not to be flagged: an update or delete by a record of the same key; a record that is written again
  * elsewhere; writes of other applications; equal records, which effects cannot tell apart. */
 #include "sim/judge/oracle_ledger.h"
+#include "sim/judge/oracle_places.h"
 #include "sim/judge/oracle_set.h"
-#include "sim/judge/oracle_table.h"
 
 /* What became of a record's data. */
 struct fate_of_record {
-    uint32_t places;   /* resources that hold it */
-    uint32_t resource; /* the last that it was written to */
     record_id displaced_by;
     uint32_t displaced_at; /* journal position */
     uint32_t displaced_in; /* resource */
@@ -21,7 +19,7 @@ struct fate_of_record {
 
 struct survival {
     struct fate_of_record *records; /* by id - 1 */
-    struct oracle_table copies;     /* by record and resource: places besides its last one */
+    struct oracle_places places;
     record_id writer;               /* of the latest effect */
     uint32_t request;               /* likewise */
     uint32_t resource;              /* likewise */
@@ -33,41 +31,7 @@ static void init(void *state, struct judge *judge)
     struct survival *survival = state;
     survival->records =
         arena_take_zeroed(judge->arena, judge->log->record_count * sizeof(*survival->records) + 1);
-}
-
-static uint64_t copy_key(record_id record, uint32_t resource)
-{
-    return (uint64_t)record << 32 | resource;
-}
-
-/* Forget that a resource holds a record; false if it did not. */
-static bool take_place(struct survival *survival, record_id record, uint32_t resource)
-{
-    struct fate_of_record *fate = &survival->records[record - 1];
-    if (fate->resource == resource) {
-        fate->resource = 0;
-    } else if (fate->places > 0 &&
-               oracle_table_find(&survival->copies, copy_key(record, resource)) != NULL) {
-        oracle_table_drop(&survival->copies, copy_key(record, resource));
-    } else {
-        return false;
-    }
-    fate->places--;
-    return true;
-}
-
-static void
-on_written(struct survival *survival, struct judge *judge, const struct journal_entry *entry)
-{
-    struct fate_of_record *fate = &survival->records[entry->record - 1];
-    (void)take_place(survival, entry->record, entry->resource);
-    if (fate->resource != 0) {
-        (void)oracle_table_at(&survival->copies,
-                              judge->arena,
-                              copy_key(entry->record, fate->resource),
-                              sizeof(void *));
-    }
-    *fate = (struct fate_of_record){.places = fate->places + 1, .resource = entry->resource};
+    places_init(&survival->places, judge->arena, judge->log->record_count);
 }
 
 static bool share_key(const struct source_log *log, record_id a, record_id b)
@@ -88,7 +52,8 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
         survival->request = entry->request;
         survival->resource = entry->resource;
         if (entry->record != 0) {
-            on_written(survival, judge, entry);
+            places_add(&survival->places, judge->arena, entry->record, entry->resource);
+            survival->records[entry->record - 1] = (struct fate_of_record){0};
         }
         return;
     }
@@ -97,12 +62,12 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
                                                   survival->resource != entry->resource);
     const record_id writer = is_delete ? 0 : survival->writer;
     if (entry->record == 0 || entry->request == 0 || writer == 0 || writer == entry->record ||
-        !take_place(survival, entry->record, entry->resource) ||
+        !places_take(&survival->places, entry->record, entry->resource) ||
         share_key(judge->log, entry->record, writer)) {
         return;
     }
     struct fate_of_record *fate = &survival->records[entry->record - 1];
-    if (fate->places == 0 && !ledger_record(judge->ledger, entry->record)->ambiguous &&
+    if (places_count(&survival->places, entry->record) == 0 && !ledger_record(judge->ledger, entry->record)->ambiguous &&
         !ledger_record(judge->ledger, writer)->ambiguous) {
         fate->displaced_by = writer;
         fate->displaced_at = position;

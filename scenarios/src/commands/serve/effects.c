@@ -1,9 +1,9 @@
 #include "scenarios/src/commands/serve/effects.h"
 
-#include "scenarios/src/commands/serve/aliases.h"
 #include "scenarios/src/commands/serve/comparison.h"
 #include "scenarios/src/commands/serve/destinations.h"
 #include "scenarios/src/setup/records/fields.h"
+#include "scenarios/src/setup/records/key_index.h"
 
 static bool changes_data(const struct journal_entry *entry)
 {
@@ -120,10 +120,43 @@ struct stored_record effect_unpacked(const struct effect *effect,
     return stored;
 }
 
-bool effects_may_skip(const struct effects *effects, record_id id)
+/* --- keys in another encoding ------------------------------------------------------------------ */
+
+static bool may_be_alias(const struct served_record *record)
 {
-    const struct served_record *record = records_at(&effects->backend->records, id);
-    return effects->is_changelog && (record->next != 0 || record->is_delete);
+    return record->stored_key_or_null != NULL && !record->is_expected;
+}
+
+/* By id: the expected record of a stored key that is not expected itself, or 0. NULL if there is no
+ * such key. */
+static record_id *find_aliases(const struct records *records, struct text_pool *pool)
+{
+    record_id first = 1;
+    while (first <= records->ids.count && !may_be_alias(records_at(records, first))) {
+        first++;
+    }
+    if (first > records->ids.count || records->expected.size == 0) {
+        return NULL;
+    }
+    struct text_pool scratch = {0};
+    struct key_index index = {
+        .entries = text_memory(&scratch, records->ids.count, sizeof(struct key_entry)),
+        .key = records->key,
+    };
+    for (record_id id = 1; id <= records->ids.count; id++) {
+        if (records_at(records, id)->is_expected && !records_at(records, id)->is_later_version) {
+            key_index_add(&index, records_row(records, id), id);
+        }
+    }
+    key_index_sort(&index);
+    record_id *aliases = text_memory(pool, records->ids.count + (size_t)1, sizeof(*aliases));
+    for (record_id id = first; id <= records->ids.count; id++) {
+        if (may_be_alias(records_at(records, id))) {
+            aliases[id] = key_index_find(&index, records_at(records, id)->stored_key_or_null, NULL, NULL);
+        }
+    }
+    text_pool_fini(&scratch);
+    return aliases;
 }
 
 /* --- versions ---------------------------------------------------------------------------------- */
@@ -194,7 +227,7 @@ void effects_init(struct effects *effects, const struct backend *backend)
     *effects =
         (struct effects){.backend = backend,
                          .is_changelog = backend->settings->declared.changelog != CHANGELOG_NONE};
-    effects->aliases_or_null = aliases_find(records, &effects->memory);
+    effects->aliases_or_null = find_aliases(records, &effects->memory);
     if (records->later_version_count == 0 && !records->has_deletes) {
         return;
     }

@@ -29,11 +29,11 @@ struct effect {
     record_id key;              /* the first version of that record */
     uint32_t position;          /* in the journal */
     bool is_selected;           /* by --destination */
+    uint64_t part; /* the digest of the record, if its value holds several */
     /* private */
     uint32_t next_position;
     uint32_t next_member; /* + 1; 0: not inside a batch */
     uint32_t next_version;
-    uint64_t part;
 };
 
 /* Step to the next effect; false at the end. */
@@ -65,8 +65,5 @@ struct stored_record effect_unpacked(const struct effect *effect,
                                      struct text_pool *pool,
                                      struct field_names fields,
                                      const char **unreadable_or_null);
-
-/* Whether a changelog may leave the record unwritten: it is a delete, or a later version follows. */
-bool effects_may_skip(const struct effects *effects, record_id id);
 
 #endif

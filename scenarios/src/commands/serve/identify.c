@@ -52,16 +52,34 @@ parts_of(const struct backend *backend, struct text_pool *scratch, struct stored
                           : backend_unpack(backend, scratch, stored, key.items[0].stored_name);
 }
 
+/* It may be another encoding of a key that is expected later. */
+static void keep_key(struct backend *backend,
+                     struct served_record *record,
+                     const struct stored_record *stored,
+                     struct text_pool *scratch)
+{
+    const struct field_names key = backend->records.key;
+    if (key.count == 0 || record->is_expected || record->stored_key_or_null != NULL) {
+        return;
+    }
+    struct stored_field *fields = arena_take(&backend->arena, key.count * sizeof(*fields));
+    for (size_t i = 0; i < key.count; i++) {
+        fields[i] = keys_field(scratch, stored, key.items[i].stored_name);
+        const struct bytes data = fields[i].data;
+        fields[i].data.data = memcpy(arena_take(&backend->arena, data.size), data.data, data.size);
+    }
+    record->stored_key_or_null = fields;
+}
+
 static record_id
 identify_one(struct backend *backend, const struct stored_record *stored, struct text_pool *scratch)
 {
     struct records *records = &backend->records;
-    const struct stored_key key = keys_of(scratch, stored, records->key);
-    const record_id id = key.text.size == 0 ? 0 : records_intern(records, key.text);
-    backend->is_over_limit |= key.text.size > 0 && id == 0;
+    const struct bytes key = keys_of(scratch, stored, records->key);
+    const record_id id = key.size == 0 ? 0 : records_intern(records, key);
+    backend->is_over_limit |= key.size > 0 && id == 0;
     if (id != 0) {
-        records_at(records, id)->is_raw = key.is_raw;
-        records_at(records, id)->is_numeric = key.is_numeric;
+        keep_key(backend, records_at(records, id), stored, scratch);
         records_arrive(records, id, backend_current_request(backend));
     }
     return id;
@@ -141,7 +159,7 @@ static bool
 is_rejected(const struct records *records, struct text_pool *scratch, struct stored_record stored)
 {
     uint64_t id = 0;
-    return map_get(&records->ids, keys_of(scratch, &stored, records->key).text, &id) &&
+    return map_get(&records->ids, keys_of(scratch, &stored, records->key), &id) &&
            records_at(records, (record_id)id)->mark == ROW_REJECTED;
 }
 

@@ -3,7 +3,6 @@
 
 #include "scenarios/src/base/text_file.h"
 #include "scenarios/src/base/words.h"
-#include "scenarios/src/setup/load/json_rows.h"
 #include "scenarios/src/setup/load/record_file.h"
 #include "scenarios/src/setup/load/scenario_reader.h"
 #include "scenarios/src/setup/records/fields.h"
@@ -165,10 +164,6 @@ static bool expect_one(struct records *records, const struct record_file *files,
 {
     const struct bytes row = files[0].records[index].value;
     struct text_pool scratch = {0};
-    uint8_t quoted_fields = 0;
-    for (size_t i = 0; i < records->key.count; i++) {
-        quoted_fields |= (uint8_t)((json_row_field(row, files[i].key_or_null).data[0] == '"') << i);
-    }
     const struct bytes key = key_at(records, files, index, &scratch);
     record_id id = records_intern(records, key);
     if (id != 0 && records_at(records, id)->is_expected) {
@@ -180,7 +175,9 @@ static bool expect_one(struct records *records, const struct record_file *files,
     }
     struct served_record *record = records_at(records, id);
     record->is_expected = true;
-    record->quoted_fields = quoted_fields;
+    if (records->keeps_rows || records->key.count > 0) {
+        record->row = text_copy(&records->rows, row);
+    }
     record->is_delete = (files[0].is_changelog && files[0].records[index].change == SINK_DELETE) ||
                         (records->key.count > 0 && fields_mark_delete(row));
     records->has_deletes |= record->is_delete;
@@ -234,17 +231,10 @@ enum err records_expect(struct records *records,
 {
     struct scenario_store memory = {0};
     struct reader reader = {.name = name, .fault = fault, .memory = &memory};
-    const uint32_t first = BUFFER_COUNT(&records->expected, record_id);
     struct record_file files[KEY_FIELDS_MAX] = {{0}};
     enum err err = read_files(records, &reader, content, files);
     for (uint32_t i = 0; err == ERR_OK && i < files[0].count; i++) {
         err = expect_one(records, files, i) ? ERR_OK : reader_out_of_memory(&reader);
-    }
-    const bool keeps_rows =
-        records->keeps_rows || (records->later_version_count > 0 && records->key.count > 0);
-    for (uint32_t i = 0; err == ERR_OK && keeps_rows && i < files[0].count; i++) {
-        records_at(records, *BUFFER_AT(&records->expected, record_id, first + i))->row =
-            text_copy(&records->rows, files[0].records[i].value);
     }
     scenario_give_all(&memory);
     return err;

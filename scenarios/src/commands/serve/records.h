@@ -14,18 +14,16 @@
 
 struct served_record {
     const char *row;       /* the expected JSON, if rows are kept */
+    const struct stored_field *stored_key_or_null; /* if it was stored before it was expected */
     uint32_t covered_rank; /* its place among the checkpointed records, from 1; 0: none */
     uint32_t last_request; /* from which a model accepted it; 0: none */
     uint32_t next;         /* its next version, or 0; of a batch, the index of its first member */
-    uint8_t quoted_fields; /* of an expected key: a bit for each that is a JSON string */
     uint8_t mark;          /* enum row_mark */
     bool is_expected : 1;
     bool is_later_version : 1;
     bool is_delete : 1; /* "_CHANGE_TYPE": "DELETE" */
     bool may_be_dropped : 1;
     bool is_batch : 1;
-    bool is_raw : 1; /* these two: of a stored key */
-    bool is_numeric : 1;
 };
 
 struct batch_member {
@@ -42,7 +40,7 @@ struct served_checkpoint {
 struct records {
     /* set after init */
     struct field_names key;
-    bool keeps_rows;
+    bool keeps_rows; /* also without a key */
     bool reads_changes; /* the expected records may be change events */
     struct field_names compared;
     /* read */
@@ -95,6 +93,12 @@ const char *records_name(const struct records *records, record_id id, struct tex
 static inline struct served_record *records_at(const struct records *records, record_id id)
 {
     return BUFFER_AT(&records->items, struct served_record, id - 1);
+}
+
+/* Whether the user expects it, or declares it bad, skipped or rejected. */
+static inline bool records_is_named(const struct served_record *record)
+{
+    return record->is_expected || record->mark != ROW_VALID;
 }
 
 /* Empty if it was not kept. */

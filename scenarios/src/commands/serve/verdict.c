@@ -1,12 +1,13 @@
 /* Decides what the findings of the oracles amount to. */
 #include "scenarios/src/commands/serve/verdict.h"
 
+#include "scenarios/src/base/words.h"
 #include "scenarios/src/commands/serve/comparison.h"
-#include "scenarios/src/commands/serve/contents.h"
 #include "scenarios/src/commands/serve/evidence.h"
-#include "scenarios/src/commands/serve/outcomes.h"
+#include "scenarios/src/commands/serve/source.h"
 #include "scenarios/src/commands/serve/stopping.h"
 #include "scenarios/src/commands/serve/timeline.h"
+#include "sim/judge/oracle_set.h"
 
 #include <inttypes.h>
 
@@ -16,7 +17,7 @@
 static const char *
 why_unfit(const struct backend *backend, const struct judgement *judgement, struct text_pool *pool)
 {
-    const record_id unrouted = outcomes_find_unrouted(backend);
+    const record_id unrouted = source_find_unrouted(backend);
     if (unrouted != 0) {
         return text_format(pool,
                            "%s has no route; add its value to --routes, or give --destination",
@@ -73,7 +74,7 @@ static const char *why_unusable(const struct backend *backend,
                "name the message key, as in "
                "--key id=@key or --key id=@key.id";
     }
-    if (judgement->writes == 0 && judgement->holdings.keyless.count > 0 &&
+    if (judgement->writes == 0 && judgement->keyless.count > 0 &&
         settings->key_or_null != NULL) {
         return text_format(
             pool,
@@ -105,9 +106,12 @@ static const char *why_incomplete(const struct backend *backend,
         return "data loss was not judged: name the expected records with --expect FILE --key FIELD";
     }
     for (uint32_t i = 0; i < judgement->result_count; i++) {
-        if (judgement->results[i].finding.verdict == VERDICT_INCONCLUSIVE) {
-            return text_format(pool, "%s", judgement->results[i].finding.message);
+        if (judgement->results[i].verdict == VERDICT_INCONCLUSIVE) {
+            return judgement->results[i].message;
         }
+    }
+    if (backend->settings->order_by_or_null != NULL && !judgement->has_order_keys) {
+        return text_format(pool, "no expected record has the field \"%s\"; check --order-by", backend->settings->order_by_or_null);
     }
     if (judgement->writes == 0) {
         return "no record was stored";
@@ -131,41 +135,37 @@ static const char *record_name(const struct backend *backend, record_id id, stru
     return records_name(&backend->records, id, pool);
 }
 
-static void
-write_name(const void *name, enum finding_role role, uint32_t id, struct byte_writer *writer)
+/* The verdict tells the first violation. */
+static void add_violation(const struct backend *backend,
+                          const struct oracle_result *result,
+                          struct text_pool *pool,
+                          struct served_verdict *verdict)
 {
-    (void)id;
-    if (role == FINDING_ROLE_RECORD) {
-        byte_writer_text(writer, name);
+    if (!lines_contain(verdict->broken, result->reported_as->name)) {
+        lines_add(&verdict->broken, pool, result->reported_as->name);
     }
-}
-
-/* Oracles number records, which users know by key. */
-static void describe_violation(const struct backend *backend,
-                               const struct oracle_result *result,
-                               struct text_pool *pool,
-                               struct served_verdict *verdict)
-{
-    verdict->verdict = REPORT_FAILS;
-    verdict->subject = "job";
-    verdict->message = text_format(pool, "%s", result->finding.message);
-    if (result->record == 0) {
+    if (verdict->verdict == REPORT_FAILS) {
         return;
     }
-    verdict->subject = record_name(backend, result->record, pool);
-    if (result->finding.subject_kind != SUBJECT_RECORD) {
-        verdict->message =
-            text_format(pool,
-                        "unexpected data: %s was stored but is not among the expected records",
-                        verdict->subject);
-    } else {
-        const size_t size = ORACLE_MESSAGE_SIZE + strlen(verdict->subject);
-        struct byte_writer writer;
-        byte_writer_init(&writer, text_memory(pool, size, 1), size);
-        finding_render(&result->finding, &writer, verdict->subject, write_name);
-        verdict->message = text_copy(pool, byte_writer_view(&writer));
+    verdict->verdict = REPORT_FAILS;
+    verdict->subject = result->record == 0 ? "job" : record_name(backend, result->record, pool);
+    verdict->message = result->message;
+    if (result->record != 0) {
+        timeline_of_record(backend, result->record, pool, verdict);
     }
-    timeline_of_record(backend, result->record, pool, verdict);
+    if (result->other != 0 && result->other != result->record) {
+        timeline_of_record(backend, result->other, pool, verdict);
+    }
+    if (result->reported_as != &oracle_at_least_once) {
+        return;
+    }
+    if (records_at(&backend->records, result->record)->mark != ROW_VALID) {
+        lines_add(&verdict->notes, pool, "with --on-failure fail, a bad row must fail the client");
+    }
+    if (result->destroying_request != 0) {
+        timeline_of_request(backend, result->destroying_request, pool, verdict);
+        lines_add(&verdict->notes, pool, "if records are deleted or overwritten on purpose, add --allow-unjudged");
+    }
 }
 
 static void list_oracles(const struct backend *backend,
@@ -176,19 +176,55 @@ static void list_oracles(const struct backend *backend,
     for (uint32_t i = 0; i < judgement->result_count; i++) {
         const struct oracle_result *result = &judgement->results[i];
         if (result->not_judged_or_null != NULL) {
-            lines_add(&verdict->not_judged, pool, result->type->name);
+            lines_add(&verdict->not_judged, pool, result->reported_as->name);
             lines_add(&verdict->reasons, pool, result->not_judged_or_null);
-            continue;
+        } else if (result->reported_as == result->type) {
+            lines_add(&verdict->judged, pool, result->reported_as->name);
         }
-        lines_add(&verdict->judged, pool, result->type->name);
-        if (result->finding.verdict == VERDICT_VIOLATION &&
-            !lines_contain(verdict->broken, result->type->name)) {
-            lines_add(&verdict->broken, pool, result->type->name);
-            if (verdict->broken.count == 1) {
-                describe_violation(backend, result, pool, verdict);
-            }
+        if (result->verdict == VERDICT_VIOLATION) {
+            add_violation(backend, result, pool, verdict);
         }
     }
+}
+
+/* Returns NULL, or why a field could not be compared. */
+static const char *judge_fields(const struct effects *effects,
+                                bool is_complete,
+                                struct text_pool *pool,
+                                struct served_verdict *verdict)
+{
+    const struct backend *backend = effects->backend;
+    const char *obstacle = backend->settings->compared.count == 0
+                               ? "only keys were compared; see --compare"
+                           : backend->records.expected.size == 0 ? "needs the expected records"
+                           : !is_complete                        ? "needs a client that finished"
+                                                                 : NULL;
+    if (obstacle != NULL) {
+        lines_add(&verdict->not_judged, pool, "field values");
+        lines_add(&verdict->reasons, pool, obstacle);
+        return NULL;
+    }
+    const struct field_names fields = comparison_fields(backend, pool);
+    struct lines names = {0};
+    for (size_t i = 0; i < fields.count; i++) {
+        lines_add(&names, pool, words_printable(pool, bytes_of_text(fields.items[i].name)));
+    }
+    lines_add(&verdict->notes,
+              pool,
+              text_format(pool,
+                          "compared fields: %s",
+                          names.count == 0 ? "only the key" : lines_join(names, pool, ", ")));
+    const struct mismatch mismatch = comparison_find_mismatch(effects, fields, pool);
+    if (mismatch.record == 0) {
+        return mismatch.text;
+    }
+    const struct oracle_result wrong = {
+        .reported_as = &oracle_value_intact,
+        .record = mismatch.record,
+        .message = text_format(pool, "corrupt data: %s: %s", record_name(backend, mismatch.record, pool), mismatch.text),
+    };
+    add_violation(backend, &wrong, pool, verdict);
+    return NULL;
 }
 
 /* A write that was taken for a repetition of another record leaves both a duplicate and a loss. */
@@ -225,6 +261,9 @@ static void describe_run(const struct backend *backend,
         verdict->counts = text_format(
             pool, "%s, duplicated %" PRIu32, verdict->counts, judgement->duplicated_count);
     }
+    if (judgement->destroyed_count > 0) {
+        verdict->counts = text_format(pool, "%s, destroyed %" PRIu32, verdict->counts, judgement->destroyed_count);
+    }
     for (uint32_t i = 0; i < BUFFER_COUNT(&backend->plan.fired, struct fired_fault); i++) {
         lines_add(
             &verdict->faults,
@@ -242,8 +281,14 @@ static void describe_run(const struct backend *backend,
                   text_format(
                       pool, "judged destination: %s", destinations_text(&judgement->judged, pool)));
     }
-    if (judgement->holdings.keyless.count > 0) {
+    if (judgement->keyless.count > 0) {
         lines_add(&verdict->notes, pool, "writes without a key were not judged");
+    }
+    if (judgement->destroyed_count > 0 && backend->settings->allows_unjudged) {
+        lines_add(&verdict->notes, pool, "deleted and overwritten records were not judged");
+    }
+    if (judgement->unnamed_letters > 0) {
+        lines_add(&verdict->notes, pool, "dead letters without the key of a row were only counted");
     }
     if (backend->records.later_version_count > 0) {
         lines_add(&verdict->notes,
@@ -334,11 +379,14 @@ static void judge(const struct effects *effects,
     const struct backend *backend = effects->backend;
     const char *doubt = why_unusable(backend, judgement, pool);
     if (doubt == NULL) {
-        contents_judge_loss(
-            effects, &judgement->holdings, unfinished_or_null == NULL, pool, verdict);
         list_oracles(backend, judgement, pool, verdict);
-        doubt = contents_judge(
-            effects, &judgement->holdings, unfinished_or_null == NULL, pool, verdict);
+        doubt = judge_fields(effects, unfinished_or_null == NULL, pool, verdict);
+        if (effects->ambiguous != 0) {
+            doubt = text_format(pool,
+                     "no stored field tells %s from the next version; name one with --compare "
+                     "FIELD=STORED_NAME, and expect the records before they are written",
+                     record_name(backend, effects->ambiguous, pool));
+        }
         add_missing(backend, judgement, pool, verdict);
         if (judgement->judged.count > 1 && backend->settings->declared.routes.count == 0) {
             lines_add(
@@ -378,14 +426,14 @@ verdict_judge(const struct backend *backend, const char *unfinished_or_null, str
     verdict.is_limit = backend->is_over_limit;
     if (!verdict.is_limit) {
         effects_init(&effects, backend);
-        verdict.is_limit = !evidence_judge(&effects, unfinished_or_null == NULL, judgement);
+        verdict.is_limit = !evidence_judge(&effects, unfinished_or_null == NULL, pool, judgement);
     }
     if (!verdict.is_limit && backend->client_end == CLIENT_END_LINGERED &&
         judgement->missing_count > 0) {
         unfinished_or_null =
             "the command left a process behind, which was ended while records were "
             "missing; see --stall-after";
-        verdict.is_limit = !evidence_judge(&effects, false, judgement);
+        verdict.is_limit = !evidence_judge(&effects, false, pool, judgement);
     }
     const bool is_limit = verdict.is_limit;
     describe_run(backend, judgement, pool, &verdict);

@@ -1,18 +1,19 @@
 #include "scenarios/src/setup/records/key_index.h"
 
+#include "scenarios/src/setup/load/json_rows.h"
 #include "sinks/base/digest.h"
 
 #include <stdlib.h>
 
-void key_index_add(struct key_index *index, const struct bytes *fields, record_id id)
+void key_index_add(struct key_index *index, struct bytes row, record_id id)
 {
     struct text_pool scratch = {0};
     uint64_t fingerprint = 0;
-    for (size_t i = 0; i < index->field_count; i++) {
-        fingerprint =
-            digest_fold(fingerprint, values_fingerprints(&scratch, fields[i], false).items[0]);
+    for (size_t i = 0; i < index->key.count; i++) {
+        const struct bytes text = service_json_key(&scratch, row, index->key.items[i].name);
+        fingerprint = digest_fold(fingerprint, values_fingerprints(&scratch, text, false).items[0]);
     }
-    index->entries[index->count++] = (struct key_entry){fingerprint, id};
+    index->entries[index->count++] = (struct key_entry){fingerprint, row, id};
     text_pool_fini(&scratch);
 }
 
@@ -45,34 +46,60 @@ static size_t first_with(const struct key_index *index, uint64_t fingerprint)
     return low;
 }
 
-/* Tries every combination of the readings of the fields. */
-record_id key_index_find(const struct key_index *index,
-                         const struct bytes *fields,
-                         bool is_raw,
-                         void *context,
-                         key_acceptor *accepts)
+struct search {
+    const struct key_index *index;
+    const struct stored_field *fields;
+    struct bytes texts[KEY_FIELDS_MAX];
+    void *context;
+    key_acceptor *accepts_or_null;
+    struct text_pool scratch;
+};
+
+static bool offer(struct search *search, const struct key_entry *entry)
 {
-    struct text_pool scratch = {0};
+    const struct field_names key = search->index->key;
+    bool is_same_text = true;
+    for (size_t i = 0; i < key.count; i++) {
+        const struct stored_field expected = {.data = json_row_field(entry->row, key.items[i].name)};
+        if (!values_match(&search->scratch, expected.data, search->fields[i])) {
+            return false;
+        }
+        is_same_text = is_same_text && bytes_equal(values_text(&search->scratch, expected), search->texts[i]);
+    }
+    return search->accepts_or_null == NULL || search->accepts_or_null(search->context, entry->id, is_same_text);
+}
+
+/* Fingerprints narrow the search down. It tries every combination of the readings of the fields. */
+record_id key_index_find(const struct key_index *index,
+                         const struct stored_field *fields,
+                         void *context,
+                         key_acceptor *accepts_or_null)
+{
+    struct search search = {.index = index, .fields = fields, .context = context, .accepts_or_null = accepts_or_null};
     struct fingerprints readings[KEY_FIELDS_MAX];
     uint32_t combinations = 1;
-    for (size_t i = 0; i < index->field_count; i++) {
-        readings[i] = values_fingerprints(&scratch, fields[i], is_raw);
+    bool is_raw = false;
+    for (size_t i = 0; i < index->key.count; i++) {
+        is_raw |= fields[i].is_raw;
+    }
+    for (size_t i = 0; i < index->key.count; i++) {
+        search.texts[i] = values_text(&search.scratch, fields[i]);
+        readings[i] = values_fingerprints(&search.scratch, search.texts[i], is_raw);
         combinations *= readings[i].count;
     }
-    text_pool_fini(&scratch);
-    for (uint32_t combination = 0; combination < combinations; combination++) {
+    record_id found = 0;
+    for (uint32_t combination = 0; found == 0 && combination < combinations; combination++) {
         uint64_t fingerprint = 0;
         uint32_t rest = combination;
-        for (size_t i = 0; i < index->field_count; rest /= readings[i].count, i++) {
+        for (size_t i = 0; i < index->key.count; rest /= readings[i].count, i++) {
             fingerprint = digest_fold(fingerprint, readings[i].items[rest % readings[i].count]);
         }
         for (size_t at = first_with(index, fingerprint);
-             at < index->count && index->entries[at].fingerprint == fingerprint;
+             found == 0 && at < index->count && index->entries[at].fingerprint == fingerprint;
              at++) {
-            if (accepts(context, index->entries[at].id)) {
-                return index->entries[at].id;
-            }
+            found = offer(&search, &index->entries[at]) ? index->entries[at].id : 0;
         }
     }
-    return 0;
+    text_pool_fini(&search.scratch);
+    return found;
 }

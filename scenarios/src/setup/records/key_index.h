@@ -1,5 +1,5 @@
-/* Finds expected records by the value of their key, in any encoding that loses nothing: 1.0 and "1",
- * or a timestamp and its microseconds. Fingerprints narrow the search down, and the caller decides. */
+/* Finds the expected records that have the key of a stored one, in any encoding that loses nothing:
+ * 1.0 and "1", or a timestamp and its microseconds. `check` and `serve` both recognise records so. */
 #ifndef SCENARIOS_SRC_SETUP_RECORDS_KEY_INDEX_H
 #define SCENARIOS_SRC_SETUP_RECORDS_KEY_INDEX_H
 
@@ -7,27 +7,28 @@
 
 struct key_entry {
     uint64_t fingerprint;
+    struct bytes row;
     record_id id;
 };
 
 struct key_index {
     struct key_entry *entries; /* set before use: room for every record */
-    size_t field_count;        /* set before use */
+    struct field_names key;    /* set before use */
     size_t count;
 };
 
-/* `fields` has the text of each field of the key. Sort after the last one. */
-void key_index_add(struct key_index *index, const struct bytes *fields, record_id id);
+/* The JSON row is borrowed. Sort after the last one. */
+void key_index_add(struct key_index *index, struct bytes row, record_id id);
 void key_index_sort(struct key_index *index);
 
-typedef bool key_acceptor(void *context, record_id id);
+/* `is_same_text`: the key is also written alike. */
+typedef bool key_acceptor(void *context, record_id id, bool is_same_text);
 
-/* Offer the records that may have this stored key, those of one key in the order of their ids, until
- * one is accepted. Returns that, or 0. */
+/* Offer the records whose key equals these stored fields, those of one key in the order of their
+ * ids, until one is accepted. Without an acceptor the first is. Returns that, or 0. */
 record_id key_index_find(const struct key_index *index,
-                         const struct bytes *fields,
-                         bool is_raw,
+                         const struct stored_field *fields,
                          void *context,
-                         key_acceptor *accepts);
+                         key_acceptor *accepts_or_null);
 
 #endif

@@ -71,27 +71,22 @@ keys_field(struct text_pool *scratch, const struct stored_record *record, const 
                : (struct stored_field){.data = values_text(scratch, field), .is_raw = true};
 }
 
-struct stored_key
+struct bytes
 keys_of(struct text_pool *scratch, const struct stored_record *record, struct field_names names)
 {
-    struct stored_key key = {0};
     struct bytes fields[KEY_FIELDS_MAX];
     CHECK(names.count <= KEY_FIELDS_MAX);
     if (names.count == 0) {
-        return (struct stored_key){.text =
-                                       record->service->record_key(scratch, record->value, NULL)};
+        return record->service->record_key(scratch, record->value, NULL);
     }
     for (size_t i = 0; i < names.count; i++) {
         const struct stored_field field = keys_field(scratch, record, names.items[i].stored_name);
         fields[i] = values_text(scratch, field);
         if (fields[i].size == 0) {
-            return (struct stored_key){0};
+            return (struct bytes){0};
         }
-        key.is_raw |= field.is_raw;
-        key.is_numeric |= field.is_numeric;
     }
-    key.text = keys_join(scratch, fields, names.count);
-    return key;
+    return keys_join(scratch, fields, names.count);
 }
 
 struct bytes keys_payload(struct text_pool *scratch, const struct stored_record *whole)
@@ -208,21 +203,4 @@ struct bytes keys_join(struct text_pool *scratch, const struct bytes *fields, si
         }
     }
     return byte_writer_view(&writer);
-}
-
-void keys_split(struct text_pool *scratch, struct bytes key, size_t count, struct bytes *fields)
-{
-    if (count == 1) {
-        fields[0] = key;
-        return;
-    }
-    uint8_t *room = text_memory(scratch, key.size, 1);
-    size_t at = 0;
-    for (size_t i = 0; i < count; i++, at++) {
-        fields[i] = (struct bytes){room, 0};
-        for (; at < key.size && key.data[at] != ','; at++, fields[i].size++) {
-            at += key.data[at] == '\\' && at + 1 < key.size;
-            *room++ = key.data[at];
-        }
-    }
 }

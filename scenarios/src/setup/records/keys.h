@@ -34,14 +34,9 @@ struct stored_record {
 struct stored_field
 keys_field(struct text_pool *scratch, const struct stored_record *record, const char *name);
 
-struct stored_key {
-    struct bytes text; /* empty if a field is missing, null or empty */
-    bool is_raw;       /* these two: of any of its fields */
-    bool is_numeric;
-};
-
-/* Without names, the key is the payload. */
-struct stored_key
+/* The text of its key; empty if a field is missing, null or empty. Without names, the key is the
+ * payload. */
+struct bytes
 keys_of(struct text_pool *scratch, const struct stored_record *record, struct field_names names);
 
 /* The message, task body or file of a value; empty for a row of a table. */
@@ -65,8 +60,7 @@ struct payload keys_unpack(struct text_pool *scratch,
                            const struct stored_record *whole,
                            const struct keys_layout *layout);
 
-/* The text of a key of several fields, with commas between them, and back. */
+/* The text of a key of several fields, with commas between them. */
 struct bytes keys_join(struct text_pool *scratch, const struct bytes *fields, size_t count);
-void keys_split(struct text_pool *scratch, struct bytes key, size_t count, struct bytes *fields);
 
 #endif

@@ -91,21 +91,10 @@ static bool fields_agree(struct match *match, const struct sink_record *record)
 }
 
 /* Of the records that agree, one whose key has the same text is best, and then one that is no delete. */
-static bool consider(void *context, record_id id)
+static bool consider(void *context, record_id id, bool is_same_text)
 {
     struct match *match = context;
-    const struct field_names key = match->recogniser->layout.key;
     const struct sink_record *record = &match->recogniser->log->records[id - 1].record;
-    bool is_same_text = true;
-    for (size_t i = 0; i < key.count; i++) {
-        const struct stored_field expected = {.data =
-                                                  json_row_field(record->value, key.items[i].name)};
-        if (!values_match(match->scratch, expected.data, match->key[i])) {
-            return false;
-        }
-        is_same_text =
-            is_same_text && bytes_equal(values_text(match->scratch, expected), match->key_texts[i]);
-    }
     const bool is_stored = record->change == SINK_INSERT || record->change == SINK_UPDATE_AFTER;
     const uint32_t rank = 1u + (is_stored ? 1u : 0u) + (is_same_text ? 2u : 0u);
     if (rank > match->rank && fields_agree(match, record)) {
@@ -121,11 +110,9 @@ static struct match match_row(const struct recogniser *recogniser,
 {
     const struct field_names key = recogniser->layout.key;
     struct match match = {.recogniser = recogniser, .scratch = scratch, .stored = stored};
-    bool is_raw = false;
     for (size_t i = 0; i < key.count; i++) {
         match.key[i] = keys_field(scratch, &stored, key.items[i].stored_name);
         match.key_texts[i] = values_text(scratch, match.key[i]);
-        is_raw |= match.key[i].is_raw;
         if (match.key_texts[i].size == 0) {
             match.lacks_field = true;
             match.why = text_format(
@@ -133,7 +120,7 @@ static struct match match_row(const struct recogniser *recogniser,
             return match;
         }
     }
-    (void)key_index_find(&recogniser->index, match.key_texts, is_raw, &match, consider);
+    (void)key_index_find(&recogniser->index, match.key, &match, consider);
     if (match.record == 0 && match.why == NULL) {
         match.why =
             text_format(scratch,
@@ -383,13 +370,9 @@ static enum err learn_rows(struct reader *reader, struct recogniser *recogniser)
     struct buffer fields = {0};
     enum err err = ERR_OK;
     for (uint32_t i = 0; err == ERR_OK && i < log->record_count; i++) {
-        struct text_pool scratch = {0};
-        struct bytes texts[KEY_FIELDS_MAX];
         const struct bytes row = log->records[i].record.value;
-        (void)key_texts(&scratch, row, recogniser->layout.key, texts);
-        key_index_add(&recogniser->index, texts, i + 1);
+        key_index_add(&recogniser->index, row, i + 1);
         err = add_fields_of(reader, row, &fields);
-        text_pool_fini(&scratch);
     }
     key_index_sort(&recogniser->index);
     err = err == ERR_OK ? choose_fields(reader, recogniser, fields_in(&fields)) : err;
@@ -417,7 +400,7 @@ recogniser_attach(struct build *build, const struct hosted_type *type, struct ho
     };
     recogniser->layout.key = key_names(type, key, recogniser->key);
     recogniser->index =
-        (struct key_index){.entries = entries, .field_count = recogniser->layout.key.count};
+        (struct key_index){.entries = entries, .key = recogniser->layout.key};
     build->config->reading_or_null = &recogniser->rules;
     build->config->identify = identify;
     build->config->identify_context = recogniser;

@@ -271,14 +271,14 @@ static void destroyed_data_is_lost(void **state)
 {
     (void)state;
     static const char *const cases[][2] = {
-        {BIGTABLE PUT("r", EARLY, "1") MUTATE("r", DELETE_ROW), "destroyed by MutateRow"},
-        {BIGTABLE PUT("r", EARLY, "1") MUTATE("r", DELETE_FAMILY), "destroyed by MutateRow"},
-        {BIGTABLE PUT("r", EARLY, "1") DELETE_TABLE, "destroyed by DeleteTable"},
-        {BIGQUERY(PRIMARY_KEY) CHANGE("\1") CHANGE_OF("DELETE", "\1"), "destroyed by AppendRows"},
-        {BIGQUERY("") INSERT("\1") DROP_TABLE, "destroyed by DeleteTable"},
-        {SPANNER COMMIT(UPSERT, ROW("1")) SPANNER_DELETE, "destroyed by Commit"},
+        {BIGTABLE PUT("r", EARLY, "1") MUTATE("r", DELETE_ROW), "deleted by MutateRow"},
+        {BIGTABLE PUT("r", EARLY, "1") MUTATE("r", DELETE_FAMILY), "deleted by MutateRow"},
+        {BIGTABLE PUT("r", EARLY, "1") DELETE_TABLE, "deleted by DeleteTable"},
+        {BIGQUERY(PRIMARY_KEY) CHANGE("\1") CHANGE_OF("DELETE", "\1"), "deleted by AppendRows"},
+        {BIGQUERY("") INSERT("\1") DROP_TABLE, "deleted by DeleteTable"},
+        {SPANNER COMMIT(UPSERT, ROW("1")) SPANNER_DELETE, "deleted by Commit"},
         {QUEUE("q") ON_QUEUE("Pause") TASK("q", RIGHT) ON_QUEUE("Purge"),
-         "destroyed by PurgeQueue"},
+         "deleted by PurgeQueue"},
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         gives((struct options){0}, cases[i][0], REPORT_FAILS, cases[i][1]);
@@ -304,10 +304,11 @@ static void a_record_that_overwrites_another_loses_it(void **state)
         gives(options,
               cases[i],
               REPORT_FAILS,
-              "\"1\" was stored, and then overwritten by record \"2\"");
+              "by record \"2\", which is not an update of its key");
     }
     gives(options, BIGTABLE PUT("r", EARLY, "1") PUT("r", LATE, "2"), REPORT_NO_VIOLATION, "");
     gives(options, BIGQUERY("") INSERT("\1") INSERT("\2"), REPORT_NO_VIOLATION, "");
+    gives(options, BIGQUERY(PRIMARY_KEY) CHANGE("\1") CHANGE_OF("DELETE", "\1") CHANGE("\2"), REPORT_FAILS, "deleted by AppendRows");
 }
 
 static void only_exactly_once_counts_writes_that_leave_no_trace(void **state)
@@ -414,15 +415,15 @@ static void a_changelog_ends_with_its_last_version(void **state)
           "");
     gives(options, BIGQUERY(PRIMARY_KEY) CHANGE("\2"), REPORT_NO_VIOLATION, "");
     gives(options, BIGTABLE PUT("r", LATE, "2") PUT("r", EARLY, "1"), REPORT_NO_VIOLATION, "");
-    gives(options, BIGTABLE PUT("r", EARLY, "2") PUT("r", LATE, "1"), REPORT_FAILS, "stale data");
+    gives(options, BIGTABLE PUT("r", EARLY, "2") PUT("r", LATE, "1"), REPORT_FAILS, "wrong final value");
     gives(options, BIGQUERY(PRIMARY_KEY) CHANGE("\1"), REPORT_FAILS, "data loss");
     gives(options,
           BIGQUERY(PRIMARY_KEY) CHANGE("\1") CHANGE("\2") CHANGE("\1"),
           REPORT_FAILS,
-          "stale data");
+          "wrong final value");
     options.expect = "[" RIGHT ", {\"id\": \"a\", \"_CHANGE_TYPE\": \"DELETE\"}]";
     gives(options, SPANNER COMMIT(UPSERT, ROW("1")) SPANNER_DELETE, REPORT_NO_VIOLATION, "");
-    gives(options, BIGQUERY(PRIMARY_KEY) CHANGE("\1"), REPORT_FAILS, "deletes it");
+    gives(options, BIGQUERY(PRIMARY_KEY) CHANGE("\1"), REPORT_FAILS, "wrong final value");
 }
 
 static void order_is_judged_by_first_writes_within_a_group(void **state)
@@ -499,7 +500,7 @@ static void bad_rows_and_no_others_end_as_declared(void **state)
     struct options options = {.expect = BOTH, .bad_rows = OTHER, .on_failure = "drop"};
     gives(options, QUEUES TASK("q", RIGHT), REPORT_NO_VIOLATION, "");
     options.on_failure = "fail";
-    gives(options, QUEUES TASK("q", RIGHT), REPORT_FAILS, "should fail the client");
+    gives(options, QUEUES TASK("q", RIGHT), REPORT_FAILS, "\"b\" never reached");
     options.on_failure = NULL;
     options.dead_letters = LOCATION "/queues/r";
     gives(options, QUEUES TASK("q", RIGHT) TASK("r", OTHER), REPORT_NO_VIOLATION, "");
@@ -508,7 +509,7 @@ static void bad_rows_and_no_others_end_as_declared(void **state)
     gives(options, QUEUES TASK("q", RIGHT) TASK("r", BOTH), REPORT_FAILS, "it is valid");
     options = (struct options){.expect = BOTH, .skipped_rows = OTHER};
     gives(options, QUEUES TASK("q", RIGHT), REPORT_NO_VIOLATION, "");
-    gives(options, QUEUES TASK("q", BOTH), REPORT_FAILS, "--skipped-rows");
+    gives(options, QUEUES TASK("q", BOTH), REPORT_FAILS, "it is skipped");
 }
 
 static void a_rejected_row_takes_its_request_with_it(void **state)
@@ -551,11 +552,11 @@ static void a_changelog_may_be_change_events(void **state)
                                     .expect = "{\"op\": \"c\", \"after\": " RIGHT
                                               "}\n{\"op\": \"d\", \"before\": " RIGHT "}"};
     gives(options, SPANNER COMMIT(UPSERT, ROW("1")) SPANNER_DELETE, REPORT_NO_VIOLATION, "");
-    gives(options, SPANNER COMMIT(UPSERT, ROW("1")), REPORT_FAILS, "deletes it");
+    gives(options, SPANNER COMMIT(UPSERT, ROW("1")), REPORT_FAILS, "wrong final value");
     gives(options, QUEUES TASK("q", RIGHT), REPORT_INCONCLUSIVE, "does not apply");
 }
 
-TEST_MAIN(contents,
+TEST_MAIN(verdict,
           TEST(each_record_must_take_its_route),
           TEST(bad_rows_and_no_others_end_as_declared),
           TEST(a_rejected_row_takes_its_request_with_it),
