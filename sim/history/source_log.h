@@ -38,8 +38,8 @@ struct source_log {
     bool
         by_key; /* the sink encodes the values in its own way, and only their keys are recognised */
     bool allows_deletes; /* deleting a record does not lose it, as in a changelog */
-    bool has_rejected; /* the models refuse the records that have RECORD_POISON_SERVICE */
-    bool json_rows;    /* every value is a JSON object from the user's file */
+    bool has_rejected;   /* the models refuse the records that have RECORD_POISON_SERVICE */
+    bool json_rows;      /* every value is a JSON object from the user's file */
 };
 
 /* How many records of its split come before a record. */

@@ -63,7 +63,7 @@ struct ledger_record {
     bool ambiguous;            /* another record is equal, so an effect may be of either */
     bool is_optional;          /* as its source record */
     bool is_committed;         /* a task has asked to commit a later offset */
-    uint32_t destroyed_by;     /* the request of a real client that destroyed its last copy; 0 none */
+    uint32_t destroyed_by; /* the request of a real client that destroyed its last copy; 0 none */
     /* of the kin */
     uint32_t dead_letters;    /* at the dead letter service */
     uint32_t dropped;         /* by the failure policy when they were first covered */

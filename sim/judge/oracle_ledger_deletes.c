@@ -14,11 +14,11 @@ struct ledger_deletes {
 
 static struct ledger_deletes *deletes_of(struct ledger *ledger)
 {
-if (ledger->deletes_or_null == NULL) {
-    ledger->deletes_or_null = arena_take_zeroed(ledger->arena, sizeof(struct ledger_deletes));
-    places_init(&ledger->deletes_or_null->places, ledger->arena, ledger->log->record_count);
-}
-return ledger->deletes_or_null;
+    if (ledger->deletes_or_null == NULL) {
+        ledger->deletes_or_null = arena_take_zeroed(ledger->arena, sizeof(struct ledger_deletes));
+        places_init(&ledger->deletes_or_null->places, ledger->arena, ledger->log->record_count);
+    }
+    return ledger->deletes_or_null;
 }
 
 /* Whether the resource held the record. */

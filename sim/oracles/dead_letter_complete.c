@@ -70,7 +70,8 @@ static void on_letter(struct letters *letters,
 static void at_end(void *state, struct judge *judge)
 {
     for (record_id id = 1; judge->end == RUN_END_COMPLETE && id <= judge->log->record_count; id++) {
-        if (is_bad(judge, id) && ledger_kin(judge->ledger, id)->stored == 0 && !find_letter(state, judge, id)) {
+        if (is_bad(judge, id) && ledger_kin(judge->ledger, id)->stored == 0 &&
+            !find_letter(state, judge, id)) {
             judge_violation(
                 judge,
                 (struct violation){

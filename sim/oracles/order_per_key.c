@@ -132,7 +132,8 @@ static void on_effect(struct order_per_key *order,
                       uint32_t position)
 {
     const struct ledger_request *request = ledger_request(judge->ledger, entry->request);
-    if (entry->record == 0 || entry->service != judge->facts->target_service || entry->request == 0) {
+    if (entry->record == 0 || entry->service != judge->facts->target_service ||
+        entry->request == 0) {
         return;
     }
     if (judge->log->records[entry->record - 1].order_key != 0) {
@@ -142,7 +143,8 @@ static void on_effect(struct order_per_key *order,
     struct turn *turn = &order->turns[entry->record - 1];
     const struct sink_record *record = &judge->log->records[entry->record - 1].record;
     const struct bytes key = record->key;
-    if (request == NULL || key.size == 0 || turn->handed == 0 || turn->attempt != request->attempt || turn->applied ||
+    if (request == NULL || key.size == 0 || turn->handed == 0 ||
+        turn->attempt != request->attempt || turn->applied ||
         ledger_record(judge->ledger, entry->record)->ambiguous) {
         return;
     }

@@ -20,9 +20,9 @@ struct fate_of_record {
 struct survival {
     struct fate_of_record *records; /* by id - 1 */
     struct oracle_places places;
-    record_id writer;               /* of the latest effect */
-    uint32_t request;               /* likewise */
-    uint32_t resource;              /* likewise */
+    record_id writer;  /* of the latest effect */
+    uint32_t request;  /* likewise */
+    uint32_t resource; /* likewise */
     bool any_displaced;
 };
 
@@ -67,7 +67,8 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
         return;
     }
     struct fate_of_record *fate = &survival->records[entry->record - 1];
-    if (places_count(&survival->places, entry->record) == 0 && !ledger_record(judge->ledger, entry->record)->ambiguous &&
+    if (places_count(&survival->places, entry->record) == 0 &&
+        !ledger_record(judge->ledger, entry->record)->ambiguous &&
         !ledger_record(judge->ledger, writer)->ambiguous) {
         fate->displaced_by = writer;
         fate->displaced_at = position;

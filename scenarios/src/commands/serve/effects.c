@@ -152,7 +152,8 @@ static record_id *find_aliases(const struct records *records, struct text_pool *
     record_id *aliases = text_memory(pool, records->ids.count + (size_t)1, sizeof(*aliases));
     for (record_id id = first; id <= records->ids.count; id++) {
         if (may_be_alias(records_at(records, id))) {
-            aliases[id] = key_index_find(&index, records_at(records, id)->stored_key_or_null, NULL, NULL);
+            aliases[id] =
+                key_index_find(&index, records_at(records, id)->stored_key_or_null, NULL, NULL);
         }
     }
     text_pool_fini(&scratch);

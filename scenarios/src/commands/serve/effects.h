@@ -29,7 +29,7 @@ struct effect {
     record_id key;              /* the first version of that record */
     uint32_t position;          /* in the journal */
     bool is_selected;           /* by --destination */
-    uint64_t part; /* the digest of the record, if its value holds several */
+    uint64_t part;              /* the digest of the record, if its value holds several */
     /* private */
     uint32_t next_position;
     uint32_t next_member; /* + 1; 0: not inside a batch */

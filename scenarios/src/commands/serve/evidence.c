@@ -10,7 +10,8 @@
 static void add_oracle(struct judgement *judgement, struct oracle_result result)
 {
     for (uint32_t i = 0; i < judgement->result_count; i++) {
-        if (judgement->results[i].type == result.type && judgement->results[i].reported_as == result.reported_as) {
+        if (judgement->results[i].type == result.type &&
+            judgement->results[i].reported_as == result.reported_as) {
             return;
         }
     }
@@ -44,9 +45,8 @@ missing_input(const struct backend *backend, const struct oracle_type *type, boo
     return type->served == ORACLE_SERVED_AT_END && !is_complete ? NEEDS_END : NULL;
 }
 
-static void choose_by_guarantee(const struct backend *backend,
-                                bool is_complete,
-                                struct judgement *judgement)
+static void
+choose_by_guarantee(const struct backend *backend, bool is_complete, struct judgement *judgement)
 {
     const enum sink_guarantee guarantee = (enum sink_guarantee)backend->settings->guarantee;
     /* The oracles of records come first, those of the strongest guarantee at their head. */

@@ -20,7 +20,7 @@ enum evidence_view {
 struct oracle_result {
     const struct oracle_type *type;
     const struct oracle_type *reported_as; /* itself, or the oracle of which it counts as a part */
-    uint8_t view;     /* enum evidence_view */
+    uint8_t view;                          /* enum evidence_view */
     const char *not_judged_or_null;
     uint8_t verdict;     /* enum verdict */
     const char *message; /* with records by key */

@@ -13,7 +13,7 @@
 #include "sinks/base/map.h"
 
 struct served_record {
-    const char *row;       /* the expected JSON, if rows are kept */
+    const char *row;                               /* the expected JSON, if rows are kept */
     const struct stored_field *stored_key_or_null; /* if it was stored before it was expected */
     uint32_t covered_rank; /* its place among the checkpointed records, from 1; 0: none */
     uint32_t last_request; /* from which a model accepted it; 0: none */
@@ -40,7 +40,7 @@ struct served_checkpoint {
 struct records {
     /* set after init */
     struct field_names key;
-    bool keeps_rows; /* also without a key */
+    bool keeps_rows;    /* also without a key */
     bool reads_changes; /* the expected records may be change events */
     struct field_names compared;
     /* read */

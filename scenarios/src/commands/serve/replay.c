@@ -147,7 +147,9 @@ static bool is_written_again(struct replay *replay, const struct effect *effect,
         replay->written_at[record] = replay->last_write = effect->position + 1;
     }
     const struct journal_entry *write =
-        replay->last_write == 0 ? NULL : journal_at(replay->backend->world.journal, replay->last_write - 1);
+        replay->last_write == 0
+            ? NULL
+            : journal_at(replay->backend->world.journal, replay->last_write - 1);
     return effect->entry.kind == WORLD_OVERWRITTEN && effect->part != 0 && write != NULL &&
            replay->written_at[record] == replay->last_write &&
            write->request == effect->entry.request && write->resource == effect->entry.resource;
@@ -266,7 +268,11 @@ static void collect(const struct replay *replay,
         result->destroying_request = request == BY_THE_SERVICE ? 0 : request;
         if (request != 0 && result->type == &oracle_at_least_once) {
             const struct port_method *method = backend_request(replay->backend, request)->method;
-            result->message = text_format(pool, "%s by %s", result->message, method != NULL ? method->name : "the service, as its settings ask");
+            result->message =
+                text_format(pool,
+                            "%s by %s",
+                            result->message,
+                            method != NULL ? method->name : "the service, as its settings ask");
         }
     } else if (replay->first_unexpected != 0) {
         result->record = replay->first_unexpected;
@@ -311,7 +317,8 @@ bool replay_judge(const struct effects *effects,
                  view == VIEW_WRITES ? SOURCE_AS_COVERED : SOURCE_AS_EXPECTED,
                  &replay->arena,
                  &replay->scratch);
-    replay->written_at = text_memory(&replay->scratch, replay->source.log.record_count + (size_t)1, sizeof(uint32_t));
+    replay->written_at = text_memory(
+        &replay->scratch, replay->source.log.record_count + (size_t)1, sizeof(uint32_t));
     replay->facts = facts_of(replay);
     start_job(replay);
     play_journal(replay);

@@ -49,9 +49,8 @@ static bool is_optional(const struct effects *effects, record_id id)
                           (effects->is_changelog && (record->next != 0 || record->is_delete)));
 }
 
-static void number_records(struct served_source *source,
-                           const struct records *records,
-                           enum source_order order)
+static void
+number_records(struct served_source *source, const struct records *records, enum source_order order)
 {
     uint32_t count = order == SOURCE_AS_COVERED ? records->covered_count
                                                 : BUFFER_COUNT(&records->expected, record_id);
@@ -62,8 +61,8 @@ static void number_records(struct served_source *source,
         const struct served_record *record = records_at(records, id);
         record_id *place = &source->log_ids[id];
         *place = order == SOURCE_AS_COVERED ? record->covered_rank : *place;
-        if (*place == 0 && (records_is_named(record) ||
-                            (records->expected.size == 0 && !record->is_batch))) {
+        if (*place == 0 &&
+            (records_is_named(record) || (records->expected.size == 0 && !record->is_batch))) {
             *place = ++count;
         }
         source->backend_ids[*place] = *place == 0 ? 0 : id;
@@ -72,9 +71,8 @@ static void number_records(struct served_source *source,
 }
 
 /* All versions have the key of the first. */
-static void add_keys(struct served_source *source,
-                     const struct records *records,
-                     struct source_record *items)
+static void
+add_keys(struct served_source *source, const struct records *records, struct source_record *items)
 {
     for (record_id first = 1; first <= records->ids.count; first++) {
         const struct served_record *record = records_at(records, first);

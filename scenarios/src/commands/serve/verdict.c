@@ -74,8 +74,7 @@ static const char *why_unusable(const struct backend *backend,
                "name the message key, as in "
                "--key id=@key or --key id=@key.id";
     }
-    if (judgement->writes == 0 && judgement->keyless.count > 0 &&
-        settings->key_or_null != NULL) {
+    if (judgement->writes == 0 && judgement->keyless.count > 0 && settings->key_or_null != NULL) {
         return text_format(
             pool,
             "no stored record has the key \"%s\"; check --key, which also takes FIELD=STORED_NAME",
@@ -111,7 +110,9 @@ static const char *why_incomplete(const struct backend *backend,
         }
     }
     if (backend->settings->order_by_or_null != NULL && !judgement->has_order_keys) {
-        return text_format(pool, "no expected record has the field \"%s\"; check --order-by", backend->settings->order_by_or_null);
+        return text_format(pool,
+                           "no expected record has the field \"%s\"; check --order-by",
+                           backend->settings->order_by_or_null);
     }
     if (judgement->writes == 0) {
         return "no record was stored";
@@ -164,7 +165,9 @@ static void add_violation(const struct backend *backend,
     }
     if (result->destroying_request != 0) {
         timeline_of_request(backend, result->destroying_request, pool, verdict);
-        lines_add(&verdict->notes, pool, "if records are deleted or overwritten on purpose, add --allow-unjudged");
+        lines_add(&verdict->notes,
+                  pool,
+                  "if records are deleted or overwritten on purpose, add --allow-unjudged");
     }
 }
 
@@ -221,7 +224,10 @@ static const char *judge_fields(const struct effects *effects,
     const struct oracle_result wrong = {
         .reported_as = &oracle_value_intact,
         .record = mismatch.record,
-        .message = text_format(pool, "corrupt data: %s: %s", record_name(backend, mismatch.record, pool), mismatch.text),
+        .message = text_format(pool,
+                               "corrupt data: %s: %s",
+                               record_name(backend, mismatch.record, pool),
+                               mismatch.text),
     };
     add_violation(backend, &wrong, pool, verdict);
     return NULL;
@@ -262,7 +268,8 @@ static void describe_run(const struct backend *backend,
             pool, "%s, duplicated %" PRIu32, verdict->counts, judgement->duplicated_count);
     }
     if (judgement->destroyed_count > 0) {
-        verdict->counts = text_format(pool, "%s, destroyed %" PRIu32, verdict->counts, judgement->destroyed_count);
+        verdict->counts = text_format(
+            pool, "%s, destroyed %" PRIu32, verdict->counts, judgement->destroyed_count);
     }
     for (uint32_t i = 0; i < BUFFER_COUNT(&backend->plan.fired, struct fired_fault); i++) {
         lines_add(
@@ -382,10 +389,11 @@ static void judge(const struct effects *effects,
         list_oracles(backend, judgement, pool, verdict);
         doubt = judge_fields(effects, unfinished_or_null == NULL, pool, verdict);
         if (effects->ambiguous != 0) {
-            doubt = text_format(pool,
-                     "no stored field tells %s from the next version; name one with --compare "
-                     "FIELD=STORED_NAME, and expect the records before they are written",
-                     record_name(backend, effects->ambiguous, pool));
+            doubt = text_format(
+                pool,
+                "no stored field tells %s from the next version; name one with --compare "
+                "FIELD=STORED_NAME, and expect the records before they are written",
+                record_name(backend, effects->ambiguous, pool));
         }
         add_missing(backend, judgement, pool, verdict);
         if (judgement->judged.count > 1 && backend->settings->declared.routes.count == 0) {

@@ -2,8 +2,9 @@
  * is {"id": "a", "n": 1}. Requests are protobuf, with < and > around a length-delimited field.
  * link: product
  */
-#include "scenarios/src/base/words.h"
 #include "scenarios/src/commands/serve/verdict.h"
+
+#include "scenarios/src/base/words.h"
 #include "sinks/base/test.h"
 
 /* clang-format off */
@@ -277,8 +278,7 @@ static void destroyed_data_is_lost(void **state)
         {BIGQUERY(PRIMARY_KEY) CHANGE("\1") CHANGE_OF("DELETE", "\1"), "deleted by AppendRows"},
         {BIGQUERY("") INSERT("\1") DROP_TABLE, "deleted by DeleteTable"},
         {SPANNER COMMIT(UPSERT, ROW("1")) SPANNER_DELETE, "deleted by Commit"},
-        {QUEUE("q") ON_QUEUE("Pause") TASK("q", RIGHT) ON_QUEUE("Purge"),
-         "deleted by PurgeQueue"},
+        {QUEUE("q") ON_QUEUE("Pause") TASK("q", RIGHT) ON_QUEUE("Purge"), "deleted by PurgeQueue"},
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         gives((struct options){0}, cases[i][0], REPORT_FAILS, cases[i][1]);
@@ -301,14 +301,15 @@ static void a_record_that_overwrites_another_loses_it(void **state)
         SPANNER COMMIT(UPSERT, ROW("1")) COMMIT(UPSERT, ROW("2")),
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
-        gives(options,
-              cases[i],
-              REPORT_FAILS,
-              "by record \"2\", which is not an update of its key");
+        gives(
+            options, cases[i], REPORT_FAILS, "by record \"2\", which is not an update of its key");
     }
     gives(options, BIGTABLE PUT("r", EARLY, "1") PUT("r", LATE, "2"), REPORT_NO_VIOLATION, "");
     gives(options, BIGQUERY("") INSERT("\1") INSERT("\2"), REPORT_NO_VIOLATION, "");
-    gives(options, BIGQUERY(PRIMARY_KEY) CHANGE("\1") CHANGE_OF("DELETE", "\1") CHANGE("\2"), REPORT_FAILS, "deleted by AppendRows");
+    gives(options,
+          BIGQUERY(PRIMARY_KEY) CHANGE("\1") CHANGE_OF("DELETE", "\1") CHANGE("\2"),
+          REPORT_FAILS,
+          "deleted by AppendRows");
 }
 
 static void only_exactly_once_counts_writes_that_leave_no_trace(void **state)
@@ -415,7 +416,10 @@ static void a_changelog_ends_with_its_last_version(void **state)
           "");
     gives(options, BIGQUERY(PRIMARY_KEY) CHANGE("\2"), REPORT_NO_VIOLATION, "");
     gives(options, BIGTABLE PUT("r", LATE, "2") PUT("r", EARLY, "1"), REPORT_NO_VIOLATION, "");
-    gives(options, BIGTABLE PUT("r", EARLY, "2") PUT("r", LATE, "1"), REPORT_FAILS, "wrong final value");
+    gives(options,
+          BIGTABLE PUT("r", EARLY, "2") PUT("r", LATE, "1"),
+          REPORT_FAILS,
+          "wrong final value");
     gives(options, BIGQUERY(PRIMARY_KEY) CHANGE("\1"), REPORT_FAILS, "data loss");
     gives(options,
           BIGQUERY(PRIMARY_KEY) CHANGE("\1") CHANGE("\2") CHANGE("\1"),

@@ -470,7 +470,7 @@ hosted_workload_make(struct build *build, const struct hosted_type *type, struct
                                .first_position = log->first_position,
                                .flawed_count = log->flawed_count,
                                .by_key = true,
-.allows_deletes = type->declared.changelog != CHANGELOG_NONE,
+                               .allows_deletes = type->declared.changelog != CHANGELOG_NONE,
                                .json_rows = true};
     if (type->declared.changelog != CHANGELOG_NONE && type->declared.version[0] == '\0') {
         join_equal_rows(&maker, log);

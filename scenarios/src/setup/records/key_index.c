@@ -60,13 +60,16 @@ static bool offer(struct search *search, const struct key_entry *entry)
     const struct field_names key = search->index->key;
     bool is_same_text = true;
     for (size_t i = 0; i < key.count; i++) {
-        const struct stored_field expected = {.data = json_row_field(entry->row, key.items[i].name)};
+        const struct stored_field expected = {.data =
+                                                  json_row_field(entry->row, key.items[i].name)};
         if (!values_match(&search->scratch, expected.data, search->fields[i])) {
             return false;
         }
-        is_same_text = is_same_text && bytes_equal(values_text(&search->scratch, expected), search->texts[i]);
+        is_same_text =
+            is_same_text && bytes_equal(values_text(&search->scratch, expected), search->texts[i]);
     }
-    return search->accepts_or_null == NULL || search->accepts_or_null(search->context, entry->id, is_same_text);
+    return search->accepts_or_null == NULL ||
+           search->accepts_or_null(search->context, entry->id, is_same_text);
 }
 
 /* Fingerprints narrow the search down. It tries every combination of the readings of the fields. */
@@ -75,7 +78,8 @@ record_id key_index_find(const struct key_index *index,
                          void *context,
                          key_acceptor *accepts_or_null)
 {
-    struct search search = {.index = index, .fields = fields, .context = context, .accepts_or_null = accepts_or_null};
+    struct search search = {
+        .index = index, .fields = fields, .context = context, .accepts_or_null = accepts_or_null};
     struct fingerprints readings[KEY_FIELDS_MAX];
     uint32_t combinations = 1;
     bool is_raw = false;

@@ -399,8 +399,7 @@ recogniser_attach(struct build *build, const struct hosted_type *type, struct ho
         .log = log,
     };
     recogniser->layout.key = key_names(type, key, recogniser->key);
-    recogniser->index =
-        (struct key_index){.entries = entries, .key = recogniser->layout.key};
+    recogniser->index = (struct key_index){.entries = entries, .key = recogniser->layout.key};
     build->config->reading_or_null = &recogniser->rules;
     build->config->identify = identify;
     build->config->identify_context = recogniser;

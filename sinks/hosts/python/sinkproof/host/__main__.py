@@ -13,6 +13,18 @@ from sinkproof.host.operator import Operator
 from sinkproof.host.roles import CommitterRole, Message, WriterRole
 
 
+_SURVIVORS_MAX = 40_000
+
+
+def _collect_garbage() -> None:
+    """Caches of libraries keep objects of earlier runs, which would slow every collection down."""
+    gc.collect()
+    if len(gc.get_objects()) > _SURVIVORS_MAX:
+        gc.unfreeze()
+        gc.collect()
+        gc.freeze()
+
+
 class Host:
     def __init__(self) -> None:
         # The sink and its child processes must not read the parent's lines as their input.
@@ -44,7 +56,7 @@ class Host:
                 command["row"] = stream.read(command["row_bytes"])
             if command["op"] == "run":
                 # Otherwise earlier runs would decide when this run's finalizers are called.
-                gc.collect()
+                _collect_garbage()
                 randomness.seed(int(command["seed"]))
                 self._reload(subject)
             elif command["op"] == "reload":
