@@ -22,6 +22,16 @@ TEST_STEPS += flink-35749
 known-bug: known-bug-kafka
 known-bug-kafka: flink-35749 flink-37622
 
+.PHONY: known-bug-leak
+known-bug: known-bug-leak
+LEAK_PATH = build/kafka/leak:$$(cat build/kafka/$(KAFKA_NEWEST)/jars)
+known-bug-leak: build/kafka/$(KAFKA_NEWEST)/classpath build/interop/kafka/fetched build/interop/librdkafka/installed
+	rm -rf build/kafka/leak
+	javac -proc:none -nowarn -d build/kafka/leak -cp "$(LEAK_PATH)" $(KAFKA_EXAMPLE)/upstream/AdminClientLeak.java \
+	    docs/examples/files/src/main/java/upstream/SteppedJob.java
+	tools/interop/offline build/interop/librdkafka/bin/python -B tools/interop/connect/with_broker.py build/kafka/leak \
+	    java -cp "$(LEAK_PATH)" upstream.AdminClientLeak
+
 flink-35749: $(call kafka_releases,3.2.0-1.19_1.20.1 3.3.0-1.20_1.20.1) ## check finds FLINK-35749 in KafkaSink 3.2.0, and not in 3.3.0
 	tools/interop/two_phase/kafka-known-bug FLINK-35749 AtLeastOnce 3.2.0-1.19_1.20.1 3.3.0-1.20_1.20.1 \
 	    Produce

@@ -48,14 +48,20 @@ postgres-frameworks: build/sinkproof shim build/frameworks/installed ## SQLAlche
 
 DOCUMENTS := docs/examples/documents
 DOCUMENT_SEEDS ?= 1-1000
-CHECK_DOCUMENTS = tools/interop/offline build/sinkproof check --classpath @build/documents/classpath \
+CHECK_DOCUMENTS = PATH=$$PATH:$(abspath build/documents/servers/bin) tools/interop/offline build/sinkproof check --classpath @build/documents/classpath \
     --seeds $(DOCUMENT_SEEDS) --out build/documents/found
 
 build/documents/classpath: $(DOCUMENTS)/pom.xml $(wildcard $(DOCUMENTS)/src/main/java/example/*.java) | java-host
 	$(call example_classpath,)
 
+build/documents/servers/installed:
+	command -v mongod && command -v opensearch || \
+	    micromamba create -q -y -p $(abspath $(@D)) --override-channels -c conda-forge mongodb opensearch || \
+	    { echo 'put micromamba, or mongod and opensearch, on the PATH' >&2; exit 1; }
+	mkdir -p $(@D) && touch $@
+
 .PHONY: document-sinks
-document-sinks: build/sinkproof shim build/documents/classpath ## Flink's connectors for MongoDB, OpenSearch and Elasticsearch, whose servers must be on the PATH; DOCUMENT_SEEDS=1-1000
+document-sinks: build/sinkproof shim build/documents/classpath build/documents/servers/installed ## Flink's connectors for MongoDB, OpenSearch and Elasticsearch, with servers from the PATH or micromamba; DOCUMENT_SEEDS=1-1000
 	for sink in example.MongoOrders example.OpenSearchOrders $(DOCUMENTS)/*.sql; do \
 	    $(CHECK_DOCUMENTS) $$sink || exit; \
 	done

@@ -317,7 +317,7 @@ static void a_frontier_of_an_earlier_release_is_explored_again(void **state)
                         "sinkproof-frontier 2\n",
                         "cloudtasks/at-least-once-small documented scenario=1 version=0.2.0/1 "
                         "build=1 crash_points=0");
-    workshop_says(*state, "was written by 0.2.0");
+    workshop_says(*state, "was written by an earlier release");
 }
 
 TEST_MAIN(explore,

@@ -2,7 +2,7 @@
 
 usage: bench.py FOLDER CONNECTOR_JSON
 
-FOLDER has plugins/ with the example connector. Both sides give it 40 records and 2 tasks. A real job
+FOLDER has plugins/ with the example connector. Both sides give it 40 small records and 2 tasks. A real job
 makes a topic, starts the connector, waits for its messages and deletes it, without faults; its stub of
 Pub/Sub and this script are not counted. `check` is measured with few and with many runs, which leaves
 out its start. Run it with `make connect-bench`.
@@ -70,6 +70,7 @@ def check_seconds(folder: Path, file: Path, runs: int) -> float:
     command += ["--service", "pubsub", "--destination", "projects/shop/topics/orders"]
     command += ["--endpoint-option", "pubsub.url=http://{host}:{port}", "--out", str(folder)]
     command += ["--set", f"workload.records={RECORDS}", "--set", f"engine.subtasks={TASKS}"]
+    command += ["--set", "workload.padding_bytes=0"]
     command += ["--seeds", f"1-{runs}", "--jobs", "1", "--repeat", "1"]
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
     subprocess.run(command, check=True, stdout=subprocess.DEVNULL)

@@ -148,7 +148,7 @@ static void merged_shards_of_a_matrix_leave_the_bytes_of_the_whole(void **state)
                   2);
     workshop_says(workshop, "a matrix of this version and its clauses");
     workshop_must(*state,
-                  "for n in 1 2; do jq '.made.version = \"0.3.0\" | .made.clauses = \"0x1\"' "
+                  "for n in 1 2; do jq '.made.version = \"0.4.0\" | .made.clauses = \"0x1\"' "
                   "s$n.json >p$n.json;"
                   " done && \"$SINKPROOF\" merge p1.json p2.json",
                   0);

@@ -350,7 +350,8 @@ static enum err read_of_earlier_release(const char *path,
                    EXPLORE_FILE_MESSAGE,
                    "\"%.200s\": was written by %s; its runs are made again",
                    path,
-                   is_version_1 ? "0.1.0 and has no fingerprint of its inputs" : "0.2.0 or 0.3.0");
+                   is_version_1 ? "0.1.0 and has no fingerprint of its inputs"
+                                : "an earlier release");
     return ERR_OK;
 }
 

@@ -119,7 +119,7 @@ const char *inputs_difference(struct text_pool *texts, const char *a, const char
 
 const char *inputs_earlier_release(struct bytes text)
 {
-    static const char *const releases[] = {"0.2.0", "0.3.0"};
+    static const char *const releases[] = {"0.2.0", "0.3.0", "0.4.0"};
     while (text.size > 0) {
         struct bytes part = words_split(&text, ' ');
         const struct bytes version =
