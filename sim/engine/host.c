@@ -30,6 +30,11 @@ const struct job_config *host_job(const struct sink_env *env)
     return half_of(env)->job->config;
 }
 
+bool host_is_zombie(const struct sink_env *env)
+{
+    return half_of(env)->zombie;
+}
+
 uint32_t host_deployment(const struct sink_env *env)
 {
     return half_of(env)->attempt;

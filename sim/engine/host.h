@@ -45,6 +45,9 @@ const struct job_config *host_job(const struct sink_env *env);
 /* The start of the job that it belongs to, from 1. Unlike attempt numbers, these never repeat. */
 uint32_t host_deployment(const struct sink_env *env);
 
+/* Whether it has been replaced, and still runs. */
+bool host_is_zombie(const struct sink_env *env);
+
 /* The checkpoint that it is restored from, as the sink numbers it; 0 if there is none. */
 uint64_t host_restored(const struct sink_env *env);
 

@@ -198,6 +198,11 @@ static struct hosted_operator *borrower_of(const struct hosted_operator *owner)
     if (owner->run.is_in_child && owner->run.is_cut_off) {
         return NULL; /* it has crashed, and its threads are ending */
     }
+    /* Its timers may fire just as its successor opens, which is no sign of a shared client. */
+    if (!run->shares_client && owner->run.is_in_child && owner->run.env_or_null != NULL &&
+        host_is_zombie(owner->run.env_or_null)) {
+        return NULL;
+    }
     if (stepping != NULL && lacks_client(stepping) && stepping->run.call != CALL_NONE) {
         run->shares_client = true;
         return stepping;
