@@ -28,7 +28,7 @@ def write(row):
     "postgres_server": """
 import psycopg
 def write(row):
-    with psycopg.connect(host=host, port=port, user="shop") as db:
+    with psycopg.connect(os.environ["SINKPROOF_POSTGRES_URL"]) as db:
         db.execute("DELETE FROM orders WHERE id = %(id)s", row)
         db.execute("INSERT INTO orders VALUES (%(id)s, %(quantity)s)", row)
 """,
@@ -107,10 +107,12 @@ def test_a_client_that_ignores_an_error_loses_that_row(kind: str, tmp_path: Path
 def test_a_lost_response_to_a_commit_duplicates_in_mysql_and_the_history_shows_it_again(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setitem(FLAGS, "mysql", [it.replace(KEYED, TABLE.format("")) for it in FLAGS["mysql"]])
+    monkeypatch.setitem(
+        FLAGS, "mysql", [it.replace(KEYED, TABLE.format("")) for it in FLAGS["mysql"]]
+    )
     flags = ["--guarantee", "effectively-once", "--faults", "server.commit#2=lost_after"]
     outcome = serve(tmp_path, "mysql", *flags, "--history", "h")
-    assert outcome.status == 1 and 'duplicate' in outcome.text and "order-1" in outcome.text
+    assert outcome.status == 1 and "duplicate" in outcome.text and "order-1" in outcome.text
     again = sinkproof_in(tmp_path, "judge", "h")
     assert again.status == 1 and "order-1" in again.text, again.text
     assert sinkproof_in(tmp_path, "judge", "h", "--guarantee", "at-least-once").status == 0
@@ -119,6 +121,15 @@ def test_a_lost_response_to_a_commit_duplicates_in_mysql_and_the_history_shows_i
 def test_rows_survive_a_kill_of_the_server(tmp_path: Path) -> None:
     outcome = serve(tmp_path, "postgres_server", "--faults", "server.commit#3=killed_after")
     assert outcome.status == 0, outcome.text
+
+
+def test_what_the_model_of_postgres_refuses_names_the_flag(tmp_path: Path) -> None:
+    schema = "postgres=CREATE TABLE orders (id text REFERENCES others (id))"
+    assert (
+        "--server private" in sinkproof_in(tmp_path, "serve", "--create", schema, "--", "true").text
+    )
+    client = "import os, psycopg; psycopg.connect(os.environ['SINKPROOF_POSTGRES_URL']).execute('VACUUM')"
+    assert "--server private" in sinkproof_in(tmp_path, "serve", "--", PYTHON, "-c", client).text
 
 
 def test_an_update_is_seen(tmp_path: Path) -> None:

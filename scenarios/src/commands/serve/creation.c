@@ -42,7 +42,14 @@ static const char *run_statements(struct backend *backend, uint32_t index, struc
     }
     const struct bytes problem =
         service->create_by_statements(backend->services[index].state, statements);
-    return problem.size == 0 ? NULL : words_printable(&backend->scratch, problem);
+    if (problem.size == 0) {
+        return NULL;
+    }
+    return text_format(
+        &backend->scratch,
+        "%s%s",
+        words_printable(&backend->scratch, problem),
+        index == SERVED_INDEX_postgres ? "; --server private gives it to a real PostgreSQL" : "");
 }
 
 static bool has_real_server(const struct backend *backend)

@@ -282,6 +282,9 @@ static void describe_run(const struct backend *backend,
     for (uint32_t cursor = 0; map_next(&backend->notes, &cursor, &note, &unused);) {
         lines_add(&verdict->notes, pool, text_copy(pool, note));
     }
+    if (backend->has_unserved && (backend->services_called >> SERVED_INDEX_postgres & 1) != 0) {
+        lines_add(&verdict->notes, pool, "--server private gives any SQL to a real PostgreSQL");
+    }
     if (judgement->judged.count > 0) {
         lines_add(&verdict->notes,
                   pool,

@@ -567,11 +567,12 @@ static void remove_session(struct relay *relay, struct session *session)
 static enum print_meaning meaning_of(const struct session *session)
 {
     const struct exchange *exchange = &session->channel.dialogue.exchange;
-    return session->wait != 0                   ? PRINT_WAITS
-           : exchange->error != PORT_OK         ? PRINT_FAILS
-           : exchange->kind == REQUEST_COMMIT   ? PRINT_COMMITS
-           : exchange->kind == REQUEST_ROLLBACK ? PRINT_ROLLS_BACK
-                                                : PRINT_PLAIN;
+    return session->wait != 0                                         ? PRINT_WAITS
+           : exchange->error != PORT_OK                               ? PRINT_FAILS
+           : exchange->kind == REQUEST_COMMIT                         ? PRINT_COMMITS
+           : exchange->kind == REQUEST_ROLLBACK                       ? PRINT_ROLLS_BACK
+           : exchange->kind == REQUEST_WRITE && exchange->may_publish ? PRINT_COMMITS
+                                                                      : PRINT_PLAIN;
 }
 
 /* Lives until the scratch memory is emptied. */

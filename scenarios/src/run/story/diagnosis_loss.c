@@ -581,7 +581,8 @@ static void diagnose_buffered(struct inquiry *inquiry, uint32_t write)
         inquiry_decide(inquiry, STEP_DISCARDED, abort);
         return;
     }
-    if (print->has_sessions && diagnose_transaction(inquiry, write)) {
+    if (print->has_sessions && !is_refused(inquiry, inquiry_response(inquiry, write)) &&
+        diagnose_transaction(inquiry, write)) {
         return;
     }
     const uint32_t discard = writer.size > 0 ? NO_POSITION : find_discard(inquiry, write);
@@ -643,6 +644,20 @@ static uint32_t find_ending(const struct inquiry *inquiry, enum journal_kind kin
     return NO_POSITION;
 }
 
+/* A model notes a delete as data that is destroyed, and then the removal of its row. */
+static bool is_delete(const struct inquiry *inquiry, uint32_t position)
+{
+    const struct journal_entry *first = trace_entry(inquiry->run, position);
+    for (uint32_t at = position; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        if (entry->kind != WORLD_OVERWRITTEN) {
+            return at > position && entry->kind == WORLD_REMOVED &&
+                   entry->resource == first->resource;
+        }
+    }
+    return false;
+}
+
 void diagnose_loss(struct inquiry *inquiry)
 {
     static const struct {
@@ -672,7 +687,8 @@ void diagnose_loss(struct inquiry *inquiry)
         const uint32_t ending = find_ending(inquiry, endings[i].kind);
         if (ending != NO_POSITION) {
             say_but(inquiry, ending, "read", "it was lost at this step");
-            inquiry_decide(inquiry, endings[i].step, ending);
+            inquiry_decide(
+                inquiry, is_delete(inquiry, ending) ? STEP_REMOVED : endings[i].step, ending);
             return;
         }
     }

@@ -15,6 +15,7 @@ extern char **environ; /* NOLINT(cppcoreguidelines-avoid-non-const-global-variab
 struct lines child_variables(struct text_pool *pool,
                              const char *endpoint,
                              const char *control,
+                             const struct served_service *replaced_or_null,
                              bool names_emulators)
 {
     struct lines variables = {0};
@@ -26,7 +27,11 @@ struct lines child_variables(struct text_pool *pool,
             const char *name = text_copy(pool, words_split(&names, ' '));
             lines_add(&variables,
                       pool,
-                      text_format(pool, "%s=%s%s", name, service->host_prefix, control));
+                      text_format(pool,
+                                  "%s=%s%s",
+                                  name,
+                                  service->host_prefix,
+                                  service == replaced_or_null ? endpoint : control));
         }
     }
     return variables;

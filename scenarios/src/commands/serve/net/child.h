@@ -6,6 +6,7 @@
 #include "scenarios/src/base/temporary_folder.h"
 #include "scenarios/src/commands/serve/server.h"
 #include "scenarios/src/commands/serve/verdict.h"
+#include "scenarios/src/setup/services/service.h"
 
 #include <sys/types.h>
 
@@ -18,10 +19,12 @@ struct child {
     int status;                     /* private */
 };
 
-/* NAME=VALUE for each variable that points a client at the server. */
+/* NAME=VALUE for each variable that points a client at the server. The models are at `control`, but
+ * for one that a real server at `endpoint` replaces. */
 struct lines child_variables(struct text_pool *pool,
                              const char *endpoint,
                              const char *control,
+                             const struct served_service *replaced_or_null,
                              bool names_emulators);
 
 /* 0 or an errno. `clock` is a descriptor that the command inherits as CHILD_CLOCK, or -1. */

@@ -176,8 +176,12 @@ static enum status start_history(struct server *server)
 static enum status start_client(struct server *server)
 {
     struct text_pool *texts = &server->run.texts;
-    struct lines variables =
-        child_variables(texts, server->endpoint, server->control, server->tls_or_null == NULL);
+    const bool is_postgres = server->edge.protocol_or_null == &protocol_postgres;
+    struct lines variables = child_variables(texts,
+                                             server->endpoint,
+                                             server->control,
+                                             is_postgres ? &served_postgres : NULL,
+                                             server->tls_or_null == NULL);
     if (server->options->command_or_null == NULL) {
         (void)printf("export %s\n", lines_join(variables, texts, "\nexport "));
         (void)printf("# Listening on %s. Stop with Ctrl-C or POST /sinkproof/finish.\n",

@@ -6,10 +6,25 @@
 #include "scenarios/src/setup/services/service.h"
 #include "sinks/port/postgres.h"
 
+static enum print_meaning meaning_of_request(const struct relay_request *request)
+{
+    const struct protocol *protocol = protocol_named(request->protocol);
+    if (protocol == &protocol_postgres) {
+        return wiring_postgres.print->meaning(
+            &postgres_request_message,
+            &(struct postgres_request){request->sequence, request->data});
+    }
+    struct dialogue dialogue = {.is_logged_in = true};
+    if (protocol == &protocol_mysql) {
+        protocol->classify(&dialogue, request->data);
+    }
+    return dialogue.exchange.kind == REQUEST_COMMIT ? PRINT_COMMITS : PRINT_PLAIN;
+}
+
 static enum print_meaning meaning_of(const struct port_message *type, const void *value)
 {
-    if (type != &relay_response_message) {
-        return PRINT_PLAIN;
+    if (type == &relay_request_message) {
+        return meaning_of_request(value);
     }
     const struct relay_response *response = value;
     const enum print_meaning meaning = (enum print_meaning)response->meaning;
@@ -86,7 +101,8 @@ static const struct wiring_print print = {.records = "rows",
                                           .effect = print_effect,
                                           .summary = summarize,
                                           .meaning = meaning_of,
-                                          .has_transactions = true};
+                                          .has_transactions = true,
+                                          .has_sessions = true};
 
 const struct wiring wiring_server = {
     .service = &relay_service,
