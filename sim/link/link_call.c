@@ -336,13 +336,14 @@ static bool is_in_menu(const struct link *link, enum fault_kind kind)
 }
 
 /* A service that is too slow to respond does not say so. */
-static struct fate error_fate(const struct link *link, const struct link_call *call)
+static struct fate
+error_fate(const struct link *link, const struct link_call *call, bool ends_stream)
 {
     const uint8_t code = link->options.error_code;
     if (code == PORT_DEADLINE_EXCEEDED) {
         return (struct fate){.action = FATE_REQUEST_LOST};
     }
-    const bool cuts = code == PORT_UNAVAILABLE && call->kind == PORT_STREAM_SEND;
+    const bool cuts = (ends_stream || code == PORT_UNAVAILABLE) && call->kind == PORT_STREAM_SEND;
     return (struct fate){.action = cuts ? FATE_CUT_NOT_APPLIED : FATE_REFUSED, .code = code};
 }
 
@@ -377,6 +378,17 @@ enum port_code link_draw_entry_error(struct world *world, uint32_t service)
     return error == ERROR_NONE ? PORT_OK : (enum port_code)link->options.error_code;
 }
 
+/* UNAVAILABLE always ends a stream, and DEADLINE_EXCEEDED is silence. */
+static uint32_t wanted_errors(const struct link_options *options, const struct link_call *call)
+{
+    const bool may_end_stream = call->kind == PORT_STREAM_SEND &&
+                                options->error_code != PORT_UNAVAILABLE &&
+                                options->error_code != PORT_DEADLINE_EXCEEDED;
+    const uint32_t ending = UINT32_C(1) << ERROR_ENDS_STREAM | UINT32_C(1) << ERROR_ENDS_STREAMS;
+    const uint32_t lasting = UINT32_C(1) << ERROR_LASTING | UINT32_C(1) << ERROR_ENDS_STREAMS;
+    return ~((may_end_stream ? 0 : ending) | (options->outage_calls > 0 ? 0 : lasting));
+}
+
 static bool meets_error_code(struct link *link, struct link_call *call)
 {
     struct link_method *known = call->known;
@@ -384,23 +396,25 @@ static bool meets_error_code(struct link *link, struct link_call *call)
         !has_error_code(&link->options, known->method)) {
         return false;
     }
-    uint32_t error = ERROR_LASTING;
     if (link->options.outage_calls >= OUTAGE_CALLS_LONG && link->requests >= OUTAGE_LATEST_START) {
         choice_set_scale(link->world->choice, FAULT_OUTAGE, UINT16_MAX);
     }
     if (known->outage_left == 0) {
-        const uint32_t wanted =
-            link->options.outage_calls > 0 ? CHOICE_ALL : ~(UINT32_C(1) << ERROR_LASTING);
-        error = fault_pick(link->world->fault, &link_sites[LINK_SITE_ERROR], call->lane, wanted);
-        known->outage_left = error == ERROR_LASTING ? link->options.outage_calls : 0;
+        known->error = (uint8_t)fault_pick(link->world->fault,
+                                           &link_sites[LINK_SITE_ERROR],
+                                           call->lane,
+                                           wanted_errors(&link->options, call));
+        const bool lasts = known->error == ERROR_LASTING || known->error == ERROR_ENDS_STREAMS;
+        known->outage_left = lasts ? link->options.outage_calls : 0;
         known->outage_since = world_now(link->world);
     }
-    if (error == ERROR_NONE) {
+    if (known->error == ERROR_NONE) {
         return false;
     }
-    known->outage_left -= error == ERROR_LASTING ? 1 : 0;
-    call->fate = error_fate(link, call);
-    if (error == ERROR_LASTING) {
+    call->fate = error_fate(
+        link, call, known->error == ERROR_ENDS_STREAM || known->error == ERROR_ENDS_STREAMS);
+    if (known->outage_left > 0) {
+        known->outage_left--;
         note_outage(link, call);
     } else {
         note_injected(link, call, FAULT_REFUSED, 0);

@@ -79,6 +79,7 @@ struct link_method {
     struct fate burst; /* what burst_left further calls meet without a draw */
     uint32_t burst_left;
     uint8_t outage;       /* enum link_outage */
+    uint8_t error;        /* the last outcome of link.error */
     uint32_t outage_left; /* calls that it will still hit */
     nanos outage_since;
     uint64_t outage_payload; /* digest of the request that began it */

@@ -147,6 +147,24 @@ static void a_cut_leaves_a_prefix_applied_and_everything_unanswered_unknown(void
     }
 }
 
+static void an_error_code_comes_in_a_response_or_ends_the_stream(void **state)
+{
+    (void)state;
+    for (uint32_t error = ERROR_ONCE; error <= ERROR_ENDS_STREAMS; error++) {
+        struct toy toy;
+        const struct link_options options = {
+            .latency_least = LEG, .error_code = PORT_INTERNAL, .outage_calls = 2};
+        toy_open(&toy, &options, NULL, NULL, 0xa5);
+        toy_pin(&toy, &link_sites[LINK_SITE_ERROR], 0, error);
+        feed_some(&toy, 1, STREAM, 1);
+        toy_run_until(&toy, SECONDS(1));
+        assert_int_equal(toy.state->total, 0);
+        assert_int_equal(toy.heard[0].code, PORT_INTERNAL);
+        assert_int_equal(toy.heard[0].kind == PORT_STREAM_END, error >= ERROR_ENDS_STREAM);
+        toy_close(&toy);
+    }
+}
+
 static void answers_that_arrived_before_a_cut_stand(void **state)
 {
     (void)state;
@@ -615,6 +633,7 @@ TEST_MAIN(link_stream,
           TEST(pipelined_messages_take_effect_and_are_answered_in_order),
           TEST(no_tie_and_no_latency_changes_the_order_of_a_stream),
           TEST(a_cut_leaves_a_prefix_applied_and_everything_unanswered_unknown),
+          TEST(an_error_code_comes_in_a_response_or_ends_the_stream),
           TEST(answers_that_arrived_before_a_cut_stand),
           TEST(what_is_sent_after_a_cut_waits_for_the_end_and_has_no_effect),
           TEST(a_message_on_a_stream_that_is_over_is_refused_for_certain),

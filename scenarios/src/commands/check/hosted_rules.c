@@ -79,6 +79,9 @@ static const struct wiring_rule first_rules[] = {
     {.when = "$errors=any|own",
      .set = "faults.error_code=INTERNAL|UNKNOWN|CANCELLED|PERMISSION_DENIED|UNAUTHENTICATED|"
             "RESOURCE_EXHAUSTED|DATA_LOSS"},
+    /* An outage lasts only if the client retries its code. Some retry these, and give up in the end. */
+    {.when = "$plan=outage $errors=any $scale=no",
+     .set = "faults.error_code=INTERNAL*2|CANCELLED|UNKNOWN"},
     {.when = "$plan=recover|large",
      .set = "faults.kinds+=" ENGINE_FAULTS " faults.caps.crash=1*2|2..3 faults.caps.restore=2 "
             "faults.caps.checkpoint_aborted=1..2 faults.caps.notice_lost=1..2 "
