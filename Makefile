@@ -50,7 +50,7 @@ TEST_SECONDS ?= 900
 MEMCHECK_SECONDS ?= 3000
 # determinism and foreign take one in so many scenarios.
 COMPARE_EVERY ?= 5
-# The other budgets of check-full; docs/architecture.md explains them.
+# The other budgets of check-full; docs/project/contributing.md explains them.
 FULL_TIME ?= 2
 FULL_SEEDS ?= 3000
 FULL_EXPLORE ?= 10

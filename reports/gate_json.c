@@ -4,7 +4,7 @@
 
 #include <inttypes.h>
 
-#define RULES_PAGE "docs/timing.md#verdicts"
+#define RULES_PAGE "docs/advanced/gate.md#verdicts"
 
 static json_t *number(uint64_t value)
 {

@@ -1,5 +1,5 @@
 /* Whether a stored field has an expected value, in any encoding that loses nothing. The rules are
- * listed in docs/serve.md. */
+ * listed in docs/records.md. */
 #ifndef SCENARIOS_SRC_BASE_VALUES_H
 #define SCENARIOS_SRC_BASE_VALUES_H
 

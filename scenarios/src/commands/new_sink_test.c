@@ -61,7 +61,7 @@ static void the_installation_is_complete(void **state)
     workshop_must(workshop, INSTALLED "sinkproof list claims", 0);
     workshop_says(workshop, "CT-EO-1");
     workshop_must(workshop, "test -s prefix/share/man/man1/sinkproof.1", 0);
-    workshop_must(workshop, "test -s prefix/share/sinkproof/docs/c-sinks.md", 0);
+    workshop_must(workshop, "test -s prefix/share/sinkproof/docs/advanced/c-sinks.md", 0);
     /* What is for tests is not. */
     workshop_must(
         workshop,

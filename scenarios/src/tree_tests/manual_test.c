@@ -61,11 +61,12 @@ static void the_installed_manual_has_no_dead_link(void **state)
 
 static void sources_cite_only_pages_that_exist(void **state)
 {
-    workshop_must(*state,
-                  "cd \"$ROOT\" && grep -rIohE '(^|[^/])docs/[a-z-]+\\.md' Makefile tools sinks sim"
-                  " models reports scenarios/src --exclude=manual_test.c | grep -o 'docs/.*' |"
-                  " sort -u | xargs ls",
-                  0);
+    workshop_must(
+        *state,
+        "cd \"$ROOT\" && grep -rIohE '(^|[^/])docs/[a-z/-]+\\.md' Makefile tools sinks sim"
+        " models reports scenarios/src --exclude=manual_test.c | grep -o 'docs/.*' |"
+        " sort -u | xargs ls",
+        0);
 }
 
 static void the_commands_of_the_readme_work(void **state)
@@ -77,7 +78,8 @@ static void the_commands_of_the_readme_work(void **state)
 static void the_commands_of_every_page_work(void **state)
 {
     struct workshop *workshop = install(state);
-    workshop_must(workshop, "cd \"$ROOT\" && ls docs/*.md | grep -vx docs/scenarios.md", 0);
+    workshop_must(
+        workshop, "cd \"$ROOT\" && ls docs/*.md docs/advanced/*.md | grep -v /scenarios.md", 0);
     unsigned commands = 0;
     for (const char *at = workshop->output; *at != '\0'; at += strcspn(at, "\n") + 1) {
         const int size = (int)strcspn(at, "\n");
@@ -108,10 +110,10 @@ static void bisect_as_the_page_does(struct workshop *workshop)
 /* The workflow runs twice: without a baseline, and with the one that it left. */
 static void run_the_workflow(struct workshop *workshop)
 {
-    FILE *page = fopen("docs/scenarios.md", "r");
+    FILE *page = fopen("docs/advanced/scenarios.md", "r");
     assert_non_null(page);
     const struct document workflow =
-        document_steps(page, "docs/scenarios.md", path_in(workshop, "steps"));
+        document_steps(page, "docs/advanced/scenarios.md", path_in(workshop, "steps"));
     (void)fclose(page);
     assert_true(workflow.commands >= 4);
     assert_int_equal(workflow.skipped, 1); /* the installation */
@@ -126,7 +128,7 @@ static void run_the_workflow(struct workshop *workshop)
 static void the_page_of_scenarios_works_with_its_workflow_and_script(void **state)
 {
     struct workshop *workshop = install(state);
-    assert_true(run_page(workshop, "docs/scenarios.md") >= 21);
+    assert_true(run_page(workshop, "docs/advanced/scenarios.md") >= 21);
     run_the_workflow(workshop);
     bisect_as_the_page_does(workshop);
 }

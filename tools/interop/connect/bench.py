@@ -79,8 +79,13 @@ def check_seconds(folder: Path, file: Path, runs: int) -> float:
 
 
 def main(folder: Path, file: Path) -> None:
-    few, many = 100, 400
-    ours = (many - few) / (check_seconds(folder, file, many) - check_seconds(folder, file, few))
+    few, many = 300, 1500
+    seconds: dict[int, float] = {}
+    for runs in (few, many):
+        seconds[runs] = check_seconds(folder, file, runs)
+        peak_mib = resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss // 1024
+        print(f"{runs} runs: {seconds[runs]:.1f} CPU s, and a peak of {peak_mib} MiB")
+    ours = (many - few) / (seconds[many] - seconds[few])
     theirs = real_rate(folder, file)
     print(f"runs per CPU second: check {ours:.1f}, a worker and broker {theirs:.1f}")
     print(f"check makes {ours / theirs:.1f} times as many")

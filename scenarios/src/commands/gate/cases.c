@@ -146,7 +146,7 @@ static uint8_t read_verdict(struct json_input *input, json_t *object, const char
         }
     }
     if (name[0] != '\0') {
-        json_input_complain(input, key, "a verdict as docs/timing.md lists them");
+        json_input_complain(input, key, "a verdict as docs/advanced/gate.md lists them");
     }
     return DECISION_VERDICT_COUNT;
 }

@@ -1,5 +1,5 @@
 /* The performance decision rule: from the figures of a candidate and of its current path to a verdict,
- * in whole numbers. docs/timing.md lists the rules.
+ * in whole numbers. docs/advanced/gate.md lists the rules.
  *
  * Nothing here knows where the figures come from: simulated cells and published data sets are judged
  * by the same function. Ratios are compared by cross-multiplication, so that a boundary is exact. */

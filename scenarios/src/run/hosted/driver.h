@@ -11,7 +11,7 @@
 #include "scenarios/src/setup/hosted/type.h"
 #include "sim/engine/pressure.h"
 
-/* The calls of docs/architecture.md#host-protocol. */
+/* The calls of docs/project/host-protocol.md. */
 enum operator_call {
     CALL_NONE = 0,
     CALL_OPEN,

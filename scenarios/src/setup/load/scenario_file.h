@@ -1,4 +1,4 @@
-/* Finds scenarios by path or name and resolves "extends" and "variants" (docs/inputs.md). */
+/* Finds scenarios by path or name and resolves "extends" and "variants" (docs/advanced/scenario-files.md). */
 #ifndef SCENARIOS_SRC_SETUP_LOAD_SCENARIO_FILE_H
 #define SCENARIOS_SRC_SETUP_LOAD_SCENARIO_FILE_H
 

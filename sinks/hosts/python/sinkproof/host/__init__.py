@@ -1,1 +1,1 @@
-"""Runs a sink for `sinkproof check`; see docs/architecture.md#host-protocol. Private."""
+"""Runs a sink for `sinkproof check`; see docs/project/host-protocol.md. Private."""
