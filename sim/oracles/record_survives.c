@@ -83,7 +83,7 @@ static void at_end(void *state, struct judge *judge)
     for (record_id id = 1; survival->any_displaced && id <= judge->log->record_count; id++) {
         const struct fate_of_record *fate = &survival->records[id - 1];
         const struct ledger_record *record = ledger_record(judge->ledger, id);
-        const bool is_owed = record->outcome != OUTCOME_DROPPED &&
+        const bool is_owed = record->outcome != OUTCOME_DROPPED && !record->is_optional &&
                              (judge->end == RUN_END_COMPLETE || record->covered_by != 0);
         if (fate->displaced_by != 0 && is_owed) {
             judge_violation(judge,

@@ -139,3 +139,17 @@ def test_postgres_sees_at_once_that_a_large_table_loses_a_row(tmp_path: Path) ->
     flags = ["--set", "workload.records=100", "--set", "batch_size=1", "--seeds", "1"]
     outcome = check(tmp_path, POSTGRES.replace(commit, delete + commit), *flags)
     assert outcome.status == 1 and "which destroyed the record" in outcome.text, outcome.text
+
+
+@pytest.mark.parametrize("flags", [[], ["--server", "private"]], ids=["model", "server"])
+def test_a_sink_that_creates_its_table_is_not_given_a_key(flags: list[str], tmp_path: Path) -> None:
+    changes = {
+        "orders (id text PRIMARY KEY,": "IF NOT EXISTS orders (id text,",
+        "ON CONFLICT (id) DO UPDATE SET item = excluded.item, quantity = excluded.quantity": "",
+        "        self.connection.cursor()": "        self.connection.execute(DDL).connection.cursor()",
+        "schema=DDL": "creates_destination=True",
+        '"effectively-once"': '"at-least-once"',
+    }
+    source = example("postgres_sink.py", changes)
+    outcome = check(tmp_path, source, "--seeds", "1-30", "--set", "engine.subtasks=1", *flags)
+    assert outcome.status == 0, outcome.text

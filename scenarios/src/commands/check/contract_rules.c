@@ -116,7 +116,14 @@ static void add_creation(struct ruleset *rules, const struct hosted_type *type)
 {
     const char *missing = type->service->missing_or_null;
     if (type->declared.creates_destination) {
-        ruleset_add(rules, &(struct wiring_rule){.set = "$missing=no|yes*3"});
+        /* A key that the sink would not have made refuses the repeats of an at-least-once one. */
+        const bool cannot_guess = type->service->guesses_key && type->schema[0] == '\0';
+        const struct wiring_rule always = {
+            .scope = "own-table",
+            .condition = "the sink creates its table; declare a schema to test one that exists",
+            .set = "$missing=yes"};
+        ruleset_add(rules,
+                    cannot_guess ? &always : &(struct wiring_rule){.set = "$missing=no|yes*3"});
         ruleset_add(rules, &(struct wiring_rule){.when = "$missing=yes", .set = missing});
         ruleset_add_table(rules, race_rules);
     } else if (missing != NULL) {

@@ -376,6 +376,10 @@ static void a_message_may_hold_several_records(void **state)
           PUBLISH("\n<[" RIGHT "," OTHER "]>") PUBLISH("\n<" OTHER ">"),
           REPORT_FAILS,
           "duplicate");
+    gives((struct options){.key = "id=n[].id", .expect = options.expect},
+          BIGTABLE PUT("r", EARLY, "[" RIGHT "]") PUT("r", EARLY, "[" RIGHT "," OTHER "]"),
+          REPORT_NO_VIOLATION,
+          "");
     options.key = "id=m[].f.id";
     options.compare = "n=m[].f.n";
     gives(options,
@@ -496,6 +500,9 @@ static void each_record_must_take_its_route(void **state)
     gives(options, QUEUES TASK("q", RIGHT) TASK("r", OTHER), REPORT_NO_VIOLATION, "");
     gives(options, QUEUES TASK("q", RIGHT) TASK("q", OTHER), REPORT_FAILS, "wrong destination");
     gives(options, QUEUES TASK("r", RIGHT) TASK("r", OTHER), REPORT_FAILS, "wrong destination");
+    options.destination = NULL;
+    options.skipped_rows = RIGHT;
+    gives(options, QUEUES TASK("r", RIGHT) TASK("r", OTHER), REPORT_FAILS, "it is skipped");
 }
 
 static void bad_rows_and_no_others_end_as_declared(void **state)

@@ -76,6 +76,8 @@ struct hosted_service {
     bool rejects_rows;                   /* its model asks outputs_rejects */
     bool has_rows_by_key;                /* it can hold the state of a changelog */
     bool keeps_order;
+    bool
+        guesses_key; /* a table that follows from the rows has a primary key, and need not have one */
     const char *missing_or_null; /* the terms of a rule under which the destinations do not exist */
     const char *read_methods_or_null; /* that the user's reader may call; NULL: it can have none */
     const char

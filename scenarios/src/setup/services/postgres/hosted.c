@@ -106,6 +106,7 @@ const struct hosted_service hosted_postgres = {
     .rejects_rows = true,
     .has_rows_by_key = true,
 
+    .guesses_key = true,
     .missing_or_null = "model.ddl='-- no tables'",
     .prepare = prepare,
     .sample_or_null = ddl_sample_row,

@@ -115,7 +115,8 @@ static const char *mysql_schema(struct text_pool *pool,
     {                                                                                              \
         .destination_form = "TABLE", .rules = sql_rules, .rejects_rows = true,                     \
         .has_rows_by_key = true, .missing_or_null = "model.ddl='" RELAY_NO_TABLES "'",             \
-        .prepare = prepare, .sample_or_null = (sample), .infer_schema = (schema)                   \
+        .guesses_key = true, .prepare = prepare, .sample_or_null = (sample),                       \
+        .infer_schema = (schema)                                                                   \
     }
 
 #define OTHER_SERVICE(form, rejects)                                                               \
