@@ -12,7 +12,6 @@ from sinkproof.host import debugger, interrupts, listing, loader, probes, quirks
 from sinkproof.host.operator import Operator
 from sinkproof.host.roles import CommitterRole, Message, WriterRole
 
-
 _SURVIVORS_MAX = 40_000
 
 

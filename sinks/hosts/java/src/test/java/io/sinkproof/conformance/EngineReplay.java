@@ -42,6 +42,7 @@ public final class EngineReplay {
   private int at;
   private int parallelism;
   private long completed;
+  private long lastCheckpoint;
   private boolean isStopped = true;
   private Command current;
 
@@ -218,6 +219,14 @@ public final class EngineReplay {
     List<Command> step = ahead(ops.length);
     if (!step.stream().map(Command::op).toList().equals(List.of(ops))) {
       return null;
+    }
+    for (Command command : step) {
+      if (command.op().equals("barrier")) {
+        if (command.number("checkpoint") > lastCheckpoint + 1) {
+          return null; // A crash came between the trigger of a checkpoint and its first barrier.
+        }
+        lastCheckpoint = command.number("checkpoint");
+      }
     }
     stepStart = expected.size();
     for (int left = ops.length; at < lines.size(); at++) {

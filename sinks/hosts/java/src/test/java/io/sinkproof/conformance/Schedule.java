@@ -62,7 +62,8 @@ public final class Schedule {
       count("streaming jobs");
       if (job.shuffles()) {
         count("failovers without a checkpoint");
-        Log.await(job.parallelism(), "createWriter.*");
+        // A task that is cancelled before it has started would leave out its first calls.
+        Log.await(5 * job.parallelism(), "(createWriter|createCommitter|initializeState) .*");
         failOver(job.chained() ? RecordingSink.REJECTED : RecordingCoordinator.FATAL);
       }
       snapshot("checkpoint");
