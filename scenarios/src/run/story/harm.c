@@ -249,6 +249,11 @@ static struct harmful_call blame_step(const struct inquiry *inquiry)
     case STEP_OTHER_PARTITION:
     case STEP_UNKNOWN:
         return blame_request(inquiry, "had the wrong content, target or time");
+    case STEP_STALE_OFFSET:
+        return blame(inquiry,
+                     offsets_pre_commit(inquiry),
+                     "was given that offset by the worker, and returned it; a task can leave the "
+                     "partition out until put has accepted its records again");
     case STEP_COMMIT_NOT_CALLED:
     case STEP_KEEPS_THROWING:
     case STEP_NEVER_COMMITS:

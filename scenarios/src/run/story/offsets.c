@@ -4,6 +4,7 @@
 #include "sim/engine/group.h"
 
 #include <ctype.h>
+#include <inttypes.h>
 #include <string.h>
 
 /* A task that is called this late is not blocked. Its calls are at most four minutes apart. */
@@ -116,6 +117,34 @@ uint32_t offsets_pre_commit(const struct inquiry *inquiry)
     return NO_POSITION;
 }
 
+/* The call of close during which the record's task had a batch waiting for its redelivery, if the task
+ * has neither accepted the record nor sought its partition since. Otherwise NO_POSITION. When partitions
+ * are revoked, WorkerSinkTask drops their part of that batch, but keeps its offsets. */
+static uint32_t find_dropped_batch(const struct inquiry *inquiry, uint32_t commit)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct journal_entry *request = trace_entry(run, commit);
+    bool is_waiting = false;
+    uint32_t closed = NO_POSITION;
+    for (uint32_t at = 0; at < commit; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (!trace_is_same_operator(entry, request)) {
+            continue;
+        }
+        if (entry->kind == HOST_ACCEPTED) {
+            is_waiting = false;
+            closed = entry->record == inquiry->diagnosis.record ? NO_POSITION : closed;
+        } else if (entry->kind == HOST_SEEK && entry->a == request->a && entry->b >= request->b) {
+            closed = NO_POSITION;
+        } else if (is_call(run, at, "put threw")) {
+            is_waiting = true;
+        } else if (is_waiting && is_call(run, at, "close(")) {
+            closed = at;
+        }
+    }
+    return closed;
+}
+
 /* A task may forget records when partitions are taken from it, or when it throws and gets others again. */
 static void refine_loss(struct inquiry *inquiry, uint32_t commit)
 {
@@ -137,9 +166,21 @@ static void refine_loss(struct inquiry *inquiry, uint32_t commit)
         has_put = true;
     }
     diagnosis->chain.has[commit] = true;
-    if (has_rebalanced &&
-        (diagnosis->step == STEP_NOT_FLUSHED || diagnosis->step == STEP_TRANSIENT_ERROR_IGNORED ||
-         diagnosis->step == STEP_ERROR_IGNORED)) {
+    const bool is_unstored = diagnosis->step == STEP_NOT_FLUSHED ||
+                             diagnosis->step == STEP_TRANSIENT_ERROR_IGNORED ||
+                             diagnosis->step == STEP_ERROR_IGNORED;
+    const uint32_t closed = find_dropped_batch(inquiry, commit);
+    if (step_is_pending(diagnosis->step) && closed != NO_POSITION && pre_commit != NO_POSITION) {
+        diagnosis->step = STEP_STALE_OFFSET;
+        diagnosis->position = pre_commit;
+        diagnosis->circumstances = 0;
+        diagnosis->chain.has[closed] = true;
+        diagnosis->message = text_format(run->texts,
+                                         "data loss: record %" PRIu32
+                                         " was to be read again after a rebalance, but its offset "
+                                         "was committed before put had accepted it",
+                                         diagnosis->record);
+    } else if (has_rebalanced && is_unstored) {
         diagnosis->circumstances |= 1u << CIRCUMSTANCE_AFTER_REBALANCE;
     }
 }
