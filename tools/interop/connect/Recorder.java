@@ -81,8 +81,13 @@ public final class Recorder extends SinkConnector {
     public void put(Collection<SinkRecord> records) {
       for (SinkRecord it : records) {
         String place = it.kafkaPartition() + ":" + it.kafkaOffset();
-        record("put", Stream.of(place));
         String action = it.value().toString().replaceAll(".*\"(\\w*)\"}", "$1");
+        if (action.equals("refuse")) {
+          act("hold", it);
+          context.timeout(10_000); // A whole rebalance fits into the next poll.
+          throw new RetriableException("every time, and so without a line");
+        }
+        record("put", Stream.of(place));
         if (seen.add(place)) {
           act(action, it);
         } else if (action.equals("retry_and_commit_throws") && seen.add(place + " again")) {
