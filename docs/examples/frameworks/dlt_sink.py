@@ -4,7 +4,7 @@ import os
 import tempfile
 
 import dlt
-from batches import OPTIONS, ROWS, BatchWriter
+from batches import ROWS, BatchWriter
 
 import sinkproof
 
@@ -33,7 +33,8 @@ class DltSink(sinkproof.Sink):
         creates_destination=True,
         key="id",
         rows=ROWS,
-        options=OPTIONS,
+        # A load has a high fixed cost, so batches are as large as dlt's own buffer.
+        options={"batch_size": sinkproof.Count(5000, min=100, max=10_000)},
     )
 
     def create_writer(self, context: sinkproof.Context) -> OrdersWriter:

@@ -373,7 +373,8 @@ static const char *refuse_costly_run(struct guest *child)
     (void)snprintf(child->problem,
                    sizeof(child->problem),
                    "one run took more than %" PRIu64
-                   " s of processor time: does a thread spin or poll? (three times --hang-after)",
+                   " s of processor time (three times --hang-after): does a thread spin or poll,"
+                   " or are the batches very small?",
                    limit / NANOS_PER_S);
     return child->problem;
 }
