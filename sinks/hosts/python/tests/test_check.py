@@ -3,7 +3,11 @@
 import base64
 import http.client
 import json
+import os
 import re
+import subprocess
+import sys
+import threading
 import time
 from contextlib import closing, suppress
 from pathlib import Path
@@ -11,7 +15,7 @@ from pathlib import Path
 import pytest
 
 import sinkproof
-from sinkproof.testing import check
+from sinkproof.testing import check, program
 
 TOPIC = "projects/p/topics/orders"
 
@@ -99,3 +103,59 @@ def test_a_check_that_cannot_run_is_an_error(monkeypatch: pytest.MonkeyPatch) ->
     monkeypatch.setenv("SINKPROOF", "missing-program")
     with pytest.raises(FileNotFoundError, match="set SINKPROOF"):
         check(RestSink)
+
+
+class PollingWriter(RestWriter):
+    """Names itself to the service again and again, from a thread of its own."""
+
+    def __init__(self, context: sinkproof.Context) -> None:
+        super().__init__(context.endpoint)
+        self.closed = threading.Event()
+        threading.Thread(target=self.poll, args=[context.attempt + 1], daemon=True).start()
+
+    def poll(self, attempt: int) -> None:
+        end = time.monotonic() + 2
+        while not self.closed.wait(0.001) and time.monotonic() < end:
+            connection = http.client.HTTPConnection(self.endpoint, timeout=10)
+            with closing(connection), suppress(OSError):
+                connection.request("GET", f"/v1/projects/p/topics/of-{attempt}")
+                connection.getresponse()
+
+    def close(self) -> None:
+        self.closed.set()
+
+
+class PollingSink(RestSink):
+    def create_writer(self, context: sinkproof.Context) -> RestWriter:
+        time.sleep(0.01)
+        return PollingWriter(context)
+
+
+def test_a_request_of_a_zombie_is_not_taken_for_its_successors(tmp_path: Path) -> None:
+    scenario = {
+        "schema": 1,
+        "sink": {"type": "PollingSink"},
+        "workload": {"records": 6},
+        "faults": {"kinds": ["crash", "zombie"]},
+        "engine": {"zombies": True, "record_interval_ms": 100, "restart": {"delay_ms": 10}},
+    }
+    path = tmp_path / "zombies.json"
+    path.write_text(json.dumps(scenario))
+    replay = [program(), "replay", path, "--sink", f"{__file__}:PollingSink"]
+    of_zombies = 0
+    for seed in range(1, 9):
+        trace = subprocess.check_output(
+            [*replay, "--trace", "--seed", str(seed)],
+            env={**os.environ, "SINKPROOF_PYTHON": sys.executable},
+            text=True,
+        )
+        latest = None
+        for line in trace.splitlines():
+            if start := re.search(r"the job starts, attempt (\d+)", line):
+                latest = start[1]
+            if sent := re.search(
+                r"sends request \d+(?: \(zombie of attempt (\d+)\))?: .*-(\d+)", line
+            ):
+                assert sent[2] == (sent[1] or latest), line
+                of_zombies += sent[1] is not None
+    assert of_zombies > 0
