@@ -402,7 +402,10 @@ run_command(const struct command *command, const char *program, size_t count, co
                                 ? NULL
                                 : sql_misplaced_flag(&options, command->allowed);
     if (misplaced != NULL) {
-        complain("%s: --%s: allowed only if the sink is a SQL file", command->name, misplaced);
+        complain("%s: --%s: allowed only if the sink%s is a SQL file or a connector's settings",
+                 command->name,
+                 misplaced,
+                 command->run == command_check ? "" : ", which --sink names,");
         return STATUS_USAGE;
     }
     /* Only these two commands report lines of the sink. */
