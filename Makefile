@@ -39,7 +39,7 @@ BINARY ?= build/sinkproof
 WERROR ?=
 V ?= 0
 ALL ?=
-# Unit test to run alone (unit-one), seeds per scenario (determinism; foreign), seconds per fuzz
+# Unit test to run alone (unit), seeds per scenario (determinism; foreign), seconds per fuzz
 # target beyond its corpus (fuzz, fuzz-smoke), seconds after which a unit test counts as hung, and
 # after which it is cut off under valgrind.
 T ?=
@@ -311,22 +311,20 @@ ASAN_LOGS := $(TESTS:%=build/asan/%.log)
 .PHONY: unit-programs
 unit-programs: $(TESTS:%=build/debug/%)
 
-.PHONY: unit unit-quick unit-asan unit-one fences
-unit: unit-quick unit-asan ## all unit tests, with gcc -O0 and with clang's sanitizers
+.PHONY: unit unit-quick unit-asan fences
+unit: $(if $(T),$(call logs_of,$(T:%=%_test)),unit-quick unit-asan) ## unit tests with gcc -O0 and with clang's sanitizers; one: T=sinks/base/bytes
+	@$(if $(T),tools/tally $^)
 
 unit-asan: $(ASAN_LOGS) ## all unit tests with clang's sanitizers
 	@tools/tally $^
 
 .PHONY: unit-asan-quick
-unit-asan-quick: $(IN_PROCESS_TESTS:%=build/asan/%.log) ## the same without the tests of the command line
+unit-asan-quick: $(IN_PROCESS_TESTS:%=build/asan/%.log) ## unit tests with clang's sanitizers, except those of the command line
 	@$(call sampled,not the tests of the command line)
 	@tools/tally $^
 
 unit-quick: build/sinkproof $(QUICK_LOGS) ## all unit tests with gcc -O0; those of the command line run the release binary
 	@tools/tally $(QUICK_LOGS)
-
-unit-one: $(call logs_of,$(T:%=%_test)) ## one unit test: make unit-one T=sinks/base/bytes
-	@$(if $(T),tools/tally $^,echo "usage: make unit-one T=sim/clock"; exit 2)
 
 fences: build/debug/scenarios/src/tree_tests/fences_test.log ## the include rule: who may include whom
 	@tools/tally $^
@@ -378,8 +376,8 @@ cppcheck: | build/cppcheck/. ## cppcheck over product code
 
 # --- Gates that run what was built -------------------------------------------------------------
 
-.PHONY: gate gate-full matrix matrix-full guarantees html-check quick reports regress marks mutants
-.PHONY: searches determinism foreign fuzz-smoke
+.PHONY: gate matrix matrix-full guarantees html-check quick reports regress marks mutants
+.PHONY: determinism foreign fuzz-smoke
 .PHONY: corpus controls
 .PHONY: coverage cross memcheck bench
 matrix: build/sinkproof ## every claim at the quick budget, and scenarios/claims/guarantees.md is up to date
@@ -408,9 +406,6 @@ matrix-full: build/fast/sinkproof | build/html/. ## every claim at 20,000 counte
 gate: build/sinkproof ## the performance decision rule over its small cells, 3 repetitions
 	build/sinkproof gate --quick
 
-gate-full: build/sinkproof ## the performance gate over all 108 cells, 30 repetitions; takes hours
-	build/sinkproof gate --json build/gate.json
-
 DETERMINISM_BINARIES := $(DETERMINISM_VARIANTS:%=build/%/sinkproof)
 quick: release build/debug/sinkproof unit-programs ## the gates that run scenarios, at their fastest
 	@$(call sampled,every tenth claim; five mutants; 1000 seeds of each sink)
@@ -433,9 +428,6 @@ marks: build/sinkproof ## every coverage point is reached by the first 200 seeds
 	build/sinkproof marks --seeds 1-200 $$($(SHORT_SCENARIOS))
 
 # An hour or more. It goes on where it was stopped.
-searches: build/sinkproof build/tape/$(TAPE_FUZZER) ## which search finds each planted bug, in how many runs
-	tools/searches
-
 mutants: build/sinkproof ## every planted bug is caught by the oracle that must catch it
 	build/sinkproof mutants
 
@@ -544,6 +536,7 @@ GATES = MAKE="$(MAKE)" GATE_UNREAD='$(GATE_UNREAD)' tools/gates/run.py
 # .ci/run sets this on the command line. It changes no step, so the cache ignores it.
 WITH_CI_STEPS :=
 TEST_STEPS := format-check patches unit-quick symbols quick interop-quick gates-test
+KNOWN_BUG_STEPS :=
 CI_STEPS := matrix old-plugins unit-asan-quick lint
 CHECK_STEPS := format-check patches headers fences symbols ports scenario-schema unit-quick \
     unit-asan html-check reports marks mutants regress \
@@ -608,5 +601,5 @@ clean: ## remove build/
 
 help: ## this list; ALL=1 also describes each step
 	@FIRST='run test soak release java-host install deb check clean' ALL='$(ALL)' tools/make-help \
-	    'test $(TEST_STEPS)' 'check $(CHECK_STEPS)' 'check-full $(FULL_STEPS)' \
-	    'interop $(INTEROP_STEPS)' 'package-check $(PACKAGE_STEPS)'
+	    'test $(TEST_STEPS)' '.ci/run $(CI_STEPS)' 'check $(CHECK_STEPS)' 'check-full $(FULL_STEPS)' \
+	    'interop $(INTEROP_STEPS)' 'package-check $(PACKAGE_STEPS)' 'known-bug $(KNOWN_BUG_STEPS)'

@@ -47,6 +47,6 @@ connect-conformance: $(REAL_CONNECT) ## a task gets the same calls from the host
 connect-bench: $(REAL_CONNECT) $(CONNECT_BUILT) ## runs per CPU second of a connector, beside a warm worker and broker
 	$(call with_real_connect,bench,$(dir $(CONNECT_EXAMPLE))src/main/java/example/*.java,$(CONNECT_EXAMPLE))
 
-known-bug: known-bug-connect
-known-bug-connect: $(REAL_CONNECT)
+KNOWN_BUG_STEPS += known-bug-connect
+known-bug-connect: $(REAL_CONNECT) ## two bugs of Kafka Connect's worker, on a real one
 	$(call with_real_connect,redelivery,tools/interop/connect/Recorder.java,)

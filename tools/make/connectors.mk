@@ -1,5 +1,5 @@
 # Real frameworks and published libraries against `sinkproof serve`; docs/evidence.md has the results.
-.PHONY: flink beam known-bug virtual-time interop interop-clients interop-quick
+.PHONY: flink beam known-bug known-bug-clients virtual-time interop interop-clients interop-quick
 
 CONNECTOR_SEEDS ?= 20
 ONLY ?=
@@ -16,7 +16,12 @@ flink: build/sinkproof build/flink/classpath ## a job on Flink's MiniCluster aga
 beam: build/sinkproof build/beam/classpath ## Apache Beam's connectors for four services; ONLY=pubsub
 	tools/interop/offline tools/interop/connectors/jvm beam $(CONNECTOR_SEEDS) '$(ONLY)'
 
-known-bug: build/sinkproof ## find the known bugs of published clients and of KafkaSink, and none after their fixes
+known-bug: ## find the known bugs of published software, and none after their fixes
+	@tools/setup test
+	+@$(GATES) --in-order $(KNOWN_BUG_STEPS)
+
+KNOWN_BUG_STEPS += known-bug-clients
+known-bug-clients: build/sinkproof ## Google's clients for Python and Node, Celery and Singer's target lose data under serve
 	tools/interop/connectors/known-bug
 
 virtual-time: build/sinkproof shim build/flink/classpath ## seeds of Python and Java clients repeat under serve; ONLY=java-pubsub
@@ -46,6 +51,6 @@ build/known-bug/python/installed: tools/make/connectors.mk
 	touch $@
 
 .PHONY: known-bug-python
-known-bug: known-bug-python
+KNOWN_BUG_STEPS += known-bug-python
 known-bug-python: build/known-bug/python/installed build/interop/kafka/fetched ## librdkafka, Bytewax and gcsfs lose data without sinkproof
 	tools/interop/offline tools/interop/connectors/python-bugs $(<D)/bin/python build/interop/kafka

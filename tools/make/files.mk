@@ -68,7 +68,7 @@ file-sink-conditions: $(FILES_BUILT) ## sinks lose data outside the conditions o
 	$(call expect_files,1,'data loss',example.RewrittenFile $(FIND_ONLY))
 	$(call expect_files,0,holds,example.RewrittenFile $(FIND_ONLY) --set model.rename=posix --seeds 1-50)
 
-known-bug: known-bug-files
+KNOWN_BUG_STEPS += known-bug-files
 known-bug-files: $(FILES_BUILT) ## bugs of FileSink's compaction and SQL filesystem, under check and on Flink alone
 	$(call expect_files,1,'data loss.*state of "Sink: CompactorOperator"',example.MergedFiles)
 	$(call expect_files,1,'early visibility|duplicate|data loss',docs/examples/sql/clicks.sql \
@@ -78,7 +78,7 @@ known-bug-files: $(FILES_BUILT) ## bugs of FileSink's compaction and SQL filesys
 	tools/interop/offline java -cp "$$(cat $(FILES_PATH))" upstream.TableBugs
 
 .PHONY: known-bug-iceberg
-known-bug: known-bug-iceberg
+KNOWN_BUG_STEPS += known-bug-iceberg
 known-bug-iceberg: build/sinkproof shim build/iceberg/classpath ## IcebergSink 1.11.0 loses and duplicates rows, under check and without it
 	rm -rf build/iceberg/found && tools/interop/two_phase/expect 1 'data loss' check example.Appends \
 	    $(FIND_ONLY) --classpath @build/iceberg/classpath --out build/iceberg/found

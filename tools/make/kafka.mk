@@ -19,13 +19,13 @@ kafka_releases = build/sinkproof shim java-host $(patsubst %,build/kafka/%/class
 
 .PHONY: known-bug-kafka flink-35749 flink-37622 kafka-sink
 TEST_STEPS += flink-35749
-known-bug: known-bug-kafka
-known-bug-kafka: flink-35749 flink-37622
+KNOWN_BUG_STEPS += known-bug-kafka
+known-bug-kafka: flink-35749 flink-37622 ## two fixed bugs of KafkaSink are found, and not after their fixes
 
 .PHONY: known-bug-leak
-known-bug: known-bug-leak
+KNOWN_BUG_STEPS += known-bug-leak
 LEAK_PATH = build/kafka/leak:$$(cat build/kafka/$(KAFKA_NEWEST)/jars)
-known-bug-leak: build/kafka/$(KAFKA_NEWEST)/classpath build/interop/kafka/fetched build/interop/librdkafka/installed
+known-bug-leak: build/kafka/$(KAFKA_NEWEST)/classpath build/interop/kafka/fetched build/interop/librdkafka/installed ## KafkaSink leaks an AdminClient, on a MiniCluster and a broker
 	rm -rf build/kafka/leak
 	javac -proc:none -nowarn -d build/kafka/leak -cp "$(LEAK_PATH)" $(KAFKA_EXAMPLE)/upstream/AdminClientLeak.java \
 	    docs/examples/files/src/main/java/upstream/SteppedJob.java

@@ -27,7 +27,7 @@ jdbc-conditions: build/sinkproof shim build/jdbc/classpath ## the conditions tha
 	$(CHECK_JDBC) example.AtLeastOnce --without each --seeds 1-40 --shrink-for 0s --repeat 0 | \
 	    grep 'rests on: .*commits-kept'
 
-known-bug: known-bug-jdbc
+KNOWN_BUG_STEPS += known-bug-jdbc
 known-bug-jdbc: build/sinkproof shim build/jdbc/classpath ## exactly-once JdbcSink 4.0.0 commits too early, under check and on PostgreSQL
 	tools/setup packages postgresql
 	$(CHECK_JDBC) example.ExactlyOnce --seeds 1-10 --set batch_interval=0ms --shrink-for 0s --repeat 1 >build/jdbc/log; \

@@ -1,6 +1,6 @@
 # Upgrades of published connectors, and of Flink.
 .PHONY: known-bug-upgrade
-known-bug: known-bug-upgrade
+KNOWN_BUG_STEPS += known-bug-upgrade
 
 FLINK_1_20_1 := build/kafka/3.4.0-1.20_1.20.1
 # Takes the folder of a file `jars`, and that of the checkpoints.
@@ -18,7 +18,7 @@ known-bug-upgrade: $(FILES_BUILT) $(FLINK_1_20_1)/classpath ## upgrades that go 
 	tools/interop/offline java -cp "$$(cat $(FILES_PATH))" upstream.CompactionSwitchedOff
 
 .PHONY: known-bug-guarantee
-known-bug: known-bug-guarantee
+KNOWN_BUG_STEPS += known-bug-guarantee
 WEAKENED := build/upgrades/weakened
 WEAKENED_PATH = $(WEAKENED):$$(cat build/kafka/$(KAFKA_NEWEST)/jars)
 
