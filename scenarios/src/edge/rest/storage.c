@@ -105,8 +105,7 @@ static struct bytes type_of_media(struct bytes described, struct bytes media)
         if (line.size > name.size &&
             strncasecmp((const char *)line.data, (const char *)name.data, name.size) == 0) {
             (void)scan_bytes(&line, name.size);
-            scan_spaces(&line);
-            return line;
+            return words_trim(line);
         }
     }
     return (struct bytes){0};

@@ -53,6 +53,10 @@ def use_objects() -> None:
     _, headers, body = call("GET", OBJECTS + "y?alt=media", Accept_Encoding="gzip")
     assert (headers["Content-Encoding"], body) == ("gzip", packed)
 
+    parts = b'--p\r\n\r\n{"name": "m"}\r\n--p\r\ncontent-type: a/b\r\n\r\n' + ROW + b"\r\n--p--"
+    stored = call("POST", UPLOAD + "multipart", parts, Content_Type="multipart/related; boundary=p")
+    assert json.loads(stored[2])["contentType"] == "a/b"
+
     sources = {"sourceObjects": [{"name": "z"}] * 2, "destination": {"contentType": "a/b"}}
     joined = json.loads(call("POST", OBJECTS + "j/compose", sources)[2])
     assert (joined["componentCount"], joined["contentType"]) == (2, "a/b")
