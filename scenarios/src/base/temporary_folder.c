@@ -30,19 +30,21 @@ int temporary_folder_make(struct temporary_folder *folder, const char *parent_or
     return 0;
 }
 
-/* Without a filter, the folders go too. */
-static void remove_entries(const struct temporary_folder *folder,
-                           void *context,
-                           bool (*is_kept_or_null)(void *context, const char *path))
+/* Without a filter, the folders go too. Returns how many it has met. */
+static size_t remove_entries(const struct temporary_folder *folder,
+                             void *context,
+                             bool (*is_kept_or_null)(void *context, const char *path))
 {
     struct temporary_folder root = *folder;
     char *const roots[] = {root.path, NULL};
     FTS *walk = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR | FTS_XDEV, NULL);
     if (walk == NULL) {
-        return;
+        return 0;
     }
+    size_t folders = 0;
     for (const FTSENT *entry = fts_read(walk); entry != NULL; entry = fts_read(walk)) {
         if (entry->fts_info == FTS_D) {
+            folders++;
             if (is_kept_or_null == NULL) {
                 (void)chmod(entry->fts_path, S_IRWXU); /* it may be read-only */
             }
@@ -53,21 +55,20 @@ static void remove_entries(const struct temporary_folder *folder,
         }
     }
     (void)fts_close(walk);
+    return folders;
 }
 
 void temporary_folder_remove(struct temporary_folder *folder)
 {
     if (folder->owner == getpid()) {
-        remove_entries(folder, NULL, NULL);
+        (void)remove_entries(folder, NULL, NULL);
     }
     memset(folder, 0, sizeof(*folder));
 }
 
-void temporary_folder_sweep(const struct temporary_folder *folder,
-                            void *context,
-                            bool (*is_kept)(void *context, const char *path))
+size_t temporary_folder_sweep(const struct temporary_folder *folder,
+                              void *context,
+                              bool (*is_kept)(void *context, const char *path))
 {
-    if (folder->owner == getpid()) {
-        remove_entries(folder, context, is_kept);
-    }
+    return folder->owner == getpid() ? remove_entries(folder, context, is_kept) : 0;
 }

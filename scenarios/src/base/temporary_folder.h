@@ -3,6 +3,7 @@
 #define SCENARIOS_SRC_BASE_TEMPORARY_FOLDER_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <sys/types.h>
 
 /* Zeroed, there is none. */
@@ -17,9 +18,10 @@ int temporary_folder_make(struct temporary_folder *folder, const char *parent_or
 /* Remove it, unless another process made it. Symbolic links and mount points are not followed. */
 void temporary_folder_remove(struct temporary_folder *folder);
 
-/* Remove the files for which `is_kept` is false, at any depth, but no folder. */
-void temporary_folder_sweep(const struct temporary_folder *folder,
-                            void *context,
-                            bool (*is_kept)(void *context, const char *path));
+/* Remove the files for which `is_kept` is false, at any depth, but no folder. Returns the number of
+ * folders. */
+size_t temporary_folder_sweep(const struct temporary_folder *folder,
+                              void *context,
+                              bool (*is_kept)(void *context, const char *path));
 
 #endif

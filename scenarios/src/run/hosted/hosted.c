@@ -631,6 +631,10 @@ static void finish(void *context, struct result *result)
                guest_memory(&hosted->child) > hosted->memory_at_start + MEMORY_GROWTH_MAX) {
         hosted_note(hosted, "the sink's process kept growing in memory, so it was started again");
         stop(hosted);
+    } else if (!has_failed(hosted) && process_is_littered(hosted)) {
+        hosted_note(hosted,
+                    "the sink left many temporary folders, so its process was started again");
+        stop(hosted);
     }
     processor_release(&hosted->processor);
     post(hosted, result);

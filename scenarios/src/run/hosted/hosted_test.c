@@ -206,6 +206,16 @@ static void a_process_that_keeps_memory_is_replaced(void **state)
     workshop_says(*state, "kept growing in memory, so it was started again (2 runs)");
 }
 
+static void a_process_that_leaves_folders_is_replaced(void **state)
+{
+    plant(*state,
+          "        return Writer(context)\n",
+          "        import tempfile; [tempfile.mkdtemp() for _ in range(300)]\n"
+          "        return Writer(context)\n");
+    workshop_must(*state, CHECK_SINK "--seeds 1-10 --verbose", 0);
+    workshop_says(*state, "left many temporary folders, so its process was started again");
+}
+
 static void runs_that_differ_are_located(void **state)
 {
     plant(*state,
@@ -279,6 +289,7 @@ TEST_MAIN(hosted,
           IN_WORKSHOP(a_child_that_ends_the_search_leaves_earlier_findings),
           IN_WORKSHOP(a_sink_that_cannot_start_is_bad_usage),
           IN_WORKSHOP(a_process_that_keeps_memory_is_replaced),
+          IN_WORKSHOP(a_process_that_leaves_folders_is_replaced),
           IN_WORKSHOP(runs_that_differ_are_located),
           IN_WORKSHOP(a_violation_that_does_not_come_again_keeps_its_trace),
           IN_WORKSHOP(an_interrupt_ends_the_repetitions),

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#define FOLDER_GROWTH_MAX  2000u
 #define ATTEMPTS_NOTED_MIN 4u
 #define CALL_NUMBER_BITS   48 /* each endpoint counts its own calls */
 
@@ -56,14 +57,20 @@ void process_start(struct hosted *hosted, json_t *hello)
                                 .has_census = json_is_true(json_object_get(hello, "census")),
                                 .has_stacks = json_is_true(json_object_get(hello, "stacks"))};
     process->may_double = json_is_true(json_object_get(hello, "second_instance"));
-    temporary_folder_sweep(&hosted->child.folder, process, remember_file);
+    process->first_folders = temporary_folder_sweep(&hosted->child.folder, process, remember_file);
 }
 
 static void remove_files(struct hosted *hosted)
 {
     if (hosted->shared.can_reload) {
-        temporary_folder_sweep(&hosted->child.folder, &hosted->shared, survives_crash);
+        hosted->shared.folders =
+            temporary_folder_sweep(&hosted->child.folder, &hosted->shared, survives_crash);
     }
+}
+
+bool process_is_littered(const struct hosted *hosted)
+{
+    return hosted->shared.folders > hosted->shared.first_folders + FOLDER_GROWTH_MAX;
 }
 
 void process_begin_run(struct hosted *hosted)

@@ -20,6 +20,8 @@ struct process {
     bool has_census;           /* and `census` */
     bool may_double;           /* the job may have a second instance of the sink */
     struct buffer first_files; /* const char *: the temporary files that loading left */
+    size_t first_folders;      /* and the number of folders */
+    size_t folders;            /* at the last removal of files */
     struct text_pool texts;
     uint32_t threads_after_run; /* of the last run; 0 before the first */
     struct process_run {
@@ -42,6 +44,10 @@ void process_start(struct hosted *hosted, json_t *hello);
 void process_fini(struct process *process);
 
 void process_begin_run(struct hosted *hosted);
+
+/* Temporary folders are kept, because a library may remember one. Once there are many, a new process
+ * costs less than searching them for files at each restart. */
+bool process_is_littered(const struct hosted *hosted);
 
 /* All operators have closed, and an hour has passed. */
 void process_end_run(struct hosted *hosted);
