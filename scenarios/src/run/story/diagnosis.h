@@ -24,6 +24,7 @@ struct diagnosis {
     uint32_t repeats;         /* restarts after it that ended in the same failure */
     bool has_failure;         /* that failure belongs to the cause */
     bool is_unsent;           /* the record is known to have been in no request */
+    bool is_unawaited;        /* the response to its request came after the flush had returned */
     const char *call_or_null; /* of a hosted sink, which did the harm */
     const char *harm_or_null; /* what that call did */
 };

@@ -122,6 +122,22 @@ static bool has_writer_ended(const struct inquiry *inquiry)
     return false;
 }
 
+/* Whether the writer let a barrier or the end of input pass the record before a position, with no state
+ * or committable to keep it in. */
+static bool has_passed_before(const struct inquiry *inquiry, uint32_t position)
+{
+    const struct traced_run *run = inquiry->run;
+    const bool has_state = run->world->kind_counts[HOST_STATE_PIECE] > 0;
+    for (uint32_t at = inquiry->from; at < position; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind == HOST_BARRIER_DONE && (!has_state || entry->checkpoint == UINT32_MAX) &&
+            trace_is_same_operator(entry, trace_entry(run, inquiry->from))) {
+            return !diagnose_has_commits(inquiry);
+        }
+    }
+    return false;
+}
+
 /* Whether the operator of an entry sends no record from there on. */
 static bool stays_silent(const struct inquiry *inquiry, uint32_t from)
 {
@@ -714,6 +730,11 @@ void diagnose_loss(struct inquiry *inquiry)
                              trace_entry(run, write)->request,
                              trace_call(run, write)));
         inquiry_decide(inquiry, STEP_NOT_FLUSHED, write);
+    } else if (trace_entry(run, response)->code != PORT_OK &&
+               has_passed_before(inquiry, response)) {
+        say_but(inquiry, response, "sent", "the writer did not wait for its request, which failed");
+        inquiry_decide(inquiry, STEP_NOT_FLUSHED, response);
+        inquiry->diagnosis.is_unawaited = true;
     } else if (trace_entry(run, response)->code != PORT_OK) {
         say_but(inquiry, response, "sent", "it was not sent again after an error");
         const bool is_retried = does_writer_send(inquiry, response, false);

@@ -76,7 +76,9 @@ static const char *state_of_record(const struct inquiry *inquiry)
     if (write == NO_POSITION && diagnosis->is_unsent) {
         return text_format(run->texts, "without having sent record %" PRIu32, diagnosis->record);
     }
-    const uint32_t response = write == NO_POSITION ? write : inquiry_response(inquiry, write);
+    const uint32_t response = write == NO_POSITION || diagnosis->is_unawaited
+                                  ? NO_POSITION
+                                  : inquiry_response(inquiry, write);
     const uint8_t code = response == NO_POSITION ? PORT_OK : trace_entry(run, response)->code;
     if (write == NO_POSITION || (response != NO_POSITION && code == PORT_OK)) {
         return text_format(

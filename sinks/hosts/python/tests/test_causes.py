@@ -35,6 +35,15 @@ def test_an_ignored_error_is_another_finding_and_is_marked_as_injected(tmp_path)
     assert re.search(r"Publish .* \[injected\]\n", report)
 
 
+def test_a_flush_that_does_not_wait_is_one_finding_although_its_requests_also_fail(tmp_path):
+    hasty = SINK.replace("return self\n", "return copy.copy(self)\n").replace(
+        "        if self.rows and not self.post():",
+        "        if self.rows and threading.Timer(0.01, copy.copy(self).post).start():",
+    )
+    _, ids = check(tmp_path, "import copy, threading\n" + hasty)
+    assert ids == {"loss/flush/not-flushed"}
+
+
 def test_a_failed_job_is_named_by_its_method_and_exception(tmp_path):
     _, ids = check(tmp_path, SINK.replace("not self.post()", "True"))
     assert ids == {"stall/flush/OSError"}
