@@ -20,7 +20,7 @@ MYSQL_SEEDS ?= 1-1000
 mysql-jdbc: build/sinkproof shim build/jdbc/classpath build/sql/5.0.0-2.2_2.2.0.classpath ## Flink's jdbc connector on MariaDB holds at least once, and not exactly once; MYSQL_SEEDS=1-1000
 	tools/setup packages mariadb-server-core
 	$(CHECK_JDBC) 'example.MySql$$AtLeastOnce' --seeds $(MYSQL_SEEDS)
-	tools/interop/offline build/sinkproof check docs/examples/sql/stock.sql --seeds $(MYSQL_SEEDS) \
+	tools/interop/offline build/sinkproof check docs/examples/sql/prices.sql --seeds $(MYSQL_SEEDS) \
 	    --classpath @build/sql/5.0.0-2.2_2.2.0.classpath --out build/jdbc/found
 	tools/interop/two_phase/expect 1 'early visibility' check 'example.MySql$$ExactlyOnce' \
 	    --classpath @build/jdbc/classpath --stop-at no-early-visibility --repeat 1 --shrink-for 0s --out build/jdbc/found

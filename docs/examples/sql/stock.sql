@@ -1,19 +1,15 @@
--- An upsert into MySQL. sinkproof starts a MariaDB server with this table, and never uses the URL.
+-- The latest count of each item in each warehouse, buffered and written at least once.
 CREATE TABLE stock (
-  sku STRING NOT NULL,
+  item STRING,
+  warehouse STRING,
   quantity BIGINT,
-  price DECIMAL(12, 2),
-  weight FLOAT,
-  volume DOUBLE,
-  is_listed BOOLEAN,
-  barcode BYTES,
-  expires DATE,
-  counted_at TIMESTAMP(3),
-  PRIMARY KEY (sku) NOT ENFORCED
+  PRIMARY KEY (item, warehouse) NOT ENFORCED
 ) WITH (
-  'connector' = 'jdbc',
-  'url' = 'jdbc:mysql://db.example.com:3306/shop?rewriteBatchedStatements=true',
-  'table-name' = 'stock',
-  'username' = 'shop',
-  'password' = '${DB_PASSWORD}'
+  'connector' = 'upsert-kafka',
+  'topic' = 'stock',
+  'key.format' = 'json',
+  'value.format' = 'json',
+  'properties.bootstrap.servers' = 'broker.example.com:9092',
+  'sink.buffer-flush.max-rows' = '3',
+  'sink.buffer-flush.interval' = '1 s'
 );
