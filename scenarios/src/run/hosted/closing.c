@@ -10,13 +10,17 @@ static bool has_open_request(const struct hosted_operator *op)
     return found;
 }
 
-/* A client may keep an error until its next call, so all since the job's last row count. */
+/* A client may keep an error until its next call, so all since the job's last row count. A fault can also
+ * break the idle connection of an operator that gets no more rows. */
 void closing_see_call(struct hosted_operator *op, enum operator_call call)
 {
     struct process_run *run = &op->hosted->shared.run;
     if (call == CALL_OPEN || call == CALL_WRITE) {
         run->faults_at_last_row = op->hosted->run.world->kind_counts[HOST_INJECTED];
         run->close_may_throw = false;
+    }
+    if (call == CALL_OPEN || call == CALL_WRITE || call == CALL_COMMIT) {
+        op->run.faults_at_last_work = op->hosted->run.world->kind_counts[HOST_INJECTED];
     }
     run->close_may_throw |= call == CALL_CLOSE && has_open_request(op);
 }
@@ -32,7 +36,8 @@ void closing_see_exception(struct hosted_operator *op)
     struct world *world = op->hosted->run.world;
     const struct process_run *run = &op->hosted->shared.run;
     if (!run->close_may_throw && op->run.refusal_or_null == NULL &&
-        world->kind_counts[HOST_INJECTED] == run->faults_at_last_row) {
+        world->kind_counts[HOST_INJECTED] == run->faults_at_last_row &&
+        world->kind_counts[HOST_INJECTED] == op->run.faults_at_last_work) {
         const enum lane_kind kind = op->run.is_writer ? LANE_WRITER : LANE_COMMITTER;
         world_note(world,
                    (struct journal_entry){.kind = HOST_CONTRACT,

@@ -48,6 +48,7 @@ struct hosted_operator {
         bool had_finished;           /* in an earlier attempt of a batch job */
         enum operator_call call;     /* in progress */
         nanos called_at;
+        uint32_t faults_at_last_work; /* of closing.c: at its last row or commit */
         uint64_t token;
         uint64_t barrier;    /* or SINK_END_OF_INPUT */
         uint64_t checkpoint; /* that its committables go with */
