@@ -29,8 +29,11 @@ static void read_parquet(struct model_scratch *scratch, struct bytes source, uin
 
 static void read_csv(struct model_scratch *scratch, struct bytes source, uint32_t variant)
 {
-    struct csv_file file = {
-        source, bytes_of_text(variant % 2 == 0 ? "," : "||"), '"', variant % 4 < 2};
+    struct csv_file file = {source,
+                            bytes_of_text(variant % 2 == 0 ? "," : "||"),
+                            '"',
+                            variant % 4 < 2,
+                            variant % 8 >= 4};
     struct csv_field fields[4];
     struct csv_record record = {.fields = fields, .capacity = ARRAY_COUNT(fields)};
     bool has_header = false;
