@@ -2,6 +2,7 @@
 #include "scenarios/src/run/story/message_text.h"
 
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/run/story/record_search.h"
 #include "scenarios/src/setup/services/wiring.h"
 #include "sinks/base/digest.h"
 
@@ -16,10 +17,6 @@
 #define NAME_PART_MAX 24u
 #define PROSE_MAX     80u
 #define NAME_END_SIZE 8u
-/* Looking for records inside a file costs its size times their number. */
-#define SEARCH_COST_MAX    (UINT64_C(1) << 24)
-#define SEARCH_RECORDS_MAX 2000u /* every message is searched for every record */
-#define SEARCH_SIZE_MIN    6u    /* a shorter value occurs by chance */
 
 enum wire_type {
     WIRE_VARINT = 0,
@@ -125,8 +122,9 @@ static void add_number(struct printer *printer, const char *label, uint64_t valu
     add_field(printer, label, text_format(printer->context->texts, "%" PRId64, (int64_t)value));
 }
 
-static void add_record(struct printer *printer, record_id record)
+static void add_record(void *context, record_id record)
 {
+    struct printer *printer = context;
     const uint32_t count = printer->result.record_count;
     /* A key may occur in several fields of one row. */
     if (printer->context->log->by_key && count > 0 && printer->records[count - 1] == record) {
@@ -155,18 +153,10 @@ static bool add_whole_record(struct printer *printer, struct bytes value)
 /* Add the records that bytes are or contain; false if there is none. */
 static bool add_records(struct printer *printer, struct bytes value)
 {
-    const struct source_log *log = printer->context->log;
     const uint32_t before = printer->result.record_count;
     printer->has_repeated_key = false;
-    if (!add_whole_record(printer, value) && log->record_count <= SEARCH_RECORDS_MAX &&
-        (uint64_t)value.size * log->record_count <= SEARCH_COST_MAX) {
-        for (uint32_t i = 0; i < log->record_count; i++) {
-            const struct bytes part =
-                log->by_key ? log->records[i].record.key : log->records[i].record.value;
-            if (part.size >= SEARCH_SIZE_MIN && words_find(value, part, 0) < value.size) {
-                add_record(printer, i + 1);
-            }
-        }
+    if (!add_whole_record(printer, value)) {
+        record_search(printer->context->log, value, printer, add_record);
     }
     return printer->result.record_count > before || printer->has_repeated_key;
 }
