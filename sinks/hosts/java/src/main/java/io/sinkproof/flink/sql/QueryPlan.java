@@ -99,8 +99,9 @@ final class QueryPlan {
     String insert = query.statement().textInPlace();
     if (!query.isInsert()) {
       var columns = declaration.tables.sqlQuery(insert).getResolvedSchema().getColumnNames();
+      // Flink 1.20 refuses SELECT * after a list of columns.
       insert =
-          "INSERT INTO %s (%s) %s"
+          "INSERT INTO %s (%2$s) SELECT %2$s FROM (%3$s\n)"
               .formatted(
                   Declaration.identifier(target.name()).asSerializableString(),
                   columns.stream()
