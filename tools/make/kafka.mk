@@ -49,7 +49,8 @@ kafka-sink: $(call kafka_releases,$(KAFKA_NEWEST)) ## check the newest KafkaSink
 	done; exit $$status
 
 KAFKA_CLASSPATH = --classpath @build/kafka/$(KAFKA_NEWEST)/classpath --out build/kafka/conditions
-CHECK_KAFKA = check example.ExactlyOnce $(KAFKA_CLASSPATH) --shrink-for 0s --stop-at any
+CHECK_KAFKA = check example.ExactlyOnce $(KAFKA_CLASSPATH) --shrink-for 0s --stop-at any \
+    --accept $(KAFKA_EXAMPLE)/accepted.txt
 
 .PHONY: kafka-conditions
 CHECK_STEPS += kafka-conditions

@@ -22,7 +22,11 @@ static const struct wiring_rule rules[] = {
                   "successor has",
      .when = "committer!=none",
      .set = "model.orders_inits=true",
-     .without = "model.orders_inits=-"},
+     .without = "model.orders_inits=- $late=no|yes"},
+    /* Only a late request leaves that condition, and other faults would use up a run's budget. */
+    {.when = "$late=yes",
+     .set = "faults.kinds-=request_lost,answer_lost,refused,ambiguous,stream_cut,outage "
+            "faults.caps.applied_later=8"},
     {.scope = "acknowledged-kept",
      .condition = "the cluster keeps every batch that it has acknowledged, which takes acks=all"},
     {.when = "model.loses_unreplicated=true", .set = "engine.own_settings+=client"},
