@@ -12,9 +12,6 @@
 #define RECORDS  4200u
 #define KEY_SIZE 16u
 
-static char keys[RECORDS][KEY_SIZE];
-static struct source_record records[RECORDS];
-
 static void mark(void *context, record_id record)
 {
     bool *is_found = context;
@@ -24,6 +21,8 @@ static void mark(void *context, record_id record)
 static void keys_are_found_among_thousands(void **state)
 {
     (void)state;
+    static char keys[RECORDS][KEY_SIZE];
+    static struct source_record records[RECORDS];
     for (uint32_t i = 0; i < RECORDS; i++) {
         (void)snprintf(keys[i], KEY_SIZE, "order-%u", (unsigned)i);
         records[i].record.key = bytes_of_text(keys[i]);
