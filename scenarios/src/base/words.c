@@ -4,6 +4,7 @@
 #include "reports/escape.h"
 
 #define PRINTABLE_MAX 300u
+#define START_MAX     60u
 
 struct bytes words_split(struct bytes *rest, char separator)
 {
@@ -84,4 +85,26 @@ const char *words_printable(struct text_pool *pool, struct bytes text)
     }
     memset(end, '.', shown < text.size ? 3 : 0);
     return result;
+}
+
+void words_print_start(struct bytes text, struct byte_writer *writer)
+{
+    /* With room for the rest of a character that begins at the last place. */
+    char start[START_MAX + 4] = {0};
+    for (size_t i = 0; i < text.size && i < sizeof(start) - 1; i++) {
+        start[i] = (char)text.data[i];
+    }
+    size_t at = 0;
+    while (at < text.size && at < START_MAX) {
+        uint32_t code = 0;
+        const size_t size = escape_read_utf8(start + at, &code);
+        if (text.data[at] < ' ' || (size > 0 && code >= 0x7f && code < 0xa0)) {
+            byte_writer_u8(writer, ' ');
+        } else {
+            byte_writer_bytes(writer,
+                              size > 0 ? (struct bytes){text.data + at, size} : BYTES_LITERAL("?"));
+        }
+        at += size > 0 ? size : 1;
+    }
+    byte_writer_text(writer, at < text.size ? "..." : "");
 }

@@ -29,4 +29,8 @@ static inline bool words_equal(struct bytes text, const char *other)
  * "...". */
 const char *words_printable(struct text_pool *pool, struct bytes text);
 
+/* The start of a text, on one line of a trace. A control character becomes a space, and a byte that
+ * is not UTF-8 a question mark. */
+void words_print_start(struct bytes text, struct byte_writer *writer);
+
 #endif

@@ -261,9 +261,9 @@ enum frame http1_frame_response(struct dialogue *dialogue, struct bytes input)
 void http1_describe(struct bytes request, uint64_t sequence, struct byte_writer *writer)
 {
     (void)sequence;
-    frame_print(http1_word(request, 0), writer);
+    words_print_start(http1_word(request, 0), writer);
     byte_writer_u8(writer, ' ');
-    frame_print(http1_word(request, 1), writer);
+    words_print_start(http1_word(request, 1), writer);
 }
 
 static bool inject(struct text_pool *pool,

@@ -191,9 +191,9 @@ static void describe(struct bytes request, uint64_t sequence, struct byte_writer
 {
     (void)sequence;
     const struct bson_element command = command_of(request);
-    frame_print(command.name, writer);
+    words_print_start(command.name, writer);
     byte_writer_text(writer, command.type == BSON_STRING ? " " : "");
-    frame_print(bson_text(command), writer);
+    words_print_start(bson_text(command), writer);
 }
 
 /* --- faults ------------------------------------------------------------------------------------ */

@@ -5,6 +5,7 @@
  * A result whose status has "more results" is followed by another. */
 #include "scenarios/src/edge/frames/mysql.h"
 
+#include "scenarios/src/base/words.h"
 #include "sinks/port/postgres.h"
 
 #include <stdio.h>
@@ -249,7 +250,7 @@ static void describe(struct bytes request, uint64_t sequence, struct byte_writer
                      : command < 0                     ? "data"
                                                        : "another command");
     if (sequence > 2 && (command == MYSQL_COMMAND_QUERY || command == COMMAND_PREPARE)) {
-        frame_print(frame_from(payload_of(request), 1), writer);
+        words_print_start(frame_from(payload_of(request), 1), writer);
     }
 }
 

@@ -4,8 +4,7 @@
 
 #include <ctype.h>
 
-#define PRINTED_MAX 60u
-#define DIGITS_MAX  15u
+#define DIGITS_MAX 15u
 
 enum {
     CLASS_KIND = 3, /* an enum request_kind */
@@ -121,15 +120,6 @@ bool frame_number(struct bytes digits, unsigned base, uint64_t *number)
     return is_number;
 }
 
-void frame_print(struct bytes text, struct byte_writer *writer)
-{
-    for (size_t i = 0; i < text.size && i < PRINTED_MAX; i++) {
-        const uint8_t c = text.data[i];
-        byte_writer_u8(writer, c < ' ' ? ' ' : c > '~' ? '?' : c);
-    }
-    byte_writer_text(writer, text.size > PRINTED_MAX ? "..." : "");
-}
-
 void exchange_fail(struct exchange *exchange,
                    enum port_code code,
                    const char *name,
@@ -144,7 +134,7 @@ void exchange_fail(struct exchange *exchange,
     byte_writer_init(&writer, (uint8_t *)exchange->result, sizeof(exchange->result) - 1);
     byte_writer_text(&writer, name);
     byte_writer_text(&writer, why.size > 0 ? ": " : "");
-    frame_print(why, &writer);
+    words_print_start(why, &writer);
 }
 
 uint8_t sql_class_of(struct bytes statement)

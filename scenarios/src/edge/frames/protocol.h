@@ -185,9 +185,6 @@ struct item_list frame_keep_items(struct text_pool *pool, struct buffer *items);
 /* Parse up to 15 digits of a base, and nothing else. */
 bool frame_number(struct bytes digits, unsigned base, uint64_t *number);
 
-/* The start of a text, on one line. */
-void frame_print(struct bytes text, struct byte_writer *writer);
-
 /* Keep the first error of an exchange. */
 void exchange_fail(struct exchange *exchange,
                    enum port_code code,

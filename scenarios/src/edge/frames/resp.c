@@ -134,9 +134,9 @@ static enum frame frame_response(struct dialogue *dialogue, struct bytes input)
 static void describe(struct bytes request, uint64_t sequence, struct byte_writer *writer)
 {
     (void)sequence;
-    frame_print(word_of(request, 0), writer);
+    words_print_start(word_of(request, 0), writer);
     byte_writer_text(writer, word_of(request, 1).size > 0 ? " " : "");
-    frame_print(word_of(request, 1), writer);
+    words_print_start(word_of(request, 1), writer);
 }
 
 static bool inject(struct text_pool *pool,

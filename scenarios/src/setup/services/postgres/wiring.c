@@ -8,8 +8,7 @@
 
 #include <string.h>
 
-#define SHOWN_MAX 3u  /* different statements or results of a round trip */
-#define TEXT_MAX  60u /* bytes of each */
+#define SHOWN_MAX 3u /* different statements or results of a round trip */
 
 /* The SQL, or the name of a prepared statement that is run; a command's tag, or an error's code. */
 static struct bytes text_of(struct postgres_message message, bool is_request)
@@ -32,15 +31,6 @@ static struct bytes text_of(struct postgres_message message, bool is_request)
         }
     }
     return message.kind == 'R' ? BYTES_LITERAL("connected") : ((struct bytes){0});
-}
-
-static void print_text(struct bytes text, struct byte_writer *writer)
-{
-    for (size_t i = 0; i < text.size && i < TEXT_MAX; i++) {
-        const uint8_t c = text.data[i];
-        byte_writer_u8(writer, c < ' ' ? ' ' : c > '~' ? '?' : c);
-    }
-    byte_writer_text(writer, text.size > TEXT_MAX ? "..." : "");
 }
 
 static bool asks_to_commit(struct bytes messages)
@@ -102,7 +92,7 @@ summarize(const struct port_message *type, const void *value, struct byte_writer
         step = message.kind == 'E' ? "Execute" : message.kind == 'B' ? "Bind" : step;
         if (text.size > 0 && !bytes_equal(text, last)) {
             byte_writer_text(writer, shown == 0 ? "" : "; ");
-            print_text(shown++ < SHOWN_MAX ? text : BYTES_LITERAL("..."), writer);
+            words_print_start(shown++ < SHOWN_MAX ? text : BYTES_LITERAL("..."), writer);
             last = text;
         }
     }
