@@ -31,15 +31,19 @@ void closing_see_response(struct hosted_operator *op, const struct port_answer *
 }
 
 /* Some protocols carry errors inside a response, so an injected fault counts as a failed request. */
+bool closing_may_throw(const struct hosted_operator *op)
+{
+    const struct process_run *run = &op->hosted->shared.run;
+    const uint32_t faults = op->hosted->run.world->kind_counts[HOST_INJECTED];
+    return run->close_may_throw || op->run.refusal_or_null != NULL ||
+           faults != run->faults_at_last_row || faults != op->run.faults_at_last_work;
+}
+
 void closing_see_exception(struct hosted_operator *op)
 {
-    struct world *world = op->hosted->run.world;
-    const struct process_run *run = &op->hosted->shared.run;
-    if (!run->close_may_throw && op->run.refusal_or_null == NULL &&
-        world->kind_counts[HOST_INJECTED] == run->faults_at_last_row &&
-        world->kind_counts[HOST_INJECTED] == op->run.faults_at_last_work) {
+    if (!closing_may_throw(op)) {
         const enum lane_kind kind = op->run.is_writer ? LANE_WRITER : LANE_COMMITTER;
-        world_note(world,
+        world_note(op->hosted->run.world,
                    (struct journal_entry){.kind = HOST_CONTRACT,
                                           .code = CONTRACT_CLOSE_THREW,
                                           .lane = lane_make(kind, op->run.env_or_null->subtask)});

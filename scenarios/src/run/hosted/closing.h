@@ -8,6 +8,9 @@
 void closing_see_call(struct hosted_operator *op, enum operator_call call);
 void closing_see_response(struct hosted_operator *op, const struct port_answer *response);
 
+/* Whether its close has a cause to throw. */
+bool closing_may_throw(const struct hosted_operator *op);
+
 /* Its close has thrown, and that restarts the job. */
 void closing_see_exception(struct hosted_operator *op);
 
