@@ -23,7 +23,7 @@ struct number {
 /* "2,310". */
 static struct number grouped(uint64_t value)
 {
-    struct number number;
+    struct number number = {0};
     report_number(value, number.text);
     return number;
 }

@@ -33,9 +33,9 @@ struct model_content
 reading_content_of(const struct model_env *env, struct bytes value, uint64_t digest)
 {
     const struct reading_rules *rules = env->world->reading_or_null->rules;
-    return value.size == 0 || env->service != rules->service
-               ? (struct model_content){.digest = digest}
-               : rules->content_of(rules->context, env->world, value, digest);
+    return value.size > 0 && env->service == rules->service
+               ? rules->content_of(rules->context, env->world, value, digest)
+               : (struct model_content){.digest = digest};
 }
 
 struct reading_pack reading_pack_of(const struct world *world, const struct model_content *content)

@@ -97,9 +97,9 @@ static void set_key(struct bigquery *state, struct table *table, struct port_tex
 static void begin_layout(struct bigquery *state, struct table *table)
 {
     const struct bytes column = state->env.options[OPTION_PARTITION_BY].text;
-    const bool is_by_ingestion = bytes_equal(column, BYTES_LITERAL("_PARTITIONTIME"));
+    const bool has_column = !bytes_equal(column, BYTES_LITERAL("_PARTITIONTIME"));
     const struct bigquery_time_partitioning time = {
-        .type = BYTES_LITERAL("DAY"), .field = is_by_ingestion ? (struct bytes){0} : column};
+        .type = BYTES_LITERAL("DAY"), .field = has_column ? column : (struct bytes){0}};
     const struct bigquery_clustering clustering = {words_of(state, OPTION_CLUSTER_BY)};
     const struct layout layout = {.time = column.size > 0 ? &time : NULL,
                                   .clustering = clustering.fields.count > 0 ? &clustering : NULL};

@@ -35,7 +35,8 @@ static bool apply(uint32_t sign, int64_t a, int64_t b, int64_t *result)
     if (sign == '/' || sign == '%') {
         *result = sign == '/' ? a / b : a % b;
     } else if (sign == '*') {
-        if (b != 0 && (a < 0 ? -a : a) > INT64_MAX / (b < 0 ? -b : b)) {
+        const int64_t factor = b < 0 ? -b : b;
+        if (factor != 0 && (a < 0 ? -a : a) > INT64_MAX / factor) {
             return false;
         }
         *result = a * b;

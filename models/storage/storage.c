@@ -370,7 +370,7 @@ static bool is_intact(struct storage *state,
 
 static struct bytes keep(struct storage *state, struct bytes text)
 {
-    return text.size == 0 ? (struct bytes){0} : scratch_keep(&state->scratch, text);
+    return text.size > 0 ? scratch_keep(&state->scratch, text) : (struct bytes){0};
 }
 
 static struct object_traits traits_of(struct storage *state,

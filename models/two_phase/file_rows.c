@@ -92,9 +92,9 @@ void file_rows_update(struct file_rows *rows, const struct file_change *change)
     }
     struct model_scratch scratch = {.arena = world->arena};
     const struct bytes value = file_pieces_join(&scratch, change->pieces, change->piece_count);
-    struct model_content content =
-        value.size == 0 ? (struct model_content){0}
-                        : reading_content_of(change->env, value, digest_bytes(value));
+    struct model_content content = value.size > 0
+                                       ? reading_content_of(change->env, value, digest_bytes(value))
+                                       : (struct model_content){0};
     struct reading_pack pack = reading_pack_of(world, &content);
     const bool is_sound = !pack.is_damaged && pack.unreadable_or_null == NULL;
     if (is_sound || !change->is_being_written) {

@@ -294,7 +294,7 @@ static struct port_list as_broker_records(const struct broker_logs *logs,
         const struct kafka_record *record = batch->records.items[i];
         records[i].key = record->key;
         records[i].value =
-            logs->is_compacted && !record->has_value ? (struct bytes){0} : values.items[i];
+            record->has_value || !logs->is_compacted ? values.items[i] : (struct bytes){0};
         items[i] = &records[i];
     }
     return (struct port_list){items, values.count};

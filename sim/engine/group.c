@@ -410,10 +410,11 @@ static uint32_t fetch(struct group *group, struct member *member)
         if (taken == 0) {
             continue;
         }
-        group->ranges[count++] = (struct group_range){
+        group->ranges[count] = (struct group_range){
             .at = {i, member->shares[i].position},
             .first = group->job->config->log->split_starts[i] + (uint32_t)start + 1,
             .count = taken};
+        count++;
         room = size == POLL_ONE_PARTITION ? 0 : room - taken;
         member->zombie_records += member->half->zombie ? taken : 0;
         if (start + taken > group->partitions[i].fetched) {

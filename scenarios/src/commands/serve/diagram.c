@@ -91,7 +91,7 @@ struct report_timeline *diagram_draw(const struct diagram *diagram,
                                      const struct diagram_frame *frame,
                                      struct text_pool *pool)
 {
-    struct event events[DIAGRAM_REQUESTS_MAX * MOMENTS];
+    struct event events[DIAGRAM_REQUESTS_MAX * MOMENTS] = {0};
     const uint32_t count = list_events(diagram, events);
     struct report_row *rows = text_memory(pool, count + (size_t)1, sizeof *rows);
     struct report_timeline *timeline = text_memory(pool, 1, sizeof *timeline);

@@ -48,8 +48,8 @@ static struct payload
 parts_of(const struct backend *backend, struct text_pool *scratch, struct stored_record stored)
 {
     const struct field_names key = backend->records.key;
-    return key.count == 0 ? (struct payload){0}
-                          : backend_unpack(backend, scratch, stored, key.items[0].stored_name);
+    return key.count > 0 ? backend_unpack(backend, scratch, stored, key.items[0].stored_name)
+                         : (struct payload){0};
 }
 
 /* It may be another encoding of a key that is expected later. */

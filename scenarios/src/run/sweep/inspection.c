@@ -24,9 +24,9 @@ void inspection_prepare(struct session *session)
 
 static struct code code_of_last_run(struct session *session)
 {
-    return session->hosted_or_null == NULL
-               ? (struct code){0}
-               : line_coverage_since_reset(session->hosted_or_null, &session->texts);
+    return session->hosted_or_null != NULL
+               ? line_coverage_since_reset(session->hosted_or_null, &session->texts)
+               : (struct code){0};
 }
 
 /* --- the nearest run that passes --------------------------------------------------------------- */

@@ -64,7 +64,7 @@ static uint32_t route_of(const struct maker *maker, uint32_t index, uint32_t key
     if (maker->declared->changelog != CHANGELOG_NONE) {
         return draw(maker, "route", key, count);
     }
-    const uint32_t *starts = &maker->given.split_starts[maker->given.records[index].record.split];
+    const uint32_t *starts = maker->given.split_starts + maker->given.records[index].record.split;
     const uint32_t open =
         1 + (uint32_t)((uint64_t)(index - starts[0]) * (count + 1) / (starts[1] - starts[0]));
     const uint32_t first = draw(maker, "first route", 0, count);

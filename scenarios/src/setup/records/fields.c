@@ -8,7 +8,7 @@ const struct field_name *fields_find(struct field_names names, const char *name)
 {
     for (size_t i = 0; i < names.count; i++) {
         if (strcmp(names.items[i].name, name) == 0) {
-            return &names.items[i];
+            return names.items + i;
         }
     }
     return NULL;

@@ -139,7 +139,7 @@ unpack_array(struct text_pool *scratch, const struct stored_record *whole, const
     }
     items = (struct bytes){(const uint8_t *)text_copy(scratch, buffer_bytes(&all)), all.size};
     buffer_fini(&all);
-    return items.size == 0 ? (struct payload){0} : payload_read(scratch, items, &plain);
+    return items.size > 0 ? payload_read(scratch, items, &plain) : (struct payload){0};
 }
 
 static bool each_has(struct port_texts rows, const char *field)
@@ -180,7 +180,7 @@ struct payload keys_unpack(struct text_pool *scratch,
     const struct payload payload = payload_read(scratch, data, &hints);
     const bool is_one_record = has_key && payload.kind == PAYLOAD_ROWS && payload.rows.count != 1 &&
                                !each_has(payload.rows, key);
-    return is_one_record ? (struct payload){0} : payload;
+    return !is_one_record ? payload : (struct payload){0};
 }
 
 struct bytes keys_join(struct text_pool *scratch, const struct bytes *fields, size_t count)

@@ -18,7 +18,7 @@ static enum err prepare(struct reader *reader, struct hosted_model *model)
 static struct bytes ordering_key(struct text_pool *scratch, struct bytes value)
 {
     const struct pubsub_message *message = service_parse(scratch, &pubsub_message_message, value);
-    return message == NULL ? (struct bytes){0} : message->ordering_key;
+    return message != NULL ? message->ordering_key : (struct bytes){0};
 }
 
 const struct hosted_service hosted_pubsub = {
