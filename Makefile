@@ -225,8 +225,9 @@ build/%/sinkproof: build/%/product $$(call objects,$$*,$$(PRODUCT))
 build/sinkproof: build/release/sinkproof
 	$(quiet)ln -f $< $@
 
-# The trees of mutants under build/mutants/ are projects of their own.
--include $(shell find build -path build/mutants -prune -o -name '*.d' -print 2>/dev/null)
+# Other folders under build/ hold the trees of mutants and downloads, whose .d files are not ours.
+OBJECT_FOLDERS := $(addprefix build/,$(VARIANTS) $(CROSS_VARIANTS) fast headers)
+-include $(shell find $(OBJECT_FOLDERS) -name '*.d' 2>/dev/null)
 
 .PHONY: release debug clang asan fuzz pattern
 release: build/sinkproof ## build/sinkproof: gcc -O2 (the default target)
