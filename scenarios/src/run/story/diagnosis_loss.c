@@ -338,16 +338,27 @@ static uint32_t find_abort(const struct inquiry *inquiry, uint32_t write)
     return request != 0 && stores_records(inquiry, request) ? NO_POSITION : removal;
 }
 
-/* A successful request that deletes where the record waits, or NO_POSITION. */
+/* A request that deleted where the record waits, or NO_POSITION. If its response was lost, the next
+ * deletion shows that it took effect. */
 static uint32_t find_discard(const struct inquiry *inquiry, uint32_t write)
 {
     const struct traced_run *run = inquiry->run;
+    uint32_t last_sent = NO_POSITION;
+    uint32_t sent_before = NO_POSITION;
     for (uint32_t at = write; at < inquiry->end; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
-        if (entry->kind == WIRE_ANSWERED && entry->code == PORT_OK &&
-            inquiry->diagnosis.chain.has[at] &&
-            trace_message(run, inquiry_request_of(inquiry, at))->meaning == PRINT_DELETES) {
+        if ((entry->kind != WIRE_ISSUED && entry->kind != WIRE_ANSWERED) ||
+            !inquiry->diagnosis.chain.has[at] ||
+            trace_message(run, inquiry_request_of(inquiry, at))->meaning != PRINT_DELETES) {
+            continue;
+        }
+        if (entry->kind == WIRE_ISSUED) {
+            sent_before = last_sent;
+            last_sent = at;
+        } else if (entry->code == PORT_OK) {
             return at;
+        } else if (entry->code == PORT_NOT_FOUND && sent_before != NO_POSITION) {
+            return sent_before;
         }
     }
     return NO_POSITION;
@@ -385,8 +396,11 @@ static void diagnose_discarded(struct inquiry *inquiry, uint32_t write, uint32_t
     if (error == NO_POSITION) {
         return;
     }
-    inquiry->diagnosis.step =
-        is_conflict(run, error) ? STEP_DISCARDED_AT_CONFLICT : STEP_DISCARDED_AT_ERROR;
+    /* Committers take both refusals for a sign that an earlier attempt has committed. */
+    const bool is_source_gone = !is_rollback && trace_entry(run, error)->code == PORT_NOT_FOUND &&
+                                !trace_is_injected(run, error);
+    inquiry->diagnosis.step = is_conflict(run, error) || is_source_gone ? STEP_DISCARDED_AT_CONFLICT
+                                                                        : STEP_DISCARDED_AT_ERROR;
     const uint32_t failed = inquiry_request_of(inquiry, error);
     inquiry_add_request(inquiry, failed);
     inquiry->diagnosis.why_or_null =
@@ -641,6 +655,29 @@ static void diagnose_acknowledged(struct inquiry *inquiry, uint32_t write)
     }
 }
 
+static void diagnose_unanswered(struct inquiry *inquiry, uint32_t write)
+{
+    const struct traced_run *run = inquiry->run;
+    const uint32_t timeout = diagnose_find_timeout(inquiry, write);
+    if (timeout != NO_POSITION && !does_writer_send(inquiry, timeout, false)) {
+        say_but(inquiry,
+                write,
+                "sent",
+                "it was not sent again after the sink had cancelled its request");
+        inquiry_decide(inquiry, STEP_TRANSIENT_ERROR_IGNORED, timeout);
+        inquiry->diagnosis.chain.has[timeout] = true;
+        return;
+    }
+    say_lost(inquiry,
+             write,
+             text_format(run->texts,
+                         "was sent%s without a response to request %" PRIu32 ": %s",
+                         inquiry->covered,
+                         trace_entry(run, write)->request,
+                         trace_call(run, write)));
+    inquiry_decide(inquiry, STEP_NOT_FLUSHED, write);
+}
+
 /* Other readers' views do not count, nor does a step after which the record is stored again. */
 static uint32_t find_ending(const struct inquiry *inquiry, enum journal_kind kind)
 {
@@ -722,14 +759,7 @@ void diagnose_loss(struct inquiry *inquiry)
             inquiry, write, "sent", "that commit was cut short, and no later one sent it again");
         inquiry_decide(inquiry, diagnose_uncommitted(inquiry), write);
     } else if (response == NO_POSITION) {
-        say_lost(inquiry,
-                 write,
-                 text_format(run->texts,
-                             "was sent%s without a response to request %" PRIu32 ": %s",
-                             inquiry->covered,
-                             trace_entry(run, write)->request,
-                             trace_call(run, write)));
-        inquiry_decide(inquiry, STEP_NOT_FLUSHED, write);
+        diagnose_unanswered(inquiry, write);
     } else if (trace_entry(run, response)->code != PORT_OK &&
                has_passed_before(inquiry, response)) {
         say_but(inquiry, response, "sent", "the writer did not wait for its request, which failed");
@@ -737,7 +767,9 @@ void diagnose_loss(struct inquiry *inquiry)
         inquiry->diagnosis.is_unawaited = true;
     } else if (trace_entry(run, response)->code != PORT_OK) {
         say_but(inquiry, response, "sent", "it was not sent again after an error");
-        const bool is_retried = does_writer_send(inquiry, response, false);
+        const bool is_retried = does_writer_send(inquiry, response, false) ||
+                                (kind_of_error(run, response) == STEP_TRANSIENT_ERROR_IGNORED &&
+                                 diagnose_ends_in_backoff(inquiry, response));
         inquiry_decide(
             inquiry, is_retried ? STEP_NOT_FLUSHED : kind_of_error(run, response), response);
     } else {

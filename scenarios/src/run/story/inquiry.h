@@ -57,6 +57,13 @@ bool diagnose_has_commits(const struct inquiry *inquiry);
 /* Whether an entry is of a commit call that never returned, so that a later call decided. */
 bool diagnose_is_commit_cut(const struct inquiry *inquiry, uint32_t position);
 
+/* In diagnosis_retry.c. Where the writer cancelled a request before its next barrier, or NO_POSITION. */
+uint32_t diagnose_find_timeout(const struct inquiry *inquiry, uint32_t write);
+
+/* Whether the record was retried in the background, and its writer ended before the retry after this
+ * error was due, with a backoff that doubles. */
+bool diagnose_ends_in_backoff(const struct inquiry *inquiry, uint32_t response);
+
 /* In diagnosis_order.c: `newer` is the record that the diagnosed one came after. */
 void diagnose_order(struct inquiry *inquiry, record_id newer);
 bool diagnose_older_kept(struct inquiry *inquiry);
