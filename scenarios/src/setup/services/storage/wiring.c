@@ -23,7 +23,8 @@ static void windows_of(const struct wiring_input *input, struct wiring_windows *
     *windows = (struct wiring_windows){.request_timeout = SECONDS(60), .residence = MINUTES(10)};
 }
 
-static const struct print_label labels[] = {{"crc32c", NULL}, {"create_time_ms", NULL}, {0}};
+static const struct print_label labels[] = {
+    {"attributes", NULL}, {"crc32c", NULL}, {"create_time_ms", NULL}, {"md5_hash", NULL}, {0}};
 
 static enum print_meaning meaning_of(const struct port_message *message, const void *value)
 {
