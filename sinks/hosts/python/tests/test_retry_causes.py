@@ -93,3 +93,10 @@ def test_a_writer_that_ends_between_two_retries_has_not_given_up(tmp_path):
 
 def test_a_deletion_whose_response_is_lost_still_discards_the_rows(tmp_path):
     assert findings(tmp_path, REUSES_TARGET) == {"loss/DeleteObject/discarded-after-conflict"}
+
+
+def test_the_trace_of_an_upload_has_no_binary_fields(tmp_path):
+    findings(tmp_path, REUSES_TARGET)
+    trace = next(tmp_path.glob("*/*.trace")).read_text()
+    assert re.search(r"WriteObject name=.* -> OK generation=\d+ size=\d+\n", trace)
+    assert "\\x" not in trace
