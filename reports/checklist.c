@@ -192,8 +192,9 @@ void report_checklist_lines(FILE *file, const struct report_checklist *checklist
     if (count_of(all, REACTION_NOT_RUN) > 0) {
         report_pass_line(file,
                          "not tested",
-                         "%zu further cells of the checklist; --all-cells runs them",
-                         count_of(all, REACTION_NOT_RUN));
+                         "%zu further cell%s of the checklist; --all-cells runs them",
+                         count_of(all, REACTION_NOT_RUN),
+                         count_of(all, REACTION_NOT_RUN) == 1 ? "" : "s");
     }
     if (count_of(all, REACTION_NOT_REACHED) > 0) {
         report_pass_line(file,

@@ -51,6 +51,7 @@ struct world_detail {
     struct bytes text; /* a sink's failure message, a committable's identity, a model's remark */
     struct bytes data; /* of a committable */
     uint64_t sender_request; /* of a request: the sink's own number for it */
+    uint64_t call;           /* of a request: equal for those of one streaming call; else 0 */
 };
 
 struct world_sender {

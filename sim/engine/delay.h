@@ -55,7 +55,6 @@ struct delay {
     nanos step_end;
     uint64_t work_allowed; /* as a total of the run */
     uint32_t ticks_left;
-    uint32_t restarts_left;
     uint32_t offset_commits;
     uint32_t writes_before; /* of DELAY_IN_COMMIT */
     bool awaits_write;

@@ -361,6 +361,10 @@ static void on_response(struct machine *machine)
             machine->open.ahead -= machine->open.ahead > 0 ? 1 : 0;
         }
     }
+    if (now->place == CUSTODY_MEMORY && now->restored == 0 && is_of_writer(machine) &&
+        request->record_count == 0 && (has_failed || meaning == PRINT_FAILS)) {
+        now->obstacle = machine->at;
+    }
     if (now->place == CUSTODY_REQUEST && issued == now->write) {
         /* A response may refuse only other rows of its request. */
         const bool is_stored =

@@ -54,9 +54,15 @@ static bool are_commits_of(const struct traced_run *run, uint32_t write, uint32_
     if (a == b || a == NO_POSITION || b == NO_POSITION || write >= a || write >= b) {
         return false;
     }
-    return trace_entry(run, a)->attempt != trace_entry(run, b)->attempt ||
-           (message_has_name(bytes_of_text(trace_message(run, a)->names), target) &&
-            message_has_name(bytes_of_text(trace_message(run, b)->names), target));
+    const char *names = trace_message(run, a)->names;
+    const char *other_names = trace_message(run, b)->names;
+    if (!message_has_name(bytes_of_text(names), target) ||
+        !message_has_name(bytes_of_text(other_names), target)) {
+        return trace_entry(run, a)->attempt != trace_entry(run, b)->attempt;
+    }
+    /* Two flushes of one stream, up to different offsets, commit different writes. */
+    return strlen(names) > target.size + 1 || strcmp(names, other_names) != 0 ||
+           trace_entry(run, a)->value == trace_entry(run, b)->value;
 }
 
 /* Whether a commit stored the record, and the job was then restored to a point before it. The oracle of

@@ -122,6 +122,9 @@ static void decide_by_place(struct inquiry *inquiry)
         say(inquiry,
             text_format(run->texts, "handed to %s", trace_lane(run, hold->handed)),
             unsent_words(inquiry));
+        if (hold->obstacle != 0) {
+            inquiry_add_request(inquiry, inquiry_request_of(inquiry, hold->obstacle));
+        }
         return;
     case CUSTODY_REQUEST:
         decide(inquiry, STEP_NOT_FLUSHED, hold->write, "the sink did not wait for the response");
@@ -233,6 +236,8 @@ static void decide_by_state(struct inquiry *inquiry)
     uint32_t count = 0;
     if (has_failed || hold->is_overtaken) {
         steps[count++] = diagnosis->step;
+    } else if (hold->obstacle != 0 && is_restored) {
+        steps[count++] = STEP_NEVER_SENT;
     }
     if (is_restored) {
         steps[count++] = STEP_NOT_RESTORED;

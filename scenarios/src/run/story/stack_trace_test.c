@@ -37,6 +37,18 @@ static void java_gives_the_root_cause_and_the_innermost_frame_of_the_sink(void *
            "Pool.send");
 }
 
+static void a_constant_exception_does_not_blame_who_loaded_its_class(void **state)
+{
+    (void)state;
+    expect("java.lang.RuntimeException: wrapped\n"
+           "\tat com.acme.Writer.flush(Writer.java:20)\n"
+           "Caused by: org.db.Cancelled\n"
+           "\tat org.db.Queue.<clinit>(Queue.java:5)\n"
+           "\tat com.acme.Writer.connect(Writer.java:9)\n",
+           "Cancelled",
+           "Writer.flush");
+}
+
 static void a_blocked_thread_has_a_method_and_no_type(void **state)
 {
     (void)state;
@@ -76,6 +88,7 @@ static void any_prefix_of_a_trace_can_be_read(void **state)
 
 TEST_MAIN(stack_trace,
           TEST(java_gives_the_root_cause_and_the_innermost_frame_of_the_sink),
+          TEST(a_constant_exception_does_not_blame_who_loaded_its_class),
           TEST(a_blocked_thread_has_a_method_and_no_type),
           TEST(python_gives_the_exception_that_escaped_and_skips_libraries),
           TEST(any_prefix_of_a_trace_can_be_read))

@@ -130,6 +130,25 @@ static const char *sender_of(const struct world_observer *observer,
     return observer->sender_or_null;
 }
 
+/* Only the first request of a streaming call, such as AppendRows, has to name its target. */
+static const char *names_of(const struct transcript *transcript,
+                            const struct transcript_detail *request)
+{
+    const struct printed_message *own = &request->message;
+    if (request->call == 0 || own->names[0] != '\0' || own->record_count == 0 ||
+        message_print_of(own->method->service)->has_sessions) {
+        return own->names;
+    }
+    for (uint32_t i = transcript->count; i-- > 0;) {
+        const struct transcript_detail *earlier = &transcript->details[i];
+        if (earlier->call == request->call &&
+            (earlier->message.names[0] != '\0' || earlier->message.record_count > 0)) {
+            return earlier->message.names;
+        }
+    }
+    return own->names;
+}
+
 static void observe(struct world_observer *observer,
                     const struct world *world,
                     const struct world_detail *detail)
@@ -142,6 +161,7 @@ static void observe(struct world_observer *observer,
     const size_t data_max = detail->status_or_null != NULL ? ATTACHMENT_MAX : DATA_MAX;
     struct transcript_detail kept = {
         .position = world->journal->count,
+        .call = detail->call,
         .message = print_message(&texts, transcript, world, detail),
         .data.size = detail->data.size < data_max ? detail->data.size : data_max,
     };
@@ -155,7 +175,7 @@ static void observe(struct world_observer *observer,
         kept.message.text = stream->text;
     }
     kept.message.text = keep_text(transcript, kept.message.text);
-    kept.message.names = keep_text(transcript, kept.message.names);
+    kept.message.names = keep_text(transcript, names_of(transcript, &kept));
     kept.message.records =
         keep(transcript, kept.message.records, kept.message.record_count * sizeof(record_id));
     kept.status = keep_text(transcript, status_of(&texts, detail));

@@ -15,6 +15,7 @@
 /* The detail of one journal entry. Texts are empty where it has none. */
 struct transcript_detail {
     uint32_t position;
+    uint64_t call; /* as in struct world_detail */
     struct printed_message message;
     const char *status;
     const char *text;

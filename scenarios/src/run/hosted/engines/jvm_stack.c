@@ -103,7 +103,9 @@ static struct stack_trace read_java(struct text_pool *texts, struct stack_lines 
         const char *frame = java_frame(texts, lines.items[i]);
         if (stack_starts_with(lines.items[i], "Caused by: ")) {
             trace.type = stack_type_in(texts, lines.items[i] + strlen("Caused by: "));
-            is_settled = false;
+            /* The stack of an exception that is a constant shows only who loaded its class. */
+            is_settled = trace.method[0] != '\0' && i + 1 < lines.count &&
+                         strstr(lines.items[i + 1], ".<clinit>(") != NULL;
         } else if (!is_settled && frame != NULL && entry != NULL && is_of_project(frame, entry)) {
             trace.method = java_method(texts, frame);
             is_settled = true;
