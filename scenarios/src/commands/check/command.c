@@ -143,6 +143,14 @@ static enum status run_all(struct generator *generator,
                           summary_breaks(generator->stages.summary, end.stop_oracles);
         status = trial_run(generator, seeds, end, sweep, run);
     }
+    if (status == STATUS_OK && generator->stages.failed_trial_or_null != NULL &&
+        sweep->summary.finding_count == 0) {
+        *generator->stages.summary = sweep->summary;
+        stages_restart_workers(generator);
+        status = fit_count_failure(generator);
+        sweep->summary = *generator->stages.summary;
+        trial_record(generator, sweep, run->seeds, run);
+    }
     if (status == STATUS_OK) {
         status = examine(generator, &sweep->summary, run, remarks);
     }

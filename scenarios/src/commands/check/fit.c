@@ -240,10 +240,23 @@ enum status fit_stage(struct generator *generator)
             (void)printf("it failed like this when it was first run:\n%s", first);
             return STATUS_NONDETERMINISM;
         }
+        generator->stages.failed_trial_or_null = trial.settings;
     }
     const bool has_passed = trial.verdict == RUN_OK || trial.verdict == RUN_VACUOUS;
     if (has_passed && session->options->shard.index <= 1) {
         awkward_search(generator, &trial, fails_on);
     }
     return hosted_board(session->hosted_or_null)->has_linkage_error ? STATUS_USAGE : trial.status;
+}
+
+enum status fit_count_failure(struct generator *generator)
+{
+    struct trial trial = {.generator = generator};
+    trial.sight = text_memory(&generator->session->texts, 1, sizeof(*trial.sight));
+    run(&trial, generator->stages.failed_trial_or_null, "the trial run");
+    if (trial.status == STATUS_OK && !trial.has_findings && !stages_are_over(generator)) {
+        complain("%s: the trial run failed, but passed when it was repeated", generator->name);
+        return STATUS_NONDETERMINISM;
+    }
+    return trial.status;
 }

@@ -8,4 +8,7 @@
  * failure that needs one value of the other samples becomes a finding, whose run is named after it. */
 MUST_USE enum status fit_stage(struct generator *generator);
 
+/* Count a trial run that has failed towards the verdict. That is for when no other run has a finding. */
+MUST_USE enum status fit_count_failure(struct generator *generator);
+
 #endif

@@ -26,9 +26,10 @@ struct generated {
 /* See stage.h. Zero outside stages_open and stages_close. */
 struct stages {
     struct workers_crew *crew_or_null;
-    struct summary *summary;       /* of the probes that count */
-    struct probe *witnesses;       /* of its findings; shared with the workers */
-    struct probe *limited_or_null; /* the first that reached a limit */
+    struct summary *summary;          /* of the probes that count */
+    struct probe *witnesses;          /* of its findings; shared with the workers */
+    struct probe *limited_or_null;    /* the first that reached a limit */
+    const char *failed_trial_or_null; /* the settings of a trial run that had findings */
 };
 
 struct generator {
