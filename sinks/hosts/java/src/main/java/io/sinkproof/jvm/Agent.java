@@ -28,6 +28,7 @@ import static org.objectweb.asm.Opcodes.V17;
 
 import io.sinkproof.jvm.quirks.BigtableQuirks;
 import io.sinkproof.jvm.quirks.CaffeineQuirks;
+import io.sinkproof.jvm.quirks.KafkaMetricTimer;
 import io.sinkproof.jvm.quirks.SpannerQuirks;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
@@ -98,6 +99,7 @@ public final class Agent {
     IdentityHashes.install(jvm);
     RoutePatcher.install(jvm);
     jvm.addTransformer(new CaffeineQuirks());
+    jvm.addTransformer(new KafkaMetricTimer());
     Class<?> stream = Class.forName("java.util.stream.AbstractPipeline");
     Class<?> net = Class.forName("sun.nio.ch.Net", false, null);
     Class<?> finalizer = Class.forName("java.lang.ref.Finalizer");
