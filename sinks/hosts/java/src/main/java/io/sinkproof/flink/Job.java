@@ -92,9 +92,10 @@ final class Job<T> {
     } else {
       hasCommitter = (isSink() || user instanceof Planned) && !declaredCommitters.equals("none");
     }
-    boolean needsStreaming = !hasCommitter || user instanceof Planned<T> it && it.needsStreaming();
+    boolean commitsWhenNotified = !hasCommitter && !hello.get("committer").equals("none");
+    boolean hasNoBatchPlan = user instanceof Planned<T> sql && sql.needsStreaming();
     hello.put("has_committer", hasCommitter);
-    hello.put("needs_streaming", needsStreaming && !hello.get("committer").equals("none"));
+    hello.put("needs_streaming", commitsWhenNotified || hasNoBatchPlan);
     return hello;
   }
 
