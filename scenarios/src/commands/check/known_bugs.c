@@ -119,9 +119,12 @@ bool known_bug_matches(const struct known_bug *bug,
                    matches_any(&texts, bug->jars, subject->jars);
     for (struct bytes rest = bytes_of_text(bug->signs != NULL ? bug->signs : "");
          matches && rest.size > 0;) {
-        struct sign sign = {.word = text_copy(&texts, words_split(&rest, ' '))};
-        failure_lines(violation, &sign, look_for_sign);
-        matches = sign.is_seen || strstr(subject->sql, sign.word) != NULL;
+        matches = false;
+        for (struct bytes either = words_split(&rest, ' '); !matches && either.size > 0;) {
+            struct sign sign = {.word = text_copy(&texts, words_split(&either, '|'))};
+            failure_lines(violation, &sign, look_for_sign);
+            matches = sign.is_seen || strstr(subject->sql, sign.word) != NULL;
+        }
     }
     text_pool_fini(&texts);
     return matches;

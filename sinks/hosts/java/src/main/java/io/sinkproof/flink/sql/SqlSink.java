@@ -214,11 +214,18 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
             "cautions", advice.cautions,
             "pins", advice.pins,
             "settings", settings(),
-            "options", advice.activeOptions(),
+            "options", advice.activeOptions() + columnTypes(),
             "connector", target.connector(),
             "published", !wiring.rule().names().isEmpty(),
             "remedies", advice.remedies(),
             "without_checkpoints", target.isBatch() ? "" : advice.withoutCheckpoints()));
+  }
+
+  /** Some known bugs need a column of a certain type. */
+  private String columnTypes() {
+    StringBuilder words = new StringBuilder();
+    rowType.getChildren().forEach(type -> words.append(" type:").append(type.getTypeRoot()));
+    return words.toString();
   }
 
   @Override
