@@ -26,6 +26,7 @@ import static org.objectweb.asm.Opcodes.PUTFIELD;
 import static org.objectweb.asm.Opcodes.RETURN;
 import static org.objectweb.asm.Opcodes.V17;
 
+import io.sinkproof.jvm.quirks.BigQueryQuirks;
 import io.sinkproof.jvm.quirks.BigtableQuirks;
 import io.sinkproof.jvm.quirks.CaffeineQuirks;
 import io.sinkproof.jvm.quirks.KafkaMetricTimer;
@@ -98,6 +99,7 @@ public final class Agent {
     Bridge.define();
     IdentityHashes.install(jvm);
     RoutePatcher.install(jvm);
+    jvm.addTransformer(new BigQueryQuirks());
     jvm.addTransformer(new CaffeineQuirks());
     jvm.addTransformer(new KafkaMetricTimer());
     Class<?> stream = Class.forName("java.util.stream.AbstractPipeline");

@@ -1,5 +1,6 @@
 package io.sinkproof.jvm;
 
+import io.sinkproof.jvm.quirks.BigQueryQuirks;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -57,6 +58,7 @@ public final class ProcessCommands {
     if (command.op().equals("run") || command.op().equals("reload")) {
       StaticFields.discard(this::note);
       LeakedTasks.cancel(StaticFieldPatcher::isOwn);
+      BigQueryQuirks.clearCaches();
       lapses.forEach(this::note);
     }
     return command.op().equals("reload");
