@@ -72,6 +72,22 @@ static bool offer(struct search *search, const struct key_entry *entry)
            search->accepts_or_null(search->context, entry->id, is_same_text);
 }
 
+bool key_index_try(const struct key_index *index,
+                   const struct stored_field *fields,
+                   struct key_entry entry,
+                   void *context,
+                   key_acceptor *accepts)
+{
+    struct search search = {
+        .index = index, .fields = fields, .context = context, .accepts_or_null = accepts};
+    for (size_t i = 0; i < index->key.count; i++) {
+        search.texts[i] = values_text(&search.scratch, fields[i]);
+    }
+    const bool is_accepted = offer(&search, &entry);
+    text_pool_fini(&search.scratch);
+    return is_accepted;
+}
+
 /* Fingerprints narrow the search down. It tries every combination of the readings of the fields. */
 record_id key_index_find(const struct key_index *index,
                          const struct stored_field *fields,

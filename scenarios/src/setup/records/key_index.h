@@ -31,4 +31,11 @@ record_id key_index_find(const struct key_index *index,
                          void *context,
                          key_acceptor *accepts_or_null);
 
+/* Whether one row has the key and is accepted. */
+bool key_index_try(const struct key_index *index,
+                   const struct stored_field *fields,
+                   struct key_entry entry,
+                   void *context,
+                   key_acceptor *accepts);
+
 #endif

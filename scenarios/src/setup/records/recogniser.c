@@ -10,6 +10,8 @@
 #include "sim/reading.h"
 #include "sinks/base/digest.h"
 
+#include <stdlib.h>
+
 struct recogniser {
     struct reading_rules rules;
     const struct hosted_type *type;
@@ -108,6 +110,32 @@ static bool consider(void *context, record_id id, bool is_same_text)
     return match->record == id && is_stored && is_same_text;
 }
 
+/* The version of a generated change is its record's id. That saves comparing a row with the
+ * thousands of changes that its key may have. */
+static bool match_by_version(struct match *match)
+{
+    const struct recogniser *recogniser = match->recogniser;
+    for (size_t i = 0; i < recogniser->compared.count; i++) {
+        const struct field_name *field = &recogniser->compared.items[i];
+        if (strcmp(field->name, recogniser->type->declared.version) != 0) {
+            continue;
+        }
+        const struct bytes text = values_text(
+            match->scratch, keys_field(match->scratch, &match->stored, field->stored_name));
+        const unsigned long id = strtoul(text_copy(match->scratch, text), NULL, 10);
+        if (id == 0 || id > recogniser->log->record_count) {
+            return false;
+        }
+        const struct key_entry entry = {.row = recogniser->log->records[id - 1].record.value,
+                                        .id = (record_id)id};
+        struct match tried = *match;
+        if (key_index_try(&recogniser->index, match->key, entry, &tried, consider)) {
+            *match = tried;
+        }
+    }
+    return match->record != 0;
+}
+
 static struct match match_row(const struct recogniser *recogniser,
                               struct text_pool *scratch,
                               struct stored_record stored)
@@ -124,7 +152,9 @@ static struct match match_row(const struct recogniser *recogniser,
             return match;
         }
     }
-    (void)key_index_find(&recogniser->index, match.key, &match, consider);
+    if (!match_by_version(&match)) {
+        (void)key_index_find(&recogniser->index, match.key, &match, consider);
+    }
     if (match.record == 0 && match.why == NULL) {
         match.why =
             text_format(scratch,
@@ -166,17 +196,28 @@ struct outcome {
     bool is_foreign;         /* that row */
 };
 
+static bool has_printed_struct(struct bytes value)
+{
+    while (value.size > 0 && !words_skip(&value, "Struct{")) {
+        value = (struct bytes){value.data + 1, value.size - 1};
+    }
+    return value.size > 0;
+}
+
 static const char *advise(struct text_pool *scratch,
                           const struct stored_record *whole,
                           const char *problem,
                           bool needs_no_decoder)
 {
+    const bool is_struct = has_printed_struct(whole->value);
     return text_format(
         scratch,
         "cannot judge %s%s",
         keys_describe_payload(scratch, whole, problem),
-        needs_no_decoder
-            ? ""
+        needs_no_decoder ? ""
+        : is_struct
+            ? ". That is how a Struct of Kafka Connect prints itself. Give the connector a format, "
+              "or a converter without schemas, such as JsonConverter with schemas.enable=false"
             : ". Give the class a decode method that returns the rows of a payload. Or store the "
               "key outside it, in an attribute, a header, a Kafka key or a task name, and compare "
               "only that, as with \"id=@key\" for both the key and the fields of the contract");
