@@ -558,6 +558,10 @@ static bool is_repeated(const struct ledger *ledger,
     if (identity->effect_record != entry->record) {
         return false;
     }
+    /* Two rows with wrong values need not be the same row. value-intact reports each. */
+    if (entry->record == 0 && ledger->facts->has_real_client) {
+        return false;
+    }
     const struct ledger_record *kin = entry->record == 0 ? NULL : ledger_kin(ledger, entry->record);
     return kin == NULL || kin->stored > kin->members;
 }

@@ -158,7 +158,11 @@ static bool diagnose_busy_task(struct inquiry *inquiry, uint32_t blocked)
     const struct traced_run *run = inquiry->run;
     struct diagnosis *diagnosis = &inquiry->diagnosis;
     const nanos since = nanos_sub(trace_entry(run, inquiry->end - 1)->time, RECENT);
-    if (blocked != NO_POSITION && trace_entry(run, blocked)->time < since) {
+    /* The last call of a task that has no partitions left has no end in the journal. */
+    const struct bytes stacks =
+        transcript_at(run->transcript_or_null, run->world->journal->count)->data;
+    if (blocked != NO_POSITION && trace_entry(run, blocked)->time < since &&
+        stack_trace_read(run->texts, stacks).method[0] != '\0') {
         return false;
     }
     for (uint32_t at = 0; at < inquiry->end; at++) {

@@ -146,7 +146,7 @@ struct harmful_call harm_find(const struct inquiry *inquiry)
                                true),
                      step->deed);
     case BLAME_REQUEST:
-        return blame_request(inquiry, step->deed);
+        return blame_request(inquiry, diagnosis->class == FINDING_LEAK ? "created it" : step->deed);
     case BLAME_HANG:
         return blame(inquiry, chain_open_call(run, inquiry->end), step->deed);
     case BLAME_FAILURE:
