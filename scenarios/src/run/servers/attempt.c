@@ -130,23 +130,23 @@ static struct injection inject(struct attempt *attempt, const struct failure *fa
         &attempt->texts, attempt->dialogue, attempt->request, failure);
 }
 
-static struct injection risk_write(struct attempt *attempt)
+static struct injection risk_write(struct attempt *attempt, uint32_t site)
 {
     const char *transient = attempt->dialogue->exchange.transient_or_null;
     const uint32_t unwanted =
         (transient != NULL ? 0 : 1u << WRITE_FAILS) | (attempt->may_kill ? 0 : 1u << WRITE_KILLED);
-    const uint32_t outcome = pick(attempt, SITE_WRITE, ~unwanted);
+    const uint32_t outcome = pick(attempt, site, ~unwanted);
     if (outcome == WRITE_RUNS) {
         return (struct injection){.request = fail_items(attempt)};
     }
     if (outcome == WRITE_FAILS) {
         const struct failure *failure = failure_named(attempt->protocol->name, transient);
-        note(attempt, SITE_WRITE, outcome, failure);
+        note(attempt, site, outcome, failure);
         return inject(attempt, failure);
     }
     attempt->loses_response = outcome == WRITE_LOST_AFTER;
     attempt->kills_before = outcome == WRITE_KILLED;
-    note(attempt, SITE_WRITE, outcome, closing_of(attempt));
+    note(attempt, site, outcome, closing_of(attempt));
     return (struct injection){.request = attempt->request};
 }
 
@@ -171,7 +171,10 @@ static struct injection draw(struct attempt *attempt)
         return inject(attempt, failure);
     }
     if (exchange->kind == REQUEST_WRITE) {
-        return risk_write(attempt);
+        return risk_write(attempt, SITE_WRITE);
+    }
+    if (exchange->kind == REQUEST_OTHER && exchange->sql_call == SQL_WRITE) {
+        return risk_write(attempt, SITE_STATEMENT);
     }
     if (exchange->kind == REQUEST_COMMIT) {
         risk_commit(attempt);

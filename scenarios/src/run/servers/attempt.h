@@ -5,7 +5,7 @@
 #include "models/two_phase/target.h"
 #include "scenarios/src/edge/frames/protocol.h"
 
-#define ATTEMPT_SITE_COUNT 4u
+#define ATTEMPT_SITE_COUNT 5u
 
 struct attempt {
     /* set before attempt_start */
