@@ -52,12 +52,13 @@ final class KeyRules {
         "the table at %s does not enforce its primary key (%s), so a repeated key leaves two rows"
             .formatted(target.place().place(), query.namesOf(query.key));
     for (QueryPlan.Insert insert : query.inserts) {
-      Optional<String> wider = query.widerKey(insert.rows());
+      Optional<String> wider =
+          query.widerKey(insert.rows()).or(() -> query.hiddenWiderKey(insert.rows()));
       if (option != null && wider.isPresent() && !insert.rows().updates()) {
         String message =
             "%s, and the query at %s has a row for each (%s)"
                 .formatted(fact, insert.place(), wider.get());
-        String either = "%s, or use PRIMARY KEY (%s)".formatted(remedy, wider.get());
+        String either = "%s, or put (%s) into its primary key".formatted(remedy, wider.get());
         advice.findings.add(new PlanFinding("key-not-enforced", target.place(), message, either));
         return;
       }

@@ -102,6 +102,13 @@ record PlanNode(Object rel) {
     return all;
   }
 
+  /** Returns whether this is a Calc that keeps every row, and only copies or casts the columns. */
+  boolean passesOn(Set<Integer> columns) {
+    return is("Calc")
+        && call(call(rel, "getProgram"), "getCondition") == null
+        && columns.stream().allMatch(it -> expression(it).matches("(CAST\\()?\\$\\d+(\\):.*)?"));
+  }
+
   /** Returns how a Calc computes a column, as Calcite prints it but without string literals. */
   String expression(int column) {
     Object program = call(rel, "getProgram");

@@ -46,13 +46,17 @@ record Planner(Columns columns, Map<String, String> computed, Disorder disorder)
   private static final Pattern APPLIED =
       Pattern.compile("table\\.(exec\\..*|optimizer\\..*|local-time-zone)");
 
+  /**
+   * Since Flink 2.3, a query whose key may differ from the table's must have ON CONFLICT. That is
+   * for the job's own queries to meet, not for those that the host makes.
+   */
+  static final String REQUIRE_ON_CONFLICT = "table.exec.sink.require-on-conflict";
+
   static StreamTableEnvironment environment(
       StreamExecutionEnvironment streams, Target target, boolean batch) {
     Configuration configuration = new Configuration();
     configuration.setString("execution.runtime-mode", batch ? "BATCH" : "STREAMING");
     configuration.setString("table.local-time-zone", "UTC");
-    // Since Flink 2.3, a query whose key may differ from the table's must ask for a materializer.
-    configuration.setString("table.exec.sink.require-on-conflict", "false");
     Target.values(target.settings()).entrySet().stream()
         .filter(setting -> APPLIED.matcher(setting.getKey()).matches())
         .forEach(setting -> configuration.setString(setting.getKey(), setting.getValue()));
@@ -134,6 +138,7 @@ record Planner(Columns columns, Map<String, String> computed, Disorder disorder)
   private StreamTableEnvironment withInput(DataStream<RowData> rows, Changes changes) {
     StreamTableEnvironment tables =
         environment(rows.getExecutionEnvironment(), target(), isBatch(rows));
+    tables.getConfig().set(REQUIRE_ON_CONFLICT, "false");
     register(
         tables,
         InputCatalog.NAME,

@@ -150,6 +150,19 @@ final class QueryPlan {
         .map(this::namesOf);
   }
 
+  /** The same below the last projection, where a cast or a dropped column hides that key. */
+  Optional<String> hiddenWiderKey(PlanNode rows) {
+    if (key.isEmpty() || hasKey(rows) || !rows.passesOn(key)) {
+      return Optional.empty();
+    }
+    Set<Integer> origins = rows.origins(key).get(0).getValue();
+    List<Set<Integer>> keys = rows.input().upsertKeys();
+    return keys.stream()
+        .filter(own -> own.containsAll(origins) && keys.stream().noneMatch(origins::containsAll))
+        .findFirst()
+        .map(own -> own.stream().map(rows.input().columnNames()::get).collect(joining(", ")));
+  }
+
   String namesOf(Set<Integer> indexes) {
     return indexes.stream().map(sinkColumns()::get).collect(joining(", "));
   }
@@ -203,10 +216,13 @@ final class QueryPlan {
 
   private boolean materializesByDefault(Query query) {
     declaration.tables.getConfig().set(MATERIALIZE, "AUTO");
+    declaration.tables.getConfig().set(Planner.REQUIRE_ON_CONFLICT, "false");
     try {
       return sinkOf(query).materializes();
     } finally {
       declaration.tables.getConfig().set(MATERIALIZE, "NONE");
+      boolean isOff = target.setting(Planner.REQUIRE_ON_CONFLICT).equalsIgnoreCase("false");
+      declaration.tables.getConfig().set(Planner.REQUIRE_ON_CONFLICT, Boolean.toString(!isOff));
     }
   }
 
