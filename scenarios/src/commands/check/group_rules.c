@@ -20,6 +20,12 @@ static const struct wiring_rule first_rules[] = {
     {.when = "$rebalances=yes",
      .set =
          "faults.kinds+=restore faults.caps.restore=2..5 engine.subtasks=2 workload.splits=3..6"},
+    /* With a backlog it is put that fails, and rebalances go on while its batch waits. */
+    {.when = "$rebalances=yes", .set = "$backlog=no|yes"},
+    {.when = "$backlog=yes",
+     .set = "workload.records=60..100 workload.padding_bytes=- workload.splits=3..4 "
+            "engine.burst=6..14 "
+            "engine.record_interval=100ms..400ms faults.caps.restore=12 faults.cap_total=32"},
     {.when = "$plan=recover|large", .set = "faults.caps.restore=2..5"},
     /* A crash would replay what a rebalance has just lost. */
     {.when = "$plan=recover $scale=no", .set = "$crashes=no|yes*2"},
