@@ -172,7 +172,8 @@ static void classify(struct dialogue *dialogue, struct bytes request)
                           ? 0
                           : exchange->place | circumstances_of(dialogue);
     exchange->transient_or_null =
-        executes && kind_of(last.class) == REQUEST_WRITE ? "deadlock" : NULL;
+        executes && (kind_of(last.class) == REQUEST_WRITE || last.call == SQL_WRITE) ? "deadlock"
+                                                                                     : NULL;
 }
 
 static void expect(struct dialogue *dialogue, struct bytes request)
