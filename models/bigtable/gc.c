@@ -121,6 +121,12 @@ void bt_gc_collect(struct bt_state *state, struct bt_row *row)
     if (!row->table->has_gc_rules || row->cells.count == 0) {
         return;
     }
+    for (uint32_t i = 0; i < row->cells.count; i++) { /* markers, too */
+        const struct bigtable_gc_rule *rule = row->cells.items[i]->at.family->schema->gc_rule;
+        if (rule != NULL) {
+            note_max_age(state->env.world, rule);
+        }
+    }
     const bool is_prompt = bt_draw(state, SITE_COLLECTION, CHOICE_ALL) == COLLECTION_NOW;
     const nanos delay = is_prompt ? 0 : bt_option(state, BT_OPTION_GC_DELAY);
     if (bt_now(state) < delay) {
