@@ -102,6 +102,13 @@ record PlanNode(Object rel) {
     return all;
   }
 
+  /** Returns the columns by which a window aggregation groups, apart from its window. */
+  Optional<List<String>> windowGrouping() {
+    return is("WindowAggregate", "GlobalWindowAggregate", "GroupWindowAggregate")
+        ? Optional.of(columnNames().subList(0, ((int[]) call(rel, "grouping")).length))
+        : Optional.empty();
+  }
+
   /** Returns whether this is a Calc that keeps every row, and only copies or casts the columns. */
   boolean passesOn(Set<Integer> columns) {
     return is("Calc")

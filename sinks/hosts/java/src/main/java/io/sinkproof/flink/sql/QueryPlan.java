@@ -156,6 +156,13 @@ final class QueryPlan {
       return Optional.empty();
     }
     Set<Integer> origins = rows.origins(key).get(0).getValue();
+    // Not every Flink knows the key of a window aggregation.
+    Optional<List<String>> grouping = rows.input().windowGrouping();
+    if (grouping.isPresent()) {
+      return grouping
+          .filter(names -> !origins.isEmpty() && origins.stream().allMatch(it -> it < names.size()))
+          .map(names -> String.join(", ", names) + ", window");
+    }
     List<Set<Integer>> keys = rows.input().upsertKeys();
     return keys.stream()
         .filter(own -> own.containsAll(origins) && keys.stream().noneMatch(origins::containsAll))
