@@ -146,6 +146,10 @@ static const struct example {
      "PERMISSION_DENIED",
      "read1 send1 denied send1 letter1"},
     {STEP_STALE_OFFSET, FINDING_LOSS, "none", "read1 put-threw revoke pre-commit offsets1"},
+    {STEP_STALE_OFFSET,
+     FINDING_FINAL_VALUE,
+     "none",
+     "read1 send1 store1 ok read3 put-threw revoke pre-commit offsets call"},
     {STEP_OFFSET_RESET, FINDING_LOSS, "none", "read1 start latest"},
     {STEP_SOURCE_GONE, FINDING_LOSS, "none", "read1 start unreadable1" END},
     {STEP_DELETE_NOT_APPLIED,
@@ -262,7 +266,7 @@ static void add_entry(struct script *script, const struct word *word, struct byt
                                                                : 0,
         .identity = kind == HOST_STAGED || kind == HOST_COMMIT_REQUEST ? number + 1 : 0,
         .a = kind == HOST_JOB_STARTED ? 1 : 0,
-        .b = kind == HOST_SEEK ? 1 : 0,
+        .b = kind == HOST_SEEK || kind == HOST_OFFSET_COMMIT ? 1 : 0,
     };
     script->finding.position = journal_append(&script->journal, &entry);
     if (kind == HOST_RECORD && script->finding.class == FINDING_FINAL_VALUE) {

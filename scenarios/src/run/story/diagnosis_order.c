@@ -156,6 +156,25 @@ bool diagnose_older_kept(struct inquiry *inquiry)
     return true;
 }
 
+/* Under Kafka Connect, custody of a change ends when its offset is committed. The oracle of offsets
+ * cannot always tell, since an earlier change of the key may look the same. */
+static void follow_to_offset_commit(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct sink_record *row =
+        &run->transcript_or_null->log->records[inquiry->diagnosis.record - 1].record;
+    for (uint32_t at = inquiry->hold.handed; at != 0 && at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind == HOST_OFFSET_COMMIT && entry->a == row->split &&
+            entry->b > row->position) {
+            inquiry->end = at + 1;
+            inquiry->custody =
+                custody_follow(run, &inquiry->diagnosis.chain, inquiry->reader_class, inquiry->end);
+            inquiry->hold = inquiry->custody.now;
+        }
+    }
+}
+
 void diagnose_final_value(struct inquiry *inquiry, record_id shown)
 {
     const struct traced_run *run = inquiry->run;
@@ -175,6 +194,7 @@ void diagnose_final_value(struct inquiry *inquiry, record_id shown)
         add_history(inquiry, &history, own == 0 ? 0 : own - 1);
     } else if (!diagnose_older_kept(inquiry)) {
         const char *message = diagnosis->message;
+        follow_to_offset_commit(inquiry);
         diagnose_loss(inquiry);
         diagnosis->why_or_null = is_delete ? NULL : diagnosis->message;
         diagnosis->message = message;
