@@ -286,7 +286,9 @@ struct windows *windows_measure(struct generator *generator, bool is_thorough)
 
 bool windows_fall_short_of(const struct windows *windows, nanos delay)
 {
-    bool do_fall_short = false;
+    /* Harm at the shortest delay ends the search, even if its finding is accepted. */
+    bool do_fall_short =
+        delay > SHORTEST && window_is_unsafe(curve_outcome(&windows->items[0].curve, 0));
     for (uint32_t i = 0; i < WINDOW_COUNT; i++) {
         const struct window *window = &windows->items[i];
         const bool has_shorter_limit =
