@@ -7,6 +7,7 @@
 #include "scenarios/src/setup/services/catalogue.h"
 #include "sim/engine/group.h"
 #include "sim/model.h"
+#include "sim/outputs.h"
 #include "sinks/base/test.h"
 
 #include <stdlib.h>
@@ -54,7 +55,7 @@ static const struct word {
     {"denied", WIRE_ANSWERED, PORT_PERMISSION_DENIED, 0},
     {"exists", WIRE_ANSWERED, PORT_ALREADY_EXISTS, 0},
     {"store", WORLD_CREATED, 0, 0},
-    {"letter", WORLD_SECONDARY, 0, 0},
+    {"letter", WORLD_SECONDARY, SECONDARY_DEAD_LETTER, 0},
     {"overwrite", WORLD_OVERWRITTEN, 0, 0},
     {"remove", WORLD_REMOVED, 0, 0},
     {"expire", WORLD_EXPIRED, 0, 0},
@@ -150,6 +151,7 @@ static const struct example {
      FINDING_FINAL_VALUE,
      "none",
      "read1 send1 store1 ok read3 put-threw revoke pre-commit offsets call"},
+    {STEP_DEAD_LETTERED, FINDING_FINAL_VALUE, "none", "read1 read2 send1 store1 ok letter2"},
     {STEP_OFFSET_RESET, FINDING_LOSS, "none", "read1 start latest"},
     {STEP_SOURCE_GONE, FINDING_LOSS, "none", "read1 start unreadable1" END},
     {STEP_DELETE_NOT_APPLIED,

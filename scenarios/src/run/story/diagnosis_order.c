@@ -1,6 +1,7 @@
 /* Changes of a key that reached the destination in the wrong order, or not at all. */
 #include "scenarios/src/run/story/inquiry.h"
 #include "scenarios/src/run/story/key_history.h"
+#include "sim/outputs.h"
 
 #include <inttypes.h>
 
@@ -175,6 +176,23 @@ static void follow_to_offset_commit(struct inquiry *inquiry)
     }
 }
 
+/* False unless the change became a dead letter after it was last read. */
+static bool diagnose_dead_letter(struct inquiry *inquiry)
+{
+    const uint32_t refusal = inquiry->custody.refusal;
+    for (uint32_t at = inquiry->hold.handed; at != 0 && at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        if (entry->kind == WORLD_SECONDARY && entry->code == SECONDARY_DEAD_LETTER &&
+            entry->record == inquiry->diagnosis.record) {
+            inquiry_decide(inquiry, STEP_DEAD_LETTERED, at);
+            inquiry->diagnosis.triggers =
+                refusal == 0 ? TRIGGER_NONE : triggers_of_response(inquiry->run, refusal);
+            return true;
+        }
+    }
+    return false;
+}
+
 void diagnose_final_value(struct inquiry *inquiry, record_id shown)
 {
     const struct traced_run *run = inquiry->run;
@@ -192,7 +210,7 @@ void diagnose_final_value(struct inquiry *inquiry, record_id shown)
     } else if (own < history.count) {
         inquiry_decide(inquiry, STEP_KEY_IN_TWO_PLACES, history.effects[own].position);
         add_history(inquiry, &history, own == 0 ? 0 : own - 1);
-    } else if (!diagnose_older_kept(inquiry)) {
+    } else if (!diagnose_dead_letter(inquiry) && !diagnose_older_kept(inquiry)) {
         const char *message = diagnosis->message;
         follow_to_offset_commit(inquiry);
         diagnose_loss(inquiry);
