@@ -12,6 +12,10 @@
  *
  * Where regions restart by themselves, a subtask that dies or falls silent stops its region alone. */
 #include "sim/engine/engine.h"
+#include "sim/engine/group.h"
+
+/* A Connect task polls and commits for as long as it lives, so days of that would end no run. */
+#define GROUP_ZOMBIE_LIFE_MAX HOURS(1)
 
 #define HEARTBEAT_TIMEOUT SECONDS(50) /* heartbeat.timeout of the real framework, FW13 */
 
@@ -236,6 +240,9 @@ static void crash_for(struct job *job, struct crash_outcome outcome, uint32_t no
 {
     struct world *world = job->world;
     bool zombie = outcome.what == CRASH_LOST_CONTACT;
+    if (zombie && group_exists(job->world) && length > GROUP_ZOMBIE_LIFE_MAX) {
+        length = GROUP_ZOMBIE_LIFE_MAX;
+    }
     nanos down = zombie ? job->config->downtime[DOWNTIME_SHORT] : length;
     const nanos until = nanos_add(world_now(world), down);
     struct region *region =

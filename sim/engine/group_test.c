@@ -6,6 +6,8 @@
 #include "sim/engine/group_testkit.h"
 #include "sinks/base/test.h"
 
+#include <string.h>
+
 #define RECORDS    48u
 #define PARTITIONS 4u
 
@@ -112,6 +114,23 @@ static void every_record_is_read_under_all_faults(void **state)
     }
 }
 
+static void a_zombie_lives_for_at_most_an_hour(void **state)
+{
+    (void)state;
+    const struct choice_site *site = toy_site(ENGINE_SITE_CRASH);
+    uint32_t outcome = 0;
+    while (strcmp(site->outcomes[outcome].name, "lost_contact_after_release") != 0) {
+        outcome++;
+    }
+    prepare(true);
+    toy_allow_all(&toy);
+    toy.config.job.downtime[DOWNTIME_AFTER_RELEASE] = DAYS(2);
+    (void)toy_pin(&toy, (struct toy_pin){.site = site, .value = outcome, .nth = 20});
+    toy_run(&toy);
+    const struct journal_entry fault = {.kind = HOST_INJECTED, .code = FAULT_ZOMBIE, .b = HOURS(1)};
+    assert_int_equal(toy_count(&toy, fault), 1);
+}
+
 static void a_task_that_never_commits_is_stuck_after_few_calls(void **state)
 {
     (void)state;
@@ -147,4 +166,5 @@ TEST_MAIN(group,
           TEST(an_expelled_task_loses_its_partitions_and_joins_again),
           TEST(a_task_that_is_unaware_of_its_expulsion_reads_on_and_cannot_commit),
           TEST(every_record_is_read_under_all_faults),
+          TEST(a_zombie_lives_for_at_most_an_hour),
           TEST(a_task_that_never_commits_is_stuck_after_few_calls))
