@@ -125,10 +125,12 @@ static void a_zombie_lives_for_at_most_an_hour(void **state)
     prepare(true);
     toy_allow_all(&toy);
     toy.config.job.downtime[DOWNTIME_AFTER_RELEASE] = DAYS(2);
+    toy.config.safety_bound = DAYS(3);
     (void)toy_pin(&toy, (struct toy_pin){.site = site, .value = outcome, .nth = 20});
     toy_run(&toy);
-    const struct journal_entry fault = {.kind = HOST_INJECTED, .code = FAULT_ZOMBIE, .b = HOURS(1)};
+    const struct journal_entry fault = {.kind = HOST_INJECTED, .code = FAULT_ZOMBIE};
     assert_int_equal(toy_count(&toy, fault), 1);
+    assert_in_range(toy.result.ended_at, HOURS(1), HOURS(2));
 }
 
 static void a_task_that_never_commits_is_stuck_after_few_calls(void **state)
