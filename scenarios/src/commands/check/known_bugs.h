@@ -23,8 +23,8 @@ struct known_bug {
     /* A finding matches if it meets all three. Without `jars` none does. */
     const char *jars;     /* shell patterns: one matches a file on the class path */
     const char *findings; /* shell patterns: one matches the finding's id */
-    const char *
-        signs; /* each occurs in the subject's sql or in the finding's report; or NULL. A|B is either. */
+    /* Each occurs in the subject's SQL or in the finding's report; or NULL. A|B is either. */
+    const char *signs;
 };
 
 extern const struct known_bug known_bugs[];

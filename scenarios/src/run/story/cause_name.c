@@ -132,9 +132,17 @@ bool cause_was_named(const char *id, const char *old_id)
         {"loss/*/not-stored", "loss/flush/open-transaction"}, /* under autocommit */
         {"loss/*/commit-error-ignored", "loss/flush/open-transaction"},
         {"corruption/*/delete-not-applied", "loss/flush/open-transaction"},
+        {"loss/commit/not-called*", "loss/*/not-stored"},      /* without a committer */
+        {"loss/preCommit/offset-of-refused-batch", "*/put/*"}, /* of a delete */
+        {"loss/dead-letter-complete", "*/put/*"},              /* of a changelog */
+        {"loss/dead-letter-complete", "loss/*error-ignored*"},
+        {"stall/preCommit/never-commits", "stall/*hangs"},
+        {"stall/*/keeps-throwing", "stall/*hangs"},
         {CAUSE_UNDETERMINED "*", "loss/*"},
     };
-    bool was = false;
+    /* An exception in a constant was named after the method that loaded its class. */
+    bool was = strcmp(id, old_id) != 0 && fnmatch("stall/*/[A-Z]*", id, 0) == 0 &&
+               bytes_equal(last_word(bytes_of_text(id)), last_word(bytes_of_text(old_id)));
     for (size_t i = 0; i < ARRAY_COUNT(changes); i++) {
         was |= fnmatch(changes[i].now, id, 0) == 0 && fnmatch(changes[i].before, old_id, 0) == 0;
     }

@@ -516,6 +516,7 @@ static void on_store(struct machine *machine)
     if (entry->record != 0) {
         machine->records[entry->record].stored_by = entry->request;
         row->now.misplaced = is_about_row ? 0 : row->now.misplaced;
+        row->now.is_hidden |= is_about_row && !is_judged;
         if (is_about_row && is_judged) {
             row->was_visible = true;
             row->altered = row->now.error = 0;

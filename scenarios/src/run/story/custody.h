@@ -37,10 +37,9 @@ struct hold {
     enum step_kind step; /* that took it to FAILED or GONE */
     uint32_t since;      /* the last transition, or the last response about a row that is STAGED */
     uint32_t handed;
-    uint32_t write; /* the last request that carried it */
-    uint32_t error; /* the last response about it, if that was an error; or a cancellation */
-    uint32_t
-        obstacle; /* in MEMORY: an error of its writer's request without rows, such as a look-up */
+    uint32_t write;      /* the last request that carried it */
+    uint32_t error;      /* the last response about it, if that was an error; or a cancellation */
+    uint32_t obstacle;   /* in MEMORY: an error of its writer's request without rows */
     uint32_t retry;      /* the sender's next request with rows */
     uint32_t barrier;    /* the last that reached its writer, or the end of input */
     uint32_t restored;   /* the first restart since it was last seen */
@@ -50,6 +49,7 @@ struct hold {
     bool is_overtaken;   /* its writer has sent later rows, and then passed a barrier */
     bool is_background;  /* its writer went on while it was in a request */
     bool is_retry_wrong; /* `retry` has a row that `write` had stored */
+    bool is_hidden;      /* the service has it where the judged readers do not look */
     bool is_in_session;  /* in the open transaction of a connection */
     bool is_commit_sent; /* of that transaction */
     bool is_passed_on;   /* from where it was misplaced, as from a staging area */

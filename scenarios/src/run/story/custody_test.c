@@ -3,6 +3,7 @@
  * link: product
  */
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/run/story/cause.h"
 #include "scenarios/src/run/story/diagnosis.h"
 #include "scenarios/src/setup/services/catalogue.h"
 #include "sim/engine/group.h"
@@ -55,6 +56,7 @@ static const struct word {
     {"denied", WIRE_ANSWERED, PORT_PERMISSION_DENIED, 0},
     {"exists", WIRE_ANSWERED, PORT_ALREADY_EXISTS, 0},
     {"store", WORLD_CREATED, 0, 0},
+    {"hide", WORLD_VISIBLE, 1, 0},
     {"letter", WORLD_SECONDARY, SECONDARY_DEAD_LETTER, 0},
     {"overwrite", WORLD_OVERWRITTEN, 0, 0},
     {"remove", WORLD_REMOVED, 0, 0},
@@ -109,6 +111,12 @@ static const struct example {
     {STEP_WRONG_RETRY, FINDING_LOSS, "rejected", "read1 read2 send12 store2 rejected send2 ok" END},
     {STEP_NO_COMMITTABLE, FINDING_LOSS, "none", "read1 read2 barrier1 stage2 ack1 complete1"},
     {STEP_COMMIT_NOT_CALLED, FINDING_LOSS, "none", STAGED "commit send denied start1" END},
+    {STEP_COMMIT_NOT_CALLED, FINDING_LOSS, "none", "read1 send1 hide1 ok" CHECKPOINT END},
+    {STEP_COMMIT_NOT_CALLED,
+     FINDING_LOSS,
+     "restart",
+     "read1 send1 hide1 ok" CHECKPOINT "start1" END},
+    {STEP_UNDETERMINED, FINDING_LOSS, "none", TWO_STAGED "commit1 send1 hide1 ok return"},
     {STEP_NOT_COMMITTED, FINDING_LOSS, "none", STAGED "commit send denied start1 commit return"},
     {STEP_COMMIT_SKIPPED,
      FINDING_LOSS,
@@ -363,6 +371,19 @@ static void every_kind_of_step_has_a_journal_and_a_remedy(void **state)
     }
 }
 
+static void a_corrected_id_names_its_old_one(void **state)
+{
+    (void)state;
+    assert_true(cause_was_named("loss/commit/not-called", "loss/Write/not-stored"));
+    assert_true(cause_was_named("loss/dead-letter-complete", "corruption/put/older-change-kept"));
+    assert_true(cause_was_named("stall/preCommit/never-commits", "stall/task/hangs"));
+    assert_true(cause_was_named("stall/Writer.flush/IOException", "stall/Writer.new/IOException"));
+    assert_false(cause_was_named("stall/Writer.flush/IOException", "stall/Writer.flush/Error"));
+    assert_false(cause_was_named("stall/Writer.flush/hangs", "stall/Writer.close/hangs"));
+    assert_false(cause_was_named("loss/commit/not-called", "duplicates/Write/replayed"));
+}
+
 TEST_MAIN(custody,
+          TEST(a_corrected_id_names_its_old_one),
           TEST(each_journal_gives_its_step_and_triggers),
           TEST(every_kind_of_step_has_a_journal_and_a_remedy))

@@ -105,6 +105,26 @@ static const char *misplaced_words(const struct traced_run *run, uint32_t effect
                        words_printable(run->texts, outputs->destinations[0]));
 }
 
+/* The step for a row whose write succeeded. If the service holds it back, a commit is missing; a later call
+ * about it may or may not have been that commit. */
+static enum step_kind staged_step(const struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct hold *hold = &inquiry->hold;
+    if (hold->error != 0) {
+        return custody_error_step(run, hold->error);
+    }
+    if (hold->is_in_session) {
+        return STEP_NO_COMMIT;
+    }
+    if (!hold->is_hidden && !trace_message(run, hold->write)->has_offset) {
+        return STEP_NOT_STORED;
+    }
+    return inquiry_request_of(inquiry, hold->since) == hold->write && !inquiry->custody.has_commits
+               ? STEP_COMMIT_NOT_CALLED
+               : STEP_UNDETERMINED;
+}
+
 /* The step that follows from where the row was last seen. */
 static void decide_by_place(struct inquiry *inquiry)
 {
@@ -138,9 +158,7 @@ static void decide_by_place(struct inquiry *inquiry)
         break;
     case CUSTODY_STAGED:
         decide(inquiry,
-               hold->error != 0      ? custody_error_step(run, hold->error)
-               : hold->is_in_session ? STEP_NO_COMMIT
-                                     : STEP_NOT_STORED,
+               staged_step(inquiry),
                hold->since,
                hold->is_in_session ? "its transaction was still open"
                                    : "it was not visible after the last call about it");
@@ -360,7 +378,8 @@ void diagnose_loss(struct inquiry *inquiry)
     }
     if (diagnosis->step == STEP_NOT_FLUSHED || diagnosis->step == STEP_NO_COMMIT) {
         diagnosis->triggers = is_at_end(inquiry, hold) ? TRIGGER_END_OF_INPUT : TRIGGER_CHECKPOINT;
-    } else if (diagnosis->step == STEP_NOT_RESTORED) {
+    } else if (diagnosis->step == STEP_NOT_RESTORED || (diagnosis->step == STEP_COMMIT_NOT_CALLED &&
+                                                        !row->has_commits && hold->restored != 0)) {
         diagnosis->triggers = row->is_upgraded   ? TRIGGER_UPGRADE
                               : row->is_rescaled ? TRIGGER_RESCALE
                                                  : TRIGGER_RESTART;
