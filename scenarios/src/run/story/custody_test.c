@@ -147,7 +147,9 @@ static const struct example {
      "none",
      "read1 send1 store1 ok" CHECKPOINT "send overwrite1 remove ok start1"},
     {STEP_OVERWRITTEN, FINDING_LOSS, "none", "read1 send1 store1 ok read2 send2 store2 overwrite1"},
-    {STEP_EXPIRED, FINDING_LOSS, "none", STAGED "expire start1 commit send denied"},
+    {STEP_EXPIRED, FINDING_LOSS, "none", STAGED "expire start1 commit send denied +lost"},
+    {STEP_EXPIRED, FINDING_LOSS, "none", "read1 send1 ok end expire +held"},
+    {STEP_EXPIRED, FINDING_LOSS, "none", "read1 send1 ok barrier1 stage ack1 expire +held"},
     {STEP_MISPLACED, FINDING_DESTINATION, "none", "read1 send1 store1"},
     {STEP_DROPPED, FINDING_LOSS, "none", "read1 drop1" END},
     {STEP_DEAD_LETTERED,
@@ -218,6 +220,7 @@ struct script {
     struct finding finding;
     uint16_t attempt;
     bool is_committing;
+    bool is_impossible[2]; /* by whether the job still holds the record */
 };
 
 static void ignore(void *context, const struct journal_entry *entry, uint32_t position)
@@ -288,6 +291,8 @@ static void add_word(struct script *script, struct bytes text)
 {
     if (words_equal(text, "+sql")) {
         script->service.type = catalogue_model(BYTES_LITERAL("postgres"));
+    } else if (words_equal(text, "+held") || words_equal(text, "+lost")) {
+        script->is_impossible[words_equal(text, "+lost")] = true;
     } else if (words_equal(text, "+old")) {
         script->attempt--;
     } else if (words_equal(text, "+place")) {
@@ -334,8 +339,9 @@ static bool gives_its_step(const struct example *example, void *arena, void *det
     }
     const struct traced_run run = {&script.texts, &script.world, script.transcript};
     const struct diagnosis found = diagnose(&run, &script.finding);
-    const bool is_right =
-        found.step == example->step && strcmp(found.triggers, example->triggers) == 0;
+    const bool is_right = found.step == example->step &&
+                          strcmp(found.triggers, example->triggers) == 0 &&
+                          !script.is_impossible[found.is_held];
     if (!is_right) {
         print_error("%s: %s[%s]\n", example->journal, step_types[found.step].word, found.triggers);
     }

@@ -323,6 +323,19 @@ static void add_rebalance(struct inquiry *inquiry)
     }
 }
 
+/* Whether a job that has not finished could still deliver the row. A staged copy is not the last one until a
+ * checkpoint covers it. */
+static bool can_still_arrive(const struct inquiry *inquiry)
+{
+    const struct custody *row = &inquiry->custody;
+    const enum step_kind step = inquiry->hold.step;
+    if (inquiry->hold.place != CUSTODY_GONE) {
+        return row->is_committing || (row->passed.handed == 0 && row->pre_commit == 0);
+    }
+    return (step == STEP_EXPIRED || step == STEP_DISCARDED || step == STEP_DISCARDED_AT_ERROR) &&
+           row->pre_commit == 0 && (row->passed.handed == 0 || row->covered == 0);
+}
+
 void diagnose_loss(struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;
@@ -384,8 +397,7 @@ void diagnose_loss(struct inquiry *inquiry)
                               : row->is_rescaled ? TRIGGER_RESCALE
                                                  : TRIGGER_RESTART;
     }
-    diagnosis->is_held |= hold->place != CUSTODY_GONE &&
-                          (row->is_committing || (row->passed.handed == 0 && row->pre_commit == 0));
+    diagnosis->is_held |= can_still_arrive(inquiry);
     add_holder(inquiry);
     if (row->pre_commit != 0) {
         add_rebalance(inquiry);
