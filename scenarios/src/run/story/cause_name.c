@@ -128,6 +128,7 @@ bool cause_was_named(const char *id, const char *old_id)
         {"loss/restore/not-restored", "loss/*error-ignored"},
         {"loss/restore/not-restored", "loss/flush/not-flushed"},
         {"loss/restore/not-restored", "loss/write/never-sent"},
+        {"loss/commit/not-committed*", "loss/commit/stopped-at-error"},
         {"loss/commit/skipped*", "loss/commit/stopped-at-error"},
         {"loss/*/not-stored", "loss/flush/open-transaction"}, /* under autocommit */
         {"loss/*/commit-error-ignored", "loss/flush/open-transaction"},

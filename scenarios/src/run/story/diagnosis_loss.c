@@ -182,6 +182,17 @@ static void decide_by_place(struct inquiry *inquiry)
     }
 }
 
+/* A look-up or a clean-up that finds nothing has not failed. */
+static bool is_error(const struct inquiry *inquiry, uint32_t response)
+{
+    const struct traced_run *run = inquiry->run;
+    const uint8_t code = trace_entry(run, response)->code;
+    const struct printed_message *request =
+        trace_message(run, inquiry_request_of(inquiry, response));
+    return code == PORT_NOT_FOUND ? request->record_count > 0 || trace_is_injected(run, response)
+                                  : code != PORT_OK;
+}
+
 /* The row waited for a commit. */
 static void decide_by_commit(struct inquiry *inquiry)
 {
@@ -189,8 +200,7 @@ static void decide_by_commit(struct inquiry *inquiry)
     const struct custody *row = &inquiry->custody;
     const struct custody_commit *commit = &row->commit;
     struct diagnosis *diagnosis = &inquiry->diagnosis;
-    const bool has_error =
-        commit->response != 0 && trace_entry(run, commit->response)->code != PORT_OK;
+    const bool has_error = commit->response != 0 && is_error(inquiry, commit->response);
     diagnosis->triggers = TRIGGER_NONE;
     diagnosis->is_held = commit->call == 0 || row->committable == 0;
     diagnosis->step = commit->call == 0
