@@ -3,9 +3,10 @@
 
 #include <stddef.h>
 
-const char *tls_create(const char *folder_or_null, struct tls **tls)
+const char *tls_create(const char *folder_or_null, enum tls_key_bits key_bits, struct tls **tls)
 {
     (void)folder_or_null;
+    (void)key_bits;
     (void)tls;
     return "this build has no network side (SERVER=0)";
 }

@@ -7,10 +7,18 @@
 
 struct tls;
 
+/* The sizes of RSA keys that Google issues to service accounts. Some libraries refuse the short one. Ours
+ * protects nothing, since no token is checked. */
+enum tls_key_bits {
+    TLS_KEY_SHORT = 1024,
+    TLS_KEY_USUAL = 2048,
+};
+
 /* Clients read the authority's certificate and the service account's key from files. These are put
  * into a folder, which must be private and in memory. Without one they are anonymous files that
  * only /proc names. Returns NULL, or the problem; *tls is then unchanged. */
-MUST_USE const char *tls_create(const char *folder_or_null, struct tls **tls);
+MUST_USE const char *
+tls_create(const char *folder_or_null, enum tls_key_bits key_bits, struct tls **tls);
 void tls_destroy(struct tls *tls_or_null);
 
 /* What makes clients use those files: each NAME=VALUE, and then NULL. */

@@ -2,9 +2,8 @@
 
 #include "sinks/hosts/shim/google_hosts.h"
 
-#define EXPORTED_MAX     4096u
-#define SHA1_SIZE        20u
-#define ACCOUNT_KEY_BITS 2048u
+#define EXPORTED_MAX 4096u
+#define SHA1_SIZE    20u
 
 /* Clients run in real or in virtual time, so certificates are valid from 2000 and never expire. */
 #define VALID_FROM  ((time_t)946684800)
@@ -141,7 +140,7 @@ int certificates_make(const struct gnutls *gnutls,
     return error;
 }
 
-int certificates_make_account_key(const struct gnutls *gnutls, struct buffer *pem)
+int certificates_make_account_key(const struct gnutls *gnutls, unsigned bits, struct buffer *pem)
 {
     gnutls_x509_privkey_t key = NULL;
     uint8_t data[EXPORTED_MAX];
@@ -150,7 +149,7 @@ int certificates_make_account_key(const struct gnutls *gnutls, struct buffer *pe
     if (error < 0) {
         return error;
     }
-    error = gnutls->x509_privkey_generate(key, GNUTLS_PK_RSA, ACCOUNT_KEY_BITS, 0);
+    error = gnutls->x509_privkey_generate(key, GNUTLS_PK_RSA, bits, 0);
     error = first(error,
                   gnutls->x509_privkey_export_pkcs8(
                       key, GNUTLS_X509_FMT_PEM, NULL, GNUTLS_PKCS_PLAIN, data, &size));

@@ -17,6 +17,7 @@ MUST_USE int certificates_make(const struct gnutls *gnutls,
                                struct trust_stores *stores);
 
 /* Append a new RSA key as PEM, which is what a service account has. */
-MUST_USE int certificates_make_account_key(const struct gnutls *gnutls, struct buffer *pem);
+MUST_USE int
+certificates_make_account_key(const struct gnutls *gnutls, unsigned bits, struct buffer *pem);
 
 #endif

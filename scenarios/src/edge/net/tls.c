@@ -94,7 +94,7 @@ static bool publish_all(struct tls *tls,
     return true;
 }
 
-static const char *tls_init(struct tls *tls, const char *folder_or_null)
+static const char *tls_init(struct tls *tls, const char *folder_or_null, enum tls_key_bits key_bits)
 {
     const struct gnutls *gnutls = &tls->gnutls;
     if (!gnutls_load(&tls->gnutls)) {
@@ -104,7 +104,7 @@ static const char *tls_init(struct tls *tls, const char *folder_or_null)
     struct buffer key = {0};
     int error = gnutls->certificate_allocate_credentials(&tls->credentials);
     error = error < 0 ? error : certificates_make(gnutls, tls->credentials, &stores);
-    error = error < 0 ? error : certificates_make_account_key(gnutls, &key);
+    error = error < 0 ? error : certificates_make_account_key(gnutls, key_bits, &key);
     const char *problem = error < 0 ? gnutls->strerror(error) : NULL;
     if (problem == NULL && !publish_all(tls, folder_or_null, &stores, buffer_bytes(&key))) {
         problem = "the files for the client cannot be written";
@@ -115,10 +115,10 @@ static const char *tls_init(struct tls *tls, const char *folder_or_null)
     return problem;
 }
 
-const char *tls_create(const char *folder_or_null, struct tls **tls)
+const char *tls_create(const char *folder_or_null, enum tls_key_bits key_bits, struct tls **tls)
 {
     struct tls *made = memory_take(sizeof(*made));
-    const char *problem = tls_init(made, folder_or_null);
+    const char *problem = tls_init(made, folder_or_null, key_bits);
     if (problem == NULL) {
         *tls = made;
     } else {

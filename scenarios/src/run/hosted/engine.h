@@ -39,6 +39,7 @@ struct hosted_engine {
     const char *folder_flag_or_null; /* goes before the temporary folder, if TMPDIR is ignored */
     nanos age;                       /* of the child's clock, when its first run begins */
     bool uses_snake_case;            /* in the names of calls and declarations */
+    bool signs_slowly;               /* as a JVM does, whose quick compiler has no RSA intrinsics */
 };
 
 /* What a version of the protocol adds to version 1, which operator.c speaks. Each may be NULL. */

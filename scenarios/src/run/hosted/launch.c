@@ -74,7 +74,8 @@ const char *launch_python_package(struct text_pool *pool)
 static const char *
 prepare_tls(struct text_pool *pool, struct launch *launch, struct buffer *variables)
 {
-    const char *problem = tls_create(NULL, &launch->tls_or_null);
+    const char *problem = tls_create(
+        NULL, launch->engine->signs_slowly ? TLS_KEY_SHORT : TLS_KEY_USUAL, &launch->tls_or_null);
     if (problem != NULL) {
         return text_format(pool, "--tls: %s", problem);
     }

@@ -533,7 +533,8 @@ static enum status start_tls(struct server *server)
     if (!offline_make_folder(server->tls_folder_or_null)) {
         return fail("mount a private folder", "for --tls", errno);
     }
-    const char *problem = tls_create(server->tls_folder_or_null, &server->tls_or_null);
+    const char *problem =
+        tls_create(server->tls_folder_or_null, TLS_KEY_USUAL, &server->tls_or_null);
     if (problem != NULL) {
         (void)fprintf(stderr, "sinkproof serve: --tls: %s\n", problem);
         return STATUS_USAGE;

@@ -136,4 +136,5 @@ const struct hosted_engine engine_connect = {
     .prepare = prepare,
     .entries = {.host = "io.sinkproof.connect.Main"},
     .folder_flag_or_null = JVM_FOLDER_FLAG,
+    .signs_slowly = true,
 };

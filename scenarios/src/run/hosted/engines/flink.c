@@ -36,4 +36,5 @@ const struct hosted_engine engine_flink = {
                 "io.sinkproof.flink.Decoder",
                 "io.sinkproof.flink.Reader"},
     .folder_flag_or_null = JVM_FOLDER_FLAG,
+    .signs_slowly = true,
 };
