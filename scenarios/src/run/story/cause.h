@@ -61,7 +61,8 @@ struct cause_key {
 
 /* Whether a known finding stands for another, with all of its triggers:
  * - A bug that needs no restore also shows after one, so "a/b/c" covers "a/b/c/after-restore".
- * - The ids of ignored errors in one call differ only by the error, so their triggers decide.
+ * - The ids of ignored errors in one call differ only by the error, so their triggers decide. Likewise,
+ *   a duplicate after a restart stands for those of the same call by a retry or a zombie.
  * - An undetermined loss shows nothing new if one of its possible causes is known. */
 bool cause_covers(struct cause_key known, struct cause_key other);
 

@@ -62,6 +62,27 @@ static size_t take_ignored_error(struct bytes *id)
     return 0;
 }
 
+/* Whether the other id is what the same bug gives with a trigger of its own. A write that a restart repeats
+ * is also repeated by a retry or a zombie. */
+static bool is_variant(struct bytes id, struct bytes other)
+{
+    static const enum step_kind pairs[][2] = {
+        {STEP_REPLAYED, STEP_RETRIED},
+        {STEP_REPLAYED, STEP_ZOMBIE},
+        {STEP_RESTORED, STEP_RETRIED},
+        {STEP_RESTORED, STEP_ZOMBIE},
+        {STEP_DISCARDED_AT_ERROR, STEP_DISCARDED_AT_CONFLICT},
+    };
+    const size_t size = id.size - last_word(id).size;
+    bool is_pair = false;
+    for (size_t i = 0; i < ARRAY_COUNT(pairs); i++) {
+        is_pair |= words_equal(last_word(id), step_types[pairs[i][0]].word) &&
+                   words_equal(last_word(other), step_types[pairs[i][1]].word);
+    }
+    return is_pair && size == other.size - last_word(other).size &&
+           memcmp(id.data, other.data, size) == 0;
+}
+
 /* Whether a known loss is among the possible causes of an undetermined one. Its triggers are those of the
  * first, which alone can be a failed request. */
 static bool explains(struct cause_key known, struct bytes candidates, const char *triggers)
@@ -93,6 +114,7 @@ bool cause_covers(struct cause_key known, struct cause_key other)
     const unsigned needed = take_circumstances(&stem);
     const unsigned given = take_circumstances(&other_stem);
     if (known.triggers[0] != '\0' && !triggers_cover(other.triggers, TRIGGER_NONE)) {
+        other_stem = is_variant(stem, other_stem) ? stem : other_stem;
         (void)take_ignored_error(&stem);
         (void)take_ignored_error(&other_stem);
     }
@@ -106,7 +128,8 @@ bool cause_includes(const char *id, struct cause_key other)
     struct bytes other_stem = bytes_of_text(other.id);
     const bool is_broader = take_circumstances(&stem) != take_circumstances(&other_stem);
     return strcmp(id, other.id) != 0 && cause_covers((struct cause_key){id, TRIGGER_ANY}, other) &&
-           (is_broader || words_skip(&other_stem, CAUSE_UNDETERMINED) ||
+           (is_broader || is_variant(stem, other_stem) ||
+            words_skip(&other_stem, CAUSE_UNDETERMINED) ||
             take_ignored_error(&stem) < take_ignored_error(&other_stem));
 }
 
@@ -129,6 +152,7 @@ bool cause_was_named(const char *id, const char *old_id)
         {"loss/restore/not-restored", "loss/flush/not-flushed"},
         {"loss/restore/not-restored", "loss/write/never-sent"},
         {"loss/commit/not-committed*", "loss/commit/stopped-at-error"},
+        {"loss/InsertAll/not-stored", "loss/PatchTable/*"},
         {"loss/commit/skipped*", "loss/commit/stopped-at-error"},
         {"loss/*/not-stored", "loss/flush/open-transaction"}, /* under autocommit */
         {"loss/*/commit-error-ignored", "loss/flush/open-transaction"},

@@ -187,7 +187,7 @@ static const struct example {
     {STEP_REPEATED_COMMIT, FINDING_DUPLICATE, "none", STAGED "commit send store"},
     {STEP_ZOMBIE,
      FINDING_DUPLICATE,
-     "restart",
+     "zombie",
      STAGED "commit zombie send store1 start1 commit send store1"},
     {STEP_EARLY,
      FINDING_DUPLICATE,

@@ -35,6 +35,7 @@ static const char *decide_repeat(struct inquiry *inquiry, uint32_t first, uint32
                 ? STEP_REPLAYED
             : trace_is_zombie(run, first) || trace_is_zombie(run, second) ? STEP_ZOMBIE
                                                                           : STEP_RESTORED;
+        diagnosis->triggers = diagnosis->step == STEP_ZOMBIE ? TRIGGER_ZOMBIE : TRIGGER_RESTART;
         return "after a restore";
     }
     const bool has_succeeded =

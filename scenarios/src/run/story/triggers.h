@@ -13,6 +13,7 @@
 #define TRIGGER_RESTART        "restart"
 #define TRIGGER_RESCALE        "rescale"
 #define TRIGGER_UPGRADE        "upgrade"
+#define TRIGGER_ZOMBIE         "zombie"
 #define TRIGGER_FAILED_REQUEST "failed-request" /* where the kind of failure makes no difference */
 #define TRIGGER_FAULT          "fault"          /* of any kind, at some time before a hang */
 #define TRIGGER_TIMEOUT        "timeout"

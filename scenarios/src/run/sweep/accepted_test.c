@@ -104,6 +104,29 @@ static void an_entry_covers_only_its_triggers(void **state)
     text_pool_fini(&texts);
 }
 
+static void a_duplicate_covers_its_variants_only_by_their_triggers(void **state)
+{
+    (void)state;
+    struct text_pool texts = {0};
+    struct accepted accepted;
+    assert_null(accepted_parse(&texts,
+                               BYTES_LITERAL("duplicates/Put/replayed[failed-request,restart] a\n"
+                                             "duplicates/Add/retried[none] b\n"
+                                             "duplicates/Set/replayed c\n"),
+                               &accepted));
+    assert_int_equal(match(&accepted, "duplicates/Put/retried", "failed-request"), 0);
+    assert_int_equal(match(&accepted, "duplicates/Put/retried", "none"), 3);
+    assert_int_equal(match(&accepted, "duplicates/Put/zombie", "zombie"), 3);
+    assert_int_equal(match(&accepted, "duplicates/Put/repeated-after-restore", "restart"), 3);
+    assert_int_equal(match(&accepted, "duplicates/Add/replayed", "restart"), 3);
+    assert_int_equal(match(&accepted, "duplicates/Set/retried", "failed-request"), 3);
+    const struct cause_key replayed = {"duplicates/Put/replayed", "restart"};
+    const struct cause_key zombie = {"duplicates/Put/zombie", "zombie"};
+    assert_true(cause_includes(replayed.id, zombie));
+    assert_false(cause_includes(zombie.id, replayed));
+    text_pool_fini(&texts);
+}
+
 /* Shards and workers add them in any order. The longest list does not fit. */
 static void a_set_of_triggers_does_not_depend_on_their_order(void **state)
 {
@@ -142,6 +165,7 @@ static void an_entry_covers_only_further_circumstances(void **state)
 
 TEST_MAIN(accepted,
           TEST(an_entry_covers_only_its_triggers),
+          TEST(a_duplicate_covers_its_variants_only_by_their_triggers),
           TEST(a_set_of_triggers_does_not_depend_on_their_order),
           TEST(an_entry_covers_only_further_circumstances),
           TEST(a_bad_line_is_named_and_nothing_is_accepted),

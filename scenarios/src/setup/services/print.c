@@ -40,6 +40,14 @@ static void bigquery_loss(const struct print_loss *loss, struct byte_writer *wri
     }
 }
 
+static enum print_meaning bigquery_meaning(const struct port_message *message, const void *value)
+{
+    const struct bigquery_insert_all_response *response = value;
+    return message == &bigquery_insert_all_response_message && response->insert_errors.count > 0
+               ? PRINT_FAILS
+               : PRINT_PLAIN;
+}
+
 static const struct print_label bigquery_labels[] = {
     {"write_stream", "stream"},
     {"write_streams", "stream"},
@@ -60,6 +68,7 @@ const struct wiring_print print_bigquery = {
     .records = "rows",
     .effect = bigquery_effect,
     .loss = bigquery_loss,
+    .meaning = bigquery_meaning,
 };
 
 static void cloudtasks_effect(const struct journal_entry *entry,
