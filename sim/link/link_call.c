@@ -207,14 +207,15 @@ void link_call_issue(struct link *link, struct link_call *call)
         }
         entry.identity = call->identity;
     }
-    WORLD_DETAIL(world,
-                 .method_or_null = call->known->method,
-                 .payload_or_null = call->payload,
-                 .envelope_kind = call->kind,
-                 .call = call->sender_stream == 0
-                             ? 0
-                             : (uint64_t)call->sender->handle << 32 ^ call->sender_stream,
-                 .sender_request = call->sender_request);
+    WORLD_DETAIL(
+        world,
+        .method_or_null = call->known->method,
+        .payload_or_null = call->payload,
+        .envelope_kind = call->kind,
+        .call = call->sender_stream == 0
+                    ? 0
+                    : digest_fold(digest_fold(call->lane, call->attempt), call->sender_stream) | 1,
+        .sender_request = call->sender_request);
     entry.a = call->deadline;
     entry.b = clock_wall(&world->nodes[call->node].clock, world_now(world));
     world_note(link->world, entry);

@@ -154,6 +154,7 @@ bool cause_was_named(const char *id, const char *old_id)
         {"loss/commit/not-committed*", "loss/commit/stopped-at-error"},
         {"loss/InsertAll/not-stored", "loss/PatchTable/*"},
         {"loss/commit/skipped*", "loss/commit/stopped-at-error"},
+        {"loss/commit/skipped*", "loss/commit/not-committed*"},
         {"loss/*/not-stored", "loss/flush/open-transaction"}, /* under autocommit */
         {"loss/*/commit-error-ignored", "loss/flush/open-transaction"},
         {"corruption/*/delete-not-applied", "loss/flush/open-transaction"},

@@ -340,6 +340,41 @@ on_staged_response(struct machine *machine, const struct printed_message *reques
     }
 }
 
+/* Whether an append found its offset taken, and only an earlier append of the row can have taken it. */
+static bool meets_own_copy(const struct machine *machine, const struct printed_message *append)
+{
+    bool is_own = false;
+    const bool is_taken = machine->entry->code == PORT_ALREADY_EXISTS && append->has_offset;
+    for (uint32_t id = 1; is_taken && id < machine->entry->request; id++) {
+        const struct printed_message *other =
+            trace_message(machine->run, machine->requests[id].issued);
+        if (!machine->requests[id].is_refused && other->has_offset &&
+            other->offset <= append->offset &&
+            append->offset < other->offset + other->record_count &&
+            bytes_equal(chain_target_of(other), chain_target_of(append))) {
+            if (!machine->chain->carries[id]) {
+                return false;
+            }
+            is_own = true;
+        }
+    }
+    return is_own;
+}
+
+/* Whether a request names a file or stream to which rows were written. */
+static bool names_staged_rows(const struct machine *machine, const struct printed_message *request)
+{
+    bool names = false;
+    for (uint32_t id = machine->entry->request;
+         machine->row.now.place == CUSTODY_STAGED && !names && id-- > 1;) {
+        const struct printed_message *write =
+            trace_message(machine->run, machine->requests[id].issued);
+        names = write->record_count > 0 &&
+                message_has_name(bytes_of_text(request->names), chain_target_of(write));
+    }
+    return names;
+}
+
 static void on_response(struct machine *machine)
 {
     const struct traced_run *run = machine->run;
@@ -355,7 +390,10 @@ static void on_response(struct machine *machine)
         machine->committer_requests -= machine->committer_requests > 0 ? 1 : 0;
         machine->open.response = machine->at;
         machine->open.is_about_row |= is_about_row;
-        machine->open.stores_others |= machine->requests[machine->entry->request].stores;
+        const bool is_about_others = !is_about_row && names_staged_rows(machine, request);
+        machine->open.is_about_others |=
+            is_about_others || machine->requests[machine->entry->request].stores;
+        machine->open.is_beyond |= is_about_others && machine->open.ahead == 0;
         if (!has_failed || machine->entry->code == PORT_ALREADY_EXISTS) {
             machine->open.is_beyond = machine->open.ahead == 0;
             machine->open.ahead -= machine->open.ahead > 0 ? 1 : 0;
@@ -369,7 +407,7 @@ static void on_response(struct machine *machine)
         /* A response may refuse only other rows of its request. */
         const bool is_stored =
             machine->records[machine->chain->record].stored_by == machine->entry->request;
-        if (has_failed || (meaning == PRINT_FAILS && !is_stored)) {
+        if (has_failed ? !meets_own_copy(machine, request) : meaning == PRINT_FAILS && !is_stored) {
             move(machine, CUSTODY_FAILED, custody_error_step(run, machine->at));
             now->error = machine->at;
         } else {

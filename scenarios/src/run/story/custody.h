@@ -63,7 +63,7 @@ struct custody_commit {
     uint32_t ahead;    /* committables before the row's, less the requests of the call */
     bool is_beyond;    /* it made more requests than that */
     bool is_about_row;
-    bool stores_others;
+    bool is_about_others;
     bool follows_restore;
 };
 

@@ -106,6 +106,14 @@ static const struct example {
      "read1 call end call ack send1 barrier1 call denied ack1 complete1"},
     {STEP_TRANSIENT_ERROR_IGNORED, FINDING_LOSS, "timeout", "read1 send1 cancel" END},
     {STEP_CONFLICT_IGNORED, FINDING_LOSS, "ALREADY_EXISTS", STAGED "commit send exists return"},
+    {STEP_CONFLICT_IGNORED,
+     FINDING_LOSS,
+     "ALREADY_EXISTS",
+     "+offset read1 read2 send1 cancel send2 ok send1 exists" END},
+    {STEP_DISCARDED,
+     FINDING_LOSS,
+     "none",
+     "+offset read1 send1 cancel send1 exists barrier1 stage ack1 complete1 delete ok"},
     {STEP_COMMIT_ERROR_IGNORED, FINDING_LOSS, "timeout", "+sql read1 send1 ok COMMIT cancel" END},
     {STEP_NO_COMMIT, FINDING_LOSS, "end-of-input", "+sql read1 send1 ok" END},
     {STEP_NOT_STORED, FINDING_LOSS, "none", "+sql read1 send1 autocommitted" END},
@@ -180,6 +188,10 @@ static const struct example {
     {STEP_REPLAYED, FINDING_DUPLICATE, "restart", "read1 send1 store1 start read1 send1 store1"},
     {STEP_RETRIED, FINDING_DUPLICATE, "failed-request", "read1 send1 store1 cancel send1 store1"},
     {STEP_RETRIED, FINDING_DUPLICATE, "none", "read1 send1 store1 ok send1 store1"},
+    {STEP_RETRIED,
+     FINDING_DUPLICATE,
+     "failed-request",
+     "+sql read1 send1 ok COMMIT store1 cancel send1 ok COMMIT store1"},
     {STEP_RESTORED,
      FINDING_DUPLICATE,
      "restart",
@@ -226,6 +238,7 @@ struct script {
     struct finding finding;
     uint16_t attempt;
     bool is_committing;
+    bool has_offsets;      /* all are 0 */
     bool is_impossible[2]; /* by whether the job still holds the record */
 };
 
@@ -266,6 +279,7 @@ static void add_entry(struct script *script, const struct word *word, struct byt
                                  .names = kind == WIRE_ISSUED ? "place\n" : "",
                                  .records = records,
                                  .record_count = is_wire ? (uint32_t)digits.size : 0,
+                                 .has_offset = script->has_offsets,
                                  .meaning = word->meaning};
     const struct journal_entry entry = {
         .time = MS(100) * script->journal.count,
@@ -299,6 +313,8 @@ static void add_word(struct script *script, struct bytes text)
         script->service.type = catalogue_model(BYTES_LITERAL("postgres"));
     } else if (words_equal(text, "+held") || words_equal(text, "+lost")) {
         script->is_impossible[words_equal(text, "+lost")] = true;
+    } else if (words_equal(text, "+offset")) {
+        script->has_offsets = true;
     } else if (words_equal(text, "+old")) {
         script->attempt--;
     } else if (words_equal(text, "+place")) {

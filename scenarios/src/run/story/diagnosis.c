@@ -19,7 +19,10 @@ static const char *decide_repeat(struct inquiry *inquiry, uint32_t first, uint32
     const struct traced_run *run = inquiry->run;
     struct diagnosis *diagnosis = &inquiry->diagnosis;
     const struct journal_entry *again = trace_entry(run, second);
-    const uint32_t response = inquiry_response(inquiry, first);
+    /* If a commit between the two stored the first copy, its response is the one that counts. */
+    const uint32_t storing = inquiry_request_of(inquiry, inquiry->custody.copy);
+    const uint32_t response =
+        inquiry_response(inquiry, first < storing && storing < second ? storing : first);
     diagnosis->request = second;
     diagnosis->triggers = TRIGGER_RESTART;
     if (diagnosis->handed > first && diagnosis->handed < second) {

@@ -163,7 +163,9 @@ static void decide_by_place(struct inquiry *inquiry)
                hold->is_in_session ? "its transaction was still open"
                                    : "it was not visible after the last call about it");
         say_staged(inquiry);
-        add_error(inquiry, hold->since);
+        if (inquiry->diagnosis.step != STEP_COMMIT_NOT_CALLED) {
+            add_error(inquiry, hold->since);
+        }
         break;
     case CUSTODY_GONE:
         decide(inquiry, hold->step, hold->since, "it was lost at this step");
@@ -205,10 +207,10 @@ static void decide_by_commit(struct inquiry *inquiry)
     diagnosis->is_held = commit->call == 0 || row->committable == 0;
     diagnosis->step = commit->call == 0
                           ? (row->committable != 0 ? STEP_COMMIT_NOT_CALLED : STEP_NO_COMMITTABLE)
-                      : commit->is_about_row               ? STEP_COMMIT_INCOMPLETE
-                      : has_error && !commit->is_beyond    ? STEP_COMMIT_STOPPED
-                      : commit->stores_others || has_error ? STEP_COMMIT_SKIPPED
-                                                           : STEP_NOT_COMMITTED;
+                      : commit->is_about_row                 ? STEP_COMMIT_INCOMPLETE
+                      : has_error && !commit->is_beyond      ? STEP_COMMIT_STOPPED
+                      : commit->is_about_others || has_error ? STEP_COMMIT_SKIPPED
+                                                             : STEP_NOT_COMMITTED;
     if (row->committable != 0 && row->now.place == CUSTODY_MEMORY) {
         diagnosis->position = row->committable;
         say(inquiry,

@@ -168,11 +168,13 @@ static void observe(struct world_observer *observer,
     struct transcript_stream *stream = &transcript->streams[detail->request % TRANSCRIPT_STREAMS];
     if (detail->is_part) {
         add_part(stream, detail->request, kept.message.text);
+        stream->has_error |= kept.message.meaning == PRINT_FAILS;
         text_pool_fini(&texts);
         return;
     }
     if (detail->request != 0 && detail->request == stream->request) {
         kept.message.text = stream->text;
+        kept.message.meaning = stream->has_error ? PRINT_FAILS : kept.message.meaning;
     }
     kept.message.text = keep_text(transcript, kept.message.text);
     kept.message.names = keep_text(transcript, names_of(transcript, &kept));

@@ -27,6 +27,7 @@ struct transcript_detail {
 
 /* The messages that a server stream has delivered so far. */
 struct transcript_stream {
+    bool has_error; /* in one of its messages */
     uint32_t request;
     char text[124];
 };

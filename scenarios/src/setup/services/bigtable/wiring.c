@@ -120,7 +120,22 @@ static const struct print_label labels[] = {
 
 static const char *const record_fields[] = {"input", "rules", "delete_from_column", NULL};
 
-static const struct wiring_print print = {.labels = labels, .record_fields = record_fields};
+static enum print_meaning meaning_of(const struct port_message *message, const void *value)
+{
+    const struct bigtable_mutate_rows_response *response = value;
+    for (uint32_t i = 0;
+         message == &bigtable_mutate_rows_response_message && i < response->entries.count;
+         i++) {
+        const struct bigtable_entry_result *entry = response->entries.items[i];
+        if (entry->status != NULL && entry->status->code != PORT_OK) {
+            return PRINT_FAILS;
+        }
+    }
+    return PRINT_PLAIN;
+}
+
+static const struct wiring_print print = {
+    .labels = labels, .meaning = meaning_of, .record_fields = record_fields};
 
 const struct wiring wiring_bigtable = {
     .print = &print,

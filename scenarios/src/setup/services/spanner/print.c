@@ -121,5 +121,17 @@ static const struct print_label labels[] = {
 
 static const char *const record_fields[] = {"mutations", NULL};
 
-const struct wiring_print print_spanner = {
-    .labels = labels, .record_fields = record_fields, .effect = print_effect, .summary = summarise};
+static enum print_meaning meaning_of(const struct port_message *message, const void *value)
+{
+    const struct spanner_batch_write_response *response = value;
+    return message == &spanner_batch_write_response_message && response->status != NULL &&
+                   response->status->code != PORT_OK
+               ? PRINT_FAILS
+               : PRINT_PLAIN;
+}
+
+const struct wiring_print print_spanner = {.labels = labels,
+                                           .record_fields = record_fields,
+                                           .effect = print_effect,
+                                           .summary = summarise,
+                                           .meaning = meaning_of};
