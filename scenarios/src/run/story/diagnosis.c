@@ -33,11 +33,13 @@ static const char *decide_repeat(struct inquiry *inquiry, uint32_t first, uint32
     }
     if (trace_entry(run, first)->attempt != again->attempt) {
         /* A replaced writer has its own copy of the record, and a replaced committer shares one. */
-        diagnosis->step =
-            lane_kind_of(again->lane) == LANE_WRITER && diagnosis->chain.carries[again->request]
-                ? STEP_REPLAYED
-            : trace_is_zombie(run, first) || trace_is_zombie(run, second) ? STEP_ZOMBIE
-                                                                          : STEP_RESTORED;
+        const uint32_t staged = inquiry->custody.committable;
+        const bool is_of_writer =
+            lane_kind_of(again->lane) == LANE_WRITER && (staged == 0 || staged > first);
+        diagnosis->step = is_of_writer && diagnosis->chain.carries[again->request] ? STEP_REPLAYED
+                          : trace_is_zombie(run, first) || trace_is_zombie(run, second)
+                              ? STEP_ZOMBIE
+                              : STEP_RESTORED;
         diagnosis->triggers = diagnosis->step == STEP_ZOMBIE ? TRIGGER_ZOMBIE : TRIGGER_RESTART;
         return "after a restore";
     }
@@ -60,8 +62,11 @@ static bool are_commits_of(const struct traced_run *run, uint32_t write, uint32_
     }
     const char *names = trace_message(run, a)->names;
     const char *other_names = trace_message(run, b)->names;
-    if (!message_has_name(bytes_of_text(names), target) ||
-        !message_has_name(bytes_of_text(other_names), target)) {
+    const bool names_target = message_has_name(bytes_of_text(names), target);
+    if (names_target != message_has_name(bytes_of_text(other_names), target)) {
+        return false;
+    }
+    if (!names_target) {
         return trace_entry(run, a)->attempt != trace_entry(run, b)->attempt;
     }
     /* Two flushes of one stream, up to different offsets, commit different writes. */

@@ -158,18 +158,18 @@ static bool diagnose_busy_task(struct inquiry *inquiry, uint32_t blocked)
     const struct traced_run *run = inquiry->run;
     struct diagnosis *diagnosis = &inquiry->diagnosis;
     const nanos since = nanos_sub(trace_entry(run, inquiry->end - 1)->time, RECENT);
-    /* The last call of a task that has no partitions left has no end in the journal. */
+    /* The last call of a zombie, or of a task that has no partitions left, has no end in the journal. */
     const struct bytes stacks =
         transcript_at(run->transcript_or_null, run->world->journal->count)->data;
-    if (blocked != NO_POSITION && trace_entry(run, blocked)->time < since &&
-        stack_trace_read(run->texts, stacks).method[0] != '\0') {
-        return false;
-    }
+    const bool may_hang = blocked != NO_POSITION && trace_entry(run, blocked)->time < since &&
+                          stack_trace_read(run->texts, stacks).method[0] != '\0';
     for (uint32_t at = 0; at < inquiry->end; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
         const uint8_t call = entry->kind == HOST_CALL && entry->time >= since ? entry->code : 0;
         if (call == HOST_CALL_PUT_THREW || call == HOST_CALL_PRE_COMMIT_THREW) {
             inquiry_decide(inquiry, STEP_KEEPS_THROWING, at);
+        } else if (may_hang) {
+            continue;
         } else if (entry->kind == HOST_EXPELLED && entry->time >= nanos_sub(since, 2 * RECENT)) {
             inquiry_decide(inquiry, STEP_POLL_INTERVAL, at); /* no fault can have done that */
         } else if (call == HOST_CALL_PRE_COMMIT && diagnosis->step != STEP_KEEPS_THROWING &&
