@@ -162,6 +162,11 @@ static uint32_t find_origin(const struct traced_run *run,
     if (step == STEP_UNKNOWN && diagnosis->class == FINDING_JOB_FAILED) {
         return find_first(all, FINDING_STUCK, 0, 0); /* checkpoints that time out restart it */
     }
+    /* The rows of committables that a finished job leaves behind are each traced as lost. */
+    if (diagnosis->class == FINDING_COMMITTABLE &&
+        finding->position >= run->world->journal->count) {
+        return find_first(all, FINDING_LOSS, 0, finding->position);
+    }
     const bool is_late = step == STEP_UNKNOWN && diagnosis->class == FINDING_STALLED_READERS;
     if (diagnosis->record == 0 ||
         (!is_late && diagnosis->class != FINDING_LOSS && diagnosis->class != FINDING_FINAL_VALUE)) {

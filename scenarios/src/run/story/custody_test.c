@@ -91,6 +91,7 @@ static const struct example {
      "none",
      "read1 send denied" CHECKPOINT "start1 read2 send2 store2 ok" END},
     {STEP_LEFT_IN_STATE, FINDING_LOSS, "none", "call " STAGED END "+holder"},
+    {STEP_LEFT_IN_STATE, FINDING_LOSS, "none", "call " STAGED "start1 send1" END "+holder"},
     {STEP_ERROR_IGNORED, FINDING_LOSS, "PERMISSION_DENIED", "read1 send1 denied" END},
     {STEP_ERROR_IGNORED,
      FINDING_LOSS,

@@ -19,10 +19,13 @@ static const char *decide_repeat(struct inquiry *inquiry, uint32_t first, uint32
     const struct traced_run *run = inquiry->run;
     struct diagnosis *diagnosis = &inquiry->diagnosis;
     const struct journal_entry *again = trace_entry(run, second);
-    /* If a commit between the two stored the first copy, its response is the one that counts. */
-    const uint32_t storing = inquiry_request_of(inquiry, inquiry->custody.copy);
-    const uint32_t response =
-        inquiry_response(inquiry, first < storing && storing < second ? storing : first);
+    /* Two commits may have stored what the requests wrote. The one between them then counts. */
+    uint32_t response = inquiry_response(inquiry, first);
+    const uint32_t effects[] = {inquiry->custody.copy, diagnosis->position};
+    for (size_t i = 0; i < ARRAY_COUNT(effects); i++) {
+        const uint32_t commit = inquiry_request_of(inquiry, effects[i]);
+        response = first < commit && commit < second ? inquiry_response(inquiry, commit) : response;
+    }
     diagnosis->request = second;
     diagnosis->triggers = TRIGGER_RESTART;
     if (diagnosis->handed > first && diagnosis->handed < second) {

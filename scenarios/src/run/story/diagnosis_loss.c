@@ -376,9 +376,11 @@ void diagnose_loss(struct inquiry *inquiry)
                                        trace_entry(run, row->covered)->checkpoint);
     }
     decide_by_place(inquiry);
+    /* An operator between writer and committer, such as a compactor, may be copying the row. */
+    const bool is_copied = hold->place == CUSTODY_REQUEST && row->passed.place == CUSTODY_STAGED;
+    const bool is_staged = is_copied || (hold->place == CUSTODY_STAGED && hold->error == 0);
     const bool is_waiting =
-        hold->place == CUSTODY_MEMORY || (hold->place == CUSTODY_STAGED && hold->error == 0 &&
-                                          duty_at(run, hold->write) != DUTY_COMMIT);
+        hold->place == CUSTODY_MEMORY || (is_staged && duty_at(run, hold->write) != DUTY_COMMIT);
     if (hold->misplaced != 0 && !hold->is_passed_on) {
         inquiry_decide(inquiry, STEP_MISPLACED, hold->misplaced);
         say(inquiry, "sent", misplaced_words(run, hold->misplaced));

@@ -313,5 +313,9 @@ const char *story_exception_text(const struct traced_run *run, const struct diag
 const char *story_stack_text(const struct traced_run *run)
 {
     const uint32_t end = run->world->journal->count;
-    return run->world->kind_counts[HOST_CALL] == 0 ? "" : trace_attachment(run, end, STORY_LINES);
+    /* A finished job has the holder of a lost record there. */
+    const bool has_holder = transcript_at(run->transcript_or_null, end)->text[0] != '\0';
+    return run->world->kind_counts[HOST_CALL] == 0 || has_holder
+               ? ""
+               : trace_attachment(run, end, STORY_LINES);
 }
