@@ -164,7 +164,7 @@ static uint32_t find_origin(const struct traced_run *run,
     }
     /* The rows of committables that a finished job leaves behind are each traced as lost. */
     if (diagnosis->class == FINDING_COMMITTABLE &&
-        finding->position >= run->world->journal->count) {
+        finding->position + 1 == run->world->journal->count) {
         return find_first(all, FINDING_LOSS, 0, finding->position);
     }
     const bool is_late = step == STEP_UNKNOWN && diagnosis->class == FINDING_STALLED_READERS;
