@@ -101,6 +101,7 @@ static void write_summary(FILE *file, const struct report_violation *violation)
     }
     (void)fputs("<dl class=\"facts\">\n", file);
     write_fact(file, "Finding", violation->cause_or_null);
+    write_fact(file, "Triggers", violation->triggers_or_null);
     write_items(file, "Known bug", violation->known, violation->known_count);
     write_fact(file,
                violation->is_of_plan ? "In the plan" : "In this run",
