@@ -96,12 +96,17 @@ static bool fields_agree(struct match *match, record_id id)
     return found.first_or_null == NULL;
 }
 
+static bool stores_row(const struct sink_record *record)
+{
+    return record->change == SINK_INSERT || record->change == SINK_UPDATE_AFTER;
+}
+
 /* Of the records that agree, one whose key has the same text is best, and then one that is no delete. */
 static bool consider(void *context, record_id id, bool is_same_text)
 {
     struct match *match = context;
     const struct sink_record *record = &match->recogniser->log->records[id - 1].record;
-    const bool is_stored = record->change == SINK_INSERT || record->change == SINK_UPDATE_AFTER;
+    const bool is_stored = stores_row(record);
     const uint32_t rank = 1u + (is_stored ? 1u : 0u) + (is_same_text ? 2u : 0u);
     if (rank > match->rank && fields_agree(match, id)) {
         match->record = id;
@@ -110,8 +115,38 @@ static bool consider(void *context, record_id id, bool is_same_text)
     return match->record == id && is_stored && is_same_text;
 }
 
-/* The version of a generated change is its record's id. That saves comparing a row with the
- * thousands of changes that its key may have. */
+static unsigned long number_in(struct text_pool *scratch, struct bytes text)
+{
+    return strtoul(text_copy(scratch, text), NULL, 10);
+}
+
+/* The first record that stores this version or a later one, or 0. Retractions repeat old versions. */
+static record_id record_of_version(const struct match *match, unsigned long version)
+{
+    const struct source_log *log = match->recogniser->log;
+    const char *name = match->recogniser->type->declared.version;
+    record_id found = 0;
+    for (uint32_t low = 0, high = log->record_count; low < high;) {
+        const uint32_t middle = low + (high - low) / 2;
+        uint32_t at = middle;
+        while (at < high && !stores_row(&log->records[at].record)) {
+            at++;
+        }
+        if (at < high &&
+            number_in(match->scratch,
+                      service_json_key(match->scratch, log->records[at].record.value, name)) <
+                version) {
+            low = at + 1;
+        } else {
+            found = at < high ? at + 1 : found;
+            high = middle;
+        }
+    }
+    return found;
+}
+
+/* Versions rise with the records. That saves comparing a row with the thousands of changes that its key
+ * may have. */
 static bool match_by_version(struct match *match)
 {
     const struct recogniser *recogniser = match->recogniser;
@@ -122,12 +157,12 @@ static bool match_by_version(struct match *match)
         }
         const struct bytes text = values_text(
             match->scratch, keys_field(match->scratch, &match->stored, field->stored_name));
-        const unsigned long id = strtoul(text_copy(match->scratch, text), NULL, 10);
-        if (id == 0 || id > recogniser->log->record_count) {
+        const record_id id = record_of_version(match, number_in(match->scratch, text));
+        if (id == 0) {
             return false;
         }
         const struct key_entry entry = {.row = recogniser->log->records[id - 1].record.value,
-                                        .id = (record_id)id};
+                                        .id = id};
         struct match tried = *match;
         if (key_index_try(&recogniser->index, match->key, entry, &tried, consider)) {
             *match = tried;
