@@ -152,6 +152,13 @@ static void merged_shards_of_a_matrix_leave_the_bytes_of_the_whole(void **state)
                   "s$n.json >p$n.json;"
                   " done && \"$SINKPROOF\" merge p1.json p2.json",
                   0);
+    workshop_must(
+        *state,
+        "for version in 0.10.0 0.5 0.5.x 0.5.0.1; do sed -i \"s/\\\"version\\\": .*/"
+        "\\\"version\\\": \\\"$version\\\",/\" p1.json p2.json;"
+        " \"$SINKPROOF\" merge p1.json p2.json 2>&1 | grep 'or of an earlier one' || exit;"
+        " done",
+        0);
     /* Shards of 0.2.0 merge with each other only, and the result keeps their version. */
     workshop_must(
         workshop,

@@ -171,13 +171,11 @@ static enum status read_part(struct json_input *input, struct part *part)
     if (json_object_get(made, "inputs") != NULL) {
         part->version_or_null = json_input_text(input, made, "version");
         part->clauses = json_input_number(input, made, "clauses");
-        if (strcmp(part->version_or_null, "0.2.0") != 0 &&
-            strcmp(part->version_or_null, "0.3.0") != 0 &&
-            strcmp(part->version_or_null, "0.4.0") != 0 &&
+        if (!inputs_is_earlier_release(bytes_of_text(part->version_or_null)) &&
             (strcmp(part->version_or_null, SINKPROOF_VERSION) != 0 ||
              part->clauses != catalogue_clause_digest())) {
             json_input_complain(
-                input, "made", "a matrix of this version and its clauses, or of 0.2.0 to 0.4.0");
+                input, "made", "a matrix of this version and its clauses, or of an earlier one");
         }
     }
     if (json_array_size(part->claims) != json_array_size(part->evidence)) {

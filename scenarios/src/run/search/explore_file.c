@@ -371,7 +371,7 @@ enum err explore_file_read(const char *path,
     if (error == ERR_OK) {
         struct byte_reader start = body;
         error =
-            inputs_earlier_release(byte_reader_bytes(&start, byte_reader_u32_le(&start))) != NULL
+            inputs_earlier_release(byte_reader_bytes(&start, byte_reader_u32_le(&start))).size > 0
                 ? read_of_earlier_release(path, what, false, explored, &body, message)
                 : read_body(what, false, explored, &body);
     } else if (error == ERR_VERSION) {

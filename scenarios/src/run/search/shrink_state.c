@@ -171,12 +171,12 @@ static enum status check_inputs(struct reading *reading)
     const char *stored = text_format(&session->texts, "%.*s", (int)strcspn(start, "\n"), start);
     const char *part =
         inputs_difference(&session->texts, inputs_of(session, reading->run->scenario), stored);
-    const char *release = inputs_earlier_release(bytes_of_text(stored));
-    if (release != NULL) {
+    const struct bytes release = inputs_earlier_release(bytes_of_text(stored));
+    if (release.size > 0) {
         complain("warning: %s was written by %s, so it cannot be checked that it is of the same "
                  "sink and options",
                  reading->path,
-                 release);
+                 text_copy(&session->texts, release));
     } else if (part != NULL) {
         complain(
             "--resume \"%s\": differs in its %s; allowed: the state of a shrink on the same inputs",

@@ -8,10 +8,14 @@
 #include "sinks/base/digest.h"
 #include "sinks/port/bigquery.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+
+#define VERSION_PARTS      3u
+#define VERSION_DIGITS_MAX 4u
 
 uint64_t inputs_file_digest(const char *path_or_null)
 {
@@ -118,20 +122,43 @@ const char *inputs_difference(struct text_pool *texts, const char *a, const char
     return text_format(texts, "%.*s", (int)strcspn(part, "= "), part);
 }
 
-const char *inputs_earlier_release(struct bytes text)
+/* MAJOR.MINOR.PATCH as one number that sorts like it. Any other text sorts last. */
+static uint64_t rank_of(struct bytes version)
 {
-    static const char *const releases[] = {"0.2.0", "0.3.0", "0.4.0"};
+    uint64_t rank = 0;
+    for (uint32_t i = 0; i < VERSION_PARTS; i++) {
+        const struct bytes part = words_split(&version, '.');
+        uint64_t number = 0;
+        for (size_t k = 0; k < part.size; k++) {
+            if (!isdigit(part.data[k])) {
+                return UINT64_MAX;
+            }
+            number = 10 * number + (uint64_t)(part.data[k] - '0');
+        }
+        if (part.size == 0 || part.size > VERSION_DIGITS_MAX) {
+            return UINT64_MAX;
+        }
+        rank = rank << 16 | number;
+    }
+    return version.size == 0 ? rank : UINT64_MAX;
+}
+
+bool inputs_is_earlier_release(struct bytes version)
+{
+    return rank_of(version) < rank_of(BYTES_LITERAL(SINKPROOF_VERSION));
+}
+
+struct bytes inputs_earlier_release(struct bytes text)
+{
     while (text.size > 0) {
         struct bytes part = words_split(&text, ' ');
         const struct bytes version =
             words_skip(&part, "version=") ? words_split(&part, '/') : BYTES_LITERAL("");
-        for (size_t i = 0; i < ARRAY_COUNT(releases); i++) {
-            if (words_equal(version, releases[i])) {
-                return releases[i];
-            }
+        if (inputs_is_earlier_release(version)) {
+            return version;
         }
     }
-    return NULL;
+    return BYTES_LITERAL("");
 }
 
 void inputs_warn_missing(const char *path)

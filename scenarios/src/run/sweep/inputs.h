@@ -18,8 +18,11 @@ uint64_t inputs_file_digest(const char *path_or_null);
 /* The name of the first part that differs, such as "sink", or NULL. */
 const char *inputs_difference(struct text_pool *texts, const char *a, const char *b);
 
-/* The earlier release whose fingerprint a text has, or NULL. No part of it can be compared with today's. */
-const char *inputs_earlier_release(struct bytes text);
+/* Whether a version, such as 0.4.0, precedes this program's. */
+bool inputs_is_earlier_release(struct bytes version);
+
+/* The earlier release whose fingerprint a text has, or empty. No part of it can be compared with today's. */
+struct bytes inputs_earlier_release(struct bytes text);
 
 /* Warn that a file was written without a fingerprint, as by 0.1.0. */
 void inputs_warn_missing(const char *path);
