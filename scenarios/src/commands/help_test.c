@@ -13,6 +13,19 @@ static void check_starts_with_examples_and_groups_every_flag(void **state)
     workshop_must(*state, "grep -E '.{101}' help", 1);
 }
 
+static void each_flag_is_in_the_help_of_a_command(void **state)
+{
+    workshop_must(*state,
+                  "sed -n 's/^X([A-Z_]*, \"\\(-[a-z-]*\\)\".*/\\1/p' "
+                  "\"$ROOT/scenarios/src/run/options.def\" | sort >all && grep -xe --checklist all",
+                  0);
+    workshop_must(
+        *state,
+        "for name in $($SINKPROOF help | awk '/^  [a-z]/ && $1 != \"help\" { print $1 }');"
+        " do $SINKPROOF help $name; done | awk '/^  -/ { print $1 }' | sort -u | diff all -",
+        0);
+}
+
 static void no_description_speaks_of_another_command(void **state)
 {
     workshop_must(
@@ -44,5 +57,6 @@ static void completion_follows_the_help(void **state)
 
 TEST_MAIN(help,
           WORKSHOP_TEST(check_starts_with_examples_and_groups_every_flag),
+          WORKSHOP_TEST(each_flag_is_in_the_help_of_a_command),
           WORKSHOP_TEST(no_description_speaks_of_another_command),
           WORKSHOP_TEST(completion_follows_the_help))
