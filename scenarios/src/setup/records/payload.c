@@ -281,6 +281,16 @@ open_records(struct unwrapping *unwrapping, struct payload records, uint32_t dep
     return containers_finish(unwrapping->pool, &rows);
 }
 
+/* Such a cell may be another row, or its frame in a binary format. */
+static bool may_hide_row(struct bytes cell)
+{
+    bool may = false;
+    for (size_t i = 0; i < cell.size && !may; i++) {
+        may = cell.data[i] == '{' || (cell.data[i] < ' ' && cell.data[i] != '\t');
+    }
+    return may;
+}
+
 /* The largest cell that is a JSON object, as it stands or in base64; empty if there is none. */
 static struct bytes object_among_cells(struct text_pool *pool, struct bytes line)
 {
@@ -294,7 +304,7 @@ static struct bytes object_among_cells(struct text_pool *pool, struct bytes line
         has_plain |= cell.size > 0;
         line = (struct bytes){line.data + cell.size, line.size - cell.size};
         const struct bytes text = words_split(&line, ',');
-        if (cell.size > 0 && text.size > 0) {
+        if ((cell.size > 0 && text.size > 0) || may_hide_row(text)) {
             return (struct bytes){0};
         }
         if (cell.size > 0 || (starts_with(text, "e") &&
