@@ -81,8 +81,9 @@ NOINLINE static void note_pack(const struct model_env *env,
     }
     for (uint32_t i = 0; i < pack.count; i++) {
         const struct journal_entry entry = note_row(env, effect, pack.rows[i]);
-        if (entry.value != 0 && entry.kind != WORLD_SECONDARY &&
-            reading->unreadable_or_null == NULL) {
+        const bool is_data = entry.value != 0 && entry.kind != WORLD_SECONDARY;
+        reading->has_damaged_value |= is_data && pack.is_damaged;
+        if (is_data && reading->unreadable_or_null == NULL) {
             reading->unreadable_or_null = pack.unreadable_or_null;
         }
     }

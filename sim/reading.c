@@ -64,6 +64,18 @@ bool reading_has_stray(const struct world *world, const struct model_content *co
     return has;
 }
 
+void reading_explain(const struct world *world, uint64_t digest, struct byte_writer *writer)
+{
+    const struct world_stray *stray = world->reading_or_null == NULL ? NULL : world->strays;
+    while (stray != NULL && stray->digest != digest) {
+        stray = stray->next;
+    }
+    if (stray != NULL) {
+        const struct reading_rules *rules = world->reading_or_null->rules;
+        rules->explain(rules->context, stray->text, writer);
+    }
+}
+
 bool reading_is_left_to_reader(const struct model_env *env)
 {
     const struct reading_state *reading = env->world->reading_or_null;

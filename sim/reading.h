@@ -26,6 +26,8 @@ struct reading_rules {
                                        struct world *world,
                                        struct bytes value,
                                        uint64_t digest);
+    /* Say how a value differs from the records; it may write nothing. */
+    void (*explain)(const void *context, struct bytes value, struct byte_writer *writer);
     const char *note_or_null; /* for the report of every run */
     bool has_decoder;         /* the sink says how to read its payloads */
     bool keeps_envelopes;     /* as in struct world */
@@ -35,6 +37,7 @@ struct reading_state {
     /* read */
     const struct reading_rules *rules;
     const char *unreadable_or_null; /* of the first such value that was journalled as data */
+    bool has_damaged_value;         /* one was journalled as data; it may hold any number of rows */
     /* Where the user's reader says which rows a destination has, its model journals none. */
     void (*conclude_or_null)(void *context); /* set if so: reads a last time, before the verdict */
     void *conclude_context;
@@ -63,6 +66,9 @@ struct reading_pack reading_pack_of(const struct world *world, const struct mode
 
 /* Whether a row of the content is no record. */
 bool reading_has_stray(const struct world *world, const struct model_content *content);
+
+/* Say how the stored value with this digest differs from the records; it may write nothing. */
+void reading_explain(const struct world *world, uint64_t digest, struct byte_writer *writer);
 
 /* Whether the user's reader, and not this model, finds the rows in what is stored. */
 bool reading_is_left_to_reader(const struct model_env *env);

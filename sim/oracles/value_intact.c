@@ -14,20 +14,27 @@
 
 #include <inttypes.h>
 
+struct value_intact {
+    const struct world_stray *last_explained; /* the newest stray then; explaining is slow */
+};
+
 /* Report the field that is wrong, where the scenario can tell. */
-static bool explain(struct judge *judge, uint64_t digest, uint32_t position)
+static bool
+explain(struct value_intact *oracle, struct judge *judge, uint64_t digest, uint32_t position)
 {
-    const struct world_stray *stray =
-        judge->facts->explain_or_null == NULL ? NULL : judge->world->strays;
+    if (judge->facts->explain_or_null == NULL) {
+        return false;
+    }
+    const struct world_stray *stray = judge->world->strays;
     uint8_t text[ORACLE_MESSAGE_SIZE];
     struct byte_writer writer;
     byte_writer_init(&writer, text, sizeof(text));
-    while (stray != NULL && stray->digest != digest) {
+    while (stray != oracle->last_explained && stray->digest != digest) {
         stray = stray->next;
     }
-    if (stray != NULL) {
+    if (stray != oracle->last_explained) {
         judge->facts->explain_or_null(judge->facts->explain_context, stray->text, &writer);
-        judge->world->strays = NULL; /* only the first violation is reported */
+        oracle->last_explained = judge->world->strays;
     }
     if (writer.size > 0) {
         judge_violation(judge,
@@ -45,9 +52,8 @@ static bool explain(struct judge *judge, uint64_t digest, uint32_t position)
 static void
 on_entry(void *state, struct judge *judge, const struct journal_entry *entry, uint32_t position)
 {
-    (void)state;
     if (entry->service == judge->facts->target_service && entry->record == 0 && entry->value != 0 &&
-        !explain(judge, entry->value, position)) {
+        !explain(state, judge, entry->value, position)) {
         judge_violation(judge,
                         (struct violation){.class = FINDING_CORRUPT,
                                            .position = position,
@@ -88,6 +94,7 @@ const struct oracle_type oracle_value_intact = {
     .harm = HARM_LOSS,
     .is_basic = true,
     .served = ORACLE_SERVED_WITH_RECORDS,
+    .state_size = sizeof(struct value_intact),
     .mutants = mutants,
     .marks = marks,
     .kinds = KINDS(WORLD_CREATED, WORLD_REPLACED, WORLD_VISIBLE),

@@ -2,6 +2,7 @@
 
 #include "scenarios/src/run/story/cause_name.h"
 #include "scenarios/src/run/story/fates.h"
+#include "sim/reading.h"
 #include "sinks/base/digest.h"
 
 #include <string.h>
@@ -126,7 +127,8 @@ static uint32_t count_missing(const struct traced_run *run, uint32_t until)
     return count;
 }
 
-/* The wrong value that a missing record was stored as. Values without a known key can only be counted. */
+/* The wrong value that a missing record was stored as. Values without a known key can only be counted, and a
+ * damaged one may hold any number of rows. */
 static uint32_t find_wrong_value(const struct traced_run *run,
                                  const struct finding *finding,
                                  const struct diagnosis *diagnosis)
@@ -138,8 +140,10 @@ static uint32_t find_wrong_value(const struct traced_run *run,
         return own;
     }
     const bool has_key = diagnosis->altered != 0 && trace_entry(run, diagnosis->altered)->a != 0;
+    const struct reading_state *reading = run->world->reading_or_null;
     return has_key || (diagnosis->stray_count > 0 &&
-                       diagnosis->stray_count >= count_missing(run, finding->position))
+                       ((reading != NULL && reading->has_damaged_value) ||
+                        diagnosis->stray_count >= count_missing(run, finding->position)))
                ? find_first(all, FINDING_CORRUPT, 0, 0)
                : all->count;
 }

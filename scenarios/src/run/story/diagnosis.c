@@ -5,6 +5,7 @@
 #include "scenarios/src/run/story/message_text.h"
 #include "scenarios/src/run/story/offsets.h"
 #include "sim/judge/oracle_ledger.h"
+#include "sim/reading.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -431,10 +432,29 @@ static bool follows_failure(const struct traced_run *run, const struct diagnosis
                trace_entry(run, diagnosis->failure)->attempt;
 }
 
+/* The oracle explains only some wrong values, and the finding may be about another. */
+static void
+explain_value(const struct traced_run *run, const struct finding *finding, const char **message)
+{
+    uint8_t text[ORACLE_MESSAGE_SIZE];
+    struct byte_writer writer;
+    byte_writer_init(&writer, text, sizeof text);
+    if (finding->class == FINDING_CORRUPT && finding->resource != 0) {
+        reading_explain(run->world, finding->subject, &writer);
+    }
+    if (writer.size > 0) {
+        *message = text_format(run->texts,
+                               "%s: %s",
+                               finding_class_heading(FINDING_CORRUPT),
+                               text_copy(run->texts, byte_writer_view(&writer)));
+    }
+}
+
 struct diagnosis diagnose(const struct traced_run *run, const struct finding *finding)
 {
     struct inquiry inquiry = inquire(run, finding);
     struct diagnosis *diagnosis = &inquiry.diagnosis;
+    explain_value(run, finding, &diagnosis->message);
     const struct harmful_call harm = harm_find(&inquiry);
     widen_chain(&inquiry, finding);
     diagnosis->has_failure = diagnosis->has_failure || follows_failure(run, diagnosis);

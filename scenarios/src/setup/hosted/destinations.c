@@ -122,6 +122,7 @@ static enum err add_screen(struct build *build, const struct hosted_type *type)
                               config->facts.explain_context};
     screen->rules.context = screen;
     screen->rules.content_of = content_of;
+    screen->rules.explain = explain;
     config->reading_or_null = &screen->rules;
     config->facts.explain_or_null = explain;
     config->facts.explain_context = screen;

@@ -518,6 +518,7 @@ recogniser_attach(struct build *build, const struct hosted_type *type, struct ho
         .rules = {.context = recogniser,
                   .service = build->target,
                   .content_of = content_of,
+                  .explain = explain,
                   .has_decoder = type->terms.decode_or_null != NULL},
         .type = type,
         .log = log,
