@@ -56,6 +56,7 @@ public final class ProcessCommands {
       return true;
     }
     if (command.op().equals("run") || command.op().equals("reload")) {
+      Census.beginRun();
       StaticFields.discard(this::note);
       LeakedTasks.cancel(StaticFieldPatcher::isOwn);
       BigQueryQuirks.clearCaches();
