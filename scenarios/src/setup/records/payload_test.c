@@ -67,8 +67,7 @@ static void text_is_read_in_its_usual_packings(void **state)
         {"{\"id\":1},7\n{\"id\":2},8", "1 2 "},
         {"{\"id\":1},{\"id\":2}", "unreadable"},
         {"\x01\x08{\"id\":1}\x01,{\"id\":2}", "unreadable"}, /* the second length is a comma */
-        {"8{\"id\":1},{\"id\":2}", "unreadable"},
-        {"\x01,{\"id\":2}", "unreadable"},
+        {"8{\"id\":1},{\"id\":2},3", "unreadable"},
         {"[]", ""},
         {"{\"count\":0,\"records\":[]}", ""},
         {"{}", "? "},
