@@ -30,7 +30,6 @@ struct stages {
     struct probe *witnesses;          /* of its findings; shared with the workers */
     struct probe *limited_or_null;    /* the first that reached a limit */
     const char *failed_trial_or_null; /* the settings of a trial run that had findings */
-    uint64_t seeds_ahead;             /* that the summary includes; see trial_run_ahead */
 };
 
 struct generator {

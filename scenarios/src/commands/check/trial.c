@@ -5,7 +5,6 @@
 #include "scenarios/src/commands/check/findings.h"
 #include "scenarios/src/commands/check/hosted.h"
 #include "scenarios/src/commands/check/optional_field.h"
-#include "scenarios/src/commands/check/stage.h"
 #include "scenarios/src/commands/check/survey.h"
 #include "scenarios/src/run/output.h"
 #include "scenarios/src/run/sweep/inputs.h"
@@ -14,7 +13,6 @@
 #include <stdlib.h>
 
 #define SEEDS_DEFAULT 20000u
-#define SEEDS_AHEAD   10u
 
 struct seed_range trial_seeds(const struct generator *generator, uint32_t fraction)
 {
@@ -96,13 +94,23 @@ run_steered(struct generator *generator, const struct sweep_options *plan, struc
     return error;
 }
 
-static struct sweep_options plan_of(struct generator *generator, struct seed_range seeds)
+enum status trial_run(struct generator *generator,
+                      struct seed_range seeds,
+                      struct trial_end end,
+                      struct sweep *sweep,
+                      struct report_run *run)
 {
     const struct options *options = generator->session->options;
-    return (struct sweep_options){
+    struct progress progress;
+    /* A hosted sink has fewer runs in all than a pilot takes. */
+    const bool steers = seeds.last > STEERING_PILOT_SEEDS && generator->focus_or_null == NULL &&
+                        generator->session->hosted_or_null == NULL && !end.skips_seeds;
+    const struct summary *probes = generator->stages.summary;
+    const struct sweep_options plan = {
         .scenario = generator->simplest,
         .scenario_of = optional_field_scenario_of,
         .tally = survey_tally,
+        .conclude = generator->shrunk_or_null != NULL ? findings_shrink_early : NULL,
         .context = generator,
         .seeds = seeds,
         .shard = options->shard,
@@ -110,59 +118,14 @@ static struct sweep_options plan_of(struct generator *generator, struct seed_ran
         .duration = options->duration,
         .ends_on_time = generator->session->hosted_or_null != NULL,
         .hang_after = options->hang_after,
+        .stop_oracles = end.stop_oracles,
         .accepted_or_null = &generator->accepted,
-        .before_or_null = generator->stages.summary,
+        .patience = end.patience,
+        .before_or_null = steers ? NULL : probes, /* they must not change what the pilot learns */
+        .skips_seeds = end.skips_seeds,
         .crew_or_null = generator->stages.crew_or_null,
+        .progress_or_null = &progress,
     };
-}
-
-static enum status status_of(enum err error)
-{
-    if (error != ERR_OK) {
-        complain("check: %s", error == ERR_LIMIT ? "no memory for a run" : "no processes");
-    }
-    return error == ERR_OK ? STATUS_OK : STATUS_INTERNAL;
-}
-
-enum status trial_run_ahead(struct generator *generator)
-{
-    const struct options *options = generator->session->options;
-    if (generator->session->hosted_or_null == NULL || !options->given[OPTION_STOP_AT] ||
-        !stages_include_all(options) || options->shard.count > 1 || stages_are_over(generator)) {
-        return STATUS_OK;
-    }
-    const uint64_t first = trial_seeds(generator, 1).first;
-    struct sweep_options plan =
-        plan_of(generator, (struct seed_range){first, first + SEEDS_AHEAD - 1});
-    plan.stop_oracles = summary_stop_oracles(options->stop_at);
-    struct sweep *sweep = memory_take(sizeof *sweep);
-    const enum err error = sweep_run(&plan, sweep);
-    *generator->stages.summary = sweep->summary;
-    generator->stages.seeds_ahead = sweep->seeds_taken;
-    free(sweep);
-    return status_of(error);
-}
-
-enum status trial_run(struct generator *generator,
-                      struct seed_range seeds,
-                      struct trial_end end,
-                      struct sweep *sweep,
-                      struct report_run *run)
-{
-    struct progress progress;
-    /* A hosted sink has fewer runs in all than a pilot takes. */
-    const bool steers = seeds.last > STEERING_PILOT_SEEDS && generator->focus_or_null == NULL &&
-                        generator->session->hosted_or_null == NULL && !end.skips_seeds;
-    const struct summary *probes = generator->stages.summary;
-    const uint64_t ahead = generator->stages.seeds_ahead;
-    struct sweep_options plan =
-        plan_of(generator, (struct seed_range){seeds.first + ahead, seeds.last});
-    plan.conclude = generator->shrunk_or_null != NULL ? findings_shrink_early : NULL;
-    plan.stop_oracles = end.stop_oracles;
-    plan.patience = end.patience;
-    plan.before_or_null = steers ? NULL : probes; /* they must not change what the pilot learns */
-    plan.skips_seeds = end.skips_seeds;
-    plan.progress_or_null = &progress;
     const uint64_t count = shard_seed_count(plan.shard, plan.seeds);
     progress_start(&progress, generator->name, plan.duration > 0 ? 0 : count);
     interrupt_catch();
@@ -177,21 +140,18 @@ enum status trial_run(struct generator *generator,
     }
     optional_field_after_sweep(generator);
     if (error != ERR_OK) {
-        return status_of(error);
+        complain("check: %s", error == ERR_LIMIT ? "no memory for a run" : "no processes");
+        return STATUS_INTERNAL;
     }
-    if (ahead > 0 && sweep->seeds_taken == 0) {
-        sweep->last_seed = seeds.first + ahead - 1;
-    }
-    const struct seed_range taken = {seeds.first,
-                                     sweep->seeds_taken < count ? sweep->last_seed : seeds.last};
-    sweep->seeds_taken += ahead;
+    const struct seed_range taken = {
+        plan.seeds.first, sweep->seeds_taken < count ? sweep->last_seed : plan.seeds.last};
     trial_record(generator,
                  sweep,
-                 end.skips_seeds && ahead == 0 ? "none"
-                                               : text_format(&generator->session->texts,
-                                                             "%" PRIu64 "-%" PRIu64,
-                                                             taken.first,
-                                                             taken.last),
+                 end.skips_seeds ? "none"
+                                 : text_format(&generator->session->texts,
+                                               "%" PRIu64 "-%" PRIu64,
+                                               taken.first,
+                                               taken.last),
                  run);
     return STATUS_OK;
 }

@@ -15,12 +15,8 @@ struct trial_end {
     bool skips_seeds;
 };
 
-/* If a default check of a hosted sink is to end at its first failure, run its first seeds now, and
- * count them with the probes. A few seeds find many bugs that the checklist reaches late. */
-MUST_USE enum status trial_run_ahead(struct generator *generator);
-
-/* Run the seeds, except those, and judge them with the probes of the stages. The violations of
- * the record are left to findings_collect. STATUS_OK, or STATUS_INTERNAL with a line on standard error. */
+/* Run the seeds, and judge them with the probes of the stages. The violations of the
+ * record are left to findings_collect. STATUS_OK, or STATUS_INTERNAL with a line on standard error. */
 MUST_USE enum status trial_run(struct generator *generator,
                                struct seed_range seeds,
                                struct trial_end end,

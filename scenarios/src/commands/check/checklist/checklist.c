@@ -1,7 +1,6 @@
 #include "scenarios/src/commands/check/checklist/checklist.h"
 
 #include "scenarios/src/commands/check/checklist/cells.h"
-#include "scenarios/src/commands/check/trial.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -205,12 +204,8 @@ enum status checklist_run(struct generator *generator)
     };
     checklist.gaps = text_memory(&session->texts, (size_t)batch.count, sizeof *checklist.gaps);
     enum status status = STATUS_OK;
-    for (uint32_t round = 0; status == STATUS_OK && batch.count > 0 && !stages_are_over(generator);
-         round++) {
+    while (status == STATUS_OK && batch.count > 0 && !stages_are_over(generator)) {
         status = stage_run(generator, &batch);
-        if (status == STATUS_OK && round == 1) { /* the jobs and the first cells are cheaper */
-            status = trial_run_ahead(generator);
-        }
         batch.describe = describe_cell;
         batch.take = take_cell;
         batch.count = fill_batch(&checklist);
