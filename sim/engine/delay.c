@@ -241,7 +241,7 @@ static bool is_between_calls(const struct job *job)
     for (uint32_t i = 0; i < job->pending_count; i++) {
         is_between &= job->pending[i].completing;
     }
-    for (uint32_t i = 0; i < job->half_count; i++) {
+    for (uint32_t i = job->first_live; i < job->half_count; i++) {
         const struct half *half = job->halves[i];
         is_between &= half->gone || half_is_idle(half);
     }

@@ -294,6 +294,7 @@ struct job {
     /* all lives of halves; index + 1 is the number */
     struct half **halves;
     uint32_t half_count;
+    uint32_t first_live; /* all halves before this index are gone */
     uint32_t half_capacity;
     struct sink_effects effects[2]; /* of the half that steps, and of its policy; job_effects */
     /* the attempt */

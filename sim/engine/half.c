@@ -680,8 +680,12 @@ void half_kill(struct half *half)
         return;
     }
     half->gone = true;
+    struct job *job = half->job;
+    while (job->first_live < job->half_count && job->halves[job->first_live]->gone) {
+        job->first_live++;
+    }
     clear_timer(half);
-    struct sched *sched = half->job->world->sched;
+    struct sched *sched = job->world->sched;
     if (half->more != SCHED_NONE) {
         sched_cancel(sched, half->more);
         half->more = SCHED_NONE;

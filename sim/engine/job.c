@@ -203,7 +203,7 @@ nanos job_restart_delay(const struct job *job)
 /* Zombies of the attempt that ended live on for a while after the next one starts. */
 void job_end_zombies(struct job *job, const struct region *region, nanos start, nanos life)
 {
-    for (uint32_t i = 0; i < job->half_count; i++) {
+    for (uint32_t i = job->first_live; i < job->half_count; i++) {
         struct half *half = job->halves[i];
         if (half->zombie && !half->gone && half->region == region &&
             half->attempt == region->attempt) {
@@ -282,7 +282,7 @@ static void close_all(struct job *job)
 {
     job->stop = STOP_CLOSING;
     job->closes_open = 0;
-    for (uint32_t i = 0; i < job->half_count; i++) {
+    for (uint32_t i = job->first_live; i < job->half_count; i++) {
         struct half *half = job->halves[i];
         bool stays = !half->gone && !half->zombie && half->attempt == half->region->attempt;
         if (!stays || crash_is_given_up(job, half)) {
@@ -623,7 +623,7 @@ bool job_close(struct job *job)
 uint32_t job_zombies(const struct job *job)
 {
     uint32_t zombies = 0;
-    for (uint32_t i = 0; i < job->half_count; i++) {
+    for (uint32_t i = job->first_live; i < job->half_count; i++) {
         zombies += job->halves[i]->zombie && !job->halves[i]->gone ? 1 : 0;
     }
     return zombies;
@@ -636,7 +636,7 @@ void job_heal(struct job *job)
         sched_move(job->world->sched, job->start, world_now(job->world));
     }
     /* Pauses end now, so a restart must not go on waiting for a CLOSE that one held back. */
-    for (uint32_t i = 0; i < job->half_count; i++) {
+    for (uint32_t i = job->first_live; i < job->half_count; i++) {
         const struct half *half = job->halves[i];
         if (!half->gone && !half->closing && half->close_bound != SCHED_NONE) {
             sched_move(job->world->sched, half->close_bound, world_now(job->world));
@@ -662,7 +662,7 @@ uint32_t job_crashes(const struct job *job)
 
 void job_dispose(struct job *job)
 {
-    for (uint32_t i = 0; i < job->half_count; i++) {
+    for (uint32_t i = job->first_live; i < job->half_count; i++) {
         half_kill(job->halves[i]);
     }
     size_t live = job->world->arena->allocator_live;

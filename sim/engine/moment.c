@@ -82,7 +82,7 @@ static enum sink_phase sink_phase_of(const struct job *job, lane who)
 {
     const bool of_half = is_of_half(who);
     enum sink_phase deepest = SINK_PHASE_ABSENT;
-    for (uint32_t i = job->half_count; i > 0; i--) {
+    for (uint32_t i = job->half_count; i > job->first_live; i--) {
         const struct half *half = job->halves[i - 1];
         const bool is_meant =
             of_half ? half->lane == who : half->attempt == job->attempt && !half->zombie;

@@ -94,7 +94,7 @@ void region_half_closed(struct region *region, struct job *job)
 static void close_region(struct region *region, struct job *job)
 {
     region->closes_open = 0;
-    for (uint32_t i = 0; i < job->half_count; i++) {
+    for (uint32_t i = job->first_live; i < job->half_count; i++) {
         struct half *half = job->halves[i];
         const bool stays = half->region == region && half->attempt == region->attempt &&
                            !half->gone && !half->zombie;

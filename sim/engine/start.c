@@ -231,7 +231,7 @@ void start_open_part(struct job *job, uint32_t first, uint32_t end)
 /* A process that outlives its attempt keeps its node, and with it its clock and its pauses. */
 static bool node_is_taken(const struct job *job, uint32_t node)
 {
-    for (uint32_t i = 0; i < job->half_count; i++) {
+    for (uint32_t i = job->first_live; i < job->half_count; i++) {
         if (job->halves[i]->node == node && !job->halves[i]->gone) {
             return true;
         }

@@ -7,6 +7,8 @@
 
 struct request_facts {
     uint32_t issued;
+    struct bytes target;    /* of a request that has records */
+    uint32_t earlier_write; /* the last such request before this one, or 0 */
     bool is_refused;
     bool stores; /* any record */
 };
@@ -364,13 +366,12 @@ static bool meets_own_copy(const struct machine *machine, const struct printed_m
 /* Whether a request names a file or stream to which rows were written. */
 static bool names_staged_rows(const struct machine *machine, const struct printed_message *request)
 {
+    const struct bytes text = bytes_of_text(request->names);
     bool names = false;
-    for (uint32_t id = machine->entry->request;
-         machine->row.now.place == CUSTODY_STAGED && !names && id-- > 1;) {
-        const struct printed_message *write =
-            trace_message(machine->run, machine->requests[id].issued);
-        names = write->record_count > 0 &&
-                message_has_name(bytes_of_text(request->names), chain_target_of(write));
+    for (uint32_t id = machine->requests[machine->entry->request].earlier_write;
+         machine->row.now.place == CUSTODY_STAGED && !names && id != 0;
+         id = machine->requests[id].earlier_write) {
+        names = message_has_name(text, machine->requests[id].target);
     }
     return names;
 }
@@ -670,6 +671,13 @@ static void survey(struct machine *machine, uint32_t end)
                 entry->record != 0 || transcript_at(run->transcript_or_null, at)->data.size > 0;
             machine->staging |= is_own ? UINT32_MAX : bit_of(entry);
         }
+    }
+    for (uint32_t id = 1; id < requests; id++) {
+        struct request_facts *request = &machine->requests[id];
+        const struct printed_message *message = trace_message(run, request->issued);
+        request->target = chain_target_of(message);
+        machine->requests[id + 1].earlier_write =
+            message->record_count > 0 ? id : request->earlier_write;
     }
 }
 
