@@ -41,7 +41,8 @@ struct result {
     struct tape_entry tape_entries[RESULT_TAPE_MAX];
     struct tape tape; /* entries points into tape_entries; count may be cut */
     bool tape_cut;
-    bool is_livelocked; /* it ended as stuck while it was still busy */
+    bool is_livelocked;      /* it ended as stuck while it was still busy */
+    bool is_worth_repeating; /* an earlier run caused its limit, and the host has cleaned up */
     struct choice_alignment alignment;
     struct marks marks;                /* what it reached */
     char message[ORACLE_MESSAGE_SIZE]; /* refusal or limit */

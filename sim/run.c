@@ -624,6 +624,7 @@ static bool is_refused(const struct run_config *config, struct result *result)
     memset(result, 0, offsetof(struct result, findings));
     result->tape_cut = false;
     result->is_livelocked = false;
+    result->is_worth_repeating = false;
     result->marks = (struct marks){0};
     result->alignment = (struct choice_alignment){0};
     memcpy(result->message, text, size);

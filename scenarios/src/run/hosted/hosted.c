@@ -550,8 +550,8 @@ static bool uses_earlier_endpoint(struct hosted *hosted)
 /* A job that cannot finish because of what sinkproof lacks says nothing about the sink. */
 static void excuse_harness(struct hosted *hosted, struct result *result)
 {
-    const char *excuse =
-        refusals_excuse(hosted, result->end == RUN_END_STUCK, uses_earlier_endpoint(hosted));
+    const bool has_old_client = uses_earlier_endpoint(hosted);
+    const char *excuse = refusals_excuse(hosted, result->end == RUN_END_STUCK, has_old_client);
     excuse = excuse != NULL ? excuse : real_server_excuse(hosted);
     if (hosted->shared.run.leaks.is_found) {
         if (result->finding_count == 0) {
@@ -561,6 +561,8 @@ static void excuse_harness(struct hosted *hosted, struct result *result)
     } else if (excuse != NULL && result->end != RUN_END_COMPLETE && result->finding_count > 0) {
         make_limit(result,
                    text_format(&hosted->run.texts, "the job did not finish, and %s", excuse));
+        /* The client may be one that an earlier run leaked. Only a new process can tell. */
+        result->is_worth_repeating = has_old_client;
     }
 }
 
@@ -647,7 +649,7 @@ static void finish(void *context, struct result *result)
     if (hosted->child.idle.refused_connections != hosted->run.refused_connections) {
         hosted_note(hosted, "a connection to an address other than loopback was refused");
     }
-    if (!is_clean && !has_failed(hosted)) {
+    if ((!is_clean || result->is_worth_repeating) && !has_failed(hosted)) {
         hosted_note(hosted,
                     "threads of the sink outlived the run, so its process was started again");
         stop(hosted);

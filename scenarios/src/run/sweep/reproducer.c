@@ -112,9 +112,9 @@ struct run_request reproducer_tape_request(const struct tape *tape)
     };
 }
 
-static const struct result *run_with(struct reproducer *reproducer,
-                                     const struct run_config *config,
-                                     const struct run_request *request)
+static void run_once(struct reproducer *reproducer,
+                     const struct run_config *config,
+                     const struct run_request *request)
 {
     const struct scenario *scenario = reproducer->scenario;
     struct run_request made = *request;
@@ -139,6 +139,17 @@ static const struct result *run_with(struct reproducer *reproducer,
         made.choice.order = &reproducer->pct.order;
     }
     runner_run(&reproducer->runner, config, &made, &reproducer->result);
+}
+
+static const struct result *run_with(struct reproducer *reproducer,
+                                     const struct run_config *config,
+                                     const struct run_request *request)
+{
+    run_once(reproducer, config, request);
+    /* A policy has state of its own, which cannot be rewound here. */
+    if (reproducer->result.is_worth_repeating && request->choice.mode != CHOICE_POLICY) {
+        run_once(reproducer, config, request);
+    }
     return &reproducer->result;
 }
 
