@@ -348,6 +348,28 @@ static bool can_still_arrive(const struct inquiry *inquiry)
            row->pre_commit == 0 && (row->passed.handed == 0 || row->covered == 0);
 }
 
+/* Where writers send the rows, a committable only refers to them. Its commit cannot be blamed for a row that
+ * was never sent. */
+static bool is_left_by_writer(const struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct custody *row = &inquiry->custody;
+    if (inquiry->hold.place != CUSTODY_MEMORY || row->commit.call == 0 || row->committable == 0 ||
+        trace_entry(run, row->committable)->record != 0) {
+        return false;
+    }
+    bool writers_send = false;
+    for (uint32_t at = 0; at < run->world->journal->count; at++) {
+        if (trace_entry(run, at)->kind == WIRE_ISSUED && trace_message(run, at)->record_count > 0) {
+            if (duty_at(run, at) == DUTY_COMMIT) {
+                return false;
+            }
+            writers_send = true;
+        }
+    }
+    return writers_send;
+}
+
 void diagnose_loss(struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;
@@ -381,13 +403,14 @@ void diagnose_loss(struct inquiry *inquiry)
     const bool is_staged = is_copied || (hold->place == CUSTODY_STAGED && hold->error == 0);
     const bool is_waiting =
         hold->place == CUSTODY_MEMORY || (is_staged && duty_at(run, hold->write) != DUTY_COMMIT);
+    const bool needs_commit = row->has_commits && !is_left_by_writer(inquiry);
     if (hold->misplaced != 0 && !hold->is_passed_on) {
         inquiry_decide(inquiry, STEP_MISPLACED, hold->misplaced);
         say(inquiry, "sent", misplaced_words(run, hold->misplaced));
         diagnosis->triggers = TRIGGER_NONE;
-    } else if (row->has_commits && is_waiting) {
+    } else if (needs_commit && is_waiting) {
         decide_by_commit(inquiry);
-    } else if (may_be_in_state && !row->has_commits) {
+    } else if (may_be_in_state && !needs_commit) {
         decide_by_state(inquiry);
     } else if (is_eager && hold->write != 0 && !hold->is_in_session &&
                (row->last_write > hold->write || ends_in_backoff(inquiry))) {
