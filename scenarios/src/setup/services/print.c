@@ -58,6 +58,7 @@ static const struct print_label bigquery_labels[] = {
     {"table_id", "table"},
     {"dataset_id", NULL},
     {"use_avro_logical_types", NULL},
+    {"as_sent", NULL},
     {"project_id", NULL},
     {"default_missing_value_interpretation", NULL},
     {NULL, NULL},
