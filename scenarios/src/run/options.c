@@ -1,3 +1,4 @@
+#define _GNU_SOURCE /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming): affinity */
 #include "scenarios/src/run/options.h"
 
 #include "scenarios/src/run/shard_auto.h"
@@ -5,6 +6,7 @@
 #include "sim/search/pct.h"
 
 #include <inttypes.h>
+#include <sched.h>
 #include <stdarg.h>
 #include <string.h>
 #include <unistd.h>
@@ -560,6 +562,16 @@ static enum err check_arguments(const struct parse *parse, const struct options 
     return ERR_OK;
 }
 
+/* Slurm, taskset and a container's cpuset allow fewer processors than the machine has. */
+static uint32_t default_jobs(void)
+{
+    cpu_set_t allowed;
+    const long count = sched_getaffinity(0, sizeof(allowed), &allowed) == 0
+                           ? CPU_COUNT(&allowed)
+                           : sysconf(_SC_NPROCESSORS_ONLN);
+    return count < 1 ? 1 : count > (long)JOBS_MAX ? JOBS_MAX : (uint32_t)count;
+}
+
 enum err options_parse(const struct options_rule *rule,
                        const char **words,
                        size_t word_count,
@@ -567,15 +579,12 @@ enum err options_parse(const struct options_rule *rule,
                        char message[OPTION_MESSAGE_SIZE])
 {
     const struct parse parse = {.rule = rule, .message = message};
-    const long processors = sysconf(_SC_NPROCESSORS_ONLN);
     size_t argument_count = 0;
     bool only_arguments = false;
     *options = (struct options){
         .program = "sinkproof",
         .arguments = words,
-        .jobs = processors < 1                ? 1
-                : processors > (long)JOBS_MAX ? JOBS_MAX
-                                              : (uint32_t)processors,
+        .jobs = default_jobs(),
         .shard = {.index = 1, .count = 1},
         .hang_after = HANG_AFTER_DEFAULT,
         .deviations = DEVIATIONS_DEFAULT,

@@ -1,10 +1,12 @@
 /* The command line: what is read, and the one line that says why it was not.
  * link: scenarios/src/run/options scenarios/src/base/seeds scenarios/src/run/shard_auto
  */
+#define _GNU_SOURCE /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming): affinity */
 #include "scenarios/src/run/options.h"
 
 #include "sinks/base/test.h"
 
+#include <sched.h>
 #include <string.h>
 
 static const enum option_id all_but_sample[] = {
@@ -53,6 +55,23 @@ static void what_is_not_given_has_its_default(void **state)
     assert_true(options.hang_after == SECONDS(20));
     assert_null(memchr(options.given, true, sizeof options.given));
     assert_null(options.json);
+}
+
+static void one_allowed_processor_gives_one_job(void **state)
+{
+    (void)state;
+    const char *words[] = {"a"};
+    struct options options;
+    char message[OPTION_MESSAGE_SIZE];
+    cpu_set_t before;
+    cpu_set_t one;
+    CPU_ZERO(&one);
+    CPU_SET((size_t)sched_getcpu(), &one);
+    assert_int_equal(sched_getaffinity(0, sizeof(before), &before), 0);
+    assert_int_equal(sched_setaffinity(0, sizeof(one), &one), 0);
+    assert_int_equal(options_parse(&rule, words, 1, &options, message), ERR_OK);
+    assert_int_equal(sched_setaffinity(0, sizeof(before), &before), 0);
+    assert_int_equal(options.jobs, 1);
 }
 
 static void behind_two_dashes_all_words_are_arguments(void **state)
@@ -129,6 +148,7 @@ static void a_long_word_does_not_break_the_message(void **state)
 TEST_MAIN(options,
           TEST(options_and_arguments_may_mix),
           TEST(what_is_not_given_has_its_default),
+          TEST(one_allowed_processor_gives_one_job),
           TEST(behind_two_dashes_all_words_are_arguments),
           TEST(bad_usage_gets_one_line_that_says_what_is_allowed),
           TEST(a_long_word_does_not_break_the_message))
