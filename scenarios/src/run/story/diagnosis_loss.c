@@ -349,7 +349,8 @@ static bool can_still_arrive(const struct inquiry *inquiry)
 }
 
 /* Where writers send the rows, a committable only refers to them. Its commit cannot be blamed for a row that
- * was never sent. */
+ * was never sent. A write shows this only before the first committable, from which another operator may
+ * take rows. */
 static bool is_left_by_writer(const struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;
@@ -359,12 +360,14 @@ static bool is_left_by_writer(const struct inquiry *inquiry)
         return false;
     }
     bool writers_send = false;
+    bool has_staged = false;
     for (uint32_t at = 0; at < run->world->journal->count; at++) {
+        has_staged |= trace_entry(run, at)->kind == HOST_STAGED;
         if (trace_entry(run, at)->kind == WIRE_ISSUED && trace_message(run, at)->record_count > 0) {
             if (duty_at(run, at) == DUTY_COMMIT) {
                 return false;
             }
-            writers_send = true;
+            writers_send |= !has_staged;
         }
     }
     return writers_send;
