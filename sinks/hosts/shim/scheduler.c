@@ -2,6 +2,7 @@
 
 #include "sinks/hosts/shim/calls.h"
 #include "sinks/hosts/shim/hotspot.h"
+#include "sinks/hosts/shim/queues.h"
 #include "sinks/hosts/shim/randomness.h"
 #include "sinks/hosts/shim/timers.h"
 
@@ -33,12 +34,14 @@ static struct {
 
     struct thread main_thread;
     struct thread *threads;
-    struct thread *holder; /* of the turn; it may be blocked */
+    struct thread **last_link; /* the NULL that ends `threads` */
+    struct thread *holder;     /* of the turn; it may be blocked */
     struct thread *to_wake;
     uint32_t thread_count;
     uint32_t running_count;
     uint32_t stopped_count; /* by a debugger; the turn does not pass meanwhile */
     uint64_t last_ticket;
+    uint64_t last_serial;
     _Atomic uint16_t refused_port;
     _Atomic uint32_t order; /* enum shim_order */
     uint64_t ranks;         /* the sequence for threads that a deadline or descriptor wakes */
@@ -67,6 +70,7 @@ void scheduler_start(int parent)
     all.wall_offset = SHIM_WALL_START - SHIM_MONOTONIC_START;
     all.main_thread.id = pthread_self();
     self = all.threads = all.holder = &all.main_thread;
+    all.last_link = &all.main_thread.next;
     all.thread_count = all.running_count = 1;
     all.is_active = true;
 }
@@ -134,7 +138,7 @@ void scheduler_unlock(void)
 
 static void run(struct thread *thread)
 {
-    thread->state = THREAD_RUNNING;
+    queues_set_state(thread, THREAD_RUNNING);
     all.running_count++;
     all.stopped_count -= thread->is_stopped;
     thread->is_stopped = false;
@@ -171,11 +175,11 @@ static void give_rank(struct thread *thread)
 
 static void make_ready(struct thread *thread)
 {
-    thread->state = THREAD_READY;
     thread->ticket = ++all.last_ticket;
     if (thread->role != ROLE_APPLICATION || thread == all.holder || thread->is_stopped) {
         run(thread);
     } else {
+        queues_set_state(thread, THREAD_READY);
         give_rank(thread);
     }
 }
@@ -184,13 +188,7 @@ int scheduler_wake_locked(const void *object, int count)
 {
     int woken = 0;
     for (; woken < count; woken++) {
-        struct thread *oldest = NULL;
-        for (struct thread *t = all.threads; t != NULL; t = t->next) {
-            if (t->wait.object == object && t->state == THREAD_WAITING &&
-                (oldest == NULL || t->ticket < oldest->ticket)) {
-                oldest = t;
-            }
-        }
+        struct thread *oldest = queues_first_for(object);
         if (oldest == NULL) {
             break;
         }
@@ -220,8 +218,8 @@ static bool goes_first(const struct thread *younger, const struct thread *older)
 static bool run_next_ready(void)
 {
     struct thread *next = NULL;
-    for (struct thread *t = all.threads; t != NULL; t = t->next) {
-        if (t->state == THREAD_READY && (next == NULL || goes_first(t, next))) {
+    for (struct thread *t = queues_next_ready(NULL); t != NULL; t = queues_next_ready(t)) {
+        if (next == NULL || goes_first(t, next)) {
             next = t;
         }
     }
@@ -231,19 +229,11 @@ static bool run_next_ready(void)
     return next != NULL;
 }
 
-static nfds_t awaited_fd_count(const struct thread *thread)
-{
-    return thread->state == THREAD_WAITING ? thread->wait.fd_count : 0;
-}
-
 static nfds_t gather_descriptors(void)
 {
     nfds_t count = 0;
-    for (const struct thread *t = all.threads; t != NULL; t = t->next) {
-        const nfds_t more = awaited_fd_count(t);
-        if (more == 0) {
-            continue;
-        }
+    for (struct thread *t = queues_next_polling(NULL); t != NULL; t = queues_next_polling(t)) {
+        const nfds_t more = t->wait.fd_count;
         if (count + more > all.fd_capacity) {
             all.fd_capacity = 2 * (count + more);
             struct pollfd *larger = realloc(all.fds, all.fd_capacity * sizeof *larger);
@@ -269,9 +259,11 @@ static bool wake_for_descriptors(int real_timeout_ms)
         ready = REAL(poll)(all.fds, count, real_timeout_ms);
     } while (ready < 0 && errno == EINTR);
     const struct pollfd *polled = all.fds;
-    for (struct thread *t = all.threads; t != NULL && ready > 0; t = t->next) {
+    struct thread *next = NULL;
+    for (struct thread *t = queues_next_polling(NULL); t != NULL && ready > 0; t = next) {
+        next = queues_next_polling(t);
         bool is_ready = false;
-        for (nfds_t i = awaited_fd_count(t); i > 0; i--) {
+        for (nfds_t i = t->wait.fd_count; i > 0; i--) {
             is_ready |= (polled++)->revents != 0;
         }
         if (is_ready) {
@@ -279,19 +271,6 @@ static bool wake_for_descriptors(int real_timeout_ms)
         }
     }
     return ready > 0;
-}
-
-static struct thread *earliest_waiter(enum role role)
-{
-    struct thread *first = NULL;
-    for (struct thread *t = all.threads; t != NULL; t = t->next) {
-        if (t->state == THREAD_WAITING && t->role == role &&
-            (first == NULL || t->wait.deadline < first->wait.deadline ||
-             (t->wait.deadline == first->wait.deadline && t->ticket < first->ticket))) {
-            first = t;
-        }
-    }
-    return first;
 }
 
 static void time_out(struct thread *thread)
@@ -363,13 +342,13 @@ static void time_out_together(struct thread *first)
     const int64_t deadline = first->wait.deadline;
     do {
         time_out(first);
-        first = all.order == SHIM_ORDER_FIRST_READY ? NULL : earliest_waiter(ROLE_APPLICATION);
+        first = all.order == SHIM_ORDER_FIRST_READY ? NULL : queues_first_timed();
     } while (first != NULL && first->wait.deadline == deadline);
 }
 
 static void advance(void)
 {
-    struct thread *first = earliest_waiter(ROLE_APPLICATION);
+    struct thread *first = queues_first_timed();
     const int64_t of_thread = first != NULL ? first->wait.deadline : SHIM_NEVER;
     const int64_t of_timer = timers_next_deadline();
     if (first != NULL && of_thread <= all.now && of_thread <= of_timer) {
@@ -408,8 +387,8 @@ static void await_turn(void)
 
 static void block(struct wait wait)
 {
-    self->state = THREAD_WAITING;
     self->wait = wait;
+    queues_set_state(self, THREAD_WAITING);
     self->ticket = ++all.last_ticket;
     self->has_timed_out = false;
     pass_turn();
@@ -548,7 +527,7 @@ void scheduler_preempt(void)
     }
     scheduler_lock();
     self->rank = next_rank(&self->ranks);
-    self->state = THREAD_READY;
+    queues_set_state(self, THREAD_READY);
     pass_turn();
     scheduler_unlock();
     await_turn();
@@ -556,20 +535,25 @@ void scheduler_preempt(void)
 
 /* --- The life of a thread ------------------------------------------------------------------- */
 
-static struct thread **link_to(const struct thread *thread_or_null)
+static void forget(const struct thread *thread)
 {
     struct thread **link = &all.threads;
-    while (*link != thread_or_null) {
+    while (*link != thread) {
         link = &(*link)->next;
     }
-    return link;
+    *link = thread->next;
+    if (thread->next == NULL) {
+        all.last_link = link;
+    }
 }
 
 void scheduler_add(struct thread *thread)
 {
     scheduler_lock();
-    *link_to(NULL) = thread;
+    *all.last_link = thread;
+    all.last_link = &thread->next;
     all.thread_count++;
+    thread->serial = ++all.last_serial;
     if (thread->is_unnamed) {
         give_rank(thread);
     }
@@ -593,7 +577,7 @@ void scheduler_set_role(enum role role)
         all.holder = NULL;
     }
     if (needs_turn) {
-        self->state = THREAD_READY;
+        queues_set_state(self, THREAD_READY);
         self->ticket = self->first_ticket;
         pass_turn();
     }
@@ -607,7 +591,7 @@ void scheduler_exit(void)
 {
     struct thread *thread = self;
     scheduler_lock();
-    *link_to(thread) = thread->next;
+    forget(thread);
     all.thread_count--;
     scheduler_wake_locked(thread, INT_MAX);
     if (all.holder == thread) {

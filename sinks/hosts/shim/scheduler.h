@@ -41,6 +41,14 @@ enum thread_state {
     THREAD_READY
 };
 
+enum queue_kind {
+    QUEUE_OBJECT = 0,
+    QUEUE_TIMED,
+    QUEUE_POLLING,
+    QUEUE_READY,
+    QUEUE_KIND_COUNT
+};
+
 /* A wait ends at a wake-up for its object, when a descriptor is ready, or at its deadline. */
 struct wait {
     const void *object;
@@ -66,7 +74,12 @@ struct thread {
     /* Private. */
     struct thread *next; /* in order of creation */
     struct thread *next_to_wake;
-    enum thread_state state;
+    uint64_t serial;         /* rises in order of creation */
+    enum thread_state state; /* set by queues_set_state */
+    struct {
+        struct thread *previous;
+        struct thread *next;
+    } links[QUEUE_KIND_COUNT];
     struct wait wait;
     uint64_t ticket; /* the lowest goes first */
     uint64_t first_ticket;

@@ -249,6 +249,53 @@ static void child_the_parent_sets_the_order_of_threads(void)
     EXPECT(strcmp(order, "cba") == 0);
 }
 
+enum {
+    CROWD = 600 /* enough for some of their semaphores to share a hash bucket */
+};
+
+static sem_t *gates[CROWD];
+static sem_t shared_gate;
+static int passed[CROWD];
+static int passed_count;
+
+/* Waits for a semaphore of its own, for a deadline that a neighbour shares, and for one of all. */
+static void *pass_three_gates(void *argument)
+{
+    sem_t **gate = argument;
+    const int number = (int)(gate - gates);
+    EXPECT(sem_wait(*gate) == 0);
+    passed[passed_count++] = number;
+    sleep(1 + (unsigned)(number / 2 * 7 % (CROWD / 2)));
+    passed[passed_count++ % CROWD] = number;
+    EXPECT(sem_wait(&shared_gate) == 0);
+    EXPECT(passed[passed_count++ % CROWD] == number);
+    return NULL;
+}
+
+static void child_many_waiters_wake_by_object_deadline_and_age(void)
+{
+    sem_init(&shared_gate, 0, 0);
+    for (int i = 0; i < CROWD; i++) {
+        /* Evenly spaced addresses would never collide. */
+        gates[i] = (sem_t *)calloc((size_t)i + 1, sizeof(sem_t)) + i;
+        sem_init(gates[i], 0, 0);
+        start(pass_three_gates, gates + i);
+    }
+    sleep(1);
+    for (int i = CROWD - 1; i >= 0; i--) {
+        sem_post(gates[i]);
+        sched_yield();
+        EXPECT(passed_count == CROWD - i && passed[passed_count - 1] == i);
+    }
+    sleep(CROWD);
+    for (int i = 0; i < CROWD; i++) {
+        EXPECT(passed[i] / 2 * 7 % (CROWD / 2) == i / 2 && passed[i] % 2 != i % 2);
+        sem_post(&shared_gate);
+    }
+    sleep(1);
+    EXPECT(passed_count == 3 * CROWD);
+}
+
 static void *set_later(void *flag)
 {
     sleep(1);
@@ -438,6 +485,7 @@ static struct test tests[] = {
     {TEST(threads_run_one_at_a_time_in_order), 0, 0, SHIM_ORDER_FIRST_READY},
     {TEST(the_parent_sets_the_order_of_threads), 0, 0, SHIM_ORDER_LAST_READY},
     {TEST(the_parent_sets_the_order_of_threads), 0, 0, SHIM_ORDER_YOUNGEST},
+    {TEST(many_waiters_wake_by_object_deadline_and_age), 0, 0, SHIM_ORDER_FIRST_READY},
     {TEST(busy_waits_end), 0, 0, SHIM_ORDER_FIRST_READY},
     {TEST(a_full_pipe_or_socket_blocks_its_writer), 0, 0, SHIM_ORDER_FIRST_READY},
     {TEST(tcp_calls_block_in_virtual_time), 0, 0, SHIM_ORDER_FIRST_READY},
