@@ -566,7 +566,7 @@ FULL_STEPS := $(filter-out determinism fuzz-smoke html-check,$(CHECK_STEPS)) mat
 run: ## install what is missing, build, and watch `check` find a bug in Google's BigQuery connector
 	@tools/setup run
 	+@tools/make/build-progress $(MAKE) --no-print-directory $(ALL_CORES) demo-parts
-	@tools/demo $(DEMO_JARS)
+	@$(DEMO_WRAPPER) tools/demo $(DEMO_JARS)
 
 # The downloads come first, so that they run beside the compiler.
 DEMO_JARS := build/bigquery.classpath
