@@ -4,6 +4,7 @@ import json
 import os
 import signal
 import subprocess
+import sys
 import tempfile
 import time
 from pathlib import Path
@@ -14,6 +15,8 @@ from test_check import RestSink, RestWriter
 from sinkproof.testing import check
 
 QUICK = ["--jobs", "1", "--shrink-for", "0s", "--no-coverage"]
+# The sinks are in this file, so their interpreter must have pytest.
+WITH_PYTEST = os.environ | {"SINKPROOF_PYTHON": sys.executable}
 
 
 class SpoolingWriter(RestWriter):
@@ -57,7 +60,7 @@ def test_a_saved_tape_may_have_very_many_lines(tmp_path):
     saved["tape"][1:1] = ["# a comment"] * 20000
     path.write_text(json.dumps(saved))
     command = [os.environ["SINKPROOF"], "replay", path, "--sink", f"{__file__}:Throwing"]
-    assert subprocess.run(command, capture_output=True, check=False).returncode == 1
+    assert subprocess.run(command, env=WITH_PYTEST, capture_output=True, check=False).returncode == 1
 
 
 def spin():
@@ -100,7 +103,7 @@ def test_a_signal_ends_a_check_and_all_that_it_started(tmp_path, phase):
     name = f"{__file__}:{'SpinningInRun' if phase == 'loading' else phase}"
     command = [os.environ["SINKPROOF"], "check", name, "--out", tmp_path / "out", *QUICK]
     with subprocess.Popen(
-        command, env=os.environ | variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
+        command, env=WITH_PYTEST | variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT
     ) as process:
         while not marker.exists():
             assert process.poll() is None, process.stdout.read()
