@@ -60,7 +60,8 @@ def test_a_saved_tape_may_have_very_many_lines(tmp_path):
     saved["tape"][1:1] = ["# a comment"] * 20000
     path.write_text(json.dumps(saved))
     command = [os.environ["SINKPROOF"], "replay", path, "--sink", f"{__file__}:Throwing"]
-    assert subprocess.run(command, env=WITH_PYTEST, capture_output=True, check=False).returncode == 1
+    replay = subprocess.run(command, env=WITH_PYTEST, capture_output=True, check=False)
+    assert replay.returncode == 1
 
 
 def spin():
