@@ -3,6 +3,7 @@
 import json
 import os
 import signal
+import socket
 import subprocess
 import sys
 import tempfile
@@ -10,7 +11,7 @@ import time
 from pathlib import Path
 
 import pytest
-from test_check import RestSink, RestWriter
+from test_check import TOPIC, RestSink, RestWriter
 
 from sinkproof.testing import check
 
@@ -62,6 +63,33 @@ def test_a_saved_tape_may_have_very_many_lines(tmp_path):
     command = [os.environ["SINKPROOF"], "replay", path, "--sink", f"{__file__}:Throwing"]
     replay = subprocess.run(command, env=WITH_PYTEST, capture_output=True, check=False)
     assert replay.returncode == 1
+
+
+# This module is imported anew for each run, and a library is not.
+ENDPOINTS = vars(socket).setdefault("leaked_endpoints", set())
+
+
+class HangingAlone(RestSink):
+    """Hangs at parallelism 1, while clients that earlier runs have leaked connect again."""
+
+    def create_writer(self, context):
+        if context.parallelism > 1:
+            ENDPOINTS.add(context.endpoint)
+            return RestWriter(context.endpoint)
+        for endpoint in sorted(ENDPOINTS - {context.endpoint}):
+            host, port = endpoint.split(":")
+            with socket.create_connection((host, int(port))) as connection:
+                connection.sendall(f"GET /v1/{TOPIC} HTTP/1.1\r\n\r\n".encode())
+        writer = RestWriter(context.endpoint)
+        writer.publish = lambda: False
+        return writer
+
+
+def test_a_client_of_an_earlier_run_does_not_hide_a_hang(tmp_path):
+    with pytest.raises(AssertionError, match="finding: stall/") as failure:
+        check(HangingAlone, "--seeds", "1-8", "--repeat", "0", "--out", tmp_path, *QUICK)
+    assert "a limit ended" not in str(failure.value)
+    assert "its process was started again" in str(failure.value)
 
 
 def spin():
