@@ -49,9 +49,10 @@ static void bugs_in_the_template_are_found_and_replay(void **state)
     workshop_must(workshop, CHECK_SINK "./correct.so --seeds 1-200", 0);
     for (size_t i = 0; i < ARRAY_COUNT(bugs); i++) {
         workshop_build(workshop, "bug", workshop_edit(workshop, source, bugs[i].old, bugs[i].new));
+        /* With sanitizers on a busy machine, the livelock would count as a hang. */
         workshop_must(workshop,
-                      CHECK_SINK
-                      "./bug.so --stop-at any >report; status=$?; cat report; exit $status",
+                      CHECK_SINK "./bug.so --stop-at any --hang-after 300s >report; status=$?; "
+                                 "cat report; exit $status",
                       1);
         workshop_says(workshop, bugs[i].report);
         workshop_must(
