@@ -277,7 +277,7 @@ static void child_many_waiters_wake_by_object_deadline_and_age(void)
     sem_init(&shared_gate, 0, 0);
     for (int i = 0; i < CROWD; i++) {
         /* Evenly spaced addresses would never collide. */
-        gates[i] = (sem_t *)calloc((size_t)i + 1, sizeof(sem_t)) + i;
+        gates[i] = calloc((size_t)i + 1, sizeof(sem_t));
         sem_init(gates[i], 0, 0);
         start(pass_three_gates, gates + i);
     }
