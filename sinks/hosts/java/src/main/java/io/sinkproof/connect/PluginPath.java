@@ -37,7 +37,6 @@ final class PluginPath {
 
   private final List<Wanted> wanted = new ArrayList<>();
   private final Path links;
-  private boolean needsScan;
   private int count;
 
   private PluginPath(List<Map<String, String>> settings) throws IOException {
@@ -69,11 +68,7 @@ final class PluginPath {
         }
       }
     }
-    return Map.of(
-        "plugin.path",
-        path.links.toString(),
-        "plugin.discovery",
-        path.needsScan ? "only_scan" : "service_load");
+    return Map.of("plugin.path", path.links.toString(), "plugin.discovery", "service_load");
   }
 
   private void add(Path plugin) throws IOException {
@@ -98,9 +93,7 @@ final class PluginPath {
     }
     Path link = links.resolve("plugin-" + count++);
     if (jars.isEmpty()) {
-      Files.createSymbolicLink(link, plugin);
-      Path services = plugin.resolve("META-INF/services");
-      needsScan |= !manifests.keySet().stream().allMatch(it -> Files.exists(services.resolve(it)));
+      new ClassFolder(plugin, files).linkWithManifests(link, TYPE_BY_KEY.values());
       return;
     }
     Files.createDirectory(link);
