@@ -12,6 +12,12 @@ const char *const java_flags[] = {
     "-Xshare:auto",
     "-Xmn128m",
 
+    /* With only the quick compiler, the code cache would have 48 MiB. Flink's planner and a client
+     * library fill that, and their methods are then discarded and compiled again and again. Loading
+     * their classes would also cause several full collections. */
+    "-XX:ReservedCodeCacheSize=232m",
+    "-XX:MetaspaceSize=128m",
+
     /* Nothing may depend on the machine, its locale, or what has been compiled. */
     "-XX:ActiveProcessorCount=2",
     "-XX:-OmitStackTraceInFastThrow",
