@@ -1,11 +1,10 @@
 #include "scenarios/src/run/hosted/companion.h"
 
 #include "models/values/json_span.h"
+#include "scenarios/src/base/values.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/run/hosted/spares.h"
 #include "scenarios/src/setup/records/containers.h"
-
-#include <jansson.h>
 
 #define WAIT_MAX   HOURS(1) /* of virtual time, for one reply */
 #define ROUNDS_MAX 1000000u
@@ -71,18 +70,23 @@ static struct payload refused(struct text_pool *pool, const char *how, const cha
     return containers_fail(PAYLOAD_UNREADABLE, text_format(pool, "%s (%s)", how, what));
 }
 
-static struct payload read_reply(struct text_pool *pool, json_t *reply)
+static struct bytes string_or(struct text_pool *pool, struct bytes value, const char *otherwise)
 {
-    json_t *list = json_object_get(reply, "rows");
-    if (!json_is_array(list)) {
-        const char *exception = json_string_value(json_object_get(reply, "exception"));
-        return refused(pool, "failed", exception != NULL ? exception : "no reply");
+    return span_is(value, '"') ? values_text(pool, (struct stored_field){.data = value})
+                               : bytes_of_text(otherwise);
+}
+
+/* A reader returns all stored rows after each request, so the reply is scanned in place. */
+static struct payload read_reply(struct text_pool *pool, struct bytes reply)
+{
+    struct bytes list = span_member(reply, "rows");
+    if (!span_is(list, '[')) {
+        const struct bytes exception = string_or(pool, span_member(reply, "exception"), "no reply");
+        return refused(pool, "failed", text_copy(pool, exception));
     }
     struct buffer rows = {0};
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const char *text = json_string_value(json_array_get(list, i));
-        const struct bytes row =
-            bytes_of_text(text_copy(pool, bytes_of_text(text != NULL ? text : "null")));
+    for (struct bytes item = {0}; span_next_item(&list, &item);) {
+        const struct bytes row = string_or(pool, item, "null");
         if (!span_is(span_parse(row), '{')) {
             buffer_fini(&rows);
             return refused(pool, "returned no JSON object", words_printable(pool, row));
@@ -116,10 +120,7 @@ struct payload companion_ask(struct companion *companion, struct text_pool *pool
         guest_stop(child);
         return payload;
     }
-    json_t *reply = json_loadb((const char *)line.data, line.size, 0, NULL);
-    const struct payload payload = read_reply(pool, reply);
-    json_decref(reply);
-    return payload;
+    return read_reply(pool, span_parse(line));
 }
 
 void companion_init(struct companion *companion,

@@ -30,7 +30,8 @@ def _as_json(value: object) -> object:
 
 
 def rows_reply(rows: Iterable[object]) -> Message:
-    return {"rows": [json.dumps(row, default=_as_json) for row in rows]}
+    encoder = json.JSONEncoder(default=_as_json)
+    return {"rows": [encoder.encode(row) for row in rows]}
 
 
 def reply(sink: Sink, payload: bytes) -> Message:
