@@ -10,6 +10,7 @@ out its start. Run it with `make connect-bench`.
 
 import json
 import resource
+import statistics
 import subprocess
 import sys
 import threading
@@ -22,6 +23,7 @@ RECORDS = 40
 TASKS = 2
 WARM_UP_JOBS = 40
 JOBS = 40
+ROUNDS = 5
 published: list[object] = []
 
 
@@ -48,7 +50,7 @@ def real_job(servers: cluster.Cluster, name: str, config: dict[str, object]) -> 
     cluster.rest("DELETE", f"/connectors/{name}")
 
 
-def real_rate(folder: Path, file: Path) -> float:
+def real_rate(folder: Path, plugins: Path, file: Path) -> float:
     stub = ThreadingHTTPServer(("127.0.0.1", 0), PubSub)
     threading.Thread(target=stub.serve_forever, daemon=True).start()
     config = json.loads(file.read_text())["config"] | {
@@ -56,7 +58,7 @@ def real_rate(folder: Path, file: Path) -> float:
         "pubsub.url": f"http://127.0.0.1:{stub.server_port}",
         "errors.deadletterqueue.topic.replication.factor": 1,
     }
-    with cluster.start(folder, folder / "plugins", commit_interval_ms=500) as servers:
+    with cluster.start(folder, plugins, commit_interval_ms=500) as servers:
         for job in range(WARM_UP_JOBS):
             real_job(servers, f"warm-{job}", config)
         before = servers.cpu_seconds()
@@ -78,17 +80,26 @@ def check_seconds(folder: Path, file: Path, runs: int) -> float:
     return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
 
 
-def main(folder: Path, file: Path) -> None:
+def ratio(folder: Path, file: Path, number: int) -> float:
     few, many = 300, 1500
     seconds: dict[int, float] = {}
     for runs in (few, many):
         seconds[runs] = check_seconds(folder, file, runs)
-        peak_mib = resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss // 1024
-        print(f"{runs} runs: {seconds[runs]:.1f} CPU s, and a peak of {peak_mib} MiB")
+        print(f"{runs} runs: {seconds[runs]:.1f} CPU s")
     ours = (many - few) / (seconds[many] - seconds[few])
-    theirs = real_rate(folder, file)
+    data = folder / f"round-{number}"
+    data.mkdir()
+    theirs = real_rate(data, folder / "plugins", file)
     print(f"runs per CPU second: check {ours:.1f}, a worker and broker {theirs:.1f}")
-    print(f"check makes {ours / theirs:.1f} times as many")
+    return ours / theirs
+
+
+def main(folder: Path, file: Path) -> None:
+    ratios = sorted(ratio(folder, file, number) for number in range(ROUNDS))
+    print(
+        f"check makes {statistics.median(ratios):.1f} times as many",
+        f"(median of {ROUNDS}, from {ratios[0]:.1f} to {ratios[-1]:.1f})",
+    )
 
 
 if __name__ == "__main__":
