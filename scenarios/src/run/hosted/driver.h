@@ -41,7 +41,8 @@ struct hosted_operator {
         bool is_in_child; /* it was opened, and `closed` has not come */
         bool is_cut_off;  /* its requests are refused */
         bool has_used_endpoint;
-        bool is_lent; /* calls on its endpoint have gone to other operators */
+        bool is_lent;             /* calls on its endpoint have gone to other operators */
+        uint32_t possible_lender; /* a killed operator whose refused call may have been its own */
         bool has_ended_input;
         bool has_failed;
         bool has_rows;

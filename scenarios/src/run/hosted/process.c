@@ -189,6 +189,24 @@ static bool has_failed_without_client(const struct hosted *hosted)
     return found;
 }
 
+/* A killed operator may take long to end, and its calls are refused meanwhile. If a successor without
+ * a client then fails, the refused call was the successor's: the two share a client. */
+static struct hosted_operator *borrower_of_killed(const struct hosted_operator *owner)
+{
+    const struct hosted *hosted = owner->hosted;
+    for (uint32_t number = owner->number + 1; number <= hosted->run.operator_count; number++) {
+        struct hosted_operator *op = operator_of(hosted, number);
+        if (op->run.has_failed && !op->run.has_used_endpoint &&
+            op->run.possible_lender == owner->number) {
+            return first_without_client(hosted, false);
+        }
+        if (lacks_client(op) && !op->run.has_failed) {
+            op->run.possible_lender = owner->number;
+        }
+    }
+    return NULL;
+}
+
 /* The operator that makes a call on another's endpoint; NULL if the call is the owner's. */
 static struct hosted_operator *borrower_of(const struct hosted_operator *owner)
 {
@@ -203,7 +221,7 @@ static struct hosted_operator *borrower_of(const struct hosted_operator *owner)
         return operator_of(hosted, run->first_slot);
     }
     if (owner->run.is_in_child && owner->run.is_cut_off) {
-        return NULL; /* it has crashed, and its threads are ending */
+        return borrower_of_killed(owner);
     }
     /* Its timers may fire just as its successor opens, which is no sign of a shared client. */
     if (!run->shares_client && owner->run.is_in_child && owner->run.env_or_null != NULL &&
