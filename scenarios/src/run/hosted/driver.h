@@ -38,8 +38,9 @@ struct hosted_operator {
     struct {
         const struct sink_env *env_or_null; /* NULL once the engine has dropped it */
         bool is_writer;
-        bool is_in_child; /* it was opened, and `closed` has not come */
-        bool is_cut_off;  /* its requests are refused */
+        bool is_in_child;  /* it was opened, and `closed` has not come */
+        bool is_cut_off;   /* its requests are refused */
+        bool has_new_call; /* since its open calls were last checked for ones to refuse */
         bool has_used_endpoint;
         bool is_lent;             /* calls on its endpoint have gone to other operators */
         uint32_t possible_lender; /* a killed operator whose refused call may have been its own */

@@ -187,7 +187,9 @@ static void refuse_calls(struct hosted_operator *op, bool has_traffic)
 {
     const nanos now = op->hosted->run.now;
     const bool is_paced = op->run.is_cut_off && op->run.calls.error_count > REFUSALS_AT_ONCE;
-    if (is_paced ? now >= op->run.called_at + REFUSAL_INTERVAL : has_traffic) {
+    /* A large HTTP request is completed in endpoint_write, perhaps in a round without traffic. */
+    const bool may_have_call = has_traffic || op->run.has_new_call;
+    if (is_paced ? now >= op->run.called_at + REFUSAL_INTERVAL : may_have_call) {
         op->run.called_at = is_paced ? now : op->run.called_at;
         operator_refuse_open_calls(op);
     }

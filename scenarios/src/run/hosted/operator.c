@@ -63,6 +63,7 @@ bool operator_has_news(const struct hosted_operator *op)
 static void
 remember_open(struct hosted_operator *op, const struct port_envelope *envelope, enum port_code code)
 {
+    op->run.has_new_call = true;
     *BUFFER_ADD(&op->run.open, struct port_answer) = (struct port_answer){
         .request = envelope->request,
         .stream = envelope->stream,
@@ -89,6 +90,7 @@ static bool is_unmodelled(const struct port_answer *open)
 /* A reset would be retried for minutes. Nobody retries these codes, so the operator's threads end. */
 void operator_refuse_open_calls(struct hosted_operator *op)
 {
+    op->run.has_new_call = false;
     uint32_t kept = 0;
     for (uint32_t i = 0; i < BUFFER_COUNT(&op->run.open, struct port_answer); i++) {
         const struct port_answer answer = *BUFFER_AT(&op->run.open, struct port_answer, i);

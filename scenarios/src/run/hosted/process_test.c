@@ -165,6 +165,29 @@ static void a_client_that_a_library_keeps_works(void **state)
           "        while self.rows: self.rows.pop().result()\n");
 }
 
+/* Nothing else is sent meanwhile, so the response must not wait for other traffic. */
+static void a_request_that_is_not_served_is_refused_at_once(void **state)
+{
+    write_sink(*state,
+               "class Tested(Publisher):\n"
+               "    def refused(self, name, path, body):\n"
+               "        began = time.monotonic()\n"
+               "        try: self.post(path, body)\n"
+               "        except OSError as error:\n"
+               "            with open('errors', 'a') as file:\n"
+               "                print(name, error, round(time.monotonic() - began), file=file)\n"
+               "    def close(self):\n"
+               "        for minutes, size in enumerate([4, 20000, 2000000], 10):\n"
+               "            task = {'task': {'httpRequest': {'body': 'x' * size}}}\n"
+               "            self.refused('unmodelled', f'/v2/{QUEUE}/tasks', task)\n"
+               "            batch = {'messages': [{'data': 'x' * size}]}\n"
+               "            late = ['closed', '/v1/projects/p/topics/orders:publish', batch]\n"
+               "            threading.Timer(60 * minutes, self.refused, late).start()\n");
+    workshop_must(*state, CHECK_SINK "--seeds 1-3 --repeat 0", 0);
+    workshop_must(*state, "echo errors: $(sort -u errors).", 0);
+    workshop_says(*state, "errors: closed failed 0 unmodelled failed 0.");
+}
+
 static void threads_that_close_leaves_are_noted(void **state)
 {
     static const char source[] = "class Tested(Publisher):\n"
@@ -407,5 +430,6 @@ TEST_MAIN(process,
           IN_WORKSHOP(what_each_restart_leaves_behind_is_a_leak),
           IN_WORKSHOP(a_restart_loop_that_uses_up_the_events_is_no_limit),
           IN_WORKSHOP(a_client_that_a_library_keeps_works),
+          IN_WORKSHOP(a_request_that_is_not_served_is_refused_at_once),
           IN_WORKSHOP(threads_that_close_leaves_are_noted),
           IN_WORKSHOP(a_hang_shows_the_blocked_thread))
