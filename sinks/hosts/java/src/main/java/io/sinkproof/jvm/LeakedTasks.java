@@ -1,5 +1,6 @@
 package io.sinkproof.jvm;
 
+import io.sinkproof.jvm.quirks.SpannerQuirks;
 import java.lang.reflect.Field;
 import java.util.concurrent.RunnableScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -7,7 +8,8 @@ import java.util.function.Predicate;
 
 /**
  * Ends the periodic tasks that the sink's own code has left behind, as the end of its process
- * would. Otherwise they would run in every later run. Their threads stay, and count as a leak.
+ * would. Otherwise they would run in every later run. Their threads stay, and count as a leak. A
+ * library's task may serve later clients too, so it ends only if its client is known to be closed.
  */
 final class LeakedTasks {
   private LeakedTasks() {}
@@ -38,7 +40,7 @@ final class LeakedTasks {
     return queued instanceof RunnableScheduledFuture<?> future
         && future.isPeriodic()
         && task != null
-        && isOwn.test(task.getClass().getNestHost())
+        && (isOwn.test(task.getClass().getNestHost()) || SpannerQuirks.maintainsClosedClient(task))
         && future.cancel(false);
   }
 

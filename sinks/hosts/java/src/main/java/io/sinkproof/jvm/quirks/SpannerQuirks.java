@@ -6,6 +6,7 @@ import static org.objectweb.asm.Opcodes.ICONST_0;
 import static org.objectweb.asm.Opcodes.IRETURN;
 
 import java.lang.instrument.ClassFileTransformer;
+import java.lang.reflect.Field;
 import java.security.ProtectionDomain;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
@@ -43,6 +44,28 @@ public final class SpannerQuirks implements ClassFileTransformer {
         };
     new ClassReader(bytes).accept(visitor, 0);
     return writer.toByteArray();
+  }
+
+  /**
+   * A client that is closed before its multiplexed session is ready still starts the session's
+   * maintainer, on a static executor (MultiplexedSessionDatabaseClient.onSessionReady in 6.120.0).
+   * Nothing stops it, and after seven days each of its ticks makes a call that fails.
+   */
+  public static boolean maintainsClosedClient(Object task) {
+    if (!task.getClass().getName().contains("$MultiplexedSessionMaintainer$")) {
+      return false;
+    }
+    try {
+      return Boolean.TRUE.equals(read(read(read(task, "arg$1"), "this$0"), "isClosed"));
+    } catch (ReflectiveOperationException e) {
+      return false; // Another version of the library keeps its task.
+    }
+  }
+
+  private static Object read(Object owner, String name) throws ReflectiveOperationException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(owner);
   }
 
   /** Writes a body that returns what {@code push} loads. The null result drops the old body. */
