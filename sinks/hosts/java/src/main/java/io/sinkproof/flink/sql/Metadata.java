@@ -23,6 +23,7 @@ import org.apache.flink.table.types.logical.RowType;
  *       the fields of a ROW.
  *   <li>derived_with: by option, the value to derive instead if the table has that option
  *   <li>stored: its name at the service; for a map, what precedes the name of an entry
+ *   <li>null_entry: what is known about a NULL value in a map, which no row has
  *   <li>required: whether the connector fails the job for NULL
  *   <li>filled: whether an option supplies the value for NULL
  *   <li>identifies: whether it can tell rows apart that are sent without a body

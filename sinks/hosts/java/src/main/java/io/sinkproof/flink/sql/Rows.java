@@ -43,6 +43,7 @@ final class Rows {
   private final Format format;
   private final Column key;
   private final Optional<Column> order;
+  private final Optional<DynamicIndex> index;
   private final QueryColumns query;
   private final List<String> keyColumns = new ArrayList<>();
   private final List<Metadata> derived;
@@ -59,10 +60,15 @@ final class Rows {
     format = new Format(columns);
     key = columns.keyColumn();
     order = columns.order();
+    index = DynamicIndex.of(columns);
     keyColumns.add(key.getName());
     columns.restOfKey().filter(it -> !it.equals(key)).forEach(it -> keyColumns.add(it.getName()));
     derived =
         columns.written().flatMap(it -> metadata(it).stream()).filter(Metadata::isDerived).toList();
+  }
+
+  String destination() throws Refusal {
+    return index.isPresent() ? index.get().destination() : wiring.destination();
   }
 
   /** Returns the table's guarantee, which is stronger if the service drops a repeated row. */
@@ -77,6 +83,7 @@ final class Rows {
   /** Returns the value of each column. A row that has derived metadata, even NULL, keeps it. */
   Map<String, Object> inColumns(Map<String, Object> fields, RowType type) {
     Map<String, Object> row = withEntriesInColumns(fields, type);
+    index.ifPresent(it -> it.requireKnownValue(row));
     long number = version.map(fields::get).orElse(null) instanceof Long own ? own : 1;
     versionTime()
         .ifPresent(it -> row.put(it.getName(), Metadata.FIRST_TIME.plusSeconds(number).toString()));
@@ -144,15 +151,35 @@ final class Rows {
       contract.changelog(changelog);
     }
     order.ifPresent(column -> contract.orderBy(column.getName()));
+    index.ifPresent(it -> declareRoutes(contract, it, isChangelog));
+    columns.written().filter(this::hasEntries).forEach(this::cautionAboutNullEntry);
     columns
         .inValue()
         .filter(it -> !wiring.rule().flag("small_rows") && !it.equals(key) && !isConstant(it))
         .filter(it -> !version.equals(Optional.of(it.getName())) && Columns.isText(it))
         .filter(it -> LogicalTypeChecks.getLength(Columns.type(it)) == VarCharType.MAX_LENGTH)
         .filter(it -> !columns.primaryKey().contains(it.getName()))
-        .filter(it -> !columns.isMarked(it.getName()))
+        .filter(it -> !columns.isMarked(it.getName()) && !columns.namesIndex(it))
         .findFirst()
         .ifPresent(column -> contract.padding(column.getName()));
+  }
+
+  private void declareRoutes(Contract contract, DynamicIndex dynamic, boolean isChangelog) {
+    String name = dynamic.column().getName();
+    contract.routeBy(name, dynamic.routes());
+    if (isChangelog) {
+      cautions.add(
+          "%s names the index; if it changes for a key, the document in the old index stays"
+              .formatted(name));
+    }
+  }
+
+  /** A stored NULL matches a missing field, so no run could show that such an entry is lost. */
+  private void cautionAboutNullEntry(Column column) {
+    String known = metadata(column).orElseThrow().rule().text("null_entry", null);
+    if (known != null && ((MapType) query.type(column)).getValueType().isNullable()) {
+      cautions.add("a NULL value in %s was not tested; %s".formatted(column.getName(), known));
+    }
   }
 
   /** A connector is right to fail the job on these rows, and wrong to drop them. */
@@ -276,6 +303,8 @@ final class Rows {
           row.put(name, columns.keySample(column));
         } else if (order.equals(Optional.of(column))) {
           row.put(name, isNull ? null : columns.keySample(column));
+        } else if (columns.namesIndex(column)) {
+          row.put(name, index.orElseThrow().sample());
         } else if (hasEntries(column)) {
           if (!isNull) {
             row.put(name + ":" + ENTRY, metadata(column).orElseThrow().sample(kind));

@@ -19,6 +19,7 @@ import java.util.Set;
  *   <li>like: the entry that supplies the members which this one lacks
  *   <li>factory: the start of its factory's class name, as different connectors share names
  *   <li>service, destination: {OPTION} stands for the value of an option
+ *   <li>dynamic_index: the option that may name a column; see {@link DynamicIndex}
  *   <li>guarantee: the option that selects it, that option's default, and the meaning of its values
  *   <li>set, defaults: options that replace the file's, and options that yield to them
  *   <li>remove: a pattern for options that hold credentials, which the models do not take

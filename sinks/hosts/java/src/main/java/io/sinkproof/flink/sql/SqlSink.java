@@ -116,7 +116,7 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
     format = new Format(columns);
     rows = new Rows(columns, query.columns);
     Guarantee guarantee = computed.isEmpty() ? rows.guarantee() : Guarantee.EFFECTIVELY_ONCE;
-    contract = new Contract(wiring.service(), guarantee, wiring.destination(), columns.key());
+    contract = new Contract(wiring.service(), guarantee, rows.destination(), columns.key());
     declare(contract);
     Changelog changelog = retracts ? Changelog.RETRACTIONS : Changelog.UPSERTS;
     rows.describe(contract, isChangelog ? changelog : null);

@@ -92,7 +92,7 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
     while (match.find()) {
       String key = match.group(1);
       String value = options.get(key);
-      // A list of topics, or an index that is named after a field, as in users-{day}.
+      // A list of topics, or a pattern for an index that DynamicIndex cannot follow.
       if (value == null || value.contains(";") || withStandIns(value).contains("{")) {
         throw target
             .placeOf(key)
@@ -265,7 +265,7 @@ record Wiring(Target target, Map<String, String> options, Rule rule, Flags flags
   }
 
   /** Replaces each variable without a value by its name. */
-  private static String withStandIns(String name) {
+  static String withStandIns(String name) {
     return Variables.USE.matcher(name).replaceAll(use -> use.group(1).replaceAll("\\W", "_"));
   }
 

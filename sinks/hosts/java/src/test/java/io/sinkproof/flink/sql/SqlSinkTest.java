@@ -155,6 +155,16 @@ class SqlSinkTest {
   }
 
   @Test
+  void aHeaderThatCanBeNullGetsACaution() throws Exception {
+    String job =
+        "CREATE TABLE t (a STRING, headers MAP<STRING, BYTES> METADATA) "
+            + KAFKA
+            + "); INSERT INTO t SELECT a, MAP['h', CAST(%s AS BYTES)] FROM s";
+    assertHas("a NULL value in headers", hello(job.formatted("b")).get("cautions"));
+    assertFalse(hello(job.formatted("'x'")).get("cautions").toString().contains("NULL value"));
+  }
+
+  @Test
   void aNestedKeyVariesInOnePartAndIsComparedWhole() throws Exception {
     var hello = hello("CREATE TABLE t (b BOOLEAN, r ROW<f BOOLEAN, i INT>) " + KAFKA + ")");
     assertEquals("r.i", hello.get("key"));
