@@ -153,3 +153,24 @@ def test_a_sink_that_creates_its_table_is_not_given_a_key(flags: list[str], tmp_
     source = example("postgres_sink.py", changes)
     outcome = check(tmp_path, source, "--seeds", "1-30", "--set", "engine.subtasks=1", *flags)
     assert outcome.status == 0, outcome.text
+
+
+def test_postgres_rejects_rows_in_a_table_that_the_sink_creates(tmp_path: Path) -> None:
+    changes = {
+        '"postgres"': '"postgres_server"',
+        "orders (id text": "IF NOT EXISTS orders (id text",
+        "        self.connection.cursor()": "        self.connection.execute(DDL).connection.cursor()",
+        "schema=DDL": "creates_destination=True",
+    }
+    flags = ["--seeds", "1-4", "--set", "engine.subtasks=1", "--set", "batch_size=2"]
+    flags += ["--set", "model.ddl=-- no tables", "--set", "workload.poison.service=1/7"]
+    outcome = check(tmp_path, example("postgres_sink.py", changes), *flags)
+    assert outcome.status == 0, outcome.text
+    changes["            except psycopg.Oper"] = (
+        "            except psycopg.IntegrityError:\n"
+        "                self.close()\n"
+        "                self.batch = []\n"
+        "            except psycopg.Oper"
+    )
+    outcome = check(tmp_path, example("postgres_sink.py", changes), *flags)
+    assert outcome.status == 1 and "finding: loss/" in outcome.text, outcome.text

@@ -254,7 +254,8 @@ static bool drop_schemas(struct server_pool *server, struct text_pool *pool)
     if (has_row(
             server,
             "SELECT WHERE current_database() <> '" SERVER_DATABASE "' UNION ALL "
-            "SELECT FROM pg_db_role_setting UNION ALL SELECT FROM pg_event_trigger UNION ALL "
+            "SELECT FROM pg_db_role_setting UNION ALL SELECT FROM pg_event_trigger WHERE evtname "
+            "!~ '^sinkproof_' UNION ALL "
             "SELECT FROM pg_largeobject_metadata UNION ALL SELECT FROM pg_database WHERE oid >= "
             "16384 AND datname <> current_database()")) {
         return false;
@@ -337,6 +338,30 @@ static void refuse_schema(struct server_pool *server,
         server, line == 0 ? "the schema" : text_format(pool, "line %u of the schema", line), error);
 }
 
+/* The sink creates this table, so an event trigger adds the constraint once the key's column exists. */
+static const char *
+when_created(struct text_pool *pool, const char *table, const char *column, const char *statement)
+{
+    const char *body = text_format(
+        pool,
+        "BEGIN IF EXISTS (SELECT FROM pg_attribute JOIN pg_class c ON c.oid = attrelid WHERE "
+        "attrelid = to_regclass(%s) AND attname = %s AND relkind IN ('r', 'p') AND NOT EXISTS "
+        "(SELECT FROM pg_constraint WHERE conrelid = attrelid AND conname = '" SERVER_REJECTION
+        "')) THEN %s; END IF; END",
+        server_quote(pool, bytes_of_text(table), '\''),
+        server_quote(pool, bytes_of_text(column), '\''),
+        statement);
+    const char *name = text_format(pool, "sinkproof_%" PRIx64, digest_bytes(bytes_of_text(table)));
+    return text_format(pool,
+                       "CREATE FUNCTION public.%s() RETURNS event_trigger LANGUAGE plpgsql SET "
+                       "search_path FROM CURRENT AS %s; CREATE EVENT TRIGGER %s ON "
+                       "ddl_command_end EXECUTE FUNCTION public.%s()",
+                       name,
+                       server_quote(pool, bytes_of_text(body), '\''),
+                       name,
+                       name);
+}
+
 static void reject_rows(struct server_pool *server,
                         struct text_pool *pool,
                         const struct server_contents *contents,
@@ -347,13 +372,17 @@ static void reject_rows(struct server_pool *server,
         buffer_append(&keys, bytes_of_text(i == 0 ? "" : ","));
         buffer_append(&keys, bytes_of_text(server_quote(pool, contents->rejected_keys[i], '\'')));
     }
-    const struct bytes response = postgres_try(
-        server,
+    const char *statement =
         text_format(pool,
                     "ALTER TABLE %s ADD CONSTRAINT " SERVER_REJECTION " CHECK (%s NOT IN (%s))",
                     table,
                     server_quote(pool, bytes_of_text(contents->key_column), '"'),
-                    (const char *)frame_keep(pool, &keys).data));
+                    (const char *)frame_keep(pool, &keys).data);
+    const struct bytes response =
+        postgres_try(server,
+                     contents->expects_destinations
+                         ? statement
+                         : when_created(pool, table, contents->key_column, statement));
     if (postgres_error(response, 'C').size > 0) {
         postgres_fail(server,
                       "a constraint that rejects rows (see --set workload.poison.service=0)",
@@ -378,13 +407,12 @@ static void reset(struct server_pool *server, const struct server_contents *cont
     if (error.size > 0) {
         refuse_schema(server, &pool, contents->schema, error);
     }
-    for (const char *const *name = contents->destinations;
-         contents->expects_destinations && *name != NULL;
-         name++) {
+    for (const char *const *name = contents->destinations; *name != NULL; name++) {
         const char *table = server_table(&pool, *name, '"');
-        if (postgres_error(
+        if (contents->expects_destinations &&
+            postgres_error(
                 postgres_try(server, text_format(&pool, "SELECT FROM %s LIMIT 0", table)), 'C')
-                .size > 0) {
+                    .size > 0) {
             server->is_users_problem = true;
             server_fail(server, "the schema creates no table \"%s\"", *name);
         }

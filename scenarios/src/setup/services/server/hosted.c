@@ -158,12 +158,14 @@ static const struct hosted_server servers[] = {
      NULL},
 };
 
-/* A table rejects a row by a constraint on its key, which no other row may have. */
-static bool can_reject(json_t *hello, const struct hosted_type *type)
+/* A table rejects a row by a constraint on its key, which no other row may have. Only PostgreSQL can
+ * add that to a table which the sink creates. */
+static bool can_reject(const char *server, json_t *hello, const struct hosted_type *type)
 {
     return type->terms.key.count == 1 && strpbrk(type->key.stored_name, ".[") == NULL &&
            json_string_length(json_object_get(hello, "changelog")) == 0 &&
-           !json_is_true(json_object_get(hello, "creates_destination"));
+           (strcmp(server, "postgres_server") == 0 ||
+            !json_is_true(json_object_get(hello, "creates_destination")));
 }
 
 void hosted_server_read(struct text_pool *pool, json_t *hello, struct hosted_type *type)
@@ -174,7 +176,7 @@ void hosted_server_read(struct text_pool *pool, json_t *hello, struct hosted_typ
             struct hosted_server *server = text_memory(pool, 1, sizeof(*server));
             *server = servers[i];
             server->service.rejects_rows &=
-                server->service.rules != sql_rules || can_reject(hello, type);
+                server->service.rules != sql_rules || can_reject(name, hello, type);
             char *description = json_dumps(json_object_get(hello, "server"), JSON_COMPACT);
             server->description_or_null =
                 description == NULL ? NULL : text_copy(pool, bytes_of_text(description));
