@@ -69,10 +69,12 @@ struct hosted_operator {
         enum operator_work work;
         uint32_t failure_count;
         uint32_t local_steps;
-        uint32_t new_calls;          /* since its open calls were last checked for ones to refuse */
-        uint64_t lent_calls;         /* on its endpoint, that have gone to other operators */
-        nanos requested_at;          /* when its endpoint last got a call */
-        const char *refusal_or_null; /* that may yet make it fail; see refusals.h */
+        uint32_t new_calls;     /* since its open calls were last checked for ones to refuse */
+        uint64_t lent_calls;    /* on its endpoint, that have gone to other operators */
+        nanos requested_at;     /* when its endpoint last got a call */
+        uint32_t instant_calls; /* answered without a model, all at the child's time `instant_at` */
+        int64_t instant_at;
+        const char *refusal_or_null;    /* that may yet make it fail; see refusals.h */
         enum operator_call interrupted; /* by the command to close */
         enum operator_call call;        /* in progress */
         nanos called_at;

@@ -17,6 +17,9 @@
 #define MESSAGE_NUMBERS  (UINT64_C(1) << 62) /* apart from those of calls */
 #define CALL_NUMBER_BITS 48                  /* each endpoint counts its own calls */
 
+#define INSTANT_CALLS_MAX   32u
+#define INSTANT_CALLS_PAUSE MS(100)
+
 static void
 remember_open(struct hosted_operator *op, const struct port_envelope *envelope, enum port_code code)
 {
@@ -181,7 +184,20 @@ static void begin_call(struct hosted_operator *owner, const struct input *input)
     const struct input lent = as_lent(owner, *input);
     owner->run.requested_at = owner->hosted->run.now;
     owner->run.lent_calls += taker != owner ? 1 : 0;
+    const uint32_t calls_before = taker->run.new_calls;
     calls_input(&taker->run.calls, taker != owner ? &lent : input);
+    if (input->kind == INPUT_KAFKA && taker->run.new_calls == calls_before) {
+        const int64_t now = owner->hosted->child.time.monotonic;
+        owner->run.instant_calls = now == owner->run.instant_at ? owner->run.instant_calls + 1 : 1;
+        owner->run.instant_at = now;
+    }
+}
+
+int64_t requests_paused_until(const struct hosted_operator *op)
+{
+    return op->run.instant_calls < INSTANT_CALLS_MAX
+               ? 0
+               : op->run.instant_at + (int64_t)INSTANT_CALLS_PAUSE;
 }
 
 /* Whoever has the call takes the input, and the others ignore it. */

@@ -17,6 +17,7 @@
 #define SLACK_AFTER           MS(64)
 #define SLACK_AFTER_IN_OUTAGE MS(8)
 #define OUTAGE_LONG           SECONDS(30)
+#define DELAY_LONG            HOURS(1)
 #define SLACK_DIVISOR         16u
 /* Between attempts and after a run, only leaked threads and shared clients still wake up. */
 #define SLACK_DIVISOR_UNATTENDED 2u
@@ -36,20 +37,50 @@ static void refuse_calls(struct hosted_operator *op, bool has_traffic)
     }
 }
 
+/* An idle client may ping or reconnect for ever, as Spanner's does. That sends no request, so a long delay
+ * could not hold it back, and each time would make the grid of deadlines narrow again. */
+static bool traffic_ends_silence(const struct hosted *hosted)
+{
+    const struct delay *delay = hosted->run.is_cleaning_up ? NULL : delay_of(hosted->run.world);
+    bool ends = delay == NULL || delay->phase != DELAY_ACTIVE ||
+                hosted->run.now < delay->begin + DELAY_LONG;
+    for (uint32_t i = 0; i < hosted->run.operator_count && !ends; i++) {
+        ends = queue_has_news(hosted_operator_at(hosted, i));
+    }
+    return ends;
+}
+
+/* Returns the child's time at which responses that are held back are due. */
+static int64_t write_responses(struct hosted *hosted)
+{
+    int64_t due = SHIM_NEVER;
+    for (uint32_t i = 0; i < hosted->run.operator_count; i++) {
+        const struct hosted_operator *op = hosted_operator_at(hosted, i);
+        const int64_t paused_until = requests_paused_until(op);
+        if (paused_until <= hosted->child.time.monotonic) {
+            endpoint_write(op->endpoint);
+        } else if (paused_until < due) {
+            due = paused_until;
+        }
+    }
+    return due;
+}
+
 /* One stop of the child. True if it may have more to hear or say. */
 static bool run_round(struct hosted *hosted)
 {
     const uint32_t count = hosted->run.operator_count;
-    for (uint32_t i = 0; i < count; i++) {
-        endpoint_write(hosted_operator_at(hosted, i)->endpoint);
-    }
-    hosted->run.has_news = false;
     hosted->child.time.monotonic = hosted->run.base + (int64_t)hosted->run.now;
+    const int64_t responses_due = write_responses(hosted);
+    hosted->run.has_news = false;
     hosted->run.has_other_cause |= hosted->child.idle.next_deadline <= hosted->child.time.monotonic;
     const char *problem = guest_run(&hosted->child);
     if (problem != NULL) {
         (hosted->child.was_too_costly ? hosted_cut_off_run : hosted_fail)(hosted, problem);
         return false;
+    }
+    if (responses_due < hosted->child.idle.next_deadline) {
+        hosted->child.idle.next_deadline = responses_due;
     }
     bool has_traffic = false;
     while (count > 0 &&
@@ -63,10 +94,14 @@ static bool run_round(struct hosted *hosted)
         refuse_calls(hosted_operator_at(hosted, i), has_traffic);
     }
     for (uint32_t i = 0; i < count; i++) {
-        has_traffic |= endpoint_has_delivered_more(hosted_operator_at(hosted, i)->endpoint);
+        const struct hosted_operator *op = hosted_operator_at(hosted, i);
+        has_traffic |= requests_paused_until(op) <= hosted->child.time.monotonic &&
+                       endpoint_has_delivered_more(op->endpoint);
     }
     const bool has_spoken = guest_listen(&hosted->child);
-    hosted->run.active_at = has_traffic || has_spoken ? hosted->run.now : hosted->run.active_at;
+    if (has_spoken || (has_traffic && traffic_ends_silence(hosted))) {
+        hosted->run.active_at = hosted->run.now;
+    }
     return has_traffic || hosted->run.has_news || guest_has_unsent(&hosted->child) ||
            (has_spoken && guest_is_speaking(&hosted->child));
 }

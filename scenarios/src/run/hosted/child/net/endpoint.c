@@ -152,7 +152,29 @@ static int undelivered_bytes(const struct endpoint *endpoint)
         int bytes = 0;
         sum += ioctl(*BUFFER_AT(&endpoint->sockets, int, i), SIOCOUTQNSD, &bytes) == 0 ? bytes : 0;
     }
+    for (uint32_t i = 0; i < connection_count(endpoint); i++) {
+        const struct connection *connection = connection_at(endpoint, i);
+        sum +=
+            connection->socket < 0 ? 0 : (int)(connection->output.size - connection->output_sent);
+    }
     return sum;
+}
+
+/* Whether a socket has room again for output that did not fit into it. */
+static bool can_send_more(const struct endpoint *endpoint)
+{
+    bool can = false;
+    for (uint32_t i = 0; i < connection_count(endpoint) && !can; i++) {
+        const struct connection *connection = connection_at(endpoint, i);
+        can = connection->output.size > 0 &&
+              poll(&(struct pollfd){connection->socket, POLLOUT, 0}, 1, 0) > 0;
+    }
+    return can;
+}
+
+static bool is_stalled(const struct endpoint *endpoint)
+{
+    return undelivered_bytes(endpoint) == endpoint->undelivered && !can_send_more(endpoint);
 }
 
 static void remember_socket(struct endpoint *endpoint, int socket)
@@ -172,10 +194,10 @@ bool endpoint_has_delivered_more(struct endpoint *endpoint)
         return false;
     }
     const int patience_ms = before == endpoint->stalled_at ? 0 : DELIVERY_MS_MAX;
-    for (int waited = 0; undelivered_bytes(endpoint) == before && waited < patience_ms; waited++) {
+    for (int waited = 0; is_stalled(endpoint) && waited < patience_ms; waited++) {
         (void)poll(NULL, 0, 1);
     }
-    endpoint->stalled_at = undelivered_bytes(endpoint) == before ? before : 0;
+    endpoint->stalled_at = is_stalled(endpoint) ? before : 0;
     return endpoint->stalled_at == 0;
 }
 
@@ -242,6 +264,7 @@ void endpoint_reset_next(struct endpoint *endpoint)
     endpoint->resets_next = true;
 }
 
+/* Only endpoint_write sends, so a socket with room for more output must not count as ready. */
 static void add_polled(const struct endpoint *endpoint, struct buffer *polled)
 {
     for (uint32_t i = 0; i < LISTENERS_MAX; i++) {
@@ -253,9 +276,8 @@ static void add_polled(const struct endpoint *endpoint, struct buffer *polled)
     *BUFFER_ADD(polled, struct pollfd) =
         (struct pollfd){tunnels_descriptor(&endpoint->edge), POLLIN, 0};
     for (uint32_t i = 0; i < connection_count(endpoint); i++) {
-        const struct connection *connection = connection_at(endpoint, i);
         *BUFFER_ADD(polled, struct pollfd) =
-            (struct pollfd){connection->socket, connection_events(connection), 0};
+            (struct pollfd){connection_at(endpoint, i)->socket, POLLIN, 0};
     }
 }
 
@@ -264,7 +286,7 @@ static const struct pollfd *read_polled(struct endpoint *endpoint, const struct 
 {
     const uint32_t count = connection_count(endpoint);
     for (uint32_t i = 0; i < count; i++) {
-        if ((polled[POLL_CONNECTIONS + i].revents & ~POLLOUT) != 0) {
+        if (polled[POLL_CONNECTIONS + i].revents != 0) {
             endpoint->client_port = connection_at(endpoint, i)->client_port;
             connection_read(
                 connection_at(endpoint, i), &endpoint->edge, endpoint->http, endpoint->chunk);
