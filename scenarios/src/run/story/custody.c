@@ -380,6 +380,13 @@ static bool names_staged_rows(const struct machine *machine, const struct printe
     return names;
 }
 
+/* Another writer has its own transaction. A committer may have taken over that of the row. */
+static bool is_of_other_session(const struct machine *machine)
+{
+    return machine->row.now.is_in_session && !is_of(machine, machine->row.now.write) &&
+           lane_kind_of(machine->entry->lane) != LANE_COMMITTER;
+}
+
 static void on_response(struct machine *machine)
 {
     const struct traced_run *run = machine->run;
@@ -425,7 +432,8 @@ static void on_response(struct machine *machine)
                         chain_target_of(trace_message(run, machine->first_write)))) {
             machine->row.refusal = machine->at;
         }
-    } else if (now->place != CUSTODY_STAGED || request->method == NULL) {
+    } else if (now->place != CUSTODY_STAGED || request->method == NULL ||
+               is_of_other_session(machine)) {
         return;
     } else if (now->is_in_session && is_of(machine, now->write)) {
         on_session_response(machine, has_failed, meaning);

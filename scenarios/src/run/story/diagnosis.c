@@ -6,6 +6,7 @@
 #include "scenarios/src/run/story/offsets.h"
 #include "scenarios/src/run/story/precedents.h"
 #include "sim/judge/oracle_ledger.h"
+#include "sim/link/failure.h"
 #include "sim/reading.h"
 
 #include <inttypes.h>
@@ -412,6 +413,32 @@ static void add_local_failure(struct inquiry *inquiry)
     }
 }
 
+/* A sink may give up a row because a connection failed, or a request without rows such as a look-up
+ * of the table. The chain of the record has neither. */
+static void add_failure_before_giving_up(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const uint32_t handed = inquiry->hold.handed;
+    if (diagnosis->step != STEP_DEAD_LETTERED || handed == 0 ||
+        strcmp(diagnosis->triggers, TRIGGER_NONE) != 0) {
+        return;
+    }
+    for (uint32_t at = diagnosis->position; at-- > handed;) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        const struct failure *failure = failure_met(run->world, entry);
+        const bool has_failed = entry->kind == WIRE_ANSWERED
+                                    ? strcmp(triggers_of_response(run, at), TRIGGER_NONE) != 0
+                                    : entry->kind == WIRE_CANCELLED ||
+                                          (failure != NULL && failure_precedes_request(failure));
+        if (has_failed && trace_is_same_operator(entry, trace_entry(run, handed))) {
+            diagnosis->chain.has[at] = true;
+            diagnosis->triggers = TRIGGER_FAILED_REQUEST;
+            return;
+        }
+    }
+}
+
 static struct inquiry inquire(const struct traced_run *run, const struct finding *finding)
 {
     const record_id record = finding->record != 0
@@ -451,6 +478,7 @@ static struct inquiry inquire(const struct traced_run *run, const struct finding
     diagnose_find_failure(&inquiry);
     explain(&inquiry, finding);
     add_local_failure(&inquiry);
+    add_failure_before_giving_up(&inquiry);
     inquiry.diagnosis.message = offsets_terms(run, inquiry.diagnosis.message);
     return inquiry;
 }
