@@ -62,7 +62,7 @@ static enum broker_error add_partitions(struct broker *broker, const void *paylo
     struct cluster *cluster = &broker->cluster;
     for (uint32_t i = 0; i < request->partitions.count; i++) {
         const struct broker_partition *partition = request->partitions.items[i];
-        if (partition->index >= cluster_option(cluster, CLUSTER_PARTITIONS)) {
+        if (partition->index >= cluster_partition_count(cluster)) {
             return BROKER_UNKNOWN_TOPIC_OR_PARTITION;
         }
     }

@@ -2,6 +2,7 @@
 #include "models/two_phase/cluster.h"
 
 #include "models/clause_probe.h"
+#include "sim/engine/feed.h"
 
 #define EPOCH_EXHAUSTED 32766u /* the last 16-bit epoch is reserved for fencing */
 #define LATE            1u     /* of marker_site and expiry_site */
@@ -433,7 +434,7 @@ enum broker_error cluster_produce(struct cluster *cluster,
                                   const struct broker_produce_request *request,
                                   struct broker_append *append)
 {
-    if (request->partition >= cluster_option(cluster, CLUSTER_PARTITIONS)) {
+    if (request->partition >= cluster_partition_count(cluster)) {
         return BROKER_UNKNOWN_TOPIC_OR_PARTITION;
     }
     if (request->records.count == 0) {
@@ -526,3 +527,10 @@ const struct sink_timing cluster_timings[CLUSTER_TIMING_COUNT] = {
      .right = {{.fact = SINK_TIMING_REPEAT}, {.fact = SINK_TIMING_REQUEST}},
      .sentence = "A repeated commit succeeds only while the broker remembers the id."},
 };
+
+uint32_t cluster_partition_count(const struct cluster *cluster)
+{
+    const struct feed *feed = feed_of(cluster->logs.target.env.world);
+    return feed != NULL ? feed_log(feed)->split_count
+                        : narrow_u32(cluster_option(cluster, CLUSTER_PARTITIONS));
+}

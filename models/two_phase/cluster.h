@@ -155,4 +155,7 @@ void cluster_event(void *state, uint8_t what, uint64_t a, uint64_t b);
 void cluster_write_late_markers(void *state);
 uint32_t cluster_pending(const void *state);
 
+/* Of every topic. In the run of a worker, there is one for each split of its source. */
+uint32_t cluster_partition_count(const struct cluster *cluster);
+
 #endif

@@ -3,7 +3,6 @@
 
 #include "models/clause_probe.h"
 #include "models/two_phase/kafka_feed.h"
-#include "sim/engine/feed.h"
 
 #include <string.h>
 
@@ -73,13 +72,6 @@ static bool is_legal(struct bytes name)
            !bytes_equal(name, BYTES_LITERAL(".."));
 }
 
-static uint32_t partition_count(const struct kafka *kafka)
-{
-    const struct feed *feed = feed_of(kafka->cluster.logs.target.env.world);
-    return feed != NULL ? feed_log(feed)->split_count
-                        : narrow_u32(cluster_option(&kafka->cluster, CLUSTER_PARTITIONS));
-}
-
 enum broker_error kafka_find_partition(struct kafka *kafka, struct bytes topic, uint32_t index)
 {
     if (!is_legal(topic)) {
@@ -92,9 +84,10 @@ enum broker_error kafka_find_partition(struct kafka *kafka, struct bytes topic, 
         *exists = true;
         struct kafka_topic *added = add(kafka, &kafka->topics, sizeof(*added));
         added->name = world_resource_name(world, resource);
-        added->partitions = partition_count(kafka);
+        added->partitions = cluster_partition_count(&kafka->cluster);
     }
-    return index < partition_count(kafka) ? BROKER_NONE : BROKER_UNKNOWN_TOPIC_OR_PARTITION;
+    return index < cluster_partition_count(&kafka->cluster) ? BROKER_NONE
+                                                            : BROKER_UNKNOWN_TOPIC_OR_PARTITION;
 }
 
 bool kafka_lacks_leader(struct kafka *kafka, struct bytes topic, uint32_t index)
@@ -119,7 +112,7 @@ enum broker_error kafka_metadata(struct kafka *kafka, const void *payload)
         topic->has_leaderless = kafka_lacks_leader(kafka, topic->name, kafka->leaderless.index);
         topic->leaderless = topic->has_leaderless ? kafka->leaderless.index : 0;
         if (kafka_find_partition(kafka, topic->name, 0) == BROKER_NONE) {
-            topic->partitions = partition_count(kafka);
+            topic->partitions = cluster_partition_count(&kafka->cluster);
         } else {
             topic->error = BROKER_INVALID_TOPIC_EXCEPTION;
         }
