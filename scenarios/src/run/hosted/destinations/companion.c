@@ -33,7 +33,10 @@ words_of(struct text_pool *pool, const struct launch *launch, const char *entry)
 /* False if there was no traffic. */
 static bool serve(struct endpoint *endpoint_or_null)
 {
-    bool has_traffic = false;
+    bool has_traffic = endpoint_or_null != NULL && endpoint_has_delivered_more(endpoint_or_null);
+    if (has_traffic) {
+        endpoint_write(endpoint_or_null);
+    }
     while (endpoint_or_null != NULL && endpoints_read(&endpoint_or_null, 1)) {
         endpoint_write(endpoint_or_null);
         has_traffic = true;

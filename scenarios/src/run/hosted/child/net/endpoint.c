@@ -115,6 +115,7 @@ void endpoint_disconnect(struct endpoint *endpoint)
     }
     endpoint->connections.size = 0;
     endpoint->sockets.size = 0;
+    endpoint->undelivered = 0;
     endpoint->resets_next = false;
     tunnels_close(&endpoint->edge);
     http_destroy(endpoint->http);
