@@ -14,6 +14,7 @@ from orders import ORDERS, TIMEOUT
 import sinkproof
 
 BATCH_ROWS = 500
+MERGE_TIMEOUT = 15 * 60  # without one, result() waits for ever on a dead connection
 COLUMNS = {
     "id": "STRING",
     "item": "STRING",
@@ -56,7 +57,7 @@ class MergeWriter(sinkproof.Writer):
         batch = bigquery.ScalarQueryParameter("batch", "INT64", self.batch)
         config = bigquery.QueryJobConfig(query_parameters=[batch])
         job = self.client.query(MERGE.format(staging=self.staging), config, timeout=TIMEOUT)
-        job.result()
+        job.result(timeout=MERGE_TIMEOUT)
         self.batch += 1
         self.rows = []
 
