@@ -6,7 +6,8 @@
  *
  * Records with an ordering key of their own (order_key) are judged by their order in the source instead, which
  * also covers those that an attempt restores from state. They must all go to one partition. If an attempt leaves
- * a gap that a later one fills, the records after the gap must be written again.
+ * a gap that a later one fills, the records after the gap must be written again. A zombie may share its client
+ * with its successor, so a copy of a stored record that is written beside a zombie may be of either.
  *
  * Claims: PS-3, PS-4. Mutants that must trip it: a retry that overtakes (m-ct-01 and m-ct-09 park
  * requests while later ones of their key go on).
@@ -29,6 +30,7 @@ struct turn {
 struct queue_of_key {
     uint32_t applied; /* latest hand-over among those with an effect */
     record_id record;
+    bool is_mixed; /* it was written while a zombie ran */
 };
 
 /* Of an ordering key in one destination, over all attempts. */
@@ -44,6 +46,7 @@ struct order_per_key {
     struct oracle_table queues;
     struct oracle_table histories;
     struct oracle_table written; /* by record and attempt */
+    uint32_t zombies;
 };
 
 static void init(void *state, struct judge *judge)
@@ -105,9 +108,12 @@ static void judge_source_order(struct order_per_key *order,
     const uint64_t key =
         digest_fold(digest_mix(key_of(&judge->log->records[entry->record - 1])), entry->attempt);
     struct queue_of_key *queue = oracle_table_at(&order->queues, judge->arena, key, sizeof(*queue));
-    if (!*written && entry->record < queue->record) {
+    queue->is_mixed |= order->zombies > 0;
+    const bool is_first =
+        !*written && !(queue->is_mixed && ledger_kin(judge->ledger, entry->record)->stored > 1);
+    if (is_first && entry->record < queue->record) {
         report_order(judge, position, entry->record, queue->record);
-    } else if (!*written) {
+    } else if (is_first) {
         queue->record = entry->record;
     }
     *written = true;
@@ -166,6 +172,10 @@ static void
 on_entry(void *state, struct judge *judge, const struct journal_entry *entry, uint32_t position)
 {
     struct order_per_key *order = state;
+    if (entry->kind == HOST_ZOMBIE || entry->kind == HOST_ZOMBIE_ENDED) {
+        order->zombies = entry->kind == HOST_ZOMBIE ? order->zombies + 1 : order->zombies - 1;
+        return;
+    }
     if (entry->kind != HOST_RECORD) {
         on_effect(order, judge, entry, position);
         return;
@@ -189,7 +199,7 @@ const struct oracle_type oracle_order_per_key = {
     .marks = marks,
     .obstacle = oracle_needs_keys,
     .needs = EVIDENCE_SENDERS | EVIDENCE_CHECKPOINTS | EVIDENCE_RECORDS,
-    .kinds = KINDS(HOST_RECORD, WORLD_CREATED, WORLD_REPLACED),
+    .kinds = KINDS(HOST_RECORD, HOST_ZOMBIE, HOST_ZOMBIE_ENDED, WORLD_CREATED, WORLD_REPLACED),
     .state_size = sizeof(struct order_per_key),
     .init = init,
     .on_entry = on_entry,

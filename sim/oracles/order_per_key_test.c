@@ -173,7 +173,31 @@ static void what_follows_a_filled_gap_must_be_written_again(void **state)
     }
 }
 
+static void a_copy_beside_a_zombie_may_be_its_own(void **state)
+{
+    (void)state;
+    const uint8_t events[] = {HOST_ZOMBIE, HOST_ZOMBIE_ENDED};
+    const lane writer = lane_make(LANE_WRITER, 0);
+    struct kit kit;
+    for (uint32_t count = 0; count <= ARRAY_COUNT(events); count++) {
+        fill_a_gap(&kit);
+        kit_deliver(&kit, 2, 0, 1);
+        for (uint32_t i = 0; i < count; i++) {
+            (void)kit_note(&kit, (struct journal_entry){.kind = events[i], .lane = writer});
+        }
+        kit_restart(&kit, 0);
+        kit_deliver(&kit, 3, 0, 1);
+        kit_deliver(&kit, 1, 0, 1);
+        assert_int_equal(kit_verdict(&kit), count == 1 ? VERDICT_OK : VERDICT_VIOLATION);
+    }
+    overtake(&kit);
+    (void)kit_note(&kit, (struct journal_entry){.kind = HOST_ZOMBIE, .lane = writer});
+    kit_deliver(&kit, 1, 0, 7);
+    assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
+}
+
 TEST_MAIN(oracle_order_per_key,
+          TEST(a_copy_beside_a_zombie_may_be_its_own),
           TEST(an_ordering_key_keeps_its_order_and_its_partition),
           TEST(what_follows_a_filled_gap_must_be_written_again),
           TEST(in_order_per_key_is_fine),
