@@ -5,10 +5,12 @@
 #include "scenarios/src/run/servers/server.h"
 #include "sinks/base/format.h"
 
+#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 
-#define DOCUMENTS_MAX "1000000"
+#define CURSOR_ROWS_MIN 64u /* fewer are read whole */
+#define DOCUMENTS_MAX   "1000000"
 
 /* It writes to its configuration, so it gets one of its own. conda-forge's has its Java beside it. */
 static const char start_script[] =
@@ -106,27 +108,35 @@ static void reset(struct server_pool *server, const struct server_contents *cont
     text_pool_fini(&pool);
 }
 
-static enum server_reading read_rows(struct server_pool *server,
-                                     struct text_pool *pool,
-                                     const char *destination,
-                                     struct server_cursor *cursor,
-                                     struct buffer *rows)
+static uint64_t number_at(struct bytes object, const char *outer, const char *inner)
 {
-    (void)cursor;
-    (void)call(server,
-               pool,
-               text_format(pool, "POST /%s/_refresh?ignore_unavailable=true", destination),
-               (struct bytes){0});
-    const struct bytes reply = call(
-        server,
+    uint64_t number = 0;
+    return frame_number(span_member(span_member(object, outer), inner), 10, &number) ? number
+                                                                                     : UINT64_MAX;
+}
+
+/* Add the documents that were written since the cursor, and move it on. False if they are not the only
+ * change. Each shard numbers its own writes, so the cursor of a larger index stays at the start. */
+static bool read_since(struct server_pool *server,
+                       struct text_pool *pool,
+                       const char *destination,
+                       struct server_cursor *cursor,
+                       struct buffer *rows)
+{
+    const char *query = text_format(
         pool,
-        text_format(
-            pool,
-            "GET "
-            "/%s/"
-            "_search?ignore_unavailable=true&track_total_hits=true&sort=_doc&size=" DOCUMENTS_MAX,
-            destination),
-        (struct bytes){0});
+        "{\"seq_no_primary_term\":true,\"aggs\":{\"all\":{\"filter\":{\"match_all\":{}}}},"
+        "\"post_filter\":{\"range\":{\"_seq_no\":{\"gte\":%" PRIu64 "}}}}",
+        cursor->next_write);
+    const struct bytes reply =
+        call(server,
+             pool,
+             text_format(pool,
+                         "POST /%s/_search?ignore_unavailable=true&track_total_hits=true"
+                         "&sort=_doc&size=" DOCUMENTS_MAX,
+                         destination),
+             bytes_of_text(query));
+    const bool has_one_shard = number_at(reply, "_shards", "total") == 1;
     const struct bytes found = span_member(reply, "hits");
     struct bytes hits = span_member(found, "hits");
     for (struct bytes hit = {0}; hits.size > 0 && span_next_item(&hits, &hit);) {
@@ -137,6 +147,11 @@ static enum server_reading read_rows(struct server_pool *server,
                         destination);
             break;
         }
+        uint64_t write = 0;
+        if (has_one_shard && frame_number(span_member(hit, "_seq_no"), 10, &write) &&
+            write >= cursor->next_write) {
+            cursor->next_write = write + 1;
+        }
         *BUFFER_ADD(rows, struct bytes) =
             bytes_of_text(text_format(pool,
                                       "{\"_id\":%s%s%s",
@@ -144,12 +159,33 @@ static enum server_reading read_rows(struct server_pool *server,
                                       span_is(members, '}') ? "" : ",",
                                       text_copy(pool, members)));
     }
-    uint64_t total = 0;
-    if (!frame_number(span_member(span_member(found, "total"), "value"), 10, &total) ||
-        total != BUFFER_COUNT(rows, struct bytes) ||
-        !words_equal(span_member(span_member(reply, "_shards"), "failed"), "0")) {
+    if (number_at(found, "total", "value") != BUFFER_COUNT(rows, struct bytes) ||
+        number_at(reply, "_shards", "failed") != 0) {
         server_fail(server, "a search of %s did not return all its documents", destination);
     }
+    cursor->row_count += BUFFER_COUNT(rows, struct bytes);
+    return has_one_shard && !server_has_failed(server) &&
+           number_at(span_member(reply, "aggregations"), "all", "doc_count") == cursor->row_count;
+}
+
+/* Reading a growing index whole after each request would cost the square of its size. */
+static enum server_reading read_rows(struct server_pool *server,
+                                     struct text_pool *pool,
+                                     const char *destination,
+                                     struct server_cursor *cursor,
+                                     struct buffer *rows)
+{
+    (void)call(server,
+               pool,
+               text_format(pool, "POST /%s/_refresh?ignore_unavailable=true", destination),
+               (struct bytes){0});
+    if (cursor->row_count >= CURSOR_ROWS_MIN && cursor->next_write > 0 &&
+        read_since(server, pool, destination, cursor, rows)) {
+        return SERVER_READ_NEW;
+    }
+    rows->size = 0;
+    *cursor = (struct server_cursor){0};
+    (void)read_since(server, pool, destination, cursor, rows);
     return server_has_failed(server) ? SERVER_READ_NOTHING : SERVER_READ_ALL;
 }
 

@@ -33,6 +33,7 @@ enum server_reading {
 
 /* What a kind remembers of its last reading of a destination. Zeroed, the next one is whole. */
 struct server_cursor {
+    uint64_t next_write; /* the sequence number of OpenSearch */
     uint64_t row_count;
     uint64_t checksum;   /* of those rows */
     uint64_t layout;     /* a digest of the columns */
