@@ -43,11 +43,9 @@
     "engine.sources=4 engine.subtasks=4 engine.routing=- engine.burst=- "                          \
     "engine.record_interval=2s "                                                                   \
     "engine.checkpoint.interval=- engine.checkpoint.duration=- engine.restart.delay=5m "           \
-    "budgets.safety=20h engine.failovers=" TEXT(FAILOVERS)
+    "engine.restart.attempts=60 budgets.safety=20h engine.failovers=" TEXT(FAILOVERS)
 
-#define SLOW_ROWS                                                                                  \
-    SMALL_ROWS_QUICKLY ONE_WRITER                                                                  \
-        "workload.records=60 engine.record_interval=2s engine.checkpoint.interval=2s "
+#define FEW_ROWS SMALL_ROWS_QUICKLY ONE_WRITER "workload.records=60 engine.checkpoint.interval=2s "
 
 /* Small runs find most bugs, so they come first. Every kind follows before seed 100, cheapest first. */
 /* clang-format off: lines of a table */
@@ -118,21 +116,24 @@ static const struct extreme {
      "outage",
      ENDLESS_OUTAGE "faults.error_code=RESOURCE_EXHAUSTED*2|INTERNAL"},
     /* Input and checkpoints go on during an outage, unless the sink stops them. */
-    {"backlog", 86, 12, "outage", ENDLESS_OUTAGE SLOW_ROWS "faults.error_code=UNAVAILABLE"},
+    {"backlog",
+     86,
+     12,
+     "outage",
+     ENDLESS_OUTAGE FEW_ROWS "engine.record_interval=2s faults.error_code=UNAVAILABLE"},
     /* What each attempt leaves behind: when a local step fails, when it is cancelled, and when a request
      * has failed. */
     {"local_failures",
      81,
      25,
      "requests",
-     MANY_RESTARTS " " SLOW_ROWS "faults.kinds=service,reading,memory engine.restart.attempts=60"},
+     MANY_RESTARTS " " FEW_ROWS "faults.kinds=service,reading,memory"},
     {"failovers", 90, 25, "requests", NO_FAULTS MANY_RESTARTS},
     {"failures",
      99,
      25,
      "outage",
-     ENDLESS_OUTAGE MANY_RESTARTS
-     " faults.error_code=PERMISSION_DENIED engine.restart.attempts=60"},
+     ENDLESS_OUTAGE MANY_RESTARTS " faults.error_code=PERMISSION_DENIED"},
 };
 /* clang-format on */
 static_assert(CHECKPOINTS_MAX > (LEAKS_RISES + 1) * LEAKS_CHECKPOINT_INTERVAL, "a leak shows");
