@@ -5,6 +5,7 @@
 
 #include <assert.h>
 #include <inttypes.h>
+#include <string.h>
 
 #define ROWS_MAX         4200
 #define CHECKPOINTS_MAX  300
@@ -44,6 +45,8 @@
     "engine.record_interval=2s "                                                                   \
     "engine.checkpoint.interval=- engine.checkpoint.duration=- engine.restart.delay=5m "           \
     "engine.restart.attempts=60 budgets.safety=20h engine.failovers=" TEXT(FAILOVERS)
+
+#define CANCELLATIONS "failovers"
 
 #define FEW_ROWS SMALL_ROWS_QUICKLY ONE_WRITER "workload.records=60 engine.checkpoint.interval=2s "
 
@@ -128,7 +131,7 @@ static const struct extreme {
      25,
      "requests",
      MANY_RESTARTS " " FEW_ROWS "faults.kinds=service,reading,memory"},
-    {"failovers", 90, 25, "requests", NO_FAULTS MANY_RESTARTS},
+    {CANCELLATIONS, 90, 25, "requests", NO_FAULTS MANY_RESTARTS},
     {"failures",
      99,
      25,
@@ -198,6 +201,24 @@ void extremes_add_sizes(struct ruleset *rules)
                         idle));
 }
 
+/* An interval of zero usually means that the sink starts no timer, which then cannot leak. */
+static void switch_timers_on(const struct ruleset *rules, struct pick *recipe)
+{
+    for (uint32_t pick = 0; pick < rules->pick_count; pick++) {
+        const struct term *term = rules->draws[pick];
+        if (term->setting == SETTING_NONE) {
+            continue;
+        }
+        const struct setting *setting = &rules->settings->items[term->setting];
+        const uint64_t low = term->alternatives[recipe[pick].alternative].value.number;
+        if (setting->place == SETTING_OPTION && setting->type == FIELD_TYPE_DURATION && low == 0 &&
+            recipe[pick].steps == 0) {
+            const uint32_t widest = term->alternative_count - 1;
+            recipe[pick] = (struct pick){widest, ruleset_step_count(rules, pick, widest)};
+        }
+    }
+}
+
 void extremes_schedule(const struct ruleset *rules, uint64_t seed, struct pick *recipe)
 {
     uint32_t alternative = 0;
@@ -213,6 +234,9 @@ void extremes_schedule(const struct ruleset *rules, uint64_t seed, struct pick *
         if (rules->draws[pick]->setting == variable) {
             recipe[pick] = (struct pick){.alternative = alternative};
         }
+    }
+    if (alternative > 0 && strcmp(extremes[alternative - 1].name, CANCELLATIONS) == 0) {
+        switch_timers_on(rules, recipe);
     }
 }
 

@@ -15,7 +15,7 @@ void extremes_add_plans(struct ruleset *rules);
 /* Set the sizes. Call this after the rules that draw ordinary ones. */
 void extremes_add_sizes(struct ruleset *rules);
 
-/* Give a recipe the $scale of its seed. */
+/* Give a recipe the $scale of its seed, and the options that this kind of run needs. */
 void extremes_schedule(const struct ruleset *rules, uint64_t seed, struct pick *recipe);
 
 /* What lies beyond even these runs, in words. */

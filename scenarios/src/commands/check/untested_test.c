@@ -17,6 +17,14 @@ struct subject {
     struct generator generator;
 };
 
+static json_t *interval_option(const char *name, int default_ms)
+{
+    /* clang-format off */
+    return json_pack("{s:s,s:s,s:i,s:i,s:i}",
+        "name", name, "type", "duration", "min", 0, "default", default_ms, "max", 2000);
+    /* clang-format on */
+}
+
 static const struct ruleset *pinned_rules_for(struct subject *subject,
                                               const struct service_descriptor *service,
                                               const char *guarantee,
@@ -24,11 +32,12 @@ static const struct ruleset *pinned_rules_for(struct subject *subject,
                                               const char *assignment_or_null)
 {
     /* clang-format off */
-    json_t *hello = json_pack("{s:i,s:s,s:s,s:s,s:s,s:s,s:s}",
+    json_t *hello = json_pack("{s:i,s:s,s:s,s:s,s:s,s:s,s:s,s:[o,o]}",
         "protocol", 1, "name", "S", "key", "id",
         "service", service->served_or_null->model->name,
         "destination", service->hosted_or_null->destination_form,
-        "guarantee", guarantee, "committer", committer);
+        "guarantee", guarantee, "committer", committer,
+        "options", interval_option("off", 0), interval_option("on", 500));
     /* clang-format on */
     *subject = (struct subject){0};
     const char *problem = hosted_type_read(&subject->texts, hello, &subject->type);
@@ -168,7 +177,34 @@ static void an_idle_source_pauses_twice_with_a_fixed_number_of_rows(void **state
     text_pool_fini(&subject.texts);
 }
 
+static void a_series_of_cancellations_has_every_timer_on(void **state)
+{
+    (void)state;
+    const uint64_t cancellations_seed = 90;
+    struct subject subject;
+    (void)rules_for(&subject, &service_pubsub, "at-least-once", "none");
+    struct ruleset *rules = &subject.generator.rules;
+    struct pick *recipe = text_memory(&subject.texts, rules->pick_count, sizeof(*recipe));
+    const uint32_t off = settings_find(rules->settings, "option.off");
+    const uint32_t on = settings_find(rules->settings, "option.on");
+    uint32_t zeros_elsewhere = 0;
+    uint32_t defaults_kept = 0;
+    for (uint64_t key = 1; key <= 100; key++) {
+        ruleset_draw(rules, key, recipe);
+        extremes_schedule(rules, cancellations_seed + 1, recipe);
+        zeros_elsewhere += ruleset_apply(rules, recipe, &subject.texts)[off].number == 0;
+        extremes_schedule(rules, cancellations_seed, recipe);
+        const struct setting_value *values = ruleset_apply(rules, recipe, &subject.texts);
+        assert_true(values[off].number > 0 && values[on].number > 0);
+        defaults_kept += values[on].number == MS(500);
+    }
+    assert_in_range(zeros_elsewhere, 10, 50);
+    assert_in_range(defaults_kept, 10, 50);
+    text_pool_fini(&subject.texts);
+}
+
 TEST_MAIN(untested,
+          TEST(a_series_of_cancellations_has_every_timer_on),
           TEST(every_field_and_model_option_is_varied_or_named),
           TEST(only_what_is_not_varied_is_listed),
           TEST(an_idle_source_pauses_twice_with_a_fixed_number_of_rows),
