@@ -68,13 +68,19 @@ bool process_is_littered(const struct hosted *hosted)
     return hosted->shared.folders > hosted->shared.first_folders + FOLDER_GROWTH_MAX;
 }
 
-/* A large child, such as a JVM with Flink's planner, takes as long to start as dozens of its runs. */
-bool process_is_crowded(const struct hosted *hosted)
+static bool has_leftovers(const struct hosted *hosted, uint64_t factor)
 {
-    const uint64_t factor = hosted->memory_at_start >= LARGE_CHILD ? LARGE_CHILD_FACTOR : 1;
     return hosted->child.idle.thread_count >=
                hosted->threads_at_start + factor * THREADS_LEAKED_MAX ||
            hosted->child.idle.leftover_wakeups >= factor * LEFTOVER_WAKEUPS_MAX;
+}
+
+/* A large child takes as long to start as dozens of its runs. Its present size counts, because a JVM
+ * loads most of its classes during its first run. */
+bool process_is_crowded(const struct hosted *hosted)
+{
+    return has_leftovers(hosted, 1) && (guest_memory(&hosted->child) < LARGE_CHILD ||
+                                        has_leftovers(hosted, LARGE_CHILD_FACTOR));
 }
 
 bool process_is_bloated(const struct hosted *hosted)
