@@ -48,7 +48,8 @@ static void stop(struct hosted *hosted)
 
 static void release(struct hosted *hosted)
 {
-    if (!hosted_has_failed(hosted) && !hosted->is_spoiled && hosted->run.world == NULL) {
+    if (!hosted_has_failed(hosted) && !hosted->is_spoiled && !hosted->is_worn &&
+        hosted->run.world == NULL) {
         spares_give_back(&hosted->child, &hosted->launch);
     }
     real_server_detach(hosted);
@@ -88,9 +89,10 @@ void hosted_ensure_started(struct hosted *hosted)
         return; /* each run starts it */
     }
     if ((!guest_is_own(&hosted->child) || process_is_old(hosted) || hosted->is_spoiled ||
-         sides_need_start(hosted)) &&
+         hosted->is_worn || sides_need_start(hosted)) &&
         !hosted_has_failed(hosted)) {
         hosted->is_spoiled = false;
+        hosted->is_worn = false;
         json_decref(start(hosted));
     }
 }
@@ -178,6 +180,21 @@ static void excuse_harness(struct hosted *hosted, struct result *result)
     }
 }
 
+/* Why the next run needs a new child, or NULL. The old one lives until then, because a report asks it
+ * which lines have run. */
+static const char *wear_of(const struct hosted *hosted, bool is_clean)
+{
+    if (!is_clean) {
+        return "threads of the sink outlived the run, so its process was started again";
+    }
+    if (process_is_bloated(hosted)) {
+        return "the sink's process kept growing in memory, so it was started again";
+    }
+    return process_is_littered(hosted)
+               ? "the sink left many temporary folders, so its process was started again"
+               : NULL;
+}
+
 static void finish(void *context, struct result *result)
 {
     struct hosted *hosted = context;
@@ -205,17 +222,11 @@ static void finish(void *context, struct result *result)
     if (hosted->child.idle.refused_connections != hosted->run.refused_connections) {
         hosted_note(hosted, "a connection to an address other than loopback was refused");
     }
-    if ((!is_clean || result->is_worth_repeating) && !hosted_has_failed(hosted)) {
-        hosted_note(hosted,
-                    "threads of the sink outlived the run, so its process was started again");
-        stop(hosted);
-    } else if (!hosted_has_failed(hosted) && process_is_bloated(hosted)) {
-        hosted_note(hosted, "the sink's process kept growing in memory, so it was started again");
-        stop(hosted);
-    } else if (!hosted_has_failed(hosted) && process_is_littered(hosted)) {
-        hosted_note(hosted,
-                    "the sink left many temporary folders, so its process was started again");
-        stop(hosted);
+    const char *wear =
+        hosted->is_spoiled ? NULL : wear_of(hosted, is_clean && !result->is_worth_repeating);
+    hosted->is_worn = wear != NULL;
+    if (hosted->is_worn) {
+        hosted_note(hosted, wear);
     }
     processor_release(&hosted->processor);
     outcome_post(hosted, result);

@@ -143,6 +143,7 @@ struct hosted {
     struct worker *worker_or_null; /* in place of a child with a host */
     struct guest child;
     bool is_spoiled; /* the child's last run was given up, so the next needs a new child */
+    bool is_worn;    /* the same, after a run that left too much behind */
     struct process shared;
     struct processor processor;
     pid_t process; /* of sinkproof, which started the last child */
