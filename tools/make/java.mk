@@ -70,5 +70,6 @@ java-template: build/sinkproof shim $(JAVA_HOST) ## a new Java sink builds and p
 	tools/interop/offline $(MAKE) -j1 -C build/java/new check test \
 	    SINKPROOF=$(abspath build/sinkproof) FLAGS='--seeds $(or $(CASE_SEEDS),1-100)'
 
-java-bench: build/sinkproof shim build/flink/classpath ## runs per CPU second of a Java sink, beside a warm MiniCluster
-	tools/interop/offline tools/bench/java-bench
+EARLIER ?=
+java-bench: build/sinkproof shim build/flink/classpath ## runs per CPU second of a Java sink, beside a warm MiniCluster or EARLIER=BINARY
+	tools/interop/offline tools/bench/java-bench $(EARLIER)
