@@ -121,6 +121,24 @@ static bool has_verdict(enum window_outcome outcome)
     return outcome == WINDOW_SAFE || window_is_unsafe(outcome);
 }
 
+nanos curve_judged_below(const struct curve *curve, uint32_t index)
+{
+    while (index > 0 && curve_outcome(curve, index - 1) == WINDOW_UNKNOWN) {
+        index--;
+    }
+    return index == 0 ? 0 : curve->points[index - 1].value;
+}
+
+/* Harm that shows above a run which cost too much may begin far below it, where runs are cheaper. */
+static bool may_hide_limit(const struct curve *curve, uint32_t index)
+{
+    uint32_t next = index;
+    while (next < curve->count && curve_outcome(curve, next) == WINDOW_UNKNOWN) {
+        next++;
+    }
+    return next > index && next < curve->count && curve_worsens(curve, next);
+}
+
 void curve_bisect(struct curve *curve, struct curve_hints *hints, bool at_every_change)
 {
     for (uint32_t i = 1; i < curve->count && curve->count < CURVE_POINTS_MAX;) {
@@ -128,8 +146,11 @@ void curve_bisect(struct curve *curve, struct curve_hints *hints, bool at_every_
         const enum window_outcome after = curve_outcome(curve, i);
         const nanos low = curve->points[i - 1].value;
         const nanos high = curve->points[i].value;
-        if (before == after || !has_verdict(before) || !has_verdict(after) ||
-            (!at_every_change && !curve_worsens(curve, i))) {
+        if (has_verdict(before) && low >= MS(1) && high / 2 > low && may_hide_limit(curve, i)) {
+            static const struct curve_hints none = {0};
+            insert(curve, i, middle_of(&none, low, high), false);
+        } else if (before == after || !has_verdict(before) || !has_verdict(after) ||
+                   (!at_every_change && !curve_worsens(curve, i))) {
             i++;
         } else if (high - low > low / PRECISION + MS(2)) {
             insert(curve, i, middle_of(hints, low, high), true);

@@ -64,6 +64,9 @@ enum window_outcome curve_probe(struct curve *curve, nanos value);
 /* Whether a point is unsafe, and worse than all before it. */
 bool curve_worsens(const struct curve *curve, uint32_t index);
 
+/* The value of the nearest point below this one that did not cost too much, or 0. */
+nanos curve_judged_below(const struct curve *curve, uint32_t index);
+
 /* Bisect below each point that worsens, or at every change. The results join the hints. */
 void curve_bisect(struct curve *curve, struct curve_hints *hints, bool at_every_change);
 

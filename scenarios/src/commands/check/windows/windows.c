@@ -221,7 +221,7 @@ limit_at(const struct window_search *search, const struct curve *curve, uint32_t
     const bool is_declared_stop =
         run->outcome == WINDOW_STOPS && !run->has_violation && declared >= least && declared != 0;
     struct window_limit limit = {
-        .before = index == 0 ? 0 : curve->points[index - 1].value,
+        .before = curve_judged_below(curve, index),
         .outcome = run->outcome,
         .trial = curve_trial(curve, index),
         .cause = is_declared_stop ? TIME_LIMIT_RECOVERY_WINDOW : expiry_of(job, run, least, age),
