@@ -235,6 +235,31 @@ static void a_process_that_leaves_folders_is_replaced(void **state)
     workshop_says(*state, "left many temporary folders, so its process was started again");
 }
 
+/* The process grows only in its first run, as a JVM does. */
+static void a_large_process_may_keep_more_threads_before_it_is_replaced(void **state)
+{
+    static const struct {
+        int mebibytes;
+        int threads;
+        int grep_status;
+    } cases[] = {{0, 250, 0}, {200, 250, 1}, {200, 850, 0}};
+    struct workshop *workshop = *state;
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        plant(workshop,
+              "        return Writer(context)\n",
+              text_format(&workshop->texts,
+                          "        if not hasattr(os, 'kept'):\n"
+                          "            from threading import Event, Thread\n"
+                          "            os.kept = b'x' * (%d << 20)\n"
+                          "            for _ in range(%d): Thread(target=Event().wait).start()\n"
+                          "        return Writer(context)\n",
+                          cases[i].mebibytes,
+                          cases[i].threads));
+        workshop_must(workshop, CHECK_SINK "--seeds 1-2 --verbose >report", 0);
+        workshop_must(workshop, "grep 'outlived the run' report", cases[i].grep_status);
+    }
+}
+
 static void runs_that_differ_are_located(void **state)
 {
     plant(*state,
@@ -310,6 +335,7 @@ TEST_MAIN(hosted,
           IN_WORKSHOP(a_sink_that_cannot_start_is_bad_usage),
           IN_WORKSHOP(a_process_that_keeps_memory_is_replaced),
           IN_WORKSHOP(a_process_that_leaves_folders_is_replaced),
+          IN_WORKSHOP(a_large_process_may_keep_more_threads_before_it_is_replaced),
           IN_WORKSHOP(runs_that_differ_are_located),
           IN_WORKSHOP(a_violation_that_does_not_come_again_keeps_its_trace),
           IN_WORKSHOP(an_interrupt_ends_the_repetitions),
