@@ -52,7 +52,7 @@ static void note_row(struct bigquery *state,
     effect.resource = table->resource;
     effect.generation =
         row.details_or_null == NULL ? effect.generation : row.details_or_null->number;
-    effect.content = effect.kind == WORLD_REMOVED ? (struct model_content){0} : row.content;
+    effect.content = effect.kind != WORLD_REMOVED ? row.content : (struct model_content){0};
     if (has_own_resource(row)) {
         const struct bytes end =
             scratch_format(&state->scratch, "/rows/%" PRIu32, effect.generation);

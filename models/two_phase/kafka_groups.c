@@ -96,7 +96,7 @@ static const struct kafka_group_entry *entry_named(struct port_list entries, str
 static struct bytes data_named(struct port_list entries, struct bytes name)
 {
     const struct kafka_group_entry *entry = entry_named(entries, name);
-    return entry == NULL ? (struct bytes){0} : entry->data;
+    return entry != NULL ? entry->data : (struct bytes){0};
 }
 
 static void renew_session(const struct group *group, struct member *member)
@@ -187,7 +187,7 @@ static void elect_protocol(struct group *group)
 
 static struct bytes leader_id(const struct group *group)
 {
-    return group->leader_or_null == NULL ? (struct bytes){0} : group->leader_or_null->id;
+    return group->leader_or_null != NULL ? group->leader_or_null->id : (struct bytes){0};
 }
 
 /* Only the leader learns the subscriptions. */

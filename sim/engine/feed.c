@@ -236,7 +236,7 @@ void feed_release(struct feed *feed,
         return;
     }
     row->is_released = true;
-    row->releaser = how == FEED_RESET_TO_LATEST ? (struct feed_reader){0} : reader;
+    row->releaser = how != FEED_RESET_TO_LATEST ? reader : (struct feed_reader){0};
     feed->has_releases = true;
     feed->job->world->dirty = true;
     job_note(feed->job,

@@ -81,7 +81,7 @@ void query_drop(struct query *query)
     const struct bigquery_table_reference name = query_table_name(query);
     query->result.does_nothing = may_be_missing && !exists(query, &name);
     const struct table *table = query->result.does_nothing ? NULL : query_table(query, &name);
-    query->result.columns = table == NULL ? (struct port_list){0} : table->columns;
+    query->result.columns = table != NULL ? table->columns : (struct port_list){0};
 }
 
 static void fail_for_columns(struct query *query, const struct field_error *error)

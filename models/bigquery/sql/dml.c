@@ -277,6 +277,7 @@ void query_merge(struct query *query)
     struct name_scope scope = {.ranges = {read_target(query)}};
     query_expect(query, "using");
     scope.ranges[1] = query_range(query);
+    /* cppcheck-suppress autoVariables ; it is reset before the function returns */
     query->scope = &scope;
     query_expect(query, "on");
     const struct term *on = query_condition(query);
@@ -342,6 +343,7 @@ void query_update(struct query *query)
         return;
     }
     query->tokens = assignments;
+    /* cppcheck-suppress autoVariables ; it is reset before the function returns */
     query->scope = &scope;
     const struct action action = {.values_or_null = read_assignments(query, scope.ranges[0])};
     if (query_require(query, query->tokens.current.data == end)) {

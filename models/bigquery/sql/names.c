@@ -49,7 +49,8 @@ static struct bytes take_unreserved(struct query *query)
             return (struct bytes){0};
         }
     }
-    return sql_is_string(query->tokens.current) ? (struct bytes){0} : sql_take_name(&query->tokens);
+    return !sql_is_string(query->tokens.current) ? sql_take_name(&query->tokens)
+                                                 : (struct bytes){0};
 }
 
 struct bytes query_name(struct query *query)

@@ -336,6 +336,7 @@ read_one(struct query *query, bool is_first, struct port_list *columns, struct t
 {
     struct selection selection = {.query = query, .scope.outer = query->scope};
     const struct tuples *tuples = &selection.tuples;
+    /* cppcheck-suppress autoVariables ; it is reset before the function returns */
     query->scope = &selection.scope;
     query_expect(query, "select");
     const bool is_distinct = query_accept(query, "distinct");

@@ -324,7 +324,7 @@ struct message_copy message_copy_of(const struct message_context *context,
         copy.meaning = context->print->meaning(message, value);
     }
     const struct bytes job =
-        context->print->job == NULL ? (struct bytes){0} : context->print->job(message, value);
+        context->print->job != NULL ? context->print->job(message, value) : (struct bytes){0};
     copy.job = job.size == 0 ? 0 : digest_bytes(job);
     return copy;
 }

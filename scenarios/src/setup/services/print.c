@@ -61,7 +61,7 @@ static struct bytes bigquery_job_id(const struct port_message *message, const vo
                                                          ? results->job_reference
                                                      : job != NULL ? job->job_reference
                                                                    : NULL;
-    return reference == NULL ? (struct bytes){0} : reference->job_id;
+    return reference != NULL ? reference->job_id : (struct bytes){0};
 }
 
 static const struct bigquery_error *job_error_in(const struct port_message *message,

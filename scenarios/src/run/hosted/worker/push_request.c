@@ -140,7 +140,7 @@ uint32_t push_request_status(struct bytes response, bool has_ended)
     bool has_head = false;
     while (!has_head && response.size > 0) {
         has_head = words_skip(&response, "\r\n");
-        const struct bytes line = has_head ? (struct bytes){0} : words_split(&response, '\n');
+        const struct bytes line = !has_head ? words_split(&response, '\n') : (struct bytes){0};
         const size_t name = strlen(CONTENT_LENGTH);
         if (status != 204 && line.size > name &&
             strncasecmp((const char *)line.data, CONTENT_LENGTH, name) == 0) {
