@@ -75,10 +75,11 @@ def report(results: dict[str, Result]) -> bool:
         remarks = list(result.remarks)
         remarks += [f"{result.skipped} tests skipped"] if result.skipped else []
         remarks += [f"{result.cut} tests cut off"] if result.cut else []
-        took = "cached" if result.is_cached else f"{result.seconds} s"
+        took = "cached" if result.is_cached else f"{result.seconds} s, {result.cpu_seconds:4} CPU s"
         print(
-            f"{verdict_of(result):8}{took:>7}  {name}{': ' if remarks else ''}{'; '.join(remarks)}"
+            f"{verdict_of(result):8}{took:>18}  {name}{': ' if remarks else ''}{'; '.join(remarks)}"
         )
+    print(f"\nWith its builds, the gate took {step.cpu_of_children() / 60:.1f} CPU minutes.")
     every = results.values()
     failed = sum(result.failed for result in every)
     not_run = sum(result.did_not_run for result in every)

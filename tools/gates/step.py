@@ -39,6 +39,7 @@ class Result:
     cut: int = 0
     did_not_run: bool = False
     seconds: int = 0
+    cpu_seconds: int = 0
     is_cached: bool = False
     remarks: list[str] = field(default_factory=list)
 
@@ -48,6 +49,11 @@ class Result:
 
 def make_command() -> list[str]:
     return [os.environ.get("MAKE", "make"), "--no-print-directory"]
+
+
+def cpu_of_children() -> float:
+    used = os.times()
+    return used.children_user + used.children_system
 
 
 def key_of(step: str) -> str:
@@ -98,7 +104,7 @@ def run(step: str, made: list[str], *, is_alone: bool) -> Result:
     """Steps that run side by side print their output at their end, so that it does not mix."""
     target, *variables = step.split(",", 1)
     command = [*make_command(), *(f"--assume-old={name}" for name in made), *variables, target]
-    key, start = key_of(step), time.monotonic()
+    key, start, cpu_before = key_of(step), time.monotonic(), cpu_of_children()
     lines = [f"\n== {step}\n"]
     if is_alone:
         print(lines[0], end="", flush=True)
@@ -123,6 +129,7 @@ def run(step: str, made: list[str], *, is_alone: bool) -> Result:
     if not is_alone:
         print("".join(lines), end="", flush=True)
     result.seconds = round(time.monotonic() - start)
+    result.cpu_seconds = round(cpu_of_children() - cpu_before)
     if not (result.failed or result.did_not_run or "uncached" in noted) and key_of(step) == key:
         cached.remember(key, result.to_json())
     return result

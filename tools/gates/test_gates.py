@@ -1,6 +1,7 @@
 """The cache, the summary and the soak, on small trees with the real make, gcc and clang."""
 
 import os
+import re
 import subprocess
 import sys
 import time
@@ -258,3 +259,20 @@ def test_a_refused_look_up_fails_its_step():
     status, output, _ = tool("run.py", "strays")
     assert status == 1
     assert "strays: refused a look-up of x" in output
+
+
+def test_the_summary_tells_work_from_waiting():
+    Path("../work.py").write_text("import time\nwhile time.process_time() < 2: pass\n")
+    Path("Makefile").write_text(f"works: ; @{sys.executable} ../work.py\nwaits: ; @sleep 2\n")
+    output = tool("run.py", "--in-order", "works", "waits")[1]
+    cpu = {name: int(used) for used, name in re.findall(r"(\d+) CPU s  (\w+)", output)}
+    assert cpu["waits"] < 2 <= cpu["works"]
+
+
+def test_a_build_shows_its_progress_in_a_log():
+    command = [HERE / "../make/build-progress", "seq", "-f", "  CC     %g.o", "250"]
+    assert subprocess.check_output(command, text=True).splitlines() == [
+        "building: 100 files",
+        "building: 200 files",
+        "build: 250 files made",
+    ]
