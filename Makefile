@@ -336,6 +336,14 @@ unit-asan-quick: $(IN_PROCESS_TESTS:%=build/asan/%.log) ## unit tests with clang
 unit-quick: build/sinkproof $(QUICK_LOGS) ## all unit tests with gcc -O0; those of the command line run the release binary
 	@tools/tally $(QUICK_LOGS)
 
+CORE_LOGS := $(IN_PROCESS_TESTS:%=build/debug/%.log)
+.PHONY: unit-core unit-commands
+unit-core: $(CORE_LOGS) ## unit tests with gcc -O0, except those of the command line
+	@tools/tally $^
+
+unit-commands: $(filter-out $(CORE_LOGS),$(QUICK_LOGS)) ## the unit tests of the command line
+	@tools/tally $^
+
 fences: build/debug/scenarios/src/tree_tests/fences_test.log ## the include rule: who may include whom
 	@tools/tally $^
 
@@ -417,8 +425,8 @@ gate: build/sinkproof ## the performance decision rule over its small cells, 3 r
 	build/sinkproof gate --quick
 
 DETERMINISM_BINARIES := $(DETERMINISM_VARIANTS:%=build/%/sinkproof)
-quick: release build/debug/sinkproof unit-programs ## the gates that run scenarios, at their fastest
-	@$(call sampled,every tenth claim; five mutants; 1000 seeds of each sink)
+quick: release build/debug/sinkproof ## the gates that run scenarios, at their fastest
+	@$(call sampled,every tenth claim; 1000 seeds of each sink)
 	tools/quick release debug
 
 reports: build/sinkproof ## JUnit XML and SARIF are what their public schemas say
@@ -440,6 +448,12 @@ marks: build/sinkproof ## every coverage point is reached by the first 200 seeds
 # An hour or more. It goes on where it was stopped.
 mutants: build/sinkproof ## every planted bug is caught by the oracle that must catch it
 	build/sinkproof mutants
+
+# The sample always has the canary, a mutant so plain that missing it voids the whole run.
+.PHONY: mutants-sample
+mutants-sample: release build/debug/sinkproof unit-programs ## five of those bugs
+	@$(call sampled,five mutants)
+	build/sinkproof mutants --sample
 
 .PHONY: determinism-binaries foreign-binaries
 determinism-binaries: $(DETERMINISM_BINARIES)
@@ -545,9 +559,9 @@ bench: build/fast/sinkproof ## speed of the packaged binary against the referenc
 GATES = MAKE="$(MAKE)" GATE_DOCS='$(GATE_DOCS)' GATE_UNREAD='$(GATE_UNREAD)' tools/gates/run.py
 # .ci/run sets this on the command line. It changes no step, so the cache ignores it.
 WITH_CI_STEPS :=
-TEST_STEPS := format-check patches unit-quick symbols quick interop-quick gates-test
+TEST_STEPS := patches unit-core symbols regress mutants-sample
 KNOWN_BUG_STEPS :=
-CI_STEPS := matrix old-plugins
+CI_STEPS := format-check unit-commands quick interop-quick gates-test matrix old-plugins
 CHECK_STEPS := format-check patches headers fences symbols ports scenario-schema unit-quick \
     unit-asan html-check reports marks mutants regress \
     controls all-scenarios report-check check-sinks old-plugins interop-quick x1 determinism fuzz-smoke corpus lint tidy cppcheck coverage
@@ -559,7 +573,7 @@ CI_STEPS += unit-asan-quick lint
 
 # A step is repeated when any source has changed, except those that it is known not to read. Only
 # these read prose; of the unit tests, only those that name a page.
-GATE_DOCS := unit-quick unit-asan unit-asan-quick python-manual $(TUTORIALS) clean-root dist
+GATE_DOCS := unit-core unit-commands unit-quick unit-asan unit-asan-quick python-manual $(TUTORIALS) clean-root dist
 unread = $(foreach step,$1,$(2:%=$(step):%))
 GATE_UNREAD := $(call unread,matrix old-plugins symbols check-settings interop-quick zoo-quick java-test,\
         *_test.c tools/cases/*) \
@@ -588,22 +602,29 @@ $(DEMO_JARS): docs/examples/bigquery/pom.xml | java-host
 
 demo-parts: $(DEMO_JARS) release shim
 
+# The gates start this code thousands of times, also where Python is told to write no bytecode.
+COMPILE_PYTHON := python3 -m compileall -q -f --invalidation-mode checked-hash \
+    sinks/hosts/python/sinkproof tools/gates
+
 test: ## install what is missing, build, and run the fast part of the gates
 	@tools/setup test
-	@python3 -m compileall -q -f --invalidation-mode checked-hash sinks/hosts/python/sinkproof tools/gates
+	@$(COMPILE_PYTHON)
 	+@$(GATES) $(TEST_STEPS) $(if $(WITH_CI_STEPS),$(CI_STEPS))
 
 check: ## install what is missing and run the slower gates too
 	@tools/setup full
+	@$(COMPILE_PYTHON)
 	+@$(GATES) --in-order $(CHECK_STEPS)
 
 check-full: ## `check` with samples of exploration, fuzzing, cross builds and valgrind
 	@tools/setup full
 	@echo 'check-full samples the long gates; `make soak` works through them whole.'
+	@$(COMPILE_PYTHON)
 	+@$(GATES) --in-order $(FULL_STEPS)
 
 check-all: ## every step of every gate, and the whole table of cases; it resumes (as root)
 	@tools/setup full
+	@$(COMPILE_PYTHON)
 	+@$(GATES) --in-order $(TEST_STEPS) $(CI_STEPS) cases $(CHECK_STEPS) $(FULL_STEPS) $(INTEROP_STEPS) \
 	    $(KNOWN_BUG_STEPS) $(PACKAGE_STEPS)
 

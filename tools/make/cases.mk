@@ -5,7 +5,8 @@ BUGS ?=
 CASE_FLAGS ?=
 CASES_BUILT := release java-host build/linters/pytest-installed
 # The runner makes these when a case needs them, but must not do so beside another make.
-CASES_SHARED := build/known-jars python-clients kafka-jars build/connect/orders/connector.json build/java/tests.ok \
+CASES_SHARED_test := build/known-jars
+CASES_SHARED_ci := build/known-jars python-clients kafka-jars build/connect/orders/connector.json build/java/tests.ok \
     build/java/flink-2.2.0.classpath
 
 # An empty jar for each rule of known_bugs.def. The planted bugs have these on their class path.
@@ -20,11 +21,11 @@ CASE_SEEDS := $(firstword $(foreach name,$(SEED_VARIABLES),$(value $(name))))
 run_cases = tools/setup packages iproute2 jq && tools/cases/run $1 --only='$(ONLY)$(BUGS)' $(CASE_FLAGS)
 
 .PHONY: cases cases-test cases-ci cases-runner evidence
-TEST_STEPS += cases-test cases-runner
-CI_STEPS += cases-ci
+TEST_STEPS += cases-test
+CI_STEPS += cases-ci cases-runner
 CHECK_STEPS += cases-test cases-ci cases-runner
 
-cases-test cases-ci: cases-%: $(CASES_BUILT) $(CASES_SHARED)
+cases-test cases-ci: cases-%: $(CASES_BUILT) $$(CASES_SHARED_$$*)
 	$(call run_cases,--tier $*)
 
 cases: $(CASES_BUILT) ## the whole table of cases; it resumes. ONLY=REGEX CASE_FLAGS='--jobs 4'

@@ -18,7 +18,7 @@ check-score: build/sinkproof ## bugs that `check` finds, and its coverage; ONLY=
 	    tools/bench/check-score $(PARTS) --only '$(ONLY)' $(SCORE_FLAGS)
 
 SETTINGS_FLAGS ?= --count 130
-TEST_STEPS += check-settings
+CI_STEPS += check-settings
 
 .PHONY: check-settings
 check-settings: build/sinkproof ## random user settings raise no false alarm; SETTINGS_FLAGS='--count 2000'

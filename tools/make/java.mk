@@ -1,6 +1,6 @@
 # The Java host. No other target needs a JVM unless it depends on one of these.
 .PHONY: java-host java-test java-template java-bench
-TEST_STEPS += java-test
+CI_STEPS += java-test
 CHECK_STEPS += java-test java-template
 
 # Maven does not lock its local repository.

@@ -4,7 +4,7 @@ PYTHON_HOST := sinks/hosts/python
 PYTHON_TOOLS := build/linters/bin
 
 .PHONY: python-host python-clients python-manual
-TEST_STEPS += python-host python-manual
+CI_STEPS += python-host python-manual
 CHECK_STEPS += python-host python-manual
 
 build/linters/pytest-installed: build/linters/installed tools/make/python.mk

@@ -4,7 +4,7 @@ SERVER_TESTS = $(PYTHON_WITH_CLIENTS) PYTHONPATH=$(abspath $(PYTHON_HOST)) SINKP
     tools/interop/offline $(PYTHON_TOOLS)/pytest -q -p no:cacheprovider
 
 .PHONY: mariadb-quick server-tests
-TEST_STEPS += mariadb-quick
+CI_STEPS += mariadb-quick
 INTEROP_STEPS += server-tests
 
 # mariadb-server-core has the program without a system service.

@@ -10,7 +10,7 @@ build/sql/%.classpath: docs/examples/sql/pom.xml | java-host
 SQL_PATHS := build/sql/5.0.0-2.2_2.2.0.classpath build/sql/3.4.0-1.20_1.20.3.classpath
 
 .PHONY: sql-unit
-TEST_STEPS += sql-unit
+CI_STEPS += sql-unit
 sql-unit: build/java/tests.ok $(firstword $(SQL_PATHS)) build/java/flink-2.2.0.classpath ## the unit tests that need Flink's planner
 	tools/interop/offline $${JAVA_HOME:+$$JAVA_HOME/bin/}java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
 	    -Dsinkproof.test.sql=true --add-opens=java.base/java.util=ALL-UNNAMED \

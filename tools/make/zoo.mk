@@ -14,4 +14,4 @@ zoo-quick: python-clients ## five of those bugs
 	$(ZOO) --records 3 --searches seeds \
 	    --only 'pubsub/timeout|tasks/last-error|bigtable/entry|_updates/|_groups/'
 
-TEST_STEPS += zoo-quick
+CI_STEPS += zoo-quick
