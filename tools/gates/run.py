@@ -70,7 +70,7 @@ def verdict_of(result: Result) -> str:
 
 def report(results: dict[str, Result]) -> bool:
     """Returns whether the gate has passed."""
-    print()
+    print(f"\nWith its builds, the gate took {step.cpu_of_children() / 60:.1f} CPU minutes.")
     for name, result in results.items():
         remarks = list(result.remarks)
         remarks += [f"{result.skipped} tests skipped"] if result.skipped else []
@@ -79,7 +79,6 @@ def report(results: dict[str, Result]) -> bool:
         print(
             f"{verdict_of(result):8}{took:>18}  {name}{': ' if remarks else ''}{'; '.join(remarks)}"
         )
-    print(f"\nWith its builds, the gate took {step.cpu_of_children() / 60:.1f} CPU minutes.")
     every = results.values()
     failed = sum(result.failed for result in every)
     not_run = sum(result.did_not_run for result in every)
