@@ -451,7 +451,7 @@ mutants: build/sinkproof ## every planted bug is caught by the oracle that must 
 
 # The sample always has the canary, a mutant so plain that missing it voids the whole run.
 .PHONY: mutants-sample
-mutants-sample: release build/debug/sinkproof unit-programs ## five of those bugs
+mutants-sample: release $(IN_PROCESS_TESTS:%=build/debug/%) ## five of those bugs
 	@$(call sampled,five mutants)
 	build/sinkproof mutants --sample
 
@@ -570,6 +570,8 @@ CHECK_STEPS := format-check patches headers fences symbols ports scenario-schema
 include $(wildcard tools/make/*.mk)
 # These consist of many small jobs, so they come last and keep every processor busy to the end.
 CI_STEPS += unit-asan-quick lint
+# Other steps of CI write these into build/debug, which mutants copy.
+mutants-sample: $(if $(WITH_CI_STEPS),build/debug/sinkproof unit-programs)
 
 # A step is repeated when any source has changed, except those that it is known not to read. Only
 # these read prose; of the unit tests, only those that name a page.

@@ -5,8 +5,7 @@ BUGS ?=
 CASE_FLAGS ?=
 CASES_BUILT := release java-host build/linters/pytest-installed
 # The runner makes these when a case needs them, but must not do so beside another make.
-CASES_SHARED_test := build/known-jars
-CASES_SHARED_ci := build/known-jars python-clients kafka-jars build/connect/orders/connector.json build/java/tests.ok \
+CASES_SHARED := build/known-jars python-clients kafka-jars build/connect/orders/connector.json build/java/tests.ok \
     build/java/flink-2.2.0.classpath
 
 # An empty jar for each rule of known_bugs.def. The planted bugs have these on their class path.
@@ -25,8 +24,9 @@ TEST_STEPS += cases-test
 CI_STEPS += cases-ci cases-runner
 CHECK_STEPS += cases-test cases-ci cases-runner
 
-cases-test cases-ci: cases-%: $(CASES_BUILT) $$(CASES_SHARED_$$*)
+cases-test cases-ci: cases-%: $(CASES_BUILT)
 	$(call run_cases,--tier $*)
+cases-ci: $(CASES_SHARED)
 
 cases: $(CASES_BUILT) ## the whole table of cases; it resumes. ONLY=REGEX CASE_FLAGS='--jobs 4'
 	@$(uncached)
