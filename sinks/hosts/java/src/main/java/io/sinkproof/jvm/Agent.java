@@ -29,6 +29,7 @@ import static org.objectweb.asm.Opcodes.V17;
 import io.sinkproof.jvm.quirks.BigQueryQuirks;
 import io.sinkproof.jvm.quirks.BigtableQuirks;
 import io.sinkproof.jvm.quirks.CaffeineQuirks;
+import io.sinkproof.jvm.quirks.KafkaBackoff;
 import io.sinkproof.jvm.quirks.KafkaMetricTimer;
 import io.sinkproof.jvm.quirks.SpannerQuirks;
 import io.sinkproof.jvm.quirks.TrustStoreQuirks;
@@ -98,7 +99,9 @@ public final class Agent {
     }
     if ("worker".equals(arguments)) {
       try (DataInputStream random = new DataInputStream(new FileInputStream("/dev/urandom"))) {
-        Seeds.restart(random.readLong());
+        long seed = random.readLong();
+        Seeds.restart(seed);
+        jvm.addTransformer(new KafkaBackoff(seed));
       }
     }
     instrumentation = jvm;
