@@ -125,9 +125,10 @@ static bool run_until(void *context, nanos due)
     user_reader_follow(hosted);
     outcome_sample_event(hosted);
     pressure_update(&hosted->run.pressure, hosted->run.world);
-    const uint32_t checkpoints = hosted->run.world->kind_counts[HOST_CHECKPOINT_COMPLETED];
+    const uint32_t progress =
+        hosted->run.world->kind_counts[HOST_CHECKPOINT_COMPLETED] + real_server_progress(hosted);
     const uint32_t records = host_record_count(hosted->run.world);
-    hosted->child.progress = checkpoints < records ? checkpoints : records;
+    hosted->child.progress = progress < records ? progress : records;
     return rounds_advance(hosted, due) && !hosted_has_failed(hosted) && !hosted->leaks->is_found;
 }
 

@@ -108,6 +108,7 @@ static bool read_rows(struct relay *relay, const struct model_request *cause_or_
         buffer_fini(&rows);
         text_pool_fini(&pool);
     }
+    relay->commit_count += has_changed;
     return has_changed;
 }
 
@@ -646,6 +647,7 @@ void relay_begin(struct relay *relay, struct world *world)
     struct state *state = model_of(world, &relay_service)->state;
     state->relay_or_null = relay;
     relay->target = &state->target;
+    relay->commit_count = 0;
     uint32_t count = 0;
     while (relay->destinations[count] != NULL) {
         count++;

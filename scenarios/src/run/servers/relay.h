@@ -14,6 +14,8 @@ struct relay {
     struct port_texts rejected_keys; /* in a served run, which has no source log */
     bool is_changelog;
     bool is_for_serve;
+    /* read */
+    uint32_t commit_count; /* how often the stored rows have changed in this run */
     /* private */
     struct target *target;
     struct view *views; /* by destination */

@@ -11,6 +11,8 @@
 
 #include <stdlib.h>
 
+#define COMMITS_PER_CHECKPOINT 10u
+
 struct real_server {
     struct server_pool server;
     struct relay relay;
@@ -163,6 +165,12 @@ const char *real_server_excuse(const struct hosted *hosted)
                ? "the sink connected to another address than its endpoint: does its client "
                  "discover nodes?"
                : NULL;
+}
+
+uint32_t real_server_progress(const struct hosted *hosted)
+{
+    const struct real_server *real = hosted->server_or_null;
+    return real == NULL ? 0 : real->relay.commit_count / COMMITS_PER_CHECKPOINT;
 }
 
 void real_server_end_run(struct hosted *hosted)

@@ -28,6 +28,10 @@ bool real_server_has_failed(struct hosted *hosted);
 /* Why a job that did not finish may not be the sink's fault; or NULL. */
 const char *real_server_excuse(const struct hosted *hosted);
 
+/* The commits of this run, as the number of checkpoints that may take as much processor time. Each
+ * commit can make sinkproof read the whole destination again. */
+uint32_t real_server_progress(const struct hosted *hosted);
+
 void real_server_end_run(struct hosted *hosted);
 
 /* NULL for a model. */
