@@ -53,6 +53,9 @@ final class Declaration {
   Declaration(Target target) throws Refusal {
     this.target = target;
     isBatch = isBatch(target);
+    if (!isBatch) {
+      streams.enableCheckpointing(Integer.MAX_VALUE); // Some sinks refuse a job without checkpoints.
+    }
     try {
       tables = (TableEnvironmentInternal) Planner.environment(streams, target, isBatch);
     } catch (RuntimeException e) {
