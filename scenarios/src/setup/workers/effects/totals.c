@@ -51,18 +51,19 @@ bool totals_is_unjudged_counter(const struct measure *measure)
 }
 
 /* A table of batches or leases may still have a sum of amounts. */
-static bool is_bookkeeping(const struct reference *reference,
-                           const struct reference_output *family,
-                           enum measure_kind kind,
-                           const char *field)
+static void read_names(const struct reference *reference, struct measure *measure)
 {
     const struct reference_flags *flags = &reference->flags;
+    const char *output = measure->family->name;
+    const bool is_sum = measure->kind > MEASURE_VALUES;
     const bool is_named_so =
-        names_suggest_bookkeeping(field) ||
-        (kind <= MEASURE_VALUES && names_suggest_bookkeeping(reference_short_name(family->name)));
-    return names_list_resource(flags->ignore, family->name) ||
-           names_list_field(flags->ignore, field) ||
-           (is_named_so && !names_list_field(flags->compare, field));
+        (names_suggest_bookkeeping(measure->field) ||
+         (!is_sum && names_suggest_bookkeeping(reference_short_name(output)))) &&
+        !names_list_field(flags->compare, measure->field);
+    measure->has_doubtful_name = is_named_so && is_sum && !names_suggest_attempts(measure->field);
+    measure->is_bookkeeping = names_list_resource(flags->ignore, output) ||
+                              names_list_field(flags->ignore, measure->field) ||
+                              (is_named_so && !measure->has_doubtful_name);
 }
 
 static struct measure *measure_of(struct tally *tally,
@@ -84,12 +85,12 @@ static struct measure *measure_of(struct tally *tally,
     if (measure == NULL && tally->adds_measures) {
         measure = *totals->end = pool_index_at(totals->index, key, sizeof(*measure));
         totals->end = &measure->next;
-        *measure = (struct measure){
-            .index = totals->measure_count++,
-            .kind = kind,
-            .family = family,
-            .field = text_copy(tally->reference->pool, bytes_of_text(field)),
-            .is_bookkeeping = is_bookkeeping(tally->reference, family, kind, field)};
+        *measure =
+            (struct measure){.index = totals->measure_count++,
+                             .kind = kind,
+                             .family = family,
+                             .field = text_copy(tally->reference->pool, bytes_of_text(field))};
+        read_names(tally->reference, measure);
     }
     return measure;
 }
@@ -349,8 +350,7 @@ void totals_see_sample(struct reference *reference, uint32_t sample, struct hold
     }
 }
 
-/* Whether messages that came one by one each added a number of their own. A run in which they came together,
- * and added less, has then lost updates. */
+/* Whether messages that came one by one each added a number of their own. */
 static bool adds_own_numbers(const struct reference *reference, const struct measure *measure)
 {
     bool does = false;
@@ -367,7 +367,7 @@ static bool adds_own_numbers(const struct reference *reference, const struct mea
         }
         does |= measure->weights[i] > PART_ONE;
     }
-    return does && measure->steps > 0;
+    return does;
 }
 
 /* An offset counts the messages of the first run, and the gaps of the second as well. */
@@ -380,6 +380,7 @@ static bool is_offset(const struct reference *reference,
            (measure->seen[0] == count || measure->seen[0] == count - PART_ONE);
 }
 
+/* A run in which the messages came together, and added less than their own numbers, has lost updates. */
 static bool fits(const struct reference *reference,
                  const struct measure *measure,
                  const struct tally_messages *counts,
@@ -388,7 +389,7 @@ static bool fits(const struct reference *reference,
     const enum tally_verdict verdict =
         compare(reference, measure, counts, &(struct tally_reading){.value = value});
     return verdict == TALLY_RIGHT ||
-           (verdict == TALLY_SHORT && adds_own_numbers(reference, measure));
+           (verdict == TALLY_SHORT && measure->steps > 0 && adds_own_numbers(reference, measure));
 }
 
 void totals_finish(struct reference *reference, const struct survey *survey)
@@ -405,8 +406,11 @@ void totals_finish(struct reference *reference, const struct survey *survey)
         }
         measure->is_bookkeeping |=
             !measure->is_total &&
-            (is_offset(reference, survey, measure) || names_suggest_no_amount(measure->field) ||
+            (measure->has_doubtful_name || is_offset(reference, survey, measure) ||
+             names_suggest_no_amount(measure->field) ||
              names_suggest_bookkeeping(reference_short_name(measure->family->name)));
+        /* A number that counts the messages may be a lock's version, which a fault lawfully raises. */
+        measure->is_total &= !measure->has_doubtful_name || adds_own_numbers(reference, measure);
         for (uint32_t i = 0; measure->is_total && i < reference->sample_count; i++) {
             reference->samples[i].is_counted |= measure->weights[i] != 0;
         }

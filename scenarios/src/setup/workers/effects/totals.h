@@ -23,7 +23,8 @@ struct measure {
     const struct reference_output *family;
     const char *field;
     bool is_total;
-    bool is_bookkeeping;                 /* by its name, or the user ignores it */
+    bool is_bookkeeping;                 /* by its name and behaviour, or the user ignores it */
+    bool has_doubtful_name;              /* of a sum, such as "version": its behaviour decides */
     bool keeps_growing;                  /* in one place, as a counter does */
     int64_t weights[WORKER_SAMPLES_MAX]; /* in millionths */
     bool has_totals_by_place;            /* of a sum */
