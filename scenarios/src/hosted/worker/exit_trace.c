@@ -49,3 +49,8 @@ struct bytes exit_trace_of(struct text_pool *texts, const char *log)
     return bytes_of_text(
         start != NULL ? start : text_format(texts, "last log lines:\n%s", text_copy(texts, tail)));
 }
+
+bool exit_trace_is_crash_of_jvm(const char *log)
+{
+    return strstr(log, "# A fatal error has been detected by the Java Runtime Environment") != NULL;
+}

@@ -334,6 +334,7 @@ static void start(struct instance *instance, const struct sink_env *env)
     instance->run.env_or_null = env;
     instance->run.kill_at = TIME_NEVER;
     instance->run.has_news = true;
+    instance->run.outbox.sorts_calls = history_of(instance)->mode == WORKER_HISTORY_OFF;
     instance->run.clock = (struct worker_clock){hosted->run.now,
                                                 seed >> 1 | 1,
                                                 (uint16_t)order,
@@ -422,7 +423,15 @@ static void report_failure(struct instance *instance, struct sink_effects *effec
 {
     struct hosted *hosted = hosted_of(instance);
     struct text_pool *texts = &hosted->run.texts;
-    const struct bytes log = exit_trace_of(texts, output_of(instance, texts, STACK_LINES));
+    const char *output = output_of(instance, texts, STACK_LINES);
+    if (exit_trace_is_crash_of_jvm(output)) {
+        keep_output(instance, instance->run.stop.status, (struct bytes){0});
+        give_up(instance,
+                "no verdict: its JVM crashed. Try SINKPROOF_NO_START_CACHE=1, which switches off "
+                "the class data archive, or another JDK");
+        return;
+    }
+    const struct bytes log = exit_trace_of(texts, output);
     const char *type = stack_trace_read(texts, log).type;
     const char *message = text_format(texts,
                                       "it exited with status %d%s%s",

@@ -18,6 +18,27 @@ static struct outbox_item *item_at(const struct outbox *outbox, uint32_t index)
     return BUFFER_AT(&outbox->items, struct outbox_item, index);
 }
 
+static bool goes_before(const struct outbox_item *item, const struct outbox_item *other)
+{
+    return item->digest != 0 && item->digest < other->digest && !other->is_paced &&
+           other->envelope.method == item->envelope.method;
+}
+
+/* gRPC promises no order for calls that start together, and its C library does not repeat the one that it
+ * chooses. So such calls leave in an order that follows from their content. */
+static void insert(struct outbox *outbox, struct outbox_item item)
+{
+    if (outbox->sorts_calls && item.envelope.kind == PORT_CALL && item.has_target &&
+        !item.target.is_rest && !item.target.is_kafka) {
+        item.digest = port_digest(item.envelope.method->request, item.envelope.payload);
+    }
+    struct outbox_item *place = BUFFER_ADD(&outbox->items, struct outbox_item);
+    for (; place > item_at(outbox, 0) && goes_before(&item, place - 1); place--) {
+        *place = place[-1];
+    }
+    *place = item;
+}
+
 void outbox_add(struct outbox *outbox,
                 const struct port_envelope *envelope,
                 const struct call_target *target_or_null)
@@ -39,7 +60,7 @@ void outbox_add(struct outbox *outbox,
         item.envelope.request = MESSAGE_NUMBERS | ++outbox->message_count;
     }
     outbox->last_method = method;
-    *BUFFER_ADD(&outbox->items, struct outbox_item) = item;
+    insert(outbox, item);
 }
 
 /* A client that closes may cancel its calls in the order of their addresses, so adjacent ones are sorted. */

@@ -15,6 +15,7 @@ struct outbox_item {
     bool may_be_delayed;
     nanos due; /* TIME_NEVER once it is sent */
     void *payload_or_null;
+    uint64_t digest; /* of a call whose place among others of its method is open; else 0 */
 };
 
 /* Zeroed, it is empty. */
@@ -22,6 +23,7 @@ struct outbox {
     struct buffer items;
     uint64_t message_count;
     const struct port_method *last_method;
+    bool sorts_calls; /* may be set; not for a history, which has one order */
 };
 
 /* The envelope is copied. */
