@@ -20,6 +20,8 @@ enum {
     YIELDS_PER_SWITCH = 16,  /* of an application thread in HotSpot */
     YIELDS_WHEN_STUCK = 200, /* of a runtime thread that is the only one running */
     CHILD_PATIENCE_MS = 5000,
+    IDLE_POLLS_ON_TIME = 8,
+    IDLE_POLL_DOUBLINGS = 5,      /* to 32 ms */
     RUNTIME_TIMER_PERIOD_MS = 20, /* real time */
 };
 
@@ -461,8 +463,26 @@ static bool has_spun_too_long(enum spin spin)
     return true;
 }
 
+static bool is_brief_poll(struct wait wait)
+{
+    return wait.fd_count > 0 && wait.deadline > all.now && wait.deadline <= all.now + MILLISECOND;
+}
+
+/* librdkafka polls its socket every millisecond while it waits for a response, and each of those waits
+ * costs a report to the parent. A descriptor that gets ready still ends a longer wait at once. */
+static int64_t stretched_deadline(struct wait wait)
+{
+    if (!is_brief_poll(wait) || self->idle_polls < IDLE_POLLS_ON_TIME || !family_exists()) {
+        return wait.deadline;
+    }
+    const uint32_t doublings = (self->idle_polls - IDLE_POLLS_ON_TIME) / 2;
+    return all.now +
+           (MILLISECOND << (doublings < IDLE_POLL_DOUBLINGS ? doublings : IDLE_POLL_DOUBLINGS));
+}
+
 bool scheduler_wait(struct wait wait)
 {
+    const bool is_brief = is_brief_poll(wait);
     const int saved_errno = errno;
     const bool is_application = self->role == ROLE_APPLICATION;
     self->is_in_wait = true;
@@ -474,6 +494,7 @@ bool scheduler_wait(struct wait wait)
     } else {
         if (wait.deadline > all.now) {
             self->spins[SPIN_CLOCK_READ] = self->spins[SPIN_POLL] = self->yields = 0;
+            wait.deadline = stretched_deadline(wait);
         } else if (is_application && has_spun_too_long(SPIN_POLL)) {
             wait.deadline = all.now + MILLISECOND;
         }
@@ -483,6 +504,7 @@ bool scheduler_wait(struct wait wait)
     self->drift = 0;
     self->is_in_wait = false;
     const bool has_timed_out = self->has_timed_out;
+    self->idle_polls = is_brief && has_timed_out ? self->idle_polls + 1 : 0;
     signals_deliver();
     errno = saved_errno;
     return !has_timed_out;

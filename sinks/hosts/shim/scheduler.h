@@ -75,7 +75,8 @@ struct thread {
     _Atomic uint32_t deferred_signals; /* a bit for each number */
     uint32_t delivered_signals;        /* at the end of its last wait */
     uint32_t exit_round;
-    int64_t drift; /* of a runtime thread's clock, since it last blocked */
+    uint32_t idle_polls; /* of at most a millisecond, that have timed out in a row */
+    int64_t drift;       /* of a runtime thread's clock, since it last blocked */
 
     /* Private. */
     struct thread *next; /* in order of creation */

@@ -514,6 +514,25 @@ static void child_program_gets_its_alarm_and_the_parents_signal(void)
     EXPECT_AFTER(900, sleep(5000) > 0 && handled == 2);
 }
 
+static int64_t milliseconds_of_poll(struct pollfd *polled)
+{
+    struct timespec before;
+    struct timespec after;
+    EXPECT(clock_gettime(CLOCK_MONOTONIC, &before) == 0 && poll(polled, 1, 1) >= 0 &&
+           clock_gettime(CLOCK_MONOTONIC, &after) == 0);
+    return (after.tv_sec - before.tv_sec) * 1000 + (after.tv_nsec - before.tv_nsec) / 1000000;
+}
+
+static void child_program_idle_polls_get_longer_until_another_wait(void)
+{
+    struct pollfd polled = {.fd = eventfd(0, 0), .events = POLLIN};
+    for (int i = 0; i < 30; i++) {
+        const int64_t lasted = milliseconds_of_poll(&polled);
+        EXPECT(i < 8 ? lasted == 1 : i < 18 ? lasted <= 16 : lasted == 32);
+    }
+    EXPECT(sleep(1) == 0 && milliseconds_of_poll(&polled) == 1);
+}
+
 static void child_program_forks_share_the_clock(void)
 {
     sem_t *shared =
@@ -586,6 +605,7 @@ static struct test tests[] = {
     {TEST(the_shim_survives_a_wrapper_script), 0, 0, SHIM_ORDER_FIRST_READY},
     {TEST(program_signals_interrupt_waits), 0, 0, SHIM_ORDER_FIRST_READY},
     {TEST(program_gets_its_alarm_and_the_parents_signal), 0, 0, SHIM_ORDER_FIRST_READY},
+    {TEST(program_idle_polls_get_longer_until_another_wait), 0, 0, SHIM_ORDER_FIRST_READY},
     {TEST(program_forks_share_the_clock), 0, 0, SHIM_ORDER_FIRST_READY},
     {TEST(program_scripts_share_the_clock), 0, 0, SHIM_ORDER_FIRST_READY},
     {TEST(the_process_ends_with_its_parent), 0, EXIT_FAILURE, SHIM_ORDER_FIRST_READY},
