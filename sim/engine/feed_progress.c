@@ -64,7 +64,7 @@ void feed_note_exit(const struct sink_env *env)
 nanos feed_restart_delay(const struct feed *feed, nanos usual)
 {
     const uint32_t idle_starts = feed->job->attempt - feed->progress.starts;
-    if (idle_starts == 0 || !(feed->has_exited || feed->is_on_notice)) {
+    if (idle_starts == 0 || !(feed->has_exited || feed->is_on_notice || feed->bad_held > 0)) {
         return usual;
     }
     nanos delay = BACKOFF_MIN;
