@@ -533,6 +533,7 @@ static struct inquiry inquire(const struct traced_run *run, const struct finding
     if (!diagnose_effects(&inquiry, finding)) {
         explain(&inquiry, finding);
     }
+    diagnose_mistaken_identity(&inquiry);
     add_local_failure(&inquiry);
     add_failure_before_giving_up(&inquiry);
     inquiry.diagnosis.message = offsets_terms(run, inquiry.diagnosis.message);

@@ -2,6 +2,7 @@
  * failure of a job, and the sink's log. */
 #include "scenarios/src/story/inquiry.h"
 #include "scenarios/src/story/log_lines.h"
+#include "sim/engine/feed_plan.h"
 #include "sinks/port/bigquery.h"
 
 #include <inttypes.h>
@@ -265,5 +266,27 @@ void diagnose_warning(struct inquiry *inquiry)
             run->texts,
             "this run cannot tell whether the row was left in a buffer, or %s had dropped it",
             inquiry->custody.pre_commit != 0 ? "put" : "write");
+    }
+}
+
+void diagnose_mistaken_identity(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const struct feed *feed = feed_of(run->world);
+    const struct port_method *method =
+        diagnosis->request == NO_POSITION ? NULL : trace_message(run, diagnosis->request)->method;
+    if (diagnosis->class != FINDING_LOSS) {
+        return;
+    }
+    if (feed != NULL && feed_plan(feed)->has_near_keys) {
+        diagnosis->remedy_or_null =
+            "two messages of this run differ in only one of their ids, so put each id into the "
+            "name or key; if one id is unique by itself, name it with --key";
+    } else if (diagnosis->step == STEP_NOT_STORED && method != NULL &&
+               strcmp(method->name, "CheckAndMutateRow") == 0) {
+        diagnosis->remedy_or_null =
+            "the predicate chose the other branch, so give each record a marker of its own, and "
+            "let the predicate match only that marker";
     }
 }

@@ -49,16 +49,59 @@ void diagnose_failed_connection(struct inquiry *inquiry)
     }
 }
 
+static bool is_lasting_silence(const struct inquiry *inquiry, uint32_t at)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct journal_entry *entry = trace_entry(run, at);
+    const struct failure *failure = failure_met(run->world, entry);
+    return failure != NULL && failure->shape == SHAPE_DEAD &&
+           trace_find(run, WIRE_ANSWERED, entry->request, inquiry->end) == NO_POSITION &&
+           trace_find(run, WIRE_CANCELLED, entry->request, inquiry->end) == NO_POSITION &&
+           trace_find(run, HOST_JOB_STARTED, 0, inquiry->end) < at;
+}
+
+/* With two instances, one may have been restarted alone. */
+static bool is_still_running(const struct inquiry *inquiry, uint32_t issued)
+{
+    const struct traced_run *run = inquiry->run;
+    for (uint32_t at = issued; at < inquiry->end; at++) {
+        if (trace_entry(run, at)->kind == HOST_OPENED &&
+            trace_entry(run, at)->lane == trace_entry(run, issued)->lane) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool diagnose_silenced_worker(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    for (uint32_t at = 0; at < inquiry->end; at++) {
+        const uint32_t issued =
+            is_lasting_silence(inquiry, at)
+                ? trace_find(run, WIRE_ISSUED, trace_entry(run, at)->request, inquiry->end)
+                : NO_POSITION;
+        if (issued != NO_POSITION && is_still_running(inquiry, issued)) {
+            inquiry_decide(inquiry, STEP_HANG, issued);
+            inquiry_add_request(inquiry, issued);
+            inquiry->diagnosis.chain.has[at] = true;
+            inquiry->diagnosis.triggers = failure_met(run->world, trace_entry(run, at))->name;
+            inquiry->diagnosis.why_or_null =
+                "this call never gets a response, and the client waits for one without a timeout";
+            inquiry->diagnosis.remedy_or_null = "give this call a timeout; if a liveness probe "
+                                                "would restart the worker, add --auto-restart";
+            return true;
+        }
+    }
+    return false;
+}
+
 void diagnose_silence(struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;
     for (uint32_t at = 0; at < inquiry->end; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        const struct failure *failure = failure_met(run->world, entry);
-        if (failure != NULL && failure->shape == SHAPE_DEAD &&
-            trace_find(run, WIRE_ANSWERED, entry->request, inquiry->end) == NO_POSITION &&
-            trace_find(run, WIRE_CANCELLED, entry->request, inquiry->end) == NO_POSITION &&
-            trace_find(run, HOST_JOB_STARTED, 0, inquiry->end) < at) {
+        if (is_lasting_silence(inquiry, at)) {
+            const struct failure *failure = failure_met(run->world, trace_entry(run, at));
             inquiry->diagnosis.triggers = failure->name;
             inquiry->diagnosis.chain.has[at] = true;
             inquiry->diagnosis.why_or_null =

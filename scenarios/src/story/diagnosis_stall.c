@@ -4,9 +4,13 @@
 #include "sim/engine/feed_plan.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #define REPEATS_MIN  3u
 #define ROUNDS_SHOWN 2u
+#define LOOKUPS_MIN  100u
+/* librdkafka's default retry.backoff.ms, less its jitter. */
+#define KAFKA_BACKOFF_MIN MS(80)
 
 static bool is_polling(const struct traced_run *run, uint32_t issued)
 {
@@ -101,6 +105,44 @@ static uint32_t last_own_step(const struct traced_run *run, uint32_t position)
     return position;
 }
 
+/* The round trip of a consumer that only asks for metadata, again and again. Otherwise 0. */
+static nanos lookup_time(const struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    uint32_t count = 0;
+    for (uint32_t at = inquiry->end; at-- > 0;) {
+        if (trace_entry(run, at)->kind != WIRE_ISSUED) {
+            continue;
+        }
+        const struct port_method *method = trace_message(run, at)->method;
+        if (method == NULL || strcmp(method->name, "Metadata") != 0) {
+            break;
+        }
+        const uint32_t response =
+            ++count == LOOKUPS_MIN ? inquiry_response(inquiry, at) : NO_POSITION;
+        if (response != NO_POSITION) {
+            return trace_entry(run, response)->time - trace_entry(run, at)->time;
+        }
+    }
+    return 0;
+}
+
+static void diagnose_endless_commit(struct inquiry *inquiry)
+{
+    const nanos round_trip = lookup_time(inquiry);
+    if (round_trip < KAFKA_BACKOFF_MIN) {
+        return;
+    }
+    inquiry->diagnosis.why_or_null =
+        text_format(inquiry->run->texts,
+                    "it only asks for metadata, at %" PRIu64
+                    " ms for each round trip. librdkafka does that while it retries a commit for "
+                    "ever, a known bug if a round trip is longer than retry.backoff.ms",
+                    round_trip / MS(1));
+    inquiry->diagnosis.remedy_or_null = "set retry.backoff.ms to 1000; if the broker is always "
+                                        "near, declare that with --set link.latency=5ms";
+}
+
 static const char *message_of(const struct traced_run *run, const struct feed_sightings *seen)
 {
     const uint32_t count = seen->waiting > 0 ? seen->waiting : seen->unreleased;
@@ -151,10 +193,11 @@ bool diagnose_stalled_worker(struct inquiry *inquiry)
                                          "%s; it got the same error %" PRIu32 " times",
                                          diagnosis->message,
                                          error.count);
-    } else {
+    } else if (!diagnose_silenced_worker(inquiry)) {
         const uint32_t last = fault != NO_POSITION ? fault : delivery;
         inquiry_decide(
             inquiry, STEP_HANG, last_own_step(run, last != NO_POSITION ? last : inquiry->end - 1));
+        diagnose_endless_commit(inquiry);
     }
     return true;
 }

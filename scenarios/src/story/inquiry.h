@@ -60,6 +60,8 @@ bool diagnose_released_row(struct inquiry *inquiry);
 /* In diagnosis_clues.c: each may correct the diagnosis of a loss. */
 void diagnose_load(struct inquiry *inquiry);
 void diagnose_warning(struct inquiry *inquiry);
+/* Also there: a better remedy for a row that a condition or a nearly equal key has kept out. */
+void diagnose_mistaken_identity(struct inquiry *inquiry);
 
 /* In diagnosis_effects.c. False unless the audit of a worker knows the kind of the violation. */
 bool diagnose_effects(struct inquiry *inquiry, const struct finding *finding);
@@ -72,5 +74,7 @@ void diagnose_final_value(struct inquiry *inquiry, record_id shown);
 /* diagnosis_network.c: refine the diagnosis of a loss, and that of a hang. */
 void diagnose_failed_connection(struct inquiry *inquiry);
 void diagnose_silence(struct inquiry *inquiry);
+/* False unless a worker still waits for a request that met lasting silence. */
+bool diagnose_silenced_worker(struct inquiry *inquiry);
 
 #endif
