@@ -87,7 +87,7 @@ void report_pass_tried(FILE *file, const struct report_scope *scope)
     (void)fputs("up to ", file);
     print_count(file, tried->rows, "row", "s");
     (void)fputs(tried->outage_ns > 0 ? ", " : " and ", file);
-    print_count(file, tried->subtasks, "subtask", "s");
+    print_count(file, tried->subtasks, scope->is_of_worker ? "instance" : "subtask", "s");
     if (tried->outage_ns > 0) {
         char duration[REPORT_DURATION_SIZE];
         report_duration(tried->outage_ns, duration);
@@ -96,8 +96,10 @@ void report_pass_tried(FILE *file, const struct report_scope *scope)
     (void)fputs("; ", file);
     print_count(file, tried->crashes, "crash", "es");
     (void)fputs(", ", file);
-    print_count(file, tried->rescales, "rescale", "s");
-    (void)fputs(", ", file);
+    if (!scope->is_of_worker) {
+        print_count(file, tried->rescales, "rescale", "s");
+        (void)fputs(", ", file);
+    }
     print_count(file, tried->rejections, "rejected row", "s");
     (void)fputc('\n', file);
 }
@@ -211,8 +213,9 @@ static void print_restarts(FILE *file, const struct report_scope *scope)
         const struct number part = grouped(most->count);
         report_pass_line(file,
                          "restarts",
-                         "%sthe sink caused %s, %s of them when %s",
+                         "%sthe %s caused %s, %s of them when %s",
                          scope->tried.outage_ns > 0 ? "under injected errors, " : "",
+                         report_subject(scope),
                          total.text,
                          part.text,
                          most->name);

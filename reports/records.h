@@ -227,6 +227,7 @@ struct report_upgrade {
 /* What a check covered. */
 struct report_scope {
     const char *guarantee;
+    bool is_of_worker; /* which has instances, and is not rescaled */
     struct report_tried tried;
     const char *const *untested;
     size_t untested_count;
@@ -249,6 +250,11 @@ struct report_scope {
     const struct report_windows *windows_or_null;
     const struct report_upgrade *upgrade_or_null;
 };
+
+static inline const char *report_subject(const struct report_scope *scope)
+{
+    return scope->is_of_worker ? "worker" : "sink";
+}
 
 /* One scenario swept over seeds. */
 struct report_run {

@@ -283,8 +283,10 @@ size_t code_never_ran(struct text_pool *texts,
 void code_report(struct text_pool *texts, const struct code *code, struct report_scope *scope)
 {
     scope->never_ran_count = code_never_ran(texts, code, &scope->never_ran);
-    scope->coverage_remark_or_null =
-        scope->never_ran_count == 0 ? "nothing that the sink's calls can reach" : NULL;
+    scope->coverage_remark_or_null = scope->never_ran_count > 0 ? NULL
+                                     : scope->is_of_worker
+                                         ? "nothing in the worker's own code"
+                                         : "nothing that the sink's calls can reach";
 }
 
 size_t code_ran_only(struct text_pool *texts,

@@ -36,11 +36,12 @@ static const struct engine_descriptor engines[ENGINE_COUNT] = {
                        .has_checkpoints = true,
                        .takes_upgrade_flags = true},
     [ENGINE_WORKER] = {"Worker",
+                       .fetches_input = true,
                        .has_virtual_time = true,
                        .has_client_faults = true,
                        .lists_unrun_lines = true,
                        .seeds_default = 40},
-    [ENGINE_REAL_TIME_WORKER] = {"Worker in real time", .seeds_default = 40},
+    [ENGINE_REAL_TIME_WORKER] = {"Worker in real time", .fetches_input = true, .seeds_default = 40},
 };
 
 const struct engine_descriptor *engine_descriptor_of(const struct sink_type *sink)

@@ -25,6 +25,8 @@ struct engine_descriptor {
     /* It declares its destination and rows. Otherwise, runs without faults show them. */
     bool has_contract;
     bool has_checkpoints;
+    /* It chooses when to read and to release its input, so no interval of the engine paces it. */
+    bool fetches_input;
     bool has_virtual_time;
     /* Its client library meets failed connections, failed tokens and lasting silence. */
     bool has_client_faults;

@@ -2,6 +2,7 @@
 
 #include "scenarios/src/commands/check/checklist/cells.h"
 #include "scenarios/src/commands/check/generator/worker_rules.h"
+#include "scenarios/src/setup/hosted/descriptor.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -250,9 +251,8 @@ static uint32_t fill_batch(struct checklist *checklist, uint32_t wanted)
 /* A worker in real time gets --checklist without asking. */
 static bool is_asked_for(const struct generator *generator)
 {
-    const struct worker_terms *worker = worker_terms_of(generator->settings.sink);
     return generator->session->options->given[OPTION_CHECKLIST] &&
-           (worker == NULL || !worker->is_in_real_time);
+           engine_descriptor_of(generator->settings.sink)->has_virtual_time;
 }
 
 static const struct report_checklist *table_of(const struct checklist *checklist)

@@ -3,6 +3,7 @@
 #include "scenarios/src/commands/check/generator/pace.h"
 #include "scenarios/src/commands/check/generator/shared_rules.h"
 #include "scenarios/src/commands/check/generator/worker_rules.h"
+#include "scenarios/src/setup/hosted/descriptor.h"
 #include "scenarios/src/setup/hosted/type.h"
 
 #include <inttypes.h>
@@ -72,7 +73,7 @@ struct lister {
 
 static void add(const struct lister *lister, struct small_job job)
 {
-    job.is_of_worker = worker_terms_of(lister->generator->settings.sink) != NULL;
+    job.is_of_worker = engine_descriptor_of(lister->generator->settings.sink)->fetches_input;
     job.settings =
         text_format(&lister->generator->session->texts, "%s %s", lister->usual, job.settings);
     if (strlen(job.settings) < PROBE_SETTINGS_SIZE) {
@@ -197,7 +198,7 @@ void jobs_list(struct generator *generator, struct buffer *jobs)
 {
     struct text_pool *texts = &generator->session->texts;
     const struct sink_type *sink = generator->settings.sink;
-    if (worker_terms_of(sink) != NULL) {
+    if (engine_descriptor_of(sink)->fetches_input) {
         list_for_worker(generator, worker_terms_of(sink), jobs);
         return;
     }
@@ -271,6 +272,6 @@ struct small_job jobs_of_seed(struct generator *generator, const struct seen_sit
         text_format(
             texts, FAULTS " faults.cap_total=64 faults.caps.refused=12 faults.kinds=%s", list),
         PRELUDE_SEED,
-        .is_of_worker = worker_terms_of(generator->settings.sink) != NULL,
+        .is_of_worker = engine_descriptor_of(generator->settings.sink)->fetches_input,
         .lead_or_null = site};
 }

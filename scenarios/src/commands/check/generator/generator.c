@@ -11,6 +11,7 @@
 #include "scenarios/src/commands/check/generator/roles.h"
 #include "scenarios/src/commands/check/generator/worker_rules.h"
 #include "scenarios/src/commands/check/hosted.h"
+#include "scenarios/src/setup/hosted/descriptor.h"
 #include "scenarios/src/setup/load/scenario_file.h"
 #include "scenarios/src/setup/services/wiring.h"
 #include "sinks/base/digest.h"
@@ -304,7 +305,7 @@ static void add_rules(struct generator *generator, const struct wiring *wiring)
     const bool has_file = generator->records.file.count > 0;
     generator->rules.settings = &generator->settings;
     add_default_oracles(generator);
-    if (worker_terms_of(generator->settings.sink) != NULL) {
+    if (engine_descriptor_of(generator->settings.sink)->fetches_input) {
         worker_rules_add(&generator->rules);
     } else if (hosted_type_of(generator->settings.sink) != NULL) {
         hosted_add_rules(generator);

@@ -142,7 +142,7 @@ void worker_rules_add(struct ruleset *rules)
 {
     struct text_pool *texts = rules->settings->texts;
     const struct hosted_type *type = hosted_type_of(rules->settings->sink);
-    const struct worker_terms *terms = type->worker_or_null;
+    const struct worker_terms *terms = worker_terms_of(&type->sink);
     add_rule(
         rules, NULL, text_format(texts, "budgets.stall=%" PRIu64 "ns", worker_patience(terms)));
     ruleset_add_table(rules, first_rules);

@@ -2,6 +2,7 @@
 
 #include "scenarios/src/commands/check/generator/pace.h"
 #include "scenarios/src/hosted/observers/memory.h"
+#include "scenarios/src/setup/hosted/descriptor.h"
 #include "sim/link/failure.h"
 
 #include <inttypes.h>
@@ -198,8 +199,8 @@ enum status memory_experiments_run(struct stages *stages)
 {
     const struct generator *generator = stages->generator;
     struct hosted *hosted = generator->session->hosted_or_null;
-    if (hosted == NULL || hosted->worker_or_null != NULL || generator->records.file.count > 0 ||
-        settings_at(&generator->settings, "oracles")->pinned) {
+    if (hosted == NULL || !engine_descriptor_of(generator->settings.sink)->finds_leaks ||
+        generator->records.file.count > 0 || settings_at(&generator->settings, "oracles")->pinned) {
         return STATUS_OK;
     }
     enum status status = STATUS_OK;

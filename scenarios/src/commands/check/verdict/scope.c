@@ -10,7 +10,6 @@
 #include "scenarios/src/hosted/observers/row_sharing.h"
 #include "scenarios/src/setup/hosted/descriptor.h"
 #include "scenarios/src/setup/hosted/type.h"
-#include "scenarios/src/setup/workers/terms.h"
 #include "sim/judge/oracle_set.h"
 
 #include <stdlib.h>
@@ -42,9 +41,8 @@ static void fill_untested(struct generator *generator, struct report_scope *scop
     struct text_pool *texts = &generator->session->texts;
     const struct hosted_type *type = hosted_type_of(generator->settings.sink);
     scope->untested = lines_of(texts, hosted_untested(generator), &scope->untested_count);
-    const struct worker_terms *worker = worker_terms_of(generator->settings.sink);
-    const bool is_in_real_time =
-        worker != NULL && worker->is_in_real_time; /* its own gaps say so */
+    /* The gaps of such a worker say the rest. */
+    const bool is_in_real_time = !engine_descriptor_of(generator->settings.sink)->has_virtual_time;
     const char *checklist = scope->checklist_or_null == NULL
                                 ? "each call with each failure (--checklist adds that)\n"
                             : !stages_include_seeds(generator->session->options) && !is_in_real_time
@@ -180,6 +178,7 @@ struct report_scope *scope_of(struct generator *generator,
         session->hosted_or_null == NULL ? NULL : hosted_board(session->hosted_or_null);
     struct report_scope *scope = text_memory(&session->texts, 1, sizeof *scope);
     scope->guarantee = settings_at(&generator->settings, "guarantee")->initial.text;
+    scope->is_of_worker = engine_descriptor_of(generator->settings.sink)->fetches_input;
     scope->tried = summary->tried;
     scope->upgrade_or_null = upgrades_counts(generator);
     scope->checklist_or_null = checklist_or_null;

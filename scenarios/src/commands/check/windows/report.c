@@ -2,6 +2,7 @@
 
 #include "reports/escape.h"
 #include "scenarios/src/commands/check/windows/words.h"
+#include "scenarios/src/setup/hosted/descriptor.h"
 #include "scenarios/src/setup/workers/terms.h"
 
 #include <inttypes.h>
@@ -238,7 +239,7 @@ static void add_interval(struct window_report *report, const struct windows *win
         matters |=
             window->limit_count > 0 && window->safe_up_to > 0 && window->safe_up_to < DAYS(1);
     }
-    matters &= worker_terms_of(windows->job.generator->settings.sink) == NULL; /* it sets its own */
+    matters &= !engine_descriptor_of(windows->job.generator->settings.sink)->fetches_input;
     if (matters && !settings_at(&windows->job.generator->settings, WINDOW_INTERVAL_PATH)->pinned) {
         add_if_any(report,
                    text_format(report->texts,

@@ -146,8 +146,14 @@ void input_trials_run(const struct learning *learning)
         try_repeats(learning);
     }
     /* With another key, a message would name an object or a row that does not exist. */
-    if (!learning->worker->surroundings.setup.has_entry_per_message) {
-        sample_keys_find_fields(learning);
+    sample_keys_find_fields(learning);
+    if (learning->worker->surroundings.setup.has_entry_per_message &&
+        terms->input.key_field_count > 0) {
+        learning->worker->terms.input.key_field_count = 0;
+        lines_caution(learning,
+                      "keys",
+                      "messages that differ in only one of their ids are not tried, since --setup "
+                      "has an entry for each message");
     }
     for (uint32_t i = 0; i < terms->input.key_field_count && !trial_must_stop(learning); i++) {
         try_key_field(learning, i);

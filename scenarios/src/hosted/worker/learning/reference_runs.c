@@ -224,15 +224,25 @@ static struct obstacle obstacle_of(const struct learning *learning,
     }
     for (const struct measure *measure = reference->totals->measures; measure != NULL;
          measure = measure->next) {
-        if (reference->flags.forbids_duplicates && totals_is_unjudged_counter(measure)) {
-            return (struct obstacle){
-                .what_or_null = text_format(texts,
-                                            "%s kept changing, but not by a fixed amount for each "
-                                            "message, so counting one twice would not show",
-                                            totals_describe(texts, measure)),
-                .remedy = "if it need not be exact, name that field or its table with --ignore; or "
-                          "check the worker as at-least-once"};
+        if (!reference->flags.forbids_duplicates || !totals_is_unjudged_counter(measure)) {
+            continue;
         }
+        if (measure->has_doubtful_name) {
+            return (struct obstacle){
+                .what_or_null =
+                    text_format(texts,
+                                "%s counted the messages, but is named like bookkeeping",
+                                totals_describe(texts, measure)),
+                .remedy =
+                    "name that field with --compare if it must be exact, or else with --ignore"};
+        }
+        return (struct obstacle){
+            .what_or_null = text_format(texts,
+                                        "%s kept changing, but not by a fixed amount for each "
+                                        "message, so counting one twice would not show",
+                                        totals_describe(texts, measure)),
+            .remedy = "if it need not be exact, name that field or its table with --ignore; or "
+                      "check the worker as at-least-once"};
     }
     for (struct bytes rest =
              bytes_of_text(reference->flags.compare == NULL ? "" : reference->flags.compare);
