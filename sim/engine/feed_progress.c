@@ -63,6 +63,9 @@ void feed_note_exit(const struct sink_env *env)
 
 nanos feed_restart_delay(const struct feed *feed, nanos usual)
 {
+    if (feed_is_done(feed)) {
+        return 0;
+    }
     const uint32_t idle_starts = feed->job->attempt - feed->progress.starts;
     if (idle_starts == 0 || !(feed->has_exited || feed->is_on_notice || feed->bad_held > 0)) {
         return usual;
@@ -75,6 +78,12 @@ nanos feed_restart_delay(const struct feed *feed, nanos usual)
                             ? 0
                             : nanos_sub(feed->produce_at, world_now(feed->job->world));
     delay = pause > delay ? pause : delay;
+    /* A run lasts as long as its faults, and all those exits would count as a restart loop. */
+    const struct world *world = feed->job->world;
+    if (feed->bad_held > 0 && idle_starts > BLOCKED_STARTS_MAX) {
+        const nanos rest = nanos_sub(world->fault->last_at, world_now(world));
+        delay = rest > delay ? rest : delay;
+    }
     return delay > usual ? delay : usual;
 }
 
@@ -353,6 +362,9 @@ static enum group_progress judge_quiet(struct feed *feed, nanos patience)
         return GROUP_PROGRESSES;
     }
     feed->outcome.ending = act_when_quiet(feed);
+    if (feed_is_done(feed)) {
+        region_heal(feed->job); /* a run ends only at a moment when all instances are up */
+    }
     wake_by(feed, now);
     return feed->outcome.ending == FEED_STUCK ? GROUP_STUCK : GROUP_STALLS;
 }
