@@ -18,6 +18,13 @@ static bool is_polling(const struct traced_run *run, uint32_t issued)
     return method == NULL || words_contain(FEED_READING_CALLS, bytes_of_text(method->name));
 }
 
+static bool is_call(const struct traced_run *run, uint32_t at, const char *name)
+{
+    const struct port_method *method =
+        trace_entry(run, at)->kind == WIRE_ISSUED ? trace_message(run, at)->method : NULL;
+    return method != NULL && strcmp(method->name, name) == 0;
+}
+
 static bool is_failed_response(const struct traced_run *run, uint32_t at)
 {
     return trace_entry(run, at)->kind == WIRE_ANSWERED && trace_is_error(run, at);
@@ -114,8 +121,7 @@ static nanos lookup_time(const struct inquiry *inquiry)
         if (trace_entry(run, at)->kind != WIRE_ISSUED) {
             continue;
         }
-        const struct port_method *method = trace_message(run, at)->method;
-        if (method == NULL || strcmp(method->name, "Metadata") != 0) {
+        if (!is_call(run, at, "Metadata")) {
             break;
         }
         const uint32_t response =
@@ -141,6 +147,30 @@ static void diagnose_endless_commit(struct inquiry *inquiry)
                     round_trip / MS(1));
     inquiry->diagnosis.remedy_or_null = "set retry.backoff.ms to 1000; if the broker is always "
                                         "near, declare that with --set link.latency=5ms";
+}
+
+static void diagnose_unsent_offsets(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    for (uint32_t at = inquiry->end; at-- > 0;) {
+        if (is_call(run, at, "TxnOffsetCommit") || is_call(run, at, "EndTxn")) {
+            return;
+        }
+        if (is_call(run, at, "AddOffsetsToTxn")) {
+            const uint32_t response = inquiry_response(inquiry, at);
+            if (response == NO_POSITION || trace_is_error(run, response)) {
+                return;
+            }
+            inquiry_add_request(inquiry, at);
+            inquiry->diagnosis.why_or_null =
+                "it added the group to its transaction, but never sent the offsets. That is a "
+                "known bug of librdkafka, once a cut connection has made it bootstrap again";
+            inquiry->diagnosis.remedy_or_null =
+                "set the producer's metadata.recovery.strategy to none, or exit if "
+                "send_offsets_to_transaction takes too long";
+            return;
+        }
+    }
 }
 
 static const char *message_of(const struct traced_run *run, const struct feed_sightings *seen)
@@ -198,6 +228,7 @@ bool diagnose_stalled_worker(struct inquiry *inquiry)
         inquiry_decide(
             inquiry, STEP_HANG, last_own_step(run, last != NO_POSITION ? last : inquiry->end - 1));
         diagnose_endless_commit(inquiry);
+        diagnose_unsent_offsets(inquiry);
     }
     return true;
 }
