@@ -176,6 +176,49 @@ static bool names_foreign_host(const struct exchange *exchange)
            (size != strlen("localhost") || strncasecmp(host, "localhost", size) != 0);
 }
 
+static void append_parameter(struct buffer *data,
+                             const struct exchange *exchange,
+                             const char *from,
+                             const char *to)
+{
+    const char *value = header(exchange, from, NULL);
+    if (value != NULL) {
+        buffer_append(data, bytes_of_text(to));
+        buffer_append(data, (struct bytes){(const uint8_t *)value, strspn(value, "0123456789")});
+    }
+}
+
+/* Go's client downloads with the XML API, which becomes the same download of the JSON API:
+ * https://cloud.google.com/storage/docs/xml-api/get-object-download */
+static void append_target(struct buffer *data, const struct exchange *exchange, const char *verb)
+{
+    struct bytes query = buffer_bytes(&exchange->target);
+    struct bytes object = words_split(&query, '?');
+    struct bytes host = bytes_of_text(header(exchange, "Host", ""));
+    const struct bytes bucket =
+        words_skip(&object, "/") ? words_split(&object, '/') : (struct bytes){0};
+    if (strcmp(verb, "GET") != 0 ||
+        !words_equal(words_split(&host, ':'), "storage.googleapis.com") || bucket.size == 0 ||
+        object.size == 0 || words_contain("b storage download upload resumable batch", bucket) ||
+        (query.size > 0 && !words_skip(&query, "generation="))) {
+        append_line(data, buffer_bytes(&exchange->target));
+        return;
+    }
+    buffer_append(data, BYTES_LITERAL("/storage/v1/b/"));
+    buffer_append(data, bucket);
+    buffer_append(data, BYTES_LITERAL("/o/"));
+    for (size_t i = 0; i < object.size; i++) {
+        buffer_append(data,
+                      object.data[i] == '/' ? BYTES_LITERAL("%2F")
+                                            : (struct bytes){object.data + i, 1});
+    }
+    buffer_append(data, BYTES_LITERAL("?alt=media"));
+    append_parameter(data, exchange, "x-goog-if-generation-match", "&ifGenerationMatch=");
+    append_parameter(data, exchange, "x-goog-if-metageneration-match", "&ifMetagenerationMatch=");
+    buffer_append(data, bytes_of_text(query.size > 0 ? "&generation=" : ""));
+    append_line(data, query);
+}
+
 /* Google's Java client compresses bodies, and sends PATCH as a POST with an override. */
 static void forward(struct exchange *exchange, const char *verb)
 {
@@ -183,7 +226,7 @@ static void forward(struct exchange *exchange, const char *verb)
     struct buffer data = {0};
     enum err err = ERR_OK;
     append_line(&data, bytes_of_text(header(exchange, "X-HTTP-Method-Override", verb)));
-    append_line(&data, buffer_bytes(&exchange->target));
+    append_target(&data, exchange, verb);
     buffer_append(&data, bytes_of_text(header(exchange, "If-Match", "")));
     (void)exchange->http->mhd.get_connection_values(
         exchange->connection, MHD_HEADER_KIND, append_header, &data);

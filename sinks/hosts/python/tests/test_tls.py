@@ -60,6 +60,14 @@ def client() -> None:
     fetch("PUT", start.headers["Location"], content)
     assert fetch("GET", f"{storage}/storage/v1/b/b/o/o?alt=media").read() == content
 
+    fetch("POST", f"{storage}/upload/storage/v1/b/shop/o?uploadType=media&name=a/b", b"xml")
+    assert fetch("GET", f"{storage}/shop/a/b").read() == b"xml"
+    with pytest.raises(OSError, match="404"):
+        fetch("GET", f"{storage}/shop/a%2Fb?generation=99")
+    stale = {"x-goog-if-generation-match": "99"}
+    with pytest.raises(OSError, match="412"):
+        urllib.request.urlopen(urllib.request.Request(f"{storage}/shop/a/b", headers=stale))
+
     trusts_nobody = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     with pytest.raises(OSError, match="CERTIFICATE_VERIFY_FAILED"):
         urllib.request.urlopen(storage, context=trusts_nobody)
