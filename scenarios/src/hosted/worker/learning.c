@@ -11,6 +11,7 @@
 #include "scenarios/src/hosted/worker/learning/samples.h"
 #include "scenarios/src/hosted/worker/learning/source.h"
 #include "scenarios/src/hosted/worker/learning/trial.h"
+#include "scenarios/src/hosted/worker/runs.h"
 
 #define FIELD_LISTS_MAX 4u
 
@@ -23,6 +24,9 @@ static struct obstacle obstacle_of(const struct learning *learning)
 
 static const char *settle(struct learning *learning)
 {
+    /* Later runs have altered samples, which may name things that do not exist. */
+    const char *lack = worker_runs_lack(learning->worker);
+    learning->lack_or_null = lack == NULL ? NULL : text_copy(learning->texts, bytes_of_text(lack));
     source_settle(learning);
     if (learning->worker->history.is_of_0_7) {
         return NULL;

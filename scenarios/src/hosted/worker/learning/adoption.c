@@ -3,7 +3,6 @@
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/hosted/worker/learning/lines.h"
 #include "scenarios/src/hosted/worker/learning/reference_lines.h"
-#include "scenarios/src/hosted/worker/runs.h"
 #include "scenarios/src/setup/workers/effects/reference.h"
 #include "scenarios/src/setup/workers/markers.h"
 
@@ -95,8 +94,8 @@ void adoption_announce(const struct learning *learning)
             "the verdict assumes that the function is deployed with --retry; otherwise each "
             "failure loses its event");
     }
-    worker->has_harmless_lack = worker_runs_lack(worker) != NULL;
+    worker->has_harmless_lack = learning->lack_or_null != NULL;
     if (worker->has_harmless_lack) {
-        lines_caution(learning, "not served", worker_runs_lack(worker));
+        lines_caution(learning, "not served", learning->lack_or_null);
     }
 }

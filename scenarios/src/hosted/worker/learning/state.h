@@ -51,6 +51,7 @@ struct learning {
     struct source_reading reading;
     const char *source;
     const char *unfed;
+    const char *lack_or_null; /* what it stored its rows without */
     struct worker_routes *routes;
     const struct worker_output *output_or_null;
     uint32_t stored_count;
