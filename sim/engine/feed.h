@@ -106,6 +106,8 @@ void feed_set_envelopes(struct feed *feed, const struct feed_envelope *envelopes
 
 /* The `b` of an injected crash that is only a request to stop. */
 #define FEED_SIGTERM 15u
+/* Likewise, of a delay: the process stands still. */
+#define FEED_SIGSTOP 19u
 
 /* Draw how long a write takes to reach its service. It ends with the process if that is killed first. */
 nanos feed_draw_write_delay(const struct sink_env *env, bool must_be_short);
@@ -113,6 +115,9 @@ nanos feed_draw_write_delay(const struct sink_env *env, bool must_be_short);
 /* A worker that retries without a pause may be waiting for a lease to end. Each of its requests then takes
  * this long, so that the time passes at a bearable cost. */
 nanos feed_request_delay(const struct sink_env *env);
+
+/* Draw for how long an instance stands still from now on; mostly 0. */
+nanos feed_draw_freeze(const struct sink_env *env);
 
 /* Draw whether the response that acknowledges a pushed message is lost. */
 bool feed_draw_lost_response(const struct sink_env *env);

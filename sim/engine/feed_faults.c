@@ -96,3 +96,18 @@ bool feed_draw_lost_response(const struct sink_env *env)
     }
     return is_lost;
 }
+
+nanos feed_draw_freeze(const struct sink_env *env)
+{
+    const struct half *half = half_of(env);
+    if (half->closing ||
+        engine_pick(half->job, ENGINE_SITE_WORKER_FREEZE, half->lane, CHOICE_ALL) == 0) {
+        return 0;
+    }
+    const nanos length = SECONDS(90);
+    note_fault(half, (struct journal_entry){.code = FAULT_LATENCY, .a = length, .b = FEED_SIGSTOP});
+    /* The run must last until it has written the rows that it still holds. */
+    feed_expect_redelivery(half->job->feed_or_null, world_now(half->job->world) + length);
+    half->job->world->dirty = true;
+    return length;
+}

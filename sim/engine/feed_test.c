@@ -62,6 +62,7 @@ static void take_step(struct toy_worker *worker, record_id id)
         feed_deliver(feed_of(source.world), reader, id);
     } else if (step == 's') {
         (void)feed_draw_write_delay(worker->env, false);
+        (void)feed_draw_freeze(worker->env);
         group_note_dead_letter(worker->env, id);
     } else if (step == 'a') {
         (void)feed_draw_lost_response(worker->env);

@@ -185,7 +185,11 @@ const char *key_history_text(const struct traced_run *run, const struct key_hist
             text = text_format(run->texts, "%s%s", text, effect_text(run, &history->effects[i]));
         }
     }
-    const uint32_t count = history->record_count;
+    const struct source_log *log = run->transcript_or_null->log;
+    uint32_t count = history->record_count;
+    while (count > 0 && history->records[count - 1] > log->record_count - log->spare_count) {
+        count--; /* a worker's spare rows are seldom published */
+    }
     for (uint32_t i = count > EFFECTS_SHOWN / 2 ? count - EFFECTS_SHOWN / 2 : 0; i < count; i++) {
         if (history->records[i] > newest) {
             text = text_format(

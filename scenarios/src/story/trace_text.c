@@ -223,6 +223,11 @@ static const char *fault_sentence(const struct traced_run *run, const struct jou
     }
     const bool is_slow_write =
         feed_of(run->world) != NULL && entry->code == FAULT_LATENCY && entry->request == 0;
+    if (is_slow_write && entry->b == FEED_SIGSTOP) {
+        return text_format(run->texts,
+                           "injected fault: the process is suspended for %" PRIu64 " s",
+                           entry->a / NANOS_PER_S);
+    }
     const char *text =
         text_format(run->texts,
                     "injected fault: %s",

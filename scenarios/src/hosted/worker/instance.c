@@ -202,6 +202,7 @@ static void run_program(struct instance *instance, program_step *run)
 {
     struct worker_history *history = history_of(instance);
     struct worker_clock clock = instance->run.clock;
+    clock.wall_shift += instance->run.time_frozen;
     if (instance->run.env_or_null != NULL) {
         clock.wall_shift += (nanos)host_clock_error(instance->run.env_or_null);
     }
@@ -238,7 +239,11 @@ void instance_run(struct instance *instance)
 {
     struct hosted *hosted = hosted_of(instance);
     bool goes_on = true;
-    instance->run.clock.now = hosted->run.now;
+    if (hosted->run.now < instance->run.frozen_until) {
+        return;
+    }
+    instance->run.frozen_until = 0;
+    instance->run.clock.now = hosted->run.now - instance->run.time_frozen;
     for (uint32_t round = 0; goes_on && is_alive(instance); round++) {
         write_responses(instance);
         run_program(instance, worker_program_run);
@@ -261,12 +266,16 @@ void instance_run(struct instance *instance)
 
 nanos instance_run_due(const struct instance *instance)
 {
+    if (is_alive(instance) && instance->run.frozen_until != 0) {
+        return instance->run.frozen_until;
+    }
     const nanos side = side_programs_due(instance->worker->sides_or_null, index_of(instance));
     const nanos deadline = side < instance->run.stop.deadline ? side : instance->run.stop.deadline;
     if (!is_alive(instance) || deadline == TIME_NEVER) {
         return TIME_NEVER;
     }
-    const nanos silence = nanos_sub(deadline, instance->run.active_at);
+    const nanos silence =
+        nanos_sub(nanos_add(deadline, instance->run.time_frozen), instance->run.active_at);
     const nanos grid = silence <= SLACK_AFTER
                            ? 1
                            : (NANOS_PER_MS << highest_bit(silence / NANOS_PER_MS)) / SLACK_DIVISOR;
@@ -467,6 +476,12 @@ static void report_end(struct instance *instance, struct sink_effects *effects)
     }
 }
 
+static bool may_freeze(const struct instance *instance)
+{
+    return worker_may_freeze(&instance->worker->terms) &&
+           host_job(instance->run.env_or_null)->subtasks > 1 && instance->run.frozen_until == 0;
+}
+
 static void send_requests(struct instance *instance, struct sink_effects *effects)
 {
     struct hosted *hosted = hosted_of(instance);
@@ -489,6 +504,11 @@ static void send_requests(struct instance *instance, struct sink_effects *effect
                                            &item->envelope,
                                            hosted->run.world->journal->count));
         add_effect(effects, (struct sink_effect){SINK_EFFECT_SEND, .u.send = item->envelope});
+        if (item->is_write && may_freeze(instance)) {
+            const nanos length = feed_draw_freeze(instance->run.env_or_null);
+            instance->run.frozen_until = length == 0 ? 0 : hosted->run.now + length;
+            instance->run.time_frozen += length;
+        }
     }
 }
 

@@ -38,6 +38,9 @@ struct instance {
         bool is_exit_reported;
         bool has_news; /* the process has not run since */
         nanos active_at;
+        /* As in a suspended machine, its monotonic clock stands still too. */
+        nanos frozen_until; /* 0 while it runs */
+        nanos time_frozen;
         nanos kill_at; /* TIME_NEVER until it gets SIGTERM */
         struct worker_clock clock;
         struct calls calls;

@@ -47,8 +47,9 @@ void outbox_add(struct outbox *outbox,
     struct outbox_item item = {.envelope = *envelope, .has_target = target_or_null != NULL};
     if (target_or_null != NULL) {
         item.target = *target_or_null;
-        item.may_be_delayed = words_contain(served_services[item.target.service]->write_methods,
-                                            bytes_of_text(method->name));
+        item.is_write = words_contain(served_services[item.target.service]->write_methods,
+                                      bytes_of_text(method->name));
+        item.may_be_delayed = item.is_write;
     }
     if (envelope->payload != NULL) {
         const size_t size = port_clone_size(method->request, envelope->payload);

@@ -12,6 +12,7 @@ struct outbox_item {
     bool has_target;
     /* private */
     bool is_paced; /* feed_request_delay has been applied */
+    bool is_write;
     bool may_be_delayed;
     nanos due; /* TIME_NEVER once it is sent */
     void *payload_or_null;

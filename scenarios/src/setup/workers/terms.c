@@ -304,3 +304,9 @@ enum err worker_wire(struct build *build, const struct hosted_type *type)
     config->facts.destination_count = 0; /* only the worker knows in which one a row belongs */
     return err == ERR_OK ? prepare_models(build, type->worker_or_null, outputs) : err;
 }
+
+bool worker_may_freeze(const struct worker_terms *terms)
+{
+    return terms->source == FEED_TOPIC && !terms->is_in_real_time && !terms->input.runs_alone &&
+           terms->reference_or_null != NULL && terms->reference_or_null->flags.requires_latest;
+}

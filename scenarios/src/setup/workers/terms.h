@@ -34,6 +34,10 @@ static inline nanos worker_patience(const struct worker_terms *terms)
     return terms->is_in_real_time ? SECONDS(15) : MINUTES(5);
 }
 
+/* An instance that stands still loses its partitions, and later writes stale rows. That breaks only
+ * --require latest. */
+bool worker_may_freeze(const struct worker_terms *terms);
+
 /* `is_usual`: other sinks with its guarantee are. Nothing is known of a worker's state. */
 bool worker_is_judged_by(const struct worker_terms *terms, const char *oracle, bool is_usual);
 

@@ -176,6 +176,13 @@ list_for_worker(struct generator *generator, const struct worker_terms *terms, s
             add(&lister, list[i]);
         }
     }
+    if (worker_may_freeze(terms)) {
+        add(&lister,
+            (struct small_job){"with a second instance that can take over",
+                               "engine.subtasks=2 workload.splits=1 workload.records=18 "
+                               "engine.burst=6 engine.record_interval=15s",
+                               .events = EVENTS_AT_CHECKPOINTS});
+    }
     if (terms->source == FEED_TOPIC) {
         add(&lister,
             (struct small_job){
