@@ -418,11 +418,14 @@ NOINLINE static bool run_host(struct run *run)
     return run->end == RUN_END_NONE;
 }
 
-/* A worker cannot tell whether it has seen a message before, so it counts from the publication. */
+/* A worker or connector cannot tell whether it has seen a message before, so it counts from the
+ * publication. */
 static nanos age_of_rows(const struct run *run)
 {
     const struct feed *feed = feed_of(&run->world);
-    const nanos published = feed == NULL ? 0 : feed_oldest_age(feed);
+    const nanos published = feed != NULL                ? feed_oldest_age(feed)
+                            : group_exists(&run->world) ? recovery_window_event_age(&run->judge)
+                                                        : 0;
     const nanos handed = recovery_window_age(&run->judge);
     return published > handed ? published : handed;
 }

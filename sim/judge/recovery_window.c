@@ -48,6 +48,23 @@ nanos recovery_window_age(const struct judge *judge)
     return now - since;
 }
 
+nanos recovery_window_event_age(const struct judge *judge)
+{
+    const struct ledger *ledger = judge->ledger;
+    const nanos now = world_now(judge->world);
+    nanos since = now;
+    uint32_t latest = 1;
+    for (record_id record = 1; record <= ledger->log->record_count; record++) {
+        const uint32_t attempt = ledger_record(ledger, record)->attempt;
+        const nanos time = ledger->log->records[record - 1].record.event_time;
+        if (attempt > latest || (attempt == latest && time < since)) {
+            latest = attempt;
+            since = time;
+        }
+    }
+    return nanos_sub(now, since);
+}
+
 bool recovery_window_keeps(const struct judge *judge, record_id record)
 {
     const struct ledger *ledger = judge->ledger;

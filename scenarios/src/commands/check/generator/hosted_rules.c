@@ -308,6 +308,7 @@ void hosted_add_rules(struct generator *generator)
         ruleset_add(&generator->rules, &second_instance_rule);
     }
     extremes_add_sizes(&generator->rules);
+    refused_modes_keep_batch(&generator->rules);
     if (type->can->has_group) {
         group_rules_add(&generator->rules, type->tasks.count_max);
     }

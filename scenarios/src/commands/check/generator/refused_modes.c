@@ -50,6 +50,13 @@ void refused_modes_add_rules(struct ruleset *rules)
     }
 }
 
+void refused_modes_keep_batch(struct ruleset *rules)
+{
+    if (refusal_of(rules->settings, HOSTED_MODE_STREAMING) != NULL) {
+        ruleset_add(rules, &(struct wiring_rule){.set = modes[HOSTED_MODE_STREAMING].rule.set});
+    }
+}
+
 bool refused_modes_are_avoided(const struct settings *settings)
 {
     for (uint32_t i = 0; i < HOSTED_MODE_COUNT; i++) {

@@ -7,6 +7,9 @@
 /* The sink must be hosted. Add these after the rules that draw the modes. */
 void refused_modes_add_rules(struct ruleset *rules);
 
+/* Call this after the rules for extreme runs, which choose streaming mode. */
+void refused_modes_keep_batch(struct ruleset *rules);
+
 /* False, with a message, if the user's settings ask for such a mode. */
 bool refused_modes_are_avoided(const struct settings *settings);
 
