@@ -503,9 +503,11 @@ static const struct job *submit_select(struct bigquery *state,
                                        const struct model_request *request,
                                        struct model_replies *replies)
 {
-    struct job *named = bigquery_find_table(state, &select->table, request, replies) == NULL
-                            ? NULL
-                            : name_job(state, insert, &select->table, request, replies);
+    if (bigquery_find_table(state, &select->table, request, replies) == NULL) {
+        bigquery_note_missing_table(state, &select->table);
+        return NULL;
+    }
+    struct job *named = name_job(state, insert, &select->table, request, replies);
     if (named == NULL) {
         return NULL;
     }

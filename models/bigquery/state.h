@@ -718,6 +718,10 @@ struct table *bigquery_find_table(struct bigquery *state,
                                   const struct bigquery_table_reference *reference,
                                   const struct model_request *request,
                                   struct model_replies *replies);
+
+/* Remember the first table that a query has missed. */
+void bigquery_note_missing_table(struct bigquery *state,
+                                 const struct bigquery_table_reference *name);
 bool bigquery_changes_too_often(const struct bigquery *state, const struct table *table);
 void bigquery_count_change(struct bigquery *state, struct table *table);
 /* Give a table more columns, of which streaming may learn late (BQW-25, BQI-10). */

@@ -98,21 +98,28 @@ struct bytes bigquery_missing_table(const struct service *service)
     return ((const struct bigquery *)service->state)->missing_table;
 }
 
+void bigquery_note_missing_table(struct bigquery *state,
+                                 const struct bigquery_table_reference *name)
+{
+    if (state->missing_table.size == 0) {
+        state->missing_table =
+            scratch_keep(&state->scratch,
+                         scratch_format(&state->scratch,
+                                        "projects/%.*s/datasets/%.*s/tables/%.*s",
+                                        FORMAT_BYTES(name->project_id),
+                                        FORMAT_BYTES(name->dataset_id),
+                                        FORMAT_BYTES(name->table_id)));
+    }
+}
+
 struct table *query_table(struct query *query, const struct bigquery_table_reference *name)
 {
     struct table *table = query_ok(query) ? bigquery_table_named(query->state, name) : NULL;
     if (table != NULL && table->exists) {
         return table;
     }
-    struct model_scratch *scratch = &query->state->scratch;
-    if (query_ok(query) && query->state->missing_table.size == 0) {
-        query->state->missing_table =
-            scratch_keep(scratch,
-                         scratch_format(scratch,
-                                        "projects/%.*s/datasets/%.*s/tables/%.*s",
-                                        FORMAT_BYTES(name->project_id),
-                                        FORMAT_BYTES(name->dataset_id),
-                                        FORMAT_BYTES(name->table_id)));
+    if (query_ok(query)) {
+        bigquery_note_missing_table(query->state, name);
     }
     query_fail(query,
                BIGQUERY_REASON_NOT_FOUND,
