@@ -91,7 +91,9 @@ static bool start_session(const struct tls *tls, struct tunnel *tunnel)
     gnutls_session_t session = tunnel->session;
     gnutls->transport_set_int2(session, tunnel->client.socket, tunnel->client.socket);
     gnutls->handshake_set_timeout(session, 0); /* the plaintext connection stalls instead */
-    return gnutls->set_default_priority(session) >= 0 &&
+    /* A larger group costs a client several milliseconds for each connection. */
+    const char *priority = "NORMAL:-GROUP-ALL:+GROUP-X25519:+GROUP-SECP256R1";
+    return gnutls->priority_set_direct(session, priority, NULL) >= 0 &&
            gnutls->credentials_set(session, GNUTLS_CRD_CERTIFICATE, tls->credentials) >= 0 &&
            gnutls->alpn_set_protocols(
                session, protocols, ARRAY_COUNT(protocols), GNUTLS_ALPN_SERVER_PRECEDENCE) >= 0;
