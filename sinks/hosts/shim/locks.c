@@ -60,9 +60,11 @@ static int released(const void *lock, int error)
     return error;
 }
 
+/* The scheduler may allocate, and jemalloc shares its mutexes with a thread that is not scheduled. */
 int shim_pthread_mutex_lock(pthread_mutex_t *mutex)
 {
-    return self != NULL ? acquire(mutex, SHIM_NEVER, try_mutex) : REAL(pthread_mutex_lock)(mutex);
+    return self != NULL && !scheduler_is_locked_here() ? acquire(mutex, SHIM_NEVER, try_mutex)
+                                                       : REAL(pthread_mutex_lock)(mutex);
 }
 
 int shim_pthread_mutex_clocklock(pthread_mutex_t *mutex,

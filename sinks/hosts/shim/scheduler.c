@@ -131,6 +131,11 @@ void scheduler_lock(void)
     REAL(pthread_mutex_lock)(&all.lock);
 }
 
+bool scheduler_is_locked_here(void)
+{
+    return has_lock;
+}
+
 /* Threads are woken after unlocking, or they would run straight into the lock. */
 void scheduler_unlock(void)
 {

@@ -116,6 +116,7 @@ int64_t scheduler_wall_offset(void);
 
 void scheduler_lock(void);
 void scheduler_unlock(void);
+bool scheduler_is_locked_here(void);
 
 /* With the lock held: wait, and return without the lock. False means that the deadline passed.
  * Preserves errno. */
