@@ -54,7 +54,8 @@ final class Declaration {
     this.target = target;
     isBatch = isBatch(target);
     if (!isBatch) {
-      streams.enableCheckpointing(Integer.MAX_VALUE); // Some sinks refuse a job without checkpoints.
+      // Some sinks refuse a job without checkpoints.
+      streams.enableCheckpointing(Integer.MAX_VALUE);
     }
     try {
       tables = (TableEnvironmentInternal) Planner.environment(streams, target, isBatch);
