@@ -577,7 +577,7 @@ NOINLINE static bool is_complete(const struct job *job)
         if (!task_is_done(task)) {
             return false;
         }
-        if (!job->config->checkpointing && (link_pending(job->link, task->writer->number) > 0 ||
+        if (!job->config->checkpointing && (link_will_answer(job->link, task->writer->number) ||
                                             task->writer->timer != SCHED_NONE)) {
             return false;
         }

@@ -225,6 +225,12 @@ uint32_t link_pending(const struct link *link, uint32_t sender_handle)
     return sender == NULL ? 0 : narrow_u32(sender->waiting.count);
 }
 
+bool link_will_answer(const struct link *link, uint32_t sender_handle)
+{
+    return link_pending(link, sender_handle) > 0 &&
+           link_silent_sender(link) != sender_find(link, sender_handle);
+}
+
 uint32_t link_open_streams(const struct link *link, uint32_t sender_handle)
 {
     const struct link_sender *sender = sender_find(link, sender_handle);

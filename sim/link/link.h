@@ -110,6 +110,9 @@ bool link_is_open(const struct link *link, uint32_t sender, uint64_t sender_requ
 /* Calls and messages of a sender that have no answer yet. */
 uint32_t link_pending(const struct link *link, uint32_t sender);
 
+/* Whether it has some, and all will end. A client may leave a silent call behind without cancelling it. */
+bool link_will_answer(const struct link *link, uint32_t sender_handle);
+
 /* Streams that a sender has neither half-closed nor cancelled, and that have not ended. */
 uint32_t link_open_streams(const struct link *link, uint32_t sender_handle);
 

@@ -294,6 +294,7 @@ uint32_t link_stop_count(const struct world *world);
 
 /* silence.c */
 bool link_has_silence(const struct link *link);
+const struct link_sender *link_silent_sender(const struct link *link); /* NULL: there is none */
 bool link_call_is_dead(const struct link_call *call);
 void link_silence_begin(struct link *link, struct link_call *call);
 void link_silence_note_wait(struct link *link, struct silence_wait wait);

@@ -25,6 +25,12 @@ bool link_has_silence(const struct link *link)
            (silence->call != POOL_NONE && silence->stop_count == link_stop_count(link->world));
 }
 
+const struct link_sender *link_silent_sender(const struct link *link)
+{
+    const struct link_call *call = waiting_call(link);
+    return call == NULL ? NULL : call->sender;
+}
+
 bool link_call_is_dead(const struct link_call *call)
 {
     return call->failure_or_null != NULL && call->failure_or_null->shape == SHAPE_DEAD;
