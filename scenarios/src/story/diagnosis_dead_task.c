@@ -79,6 +79,24 @@ static uint32_t find_last_error(const struct inquiry *inquiry)
     return NO_POSITION;
 }
 
+/* A background thread can time out long before the task throws, while other threads go on. Returns the
+ * task's last request that got no response and was not sent again, or NO_POSITION. */
+static uint32_t find_timed_out(const struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const uint32_t death = inquiry->diagnosis.failure;
+    for (uint32_t at = death; at-- > 0;) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind == WIRE_ISSUED && trace_is_same_operator(entry, trace_entry(run, death)) &&
+            trace_entry(run, death)->time - entry->time >= SECONDS(1) &&
+            trace_find(run, WIRE_ANSWERED, entry->request, death) == NO_POSITION &&
+            !is_retried(inquiry, at)) {
+            return at;
+        }
+    }
+    return NO_POSITION;
+}
+
 static uint32_t find_injection(const struct traced_run *run, uint32_t death)
 {
     for (uint32_t at = death; at-- > 0;) {
@@ -153,15 +171,18 @@ static const char *blame(struct inquiry *inquiry)
         diagnosis->triggers = triggers_of_response(run, error);
         return "after an error that the service returned by its own rules";
     }
-    diagnosis->request = unanswered_before(run, diagnosis->failure);
-    if (diagnosis->request != NO_POSITION) {
-        diagnosis->triggers = TRIGGER_TIMEOUT;
-        return "while it waited for a slow response";
-    }
     const char *type =
         stack_trace_read(run->texts,
                          transcript_at(run->transcript_or_null, diagnosis->failure)->data)
             .type;
+    diagnosis->request = unanswered_before(run, diagnosis->failure);
+    if (diagnosis->request == NO_POSITION && strstr(type, "Timeout") != NULL) {
+        diagnosis->request = find_timed_out(inquiry);
+    }
+    if (diagnosis->request != NO_POSITION) {
+        diagnosis->triggers = TRIGGER_TIMEOUT;
+        return "while it waited for a slow response";
+    }
     if (triggers_are_valid(bytes_of_text(type))) {
         diagnosis->triggers = text_format(run->texts, TRIGGER_EXCEPTION "%s", type);
     }
