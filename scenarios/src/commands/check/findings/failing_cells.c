@@ -15,21 +15,41 @@ static bool has_cell(const struct failing_cell *list_or_null, const struct summa
     return false;
 }
 
-void failing_cells_add(struct stages *stages, const struct probe *probe, const struct summary *run)
+/* Returns the probe of a new cell for the caller to fill, or NULL if no cell is needed. */
+static struct probe *add(struct stages *stages, const struct summary_finding *finding)
 {
     const struct hosted_type *type = hosted_type_of(stages->generator->settings.sink);
-    for (uint32_t i = 0; type != NULL && type->declared.has_settings && i < run->finding_count;
-         i++) {
-        const struct summary_finding *finding = &run->findings[i];
-        if (finding->cause[0] != '\0' && !has_cell(stages->failing_cells_or_null, finding)) {
-            struct failing_cell *cell =
-                text_memory(&stages->generator->session->texts, 1, sizeof *cell);
-            memcpy(cell->cause, finding->cause, sizeof cell->cause);
-            cell->triggers = finding->triggers;
-            cell->probe = *probe;
-            cell->next_or_null = stages->failing_cells_or_null;
-            stages->failing_cells_or_null = cell;
+    if (type == NULL || !type->declared.has_settings || finding->cause[0] == '\0' ||
+        has_cell(stages->failing_cells_or_null, finding)) {
+        return NULL;
+    }
+    struct failing_cell *cell = text_memory(&stages->generator->session->texts, 1, sizeof *cell);
+    memcpy(cell->cause, finding->cause, sizeof cell->cause);
+    cell->triggers = finding->triggers;
+    cell->next_or_null = stages->failing_cells_or_null;
+    stages->failing_cells_or_null = cell;
+    return &cell->probe;
+}
+
+void failing_cells_add(struct stages *stages, const struct probe *probe, const struct summary *run)
+{
+    for (uint32_t i = 0; i < run->finding_count; i++) {
+        struct probe *added = add(stages, &run->findings[i]);
+        if (added != NULL) {
+            *added = *probe;
         }
+    }
+}
+
+void failing_cells_add_seed(struct stages *stages,
+                            const struct summary_finding *finding,
+                            const struct tape *tape)
+{
+    struct probe *added = tape->count <= PROBE_CHOICES_MAX ? add(stages, finding) : NULL;
+    if (added != NULL) {
+        added->seed = finding->seed;
+        added->choice_count = tape->count;
+        memcpy(added->choices, tape->entries, tape->count * sizeof *tape->entries);
     }
 }
 

@@ -16,6 +16,11 @@ struct failing_cell {
 /* Keep the probe for each cause and trigger of its run that has none yet. */
 void failing_cells_add(struct stages *stages, const struct probe *probe, const struct summary *run);
 
+/* The same for the first seed that has a finding. */
+void failing_cells_add_seed(struct stages *stages,
+                            const struct summary_finding *finding,
+                            const struct tape *tape);
+
 /* Run cells of an earlier check again. They do not count towards this one's verdict. */
 MUST_USE enum status
 failing_cells_run(struct stages *stages, struct failing_cell *cells, size_t count);

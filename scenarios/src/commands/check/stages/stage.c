@@ -110,6 +110,11 @@ void stages_announce(struct stages *stages, const struct summary *summary)
         if (summary == stages->summary && stages->generator->session->hosted_or_null != NULL) {
             unconfirmed_save(stages, finding);
         }
+        /* Without the checklist, one seed would stand for all the triggers of its finding. */
+        if (stages->sweep->found_tape_or_null != NULL &&
+            stages_include_all(stages->generator->session->options)) {
+            failing_cells_add_seed(stages, finding, stages->sweep->found_tape_or_null);
+        }
         progress_say(stages->progress_or_null,
                      text_format(texts, "found: %s", words_printable(texts, bytes_of_text(line))));
     }
