@@ -242,6 +242,7 @@ static void on_contract(struct judge *judge, const struct journal_entry *entry, 
             entry->b == HOST_JOB_STARTED ? "restarts in one process"
             : entry->b == HOST_ACCEPTED  ? "rows that it took while all its requests failed"
             : entry->b == HOST_RECORD    ? "rows"
+            : entry->b == WORLD_CREATED  ? "destinations"
             : entry->b == HOST_BARRIER   ? "rows that it took without sending any"
                                          : "checkpoints");
     } else if (entry->code == CONTRACT_LEAK || entry->code == CONTRACT_CONNECTION_LEAK) {

@@ -128,9 +128,11 @@ static bool run_until(void *context, nanos due)
     user_reader_follow(hosted);
     outcome_sample_event(hosted);
     pressure_update(&hosted->run.pressure, hosted->run.world);
+    const uint32_t rows_per_progress =
+        hosted->memory->trial.kind == MEMORY_TRIAL_DESTINATIONS ? 1 : ROWS_PER_PROGRESS;
     const uint32_t progress = hosted->run.world->kind_counts[HOST_CHECKPOINT_COMPLETED] +
                               real_server_progress(hosted) +
-                              hosted->run.world->kind_counts[HOST_ACCEPTED] / ROWS_PER_PROGRESS;
+                              hosted->run.world->kind_counts[HOST_ACCEPTED] / rows_per_progress;
     const uint32_t records = host_record_count(hosted->run.world);
     hosted->child.progress = progress < records ? progress : records;
     return rounds_advance(hosted, due) && !hosted_has_failed(hosted) && !hosted->leaks->is_found;

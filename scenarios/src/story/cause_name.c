@@ -352,6 +352,8 @@ static void name_unknown(const struct traced_run *run,
         *word = is_of_outage ? "outage/memory" : *word;
         const bool is_of_backlog = entry->kind == HOST_CONTRACT && entry->b == HOST_BARRIER;
         *word = is_of_backlog ? "backlog/memory" : *word;
+        const bool is_of_destinations = entry->kind == HOST_CONTRACT && entry->b == WORLD_CREATED;
+        *word = is_of_destinations ? "destinations/memory" : *word;
         const char *names = entry->kind == HOST_CONTRACT && entry->b != 0
                                 ? transcript_at(run->transcript_or_null, finding->position)->text
                                 : "";
@@ -360,6 +362,9 @@ static void name_unknown(const struct traced_run *run,
                              "the sink leaves %s behind%s",
                              kind,
                              is_of_restarts ? " each time that it is restarted" : "");
+        *title = is_of_destinations
+                     ? "the sink never lets go of a destination that it no longer writes to"
+                     : *title;
         *title = is_of_outage ? "the sink takes rows without a bound during an outage" : *title;
         *title = is_of_backlog ? "the task buffers a backlog without a bound until its next flush"
                                : *title;

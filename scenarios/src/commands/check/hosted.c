@@ -130,6 +130,19 @@ const char *hosted_not_judged(const struct generator *generator, const struct or
     return "only keys were compared, since the contract lists no other field";
 }
 
+static const char *untested_destinations(const struct generator *generator,
+                                         const struct hosted_type *type)
+{
+    if (type->declared.route_count == 0 || type->declared.has_settings) {
+        return "";
+    }
+    if (type->declared.open_route.value_or_null == NULL) {
+        return "ever more destinations (a route with " OPEN_ROUTE_MARKER " declares them)\n";
+    }
+    return generator->records.file.count > 0 ? "ever more destinations (they need generated rows)\n"
+                                             : "";
+}
+
 const char *hosted_gaps(const struct generator *generator)
 {
     const struct hosted_type *type = hosted_type_of(generator->settings.sink);
@@ -142,8 +155,9 @@ const char *hosted_gaps(const struct generator *generator)
     /* The user of a SQL table writes no contract. */
     return text_format(
         generator->settings.texts,
-        "%s%s%s%s",
+        "%s%s%s%s%s",
         refused_modes_untested(&generator->settings),
+        untested_destinations(generator, type),
         type->sql_or_null == NULL ? failure_list_spared(generator->settings.texts, type) : "",
         optional_field_untested(generator),
         can_pad(generator, type)    ? ""

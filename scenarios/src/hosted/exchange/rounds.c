@@ -5,6 +5,7 @@
 #include "scenarios/src/hosted/exchange/network.h"
 #include "scenarios/src/hosted/exchange/replies.h"
 #include "scenarios/src/hosted/exchange/requests.h"
+#include "scenarios/src/hosted/observers/memory.h"
 #include "sim/engine/delay_cost.h"
 
 #define ROUNDS_MAX       100000u /* at one instant */
@@ -21,6 +22,8 @@
 #define SLACK_DIVISOR         16u
 /* Between attempts and after a run, only leaked threads and shared clients still wake up. */
 #define SLACK_DIVISOR_UNATTENDED 2u
+/* The experiment with many destinations judges no delay, and a thread may poll for each of them. */
+#define SLACK_FACTOR_CROWDED 16u
 
 /* A crashed operator that retries without a pause would keep time from passing. After many errors its
  * calls are refused only at intervals, counted from its last command. */
@@ -170,8 +173,11 @@ static nanos rounded_deadline(const struct hosted *hosted)
     if (silence <= (had_outage ? SLACK_AFTER_IN_OUTAGE : SLACK_AFTER)) {
         return next > hosted->run.now ? next : hosted->run.now;
     }
-    const nanos grid = (NANOS_PER_MS << highest_bit(silence / NANOS_PER_MS)) /
-                       (hosted_has_live_attempt(hosted) ? SLACK_DIVISOR : SLACK_DIVISOR_UNATTENDED);
+    const nanos rounded = NANOS_PER_MS << highest_bit(silence / NANOS_PER_MS);
+    const nanos grid = hosted->memory->trial.kind == MEMORY_TRIAL_DESTINATIONS && silence < DAYS(1)
+                           ? rounded * SLACK_FACTOR_CROWDED
+                           : rounded / (hosted_has_live_attempt(hosted) ? SLACK_DIVISOR
+                                                                        : SLACK_DIVISOR_UNATTENDED);
     return hosted->run.active_at + (silence + grid - 1) / grid * grid;
 }
 

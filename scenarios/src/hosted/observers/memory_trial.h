@@ -1,19 +1,12 @@
 /* Judges the sink's collections in a run that is large enough to fill a cache. They are counted a few
- * times, and one is a leak if it has passed budgets.entries and still grows at the same rate. */
+ * times, and one is a leak if it has passed its budget and still grows at the same rate. */
 #ifndef SCENARIOS_SRC_HOSTED_OBSERVERS_MEMORY_TRIAL_H
 #define SCENARIOS_SRC_HOSTED_OBSERVERS_MEMORY_TRIAL_H
 
 #include "scenarios/src/hosted/attempts/driver.h"
+#include "scenarios/src/setup/load/memory_trial_kind.h"
 
 #define MEMORY_TRIAL_NAME_SIZE 120u
-
-/* The values of budgets.memory_trial. */
-enum memory_trial_kind {
-    MEMORY_TRIAL_NONE = 0,
-    MEMORY_TRIAL_STEADY,
-    MEMORY_TRIAL_OUTAGE,
-    MEMORY_TRIAL_BACKLOG, /* all rows come within one interval, and the sink sends nothing */
-};
 
 /* Plain values. They describe the largest collection that kept growing, or else the largest. */
 struct memory_trial_result {
@@ -21,6 +14,7 @@ struct memory_trial_result {
     bool is_growing;
     bool is_leak;
     uint32_t rows;
+    uint32_t extent; /* the destinations of those rows in that experiment, or else the rows */
     int64_t size;
     char name[MEMORY_TRIAL_NAME_SIZE];
 };
@@ -33,7 +27,8 @@ struct memory_trial {
     uint32_t heard;
     uint32_t rows; /* at the count that was asked for last */
     uint32_t first_requests;
-    json_t *sizes_or_null; /* by name, of the collections that have grown at each count */
+    /* By name, of the collections that have grown at each count; null for those that are not judged. */
+    json_t *sizes_or_null;
     struct memory_trial_result result;
 };
 

@@ -237,11 +237,10 @@ add_route(struct hosted_declarations *declared, struct bytes value, const char *
 }
 
 /* The first sample's value is a route too. If it is not listed, it leads to the contract's destination. */
-static const char *read_routes(struct text_pool *pool, json_t *hello, struct hosted_type *type)
+static const char *add_routes(struct text_pool *pool, json_t *routes, struct hosted_type *type)
 {
     struct hosted_declarations *declared = &type->declared;
-    json_t *routes = json_object_get(hello, "routes");
-    const char *field = declared->route_by = member(pool, hello, "route_by");
+    const char *field = declared->route_by;
     declared->destinations[declared->destination_count++] = type->destination;
     if ((field[0] == '\0') != (json_object_size(routes) == 0) ||
         json_object_size(routes) > HOSTED_ROUTES_MAX) {
@@ -289,6 +288,58 @@ static const char *read_routes(struct text_pool *pool, json_t *hello, struct hos
         add_route(declared, json, destination);
     }
     return NULL;
+}
+
+/* Adds the first few routes that one with the marker stands for. */
+static const char *
+expand_route(struct text_pool *pool, const char *value, json_t *routes, struct hosted_type *type)
+{
+    struct open_route *open = &type->declared.open_route;
+    if (open->value_or_null != NULL) {
+        return text_format(pool, "route \"%s\": only one route can have " OPEN_ROUTE_MARKER, value);
+    }
+    if (strstr(value, OPEN_ROUTE_MARKER) == NULL) {
+        return text_format(pool,
+                           "route \"%s\": its destination has " OPEN_ROUTE_MARKER
+                           ", so its value needs that too",
+                           value);
+    }
+    const char *destination = member(pool, routes, value);
+    *open = (struct open_route){text_format(pool, "%s", value),
+                                hosted_destination(pool, type, destination)};
+    (void)json_object_del(routes, value);
+    for (uint32_t number = 1; number <= OPEN_ROUTE_USUAL; number++) {
+        const char *own = open_route_fill(pool, value, number);
+        if (json_object_get(routes, own) == NULL) {
+            (void)json_object_set_new(
+                routes, own, json_string(open_route_fill(pool, destination, number)));
+        }
+    }
+    return NULL;
+}
+
+static const char *read_routes(struct text_pool *pool, json_t *hello, struct hosted_type *type)
+{
+    struct hosted_declarations *declared = &type->declared;
+    declared->route_by = member(pool, hello, "route_by");
+    json_t *given = json_object_get(hello, "routes");
+    json_t *routes = json_copy(given);
+    const char *problem = NULL;
+    const char *value = NULL;
+    json_t *item = NULL;
+    json_object_foreach(given, value, item)
+    {
+        if (problem == NULL && strstr(member(pool, given, value), OPEN_ROUTE_MARKER) != NULL) {
+            problem = expand_route(pool, value, routes, type);
+        }
+    }
+    problem = problem != NULL ? problem : add_routes(pool, routes, type);
+    json_decref(routes);
+    const char **open = &declared->open_route.value_or_null;
+    if (problem == NULL && *open != NULL && span_is(declared->routes[0].value, '"')) {
+        *open = text_copy(pool, hosted_quoted(pool, bytes_of_text(*open)));
+    }
+    return problem;
 }
 
 static const char *read_growth(struct text_pool *pool, json_t *hello, struct hosted_type *type)

@@ -2,6 +2,7 @@
 #ifndef SCENARIOS_SRC_SETUP_HOSTED_DECLARATIONS_H
 #define SCENARIOS_SRC_SETUP_HOSTED_DECLARATIONS_H
 
+#include "scenarios/src/setup/hosted/open_route.h"
 #include "scenarios/src/setup/hosted/service.h"
 #include "scenarios/src/setup/records/keys.h"
 
@@ -57,6 +58,7 @@ struct hosted_declarations {
     const char *route_by;
     struct hosted_route routes[HOSTED_ROUTES_MAX + 1];
     uint32_t route_count;
+    struct open_route open_route;
     const char *destinations[HOSTED_ROUTES_MAX + 2]; /* the contract's own first; NULL last */
     uint32_t destination_count;
     /* Split i belongs to topic i modulo topic_count, which is 0 for a sink without topics. */

@@ -1,10 +1,12 @@
 #include "scenarios/src/setup/hosted/wire.h"
 
+#include "scenarios/src/base/buffer.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/setup/hosted/destinations.h"
 #include "scenarios/src/setup/hosted/rows.h"
 #include "scenarios/src/setup/hosted/typed_samples.h"
 #include "scenarios/src/setup/hosted/workload.h"
+#include "scenarios/src/setup/load/memory_trial_kind.h"
 #include "scenarios/src/setup/records/recogniser.h"
 #include "scenarios/src/setup/records/totals.h"
 #include "scenarios/src/setup/services/wiring.h"
@@ -83,7 +85,21 @@ list_destinations(struct build *build, const struct hosted_type *type, struct by
     for (uint32_t i = 1; i < type->declared.destination_count; i++) {
         list = text_format(&scratch, "%s %s", list, type->declared.destinations[i]);
     }
-    const enum err err = reader_copy(build->reader, bytes_of_text(list), names);
+    struct buffer all = {0};
+    buffer_append(&all, bytes_of_text(list));
+    const struct open_route *open = &type->declared.open_route;
+    if (open->value_or_null != NULL &&
+        build_number(build, FIELD_BUDGETS_MEMORY_TRIAL) == MEMORY_TRIAL_DESTINATIONS) {
+        const uint32_t last =
+            open_route_reached(build->log->record_count, build->log->record_count);
+        for (uint32_t number = OPEN_ROUTE_USUAL + 1; number <= last; number++) {
+            buffer_append(&all, BYTES_LITERAL(" "));
+            buffer_append(&all,
+                          bytes_of_text(open_route_fill(&scratch, open->destination, number)));
+        }
+    }
+    const enum err err = reader_copy(build->reader, buffer_bytes(&all), names);
+    buffer_fini(&all);
     text_pool_fini(&scratch);
     return err;
 }

@@ -11,6 +11,7 @@
 #include "scenarios/src/setup/hosted/shared_rows.h"
 #include "scenarios/src/setup/hosted/unfit_rows.h"
 #include "scenarios/src/setup/load/json_rows.h"
+#include "scenarios/src/setup/load/memory_trial_kind.h"
 #include "scenarios/src/setup/load/record_index.h"
 #include "scenarios/src/setup/records/fields.h"
 #include "scenarios/src/setup/records/recogniser.h"
@@ -73,6 +74,22 @@ static uint32_t route_of(const struct maker *maker, uint32_t index, uint32_t key
     return (first + draw(maker, "route", index, open < count ? open : count)) % count;
 }
 
+static bool has_new_destinations(const struct maker *maker)
+{
+    return maker->declared->open_route.value_or_null != NULL &&
+           build_number(maker->build, FIELD_BUDGETS_MEMORY_TRIAL) == MEMORY_TRIAL_DESTINATIONS;
+}
+
+static struct bytes routing_value(struct maker *maker, uint32_t index, uint32_t key)
+{
+    if (!has_new_destinations(maker)) {
+        return maker->declared->routes[route_of(maker, index, key)].value;
+    }
+    const uint32_t number = open_route_reached(index + 1, maker->given.record_count);
+    return bytes_of_text(
+        open_route_fill(&maker->scratch, maker->declared->open_route.value_or_null, number));
+}
+
 static struct bytes generated_row(struct maker *maker, uint32_t index)
 {
     const struct hosted_declarations *declared = maker->declared;
@@ -85,7 +102,7 @@ static struct bytes generated_row(struct maker *maker, uint32_t index)
     uint32_t key = index + 1;
     /* Two rows must have both keys of a pair, even in a changelog. */
     const bool is_one_pair = maker->near.kind != NEAR_NONE && maker->given.record_count == 2;
-    if (declared->changelog != CHANGELOG_NONE && !is_one_pair) {
+    if (declared->changelog != CHANGELOG_NONE && !is_one_pair && !has_new_destinations(maker)) {
         const bool is_rejected = (maker->given.records[index].traits & RECORD_POISON_SERVICE) != 0;
         key = is_rejected ? key + maker->given.split_count * maker->key_count
                           : shared_key(maker, index);
@@ -107,8 +124,7 @@ static struct bytes generated_row(struct maker *maker, uint32_t index)
             scratch, row, type->rows[0], declared->order_by, shared_key(maker, index));
     }
     if (declared->route_count > 0) {
-        row = hosted_row_set(
-            scratch, row, declared->route_by, declared->routes[route_of(maker, index, key)].value);
+        row = hosted_row_set(scratch, row, declared->route_by, routing_value(maker, index, key));
     }
     const uint64_t every = build_number(maker->build, FIELD_WORKLOAD_OPTIONAL_EVERY);
     if (every > 0 && (index + 1) % every == 0) {

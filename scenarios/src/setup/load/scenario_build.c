@@ -3,6 +3,7 @@
 #include "scenarios/src/setup/load/scenario_build.h"
 
 #include "scenarios/src/setup/hosted/wire.h"
+#include "scenarios/src/setup/load/memory_trial_kind.h"
 #include "scenarios/src/setup/load/record_file.h"
 #include "scenarios/src/setup/load/workload.h"
 #include "scenarios/src/setup/services/catalogue.h"
@@ -673,8 +674,11 @@ static enum err build_engine(struct build *build)
     job->detection_delay = build_number(build, FIELD_ENGINE_DETECTION);
     job->close_bound = build_number(build, FIELD_ENGINE_CLOSE_BOUND);
     job->zombies = build_flag(build, FIELD_ENGINE_ZOMBIES);
-    job->entries_max = (uint32_t)build_number(build, FIELD_BUDGETS_ENTRIES);
     job->memory_trial = (uint8_t)build_number(build, FIELD_BUDGETS_MEMORY_TRIAL);
+    job->entries_max = (uint32_t)build_number(build,
+                                              job->memory_trial == MEMORY_TRIAL_DESTINATIONS
+                                                  ? FIELD_BUDGETS_DESTINATIONS
+                                                  : FIELD_BUDGETS_ENTRIES);
     job->failovers = (uint32_t)build_number(build, FIELD_ENGINE_FAILOVERS);
     job->delay = (struct delay_config){
         .kind = (enum delay_kind)build_number(build, FIELD_DELAY_KIND),

@@ -45,7 +45,8 @@ static const char *const source_keeps_names[] = {"all", "until_notice", "until_b
 static const char *const region_names[] = {"whole", "subtask", NULL};
 static const char *const source_commits_names[] = {"nothing", "as_emitted", NULL};
 static const char *const source_pace_names[] = {"steady", "arrivals", NULL};
-static const char *const memory_trial_names[] = {"none", "steady", "outage", "backlog", NULL};
+static const char *const memory_trial_names[] = {
+    "none", "steady", "outage", "backlog", "destinations", NULL};
 static const char *const excuse_names[] = {
     "window_lapsed", "declared_stop", "late_effect", "final_stop", NULL};
 static const char *const own_setting_names[] = {

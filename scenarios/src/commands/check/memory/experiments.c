@@ -7,26 +7,48 @@
 
 #include <inttypes.h>
 
-#define ROWS_FIRST 1200u
-#define ROWS_LAST  120000u
-#define FACTOR     10u
-#define BURSTS     48u
-
-/* The rows then come over 32 hours, so that entries which expire after a day level off. */
-#define STEADY_INTERVAL              MINUTES(40)
-#define OUTAGE_INTERVAL              SECONDS(2)
-#define OUTAGE_BURSTS_PER_CHECKPOINT 2u
+#define FACTOR 10u
 
 #define BACKLOG_PERIOD     SECONDS(60) /* Kafka Connect's default */
 #define BACKLOG_PERIOD_MIN SECONDS(20) /* a shorter one is a bound in itself */
 #define BACKLOG_ROW_BYTES  1200u       /* in the last run, to fill a buffer of 128 MiB */
 
-static const char *const names[] = {[MEMORY_TRIAL_STEADY] = "steady",
-                                    [MEMORY_TRIAL_OUTAGE] = "outage",
-                                    [MEMORY_TRIAL_BACKLOG] = "backlog"};
-static const char *const circumstances[] = {[MEMORY_TRIAL_STEADY] = "over 32 hours",
-                                            [MEMORY_TRIAL_OUTAGE] = "during an outage",
-                                            [MEMORY_TRIAL_BACKLOG] = "between two offset commits"};
+static const struct scale {
+    const char *unit;
+    const char *budget;
+    const char *remedy;
+    uint32_t rows_first;
+    uint32_t rows_last;
+    uint32_t bursts;
+} by_rows = {.unit = "rows",
+             .budget = "budgets.entries",
+             .remedy = "give the collection a bound; if it has a larger one, declare that with "
+                       "--set budgets.entries=N",
+             .rows_first = 1200,
+             .rows_last = 120000,
+             .bursts = 48},
+  by_destinations = {.unit = "destinations",
+                     .budget = "budgets.destinations",
+                     .remedy = "evict idle destinations; if there is a larger bound, declare that "
+                               "with --set budgets.destinations=N",
+                     .rows_first = 144,
+                     .rows_last = 1440,
+                     .bursts = 24};
+
+/* The intervals let rows expire after a day, and destinations after a week. */
+static const struct design {
+    const char *name;
+    const char *circumstances;
+    const struct scale *scale;
+    nanos interval; /* of bursts; for a backlog, this and the next follow from the job */
+    nanos period;   /* of checkpoints */
+} designs[] = {
+    [MEMORY_TRIAL_STEADY] = {"steady", "over 32 hours", &by_rows, MINUTES(40), MINUTES(40)},
+    [MEMORY_TRIAL_OUTAGE] = {"outage", "during an outage", &by_rows, SECONDS(2), SECONDS(4)},
+    [MEMORY_TRIAL_BACKLOG] = {"backlog", "between two offset commits", &by_rows, 0, 0},
+    [MEMORY_TRIAL_DESTINATIONS] =
+        {"destinations", "over 12 days", &by_destinations, HOURS(12), HOURS(12)},
+};
 
 struct experiment {
     struct stages *stages;
@@ -49,39 +71,38 @@ static void describe(void *context, uint64_t index, struct probe *probe, void *d
     (void)data;
     const struct experiment *experiment = context;
     const enum memory_trial_kind kind = experiment->kind;
-    const nanos period = kind == MEMORY_TRIAL_STEADY ? STEADY_INTERVAL
-                         : kind == MEMORY_TRIAL_OUTAGE
-                             ? OUTAGE_INTERVAL * OUTAGE_BURSTS_PER_CHECKPOINT
-                             : backlog_period(&experiment->stages->generator->settings);
-    const nanos interval = kind == MEMORY_TRIAL_STEADY   ? STEADY_INTERVAL
-                           : kind == MEMORY_TRIAL_OUTAGE ? OUTAGE_INTERVAL
-                                                         : period / (BURSTS + BURSTS / 4);
+    const struct design *design = &designs[kind];
+    const struct scale *scale = design->scale;
+    const bool is_backlog = kind == MEMORY_TRIAL_BACKLOG;
+    const nanos period =
+        is_backlog ? backlog_period(&experiment->stages->generator->settings) : design->period;
+    const nanos interval =
+        is_backlog ? period / (scale->bursts + scale->bursts / 4) : design->interval;
     (void)snprintf(probe->name,
                    sizeof probe->name,
                    "%" PRIu32 " rows %s",
                    experiment->rows,
-                   circumstances[kind]);
-    probe->remedy_or_null = "give the collection a bound; if it has a larger one, declare that "
-                            "with --set budgets.entries=N";
+                   design->circumstances);
+    probe->remedy_or_null = scale->remedy;
     (void)snprintf(probe->preferred,
                    sizeof probe->preferred,
                    "$plan=requests %s",
                    kind == MEMORY_TRIAL_OUTAGE
                        ? "faults.catalogue=true faults.outage_calls=3000 budgets.safety=1h"
                        : "");
-    (void)snprintf(
-        probe->forced,
-        sizeof probe->forced,
-        "budgets.memory_trial=%s oracles=no-leak engine.subtasks=1 engine.sources=1 "
-        "engine.channel_capacity=8192 "
-        "workload.records=%" PRIu32 " engine.burst=%" PRIu32 " workload.padding_bytes=%u "
-        "engine.checkpoint.interval=%" PRIu64 "ns engine.record_interval=%" PRIu64 "ns",
-        names[kind],
-        experiment->rows,
-        experiment->rows / BURSTS,
-        kind == MEMORY_TRIAL_BACKLOG && experiment->rows == ROWS_LAST ? BACKLOG_ROW_BYTES : 0,
-        period,
-        interval);
+    (void)snprintf(probe->forced,
+                   sizeof probe->forced,
+                   "budgets.memory_trial=%s oracles=no-leak engine.subtasks=1 engine.sources=1 "
+                   "engine.channel_capacity=8192 "
+                   "workload.records=%" PRIu32 " engine.burst=%" PRIu32
+                   " workload.padding_bytes=%u "
+                   "engine.checkpoint.interval=%" PRIu64 "ns engine.record_interval=%" PRIu64 "ns",
+                   design->name,
+                   experiment->rows,
+                   experiment->rows / scale->bursts,
+                   is_backlog && experiment->rows == scale->rows_last ? BACKLOG_ROW_BYTES : 0,
+                   period,
+                   interval);
 }
 
 /* The first request after a row begins the outage. */
@@ -122,45 +143,54 @@ static bool take(void *context, uint64_t index, const struct stage_outcome *outc
 static bool needs_more_rows(const struct experiment *experiment)
 {
     const struct memory_trial_result *result = &experiment->result;
+    const struct scale *scale = designs[experiment->kind].scale;
     const uint64_t bound =
-        settings_at(&experiment->stages->generator->settings, "budgets.entries")->initial.number;
+        settings_at(&experiment->stages->generator->settings, scale->budget)->initial.number;
     return result->is_complete && result->is_growing && !result->is_leak &&
-           experiment->rows < ROWS_LAST && bound < ROWS_LAST &&
-           (uint64_t)result->size * (ROWS_LAST / experiment->rows) > bound / 2;
+           experiment->rows < scale->rows_last && bound < scale->rows_last &&
+           (uint64_t)result->size * (scale->rows_last / experiment->rows) > bound / 2;
 }
 
 static bool is_suspect(const struct board_count *growth, enum memory_trial_kind kind)
 {
-    return strcmp(growth->detail, names[kind]) == 0;
+    return strcmp(growth->detail, designs[kind].name) == 0;
 }
 
 /* What was measured replaces the notes of the seeds. */
 static void conclude(const struct experiment *experiment, struct board *board)
 {
     const struct memory_trial_result *result = &experiment->result;
+    const struct design *design = &designs[experiment->kind];
     const bool is_settled = result->is_complete && (result->is_leak || !result->is_growing);
     for (uint32_t i = 0; result->is_complete && i < board->growing.count; i++) {
         if (is_suspect(&board->growing.items[i], experiment->kind)) {
             board_remove_note(board, board->growing.items[i].subject);
         }
     }
+    if (experiment->kind == MEMORY_TRIAL_DESTINATIONS && !result->is_complete &&
+        !stages_are_over(experiment->stages)) {
+        board_note(board,
+                   "the run with many destinations did not finish, so what the sink keeps for each "
+                   "is not judged");
+    }
     if (!result->is_leak && result->size > 0 &&
         (result->is_growing || (is_settled && experiment->kind != MEMORY_TRIAL_BACKLOG))) {
         board_note(board,
                    text_format(&experiment->stages->generator->session->texts,
-                               "%s %s %" PRId64 " entries after %" PRIu32 " rows %s%s",
+                               "%s %s %" PRId64 " entries after %" PRIu32 " %s %s%s",
                                result->name,
                                is_settled ? "had levelled off at" : "was still growing, with",
                                result->size,
-                               result->rows,
-                               circumstances[experiment->kind],
+                               result->extent,
+                               design->scale->unit,
+                               design->circumstances,
                                is_settled ? "" : "; make sure that it has a bound"));
     }
 }
 
 static enum status run(struct stages *stages, struct board *board, enum memory_trial_kind kind)
 {
-    struct experiment experiment = {.stages = stages, .kind = kind, .rows = ROWS_FIRST / FACTOR};
+    struct experiment experiment = {.stages = stages, .kind = kind};
     const struct stage_batch batch = {.title = "memory",
                                       .count = 1,
                                       .data_size = sizeof experiment.result,
@@ -171,7 +201,8 @@ static enum status run(struct stages *stages, struct board *board, enum memory_t
                                       .take = take};
     enum status status = STATUS_OK;
     for (bool goes_on = true; goes_on && !stages_are_over(stages);) {
-        experiment.rows *= FACTOR;
+        experiment.rows =
+            experiment.rows == 0 ? designs[kind].scale->rows_first : experiment.rows * FACTOR;
         status = stage_run(stages, &batch);
         goes_on = status == STATUS_OK && needs_more_rows(&experiment);
     }
@@ -185,9 +216,12 @@ static bool
 is_needed(const struct generator *generator, const struct board *board, enum memory_trial_kind kind)
 {
     const struct options *options = generator->session->options;
-    bool is = kind == MEMORY_TRIAL_BACKLOG &&
-              hosted_type_of(generator->settings.sink)->can->has_group &&
-              stages_include_all(options) && options->shard.index == 1 &&
+    const struct hosted_type *type = hosted_type_of(generator->settings.sink);
+    if (kind == MEMORY_TRIAL_DESTINATIONS) {
+        return type->declared.open_route.value_or_null != NULL && options->shard.index == 1;
+    }
+    bool is = kind == MEMORY_TRIAL_BACKLOG && type->can->has_group && stages_include_all(options) &&
+              options->shard.index == 1 &&
               backlog_period(&generator->settings) >= BACKLOG_PERIOD_MIN;
     for (uint32_t i = 0; i < board->growing.count; i++) {
         is |= is_suspect(&board->growing.items[i], kind);
@@ -205,7 +239,7 @@ enum status memory_experiments_run(struct stages *stages)
     }
     enum status status = STATUS_OK;
     for (enum memory_trial_kind kind = MEMORY_TRIAL_STEADY;
-         kind <= MEMORY_TRIAL_BACKLOG && status == STATUS_OK;
+         kind <= MEMORY_TRIAL_DESTINATIONS && status == STATUS_OK;
          kind++) {
         status =
             is_needed(generator, hosted->board, kind) ? run(stages, hosted->board, kind) : status;

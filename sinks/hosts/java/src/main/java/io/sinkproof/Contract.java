@@ -105,7 +105,10 @@ public final class Contract {
     return this;
   }
 
-  /** Gives the destination for each value of a field. Other values go to the contract's own. */
+  /**
+   * Gives the destination for each value of a field. Other values go to the contract's own. One
+   * route may have <code>{n}</code> in its value and destination, if new ones keep coming.
+   */
   public Contract routeBy(String field, Map<String, String> routes) {
     entries.put("route_by", field);
     entries.put("routes", new TreeMap<>(routes));
