@@ -237,8 +237,9 @@ void inspection_add(struct session *session,
         session->options->html == NULL ? NULL : draw_failure(&inspection, finding, &diagnosis);
     violation->failing_or_null = failing;
 
-    const bool compares = code.count > 0 && !(session->options->given[OPTION_SHRINK_FOR] &&
-                                              session->options->shrink_for == 0);
+    const bool compares = code.count > 0 && (session->options->given[OPTION_SHRINK_FOR]
+                                                 ? session->options->shrink_for > 0
+                                                 : !reproducer_was_slow(reproducer));
     const char *difference = compares || failing != NULL ? pass_by_removal(&inspection) : NULL;
     /* The threads of a crashed attempt unwind through handlers that a real crash would not run. */
     if (difference != NULL && crashes_of(reproducer) == crashes) {

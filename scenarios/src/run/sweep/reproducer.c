@@ -1,5 +1,6 @@
 #include "scenarios/src/run/sweep/reproducer.h"
 
+#include "scenarios/src/base/progress.h"
 #include "scenarios/src/base/watchdog.h"
 #include "scenarios/src/base/workers.h"
 #include "scenarios/src/run/policy.h"
@@ -23,6 +24,10 @@
 #define OFFERS_MAX (UINT32_C(1) << 20)
 
 /* All of it lies in one piece of memory that is shared with forked processes. */
+/* A small run is slow only while its process warms up. */
+#define SLOW_RUN_MS     5000u
+#define SLOW_RUN_EVENTS 2000u
+
 struct reproducer {
     const struct scenario *scenario;
     size_t mapped;
@@ -33,6 +38,7 @@ struct reproducer {
     struct result result;
     struct pct pct; /* of the last run, if it was scheduled */
     bool is_scheduled;
+    bool was_slow;
     uint32_t choices_needed;     /* of the last tape, for it to fit */
     bool defers_details;         /* in the present run */
     uint32_t done;               /* runs that the process of its own has made */
@@ -165,7 +171,10 @@ static const struct result *run_with(struct reproducer *reproducer,
                                      const struct run_config *config,
                                      const struct run_request *request)
 {
+    const uint64_t started_ms = config->job.host_or_null != NULL ? wall_milliseconds() : 0;
     run_once(reproducer, config, request);
+    reproducer->was_slow = started_ms != 0 && reproducer->result.events >= SLOW_RUN_EVENTS &&
+                           wall_milliseconds() - started_ms >= SLOW_RUN_MS;
     /* A policy has state of its own, which cannot be rewound here. */
     if (reproducer->result.is_worth_repeating && request->choice.mode != CHOICE_POLICY) {
         run_once(reproducer, config, request);
@@ -177,6 +186,11 @@ const struct result *reproducer_run(struct reproducer *reproducer,
                                     const struct run_request *request)
 {
     return run_with(reproducer, &reproducer->scenario->config, request);
+}
+
+bool reproducer_was_slow(const struct reproducer *reproducer)
+{
+    return reproducer->was_slow;
 }
 
 const struct result *reproducer_run_for_causes(struct reproducer *reproducer,

@@ -85,6 +85,8 @@ const struct pct *reproducer_pct(const struct reproducer *reproducer);
 const struct world *reproducer_world(const struct reproducer *reproducer);
 const struct judge *reproducer_judge(const struct reproducer *reproducer);
 const struct result *reproducer_result(const struct reproducer *reproducer);
+/* Whether the last run of a hosted sink took so long that a search could repeat it only a few times. */
+bool reproducer_was_slow(const struct reproducer *reproducer);
 struct tape reproducer_recorded(const struct reproducer *reproducer);
 struct traced_run reproducer_traced(const struct reproducer *reproducer, struct text_pool *texts);
 void reproducer_describe(const struct reproducer *reproducer,

@@ -46,6 +46,7 @@ struct summary_finding {
     uint64_t trigger_digest;      /* of those at this seed */
     nanos delay_min;              /* of its runs */
     uint8_t severity;
+    bool is_slow;       /* see reproducer_was_slow */
     uint8_t probe;      /* from 1, if a stage of `check` found it; its seed is then 0 */
     uint64_t runs;      /* with this cause */
     uint64_t last_seed; /* with it, in case the first does not repeat; 0: unknown */

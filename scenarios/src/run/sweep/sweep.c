@@ -111,8 +111,12 @@ uint64_t sweep_add_by_cause(const struct accepted *accepted,
     const bool has_repeated =
         is_livelocked ? result->finding_count >= broken_count : result->digest == digest;
     if (has_repeated && causes->count > 0) {
+        const uint32_t known_count = summary->finding_count;
         const uint64_t broken =
             summary_add_causes(summary, seed, (enum run_end)result->end, causes, accepted);
+        for (uint32_t i = known_count; i < summary->finding_count; i++) {
+            summary->findings[i].is_slow = reproducer_was_slow(reproducer);
+        }
         if (broken != 0 || causes->count < CAUSES_MAX) {
             return broken;
         }

@@ -80,12 +80,20 @@ note_value(struct text_pool *texts, const char *value, struct report_violation *
     violation->notes = notes;
 }
 
-static void suggest_shrinking(struct session *session, const char *path)
+static void suggest_shrinking(struct session *session, const char *why, const char *path)
 {
-    complain("shrinking stopped at its time limit (--shrink-for); to go on: %s shrink %s%s",
+    complain("%s: %s shrink %s%s",
+             why,
              text_shell_word(&session->texts, session->options->program),
              text_shell_word(&session->texts, path),
              session_selection(session));
+}
+
+/* The usual time for shrinking would allow only two or three such runs. */
+static bool is_too_slow(const struct check *check, const struct summary_finding *finding)
+{
+    const struct options *options = check->generator->session->options;
+    return finding->is_slow && !(options->given[OPTION_SHRINK_FOR] && options->shrink_for > 0);
 }
 
 static enum status collect_one(struct check *check,
@@ -97,7 +105,11 @@ static enum status collect_one(struct check *check,
     struct generator *generator = check->generator;
     struct minimal minimal;
     struct report_run one = {0};
-    enum status status = minimize(check, finding, sharers, &minimal);
+    const bool is_as_found =
+        is_too_slow(check, finding) &&
+        unconfirmed_as_minimal(
+            unconfirmed_find(check->stages.unconfirmed_or_null, finding), finding, &minimal);
+    enum status status = is_as_found ? STATUS_OK : minimize(check, finding, sharers, &minimal);
     struct summary_finding other = *finding;
     if (status == STATUS_NONDETERMINISM && !interrupt_is_pending() &&
         finding->last_seed > finding->seed) {
@@ -126,7 +138,12 @@ static enum status collect_one(struct check *check,
         finding->cause[0] != '\0' ? finding->cause : summary_oracle_name(finding->oracle);
     const char *path = failure_file_save(generator, json, what, finding->seed);
     if (path != NULL && minimal.is_cut_short) {
-        suggest_shrinking(generator->session, path);
+        suggest_shrinking(generator->session,
+                          "shrinking stopped at its time limit (--shrink-for); to go on",
+                          path);
+    } else if (path != NULL && is_as_found &&
+               !generator->session->options->given[OPTION_SHRINK_FOR]) {
+        suggest_shrinking(generator->session, "a long run was not shrunk; to shrink it", path);
     }
     status = path == NULL ? STATUS_USAGE
                           : findings_report_saved(generator, &minimal.finding, path, &one);
@@ -197,7 +214,9 @@ void findings_shrink_early(void *context, const struct summary *summary)
     const uint32_t count = select_unsaved(check, summary, selected);
     board_close(hosted_board(check->generator->session->hosted_or_null));
     for (uint32_t i = 0; i < count && !interrupt_is_pending(); i++) {
-        minimize_early(check, selected[i], i, count);
+        if (!is_too_slow(check, selected[i])) {
+            minimize_early(check, selected[i], i, count);
+        }
     }
 }
 

@@ -16,6 +16,8 @@ struct unconfirmed {
     struct summary_finding finding;
     struct report_violation violation;
     const char *path_or_null;
+    struct pick *recipe;
+    struct tape tape; /* without entries if it is not known */
     bool is_reported;
 };
 
@@ -88,6 +90,13 @@ static void save(struct generator *generator,
         generator, finding, tape_or_null != NULL ? tape_or_null : &(struct tape){0});
     violation->tape = tape_or_null != NULL ? violation->tape : "";
     violation->is_unconfirmed = true;
+    if (tape_or_null != NULL) {
+        const size_t size = tape_or_null->count * sizeof *tape_or_null->entries;
+        failure->tape = *tape_or_null;
+        failure->tape.capacity = tape_or_null->count;
+        failure->tape.entries =
+            memcpy(text_memory(texts, size + 1, 1), tape_or_null->entries, size);
+    }
     violation->settings_or_null = failure_file_settings(generator, recipe);
     saved_stamp(generator, json, violation->settings_or_null, finding);
     failure->path_or_null = write_new(generator, json, finding);
@@ -109,7 +118,8 @@ void unconfirmed_save(struct stages *stages, const struct summary_finding *findi
     struct probe *probe = stages_witness(stages, finding);
     struct pick *recipe = text_memory(texts, 1, generator_recipe_size(generator));
     struct unconfirmed *failure = text_memory(texts, 1, sizeof *failure);
-    *failure = (struct unconfirmed){stages->unconfirmed_or_null, .finding = *finding};
+    *failure =
+        (struct unconfirmed){stages->unconfirmed_or_null, .finding = *finding, .recipe = recipe};
     stages->unconfirmed_or_null = failure;
     if (probe != NULL) {
         const struct tape tape = probe_tape(probe);
@@ -135,6 +145,23 @@ struct unconfirmed *unconfirmed_find(struct unconfirmed *list_or_null,
         failure = failure->next_or_null;
     }
     return failure;
+}
+
+bool unconfirmed_as_minimal(const struct unconfirmed *failure_or_null,
+                            const struct summary_finding *finding,
+                            struct minimal *minimal)
+{
+    const struct unconfirmed *failure = failure_or_null;
+    if (failure == NULL || failure->tape.entries == NULL ||
+        failure->finding.seed != finding->seed) {
+        return false;
+    }
+    *minimal = (struct minimal){.recipe = failure->recipe,
+                                .tape = failure->tape,
+                                .finding = failure->finding,
+                                .value = "",
+                                .deviations_found = failure->tape.count};
+    return true;
 }
 
 struct report_violation unconfirmed_report(struct unconfirmed *failure)

@@ -3,6 +3,7 @@
 #ifndef SCENARIOS_SRC_COMMANDS_CHECK_FINDINGS_UNCONFIRMED_H
 #define SCENARIOS_SRC_COMMANDS_CHECK_FINDINGS_UNCONFIRMED_H
 
+#include "scenarios/src/commands/check/findings/minimize.h"
 #include "scenarios/src/commands/check/stages/stage.h"
 
 /* Save the failure of a finding that the last probe or seed has added to the summary. */
@@ -10,6 +11,12 @@ void unconfirmed_save(struct stages *stages, const struct summary_finding *findi
 
 struct unconfirmed *unconfirmed_find(struct unconfirmed *list_or_null,
                                      const struct summary_finding *finding);
+
+/* Fill *minimal with the run as it was found. False if the finding has another run by now, or if its
+ * tape was too long to keep. */
+bool unconfirmed_as_minimal(const struct unconfirmed *failure_or_null,
+                            const struct summary_finding *finding,
+                            struct minimal *minimal);
 
 /* Its report. The file then stays. */
 struct report_violation unconfirmed_report(struct unconfirmed *failure);
