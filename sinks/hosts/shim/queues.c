@@ -9,6 +9,7 @@ enum {
 struct queue {
     struct thread *first;
     struct thread *last;
+    struct thread *newest; /* where the last insertion was; NULL only in an empty queue */
 };
 
 static struct queue by_object[1 << BUCKET_BITS];
@@ -66,13 +67,17 @@ join(struct queue *queue, enum queue_kind kind, struct thread *before, struct th
     *(after != NULL ? &after->links[kind].previous : &queue->last) = before;
 }
 
+/* Hundreds of threads may poll with one period. Each then belongs right behind the one before it. */
 static void insert(struct queue *queue, enum queue_kind kind, struct thread *thread)
 {
     struct thread *before = queue->last;
-    struct thread *after = NULL;
-    if (before != NULL && overtakes(thread, queue->first, kind)) {
-        before = NULL;
-        after = queue->first;
+    if (before != NULL && overtakes(thread, before, kind)) {
+        before = overtakes(thread, queue->first, kind) ? NULL : queue->newest;
+    }
+    struct thread *after = before != NULL ? before->links[kind].next : queue->first;
+    while (after != NULL && !overtakes(thread, after, kind)) {
+        before = after;
+        after = after->links[kind].next;
     }
     while (before != NULL && overtakes(thread, before, kind)) {
         after = before;
@@ -80,6 +85,7 @@ static void insert(struct queue *queue, enum queue_kind kind, struct thread *thr
     }
     join(queue, kind, before, thread);
     join(queue, kind, thread, after);
+    queue->newest = thread;
 }
 
 void queues_set_state(struct thread *thread, enum thread_state state)
@@ -88,6 +94,7 @@ void queues_set_state(struct thread *thread, enum thread_state state)
         struct queue *queue = queue_of(thread, kind);
         if (queue != NULL) {
             join(queue, kind, thread->links[kind].previous, thread->links[kind].next);
+            queue->newest = queue->newest == thread ? queue->first : queue->newest;
         }
     }
     thread->state = state;

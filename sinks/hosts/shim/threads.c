@@ -9,6 +9,12 @@
 #include <stdlib.h>
 #include <sys/prctl.h>
 
+/* From linux/prctl.h, whose older versions lack them. */
+enum {
+    PRCTL_FUTEX_HASH = 78,
+    PRCTL_FUTEX_HASH_SET_SLOTS = 1,
+};
+
 static pthread_key_t exit_key;
 
 /* Other destructors of thread-specific data may block, so this one waits for the last round. */
@@ -31,6 +37,9 @@ void threads_init(void)
         abort();
     }
     has_key = true;
+    /* Since Linux 6.17, a process gets a table of futexes that is sized for its processors, and hundreds
+     * of waiting threads overfill it. No slots means the system's large table. */
+    REAL(prctl)(PRCTL_FUTEX_HASH, (unsigned long)PRCTL_FUTEX_HASH_SET_SLOTS, 0UL, 0UL, 0UL);
     pthread_setspecific(exit_key, self);
 }
 
