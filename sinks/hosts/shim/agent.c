@@ -4,6 +4,7 @@
  * The shim builds without a JDK, so the few entries it uses are given by their positions, which the
  * JNI and JVMTI specifications fix. */
 #include "sinks/hosts/shim/calls.h"
+#include "sinks/hosts/shim/java_server.h"
 #include "sinks/hosts/shim/threads.h"
 
 #include <stdint.h>
@@ -96,6 +97,7 @@ int agent_load(struct interface *vm, char *options, void *reserved)
         return 1;
     }
     use_class_path_of_archive(jvmti);
+    java_server_start();
     set_callbacks_function *set_callbacks =
         (set_callbacks_function *)jvmti->functions[JVMTI_SET_EVENT_CALLBACKS];
     set_mode_function *set_mode =

@@ -21,6 +21,13 @@
 /* Set for a fork server: the descriptor of its control socket. */
 #define SHIM_FORK_SERVER_VARIABLE "SINKPROOF_FORK_SERVER"
 
+/* The server says these there, and then the process id of each fork. */
+enum shim_server_word {
+    SHIM_SERVER_SILENT = 0,
+    SHIM_SERVER_LOADING = -1,
+    SHIM_SERVER_READY = -2,
+};
+
 /* All times are in nanoseconds. The two clocks start at these values. */
 #define SHIM_MONOTONIC_START INT64_C(3600000000000)
 #define SHIM_WALL_START      INT64_C(1800000000000000000)

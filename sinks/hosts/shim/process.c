@@ -126,6 +126,21 @@ void sinkproof_shim_attach(int parent)
     end_with_parent();
 }
 
+void process_attach_copy(int parent)
+{
+    REAL(close)(process.parent);
+    process.id = real_pid();
+    process.parent = family_start(parent, "1");
+    end_with_parent();
+    scheduler_set_parent(process.parent);
+    scheduler_await_start();
+}
+
+void process_stand_still(void)
+{
+    (void)family_report(process.parent, (struct shim_idle){.next_deadline = SHIM_NEVER}, true);
+}
+
 static bool bequeath(char *const *environment, bool is_same_process, struct inheritance *heir)
 {
     fcntl(heir->parent, F_SETFD, 0);

@@ -11,4 +11,10 @@ EXPORTED void sinkproof_shim_release_children(void);
 /* In such a child, begin as a whole program that reports to the socket `parent`. */
 EXPORTED void sinkproof_shim_attach(int parent);
 
+/* The same for a copy from cloning.h, which keeps its threads. */
+void process_attach_copy(int parent);
+
+/* Report that the process is idle, and return at the next time. No other thread runs meanwhile. */
+void process_stand_still(void);
+
 #endif

@@ -25,6 +25,12 @@ enum {
     RUNTIME_TIMER_PERIOD_MS = 20, /* real time */
 };
 
+enum summons {
+    SUMMONS_NONE = 0,
+    SUMMONS_TO_RUN,
+    SUMMONS_TO_ERRAND,
+};
+
 _Thread_local struct thread *self;
 
 static _Thread_local bool has_lock;
@@ -44,6 +50,7 @@ static struct {
     struct thread **last_link; /* the NULL that ends `threads` */
     struct thread *holder;     /* of the turn; it may be blocked */
     struct thread *to_wake;
+    void (*errand)(void);
     uint32_t thread_count;
     uint32_t running_count;
     uint32_t stopped_count; /* by a debugger; the turn does not pass meanwhile */
@@ -84,6 +91,11 @@ void scheduler_start(int parent)
     all.last_link = &all.main_thread.next;
     all.thread_count = all.running_count = 1;
     all.is_active = true;
+}
+
+void scheduler_set_parent(int parent)
+{
+    all.parent = parent;
 }
 
 void scheduler_stop(void)
@@ -145,7 +157,7 @@ void scheduler_unlock(void)
     has_lock = false;
     while (thread != NULL) {
         struct thread *next = thread->next_to_wake;
-        atomic_store(&thread->may_run, 1);
+        atomic_store(&thread->may_run, SUMMONS_TO_RUN);
         if (thread != self) {
             REAL(syscall)(SYS_futex, &thread->may_run, FUTEX_WAKE_PRIVATE, 1);
         }
@@ -416,7 +428,11 @@ static void pass_turn(void)
 
 static void await_turn(void)
 {
-    while (atomic_exchange(&self->may_run, 0) == 0) {
+    for (int summons = 0;
+         (summons = atomic_exchange(&self->may_run, SUMMONS_NONE)) != SUMMONS_TO_RUN;) {
+        if (summons == SUMMONS_TO_ERRAND) {
+            all.errand();
+        }
         REAL(syscall)(SYS_futex, &self->may_run, FUTEX_WAIT_PRIVATE, 0, NULL);
     }
 }
@@ -591,6 +607,22 @@ void scheduler_preempt(void)
     pass_turn();
     scheduler_unlock();
     await_turn();
+}
+
+bool scheduler_send_others(void (*errand)(void))
+{
+    scheduler_sleep(all.now);
+    scheduler_lock();
+    const bool all_wait = all.running_count == 1 && queues_next_ready(NULL) == NULL;
+    all.errand = errand;
+    for (struct thread *t = all.threads; all_wait && t != NULL; t = t->next) {
+        if (t != self) {
+            atomic_store(&t->may_run, SUMMONS_TO_ERRAND);
+            REAL(syscall)(SYS_futex, &t->may_run, FUTEX_WAKE_PRIVATE, 1);
+        }
+    }
+    scheduler_unlock();
+    return all_wait;
 }
 
 /* --- The life of a thread ------------------------------------------------------------------- */

@@ -97,7 +97,7 @@ struct thread {
     bool is_leftover; /* it had a deadline when the last seed came */
     bool has_timed_out;
     bool is_stopped;    /* it waits for a debugger */
-    atomic_int may_run; /* a futex */
+    atomic_int may_run; /* a futex, with an enum summons */
 };
 
 /* The calling thread. NULL if the shim does not schedule it; it then makes the real calls. */
@@ -105,6 +105,7 @@ extern _Thread_local struct thread *self;
 
 /* Begin with the calling thread, reporting to the socket `parent`. */
 void scheduler_start(int parent);
+void scheduler_set_parent(int parent);
 /* Wait for the first turn, which brings the time. */
 void scheduler_await_start(void);
 /* Make the shim inert, in the child of a fork. */
@@ -138,6 +139,10 @@ void scheduler_yield(bool is_hotspot);
 
 /* If the parent's order preempts, let the caller compete with the ready threads for the turn. */
 void scheduler_preempt(void);
+
+/* Let the other threads run until all wait. Each then calls `errand` inside its wait. False if one
+ * does not wait. */
+bool scheduler_send_others(void (*errand)(void));
 
 /* Take over a new thread from malloc, which itself calls scheduler_enter first. */
 void scheduler_add(struct thread *thread);

@@ -8,16 +8,9 @@
 
 #define IMPORT_WAITS_MAX 1000u
 
-/* The server says these, and then the process id of each fork. */
-enum {
-    SILENT = 0,
-    IMPORTING = -1,
-    READY = -2,
-};
-
 static int32_t hear(const struct fork_server *server)
 {
-    int32_t word = SILENT;
+    int32_t word = SHIM_SERVER_SILENT;
     (void)recv(server->control, &word, sizeof(word), MSG_DONTWAIT);
     return word;
 }
@@ -29,10 +22,10 @@ static bool await_imports(struct fork_server *server, struct process_patience pa
     }
     for (uint32_t i = 0; i < IMPORT_WAITS_MAX; i++) {
         const enum process_stop stop = process_tree_run(&server->tree, server->time, patience);
-        if (stop != PROCESS_IDLE || (i == 0 && hear(server) != IMPORTING)) {
+        if (stop != PROCESS_IDLE || (i == 0 && hear(server) != SHIM_SERVER_LOADING)) {
             return false;
         }
-        if (hear(server) == READY) {
+        if (hear(server) == SHIM_SERVER_READY) {
             return true;
         }
         if (server->tree.idle.next_deadline == SHIM_NEVER) {

@@ -1,5 +1,5 @@
-/* A Python command that has imported its libraries and stands still before its own first line. Each
- * attempt is a fork of it. The other side is sinkproof/worker/fork_server.py. */
+/* A Python or Java command that has loaded its libraries and stands still before its own first line. Each
+ * attempt is a fork of it. The other side is sinkproof/worker/fork_server.py, or ForkServer.java. */
 #ifndef SCENARIOS_SRC_HOSTED_WORKER_FORK_SERVER_H
 #define SCENARIOS_SRC_HOSTED_WORKER_FORK_SERVER_H
 

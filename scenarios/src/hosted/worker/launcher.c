@@ -3,6 +3,7 @@
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/hosted/child/engine.h"
+#include "scenarios/src/hosted/child/launch.h"
 #include "scenarios/src/hosted/child/program.h"
 #include "scenarios/src/hosted/driver/subprocess.h"
 #include "sinks/hosts/shim/worker_settings.h"
@@ -190,6 +191,8 @@ static bool greet(void *context, struct shim_greeting greeting)
     }
     if (is_named("java node nodejs", file)) {
         probe->target.accepts_short_key = is_named("java", file);
+        probe->target.is_forked = is_named("java", file) && is_root && !probe->has_script &&
+                                  launch_jar(probe->pool) != NULL;
         return false;
     }
     probe->target.is_python |= greeting.is_python != 0;

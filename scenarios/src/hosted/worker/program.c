@@ -152,7 +152,9 @@ struct worker_stop worker_program_run(struct worker_program *program, struct wor
 {
     const struct worker_command *command = program->spawn.command;
     const struct process_patience patience = {
-        program->may_fork ? command->hang_after : spawn_limit(command), goes_on, program};
+        program->may_fork && command->target.is_python ? command->hang_after : spawn_limit(command),
+        goes_on,
+        program};
     CHECK(attempt_is_live(program->tree.state));
     return stop_of(program, process_tree_run(&program->tree, time_of(program, clock), patience));
 }

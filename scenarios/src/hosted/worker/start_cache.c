@@ -97,14 +97,16 @@ static bool make_archive(struct text_pool *pool, const char *stem)
     return process_run(words, text_format(pool, "%s.log", stem)) == 0;
 }
 
-static void complete_java(struct text_pool *pool, const char *folder)
+static bool complete_java(struct text_pool *pool, const char *folder)
 {
     const char *stem = largest_jvm(pool, folder);
     const char *flags = path_of(pool, folder, JAVA_FLAGS);
     if (stem == NULL || !make_archive(pool, stem) ||
         rename(text_format(pool, "%s.flags", stem), flags) != 0) {
         (void)!file_write(flags, bytes_of_text("\n"));
+        return false;
     }
+    return true;
 }
 
 bool start_cache_complete(struct start_cache *cache)
@@ -115,10 +117,10 @@ bool start_cache_complete(struct start_cache *cache)
     }
     struct text_pool pool = {0};
     cache->folder_or_null = NULL;
-    complete_java(&pool, folder);
+    const bool has_classes = complete_java(&pool, folder);
     const char *imports = path_of(&pool, folder, IMPORTS_COMPLETE);
     const bool has_imports =
         rename(path_of(&pool, folder, IMPORTS_GROWING), imports) == 0 && size_of(imports) > 0;
     text_pool_fini(&pool);
-    return has_imports;
+    return has_imports || has_classes;
 }

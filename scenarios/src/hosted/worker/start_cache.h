@@ -4,7 +4,8 @@
  *   -------  --------------------------  ---------------------------------------------------------
  *   Python   its imports and what they   the fork server makes the harmless ones (import_watch.py)
  *            do
- *   JVM      its classes and class path  it maps a class data archive (ClassArchive.java)
+ *   JVM      its classes and class path  it maps a class data archive (ClassArchive.java), and the
+ *                                        fork server loads the libraries (ForkServer.java)
  *
  * If a step fails, the worker starts as it did in the first run. */
 #ifndef SCENARIOS_SRC_HOSTED_WORKER_START_CACHE_H

@@ -29,6 +29,7 @@ import static org.objectweb.asm.Opcodes.V17;
 import io.sinkproof.jvm.quirks.BigQueryQuirks;
 import io.sinkproof.jvm.quirks.BigtableQuirks;
 import io.sinkproof.jvm.quirks.CaffeineQuirks;
+import io.sinkproof.jvm.quirks.GaxWatchdog;
 import io.sinkproof.jvm.quirks.KafkaBackoff;
 import io.sinkproof.jvm.quirks.KafkaMetricTimer;
 import io.sinkproof.jvm.quirks.SpannerQuirks;
@@ -97,16 +98,22 @@ public final class Agent {
     if ("offline".equals(arguments)) {
       return;
     }
-    if ("worker".equals(arguments)) {
-      ClassArchive.prepare(jvm);
-      try (DataInputStream random = new DataInputStream(new FileInputStream("/dev/urandom"))) {
-        long seed = random.readLong();
-        Seeds.restart(seed);
-        jvm.addTransformer(new KafkaBackoff(seed));
-      }
-      WorkerCalls.install(jvm);
-      WorkerLines.install(jvm);
+    if (!"worker".equals(arguments)) {
+      patch(jvm);
+      return;
     }
+    String stem = ClassArchive.prepare(jvm);
+    jvm.addTransformer(new KafkaBackoff());
+    WorkerCalls.install(jvm);
+    patch(jvm);
+    ForkServer.serveIfWanted(jvm, stem);
+    try (DataInputStream random = new DataInputStream(new FileInputStream("/dev/urandom"))) {
+      Seeds.restart(random.readLong());
+    }
+    WorkerLines.install(jvm);
+  }
+
+  private static void patch(Instrumentation jvm) throws Exception {
     instrumentation = jvm;
     Seeds.nextOnThread(); // Loads the classes that a draw needs before drawing can recurse.
     defineBridge(jvm);
@@ -115,7 +122,9 @@ public final class Agent {
     RoutePatcher.install(jvm);
     jvm.addTransformer(new BigQueryQuirks());
     jvm.addTransformer(new CaffeineQuirks());
+    jvm.addTransformer(new GaxWatchdog());
     jvm.addTransformer(new KafkaMetricTimer());
+    jvm.addTransformer(new Signatures());
     jvm.addTransformer(new TrustStoreQuirks());
     Class<?> stream = Class.forName("java.util.stream.AbstractPipeline");
     Class<?> net = Class.forName("sun.nio.ch.Net", false, null);

@@ -2,6 +2,7 @@ package io.sinkproof.jvm;
 
 import static org.objectweb.asm.Opcodes.ACC_PUBLIC;
 import static org.objectweb.asm.Opcodes.ACC_STATIC;
+import static org.objectweb.asm.Opcodes.ALOAD;
 import static org.objectweb.asm.Opcodes.GETSTATIC;
 import static org.objectweb.asm.Opcodes.INVOKEINTERFACE;
 import static org.objectweb.asm.Opcodes.SWAP;
@@ -12,9 +13,11 @@ import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Random;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.MethodVisitor;
@@ -37,6 +40,9 @@ public enum Bridge {
   RESOLVE_MACHINE(Function.class, (Function<Object, Object>) Machine::resolvable),
   PROCESS_ID(ToLongFunction.class, (ToLongFunction<Object>) Machine::pidOf),
   PARK_IF_FROZEN(BooleanSupplier.class, (BooleanSupplier) FrozenThreads::parkIfFrozen),
+  SEED(LongSupplier.class, (LongSupplier) Seeds::seed),
+  START_VALUE(ToLongFunction.class, (ToLongFunction<String>) StartValues::of),
+  SIGN(BiFunction.class, (BiFunction<byte[], Object, byte[]>) Signatures::sign),
   FETCH_PROBES(Function.class, (Function<String, boolean[]>) Probes::of);
 
   private static final String OWNER = "java/util/SinkproofCalls";
@@ -84,6 +90,15 @@ public enum Bridge {
   void callOnTop(MethodVisitor code) {
     code.visitFieldInsn(GETSTATIC, OWNER, name(), Type.getDescriptor(type));
     code.visitInsn(SWAP);
+    invoke(code);
+  }
+
+  /** Inserts the call, with the first local variables as its arguments. */
+  void callWithLocals(MethodVisitor code) {
+    code.visitFieldInsn(GETSTATIC, OWNER, name(), Type.getDescriptor(type));
+    for (int i = 0; i < method.getParameterCount(); i++) {
+      code.visitVarInsn(ALOAD, i);
+    }
     invoke(code);
   }
 

@@ -29,6 +29,7 @@ final class ClassArchive {
   private static final String FOLDER = "sinkproof.archive.folder";
   private static final String GIVEN = "sinkproof.archive.given";
   private static final String ARCHIVED = "sinkproof.archive.path";
+  private static final String STEM = "sinkproof.archive.stem";
   private static final int FILES_MAX = 5000;
 
   private ClassArchive() {}
@@ -48,28 +49,38 @@ final class ClassArchive {
     }
   }
 
-  static void prepare(Instrumentation jvm) {
+  /** Returns the stem of the files that the first run has left, or null. */
+  static String prepare(Instrumentation jvm) {
     jvm.addTransformer(new OldClasses());
     String folder = System.clearProperty(FOLDER);
     String given = System.clearProperty(GIVEN);
-    if (System.getProperty(CLASS_PATH, "").equals(System.clearProperty(ARCHIVED))) {
+    String stem = System.clearProperty(STEM);
+    boolean isArchived = System.getProperty(CLASS_PATH, "").equals(System.clearProperty(ARCHIVED));
+    if (isArchived) {
       System.setProperty(CLASS_PATH, given);
     }
     try {
       if (folder != null && !hasOwnSettings()) {
-        describe(folder + "/pid" + ProcessHandle.current().pid());
+        String own = folder + "/pid" + ProcessHandle.current().pid();
+        ForkServer.learn(jvm, own);
+        describe(own);
       }
     } catch (IOException | UncheckedIOException e) {
       System.err.println("sinkproof: the JVM starts without a class data archive: " + e);
     }
+    return isArchived ? stem : null;
+  }
+
+  /** Returns the command line, with a NUL after each word, and the variables that add flags. */
+  static String flags() throws IOException {
+    return Files.readString(Path.of("/proc/self/cmdline"), StandardCharsets.ISO_8859_1)
+        + System.getenv("JDK_JAVA_OPTIONS")
+        + System.getenv("JAVA_TOOL_OPTIONS")
+        + System.getenv("_JAVA_OPTIONS");
   }
 
   private static boolean hasOwnSettings() throws IOException {
-    String flags =
-        Files.readString(Path.of("/proc/self/cmdline"), StandardCharsets.ISO_8859_1)
-            + System.getenv("JAVA_TOOL_OPTIONS")
-            + System.getenv("JDK_JAVA_OPTIONS");
-    return Pattern.compile("-Xshare|-XX:.?\\w*(Archive|AOT)").matcher(flags).find();
+    return Pattern.compile("-Xshare|-XX:.?\\w*(Archive|AOT)").matcher(flags()).find();
   }
 
   private static void describe(String stem) throws IOException {
@@ -92,6 +103,7 @@ final class ClassArchive {
     writeFlags(
         stem + ".flags",
         archive,
+        "-D" + STEM + "=" + stem,
         "-D" + GIVEN + "=" + given,
         "-D" + ARCHIVED + "=" + joined(entries));
     Files.writeString(Path.of(stem + ".home"), System.getProperty("java.home"));

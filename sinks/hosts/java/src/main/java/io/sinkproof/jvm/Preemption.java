@@ -15,7 +15,7 @@ import org.objectweb.asm.MethodVisitor;
  * is entered, or a collection, lock, atomic variable or future of the JDK is called.
  */
 public final class Preemption {
-  private static final boolean HAS_SHIM = findShim();
+  static final boolean HAS_SHIM = findShim();
   private static final AtomicInteger SUSPENSIONS = new AtomicInteger();
 
   private Preemption() {}

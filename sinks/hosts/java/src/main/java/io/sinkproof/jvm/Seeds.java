@@ -28,6 +28,10 @@ public final class Seeds {
     Preemption.restart();
   }
 
+  static long seed() {
+    return current.seed;
+  }
+
   public static long next() {
     Sequences repeated = REPEATED.get();
     return (repeated == null ? current : repeated).next(caller());

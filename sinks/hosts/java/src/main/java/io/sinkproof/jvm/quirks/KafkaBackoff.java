@@ -7,6 +7,7 @@ import static org.objectweb.asm.Opcodes.INVOKESTATIC;
 import static org.objectweb.asm.Opcodes.LADD;
 import static org.objectweb.asm.Opcodes.NEW;
 
+import io.sinkproof.jvm.Bridge;
 import java.lang.instrument.ClassFileTransformer;
 import java.security.ProtectionDomain;
 import org.objectweb.asm.ClassReader;
@@ -24,12 +25,6 @@ public final class KafkaBackoff implements ClassFileTransformer {
   private static final String ORIGINAL = "java/util/concurrent/ThreadLocalRandom";
   private static final String SEEDED = "java/util/SplittableRandom";
 
-  private final long seed;
-
-  public KafkaBackoff(long seed) {
-    this.seed = seed;
-  }
-
   @Override
   public byte[] transform(
       ClassLoader loader, String name, Class<?> owner, ProtectionDomain domain, byte[] bytes) {
@@ -41,7 +36,7 @@ public final class KafkaBackoff implements ClassFileTransformer {
     return writer.toByteArray();
   }
 
-  private final class Methods extends ClassVisitor {
+  private static final class Methods extends ClassVisitor {
     Methods(ClassVisitor writer) {
       super(ASM9, writer);
     }
@@ -54,7 +49,7 @@ public final class KafkaBackoff implements ClassFileTransformer {
   }
 
   /** Draws from {@code new SplittableRandom(seed + System.currentTimeMillis())}. */
-  private final class Replacer extends MethodVisitor {
+  private static final class Replacer extends MethodVisitor {
     Replacer(MethodVisitor code) {
       super(ASM9, code);
     }
@@ -69,7 +64,7 @@ public final class KafkaBackoff implements ClassFileTransformer {
       } else {
         mv.visitTypeInsn(NEW, SEEDED);
         mv.visitInsn(DUP);
-        mv.visitLdcInsn(seed);
+        Bridge.SEED.call(mv, null);
         mv.visitMethodInsn(INVOKESTATIC, "java/lang/System", "currentTimeMillis", "()J", false);
         mv.visitInsn(LADD);
         mv.visitMethodInsn(INVOKESPECIAL, SEEDED, "<init>", "(J)V", false);

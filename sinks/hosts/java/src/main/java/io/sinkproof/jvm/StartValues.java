@@ -1,0 +1,95 @@
+package io.sinkproof.jvm;
+
+import java.lang.instrument.ClassFileTransformer;
+import java.lang.instrument.Instrumentation;
+import java.lang.instrument.UnmodifiableClassException;
+import java.security.ProtectionDomain;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
+
+/**
+ * Gives each fork of a JVM what a new JVM would take from the clock: its start time and uptime, and
+ * the order in which {@code Set.of} and {@code Map.of} iterate.
+ */
+final class StartValues implements ClassFileTransformer {
+  private static final String RUNTIME = "sun/management/RuntimeImpl";
+  private static final String COLLECTIONS = "java/util/ImmutableCollections";
+
+  private static long startMillis;
+  private static long startNanos;
+
+  private StartValues() {}
+
+  static void install(Instrumentation jvm)
+      throws ClassNotFoundException, UnmodifiableClassException {
+    Class<?>[] collections = Class.forName(COLLECTIONS.replace('/', '.')).getNestMembers();
+    jvm.addTransformer(new StartValues(), true);
+    jvm.retransformClasses(collections);
+  }
+
+  static void renew() {
+    startMillis = System.currentTimeMillis();
+    startNanos = System.nanoTime();
+  }
+
+  /** Called by patched code, with the name of the field or method that it replaces. */
+  static long of(String name) {
+    return switch (name) {
+      case "getStartupTime" -> startMillis;
+      case "getUptime" -> (System.nanoTime() - startNanos) / 1_000_000;
+      case "REVERSE" -> Seeds.seed() & 1;
+      default -> Seeds.seed() >>> Integer.SIZE;
+    };
+  }
+
+  @Override
+  public byte[] transform(
+      ClassLoader loader, String name, Class<?> old, ProtectionDomain domain, byte[] bytes) {
+    if (name == null || !(name.equals(RUNTIME) || name.startsWith(COLLECTIONS))) {
+      return null;
+    }
+    ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
+    ClassVisitor visitor =
+        new ClassVisitor(Opcodes.ASM9, writer) {
+          @Override
+          public MethodVisitor visitMethod(
+              int access, String method, String type, String signature, String[] thrown) {
+            return new Replacer(super.visitMethod(access, method, type, signature, thrown));
+          }
+        };
+    new ClassReader(bytes).accept(visitor, 0);
+    return writer.toByteArray();
+  }
+
+  private static final class Replacer extends MethodVisitor {
+    Replacer(MethodVisitor code) {
+      super(Opcodes.ASM9, code);
+    }
+
+    @Override
+    public void visitFieldInsn(int opcode, String owner, String field, String type) {
+      if (opcode != Opcodes.GETSTATIC || !(field.equals("SALT32L") || field.equals("REVERSE"))) {
+        super.visitFieldInsn(opcode, owner, field, type);
+        return;
+      }
+      Bridge.START_VALUE.call(mv, field);
+      if (type.equals("Z")) {
+        mv.visitInsn(Opcodes.L2I);
+      }
+    }
+
+    @Override
+    public void visitMethodInsn(
+        int opcode, String owner, String method, String type, boolean isInterface) {
+      if (isInterface && (method.equals("getStartupTime") || method.equals("getUptime"))) {
+        mv.visitInsn(Opcodes.POP);
+        Bridge.START_VALUE.call(mv, method);
+      } else {
+        super.visitMethodInsn(opcode, owner, method, type, isInterface);
+      }
+    }
+  }
+}

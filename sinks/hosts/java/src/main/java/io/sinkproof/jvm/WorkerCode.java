@@ -1,0 +1,48 @@
+package io.sinkproof.jvm;
+
+import java.net.URL;
+import java.security.ProtectionDomain;
+import java.util.List;
+
+/**
+ * Tells a worker's own classes from its libraries. Those are the classes in directories, and the
+ * project of its main class, which is the first that is loaded after a launcher's.
+ */
+final class WorkerCode {
+  private static final List<String> LAUNCHERS =
+      List.of("io/sinkproof/", "org/springframework/boot/loader/");
+  private static final List<String> FRAMEWORKS =
+      List.of("com/google/", "io/quarkus/", "org/apache/", "org/springframework/", "scala/");
+
+  private volatile String mainClass;
+  private volatile String mainProject;
+
+  /** Must be asked about the classes in the order in which they are loaded. */
+  boolean isOwn(String name, ProtectionDomain domain) {
+    boolean hasSource = name != null && domain != null && domain.getCodeSource() != null;
+    URL place = hasSource ? domain.getCodeSource().getLocation() : null;
+    if (place == null || startsWithAny(name, LAUNCHERS) || place.getProtocol().equals("jrt")) {
+      return false;
+    }
+    if (mainProject == null) {
+      mainClass = name;
+      mainProject = Projects.of(name);
+    }
+    boolean isInDirectory = place.getProtocol().equals("file") && place.getPath().endsWith("/");
+    boolean mayBeOfProject = name.startsWith(mainProject) && !startsWithAny(name, FRAMEWORKS);
+    return isInDirectory || (mayBeOfProject && Projects.of(name).equals(mainProject));
+  }
+
+  boolean isMain(String name) {
+    return name != null && name.equals(mainClass);
+  }
+
+  private static boolean startsWithAny(String name, List<String> prefixes) {
+    for (String prefix : prefixes) {
+      if (name.startsWith(prefix)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}
