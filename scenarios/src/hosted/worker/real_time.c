@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #define JOBS_PER_PROCESSOR 8u
-#define JOBS_MAX           32u                  /* the checklist's largest batch */
+#define JOBS_MAX           32u
 #define MEMORY_OF_JOB      (UINT64_C(64) << 20) /* besides the worker's */
 #define INSTANCES_PER_JOB  2u
 

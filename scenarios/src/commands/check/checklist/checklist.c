@@ -10,6 +10,9 @@
 
 /* The next cells are chosen after each batch, so its size must not depend on --jobs. */
 #define BATCH_CELLS 32u
+/* Runs in real time overlap, and a batch lasts as long as its longest. So one batch has all the jobs, and
+ * the next has cells of all ranks. */
+#define BATCH_CELLS_OVERLAPPING 128u
 
 /* The budget counts work, not time, so that the table is the same on every machine. Its unit is a request. */
 #define COST_OF_ATTEMPT      20u
@@ -29,11 +32,12 @@ struct checklist {
     struct buffer seed_jobs; /* likewise; they follow the others */
     uint32_t jobs_done;
     struct cells cells;
-    struct cell *batch[BATCH_CELLS];
+    struct cell *batch[BATCH_CELLS_OVERLAPPING];
     const char **gaps; /* at most one for each job and site */
     size_t gap_count;
     uint64_t spent;
     uint32_t cells_taken;
+    uint32_t taken_of_rank[RANK_COUNT];
     json_t *covered_or_null; /* under --quick: the traits of the cells that were taken */
     bool is_broken; /* the usual job fails without any fault, which would hide what a fault does */
 };
@@ -44,6 +48,12 @@ static const char *space_before(const char *text)
 }
 
 /* --- the jobs ---------------------------------------------------------------------------------- */
+
+static uint32_t jobs_left(const struct checklist *checklist)
+{
+    return BUFFER_COUNT(&checklist->jobs, struct small_job) +
+           BUFFER_COUNT(&checklist->seed_jobs, struct small_job) - checklist->jobs_done;
+}
 
 /* By its index in the present batch. */
 static const struct small_job *job_at(const struct checklist *checklist, uint64_t index)
@@ -179,6 +189,21 @@ static bool is_open(const struct checklist *checklist, const struct cell *cell)
     return !cell->is_taken && follows_seeds(checklist) == (cell->job->lead_or_null != NULL);
 }
 
+static bool overlaps(const struct checklist *checklist)
+{
+    return !engine_descriptor_of(checklist->stages->generator->settings.sink)->has_virtual_time;
+}
+
+/* A cell that a batch has led to does not lose its place to worse ones that ran in that batch. */
+static uint32_t taken_before(const struct checklist *checklist, enum cell_rank rank)
+{
+    uint32_t count = checklist->cells_taken;
+    for (uint32_t worse = (uint32_t)rank + 1; worse < RANK_COUNT && overlaps(checklist); worse++) {
+        count -= checklist->taken_of_rank[worse];
+    }
+    return count;
+}
+
 /* A worker's runs cost mostly their starts, so its budget counts cells. */
 static bool can_afford(const struct checklist *checklist, enum cell_rank rank)
 {
@@ -186,7 +211,7 @@ static bool can_afford(const struct checklist *checklist, enum cell_rank rank)
     const struct worker_terms *worker =
         worker_terms_of(checklist->stages->generator->settings.sink);
     if (worker != NULL && !session->options->given[OPTION_ALL_CELLS]) {
-        return checklist->cells_taken <
+        return taken_before(checklist, rank) <
                (follows_seeds(checklist) ? SEED_CELLS_OF_WORKER : worker_cell_budget(worker));
     }
     const uint64_t budget = session->hosted_or_null != NULL ? BUDGET_HOSTED : BUDGET_IN_C;
@@ -225,24 +250,35 @@ static bool adds_coverage(struct checklist *checklist, const struct report_cell 
     return json_object_size(covered) > before;
 }
 
-/* Up to `wanted` cells of the best rank. Returns their number. */
-static uint32_t fill_batch(struct checklist *checklist, uint32_t wanted)
+/* Adds cells of the best rank to the `count` in the batch, up to `wanted`. Returns the new count. */
+static uint32_t add_best(struct checklist *checklist, uint32_t count, uint32_t wanted)
 {
     const struct buffer *list = &checklist->cells.list;
     const enum cell_rank rank = best_rank(checklist);
-    uint32_t count = 0;
-    for (uint32_t i = 0;
-         i < BUFFER_COUNT(list, struct cell *) && count < wanted && count < BATCH_CELLS;
-         i++) {
+    for (uint32_t i = 0; i < BUFFER_COUNT(list, struct cell *) && count < wanted; i++) {
         struct cell *cell = *BUFFER_AT(list, struct cell *, i);
         if (is_open(checklist, cell) && cell->rank == rank && can_afford(checklist, rank)) {
             cell->is_taken = true;
             if (adds_coverage(checklist, &cell->shown)) {
                 checklist->cells_taken++;
+                checklist->taken_of_rank[rank]++;
                 checklist->batch[count++] = cell;
             }
         }
     }
+    return count;
+}
+
+/* Returns the number of cells, which is at most `wanted`. */
+static uint32_t fill_batch(struct checklist *checklist, uint32_t wanted)
+{
+    const uint32_t most = overlaps(checklist) ? BATCH_CELLS_OVERLAPPING : BATCH_CELLS;
+    const uint32_t size = wanted < most ? wanted : most;
+    uint32_t count = 0;
+    do {
+        count = add_best(checklist, count, size);
+    } while (overlaps(checklist) && count < size && jobs_left(checklist) == 0 &&
+             best_rank(checklist) != RANK_COUNT);
     return count;
 }
 
@@ -291,12 +327,6 @@ struct checklist *checklist_open(struct stages *stages)
     return checklist;
 }
 
-static uint32_t jobs_left(const struct checklist *checklist)
-{
-    return BUFFER_COUNT(&checklist->jobs, struct small_job) +
-           BUFFER_COUNT(&checklist->seed_jobs, struct small_job) - checklist->jobs_done;
-}
-
 bool checklist_is_done(const struct checklist *checklist)
 {
     return jobs_left(checklist) == 0 && best_rank(checklist) == RANK_COUNT;
@@ -328,7 +358,8 @@ enum status checklist_continue(struct checklist *checklist, uint32_t count)
     while (status == STATUS_OK && count > 0 && !checklist_is_done(checklist) &&
            !stages_are_over(checklist->stages)) {
         const bool has_jobs = jobs_left(checklist) > 0 && best_rank(checklist) != RANK_OPENING;
-        const uint32_t jobs = checklist->jobs_done == 0 ? 1 : jobs_left(checklist);
+        const uint32_t jobs =
+            checklist->jobs_done == 0 && !overlaps(checklist) ? 1 : jobs_left(checklist);
         const uint32_t size = !has_jobs      ? fill_batch(checklist, count)
                               : jobs < count ? jobs
                                              : count;
@@ -391,6 +422,7 @@ void checklist_follow_seeds(struct checklist *checklist)
             jobs_of_seed(checklist->stages->generator, &missed[i]);
         checklist->spent = 0;
         checklist->cells_taken = 0;
+        memset(checklist->taken_of_rank, 0, sizeof checklist->taken_of_rank);
     }
 }
 

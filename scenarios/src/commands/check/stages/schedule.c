@@ -26,9 +26,10 @@
 #define WORK_BEFORE_WINDOWS (150 * WORK_OF_ATTEMPT)
 
 /* Short turns find a first bug soon. Long ones keep many workers busy. */
-#define TURN_RUNS_MIN     8u
-#define TURN_RUNS_FAILING 20u
-#define TURN_RUNS_MAX     64u
+#define TURN_RUNS_MIN         8u
+#define TURN_RUNS_FAILING     20u
+#define TURN_RUNS_MAX         64u
+#define TURN_RUNS_OVERLAPPING 128u
 
 struct schedule {
     struct check *check;
@@ -135,10 +136,11 @@ static uint32_t size_of_turn(const struct schedule *schedule, enum source_kind k
     if (is_last && !may_end_early) {
         return UINT32_MAX;
     }
-    const uint64_t grown =
-        engine_descriptor_of(schedule->check->generator->settings.sink)->has_virtual_time
-            ? TURN_RUNS_MIN + pacing->sources[kind].runs / 2
-            : TURN_RUNS_MAX;
+    if (!engine_descriptor_of(schedule->check->generator->settings.sink)->has_virtual_time) {
+        return pacing_fit_turn(
+            pacing, kind, may_end_early ? TURN_RUNS_FAILING : TURN_RUNS_OVERLAPPING);
+    }
+    const uint64_t grown = TURN_RUNS_MIN + pacing->sources[kind].runs / 2;
     const uint32_t most = may_end_early ? TURN_RUNS_FAILING : TURN_RUNS_MAX;
     return pacing_fit_turn(pacing, kind, grown < most ? (uint32_t)grown : most);
 }
