@@ -55,7 +55,8 @@ struct member {
     nanos poll_by;    /* likewise; TIME_NEVER inside a poll, and 0 before the first */
     nanos watched_at; /* when an event looks at that */
     uint32_t zombie_records;
-    uint32_t idle_calls; /* since the group's last progress */
+    uint32_t idle_calls;   /* since the group's last progress */
+    uint32_t rows_at_call; /* that tasks had accepted before its last call */
 };
 
 struct partition {
@@ -694,10 +695,22 @@ void group_note_dead_letter(const struct sink_env *env, record_id record)
 
 /* --- progress ---------------------------------------------------------------------------------- */
 
+/* An experiment on memory counts rows that are read again too. Pauses between those would use up its
+ * outage. */
+static bool feeds_experiment(struct member *member)
+{
+    const struct job *job = member->half->job;
+    const uint32_t before = member->rows_at_call;
+    member->rows_at_call = job->world->kind_counts[HOST_ACCEPTED];
+    return job->config->memory_trial != 0 && member->rows_at_call > before &&
+           before < job->config->log->record_count;
+}
+
 nanos group_pause_before_call(const struct sink_env *env)
 {
     struct member *member = member_of(env);
-    if (member == NULL || member->half->closing || ++member->idle_calls <= CALLS_UNPAUSED) {
+    if (member == NULL || member->half->closing || feeds_experiment(member) ||
+        ++member->idle_calls <= CALLS_UNPAUSED) {
         return 0;
     }
     const uint32_t calls = member->idle_calls < CALLS_STALLED ? member->idle_calls : CALLS_STALLED;
