@@ -109,30 +109,6 @@ const struct engine_words *engine_words_of_source(enum feed_kind source)
                                      : &subscription;
 }
 
-const struct engine_words *engine_words_of(const struct sink_type *sink)
-{
-    static const struct engine_words job = {"sink",
-                                            "subtask",
-                                            "source",
-                                            "record",
-                                            "checkpoint",
-                                            "complete the checkpoint",
-                                            "covered by a checkpoint",
-                                            "coordinator"};
-    static const struct engine_words connect = {"connector",
-                                                "task",
-                                                "topic",
-                                                "record",
-                                                "offset commit",
-                                                "commit the offset",
-                                                "covered by an offset commit",
-                                                "coordinator"};
-    if (worker_terms_of(sink) != NULL) {
-        return engine_words_of_source(worker_terms_of(sink)->source);
-    }
-    return engine_descriptor_of(sink)->has_checkpoints ? &job : &connect;
-}
-
 void engine_descriptors_print(FILE *file)
 {
     static const struct {

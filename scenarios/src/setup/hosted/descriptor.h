@@ -41,7 +41,6 @@ struct engine_descriptor {
 const struct engine_descriptor *engine_descriptor_of(const struct sink_type *sink);
 
 /* A worker's words are those of its source. */
-const struct engine_words *engine_words_of(const struct sink_type *sink);
 const struct engine_words *engine_words_of_source(enum feed_kind source);
 
 /* Print a table in Markdown, with a column for each engine. */
