@@ -32,6 +32,7 @@ struct table {
     void *context;
     failure_line *take;
     int call_columns;
+    struct report_checklist checklist;
 };
 
 /* The middle of an id. */
@@ -70,6 +71,70 @@ static const char *exception_or_null(const struct report_violation *violation)
     return found;
 }
 
+/* The first cell at the site of `like` with this finding and, if it is given, this failure; or NULL. */
+static const struct report_cell *find_death(const struct table *table,
+                                            const char *id,
+                                            const struct report_cell *like,
+                                            const char *failure_or_null)
+{
+    for (size_t i = 0; i < table->checklist.cell_count; i++) {
+        const struct report_cell *cell = &table->checklist.cells[i];
+        if (strcmp(cell->finding, id) == 0 && strcmp(cell->site, like->site) == 0 &&
+            (failure_or_null == NULL || strcmp(cell->failure, failure_or_null) == 0)) {
+            return cell;
+        }
+    }
+    return NULL;
+}
+
+/* Whether one site of the call survives a failure that kills the task only at another. */
+static bool sites_differ(const struct table *table, const char *id)
+{
+    const struct report_cell *cells = table->checklist.cells;
+    for (size_t i = 0; i < table->checklist.cell_count; i++) {
+        for (size_t k = 0; k < table->checklist.cell_count && strcmp(cells[i].finding, id) == 0;
+             k++) {
+            if ((cells[k].reaction == REACTION_RETRIED || cells[k].reaction == REACTION_WENT_ON) &&
+                strcmp(cells[k].call, cells[i].call) == 0 &&
+                strcmp(cells[k].failure, cells[i].failure) == 0 &&
+                find_death(table, id, &cells[k], cells[k].failure) == NULL) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static void put_site(const struct table *table, const struct report_cell *first)
+{
+    char line[LINE_SIZE] = "";
+    for (const struct report_cell *cell = first;
+         cell < table->checklist.cells + table->checklist.cell_count;
+         cell++) {
+        if (find_death(table, first->finding, first, cell->failure) == cell) {
+            (void)snprintf(line + strlen(line),
+                           sizeof line - strlen(line),
+                           "%s%s",
+                           cell == first ? "" : ", ",
+                           cell->failure);
+        }
+    }
+    put_detail(table, "site: ", first->site[0] != '\0' ? first->site : "unknown", 2);
+    put_detail(table, "dies there of: ", line, UINT32_MAX);
+}
+
+/* A fix at one site changes neither the id nor the triggers while another site has the same bug. */
+static void put_sites(const struct table *table, const char *id)
+{
+    const size_t count = sites_differ(table, id) ? table->checklist.cell_count : 0;
+    for (size_t i = 0; i < count; i++) {
+        const struct report_cell *cell = &table->checklist.cells[i];
+        if (find_death(table, id, cell, NULL) == cell) {
+            put_site(table, cell);
+        }
+    }
+}
+
 static void put_row(const struct table *table, const struct report_violation *violation)
 {
     char line[LINE_SIZE];
@@ -102,6 +167,7 @@ static void put_row(const struct table *table, const struct report_violation *vi
     if (violation->source_or_null != NULL) {
         put_detail(table, "look at: ", violation->source_or_null->words, 2);
     }
+    put_sites(table, violation->cause_or_null);
     for (size_t i = 0; i < violation->assumption_count; i++) {
         put_detail(table, "assumption: ", violation->assumptions[i].text, UINT32_MAX);
     }
@@ -136,10 +202,15 @@ put_copy_lines(const struct table *table, const struct report_violation *violati
 
 void dead_tasks_lines(const struct report_violation *violations,
                       size_t count,
+                      const struct report_checklist *checklist_or_null,
                       void *context,
                       failure_line *take)
 {
-    struct table table = {context, take, (int)strlen(NO_CALL)};
+    struct table table = {context,
+                          take,
+                          (int)strlen(NO_CALL),
+                          checklist_or_null != NULL ? *checklist_or_null
+                                                    : (struct report_checklist){0}};
     char line[LINE_SIZE];
     for (size_t i = 0; i < count; i++) {
         const int size = call_size(&violations[i]);

@@ -41,7 +41,7 @@ static void dead_tasks_follow_other_harm_in_one_table(void **state)
     assert_int_equal(dead_tasks_count(all + 1, 4), 0);
     assert_int_equal(dead_tasks_count(all + 2, 3), 2);
     char text[TEXT_SIZE] = "";
-    dead_tasks_lines(all + 2, 2, text, keep);
+    dead_tasks_lines(all + 2, 2, NULL, text, keep);
     assert_string_equal(strchr(text, '\n') + 1,
                         "      call          runs  failures\n"
                         "      InsertAll        1  http_429, timeout\n"
@@ -51,4 +51,37 @@ static void dead_tasks_follow_other_harm_in_one_table(void **state)
                         "      stall/task-dies\n");
 }
 
-TEST_MAIN(dead_tasks, TEST(dead_tasks_follow_other_harm_in_one_table))
+static struct report_cell cell_of(const char *site, const char *failure, bool dies)
+{
+    return (struct report_cell){.call = "writer Query",
+                                .site = site,
+                                .failure = failure,
+                                .reaction = dies ? REACTION_DID_HARM : REACTION_RETRIED,
+                                .finding = dies ? "stall/Query/task-dies" : ""};
+}
+
+static void sites_are_listed_only_if_they_react_differently(void **state)
+{
+    (void)state;
+    const struct report_violation dead = finding("stall/Query/task-dies", 5, 1);
+    struct report_cell cells[] = {cell_of("DELETE", "http_429", true),
+                                  cell_of("DELETE", "timeout", true),
+                                  cell_of("DELETE", "timeout", true),
+                                  cell_of("MERGE", "timeout", true),
+                                  cell_of("MERGE", "http_429", true)};
+    const struct report_checklist checklist = {.cells = cells, .cell_count = 5};
+    char text[TEXT_SIZE] = "";
+    dead_tasks_lines(&dead, 1, &checklist, text, keep);
+    assert_null(strstr(text, "site:"));
+    cells[4] = cell_of("MERGE", "http_429", false);
+    dead_tasks_lines(&dead, 1, &checklist, text, keep);
+    assert_non_null(strstr(text,
+                           "                          site: DELETE\n"
+                           "                          dies there of: http_429, timeout\n"
+                           "                          site: MERGE\n"
+                           "                          dies there of: timeout\n"));
+}
+
+TEST_MAIN(dead_tasks,
+          TEST(dead_tasks_follow_other_harm_in_one_table),
+          TEST(sites_are_listed_only_if_they_react_differently))

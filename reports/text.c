@@ -226,7 +226,12 @@ print_findings(FILE *file, const struct report_run *run, enum report_style style
             is_short ? dead_tasks_count(&run->violations[i], run->violation_count - i) : 0;
         if (dead > 1) {
             (void)fputs(i > 0 ? "\n" : "", file);
-            dead_tasks_lines(&run->violations[i], dead, &page, print_failure_line);
+            dead_tasks_lines(&run->violations[i],
+                             dead,
+                             run->scope_or_null != NULL ? run->scope_or_null->checklist_or_null
+                                                        : NULL,
+                             &page,
+                             print_failure_line);
             i += dead - 1;
         } else if (failure_repeats(run->violations, i)) {
             print_repeat(file, run, i);
