@@ -62,48 +62,16 @@ const struct engine_descriptor *engine_descriptor_of(const struct sink_type *sin
 
 const struct engine_words *engine_words_of_source(enum feed_kind source)
 {
-    static const struct engine_words subscription = {"worker",
-                                                     "instance",
-                                                     "subscription",
-                                                     "message",
-                                                     "acknowledgement",
-                                                     "acknowledge the message",
-                                                     "acknowledged",
-                                                     NULL};
-    static const struct engine_words topic = {"worker",
-                                              "instance",
-                                              "topic",
-                                              "record",
-                                              "offset commit",
-                                              "commit the offset",
-                                              "covered by an offset commit",
-                                              NULL};
-    static const struct engine_words push = {"worker",
-                                             "instance",
-                                             "push subscription",
-                                             "message",
-                                             "successful response",
-                                             "respond with success",
-                                             "acknowledged by a successful response",
-                                             NULL};
-    static const struct engine_words function = {"function",
-                                                 "instance",
-                                                 "trigger",
-                                                 "event",
-                                                 "return",
-                                                 "return from the function",
-                                                 "acknowledged by the function's return",
-                                                 NULL};
-    static const struct engine_words queue = {"worker",
-                                              "instance",
-                                              "queue",
-                                              "task",
-                                              "successful response",
-                                              "respond with success",
-                                              "acknowledged by a successful response",
-                                              NULL};
+    static const struct engine_words subscription = {
+        "acknowledgement", "acknowledge the message", "acknowledged"};
+    static const struct engine_words topic = {
+        "offset commit", "commit the offset", "covered by an offset commit"};
+    static const struct engine_words push = {
+        "successful response", "respond with success", "acknowledged by a successful response"};
+    static const struct engine_words function = {
+        "return", "return from the function", "acknowledged by the function's return"};
     return source == FEED_TOPIC      ? &topic
-           : source == FEED_TASKS    ? &queue
+           : source == FEED_TASKS    ? &push
            : source == FEED_PUSH     ? &push
            : source == FEED_FUNCTION ? &function
                                      : &subscription;

@@ -10,14 +10,9 @@
 
 /* Nouns have no article. */
 struct engine_words {
-    const char *subject;    /* what is checked: "sink" or "worker" */
-    const char *instance;   /* one of its parallel copies */
-    const char *source;     /* where its input waits */
-    const char *input;      /* one item of that input */
     const char *release;    /* the event after which the source does not send an item again */
     const char *to_release; /* the same as a verb, with its object */
     const char *released;   /* completes "the ITEM was ..." */
-    const char *coordinator_or_null;
 };
 
 struct engine_descriptor {

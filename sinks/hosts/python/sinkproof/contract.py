@@ -123,7 +123,7 @@ class Contract:
     route_by: str | None = None
     """The field whose value selects one of the `routes`. Other values go to `destination`."""
     routes: Mapping[str, str] | None = None
-    """The destination for each value of `route_by`. In one route, `{n}` may stand for any number."""
+    """The destination for each value of `route_by`. In one route, `{n}` stands for any number."""
     on_failure: FailurePolicy | None = None
     """What becomes of the `bad_rows`, and of rows that the service rejects."""
     dead_letters: str | None = None
