@@ -4,11 +4,13 @@ import os
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 
 import pytest
-from runner import results, table
+from runner import pool, results, table
+from runner.budgets import must_hold, shortened, with_budget
 from runner.results import Result, State
-from runner.session import Options, Session, must_hold, shortened, with_budget
+from runner.session import Options, Session
 from runner.table import Case
 
 TABLE = pytest.StashKey[table.Table]()
@@ -22,10 +24,11 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     add("--group", action="append", help="only this group; may be repeated")
     add("--only", default="", metavar="REGEX", help="only cases whose ids match")
     add("--seeds", default="", metavar="A-B", help="only checks that must hold, on these seeds")
-    add("--short", action="store_true", help="run the long passes with --quick")
+    add("--short", action="store_true", help="give the full tier its short budgets")
     add("--oldest-first", action="store_true", help="begin with the cases that passed longest ago")
     add("--flags", default="", help="more flags for each check")
     add("--jobs", type=int, default=1, help="worker processes of each check")
+    add("--processes", type=int, default=1, help="cases that run at the same time")
     add("--record", action="store_true", help="write the observed findings into the rows")
     add("--again", action="store_true", help="also run what has passed with the same inputs")
     add("--list", action="store_true", help="print the last results, and run nothing")
@@ -44,15 +47,13 @@ def pytest_configure(config: pytest.Config) -> None:
 def selected(config: pytest.Config) -> list[Case]:
     option = config.option
     cases = [
-        with_budget(case, option.seeds, option.flags)
+        with_budget(shortened(case) if option.short else case, option.seeds, option.flags)
         for case in config.stash[TABLE].cases
         if case.labels.tier in (option.tier or table.TIERS)
         and (not option.group or set(option.group) & set(case.labels.groups))
         and (not option.seeds or must_hold(case))
         and re.search(option.only, case.id)
     ]
-    if option.short:
-        cases = [shortened(case) for case in cases]
     if option.oldest_first:
         return results.oldest_first(cases, results.latest(config.stash[TABLE]))
     return sorted(cases, key=lambda case: table.TIERS.index(case.labels.tier))
@@ -69,7 +70,8 @@ def totals(cases: list[Case], known: dict[str, Result]) -> Iterator[str]:
 
 def pytest_sessionstart(session: pytest.Session) -> None:
     if session.config.option.list:
-        cases, known = selected(session.config), results.latest(session.config.stash[TABLE])
+        cases = selected(session.config)
+        known = results.latest(replace(session.config.stash[TABLE], cases=cases))
         for case in cases:
             print(f"{case.labels.tier:5}{known[case.id].commit:15}{known[case.id].line()}")
         print(*totals(cases, known), sep="\n")
@@ -90,19 +92,24 @@ def note_for_gate(known: dict[str, Result]) -> None:
 
 
 @pytest.fixture(scope="session")
-def run_case(pytestconfig: pytest.Config) -> Iterator[Callable[[Case], Result]]:
+def run_case(request: pytest.FixtureRequest) -> Iterator[Callable[[Case], Result]]:
+    pytestconfig = request.config
     option = pytestconfig.option
     session = Session(pytestconfig.stash[TABLE], Options(option.jobs, option.record, option.again))
     known: dict[str, Result] = {}
 
     def run(case: Case) -> Result:
-        result = known[case.id] = session.run(case)
-        cached = " (cached)" if case.id in session.reused else ""
+        result, is_cached = outcome_of(case)
+        known[case.id] = result
+        cached = " (cached)" if is_cached else ""
         print(f"\n{result.line()}{cached} ", end="", flush=True)
         return result
 
-    yield run
-    ran = [case for case in selected(pytestconfig) if case.id in known]
+    names = {item.name for item in request.session.items}
+    cases = [case for case in selected(pytestconfig) if f"test[{case.id}]" in names]
+    with pool.started(session, cases, option.processes) as outcome_of:
+        yield run
+    ran = [case for case in cases if case.id in known]
     print("", *totals(ran, known), sep="\n", end="")
     note_for_gate(known)
     pytestconfig.stash[NONE_RAN] = all(each.state is State.NOT_RUN for each in known.values())

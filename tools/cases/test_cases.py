@@ -8,7 +8,7 @@ from runner.results import State
 
 def test(case, run_case):
     result = run_case(case)
-    must_run = os.environ.get("CI") and case.labels.tier != "full"
+    must_run = os.environ.get("CI") and case.labels.tier in ("test", "ci")
     if result.state is State.NOT_RUN and not must_run:
         pytest.skip(result.remarks[0])
     if result.state is not State.PASSED:

@@ -1,13 +1,15 @@
 """The runner on small tables, with the real binary and its sinks in C."""
 
+import os
 import random
 import re
 from pathlib import Path
 
 import pytest
-from runner import evidence, results, table
+from runner import evidence, pool, results, table
+from runner.budgets import shortened
 from runner.results import State
-from runner.session import Options, Session, commit, shortened
+from runner.session import Options, Session, commit
 
 HOLDS = '[case.a]\nsubject = "cloudtasks-exactly-once"\nseeds = "1-200"\n'
 FAILS = '[case.a]\nsubject = "wrong-random-key"\nseeds = "1-20"\noracle = "any"\nstatus = 1\n'
@@ -159,6 +161,7 @@ def test_rows_inherit_and_expand(load):
         ("each.v = []", "is empty"),
         ('each.v = ["../x"]', "may have only"),
         ('each.v = ["1", "1"]', "another case has the id"),
+        ("short.tier = 'ci'", "unknown key 'tier'"),
         ("then = [{ tier = 'ci' }]", "unknown key 'tier'"),
     ],
 )
@@ -196,6 +199,42 @@ def test_a_damaged_file_loads_or_is_named(load):
 def test_only_a_long_plain_pass_is_shortened(load, keys, is_short):
     [case] = load(f'[case.a]\nsubject = "sink.py"\n{keys}\n').cases
     assert ("--quick" in shortened(case).steps[0].command.flags) == is_short
+
+
+def test_a_row_can_give_its_own_short_budget(load):
+    own, whole = load(
+        f'{FAILS}flags = "--tls"\nshort = {{ seeds = "3", flags = "--quick" }}\n'
+        '[case.b]\nsubject = "sink.py"\nshort = {}\n'
+    ).cases
+    [step] = shortened(own).steps
+    assert (step.command.seeds, step.command.flags) == ("3", "--tls --quick")
+    assert step.expected == own.steps[0].expected
+    assert own.steps[0].command.seeds == "1-20"
+    assert shortened(whole).steps == whole.steps
+
+
+def test_rotation_keeps_each_row_and_each_value_in_the_full_tier(load):
+    cases = load(
+        '[defaults]\nrotate = true\neach.v = ["1", "2", "3"]\n'
+        '[case.a]\n[case.b]\n[case.c]\n[case.d]\ntier_of.1 = "ci"\n'
+    ).cases
+    ids = {tier: [c.id[2:] for c in cases if c.labels.tier == tier] for tier in table.TIERS}
+    assert ids["full"] == ["a-1", "b-2", "c-3", "d-3"]
+    assert ids["ci"] == ["d-1"]
+    assert len(ids["soak"]) == 7
+
+
+def test_cases_run_at_the_same_time_and_keep_their_own_results(load, tmp_path):
+    os.mkfifo(pipe := tmp_path / "pipe")
+    whole = load(
+        f'[case.a]\nprogram = "timeout 60 cat {pipe}"\n'
+        f'[case.b]\nprogram = "timeout 60 tee {pipe}"\nstatus = 1\n'
+    )
+    with pool.started(Session(whole, Options(work=tmp_path)), whole.cases, 2) as outcome_of:
+        one, two = (outcome_of(case)[0] for case in whole.cases)
+    if one.state is State.NOT_RUN:
+        pytest.skip(one.remarks[0])
+    assert (one.state, two.remarks[0]) == (State.PASSED, "the status is 0, expected 1")
 
 
 def test_the_case_that_passed_longest_ago_comes_first(load):

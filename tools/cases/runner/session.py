@@ -11,6 +11,7 @@ import cached
 import inputs
 
 from . import dependencies, execution, judgement, results
+from .budgets import with_first_step
 from .dependencies import WORK, Provider, SetupError
 from .execution import Observation
 from .results import Result, State
@@ -19,8 +20,6 @@ from .table import Case, Step, Table, pin
 # A case depends on its own row, and not on the rest of the table.
 UNREAD = [*inputs.PROSE, "*_test.c", "tools/cases/table/*"]
 SHOWN_LINES = 40
-FEW_SEEDS = 40
-OWN_BUDGET = {"--seeds", "--quick", "--shard", "--for", "--baseline", "--all-cells"}
 
 
 @dataclass(frozen=True)
@@ -29,41 +28,6 @@ class Options:
     record: bool = False
     again: bool = False
     work: Path = WORK
-
-
-def with_first_step(case: Case, step: Step) -> Case:
-    return replace(case, steps=[step, *case.steps[1:]])
-
-
-def must_hold(case: Case) -> bool:
-    """Only such a case can take other seeds, since exact findings depend on them."""
-    first, *later = case.steps
-    return first.command.is_check and first.expected.status == 0 and not later
-
-
-def with_budget(case: Case, seeds: str, flags: str) -> Case:
-    step = case.steps[0]
-    if not step.command.is_check:
-        return case
-    command = replace(step.command, flags=f"{step.command.flags} {flags}".strip())
-    if seeds == "default":
-        command = replace(command, seeds="", flags=command.flags.replace("--checklist", ""))
-    elif seeds:
-        command = replace(command, seeds=seeds)
-    return with_first_step(case, replace(step, command=command))
-
-
-def shortened(case: Case) -> Case:
-    """A long pass of a hosted sink or worker takes --quick, unless its row expects particular runs."""
-    command, expected = case.steps[0].command, case.steps[0].expected
-    words = set(command.flags.split())
-    first, _, last = command.seeds.partition("-")
-    is_long = "--checklist" in words or not first or int(last or first) - int(first) >= FEW_SEEDS
-    is_hosted = command.worker or command.needs or ".py" in command.subject
-    is_particular = expected.json or expected.output or expected.written or words & OWN_BUDGET
-    if case.labels.tier == "full" and must_hold(case) and is_long and is_hosted and not is_particular:
-        return with_budget(case, "", "--quick")
-    return case
 
 
 def words_from(first: Observation) -> dict[str, str]:
@@ -149,7 +113,8 @@ class Session:
         new = replace(old, expected=replace(old.expected, findings=found))
         if not found or new == old or any(judgement.differences(new, seen, seen)):
             return case
-        pin(case, found)
+        with dependencies.locked(self.options.work / "record"):
+            pin(case, found)
         return with_first_step(case, new)
 
     def run_steps(self, case: Case, work: Path) -> Result:

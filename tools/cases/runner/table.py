@@ -5,13 +5,13 @@ import json
 import re
 import tomllib
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field, fields, replace
 from pathlib import Path
 from types import UnionType
 from typing import Any, TypeVar, get_args, get_origin
 
 FOLDER = Path("tools/cases/table")
-TIERS = ("test", "ci", "full")
+TIERS = ("test", "ci", "full", "soak")
 Row = dict[str, Any]
 T = TypeVar("T")
 
@@ -102,6 +102,7 @@ class Case:
     row: str  # its name in the file, which the cases of one `each` share
     labels: Labels
     steps: list[Step]
+    short_steps: list[Step] | None = None  # if the row says how --short changes it
 
 
 @dataclass(frozen=True)
@@ -156,8 +157,9 @@ def types_of(*kinds: Any) -> dict[str, Any]:
 
 EACH = {"each": dict[str, list[str]]}
 STEP_KEYS = types_of(Command, Expectation)
-CASE_KEYS = STEP_KEYS | types_of(Labels) | EACH | {"like": str, "then": list[dict]}
-CASE_KEYS["tier_of"] = dict[str, str]
+SHORT_KEYS = STEP_KEYS | {"then": list[dict]}
+CASE_KEYS = SHORT_KEYS | types_of(Labels) | EACH | {"like": str}
+CASE_KEYS |= {"tier_of": dict[str, str], "rotate": bool, "short": dict}
 FILE_KEYS = {"defaults": dict, "case": dict[str, dict], "dependency": dict[str, dict]}
 
 
@@ -203,15 +205,36 @@ def step_of(row: Row) -> Step:
     return step
 
 
+def steps_of(row: Row) -> list[Step]:
+    kept = part(row, Command) | {"flags": "", "seeds": "", "oracle": "", "setup": []}
+    later = [kept | validate(step, STEP_KEYS) for step in row.get("then", [])]
+    return [step_of(step) for step in (row, *later)]
+
+
+def overlaid(base: Row, row: Row) -> Row:
+    return base | row | {"flags": f"{base.get('flags', '')} {row.get('flags', '')}".strip()}
+
+
+def rotated(cases: list[Case], turn: int) -> list[Case]:
+    """One case of the full tier stays there, and the others move to soak."""
+    full = [case for case in cases if case.labels.tier == "full"]
+    return [
+        replace(case, labels=replace(case.labels, tier="soak"))
+        if case in full and case != full[turn % len(full)]
+        else case
+        for case in cases
+    ]
+
+
 def cases_of(file: Path, name: str, row: Row) -> Iterator[Case]:
     for full_name, own in expand(name, fill(row, {"name": name})):
         labels = build(Labels, own)
         if labels.tier not in TIERS:
             raise TableError(f"tier is {labels.tier!r}; allowed: {', '.join(TIERS)}")
-        kept = part(own, Command) | {"flags": "", "seeds": "", "oracle": "", "setup": []}
-        later = [kept | validate(step, STEP_KEYS) for step in own.get("then", [])]
-        steps = [step_of(step) for step in (own, *later)]
-        yield Case(f"{file.stem}/{full_name}", file, name, labels, steps)
+        short = None
+        if "short" in own:
+            short = steps_of(overlaid(own, validate(own["short"], SHORT_KEYS)))
+        yield Case(f"{file.stem}/{full_name}", file, name, labels, steps_of(own), short)
 
 
 def read_file(file: Path, table: Table) -> None:
@@ -227,16 +250,16 @@ def read_file(file: Path, table: Table) -> None:
         place = "defaults: "
         defaults = validate(content.get("defaults", {}), CASE_KEYS)
         rows: dict[str, Row] = {}
-        for name, row in content.get("case", {}).items():
+        for turn, (name, row) in enumerate(content.get("case", {}).items()):
             place = f"case.{name}: "
             base = defaults
             if like := validate(row, CASE_KEYS).get("like"):
                 if like not in rows:
                     raise TableError(f"no earlier case of this file is called {like!r}")
                 base = defaults | part(rows[like], Command)
-            flags = f"{base.get('flags', '')} {row.get('flags', '')}".strip()
-            rows[name] = base | row | {"flags": flags}
-            table.cases.extend(cases_of(file, name, rows[name]))
+            rows[name] = overlaid(base, row)
+            cases = list(cases_of(file, name, rows[name]))
+            table.cases.extend(rotated(cases, turn) if rows[name].get("rotate") else cases)
     except (TableError, tomllib.TOMLDecodeError, UnicodeDecodeError) as error:
         raise TableError(f"{file}: {place}{error}") from None
 
