@@ -112,9 +112,7 @@ def test_only_failures_and_new_inputs_run_again(run, tmp_path, monkeypatch):
 
 def test_the_evidence_claims_only_what_has_run(run, load):
     def page(text):
-        whole = load(text)
-        known = results.latest(whole)
-        return evidence.render(PAGE, [(case, known[case.id]) for case in whole.cases])
+        return evidence.render(PAGE, *evidence.last_results(load(text)))
 
     row = HOLDS.replace("200", "201") + 'evidence = "Tasks"\n'
     assert "|  | never run |" in page(row)
@@ -123,6 +121,26 @@ def test_the_evidence_claims_only_what_has_run(run, load):
     assert "|  | never run |" in page(row + "status = 1")
     run(row + "status = 1")
     assert "|  | FAILED |" in page(row + "status = 1")
+
+
+@pytest.mark.parametrize(
+    ("whole_commit", "short_state", "line"),
+    [
+        ("HEAD", State.PASSED, "| 1,000 | holds | 0.8 |"),
+        ("old", State.PASSED, "| 50 | no finding | 0.8 |"),
+        ("HEAD", State.FAILED, "|  | FAILED |"),
+        ("old", State.NEVER_RUN, "| 1,000 | holds | 0.7 |"),
+    ],
+)
+def test_a_short_result_never_stands_for_a_whole_check(
+    load, monkeypatch, whole_commit, short_state, line
+):
+    monkeypatch.setattr(evidence, "release_of", {"HEAD": (0, 8), "old": (0, 7), "": ()}.get)
+    [case] = load('[case.a]\nsubject = "sink.py"\nevidence = "Tasks"\n').cases
+    short_commit = "" if short_state is State.NEVER_RUN else "HEAD"
+    whole = results.Result(case.id, State.PASSED, commit=whole_commit, runs=1000)
+    short = results.Result(case.id, short_state, commit=short_commit, runs=50)
+    assert line in evidence.render(PAGE, [(case, whole)], [(shortened(case), short)])
 
 
 def test_rows_inherit_and_expand(load):

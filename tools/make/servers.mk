@@ -24,7 +24,8 @@ build/documents/servers/installed:
 	mkdir -p $(@D) && touch $@
 
 document-sinks: build/documents/servers/installed
-document-sinks cases: export PATH := $(PATH):$(abspath build/documents/servers/bin)
+release-check soak: $(if $(shell command -v micromamba),build/documents/servers/installed)
+document-sinks cases release-check soak: export PATH := $(PATH):$(abspath build/documents/servers/bin)
 
 server-tests: python-clients shim build/linters/pytest-installed ## real servers: life cycle, schemas, types, locks and guards; MongoDB and OpenSearch if they are on the PATH
 	tools/setup packages mariadb-server-core postgresql redis-server

@@ -3,11 +3,15 @@
 import math
 import re
 import statistics
+import subprocess
 from collections import Counter
 from collections.abc import Callable, Iterator
+from dataclasses import replace
+from functools import cache
 from pathlib import Path
 
 from . import results, table
+from .budgets import shortened
 from .results import Result, State
 from .table import Case
 
@@ -48,13 +52,33 @@ def outcome(case: Case, result: Result) -> list[str]:
     return ["no finding" if is_partial else "holds"]
 
 
+@cache
+def release_of(commit: str) -> tuple[int, ...]:
+    """Empty if there is no such commit here."""
+    search = ["git", "grep", "-h", "define SINKPROOF_VERSION ", commit.removesuffix("-dirty")]
+    found = subprocess.run([*search, "--", "*/version.h"], capture_output=True, text=True).stdout
+    return tuple(map(int, re.findall(r"\d+", found)))
+
+
+def most_telling(whole: Rows, short: Rows) -> Rows:
+    """A short result counts if it is of a later release than the whole one, or has failed on the same."""
+    return [
+        max(pair, key=lambda row: (release_of(row[1].commit), row[1].state is State.FAILED))
+        for pair in zip(whole, short, strict=True)
+    ]
+
+
+def oldest_release(rows: Rows) -> str:
+    return ".".join(map(str, min((release_of(each.commit) for each in passes(rows)), default=())))
+
+
 def published_sinks(rows: Rows) -> Cells:
-    yield ["Sink", "Runs", "Result"]
+    yield ["Sink", "Runs", "Result", "sinkproof"]
     for label, own in grouped(rows, lambda case: case.labels.evidence).items():
         words = [word for row in own if row[1].state is State.PASSED for word in outcome(*row)]
         counts = sorted({result.runs for result in passes(own)})
         runs = "–".join(f"{count:,}" for count in sorted({*counts[:1], *counts[-1:]}))
-        yield [label, runs, ", ".join([*dict.fromkeys(words), *gaps(own)])]
+        yield [label, runs, ", ".join([*dict.fromkeys(words), *gaps(own)]), oldest_release(own)]
 
 
 def planted_bugs(rows: Rows) -> Cells:
@@ -69,12 +93,14 @@ def planted_bugs(rows: Rows) -> Cells:
 
 
 def tiers(rows: Rows) -> Cells:
-    yield ["Tier", "Passed", "Failed", "Never run", "CPU minutes"]
+    """Counts only the results of the present release."""
+    yield ["Tier", "Passed", "Failed", "Not run", "CPU minutes"]
     for tier in table.TIERS:
-        own = [result for case, result in rows if case.labels.tier == tier]
+        every = [result for case, result in rows if case.labels.tier == tier]
+        own = [each for each in every if release_of(each.commit) == release_of("HEAD")]
         counts = Counter(result.state for result in own)
         minutes = f"{sum(result.cpu_seconds for result in own) / 60:.1f}"
-        yield [tier, counts[State.PASSED], counts[State.FAILED], counts[State.NEVER_RUN], minutes]
+        yield [tier, counts[State.PASSED], counts[State.FAILED], len(every) - len(own), minutes]
 
 
 def markdown(cells: Cells) -> str:
@@ -83,8 +109,19 @@ def markdown(cells: Cells) -> str:
     return "".join([header, "|---" * len(lines[0]), "|\n", *rest])
 
 
-def render(page: str, rows: Rows) -> str:
-    for make in (tiers, published_sinks, planted_bugs):
+def last_results(of: table.Table) -> tuple[Rows, Rows]:
+    """With the whole budgets, and with the short ones."""
+
+    def rows(cases: list[Case]) -> Rows:
+        known = results.latest(replace(of, cases=cases))
+        return [(case, known[case.id]) for case in cases]
+
+    return rows(of.cases), rows([shortened(case) for case in of.cases])
+
+
+def render(page: str, whole: Rows, short: Rows) -> str:
+    telling = most_telling(whole, short)
+    for make, rows in ((tiers, short), (published_sinks, telling), (planted_bugs, telling)):
         place = re.search(rf"<!-- {make.__name__} -->\n(.*?)<!-- end -->", page, re.DOTALL)
         if place is None:
             raise SystemExit(f"{PAGE} lacks <!-- {make.__name__} --> or its <!-- end -->")
@@ -93,11 +130,10 @@ def render(page: str, rows: Rows) -> str:
 
 
 def main() -> None:
-    whole = table.load()
-    known = results.latest(whole)
-    rows = [(case, known[case.id]) for case in whole.cases]
-    PAGE.write_text(render(PAGE.read_text(encoding="utf-8"), rows), encoding="utf-8")
-    results.PUBLISHED.write_text("".join(f"{result.to_json()}\n" for _, result in rows))
+    whole, short = last_results(table.load())
+    PAGE.write_text(render(PAGE.read_text(encoding="utf-8"), whole, short), encoding="utf-8")
+    lines = (f"{result.to_json()}\n" for pair in zip(whole, short, strict=True) for _, result in pair)
+    results.PUBLISHED.write_text("".join(dict.fromkeys(lines)))
 
 
 if __name__ == "__main__":
