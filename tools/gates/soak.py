@@ -25,6 +25,7 @@ from soak_jobs import Job, all_jobs, lines_of
 
 # The development of sinkproof has used the seeds below this.
 FIRST_SEED = 10_000_001
+NOT_RUN_STATUS = 77  # as for a case whose connector has not been built here
 UNIT_SECONDS = {"": 1, "s": 1, "m": 60, "h": 3600}
 
 
@@ -33,6 +34,7 @@ class Outcome(StrEnum):
     PASSED = "passed"
     FAILED = "failed"
     CUT_OFF = "cut off"
+    SKIPPED = "skipped"
 
 
 @dataclass
@@ -66,7 +68,7 @@ def execute(command: str, log: Path, deadline: float) -> Outcome:
         )
         try:
             status = process.wait(max(0, deadline - time.monotonic()))
-            return Outcome.PASSED if status == 0 else Outcome.FAILED
+            return {0: Outcome.PASSED, NOT_RUN_STATUS: Outcome.SKIPPED}.get(status, Outcome.FAILED)
         except subprocess.TimeoutExpired:
             return Outcome.CUT_OFF
         finally:
@@ -100,7 +102,7 @@ def work(folder: Path, jobs: list[Job], commit: str, deadline: float) -> None:
         if outcome != Outcome.CUT_OFF or index == 0:
             record.ended = time.time()
         # A failure stands, with its seeds, until the job passes.
-        if outcome != Outcome.CUT_OFF or record.outcome != Outcome.FAILED:
+        if outcome in (Outcome.PASSED, Outcome.FAILED) or record.outcome != Outcome.FAILED:
             record.outcome, record.commit = outcome, commit
         if outcome == Outcome.PASSED:
             record.next_seed += job.seed_count
@@ -112,7 +114,8 @@ def report(folder: Path, jobs: list[Job], commit: str) -> bool:
     """Returns whether no job has failed."""
     records = load(folder, jobs)
     earlier = "passed before"
-    columns = [Outcome.PASSED, earlier, Outcome.FAILED, Outcome.CUT_OFF, Outcome.NEVER_RUN]
+    columns = [Outcome.PASSED, earlier, Outcome.FAILED]
+    columns += [Outcome.CUT_OFF, Outcome.SKIPPED, Outcome.NEVER_RUN]
     counts: dict[str, Counter[str]] = {}
     for job in jobs:
         record = records[job.id]

@@ -251,8 +251,15 @@ def test_a_soak_reports_what_it_has_not_covered(capsys):
     soaked(jobs[2:], seconds=0.5)
     assert not soak.report(Path.cwd(), jobs, "c2")
     rows = [line.split() for line in capsys.readouterr().out.splitlines()]
-    assert ["kind", "0", "1", "1", "1", "1"] in rows
+    assert ["kind", "0", "1", "1", "1", "0", "1"] in rows
     assert soak.in_order(jobs, soak.load(Path.cwd(), jobs))[0].name == "waits"
+
+
+def test_a_job_that_cannot_run_here_neither_fails_a_soak_nor_clears_a_failure():
+    for command, passes in (("exit 77", True), ("false", False), ("exit 77", False)):
+        jobs = [Job("kind", "name", command, "true")]
+        soaked(jobs)
+        assert soak.report(Path.cwd(), jobs, "c1") == passes
 
 
 def test_a_refused_look_up_fails_its_step():
