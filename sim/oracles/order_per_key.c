@@ -31,7 +31,7 @@ struct turn {
 struct queue_of_key {
     uint32_t applied; /* latest hand-over among those with an effect */
     record_id record;
-    bool is_mixed; /* it was written while a zombie ran */
+    bool is_mixed; /* it got or wrote a record while a zombie ran */
 };
 
 /* Of an ordering key in one destination, over all attempts. */
@@ -96,6 +96,14 @@ static void judge_history(struct order_per_key *order,
     }
 }
 
+static struct queue_of_key *
+queue_of(struct order_per_key *order, struct judge *judge, const struct journal_entry *entry)
+{
+    const uint64_t key =
+        digest_fold(digest_mix(key_of(&judge->log->records[entry->record - 1])), entry->attempt);
+    return oracle_table_at(&order->queues, judge->arena, key, sizeof(struct queue_of_key));
+}
+
 static void judge_source_order(struct order_per_key *order,
                                struct judge *judge,
                                const struct journal_entry *entry,
@@ -106,9 +114,7 @@ static void judge_source_order(struct order_per_key *order,
                                     judge->arena,
                                     (uint64_t)entry->attempt << 32 | entry->record,
                                     sizeof(uint64_t));
-    const uint64_t key =
-        digest_fold(digest_mix(key_of(&judge->log->records[entry->record - 1])), entry->attempt);
-    struct queue_of_key *queue = oracle_table_at(&order->queues, judge->arena, key, sizeof(*queue));
+    struct queue_of_key *queue = queue_of(order, judge, entry);
     queue->is_mixed |= order->zombies > 0;
     const bool is_first =
         !*written && !(queue->is_mixed && ledger_kin(judge->ledger, entry->record)->stored > 1);
@@ -183,6 +189,10 @@ on_entry(void *state, struct judge *judge, const struct journal_entry *entry, ui
     if (entry->kind != HOST_RECORD) {
         on_effect(order, judge, entry, position);
         return;
+    }
+    /* The service may apply the request with this record after the zombie has ended. */
+    if (order->zombies > 0 && judge->log->records[entry->record - 1].order_key != 0) {
+        queue_of(order, judge, entry)->is_mixed = true;
     }
     struct turn *turn = &order->turns[entry->record - 1];
     if (entry->attempt >= turn->attempt) {

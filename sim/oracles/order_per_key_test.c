@@ -196,7 +196,31 @@ static void a_copy_beside_a_zombie_may_be_its_own(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
+static void a_shared_request_may_outlast_the_zombie(void **state)
+{
+    (void)state;
+    const uint8_t events[][3] = {{HOST_ZOMBIE, HOST_RECORD, HOST_ZOMBIE_ENDED},
+                                 {HOST_ZOMBIE, HOST_ZOMBIE_ENDED, HOST_RECORD}};
+    struct kit kit;
+    for (uint32_t order = 0; order < ARRAY_COUNT(events); order++) {
+        fill_a_gap(&kit);
+        kit_deliver(&kit, 2, 0, 1);
+        kit_restart(&kit, 0);
+        for (uint32_t i = 0; i < ARRAY_COUNT(events[order]); i++) {
+            const uint8_t kind = events[order][i];
+            (void)kit_note(&kit,
+                           (struct journal_entry){.kind = kind,
+                                                  .lane = lane_make(LANE_WRITER, 0),
+                                                  .record = kind == HOST_RECORD ? 1 : 0});
+        }
+        kit_deliver(&kit, 3, 0, 1);
+        kit_deliver(&kit, 1, 0, 1);
+        assert_int_equal(kit_verdict(&kit), order == 0 ? VERDICT_OK : VERDICT_VIOLATION);
+    }
+}
+
 TEST_MAIN(oracle_order_per_key,
+          TEST(a_shared_request_may_outlast_the_zombie),
           TEST(a_copy_beside_a_zombie_may_be_its_own),
           TEST(an_ordering_key_keeps_its_order_and_its_partition),
           TEST(what_follows_a_filled_gap_must_be_written_again),
