@@ -39,10 +39,9 @@ release-check: $(CASES_BUILT) $(CASES_SHARED) ## the full tier of cases with its
 cases-runner: release build/linters/pytest-installed ## the runner of cases, and that the table is complete
 	$(PYTHON_TOOLS)/python -B -m pytest tools/cases/test_runner.py tools/cases/test_table.py
 
-CASE_GROUPS := java-examples python-examples combinations java-bugs python-bugs connect-bugs sql-test \
-    kafka-sink kafka-conditions flink-35749 flink-37622 file-sink file-tables file-sink-conditions gs-sink \
-    iceberg-sink jdbc-sink jdbc-conditions mysql-jdbc postgres-frameworks document-sinks compat-flink workers \
-    $(addprefix known-bug-,kafka files iceberg jdbc upgrade guarantee)
+# The groups that the manual or another target names. CASE_FLAGS='--group NAME' selects any other.
+CASE_GROUPS := connect-bugs sql-test kafka-sink flink-35749 flink-37622 document-sinks compat-flink \
+    $(addprefix known-bug-,files iceberg jdbc upgrade guarantee)
 
 .PHONY: $(CASE_GROUPS) known-bug-cases
 $(CASE_GROUPS): $(CASES_BUILT)

@@ -1,5 +1,5 @@
 # Real frameworks and published libraries against `sinkproof serve`; docs/evidence.md has the results.
-.PHONY: flink beam known-bug known-bug-clients virtual-time interop interop-clients interop-quick
+.PHONY: flink known-bug known-bug-clients virtual-time interop interop-clients interop-quick
 
 CONNECTOR_SEEDS ?= 20
 ONLY ?=
@@ -12,9 +12,6 @@ build/flink/classpath: docs/examples/flink/pom.xml $(wildcard docs/examples/flin
 
 flink: build/sinkproof build/flink/classpath ## a job on Flink's MiniCluster against all five services; ONLY=pubsub
 	tools/interop/offline tools/interop/connectors/jvm flink $(CONNECTOR_SEEDS) '$(ONLY)'
-
-beam: ## not run: Apache Beam's connectors call other hosts
-	@echo 'beam: NOT RUN: its clients look up other hosts, and no way to prevent that is known' >&2; exit 77
 
 known-bug: ## find the known bugs of published software, and none after their fixes
 	@tools/setup test
