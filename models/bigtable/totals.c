@@ -8,7 +8,8 @@
 static struct port_texts columns_of(const struct bt_state *state)
 {
     const struct reading_state *reading = state->env.world->reading_or_null;
-    return reading == NULL ? (struct port_texts){0} : reading->rules->totals;
+    const struct port_texts none = {0};
+    return reading == NULL ? none : reading->rules->totals;
 }
 
 /* The name is a qualifier, or FAMILY:QUALIFIER. */

@@ -39,9 +39,10 @@ struct worker_routes *worker_routes_read(struct text_pool *pool,
     uint32_t last_request = 0;
     for (const struct holding *holding = holdings->first_or_null; holding != NULL;
          holding = holding->next) {
-        struct buffer records = holding->request == 0 || holding->is_hidden
-                                    ? (struct buffer){0}
-                                    : holding_records(holdings, holding);
+        struct buffer records = {0};
+        if (holding->request != 0 && !holding->is_hidden) {
+            records = holding_records(holdings, holding);
+        }
         struct worker_output *output = records.size > 0 ? output_of(pool, routes, holding) : NULL;
         if (records.size == 0 && holding->request != 0 && routes->unmarked_or_null == NULL) {
             routes->unmarked_or_null = text_copy(pool, bytes_of_text(holding->output));

@@ -56,11 +56,11 @@ static struct http_response of_google(struct surroundings *surroundings,
     }
     const char *keys =
         id_tokens_document(&surroundings->tokens, texts, text_format(texts, "%s%s", host, path));
-    return keys == NULL
-               ? (struct http_response){0}
-               : (struct http_response){200,
-                                        BYTES_LITERAL("Cache-Control: public, max-age=3600\n"),
-                                        bytes_of_text(keys)};
+    if (keys == NULL) {
+        return (struct http_response){0};
+    }
+    return (struct http_response){
+        200, BYTES_LITERAL("Cache-Control: public, max-age=3600\n"), bytes_of_text(keys)};
 }
 
 struct http_response responses_find(struct surroundings *surroundings,

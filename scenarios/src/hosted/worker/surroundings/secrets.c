@@ -55,8 +55,9 @@ static void answer(struct surroundings *surroundings, struct peer *peer, struct 
     struct text_pool texts = {0};
     struct rpc_status status = {0};
     const struct secret_version *request = service_parse(&texts, &secret_version_message, message);
-    const struct secret_version *response = access_version(
-        surroundings, &texts, request == NULL ? (struct bytes){0} : request->name, &status);
+    const struct bytes no_name = {0};
+    const struct secret_version *response =
+        access_version(surroundings, &texts, request == NULL ? no_name : request->name, &status);
     if (response != NULL) {
         peer->message(peer, service_encode(&texts, &secret_version_message, response));
     }

@@ -110,7 +110,8 @@ static const struct spanner_value *spanner_scalar(struct text_pool *texts, json_
                                            .has_bool_value = json_is_boolean(json),
                                            .bool_value = json_is_true(json),
                                            .has_number_value = json_is_real(json));
-    memcpy(&value->number_value, &(double){json_real_value(json)}, sizeof(value->number_value));
+    const double number = json_real_value(json);
+    memcpy(&value->number_value, &number, sizeof(value->number_value));
     if (!value->has_null_value && !value->has_bool_value && !value->has_number_value) {
         value->has_string_value = true;
         value->string_value = text_of(texts, json);

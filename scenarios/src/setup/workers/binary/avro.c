@@ -51,8 +51,10 @@ resolve(struct text_pool *pool, const struct message_schema *schema, struct avro
     }
     const struct message_type *named = encoder_type(schema, full_name(pool, type, kind));
     named = named != NULL ? named : encoder_type(schema, words_printable(pool, kind));
-    return named == NULL ? (struct avro_type){.within = ""}
-                         : (struct avro_type){named->body, named->name};
+    if (named == NULL) {
+        return (struct avro_type){.within = ""};
+    }
+    return (struct avro_type){named->body, named->name};
 }
 
 static struct avro_type items_of(struct avro_type type)

@@ -444,7 +444,7 @@ const struct part_field *part_find_or_null(struct part part, uint64_t id, uint32
 {
     for (uint32_t i = 0; i < part.count; i++) {
         if (part.fields[(hint + i) % part.count].id == id) {
-            return &part.fields[(hint + i) % part.count];
+            return part.fields + (hint + i) % part.count;
         }
     }
     return NULL;

@@ -57,5 +57,6 @@ struct bytes variants_make(struct text_pool *pool, struct bytes sample, uint32_t
                                                                     : *place - 1);
         }
     }
-    return bytes_equal(result, sample) ? (struct bytes){0} : result;
+    const struct bytes none = {0};
+    return bytes_equal(result, sample) ? none : result;
 }
