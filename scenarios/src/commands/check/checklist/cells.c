@@ -309,16 +309,33 @@ add_failures(const struct origin *origin, const struct point *point, const struc
     }
 }
 
+/* Counts the calls of the cell's site in this job. A point's ordinal also counts other calls. */
+static const char *next_call_or_null(const struct origin *origin, const struct cell *cell)
+{
+    static const char *const moments[] = {
+        "at its first call", "at its second call", "at its third call"};
+    const struct report_cell *shown = &cell->shown;
+    for (size_t i = 0; i < ARRAY_COUNT(moments); i++) {
+        if (is_new(origin->cells,
+                   text_format(origin->scratch,
+                               "call %zu|%s|%s|%s",
+                               i,
+                               shown->call,
+                               shown->site,
+                               shown->variant))) {
+            return moments[i];
+        }
+    }
+    return NULL;
+}
+
 /* A worker that lets a bad message go may also let go of an earlier one, whose write then fails. */
 static void add_beside_bad_row(const struct origin *origin,
                                const struct point *point,
                                const struct known_site *site)
 {
-    static const char *const moments[] = {
-        "at its first call", "at its second call", "at its third call"};
     const struct failure_table *table = point->table_or_null;
-    if (point->ordinal >= ARRAY_COUNT(moments) || point->call.name == NULL ||
-        only_reads(&point->call) ||
+    if (point->call.name == NULL || only_reads(&point->call) ||
         words_contain(FEED_RELEASING_CALLS, bytes_of_text(point->call.name))) {
         return;
     }
@@ -333,9 +350,11 @@ static void add_beside_bad_row(const struct origin *origin,
             cell.shown.failure = failure->name;
             cell.shown.seen = failure->seen;
             cell.shown.variant = origin->job->name;
-            cell.shown.moment = moments[point->ordinal];
+            cell.shown.moment = next_call_or_null(origin, &cell);
             cell.rank = RANK_CRASH;
-            add(origin, &cell);
+            if (cell.shown.moment != NULL) {
+                add(origin, &cell);
+            }
             return;
         }
     }
