@@ -142,6 +142,9 @@ struct feed_outcome {
 
 struct feed_outcome feed_outcome(const struct feed *feed);
 
+/* Whether the worker has its last chance to finish its rows before it counts as stalled. */
+bool feed_is_overdue(const struct feed *feed);
+
 /* --- for the run loop -------------------------------------------------------------------------- */
 
 struct ledger;

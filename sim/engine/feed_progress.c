@@ -217,9 +217,14 @@ static bool is_fruitless(const struct feed *feed, nanos patience)
            feed->bad_deliveries - feed->progress.bad_deliveries > BLOCKED_REDELIVERY_MAX;
 }
 
+bool feed_is_overdue(const struct feed *feed)
+{
+    return feed->is_on_notice && is_behind(feed);
+}
+
 static nanos silence_allowed(const struct feed *feed, nanos patience)
 {
-    if (feed->is_on_notice && is_behind(feed)) {
+    if (feed_is_overdue(feed)) {
         return feed->plan.grace > patience ? feed->plan.grace : patience;
     }
     if (feed->seen.waiting > 0 || (feed->cycles == 0 && feed->job->attempt == 1)) {

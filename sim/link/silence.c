@@ -92,6 +92,11 @@ void silence_watch(struct world *world)
     silence->aborted_count = aborted_count;
 }
 
+nanos silence_since(const struct world *world)
+{
+    return waiting_call(world->link) == NULL ? TIME_NEVER : world->link->failures.silence.since;
+}
+
 void silence_hear_ping(struct world *world, nanos now)
 {
     struct link *link = world->link;

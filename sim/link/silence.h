@@ -14,6 +14,9 @@
 /* Call before each event. The silence ends when the job stops, because the engine then cancels its tasks. */
 void silence_watch(struct world *world);
 
+/* When the silence of the call that still waits began, or TIME_NEVER. */
+nanos silence_since(const struct world *world);
+
 /* A client has sent an HTTP/2 ping. A keepalive would get no answer, so the connection is reset,
  * unless the failure is one that answers pings. */
 void silence_hear_ping(struct world *world, nanos now);

@@ -1,6 +1,7 @@
 #include "scenarios/src/hosted/exchange/rounds.h"
 
 #include "scenarios/src/hosted/attempts/queue.h"
+#include "scenarios/src/hosted/driver/timer_grid.h"
 #include "scenarios/src/hosted/exchange/life_cycle.h"
 #include "scenarios/src/hosted/exchange/network.h"
 #include "scenarios/src/hosted/exchange/replies.h"
@@ -174,10 +175,13 @@ static nanos rounded_deadline(const struct hosted *hosted)
         return next > hosted->run.now ? next : hosted->run.now;
     }
     const nanos rounded = NANOS_PER_MS << highest_bit(silence / NANOS_PER_MS);
-    const nanos grid = hosted->memory->trial.kind == MEMORY_TRIAL_DESTINATIONS && silence < DAYS(1)
+    const nanos wide = hosted->memory->trial.kind == MEMORY_TRIAL_DESTINATIONS && silence < DAYS(1)
                            ? rounded * SLACK_FACTOR_CROWDED
                            : rounded / (hosted_has_live_attempt(hosted) ? SLACK_DIVISOR
                                                                         : SLACK_DIVISOR_UNATTENDED);
+    const bool is_narrow =
+        !hosted->run.is_cleaning_up && timer_may_end_silence(hosted->run.world, next);
+    const nanos grid = is_narrow ? timer_grid_narrow(wide) : wide;
     return hosted->run.active_at + (silence + grid - 1) / grid * grid;
 }
 

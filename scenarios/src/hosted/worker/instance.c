@@ -4,6 +4,7 @@
 #include "scenarios/src/base/offline.h"
 #include "scenarios/src/base/port_map.h"
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/hosted/driver/timer_grid.h"
 #include "scenarios/src/hosted/observers/senders.h"
 #include "scenarios/src/hosted/worker/exit_trace.h"
 #include "scenarios/src/hosted/worker/network.h"
@@ -264,6 +265,13 @@ void instance_run(struct instance *instance)
     text_pool_fini(&hosted->scratch);
 }
 
+/* Whether the process would seem to hang if a timer that is due then came much later. */
+static bool may_be_blamed(const struct instance *instance, nanos due)
+{
+    struct world *world = hosted_of(instance)->run.world;
+    return timer_may_end_silence(world, due) || feed_is_overdue(feed_of(world));
+}
+
 nanos instance_run_due(const struct instance *instance)
 {
     if (is_alive(instance) && instance->run.frozen_until != 0) {
@@ -276,9 +284,12 @@ nanos instance_run_due(const struct instance *instance)
     }
     const nanos silence =
         nanos_sub(nanos_add(deadline, instance->run.time_frozen), instance->run.active_at);
-    const nanos grid = silence <= SLACK_AFTER
+    const nanos wide = silence <= SLACK_AFTER
                            ? 1
                            : (NANOS_PER_MS << highest_bit(silence / NANOS_PER_MS)) / SLACK_DIVISOR;
+    const nanos grid = may_be_blamed(instance, nanos_add(instance->run.active_at, silence))
+                           ? timer_grid_narrow(wide)
+                           : wide;
     return delay_timer(
         hosted_of(instance)->run.world,
         nanos_add(instance->run.active_at, nanos_add(silence, grid - 1) / grid * grid));
