@@ -219,12 +219,12 @@ static bool is_fruitless(const struct feed *feed, nanos patience)
 
 bool feed_is_overdue(const struct feed *feed)
 {
-    return feed->is_on_notice && is_behind(feed);
+    return (feed->is_on_notice || feed->plan.grace == 0) && is_behind(feed);
 }
 
 static nanos silence_allowed(const struct feed *feed, nanos patience)
 {
-    if (feed_is_overdue(feed)) {
+    if (feed->is_on_notice && is_behind(feed)) {
         return feed->plan.grace > patience ? feed->plan.grace : patience;
     }
     if (feed->seen.waiting > 0 || (feed->cycles == 0 && feed->job->attempt == 1)) {
