@@ -33,8 +33,8 @@ cases: $(CASES_BUILT) ## the whole table of cases; it resumes. ONLY=REGEX CASE_F
 	$(call run_cases,$(CASE_SEEDS:%=--seeds %))
 
 .PHONY: release-check
-release-check: $(CASES_BUILT) $(CASES_SHARED) ## the full tier of cases with its short budgets, on all processors; it resumes
-	$(call run_cases,--tier full --short --processes $$(nproc))
+release-check: $(CASES_BUILT) $(CASES_SHARED) ## the cases up to the full tier, with short budgets, on all processors; it resumes
+	$(call run_cases,--tier test --tier ci --tier full --short --processes $$(nproc))
 
 cases-runner: release build/linters/pytest-installed ## the runner of cases, and that the table is complete
 	$(PYTHON_TOOLS)/python -B -m pytest tools/cases/test_runner.py tools/cases/test_table.py
