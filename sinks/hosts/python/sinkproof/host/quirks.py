@@ -4,7 +4,10 @@ import contextlib
 import importlib
 import itertools
 import sys
+import threading
 from typing import Any
+
+NESTED_REOPENS_MAX = 8
 
 
 def is_loaded_once(module: str) -> bool:
@@ -59,3 +62,28 @@ def order_kafka_timers() -> None:
 
     task.__init__ = init
     task.__lt__ = lambda self, other: self.sinkproof_number < other.sinkproof_number
+
+
+def limit_nested_reopens() -> None:
+    """Let another thread reopen a stream that has failed at once several times in a row.
+
+    gRPC runs a call's callback on its own thread, or on the caller's if the call has already ended.
+    A fixed order of threads can decide that race alike each time, until the stack overflows.
+    """
+    stream: Any = getattr(sys.modules["google.api_core.bidi"], "ResumableBidiRpc", None)
+    if not hasattr(stream, "_on_call_done"):
+        return
+    plain_callback, nesting = stream._on_call_done, threading.local()
+
+    def on_call_done(self: object, call: object) -> None:
+        depth = getattr(nesting, "depth", 0)
+        if depth == NESTED_REOPENS_MAX:
+            threading.Thread(target=on_call_done, args=(self, call), daemon=True).start()
+            return
+        nesting.depth = depth + 1
+        try:
+            plain_callback(self, call)
+        finally:
+            nesting.depth = depth
+
+    stream._on_call_done = on_call_done

@@ -12,6 +12,7 @@ from sinkproof.host import quirks, randomness
 from sinkproof.worker import call_sites, lines
 
 _AFTER_IMPORT = {
+    "google.api_core.bidi": quirks.limit_nested_reopens,
     "grpc._channel": quirks.stop_grpc_probes,
     "kafka.net.selector": quirks.order_kafka_timers,
 }
