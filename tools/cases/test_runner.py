@@ -143,6 +143,13 @@ def test_a_short_result_never_stands_for_a_whole_check(
     assert line in evidence.render(PAGE, [(case, whole)], [(shortened(case), short)])
 
 
+def test_a_commit_tells_its_release():
+    if not evidence.release_of("HEAD"):
+        pytest.skip("this is no git checkout")
+    assert evidence.release_of("HEAD-dirty") == evidence.release_of("HEAD") >= (0, 8, 0)
+    assert evidence.release_of("") == ()
+
+
 def test_rows_inherit_and_expand(load):
     text = """
         [defaults]
