@@ -580,8 +580,8 @@ unread = $(foreach step,$1,$(2:%=$(step):%))
 GATE_UNREAD := $(call unread,matrix old-plugins symbols check-settings interop-quick zoo-quick java-test,\
         *_test.c tools/cases/*) \
     $(call unread,matrix old-plugins symbols check-settings,sinks/hosts/java/* sinks/hosts/python/*) \
-    $(call unread,headers ports scenario-schema html-check reports marks mutants controls all-scenarios \
-        report-check check-sinks x1 determinism fuzz-smoke corpus tidy cppcheck coverage gate java-template \
+    $(call unread,headers ports scenario-schema html-check reports marks controls all-scenarios \
+        report-check check-sinks x1 determinism fuzz-smoke corpus tidy cppcheck gate java-template \
         sql-template java-conformance $(TUTORIALS),tools/cases/table/* tools/cases/results.jsonl docs/evidence.md) \
     $(call unread,shim-test gates-test,sim/* models/* reports/* scenarios/*)
 
