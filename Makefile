@@ -375,11 +375,14 @@ SYMBOL_MODULES := $(filter sinks/% sim/% models/%,$(PRODUCT))
 symbols: $(call objects,release,$(SYMBOL_MODULES)) ## nothing below scenarios/ calls what it may not
 	@tools/symbols tools/symbols.allow build/release $(SYMBOL_MODULES)
 
-# The cache decides whether a file is looked at again.
+# The cache decides whether a file is looked at again. Deep analysis of the whole tree takes over an
+# hour of CPU time, which one edit of a common header can cause. CI therefore uses ANALYSIS=shallow.
+ANALYSIS ?= deep
+ANALYZER_FLAGS := $(if $(filter shallow,$(ANALYSIS)),-Xclang -analyzer-config -Xclang mode=shallow)
 build/tidy/%.ok: %.c FORCE | $$(@D)/.
 	$(say) TIDY $<
 	$(quiet)$(CACHED) tidy $< $(CLANG) $(CLANG_TIDY) $(call cflags,clang) $(call file_flags,clang,$<) \
-	    >$@ 2>&1 || { cat $@; exit 1; }
+	    $(ANALYZER_FLAGS) >$@ 2>&1 || { cat $@; exit 1; }
 
 tidy: $(PRODUCT:%=build/tidy/%.ok) ## clang-tidy over product code
 
@@ -569,7 +572,7 @@ CHECK_STEPS := format-check patches headers fences symbols ports scenario-schema
 # Targets of one topic each: comparisons with real services, packages, scores. They may add steps.
 include $(wildcard tools/make/*.mk)
 # These consist of many small jobs, so they come last and keep every processor busy to the end.
-CI_STEPS += unit-asan-quick lint
+CI_STEPS += unit-asan-quick lint,ANALYSIS=shallow
 # Other steps of CI write these into build/debug, which mutants copy.
 mutants-sample: $(if $(WITH_CI_STEPS),build/debug/sinkproof unit-programs)
 

@@ -12,6 +12,7 @@ lint-tools:
 	tools/setup packages clang-tidy shellcheck
 
 lint: build/linters/installed lint-tools ## clang-tidy, shellcheck, ruff and mypy on files added since 0.1.0
+	@$(if $(ANALYZER_FLAGS),$(call sampled,the static analyzer in its shallow mode))
 	+@MAKE="$(MAKE)" tools/checks/lint
 
 patches: ## every mutant patch applies without fuzz
