@@ -84,12 +84,13 @@ wheel: build/packagers/installed $$(INSTALLED_JAVA) ## build/dist/sinkproof-VERS
 dist: | build/. ## build/sinkproof-VERSION.tar.gz: the sources of the last commit
 	git archive --prefix=sinkproof-$(VERSION)/ -o build/sinkproof-$(VERSION).tar.gz HEAD
 
-PACKAGE_STEPS := clean-root dist slurm cluster-examples
+# Each route is a step, so that an interrupted gate goes on with the next.
+ROUTES ?= wheel git clone package
+PACKAGE_STEPS := dist slurm cluster-examples $(foreach route,$(ROUTES),clean-root,ROUTES=$(route))
 package-check: ## test the package, a fresh clone and the cluster examples (as root)
 	@tools/setup test
 	+@$(GATES) --in-order $(PACKAGE_STEPS)
 
-ROUTES ?= wheel git clone package
 clean-root: $(if $(filter package,$(ROUTES)),deb) $(filter wheel,$(ROUTES)) ## each of ROUTES='wheel git clone package' in a clean Debian 12 root (as root)
 	tools/setup packages debootstrap
 	tools/package/check $(VERSION) $(ROUTES)
