@@ -5,7 +5,7 @@ import subprocess
 from pathlib import Path
 
 import pytest
-from runner import table
+from runner import session, table
 
 
 @pytest.fixture(scope="module")
@@ -58,3 +58,10 @@ def test_every_selection_of_the_makefile_has_cases(cases):
     targets = set(subprocess.run(command, capture_output=True, text=True).stdout.split())
     assert targets
     assert not targets - {group for case in cases for group in case.labels.groups}
+
+
+def test_no_case_names_a_file_that_its_cached_result_ignores():
+    files = [*Path("tools/cases/table").iterdir(), *Path("tools/cases/fixtures").rglob("*")]
+    for file in filter(Path.is_file, files):
+        text = file.read_text(errors="replace")
+        assert not [path for path in session.OF_OTHER_GATES if path in text], file
