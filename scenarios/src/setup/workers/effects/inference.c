@@ -524,7 +524,7 @@ static bool looks_shared(const struct effect *effect)
 static void finish_sample(const struct reference *reference, struct reference_sample *sample)
 {
     bool is_kept = sample->is_counted;
-    bool keeps_data = sample->is_counted;
+    bool keeps_data = is_kept;
     for (const struct effect *effect = sample->effects; effect != NULL; effect = effect->next) {
         keeps_data |= effect->role == EFFECT_OWED && has_data(effect);
         is_kept |= effect->role == EFFECT_OWED && !looks_shared(effect);
