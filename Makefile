@@ -586,6 +586,8 @@ GATE_UNREAD := $(call unread,matrix old-plugins symbols check-settings interop-q
     $(call unread,headers ports scenario-schema html-check reports marks controls all-scenarios \
         report-check check-sinks x1 determinism fuzz-smoke corpus tidy cppcheck gate java-template \
         sql-template java-conformance $(TUTORIALS),tools/cases/table/* tools/cases/results.jsonl docs/evidence.md) \
+    $(call unread,$(filter-out dist %=clone,$(PACKAGE_STEPS)),*_test.c scenarios/mutants/* tools/gates/soak* \
+        tools/cases/table/* tools/cases/results.jsonl docs/evidence.md) \
     $(call unread,shim-test gates-test,sim/* models/* reports/* scenarios/*)
 
 FULL_STEPS := $(filter-out determinism fuzz-smoke html-check,$(CHECK_STEPS)) matrix \

@@ -60,7 +60,7 @@ def key_of(step: str) -> str:
     """$GATE_UNREAD has words STEP:PATTERN for the sources that a step does not depend on.
     $GATE_DOCS lists the steps that read prose."""
     words = (word.split(":", 1) for word in os.environ.get("GATE_UNREAD", "").split())
-    unread = [pattern for name, pattern in words if name == step.split(",")[0]]
+    unread = [pattern for name, pattern in words if name in (step, step.split(",")[0])]
     if step.split(",")[0] not in os.environ.get("GATE_DOCS", "").split():
         unread += inputs.PROSE
     tree = inputs.of_tree(Path(), unread)

@@ -121,6 +121,13 @@ def test_a_source_that_a_step_does_not_read_repeats_only_the_others():
     assert made("a", "b", GATE_UNREAD="a:*.md") == ["b", "shared"]
 
 
+def test_one_setting_of_a_target_can_leave_a_source_unread():
+    assert made("a,N=1", "a,N=2", GATE_UNREAD="a,N=1:source")
+    Path("source").write_text("new")
+    assert not made("a,N=1", GATE_UNREAD="a,N=1:source")
+    assert made("a,N=2", GATE_UNREAD="a,N=1:source")
+
+
 def test_prose_repeats_only_the_checks_of_docs():
     assert made("a", "b", GATE_DOCS="b")
     Path("docs/advanced").mkdir(parents=True)
