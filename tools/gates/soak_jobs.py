@@ -38,7 +38,9 @@ def lines_of(*command: str) -> list[str]:
 
 
 def listed(what: str) -> list[str]:
-    return [line.split()[0] for line in lines_of(BINARY, "list", what) if line[:1].strip()]
+    """Each name once, although a mutant has a line for each of its scenarios."""
+    lines = lines_of(BINARY, "list", what)
+    return list(dict.fromkeys(line.split()[0] for line in lines if line[:1].strip()))
 
 
 def make_words(variable: str) -> list[str]:

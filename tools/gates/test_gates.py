@@ -11,6 +11,7 @@ import cached
 import inputs
 import pytest
 import soak
+import soak_jobs
 from soak_jobs import Job
 
 HERE = Path(__file__).resolve().parent
@@ -290,3 +291,8 @@ def test_a_build_shows_its_progress_in_a_log():
         "building: 200 files",
         "build: 250 files made",
     ]
+
+
+def test_soak_has_one_job_for_a_mutant_with_several_scenarios():
+    script("build/sinkproof", "echo m1 here; echo m1 there; echo m2 here")
+    assert [job.name for job in soak_jobs.searches() if job.kind == "mutants"] == ["m1", "m2"]
