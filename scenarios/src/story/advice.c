@@ -69,8 +69,7 @@ static const struct advice of_worker[STEP_KIND_COUNT] = {
     [STEP_RESTORED] = {"a restarted worker repeated a commit, and both took effect",
                        "derive the name or offset of a commit from its rows"},
     [STEP_ZOMBIE] = {"two instances both stored the rows", NULL},
-    [STEP_EARLY] = {"rows were committed, delivered again before they were {released}, and "
-                    "committed a second time",
+    [STEP_EARLY] = {"rows were committed, delivered again, and committed a second time",
                     "derive the key, name or offset of a write from the row alone, so that a "
                     "second commit changes nothing{atomic}"},
     [STEP_REORDERED] = {NULL,

@@ -169,6 +169,9 @@ static void diagnose_duplicate(struct inquiry *inquiry)
         inquiry_decide(inquiry, STEP_EARLY, row->copy);
         diagnosis->triggers = TRIGGER_NONE;
     }
+    if (trace_release_of(run, diagnosis->record) < diagnosis->handed) {
+        diagnose_ignored_offset(inquiry, diagnosis->handed);
+    }
     diagnosis->message = text_format(run->texts,
                                      "%s; request %" PRIu32 " (%s) followed request %" PRIu32 " %s",
                                      diagnosis->message,

@@ -4,7 +4,6 @@
 #include "sim/engine/feed_plan.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 #define REPEATS_MIN  3u
 #define ROUNDS_SHOWN 2u
@@ -16,13 +15,6 @@ static bool is_polling(const struct traced_run *run, uint32_t issued)
 {
     const struct port_method *method = trace_message(run, issued)->method;
     return method == NULL || words_contain(FEED_READING_CALLS, bytes_of_text(method->name));
-}
-
-static bool is_call(const struct traced_run *run, uint32_t at, const char *name)
-{
-    const struct port_method *method =
-        trace_entry(run, at)->kind == WIRE_ISSUED ? trace_message(run, at)->method : NULL;
-    return method != NULL && strcmp(method->name, name) == 0;
 }
 
 static bool is_failed_response(const struct traced_run *run, uint32_t at)
@@ -121,7 +113,7 @@ static nanos lookup_time(const struct inquiry *inquiry)
         if (trace_entry(run, at)->kind != WIRE_ISSUED) {
             continue;
         }
-        if (!is_call(run, at, "Metadata")) {
+        if (!trace_is_call(run, at, "Metadata")) {
             break;
         }
         const uint32_t response =
@@ -153,10 +145,10 @@ static void diagnose_unsent_offsets(struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;
     for (uint32_t at = inquiry->end; at-- > 0;) {
-        if (is_call(run, at, "TxnOffsetCommit") || is_call(run, at, "EndTxn")) {
+        if (trace_is_call(run, at, "TxnOffsetCommit") || trace_is_call(run, at, "EndTxn")) {
             return;
         }
-        if (is_call(run, at, "AddOffsetsToTxn")) {
+        if (trace_is_call(run, at, "AddOffsetsToTxn")) {
             const uint32_t response = inquiry_response(inquiry, at);
             if (response == NO_POSITION || trace_is_error(run, response)) {
                 return;

@@ -109,6 +109,33 @@ static void decide_by_position(struct inquiry *inquiry, uint32_t resumed)
                     inquiry->diagnosis.record);
 }
 
+void diagnose_ignored_offset(struct inquiry *inquiry, uint32_t read)
+{
+    const struct traced_run *run = inquiry->run;
+    if (feed_of(run->world) == NULL || read >= run->world->journal->count) {
+        return;
+    }
+    uint32_t reset = 0;
+    uint32_t asked = 0;
+    for (uint32_t at = read; asked == 0 && at-- > 0;) {
+        if (trace_is_same_operator(trace_entry(run, at), trace_entry(run, read))) {
+            reset = trace_is_call(run, at, "ListOffsets") ? at : reset;
+            asked = trace_is_call(run, at, "OffsetFetch") ? at : 0;
+        }
+    }
+    const uint32_t response = asked == 0 ? NO_POSITION : inquiry_response(inquiry, asked);
+    if (reset == 0 || response == NO_POSITION || !trace_is_error(run, response)) {
+        return;
+    }
+    inquiry_add_request(inquiry, asked);
+    inquiry_add_request(inquiry, reset);
+    inquiry->diagnosis.why_or_null =
+        "its last OffsetFetch had failed, and it went on without the group's offset. librdkafka "
+        "does that, as a known bug, at a rebalance while a transaction has an offset of the group";
+    inquiry->diagnosis.remedy_or_null =
+        "in the callback for an assignment, assign the offsets that committed() returns";
+}
+
 bool diagnose_released_row(struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;

@@ -56,6 +56,8 @@ void diagnose_among(struct inquiry *inquiry, uint32_t count);
 /* In diagnosis_worker.c. False unless a worker's source let go of a row that was never
  * stored. */
 bool diagnose_released_row(struct inquiry *inquiry);
+/* Also there: the cause and remedy if the consumer that read at `read` had not learned its offset. */
+void diagnose_ignored_offset(struct inquiry *inquiry, uint32_t read);
 
 /* In diagnosis_clues.c: each may correct the diagnosis of a loss. */
 void diagnose_load(struct inquiry *inquiry);

@@ -409,6 +409,13 @@ uint32_t trace_release_of(const struct traced_run *run, record_id record)
     return NO_POSITION;
 }
 
+bool trace_is_call(const struct traced_run *run, uint32_t at, const char *name)
+{
+    const struct port_method *method =
+        trace_entry(run, at)->kind == WIRE_ISSUED ? trace_message(run, at)->method : NULL;
+    return method != NULL && strcmp(method->name, name) == 0;
+}
+
 bool trace_is_release(const struct traced_run *run, uint32_t position)
 {
     const struct port_method *method = trace_message(run, position)->method;

@@ -92,6 +92,9 @@ uint32_t trace_release_of(const struct traced_run *run, record_id record);
 /* Whether a request or response is of a call that acknowledges messages or commits offsets. */
 bool trace_is_release(const struct traced_run *run, uint32_t position);
 
+/* Whether a request of this method is sent at a position. */
+bool trace_is_call(const struct traced_run *run, uint32_t at, const char *name);
+
 /* The name of a sender begins with this if it is a line of a worker's code. */
 #define TRACE_FRAME_MARK '@'
 
