@@ -4,7 +4,8 @@
 usage: soak.py TIME    seconds, or with a unit: 90s, 20m, 8h. 0 only prints the coverage.
 
 It tests the last commit in a clone of its own, so the checkout can be edited meanwhile. The job that
-has waited longest goes first. Results are kept in the cache, so the next soak goes on from there.
+has waited longest goes first, after those that failed on another commit. Results are kept in the
+cache, so the next soak goes on from there.
 """
 
 import fcntl
@@ -90,6 +91,10 @@ def load(folder: Path, jobs: list[Job]) -> dict[str, Record]:
 def work(folder: Path, jobs: list[Job], commit: str, deadline: float) -> None:
     records = load(folder, jobs)
     (folder / "logs").mkdir(exist_ok=True)
+    for record in records.values():
+        # A new commit may have fixed it, and every soak fails until it has passed.
+        if record.outcome == Outcome.FAILED and record.commit != commit:
+            record.ended, record.commit = -1, commit
     for index, job in enumerate(in_order(jobs, records)):
         if time.monotonic() >= deadline:
             return

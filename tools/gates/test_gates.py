@@ -296,3 +296,10 @@ def test_a_build_shows_its_progress_in_a_log():
 def test_soak_has_one_job_for_a_mutant_with_several_scenarios():
     script("build/sinkproof", "echo m1 here; echo m1 there; echo m2 here")
     assert [job.name for job in soak_jobs.searches() if job.kind == "mutants"] == ["m1", "m2"]
+
+
+def test_soak_repeats_a_failed_job_first_on_a_new_commit(tmp_path):
+    jobs = [Job("k", name, f"printf {name} >>order; [ {name} = a ]", "true") for name in "ab"]
+    for commit in "one", "one", "two":
+        soak.work(tmp_path, jobs, commit, time.monotonic() + 600)
+    assert Path("order").read_text() == "ab" + "ab" + "ba"
