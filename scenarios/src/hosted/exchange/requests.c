@@ -4,6 +4,7 @@
 #include "scenarios/src/hosted/attempts/clients.h"
 #include "scenarios/src/hosted/attempts/queue.h"
 #include "scenarios/src/hosted/destinations/real_server.h"
+#include "scenarios/src/hosted/driver/instant_calls.h"
 #include "scenarios/src/hosted/exchange/network.h"
 #include "scenarios/src/hosted/observers/closing.h"
 #include "scenarios/src/hosted/observers/conduct.h"
@@ -16,9 +17,6 @@
 #define TIMEOUT_MAX      MINUTES(2)
 #define MESSAGE_NUMBERS  (UINT64_C(1) << 62) /* apart from those of calls */
 #define CALL_NUMBER_BITS 48                  /* each endpoint counts its own calls */
-
-#define INSTANT_CALLS_MAX   32u
-#define INSTANT_CALLS_PAUSE MS(100)
 
 static void
 remember_open(struct hosted_operator *op, const struct port_envelope *envelope, enum port_code code)

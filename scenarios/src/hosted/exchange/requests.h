@@ -15,9 +15,7 @@ void requests_answer(struct hosted_operator *op, const struct port_answer *answe
  * their number. */
 uint32_t requests_refuse(struct hosted_operator *op);
 
-/* The child's time before which the operator gets no response. Some of Kafka's requests need no model,
- * and take no time. A producer repeats FindCoordinator without a pause while it waits to reconnect to
- * the coordinator, so time would stand still. */
+/* The child's time before which the operator gets no response; see instant_calls.h. */
 int64_t requests_paused_until(const struct hosted_operator *op);
 
 #endif

@@ -4,6 +4,7 @@
 #include "scenarios/src/base/offline.h"
 #include "scenarios/src/base/port_map.h"
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/hosted/driver/instant_calls.h"
 #include "scenarios/src/hosted/driver/timer_grid.h"
 #include "scenarios/src/hosted/observers/senders.h"
 #include "scenarios/src/hosted/worker/exit_trace.h"
@@ -130,6 +131,21 @@ static void respond(void *context,
                                request);
 }
 
+static void count_instant_call(struct instance *instance)
+{
+    const nanos now = instance->run.clock.now;
+    instance->run.instant_calls =
+        now == instance->run.instant_at ? instance->run.instant_calls + 1 : 1;
+    instance->run.instant_at = now;
+}
+
+static bool gets_responses(const struct instance *instance)
+{
+    return !is_alive(instance) || instance->worker->terms.is_in_real_time ||
+           instance->run.instant_calls < INSTANT_CALLS_MAX ||
+           instance->run.clock.now >= instance->run.instant_at + INSTANT_CALLS_PAUSE;
+}
+
 static void take_input(void *context, const struct input *input)
 {
     struct instance *instance = context;
@@ -139,7 +155,12 @@ static void take_input(void *context, const struct input *input)
     worker_history_keep_input(history_of(instance), input);
     if (input->kind != INPUT_REFUSED) {
         call_log_take_input(&instance->run.call_log, input);
+        const size_t unsent = instance->run.outbox.items.size;
         calls_input(&instance->run.calls, input);
+        if (is_real(instance) && input->kind == INPUT_KAFKA &&
+            instance->run.outbox.items.size == unsent) {
+            count_instant_call(instance);
+        }
     } else if (is_alive(instance)) {
         note_call(instance, words_printable(&hosted_of(instance)->scratch, input->data));
     }
@@ -157,7 +178,7 @@ static void end_inputs(struct instance *instance)
 
 static void write_responses(struct instance *instance)
 {
-    if (is_real(instance)) {
+    if (is_real(instance) && gets_responses(instance)) {
         endpoint_write(instance->endpoint);
     }
     end_inputs(instance);
@@ -252,7 +273,8 @@ void instance_run(struct instance *instance)
         goes_on |= side_programs_exchange(
             instance->worker->sides_or_null, index_of(instance), instance->run.clock);
         goes_on |= push_exchange(instance->worker->push, instance->run.env_or_null);
-        goes_on |= is_real(instance) && endpoint_has_delivered_more(instance->endpoint);
+        goes_on |= is_real(instance) && gets_responses(instance) &&
+                   endpoint_has_delivered_more(instance->endpoint);
         goes_on = worker_history_number(history_of(instance), SIGHT_TRAFFIC, goes_on) != 0;
         if (goes_on || instance->run.has_news) {
             instance->run.active_at = hosted->run.now;
@@ -260,6 +282,10 @@ void instance_run(struct instance *instance)
         if (round == ROUNDS_MAX) {
             give_up(instance, "it keeps sending without waiting for anything: an endless loop?");
         }
+    }
+    const nanos responses_due = instance->run.instant_at + INSTANT_CALLS_PAUSE;
+    if (!gets_responses(instance) && responses_due < instance->run.stop.deadline) {
+        instance->run.stop.deadline = responses_due;
     }
     instance->run.has_news = false;
     text_pool_fini(&hosted->scratch);

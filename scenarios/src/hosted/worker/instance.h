@@ -43,6 +43,8 @@ struct instance {
         nanos time_frozen;
         nanos kill_at; /* TIME_NEVER until it gets SIGTERM */
         struct worker_clock clock;
+        uint32_t instant_calls; /* see instant_calls.h; all at `instant_at` of that clock */
+        nanos instant_at;
         struct calls calls;
         struct outbox outbox;
         struct buffer secret_calls;
