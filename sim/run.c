@@ -296,6 +296,12 @@ static bool is_drained(const struct run *run)
     return true;
 }
 
+static bool may_close(const struct run *run)
+{
+    const struct feed *feed = feed_of(&run->world);
+    return is_drained(run) || (feed != NULL && feed_has_lingered(feed));
+}
+
 /* The end of faults counts as progress, so the job gets its whole patience again afterwards. */
 NOINLINE static void look_for_livelock(struct run *run)
 {
@@ -346,7 +352,7 @@ static enum run_end ending(struct run *run)
     }
     heal(run);
     /* Closing may send requests or take memory, so both are looked at again. */
-    if (!is_drained(run) || !job_close(run->job) || !is_drained(run)) {
+    if (!may_close(run) || !job_close(run->job) || !is_drained(run)) {
         return RUN_END_NONE;
     }
     if (run->world.arena->starved) {

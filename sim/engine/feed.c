@@ -266,6 +266,9 @@ void feed_deliver(struct feed *feed, struct feed_reader reader, record_id record
         (struct journal_entry){
             .kind = HOST_RECORD, .lane = reader.lane, .attempt = reader.attempt, .record = record});
     feed->bad_deliveries += is_bad(feed, record);
+    if (is_bad(feed, record) && feed->starts_at_bad == 0) {
+        feed->starts_at_bad = feed->job->attempt;
+    }
     row->late_deliveries += feed->is_on_notice;
     if (feed->job->world->kind_counts[HOST_RECORD] == 1) {
         feed->seen.first_delivery = world_now(feed->job->world);

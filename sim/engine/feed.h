@@ -152,6 +152,10 @@ struct ledger;
 /* The delay before the next start grows while starts achieve nothing. */
 nanos feed_restart_delay(const struct feed *feed, nanos usual);
 
+/* Whether to stop a worker whose input has ended, although the services still have work, such as a task
+ * that is scheduled for next week. */
+bool feed_has_lingered(const struct feed *feed);
+
 /* Call between events. `patience` is how long a worker may keep a row before it writes it. */
 enum group_progress feed_advance(struct feed *feed, const struct ledger *ledger, nanos patience);
 

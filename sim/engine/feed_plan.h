@@ -22,6 +22,9 @@ struct feed_plan {
     /* How long a worker that has fallen behind is given after the spare rows. It outlasts a lease or a
      * session of a dead process. With 0, only a worker that reads nothing has stalled. */
     nanos grace;
+    /* How long it stays up after its last row while the services still have work. With 0, it stays up
+     * until they have finished. */
+    nanos linger;
     nanos clock_start;    /* of all wall clocks, after CLOCK_BASE */
     struct ratio repeats; /* of the records, which are published twice */
     uint32_t gap_every;   /* Kafka: an offset is left out after so many records; 0: never */

@@ -39,6 +39,7 @@ static uint32_t faults_of(const struct world *world)
 void feed_see_progress(struct feed *feed)
 {
     const struct world *world = feed->job->world;
+    feed->starts_at_bad = 0;
     feed->progress = (struct feed_progress){world_now(world),
                                             world->kind_counts[WIRE_ISSUED],
                                             feed->job->attempt,
@@ -201,6 +202,13 @@ static bool may_have_kept_offsets(const struct feed *feed)
 
 /* --- falling quiet ----------------------------------------------------------------------------- */
 
+/* A worker may also exit for a fault, or because it finds no message while the bad one is leased. */
+static bool exits_at_bad_message(const struct feed *feed)
+{
+    return feed->bad_held > 0 && feed->starts_at_bad != 0 &&
+           feed->job->attempt > feed->starts_at_bad;
+}
+
 static bool is_fruitless(const struct feed *feed, nanos patience)
 {
     const struct job *job = feed->job;
@@ -213,7 +221,7 @@ static bool is_fruitless(const struct feed *feed, nanos patience)
     return deliveries > feed->row_count * (1 + patience / PATIENCE_PER_DELIVERY) ||
            idle_requests(feed) >
                BLOCKED_REQUESTS_MAX + (has_bad ? 0 : patience / PATIENCE_PER_REQUEST) ||
-           starts >= (has_bad ? BLOCKED_STARTS_MAX : IDLE_STARTS_MAX) ||
+           starts >= (exits_at_bad_message(feed) ? BLOCKED_STARTS_MAX : IDLE_STARTS_MAX) ||
            feed->bad_deliveries - feed->progress.bad_deliveries > BLOCKED_REDELIVERY_MAX;
 }
 
@@ -355,6 +363,23 @@ static bool offer_spares(struct feed *feed)
     return true;
 }
 
+static void begin_lingering(struct feed *feed)
+{
+    struct job *job = feed->job;
+    feed->lingers_until = TIME_NEVER;
+    if (feed->plan.linger > 0) {
+        feed->lingers_until = nanos_add(world_now(job->world), feed->plan.linger);
+        (void)job_schedule(job, job->coordinator_node, ENGINE_GROUP, feed->lingers_until, 0, 0);
+    }
+}
+
+bool feed_has_lingered(const struct feed *feed)
+{
+    /* A worker that exits at a bad message would only use up its restarts. */
+    return feed_is_done(feed) &&
+           (exits_at_bad_message(feed) || world_now(feed->job->world) >= feed->lingers_until);
+}
+
 static enum group_progress judge_quiet(struct feed *feed, nanos patience)
 {
     const nanos now = world_now(feed->job->world);
@@ -369,6 +394,7 @@ static enum group_progress judge_quiet(struct feed *feed, nanos patience)
     feed->outcome.ending = act_when_quiet(feed);
     if (feed_is_done(feed)) {
         region_heal(feed->job); /* a run ends only at a moment when all instances are up */
+        begin_lingering(feed);
     }
     wake_by(feed, now);
     return feed->outcome.ending == FEED_STUCK ? GROUP_STUCK : GROUP_STALLS;

@@ -47,6 +47,7 @@ struct feed {
     nanos redelivery_at;
     nanos stored_at;
     nanos wake_at;
+    nanos lingers_until; /* set when the feed is done */
     uint32_t effects;
     uint32_t bad_deliveries;
     uint32_t bad_held; /* bad rows that were delivered, and are not released */
@@ -57,6 +58,7 @@ struct feed {
     uint32_t unsettled; /* not both stored and released */
     uint32_t spares_stored;
     struct feed_progress progress;
+    uint32_t starts_at_bad;   /* at the first delivery of a bad row since that progress; 0: none */
     bool was_down;            /* after the last event */
     bool has_exited;          /* with status 0, and has not started again */
     bool is_on_notice;        /* it has fallen behind, and faults have ended */

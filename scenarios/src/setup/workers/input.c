@@ -74,8 +74,10 @@ enum err worker_input_plan(struct build *build, const struct worker_terms *terms
     if (plan == NULL) {
         return reader_out_of_memory(build->reader);
     }
+    const nanos grace = terms->is_in_real_time ? GRACE_IN_REAL_TIME : GRACE;
     *plan = (struct feed_plan){
         .habits = terms->input.habits,
+        .linger = terms->is_as_in_0_7 ? 0 : grace,
         .clock_start = terms->is_in_real_time ? 0 : build_number(build, FIELD_ENGINE_CLOCK_START),
         .has_near_keys = build_number(build, FIELD_WORKLOAD_NEAR_KEYS) != NEAR_NONE,
         .repeats = build_value_of(build, FIELD_WORKLOAD_REPEATS)->ratio,
@@ -84,7 +86,7 @@ enum err worker_input_plan(struct build *build, const struct worker_terms *terms
         plan->has_shared_keys |= worker_input_shares_key(&terms->envelopes[i]);
     }
     if (build_flag(build, FIELD_WORKLOAD_SPARE_ROWS)) {
-        plan->grace = terms->is_in_real_time ? GRACE_IN_REAL_TIME : GRACE;
+        plan->grace = grace;
         build->log->spare_count = spare_count(build, terms);
     }
     build->log->plan_or_null = plan;

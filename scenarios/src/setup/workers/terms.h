@@ -14,6 +14,7 @@ struct worker_terms {
     bool is_filtered[WORKER_SAMPLES_MAX];
     uint32_t sample_count;
     bool is_in_real_time;
+    bool is_as_in_0_7; /* for the replay of a history of that release */
     enum feed_kind source;
     struct worker_input input;
     /* NULL during the trial runs. Without one, a row is stored once the destination has its marker. */
