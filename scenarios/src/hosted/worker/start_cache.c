@@ -3,6 +3,7 @@
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/base/process.h"
 #include "scenarios/src/hosted/child/engine.h"
+#include "scenarios/src/hosted/child/launch.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -78,21 +79,25 @@ static const char *largest_jvm(struct text_pool *pool, const char *folder)
     return largest;
 }
 
-/* This JVM runs none of the worker's code. It has no agent, so the archive gets no patched class. */
+/* The worker's own JDK must write the archive. */
 static bool make_archive(struct text_pool *pool, const char *stem)
 {
     struct bytes home = {0};
-    if (file_read(pool, text_format(pool, "%s.home", stem), &home) != ERR_OK) {
+    const char *jar = launch_jar(pool);
+    if (jar == NULL || file_read(pool, text_format(pool, "%s.home", stem), &home) != ERR_OK) {
         return false;
     }
     const char *const words[] = {"env",
                                  "-i",
                                  "LC_ALL=C.UTF-8",
                                  path_of(pool, text_copy(pool, home), "bin/java"),
-                                 "-Xshare:dump",
+                                 "-XX:TieredStopAtLevel=1",
                                  "-XX:+UseSerialGC",
                                  "-XX:-UsePerfData",
-                                 text_format(pool, "-XX:VMOptionsFile=%s.dump", stem),
+                                 "-cp",
+                                 jar,
+                                 "io.sinkproof.jvm.ArchiveDump",
+                                 stem,
                                  NULL};
     return process_run(words, text_format(pool, "%s.log", stem)) == 0;
 }

@@ -4,7 +4,7 @@
  *   -------  --------------------------  ---------------------------------------------------------
  *   Python   its imports and what they   the fork server makes the harmless ones (import_watch.py)
  *            do
- *   JVM      its classes and class path  it maps a class data archive (ClassArchive.java), and the
+ *   JVM      its classes and class path  it maps a class data archive (ArchiveDump.java), and the
  *                                        fork server loads the libraries (ForkServer.java)
  *
  * If a step fails, the worker starts as it did in the first run. */

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Describes the class data archive of a worker's JVM to start_cache.c, which has it made.
+ * Describes the class data archive of a worker's JVM to {@link ArchiveDump}, which writes it.
  *
  * <p>An archive covers only the jars before the first folder of the class path. So later attempts
  * get the folders last, unless that would change which class or resource is found. The shim's agent
@@ -94,15 +94,10 @@ final class ClassArchive {
             ClassLoader.getSystemClassLoader());
     int jars = (int) entries.stream().takeWhile(Files::isRegularFile).count();
     List<Path> archived = entries.stream().limit(jars).map(Path::toAbsolutePath).toList();
-    String archive = "-XX:SharedArchiveFile=" + stem + ".jsa";
-    writeFlags(
-        stem + ".dump",
-        archive,
-        "-XX:SharedClassListFile=" + stem + ".classes",
-        "-D" + CLASS_PATH + "=" + joined(archived));
+    Files.writeString(Path.of(stem + ".jars"), joined(archived));
     writeFlags(
         stem + ".flags",
-        archive,
+        "-XX:SharedArchiveFile=" + stem + ".jsa",
         "-D" + STEM + "=" + stem,
         "-D" + GIVEN + "=" + given,
         "-D" + ARCHIVED + "=" + joined(entries));
@@ -143,7 +138,7 @@ final class ClassArchive {
     return entries.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
   }
 
-  private static void writeFlags(String file, String... flags) throws IOException {
+  static void writeFlags(String file, String... flags) throws IOException {
     Files.write(Path.of(file), Arrays.stream(flags).map(flag -> '"' + flag + '"').toList());
   }
 }
