@@ -34,6 +34,7 @@ cases: $(CASES_BUILT) ## the whole table of cases; it resumes. ONLY=REGEX CASE_F
 
 .PHONY: release-check
 release-check: $(CASES_BUILT) $(CASES_SHARED) ## the cases up to the full tier, with short budgets, on all processors; it resumes
+	@$(COMPILE_PYTHON)
 	$(call run_cases,--tier test --tier ci --tier full --short --processes $$(nproc))
 
 cases-runner: release build/linters/pytest-installed ## the runner of cases, and that the table is complete
