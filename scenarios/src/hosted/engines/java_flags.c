@@ -23,6 +23,10 @@ const char *const java_flags[] = {
     "-XX:-OmitStackTraceInFastThrow",
     "-Dfile.encoding=UTF-8",
 
+    /* Otherwise compiler threads come and go with the machine's load, and can hide a slow leak in the
+     * count of threads. */
+    "-XX:-UseDynamicNumberOfCompilerThreads",
+
     /* The shim puts a thread to sleep that busy-waits on the clock. Inside a native call, unlike
      * inside an intrinsic, it does not hold up a garbage collection. */
     "-XX:+UnlockDiagnosticVMOptions",
