@@ -101,16 +101,26 @@ void diagnose_find_failure(struct inquiry *inquiry)
     inquiry->diagnosis.repeats = loop.repeats;
 }
 
-/* Such a run may end as stuck, when the loop has used up its memory or events. */
+/* Such a run may end as stuck, when the loop has used up its memory or events. Faults may have hit its
+ * earlier rounds. */
 bool diagnose_is_restart_loop(const struct inquiry *inquiry)
 {
     const struct diagnosis *diagnosis = &inquiry->diagnosis;
-    bool is_loop = diagnosis->repeats >= 2 &&
-                   trace_entry(inquiry->run, diagnosis->failure)->code == SINK_REASON_EXCEPTION;
-    for (uint32_t at = diagnosis->failure; is_loop && at < inquiry->end; at++) {
-        is_loop = trace_entry(inquiry->run, at)->kind != HOST_INJECTED;
+    if (diagnosis->repeats < 2 ||
+        trace_entry(inquiry->run, diagnosis->failure)->code != SINK_REASON_EXCEPTION) {
+        return false;
     }
-    return is_loop;
+    uint32_t calm = inquiry->end;
+    while (calm > diagnosis->failure &&
+           trace_entry(inquiry->run, calm - 1)->kind != HOST_INJECTED) {
+        calm--;
+    }
+    uint32_t rounds = 0;
+    for (uint32_t at = last_failure(inquiry->run, inquiry->end); at != NO_POSITION && at >= calm;
+         at = last_failure(inquiry->run, at)) {
+        rounds++;
+    }
+    return calm == diagnosis->failure || rounds > 2;
 }
 
 void diagnose_add_failure(struct inquiry *inquiry)

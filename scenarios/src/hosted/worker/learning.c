@@ -105,6 +105,17 @@ static const char *follow_rows(struct learning *learning)
     return obstacle.what_or_null == NULL ? settle(learning) : refusal_explain(learning, obstacle);
 }
 
+static const char *follow_rows_or_stall(struct learning *learning)
+{
+    const char *problem = follow_rows(learning);
+    if (problem == NULL || !learning->keeps_failing || !trial_passes_one_at_a_time(learning)) {
+        return problem;
+    }
+    source_settle(learning);
+    learning->worker->terms.fails_on_batches = true;
+    return NULL;
+}
+
 enum status worker_learn(struct worker *worker, const struct worker_flags *flags)
 {
     struct learning learning = {.worker = worker, .flags = flags, .texts = &worker->hosted->texts};
@@ -119,7 +130,7 @@ enum status worker_learn(struct worker *worker, const struct worker_flags *flags
     }
     problem = problem != NULL ? problem : reference_runs_declare(&learning);
     problem = problem != NULL ? problem : trial_make_type(&learning, &served_pubsub);
-    problem = problem != NULL ? problem : follow_rows(&learning);
+    problem = problem != NULL ? problem : follow_rows_or_stall(&learning);
     worker->resources.is_learning = false;
     if (problem == NULL) {
         CHECK(learning.output_or_null != NULL);
@@ -133,6 +144,9 @@ enum status worker_learn(struct worker *worker, const struct worker_flags *flags
         return STATUS_USAGE;
     }
     adoption_announce(&learning);
+    if (worker->terms.fails_on_batches) {
+        return STATUS_OK;
+    }
     job_trial_announce(&learning);
     declarations_announce(&learning);
     if (!worker->history.is_of_0_7) {

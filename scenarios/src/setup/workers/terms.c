@@ -35,6 +35,9 @@ bool worker_has_shared_keys(const struct worker_terms *terms)
 bool worker_is_judged_by(const struct worker_terms *terms, const char *oracle, bool is_usual)
 {
     const struct bytes name = bytes_of_text(oracle);
+    if (terms->fails_on_batches) {
+        return words_equal(name, "liveness");
+    }
     if (words_contain("at-least-once effectively-once exactly-once-write liveness", name)) {
         return is_usual;
     }

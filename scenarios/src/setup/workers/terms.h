@@ -21,6 +21,9 @@ struct worker_terms {
     const char *usual_lacks_or_null; /* of lacks.c */
     bool allows_repeats; /* an event that is published twice breaks nothing by being stored again */
     bool has_no_retries; /* it is a function that is deployed so */
+    /* It works only on one message at a time. Nothing is learnt of its effects, so only stalls are judged,
+     * and the check cannot pass. */
+    bool fails_on_batches;
     bool is_in_real_time;
     bool is_as_in_0_7; /* for the replay of a history of that release */
     bool is_as_in_0_8; /* or of that one, or an earlier one */

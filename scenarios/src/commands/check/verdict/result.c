@@ -14,6 +14,7 @@
 #include "scenarios/src/commands/project/excerpt.h"
 #include "scenarios/src/run/output.h"
 #include "scenarios/src/run/sweep/inputs.h"
+#include "scenarios/src/setup/workers/terms.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -143,6 +144,11 @@ record_runs(struct check *check, const struct check_evidence *evidence, struct c
     }
     if (evidence->lack_or_null != NULL && run->verdict != REPORT_FAILS) {
         summary_doubt(run, &generator->session->texts, evidence->lack_or_null);
+    }
+    const struct worker_terms *worker = worker_terms_of(generator->settings.sink);
+    if (worker != NULL && worker->fails_on_batches && run->verdict != REPORT_FAILS) {
+        summary_doubt(
+            run, &generator->session->texts, "a trial run in which the worker survives a batch");
     }
     result->left_out_or_null = evidence->left_out_or_null;
     result->breaches = survey_fill(generator, &sweep->summary, run);

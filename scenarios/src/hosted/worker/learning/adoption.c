@@ -71,6 +71,13 @@ void adoption_announce(const struct learning *learning)
     lines_say("source",
               text_format(texts, "%s %s", sources[worker->terms.source], learning->source));
     adopt_outputs(learning);
+    if (worker->terms.fails_on_batches) {
+        lines_caution(learning,
+                      "batches",
+                      "it keeps failing when messages come together, but not when they come one "
+                      "at a time; only stalls are judged until that is fixed");
+        return;
+    }
     lines_say(worker_is_flink_job(&worker->terms) ? "records" : "messages",
               learning->stored_count == 0
                   ? "none is stored with its unique number, so only the totals are judged"

@@ -17,7 +17,9 @@
 #define LEASE_MIN       SECONDS(10)
 #define ROWS_MANY       1201u
 #define INPUT_SIZE_MAX  (UINT64_C(256) << 20)
-#define REPEATS_MAX     8u /* of one trial, each with something that the last has taught */
+#define TRIAL_PACE      MS(300)
+#define SINGLE_PACE     SECONDS(10) /* longer than a usual batch waits */
+#define REPEATS_MAX     8u          /* of one trial, each with something that the last has taught */
 
 const char *trial_make_type(const struct learning *learning, const struct served_service *served)
 {
@@ -69,26 +71,28 @@ struct scenario *trial_parse(const struct learning *learning, const char *json)
     return scenario;
 }
 
-static struct scenario *make_scenario(const struct learning *learning, uint32_t rows)
+static struct scenario *
+make_scenario(const struct learning *learning, uint32_t rows, bool is_one_at_a_time)
 {
     const struct hosted *hosted = learning->worker->hosted;
     const char *json =
         text_format(learning->texts,
                     "{\"schema\":1,\"sink\":{\"type\":\"%s\"},\"oracles\":[\"liveness\"],"
                     "\"workload\":{\"records\":%" PRIu32 "},"
-                    "\"engine\":{\"burst\":%" PRIu32
-                    ",\"record_interval_ms\":300,\"restart\":{\"attempts\":2}},"
+                    "\"engine\":{\"burst\":%" PRIu32 ",\"record_interval_ms\":%" PRIu64
+                    ",\"restart\":{\"attempts\":2}},"
                     "\"budgets\":{\"stall_ms\":%" PRIu64 ",\"arena_bytes\":268435456}}",
                     hosted->name,
                     rows,
-                    rows / 5,
+                    is_one_at_a_time ? 1 : rows / 5,
+                    (is_one_at_a_time ? SINGLE_PACE : TRIAL_PACE) / NANOS_PER_MS,
                     worker_patience(&learning->worker->terms) / NANOS_PER_MS);
     return trial_parse(learning, json);
 }
 
-static void run_once(struct learning *learning, uint32_t rows)
+static void run_once(struct learning *learning, uint32_t rows, bool is_one_at_a_time)
 {
-    struct scenario *scenario = make_scenario(learning, rows);
+    struct scenario *scenario = make_scenario(learning, rows, is_one_at_a_time);
     struct reproducer *reproducer = reproducer_create_alone(scenario);
     CHECK(reproducer != NULL);
     const struct tape empty = {0};
@@ -163,7 +167,7 @@ void trial_learn(struct learning *learning)
     job_trial_begin(learning);
     learning->furthest = (struct trial_evidence){0};
     for (uint32_t i = 0; i < REPEATS_MAX && (i == 0 || !trial_must_stop(learning)); i++) {
-        run_once(learning, rows);
+        run_once(learning, rows, false);
         const struct worker_routes *routes = learning->routes;
         if (job_trial_observe(learning) || resources->has_learnt_columns ||
             source_try_backlog(learning)) {
@@ -184,4 +188,20 @@ void trial_learn(struct learning *learning)
     worker->terms.batch_rows = rows < ROWS_MANY               ? 0
                                : written > 1 || released == 0 ? written
                                                               : released;
+}
+
+bool trial_passes_one_at_a_time(struct learning *learning)
+{
+    const struct worker_terms *terms = &learning->worker->terms;
+    if (!learning->keeps_failing || learning->routes->read_count < 2 ||
+        worker_is_flink_job(terms) || terms->is_in_real_time || trial_must_stop(learning)) {
+        return false;
+    }
+    const uint32_t rows = terms->sample_count + 2;
+    run_once(learning, rows, true);
+    worker_routes_add_unmarked(
+        learning->texts, learning->routes, learning->worker->holdings_or_null);
+    learning->output_or_null = worker_routes_choose(learning->routes, learning->flags->destination);
+    return learning->routes->released_count == rows && learning->output_or_null != NULL &&
+           !trial_must_stop(learning);
 }

@@ -15,6 +15,10 @@ const char *trial_make_type(const struct learning *learning, const struct served
 /* Run the worker until its tables exist and its batch fills, and keep what the last run showed. */
 void trial_learn(struct learning *learning);
 
+/* After a trial in which the worker failed at every start: whether it finishes messages that come one at
+ * a time. If so, its samples and surroundings are not the cause. */
+bool trial_passes_one_at_a_time(struct learning *learning);
+
 /* Whether so many messages fit into a run. */
 bool trial_can_feed(const struct learning *learning, uint32_t rows);
 
