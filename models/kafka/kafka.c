@@ -496,8 +496,7 @@ static enum broker_error verify_transaction(struct kafka *kafka,
                                                             request->transactional_id,
                                                         .producer_id = request->producer_id,
                                                         .epoch = request->epoch};
-    const enum broker_error error = cluster_commit_offsets(&kafka->cluster, &write);
-    return error == BROKER_CONCURRENT_TRANSACTIONS ? BROKER_COORDINATOR_NOT_AVAILABLE : error;
+    return cluster_commit_offsets(&kafka->cluster, &write);
 }
 
 static void on_marker(struct broker_logs *logs, const struct broker_slot *slot, bool commits)

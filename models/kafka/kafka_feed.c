@@ -1,5 +1,6 @@
 #include "models/kafka/kafka_feed.h"
 
+#include "models/kafka/kafka_relays.h"
 #include "sim/engine/feed_plan.h"
 #include "sim/engine/flink_job.h"
 #include "sim/link/later_steps.h"
@@ -22,6 +23,7 @@ struct partition {
     struct arena_array attempts; /* uint16_t, by instance: the last that has fetched */
     uint64_t end;                /* after the last of the feed's records */
     uint64_t released;           /* all below it are */
+    struct position passed_on;   /* a commit that counts once the relays are empty */
     struct position fetched;     /* where the last Fetch ended */
     struct position latest;      /* the last result of asking for the end */
 };
@@ -153,6 +155,25 @@ static void release(struct kafka *kafka,
     }
 }
 
+/* A row that waits in a relay is still held by the broker, as it was before the commit. Nothing tells which
+ * rows those are, so all commits count only once the relays are empty. */
+static bool may_wait_in_relay(struct kafka *kafka)
+{
+    return feed_plan(feed_of(world_of(kafka)))->habits.has_relay &&
+           kafka_relays_hold_records(kafka, kafka->feed_or_null->topic);
+}
+
+static void release_passed_on(struct kafka *kafka)
+{
+    const uint32_t count = feed_log(feed_of(world_of(kafka)))->split_count;
+    for (uint32_t i = 0; i < count; i++) {
+        struct partition *partition = &kafka->feed_or_null->partitions[i];
+        if (partition->released < partition->passed_on.offset && !may_wait_in_relay(kafka)) {
+            release(kafka, partition, partition->passed_on, FEED_COMMITTED);
+        }
+    }
+}
+
 static void open_topic(struct kafka *kafka, struct bytes topic, uint64_t first_offset)
 {
     const struct target *target = &kafka->cluster.logs.target;
@@ -234,6 +255,14 @@ void kafka_feed_see_listing(struct kafka *kafka)
     }
 }
 
+void kafka_feed_see_assignment(struct kafka *kafka, const struct kafka_partition *asked)
+{
+    const struct feed *feed = feed_of(world_of(kafka));
+    if (feed != NULL && feed_plan(feed)->habits.has_relay && kafka_is_legal_topic(asked->topic)) {
+        kafka_relays_add(kafka, asked);
+    }
+}
+
 void kafka_feed_see_fetch(struct kafka *kafka,
                           const struct kafka_partition *asked,
                           struct port_list batches)
@@ -259,7 +288,9 @@ void kafka_feed_see_fetch(struct kafka *kafka,
                                        sizeof(*attempt));
     if (start.reader.attempt > *attempt) {
         *attempt = start.reader.attempt;
-        release(kafka, partition, start, FEED_RESUMED);
+        if (start.offset > partition->passed_on.offset) {
+            release(kafka, partition, start, FEED_RESUMED);
+        }
     }
     partition->fetched = start;
     for (uint32_t i = 0; i < batches.count; i++) {
@@ -295,8 +326,17 @@ void kafka_feed_see_commit(struct kafka *kafka,
                            const struct model_request *request,
                            const struct kafka_partition *committed)
 {
-    struct partition *partition = partition_or_null(kafka, committed);
-    if (partition != NULL) {
-        release(kafka, partition, position_of(request, committed->offset), FEED_COMMITTED);
+    if (kafka->feed_or_null == NULL) {
+        return;
     }
+    struct partition *partition = partition_or_null(kafka, committed);
+    const struct position until = position_of(request, committed->offset);
+    if (partition == NULL) {
+        feed_note_relay(feed_of(world_of(kafka)));
+        kafka_relays_see_commit(kafka, committed);
+    } else if (until.offset > partition->passed_on.offset) {
+        partition->passed_on = until;
+        partition->passed_on.offset = until.offset < partition->end ? until.offset : partition->end;
+    }
+    release_passed_on(kafka);
 }

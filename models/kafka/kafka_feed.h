@@ -8,6 +8,8 @@
 void kafka_feed_see_join(struct kafka *kafka);
 void kafka_feed_see_listing(struct kafka *kafka);
 void kafka_feed_see_topic(struct kafka *kafka, struct bytes topic); /* when it is created */
+/* When a group's offset is asked for. */
+void kafka_feed_see_assignment(struct kafka *kafka, const struct kafka_partition *asked);
 void kafka_feed_see_fetch(struct kafka *kafka,
                           const struct kafka_partition *asked,
                           struct port_list batches);

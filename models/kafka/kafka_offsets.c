@@ -157,6 +157,7 @@ enum broker_error kafka_offsets_fetch(struct kafka *kafka, const void *payload)
     for (uint32_t i = 0; i < request->partitions.count; i++) {
         const struct kafka_partition *partition = request->partitions.items[i];
         const struct committed *committed = find(list, partition);
+        kafka_feed_see_assignment(kafka, partition);
         const int64_t earlier = kafka_feed_earlier_commit(kafka, partition->topic);
         results[i] = committed != NULL ? committed->result
                                        : (struct kafka_result){.topic = partition->topic,

@@ -199,6 +199,32 @@ seek(const struct kafka_list *list, uint64_t offset, uint64_t (*last_offset_of)(
     return low;
 }
 
+static bool is_aborted(const struct stored_log *stored, const struct kafka_stored_batch *batch)
+{
+    bool is = false;
+    for (uint32_t i = seek(&stored->aborted, batch->base_offset, last_offset_of_aborted);
+         !is && i < stored->aborted.count;
+         i++) {
+        const struct kafka_aborted *aborted = stored->aborted.items[i];
+        is = aborted->producer_id == batch->producer_id &&
+             aborted->first_offset <= batch->base_offset;
+    }
+    return is;
+}
+
+bool kafka_has_records_from(struct kafka *kafka, const struct broker_log *log, uint64_t offset)
+{
+    const struct stored_log *stored = stored_of(kafka, log);
+    bool has = false;
+    for (uint32_t i = seek(&stored->batches, offset, last_offset_of_batch);
+         !has && i < stored->batches.count;
+         i++) {
+        const struct kafka_stored_batch *batch = stored->batches.items[i];
+        has = batch->records.count > 0 && !is_aborted(stored, batch);
+    }
+    return has;
+}
+
 /* --- reading partitions ----------------------------------------------------------------------- */
 
 /* One partition of a request. */

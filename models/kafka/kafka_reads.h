@@ -30,6 +30,7 @@ struct kafka {
     uint64_t offset_writes;
     uint64_t message_max; /* of a topic without its own limit */
     struct kafka_feed *feed_or_null;
+    struct kafka_relay *relays_or_null;
     bool feeds_aborts; /* the producer of a worker's input uses transactions */
     nanos wait;        /* before the response leaves */
     struct {           /* the one partition of a run that loses its leader */
@@ -64,6 +65,9 @@ struct kafka_result *kafka_start_results(struct kafka *kafka, uint32_t count);
 void kafka_store(struct kafka *kafka,
                  const struct broker_log *log,
                  const struct kafka_stored_batch *batch);
+
+/* Whether the log has a record at or after the offset that was not aborted. */
+bool kafka_has_records_from(struct kafka *kafka, const struct broker_log *log, uint64_t offset);
 
 /* An on_marker for the logs of a struct kafka. */
 void kafka_store_marker(struct broker_logs *logs, const struct broker_slot *slot, bool commits);

@@ -390,6 +390,11 @@ static void staged_offsets_count_only_when_their_transaction_commits(void **stat
         assert_int_equal(call(kit, &kafka_committed_method, &request), BROKER_NONE);
         assert_int_equal(result_at(kit, 0)->error, BROKER_NONE);
         assert_int_equal(result_at(kit, 0)->offset, commits ? 7 : -1);
+        assert_int_equal(call(kit, &kafka_add_offsets_method, &request), BROKER_NONE);
+        (void)testkit_pin(kit, "kafka.marker", "late");
+        assert_int_equal(end(kit, commits != 0), BROKER_NONE);
+        assert_int_equal(call(kit, &kafka_stage_offsets_method, &request),
+                         BROKER_CONCURRENT_TRANSACTIONS);
         testkit_close(kit);
     }
 }

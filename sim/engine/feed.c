@@ -124,6 +124,11 @@ void feed_note_group(struct feed *feed)
                                feed->restarted_after == 0;
 }
 
+void feed_note_relay(struct feed *feed)
+{
+    feed->seen.has_relayed = true;
+}
+
 /* Something must precede the ending. */
 static bool ends_with(struct bytes name, struct bytes ending)
 {

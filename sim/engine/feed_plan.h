@@ -23,6 +23,7 @@ struct feed_habits {
     bool holds_rows;        /* a partial batch waits for more input */
     bool releases_all;      /* it acknowledges each row without waiting for more input */
     bool must_pass_bad;     /* the rows behind a bad message are owed */
+    bool has_relay;         /* it passes rows on through another topic that it reads */
     bool has_probe;         /* something restarts it when it stalls */
     struct flink_job_habits job;
 };
@@ -71,6 +72,7 @@ struct feed_sightings {
     nanos time_per_row;    /* at its fastest; 0 until it has written twice */
     nanos quiet_since;     /* the last progress before the spares; 0 if none were needed */
     bool has_joined_group; /* of Kafka */
+    bool has_relayed;      /* it has committed an offset of another topic than its source */
     bool has_rejoined;     /* after the first spare, without a restart */
     bool was_restarted;    /* because nothing more happened */
     struct flink_job_sightings job;
@@ -101,6 +103,7 @@ bool feed_wants(struct feed *feed, enum feed_kind kind, struct bytes name);
 
 void feed_note_measured(struct feed *feed, struct bytes topic);
 void feed_note_group(struct feed *feed);
+void feed_note_relay(struct feed *feed);
 
 uint32_t feed_partition_of(const struct feed *feed, record_id record);
 

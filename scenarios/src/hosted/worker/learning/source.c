@@ -146,6 +146,7 @@ void source_settle(const struct learning *learning)
     }
     input->habits.names_only_topics = false;
     input->habits.kind = terms->source;
+    input->habits.has_relay = reading->seen.has_relayed;
     input->habits.may_keep_offsets = reading->seen.acknowledged == 0 && reading->seen.resumed > 0;
     input->habits.releases_all =
         learning->keeps_failing ||
