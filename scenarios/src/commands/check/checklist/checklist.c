@@ -450,10 +450,10 @@ uint64_t checklist_runs_left(const struct checklist *checklist)
         (checklist->spent + UINT64_C(2) * COST_OF_ATTEMPT) / (checklist->cells_taken + 1);
     struct checklist later = *checklist;
     for (enum cell_rank rank = 0; rank < RANK_COUNT; rank++) {
-        for (uint32_t i = 0; i < BUFFER_COUNT(list, struct cell *) && can_afford(&later, rank);
-             i++) {
+        for (uint32_t i = 0; i < BUFFER_COUNT(list, struct cell *); i++) {
             const struct cell *cell = *BUFFER_AT(list, struct cell *, i);
-            if (cell->rank == rank && is_open(checklist, cell)) {
+            if (cell->rank == rank && is_open(checklist, cell) &&
+                (cell->is_broad || can_afford(&later, rank))) {
                 later.cells_taken++;
                 later.spent += cost;
             }
