@@ -4,6 +4,7 @@ import static org.objectweb.asm.Opcodes.ACC_PUBLIC;
 import static org.objectweb.asm.Opcodes.ACC_STATIC;
 import static org.objectweb.asm.Opcodes.ALOAD;
 import static org.objectweb.asm.Opcodes.ASM9;
+import static org.objectweb.asm.Opcodes.ASTORE;
 import static org.objectweb.asm.Opcodes.DUP;
 import static org.objectweb.asm.Opcodes.F_SAME;
 import static org.objectweb.asm.Opcodes.GETFIELD;
@@ -19,6 +20,10 @@ import static org.objectweb.asm.Opcodes.INVOKEVIRTUAL;
 import static org.objectweb.asm.Opcodes.IRETURN;
 import static org.objectweb.asm.Opcodes.L2I;
 import static org.objectweb.asm.Opcodes.LCMP;
+import static org.objectweb.asm.Opcodes.LCONST_0;
+import static org.objectweb.asm.Opcodes.LCONST_1;
+import static org.objectweb.asm.Opcodes.LLOAD;
+import static org.objectweb.asm.Opcodes.LSTORE;
 import static org.objectweb.asm.Opcodes.LUSHR;
 import static org.objectweb.asm.Opcodes.POP;
 import static org.objectweb.asm.Opcodes.POP2;
@@ -50,6 +55,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.AbstractQueuedSynchronizer.ConditionObject;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
@@ -71,6 +77,8 @@ public final class Agent {
   private static final String SUPPLIER = "java/util/function/LongSupplier";
   private static final String CONSUMER = "java/util/function/Consumer";
   private static final String ATOMIC_LONG = "java/util/concurrent/atomic/AtomicLong";
+  private static final String TIME_UNIT = "java/util/concurrent/TimeUnit";
+  private static final String AWAIT = "await(JL" + TIME_UNIT + ";)Z";
   private static final String REGISTER = "register(Ljava/lang/Object;)V";
   private static final String NEXT_BYTES_WITH =
       "nextBytes([BLjava/security/SecureRandomParameters;)V";
@@ -140,6 +148,7 @@ public final class Agent {
                 new Patch(Random.class, "next(I)I", true, Agent::drawIfUnseeded),
                 new Patch(ThreadLocalRandom.class, "nextSeed()J", false, Agent::replaceResult),
                 new Patch(SplittableRandom.class, "<init>()V", false, Agent::seedSplittable),
+                new Patch(ConditionObject.class, AWAIT, true, Agent::lengthenEmptyWait),
                 new Patch(stream, "isParallel()Z", false, Agent::returnFalse),
                 new Patch(net, CONNECT, false, Agent::reportConnection),
                 new Patch(finalizer, REGISTER, true, Agent::returnOutsideJdk),
@@ -152,6 +161,7 @@ public final class Agent {
         ThreadLocalRandom.class,
         SplittableRandom.class,
         SecureRandom.class,
+        ConditionObject.class,
         stream,
         net,
         finalizer);
@@ -228,6 +238,24 @@ public final class Agent {
   private static void replaceResult(MethodVisitor code) {
     code.visitInsn(POP2);
     draw(code, "nextOnThread");
+  }
+
+  /**
+   * Inserts {@code if (time == 0) { time = 1; unit = MILLISECONDS; }}. Kafka Streams repeats such a
+   * wait until the clock has moved, and the shim ends a busy wait at a point that varies.
+   */
+  private static void lengthenEmptyWait(MethodVisitor code) {
+    Label waits = new Label();
+    code.visitVarInsn(LLOAD, 1);
+    code.visitInsn(LCONST_0);
+    code.visitInsn(LCMP);
+    code.visitJumpInsn(IFNE, waits);
+    code.visitInsn(LCONST_1);
+    code.visitVarInsn(LSTORE, 1);
+    code.visitFieldInsn(GETSTATIC, TIME_UNIT, "MILLISECONDS", "L" + TIME_UNIT + ";");
+    code.visitVarInsn(ASTORE, 3);
+    code.visitLabel(waits);
+    code.visitFrame(F_SAME, 0, null, 0, null);
   }
 
   /** The common pool's queues depend on earlier runs, so a stream stays on its caller's thread. */
