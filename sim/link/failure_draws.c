@@ -382,6 +382,25 @@ const struct failure *failure_draw_at_source(struct world *world, struct source_
     return failure_of(link, tag);
 }
 
+/* The `b` of such an entry. */
+#define OF_DECLARED 503u
+
+void failure_note_declared(struct world *world, struct source_step step)
+{
+    world_note(world,
+               (struct journal_entry){.kind = HOST_INJECTED,
+                                      .code = FAULT_REFUSED,
+                                      .lane = step.sender,
+                                      .attempt = step.attempt,
+                                      .b = OF_DECLARED});
+}
+
+bool failure_is_of_declared(const struct journal_entry *entry)
+{
+    return entry->kind == HOST_INJECTED && entry->code == FAULT_REFUSED && entry->request == 0 &&
+           entry->generation == 0 && entry->b == OF_DECLARED;
+}
+
 bool failure_is_later_step(const struct failure_call *call)
 {
     return call->name != NULL &&

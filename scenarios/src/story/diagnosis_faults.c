@@ -8,6 +8,7 @@
 #include "scenarios/src/story/message_text.h"
 #include "sim/engine/feed.h"
 #include "sim/link/failure.h"
+#include "sim/link/later_steps.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -140,6 +141,17 @@ static uint32_t find_failed_connection(const struct traced_run *run, struct hand
                     : found;
     }
     return found;
+}
+
+/* The first declared response that failed while the process had the message, or 0. */
+static uint32_t find_failed_lookup(const struct traced_run *run, struct handling handling)
+{
+    for (uint32_t at = handling.delivered; at < handling.released; at++) {
+        if (failure_is_of_declared(trace_entry(run, at)) && is_of(run, handling, at)) {
+            return at;
+        }
+    }
+    return 0;
 }
 
 /* Where the process learnt of a rebalance, or joined one; or 0. */
@@ -283,15 +295,18 @@ static void explain_unsent(struct inquiry *inquiry, struct handling handling)
     struct diagnosis *diagnosis = &inquiry->diagnosis;
     const bool is_proven = diagnosis->step == STEP_ACKNOWLEDGED_UNSENT; /* no kill came between */
     const uint32_t request = find_failure(inquiry, handling);
-    const uint32_t failure =
-        request != 0 ? request : find_failed_connection(inquiry->run, handling);
+    const uint32_t lookup = request == 0 ? find_failed_lookup(inquiry->run, handling) : 0;
+    const uint32_t failure = request != 0  ? request
+                             : lookup != 0 ? lookup
+                                           : find_failed_connection(inquiry->run, handling);
     const uint32_t rebalance = find_rebalance(inquiry, handling);
     if (rebalance != 0) {
         show(inquiry, rebalance);
     }
     const struct traced_run *run = inquiry->run;
     const bool is_of_connection =
-        failure != 0 && (request == 0 || opens_session(run, inquiry_request_of(inquiry, request)));
+        failure != lookup &&
+        (request == 0 || opens_session(run, inquiry_request_of(inquiry, request)));
     const struct log_error timeout =
         failure == 0 && rebalance == 0 && !has_bad_neighbour(run, handling)
             ? find_timeout(inquiry, handling, handling.delivered)
@@ -307,7 +322,12 @@ static void explain_unsent(struct inquiry *inquiry, struct handling handling)
     } else if (timeout.line_or_null != NULL) {
         blame_connection(inquiry, handling, handling.released, TRIGGER_TIMEOUT);
         add_logged(inquiry, timeout);
+    } else if (lookup != 0 && !is_proven) {
+        show(inquiry, lookup);
     } else if (failure != 0) {
+        if (lookup != 0) {
+            inquiry_keep_former(inquiry);
+        }
         show(inquiry, handling.released);
         inquiry_decide(inquiry, STEP_UNSENT_AFTER_ERROR, failure);
         show(inquiry, failure);

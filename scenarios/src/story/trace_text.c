@@ -9,6 +9,7 @@
 #include "sim/engine/crash.h"
 #include "sim/engine/feed.h"
 #include "sim/link/failure.h"
+#include "sim/link/later_steps.h"
 #include "sim/model.h"
 #include "sim/outputs.h"
 
@@ -256,6 +257,9 @@ static const char *fault_sentence(const struct traced_run *run, const struct jou
 {
     if (crash_is_of_other_task(entry)) {
         return "injected fault: another task of the job fails";
+    }
+    if (failure_is_of_declared(entry)) {
+        return "injected fault: a call that --setup answers is unavailable (503)";
     }
     const struct failure *failure = failure_met(run->world, entry);
     if (flink_job_exists(run->world) && entry->code == FAULT_CRASH) {

@@ -17,10 +17,17 @@ const struct failure *asker_draw(const struct asker *asker, const char *step)
 
 bool asker_draw_declared(const struct asker *asker)
 {
-    return asker->world_or_null != NULL && fault_pick(asker->world_or_null->fault,
-                                                      &hosted_sites[HOSTED_SITE_HTTP],
-                                                      lane_make(LANE_RUN, 0),
-                                                      CHOICE_ALL) != 0;
+    struct world *world = asker->world_or_null;
+    if (world == NULL || fault_pick(world->fault,
+                                    &hosted_sites[HOSTED_SITE_HTTP],
+                                    lane_make(LANE_RUN, 0),
+                                    CHOICE_ALL) == 0) {
+        return false;
+    }
+    failure_note_declared(
+        world,
+        (struct source_step){.sender = asker->reader.lane, .attempt = asker->reader.attempt});
+    return true;
 }
 
 struct bytes asker_parameter(const struct asker *asker, struct bytes *rest, const char *name)
