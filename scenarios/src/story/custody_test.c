@@ -505,7 +505,7 @@ static void every_kind_of_step_has_a_journal(void **state)
         /* These need the requests of a source, which tools/cases/table/pairs.toml has. */
         [STEP_UNSENT_AFTER_ERROR] = true,
         [STEP_UNSENT_AT_REBALANCE] = true,
-        /* These need the reports of a whole job's launcher. flink-jobs.toml has the first three. */
+        /* These need the reports of a whole job's launcher. flink-jobs.toml has them. */
         [STEP_JOB_NOT_IN_CHECKPOINT] = true,
         [STEP_JOB_WITHOUT_CHECKPOINTS] = true,
         [STEP_JOB_STATE_LOST] = true,

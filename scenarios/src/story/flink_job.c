@@ -2,6 +2,7 @@
 
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/story/triggers.h"
+#include "sim/link/later_steps.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -160,12 +161,28 @@ static bool is_of_release(enum step_kind step)
            step == STEP_TAKEN_FOR_DONE || step == STEP_PARTLY_STORED || step == STEP_UNDETERMINED;
 }
 
+/* A declared response that failed after a position, if the job went on to its next checkpoint; or 0. */
+static uint32_t ignored_lookup(const struct inquiry *inquiry, uint32_t from)
+{
+    const struct traced_run *run = inquiry->run;
+    uint32_t found = 0;
+    for (uint32_t at = from; at < inquiry->end && !is_restore(run, at); at++) {
+        if (is_event(run, at, FLINK_JOB_CHECKPOINT_COMPLETES)) {
+            return found;
+        }
+        found = found == 0 && failure_is_of_declared(trace_entry(run, at)) ? at : found;
+    }
+    return 0;
+}
+
 static void diagnose_missing_record(struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;
     struct diagnosis *diagnosis = &inquiry->diagnosis;
     const uint32_t read = delivery_of(inquiry, true);
-    const struct recovery recovery = recovery_after(inquiry, read);
+    const uint32_t lookup = ignored_lookup(inquiry, read);
+    const struct recovery recovery =
+        lookup != 0 ? (struct recovery){0} : recovery_after(inquiry, read);
     const bool is_partial = diagnosis->was_visible;
     show_recovery(inquiry, recovery);
     if (diagnosis->step == STEP_OFFSET_RESET) {
@@ -175,7 +192,10 @@ static void diagnose_missing_record(struct inquiry *inquiry)
         return;
     }
     if (recovery.restore == 0) {
-        decide(inquiry, is_partial ? STEP_PARTLY_STORED : STEP_JOB_DROPPED, read);
+        decide(inquiry,
+               is_partial ? STEP_PARTLY_STORED : STEP_JOB_DROPPED,
+               lookup != 0 ? lookup : read);
+        diagnosis->triggers = lookup != 0 ? TRIGGER_FAILED_REQUEST : diagnosis->triggers;
     } else {
         decide(inquiry,
                takes_checkpoints(inquiry) ? STEP_JOB_NOT_IN_CHECKPOINT
