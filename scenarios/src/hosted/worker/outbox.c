@@ -8,6 +8,11 @@
 
 #define MESSAGE_NUMBERS (UINT64_C(1) << 62) /* apart from those of calls */
 
+struct sorted_call {
+    uint64_t number;
+    uint64_t digest;
+};
+
 static uint32_t count_of(const struct outbox *outbox)
 {
     return BUFFER_COUNT(&outbox->items, struct outbox_item);
@@ -21,7 +26,7 @@ static struct outbox_item *item_at(const struct outbox *outbox, uint32_t index)
 static bool goes_before(const struct outbox_item *item, const struct outbox_item *other)
 {
     return item->digest != 0 && item->digest < other->digest && !other->is_paced &&
-           other->envelope.method == item->envelope.method;
+           other->envelope.kind == PORT_CALL && other->envelope.method == item->envelope.method;
 }
 
 /* gRPC promises no order for calls that start together, and its C library does not repeat the one that it
@@ -31,6 +36,8 @@ static void insert(struct outbox *outbox, struct outbox_item item)
     if (outbox->sorts_calls && item.envelope.kind == PORT_CALL && item.has_target &&
         !item.target.is_rest && !item.target.is_kafka) {
         item.digest = port_digest(item.envelope.method->request, item.envelope.payload);
+        *BUFFER_ADD(&outbox->sorted, struct sorted_call) =
+            (struct sorted_call){item.envelope.request, item.digest};
     }
     struct outbox_item *place = BUFFER_ADD(&outbox->items, struct outbox_item);
     for (; place > item_at(outbox, 0) && goes_before(&item, place - 1); place--) {
@@ -64,7 +71,27 @@ void outbox_add(struct outbox *outbox,
     insert(outbox, item);
 }
 
-/* A client that closes may cancel its calls in the order of their addresses, so adjacent ones are sorted. */
+/* 0 unless the call was sorted by its content. */
+static uint64_t digest_of(const struct outbox *outbox, uint64_t number)
+{
+    for (uint32_t i = BUFFER_COUNT(&outbox->sorted, struct sorted_call); i > 0; i--) {
+        const struct sorted_call *call = BUFFER_AT(&outbox->sorted, struct sorted_call, i - 1);
+        if (call->number == number) {
+            return call->digest;
+        }
+    }
+    return 0;
+}
+
+static bool is_cancelled_after(const struct outbox_item *item, const struct outbox_item *cancel)
+{
+    return item->envelope.kind == PORT_CANCEL &&
+           (item->digest != cancel->digest ? item->digest > cancel->digest
+                                           : item->envelope.request > cancel->envelope.request);
+}
+
+/* A client that closes may cancel its calls in the order of their addresses, so adjacent ones are sorted. Calls
+ * that started together got their numbers in a varying order too. */
 void outbox_cancel(struct outbox *outbox, uint64_t number)
 {
     for (uint32_t i = 0; i < count_of(outbox); i++) {
@@ -76,14 +103,14 @@ void outbox_cancel(struct outbox *outbox, uint64_t number)
             item->is_paced = true;
         }
     }
+    const struct outbox_item cancel = {
+        .envelope = {.request = number, .kind = PORT_CANCEL, .method = outbox->last_method},
+        .digest = digest_of(outbox, number)};
     struct outbox_item *place = BUFFER_ADD(&outbox->items, struct outbox_item);
-    for (; place > item_at(outbox, 0) && place[-1].envelope.kind == PORT_CANCEL &&
-           place[-1].envelope.request > number;
-         place--) {
+    for (; place > item_at(outbox, 0) && is_cancelled_after(place - 1, &cancel); place--) {
         *place = place[-1];
     }
-    *place = (struct outbox_item){
-        .envelope = {.request = number, .kind = PORT_CANCEL, .method = outbox->last_method}};
+    *place = cancel;
 }
 
 nanos outbox_due(const struct outbox *outbox)
@@ -150,4 +177,5 @@ void outbox_fini(struct outbox *outbox)
         free(item_at(outbox, i)->payload_or_null);
     }
     buffer_fini(&outbox->items);
+    buffer_fini(&outbox->sorted);
 }

@@ -21,6 +21,7 @@ struct outbox_item {
 
 /* Zeroed, it is empty. */
 struct outbox {
+    struct buffer sorted; /* the number and digest of each call that was sorted */
     struct buffer items;
     uint64_t message_count;
     const struct port_method *last_method;
