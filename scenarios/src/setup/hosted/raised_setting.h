@@ -1,4 +1,4 @@
-/* The host of Kafka Connect declares this option if a connector's settings have small numbers. Its value
+/* A host declares this option if a connector's file or a SQL table has small numbers. Its value
  * names the one that is raised in a run. The seeds leave it alone. */
 #ifndef SCENARIOS_SRC_SETUP_HOSTED_RAISED_SETTING_H
 #define SCENARIOS_SRC_SETUP_HOSTED_RAISED_SETTING_H

@@ -5,6 +5,7 @@ import io.sinkproof.Guarantee;
 import io.sinkproof.Service;
 import io.sinkproof.jvm.Failures;
 import io.sinkproof.jvm.Linkage;
+import io.sinkproof.jvm.RaisedSetting;
 import io.sinkproof.jvm.Refusal;
 import io.sinkproof.jvm.Secrets;
 import java.lang.reflect.Field;
@@ -17,6 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.connector.Connector;
 import org.apache.kafka.connect.runtime.SinkConnectorConfig;
@@ -35,6 +37,8 @@ final class Deployment {
   private static final String EAGER = "eager";
   private static final String FLUSH_INTERVAL = "offset.flush.interval.ms";
   private static final String OFFSET_RESET = "auto.offset.reset";
+  private static final String OF_WORKER =
+      "(consumer|producer|admin|transforms|predicates|(key|value|header)\\.converter)\\..*";
   private static final Pattern MISSING_CLASS =
       Pattern.compile("Class (.+?) could not be found|which name matches (.*)");
 
@@ -178,7 +182,7 @@ final class Deployment {
       hello.put("tasks_max", tasksMax);
       if (subject instanceof FileSubject file) {
         hello.put("remedies", file.remedies(connector.config()));
-        raised = RaisedSetting.options(config, connector.config());
+        raised = raiseOption(config, connector.config());
       }
     }
     hello.putAll(Map.of("op", "hello", "protocol", PROTOCOL, "name", subject.name()));
@@ -191,6 +195,19 @@ final class Deployment {
     hello.put("options", options);
     reportInput(Settings.ofConsumer(workerSettings, config));
     hello.put("caution", Secrets.mask(String.join("\n", cautions)));
+  }
+
+  /** Only the connector's own settings are raised, and only to values that it accepts. */
+  private static List<?> raiseOption(Map<String, String> config, ConfigDef own) {
+    List<String> names =
+        RaisedSetting.among(
+            config,
+            (name, raised) ->
+                !name.matches(OF_WORKER)
+                    && !SinkConnectorConfig.configDef().names().contains(name)
+                    && own.validate(raised).stream().allMatch(it -> it.errorMessages().isEmpty()));
+    Contract contract = new Contract(Service.KAFKA, Guarantee.AT_LEAST_ONCE, "", "");
+    return (List<?>) RaisedSetting.declare(contract, names).toMap().get("options");
   }
 
   private void reportInput(Map<String, String> consumer) {

@@ -64,6 +64,7 @@ public final class SqlFile {
       loaded.planWholeJobs();
     } else if (plansQuery) {
       loaded.findNeighbor();
+      loaded.findSmallOptions();
     }
     return loaded;
   }

@@ -11,6 +11,7 @@ import io.sinkproof.Setup;
 import io.sinkproof.files.ModelFileSystem;
 import io.sinkproof.flink.Planned;
 import io.sinkproof.flink.sql.Target.Query;
+import io.sinkproof.jvm.RaisedSetting;
 import io.sinkproof.jvm.Refusal;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,6 +74,9 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
 
   /** Null unless another sink of the job runs beside this one. */
   private SqlSink neighbor;
+
+  /** Whether the contract has the option of {@link RaisedSetting}. */
+  private boolean mayRaise;
 
   /** Of the current run. */
   private volatile Changes changes = Changes.INSERTS;
@@ -182,6 +186,33 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
     }
     if (neighbor != null) {
       contract.secondDestination((String) neighbor.contract.toMap().get("destination"));
+    }
+  }
+
+  /** Only the connector's own options are raised, and only to values that its factory accepts. */
+  void findSmallOptions() throws Refusal {
+    List<String> names =
+        RaisedSetting.among(
+            lake == null ? optionsAt(1) : Map.of(),
+            (key, raised) ->
+                wiring.options().containsKey(key)
+                    && !key.equals("sink.parallelism")
+                    && isAccepted(raised));
+    RaisedSetting.declare(contract, names);
+    mayRaise = !names.isEmpty();
+  }
+
+  Map<String, String> optionsFor(Setup setup) throws Refusal {
+    String raised = mayRaise ? setup.choice(RaisedSetting.OPTION) : null;
+    return RaisedSetting.apply(wiring.optionsFor(setup), raised);
+  }
+
+  private boolean isAccepted(Map<String, String> options) {
+    try {
+      sinkWith(options);
+      return true;
+    } catch (Refusal e) {
+      return false;
     }
   }
 
@@ -330,7 +361,7 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
   public void attach(DataStream<RowData> records, Setup setup) throws Exception {
     try {
       if (lake == null) {
-        planner.with(disorder).attach(records, wiring.optionsFor(setup), changes);
+        planner.with(disorder).attach(records, optionsFor(setup), changes);
       } else {
         planInLake(
             setup,
@@ -438,10 +469,10 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
   }
 
   private DynamicTableSink connect() throws Refusal {
-    if (lake != null) {
-      return planInLake(setupAt(1), this::sinkIn);
-    }
-    Map<String, String> options = optionsAt(1);
+    return lake == null ? sinkWith(optionsAt(1)) : planInLake(setupAt(1), this::sinkIn);
+  }
+
+  private DynamicTableSink sinkWith(Map<String, String> options) throws Refusal {
     try {
       return Declaration.sinkOf(null, Declaration.identifier(target.name()), table.copy(options));
     } catch (RuntimeException | LinkageError e) {

@@ -59,6 +59,18 @@ class SqlSinkTest {
   }
 
   @Test
+  void aRunCanRaiseASmallOption() throws Exception {
+    String options = ", 'sink.max-retries'='3', 'sink.parallelism'='2', 'lookup.max-retries'='21')";
+    SqlSink sink = load("CREATE TABLE t (a STRING) " + JDBC.replace(")", options));
+    sink.findSmallOptions();
+    assertHas("values=[none, sink.max-retries]", sink.contract().toMap().get("options"));
+    Map<String, Object> values = sink.contract().defaults();
+    assertEquals("3", sink.optionsFor(new Setup("127.0.0.1:1", values)).get("sink.max-retries"));
+    values.put("raised_setting", "sink.max-retries");
+    assertEquals("40", sink.optionsFor(new Setup("127.0.0.1:1", values)).get("sink.max-retries"));
+  }
+
+  @Test
   void theSinkGetsTheChangesOfItsQuery() throws Exception {
     var grouped = hello(BY_A + "INSERT INTO t SELECT a, MAX(b), COUNT(*) FROM s GROUP BY a");
     assertEquals(List.of("upsert_key=same"), grouped.get("pins"));
