@@ -2,6 +2,8 @@ package io.sinkproof.connect;
 
 import io.sinkproof.connect.FieldType.Kind;
 import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -13,7 +15,13 @@ enum TypeEdge {
   HIGH,
   NULL,
   INFINITY,
-  NEGATIVE_INFINITY;
+  NEGATIVE_INFINITY,
+  NULL_PART,
+  EMPTY_PART,
+  MANY_PARTS;
+
+  /** More than a byte can count. */
+  private static final int MANY = 300;
 
   boolean appliesTo(Kind kind) {
     return this == NULL ? kind != Kind.STRUCT : valueOf(kind) != null;
@@ -35,6 +43,19 @@ enum TypeEdge {
       case NULL -> null;
       case INFINITY -> isFloat ? "Infinity" : null;
       case NEGATIVE_INFINITY -> isFloat ? "-Infinity" : null;
+      case NULL_PART -> withPart(kind, null);
+      case EMPTY_PART -> withPart(kind, "");
+      case MANY_PARTS -> kind == Kind.ARRAY ? Collections.nCopies(MANY, "a") : null;
+    };
+  }
+
+  /** An element or a member has this value. Returns null for a type that has no parts. */
+  private static Object withPart(Kind kind, String part) {
+    return switch (kind) {
+      case ARRAY -> Arrays.asList("a", part, "b");
+      case MAP -> Collections.singletonMap("k", part);
+      case STRUCT -> Collections.singletonMap("part", part);
+      default -> null;
     };
   }
 
