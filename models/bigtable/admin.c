@@ -1,6 +1,7 @@
 /* The methods of BigtableTableAdmin (BT-32). */
 #include "models/bigtable/state.h"
 #include "models/provided.h"
+#include "sim/link/failure.h"
 
 #define GC_RULE_SIZE_MAX 500u /* BT-25 */
 
@@ -27,6 +28,20 @@ describe(struct bt_state *state, const struct bt_table *table, uint32_t view)
 }
 
 #define SETTLING_TIME SECONDS(5) /* assumed: no source gives a bound for BT-37 */
+
+struct bt_error bt_open_settled_table(struct bt_call *call, struct bytes name)
+{
+    struct world *world = call->state->env.world;
+    const struct bt_error error = bt_open_table(call, name);
+    if (error.code != PORT_OK || world_now(world) >= call->table->settled_at) {
+        return error;
+    }
+    CLAUSE_APPLIES("BT-37");
+    const struct failure *failure = failure_draw(world, AT_WRITE);
+    return failure == NULL ? BT_OK
+                           : (struct bt_error){(enum port_code)failure->code,
+                                               "The table has just been changed"};
+}
 
 static void note_configured(struct bt_call *call, enum configured how)
 {
@@ -270,7 +285,7 @@ struct bt_error bt_modify_column_families(struct bt_call *call)
     const struct bigtable_modify_column_families_request *request = call->request->payload;
     const struct port_list changes = request->modifications;
     struct bt_error error = changes.count == 0 ? BT_INVALID("No modifications provided")
-                                               : bt_open_table(call, request->name);
+                                               : bt_open_settled_table(call, request->name);
     for (uint32_t i = 0; i < changes.count && error.code == PORT_OK; i++) {
         error = check_modification(call, changes.items[i], will_exist(call->table, changes, i));
     }

@@ -1,7 +1,6 @@
 /* App profiles, and the routing of a data request to one of two clusters (BT-15, BT-22).
  * A profile that no request has created exists too, with the routing of the model's option. */
 #include "models/bigtable/state.h"
-#include "sim/link/failure.h"
 
 static struct bytes name_of(struct bt_state *state, struct bytes instance, struct bytes id)
 {
@@ -44,22 +43,11 @@ bt_open(struct bt_call *call, struct bytes table, struct bytes profile_id, struc
     if (view.size > 0) {
         return (struct bt_error){PORT_UNIMPLEMENTED, "Authorized views are not modelled"};
     }
-    const struct bt_error error = bt_open_table(call, table);
-    if (error.code != PORT_OK) {
-        return error;
+    const struct bt_error error = bt_open_settled_table(call, table);
+    if (error.code == PORT_OK) {
+        route(call, profile_id);
     }
-    struct world *world = call->state->env.world;
-    const struct failure *unsettled = NULL;
-    if (world_now(world) < call->table->settled_at) {
-        CLAUSE_APPLIES("BT-37");
-        unsettled = failure_draw(world, AT_WRITE);
-    }
-    if (unsettled != NULL) {
-        return (struct bt_error){(enum port_code)unsettled->code,
-                                 "The table has just been changed"};
-    }
-    route(call, profile_id);
-    return BT_OK;
+    return error;
 }
 
 struct bt_error bt_get_app_profile(struct bt_call *call)

@@ -170,6 +170,8 @@ void bt_tables_init(struct bt_state *state);
 const struct bigtable_gc_rule *bt_initial_gc_rule(struct bt_state *state); /* NULL if none */
 /* Set call->table. */
 struct bt_error bt_open_table(struct bt_call *call, struct bytes name);
+/* The same, but a table that has just been changed may refuse the call (BT-37). */
+struct bt_error bt_open_settled_table(struct bt_call *call, struct bytes name);
 
 /* profiles.c: set the table and the routing of a data request. */
 struct bt_error

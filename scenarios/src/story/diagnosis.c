@@ -543,6 +543,7 @@ static struct inquiry inquire(const struct traced_run *run, const struct finding
         flink_job_diagnose(&inquiry);
     }
     diagnose_mistaken_identity(&inquiry);
+    diagnose_odd_record(&inquiry);
     add_local_failure(&inquiry);
     add_failure_before_giving_up(&inquiry);
     inquiry.diagnosis.message = offsets_terms(run, inquiry.diagnosis.message);

@@ -1,5 +1,6 @@
 /* Clues to a loss that the row's custody does not have: a staged file that is replaced, the later
- * failure of a job, and the sink's log. */
+ * failure of a job, the sink's log, and an odd record. */
+#include "scenarios/src/setup/hosted/odd_records.h"
 #include "scenarios/src/story/inquiry.h"
 #include "scenarios/src/story/log_lines.h"
 #include "sim/engine/feed_plan.h"
@@ -269,6 +270,30 @@ void diagnose_warning(struct inquiry *inquiry)
             run->texts,
             "this run cannot tell whether the record was left in a buffer, or %s had dropped it",
             inquiry->custody.pre_commit != 0 ? "put" : "write");
+    }
+}
+
+/* The same run with ordinary records has passed, or the odd ones would not have been tried. */
+void diagnose_odd_record(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const struct source_log *log =
+        run->transcript_or_null == NULL ? NULL : run->transcript_or_null->log;
+    if ((diagnosis->step != STEP_NOT_FLUSHED && diagnosis->step != STEP_NEVER_SENT) ||
+        log == NULL || diagnosis->record == 0 || diagnosis->record > log->record_count ||
+        inquiry->custody.last_write != 0 || run->world->kind_counts[HOST_INJECTED] > 0) {
+        return;
+    }
+    const struct source_record *lost = &log->records[diagnosis->record - 1];
+    const bool has_previous = diagnosis->record - 1 > log->split_starts[lost->record.split];
+    const struct source_record *odd = lost->oddity == ODD_NONE && has_previous ? lost - 1 : lost;
+    if (odd->oddity != ODD_NONE) {
+        diagnosis->why_or_null = text_format(run->texts,
+                                             "%s has %s",
+                                             odd == lost ? "this record" : "the record before it",
+                                             oddity_words((enum oddity)odd->oddity));
+        diagnosis->remedy = REMEDY_NEVER_SENT;
     }
 }
 

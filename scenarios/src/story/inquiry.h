@@ -82,6 +82,8 @@ void diagnose_load(struct inquiry *inquiry);
 void diagnose_warning(struct inquiry *inquiry);
 /* Also there: a better remedy for a row that a condition or a nearly equal key has kept out. */
 void diagnose_mistaken_identity(struct inquiry *inquiry);
+/* Also there: name the odd record at which the sink has dropped a row. */
+void diagnose_odd_record(struct inquiry *inquiry);
 
 /* In diagnosis_effects.c. False unless the audit of a worker knows the kind of the violation. */
 bool diagnose_effects(struct inquiry *inquiry, const struct finding *finding);

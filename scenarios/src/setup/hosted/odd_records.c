@@ -50,10 +50,10 @@ bool oddity_frees_record(enum oddity oddity)
     return oddities[oddity].part == PART_KEY || oddities[oddity].part == PART_VALUE;
 }
 
-bool odd_records_include(const struct source_log *log, uint32_t index)
+bool odd_records_include(const struct source_log *log, uint32_t index, bool come_first)
 {
     const uint32_t *starts = log->split_starts + log->records[index].record.split;
-    return (index - starts[0]) % ODD_EVERY == 1 && index + 1 < starts[1];
+    return (index - starts[0]) % ODD_EVERY == (come_first ? 0 : 1) && index + 1 < starts[1];
 }
 
 int64_t odd_records_timestamp(enum oddity oddity, int64_t usual_ms)

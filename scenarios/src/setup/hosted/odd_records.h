@@ -29,7 +29,7 @@ bool oddity_fits(const struct hosted_type *type, enum oddity oddity);
 bool oddity_frees_record(enum oddity oddity);
 
 /* Whether the given record is to be odd. The last of a split never is, so that a row is owed after it. */
-bool odd_records_include(const struct source_log *log, uint32_t index);
+bool odd_records_include(const struct source_log *log, uint32_t index, bool come_first);
 
 /* The row of an odd record. */
 struct bytes odd_records_row(struct text_pool *pool,

@@ -76,7 +76,7 @@ static void a_part_varies_only_where_it_exists_and_has_no_role(void **state)
     text_pool_fini(&texts);
 }
 
-static void an_odd_record_has_ordinary_ones_on_both_sides(void **state)
+static void an_ordinary_record_follows_each_odd_one(void **state)
 {
     (void)state;
     struct source_record records[8] = {
@@ -84,11 +84,12 @@ static void an_odd_record_has_ordinary_ones_on_both_sides(void **state)
     const struct source_log log = {
         .records = records, .record_count = 8, .split_starts = (const uint32_t[]){0, 5, 8}};
     for (uint32_t i = 0; i < log.record_count; i++) {
-        assert_int_equal(odd_records_include(&log, i), i == 1 || i == 6);
+        assert_int_equal(odd_records_include(&log, i, false), i == 1 || i == 6);
+        assert_int_equal(odd_records_include(&log, i, true), i == 0 || i == 3 || i == 5);
     }
 }
 
 TEST_MAIN(odd_records,
           TEST(only_what_the_samples_allow_is_changed),
           TEST(a_part_varies_only_where_it_exists_and_has_no_role),
-          TEST(an_odd_record_has_ordinary_ones_on_both_sides))
+          TEST(an_ordinary_record_follows_each_odd_one))

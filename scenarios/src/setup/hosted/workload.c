@@ -33,6 +33,7 @@ struct maker {
     uint32_t key_count; /* of a split, where keys are shared */
     struct near_keys near;
     enum oddity oddity;
+    bool is_odd_first;
     struct text_pool scratch;
     struct source_record *records;
     uint32_t count;
@@ -343,7 +344,8 @@ static enum err append_all_of(struct maker *maker, uint32_t index)
     const struct source_record *like = &maker->given.records[index];
     const uint8_t traits = like->flaw_or_null != NULL ? RECORD_POISON_SERIALIZER
                                                       : like->traits & RECORD_POISON_SERVICE;
-    const enum oddity oddity = odd_records_include(&maker->given, index) ? maker->oddity : ODD_NONE;
+    const enum oddity oddity =
+        odd_records_include(&maker->given, index, maker->is_odd_first) ? maker->oddity : ODD_NONE;
     const struct bytes usual = row_of(maker, index);
     const struct bytes row =
         oddity == ODD_NONE ? usual : odd_records_row(&maker->scratch, maker->type, oddity, usual);
@@ -444,6 +446,7 @@ static enum err check_settings(const struct maker *maker)
         {FIELD_WORKLOAD_ODD,
          !maker->given.json_rows && oddity_fits(maker->type, maker->oddity),
          "only for generated records that have this part, unless the contract gives it a role"},
+        {FIELD_WORKLOAD_ODD_FIRST, maker->oddity != ODD_NONE, "only with workload.odd"},
         {FIELD_WORKLOAD_GAP_EVERY, maker->type->can->has_group, "only for Kafka Connect"},
         {FIELD_POISON_SERIALIZER, declared->bad.count > 0, "only if the contract has bad rows"},
         {FIELD_WORKLOAD_SKIPPED,
@@ -503,6 +506,7 @@ hosted_workload_make(struct build *build, const struct hosted_type *type, struct
                  (uint32_t)build_number(build, FIELD_WORKLOAD_NEAR_FIELD) - 1,
                  build_number(build, FIELD_WORKLOAD_NEAR_APART) != 0},
         .oddity = (enum oddity)build_number(build, FIELD_WORKLOAD_ODD),
+        .is_odd_first = build_number(build, FIELD_WORKLOAD_ODD_FIRST) != 0,
         .records = scenario_take(build->reader->memory, capacity * sizeof(struct source_record)),
         .latest = scenario_take(build->reader->memory, capacity * sizeof(record_id)),
     };

@@ -64,7 +64,8 @@ static const struct {
      {"in batch mode",
       "engine.runtime=batch workload.records=4 engine.record_interval=-",
       .events = EVENTS_CRASHES_IN_BATCH}},
-    {"$missing", {"with a missing destination", .settings = "$missing=yes"}},
+    /* Most of what a new table or topic responds has only been observed. */
+    {"$missing", {"with a missing destination", .settings = "$missing=yes profile=observed"}},
     {"workload.grows_at", {"with a new field", .settings = "workload.grows_at=5"}},
     {"workload.poison.service", {"with rejected rows", .settings = "workload.poison.service=1/3"}},
     {"workload.poison.serializer", {"with bad rows", .settings = "workload.poison.serializer=1/3"}},

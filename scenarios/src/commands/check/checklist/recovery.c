@@ -6,7 +6,7 @@
 #define HANDLERS_MAX     8u
 #define HANDLERS_OF_SITE 4u
 #define STEPS_MAX        4u /* of a handler, up to its retry */
-#define TABLES_MAX       6u
+#define TABLES_MAX       7u
 #define CROWD_PLACES     3u
 
 /* A request that a handler makes, with a point for each table of failures. */

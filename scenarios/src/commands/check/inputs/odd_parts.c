@@ -23,6 +23,7 @@ struct deeds {
 struct sight {
     struct hosted *hosted; /* which a worker has at the same address */
     enum oddity oddity;
+    bool is_first;
     bool has_thrown;
     bool has_failed;
     bool has_given_up_odd_record;
@@ -34,6 +35,7 @@ struct search {
     struct stages *stages;
     enum oddity oddities[ODD_COUNT];
     uint32_t count;
+    bool is_first; /* the sink creates its destination when an odd record arrives */
     const char *refused;
     struct deeds *deeds_or_null[ODD_COUNT]; /* of the runs that passed */
 };
@@ -54,10 +56,17 @@ static uint32_t list_oddities(const struct generator *generator, enum oddity *od
     return count > 1 ? count : 0;
 }
 
+static bool creates_destination(const struct generator *generator)
+{
+    const struct hosted_type *type = hosted_type_of(generator->settings.sink);
+    return type != NULL && type->declared.creates_destination;
+}
+
 uint32_t odd_parts_count(const struct generator *generator)
 {
     enum oddity oddities[ODD_COUNT];
-    return list_oddities(generator, oddities);
+    const uint32_t count = list_oddities(generator, oddities);
+    return count > 0 && creates_destination(generator) ? 2 * count - 1 : count;
 }
 
 /* --- in a worker ------------------------------------------------------------------------------- */
@@ -106,7 +115,8 @@ static void observe(void *data, struct reproducer *reproducer)
     sight->is_accident = sight->has_thrown && first_error_of(job->sink)->is_accidental;
     mark(&sight->deeds, digest_fold(WORLD_CREATED, world->kind_counts[WORLD_CREATED]));
     mark(&sight->deeds, digest_fold(WIRE_ISSUED, world->kind_counts[WIRE_ISSUED]));
-    if (reproducer_result(reproducer)->finding_count == 0 && !sight->has_failed) {
+    if (reproducer_result(reproducer)->finding_count == 0 && !sight->has_failed &&
+        !sight->is_first) {
         mark_lines(sight, reproducer);
     }
 }
@@ -119,12 +129,21 @@ static void describe(void *context, uint64_t index, struct probe *probe, void *d
     struct sight *sight = data;
     sight->hosted = search->stages->generator->session->hosted_or_null;
     sight->oddity = search->oddities[index];
-    (void)snprintf(probe->name, sizeof probe->name, "records with %s", oddity_words(sight->oddity));
-    (void)snprintf(probe->preferred, sizeof probe->preferred, SHAPE);
+    sight->is_first = search->is_first;
+    (void)snprintf(probe->name,
+                   sizeof probe->name,
+                   "%s with %s",
+                   search->is_first ? "a first record" : "records",
+                   oddity_words(sight->oddity));
+    (void)snprintf(probe->preferred,
+                   sizeof probe->preferred,
+                   SHAPE "%s",
+                   search->is_first ? " $missing=yes" : "");
     (void)snprintf(probe->forced,
                    sizeof probe->forced,
-                   "engine.restart.attempts=1 " PATH "=%s",
-                   oddity_name(sight->oddity));
+                   "engine.restart.attempts=1 " PATH "=%s%s",
+                   oddity_name(sight->oddity),
+                   search->is_first ? " workload.odd_first=true" : "");
 }
 
 /* A whole record must not trip the sink up by accident. Without a key or value, the sink may. */
@@ -155,7 +174,7 @@ static bool take(void *context, uint64_t index, const struct stage_outcome *outc
                               : text_format(texts, "%s, %s", search->refused, oddity_words(oddity));
         return false;
     }
-    if (outcome->verdict == RUN_OK || outcome->verdict == RUN_VACUOUS) {
+    if (!search->is_first && (outcome->verdict == RUN_OK || outcome->verdict == RUN_VACUOUS)) {
         search->deeds_or_null[oddity] = text_memory(texts, 1, sizeof sight->deeds);
         *search->deeds_or_null[oddity] = sight->deeds;
     }
@@ -190,23 +209,53 @@ static enum oddity take_newest(const struct search *search, struct deeds *known)
     return best;
 }
 
+static enum status run_batch(struct search *search)
+{
+    struct generator *generator = search->stages->generator;
+    const struct stage_batch batch = {.title = "odd records",
+                                      .count = search->count,
+                                      .data_size = sizeof(struct sight),
+                                      .context = search,
+                                      .describe = describe,
+                                      .observe = observe,
+                                      .take = take};
+    search->refused = "";
+    const enum status status = search->count == 0 ? STATUS_OK : stage_run(search->stages, &batch);
+    if (search->refused[0] != '\0') {
+        generator->cautions =
+            text_format(&generator->session->texts,
+                        "%sthe sink %s with%s\n",
+                        generator->cautions,
+                        search->is_first ? "fails if it must create its destination for a record"
+                                         : "refuses records",
+                        search->refused + 1);
+    }
+    return status;
+}
+
+/* A sink may derive its table or its column families from the first record that it gets. */
+static enum status run_as_first(struct search *search)
+{
+    uint32_t count = 0;
+    for (enum oddity oddity = ODD_NONE + 1; oddity < ODD_COUNT; oddity++) {
+        if (search->deeds_or_null[oddity] != NULL) {
+            search->oddities[count++] = oddity;
+        }
+    }
+    search->count = count;
+    search->is_first = true;
+    return run_batch(search);
+}
+
 enum status odd_parts_try(struct stages *stages, struct kept_inputs *kept)
 {
     struct generator *generator = stages->generator;
     struct text_pool *texts = &generator->session->texts;
-    struct search search = {.stages = stages, .refused = ""};
+    struct search search = {.stages = stages};
     search.count = list_oddities(generator, search.oddities);
-    const struct stage_batch batch = {.title = "odd records",
-                                      .count = search.count,
-                                      .data_size = sizeof(struct sight),
-                                      .context = &search,
-                                      .describe = describe,
-                                      .observe = observe,
-                                      .take = take};
-    const enum status status = search.count == 0 ? STATUS_OK : stage_run(stages, &batch);
-    if (search.refused[0] != '\0') {
-        generator->cautions = text_format(
-            texts, "%sthe sink refuses records with%s\n", generator->cautions, search.refused + 1);
+    enum status status = run_batch(&search);
+    if (status == STATUS_OK && creates_destination(generator) && !stages_are_over(stages)) {
+        status = run_as_first(&search);
     }
     struct deeds *known = search.deeds_or_null[ODD_NONE];
     for (uint32_t i = 0; known != NULL && i < ODD_PARTS_KEPT_MAX; i++) {
