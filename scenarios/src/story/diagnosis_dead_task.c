@@ -80,8 +80,8 @@ static uint32_t find_last_error(const struct inquiry *inquiry)
 }
 
 /* A background thread can time out long before the task throws, while other threads go on. Returns the
- * task's last request that got no response and was not sent again, or NO_POSITION. */
-static uint32_t find_timed_out(const struct inquiry *inquiry)
+ * task's last request that got no response, or NO_POSITION. */
+static uint32_t find_timed_out(const struct inquiry *inquiry, bool may_be_retried)
 {
     const struct traced_run *run = inquiry->run;
     const uint32_t death = inquiry->diagnosis.failure;
@@ -90,7 +90,7 @@ static uint32_t find_timed_out(const struct inquiry *inquiry)
         if (entry->kind == WIRE_ISSUED && trace_is_same_operator(entry, trace_entry(run, death)) &&
             trace_entry(run, death)->time - entry->time >= SECONDS(1) &&
             trace_find(run, WIRE_ANSWERED, entry->request, death) == NO_POSITION &&
-            !is_retried(inquiry, at)) {
+            (may_be_retried || !is_retried(inquiry, at))) {
             return at;
         }
     }
@@ -158,6 +158,50 @@ static bool blame_injection(struct inquiry *inquiry, uint32_t error)
     return is_cause;
 }
 
+/* Whether the task sent nothing after this request but the same call again. */
+static bool ends_with_retry(const struct inquiry *inquiry, uint32_t issued)
+{
+    const struct traced_run *run = inquiry->run;
+    const uint32_t death = inquiry->diagnosis.failure;
+    uint32_t count = 0;
+    bool is_retry = false;
+    for (uint32_t at = issued + 1; at < death; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind == WIRE_ISSUED && trace_is_same_operator(entry, trace_entry(run, death))) {
+            count++;
+            is_retry = trace_message(run, at)->method == trace_message(run, issued)->method;
+        }
+    }
+    return count == 1 && is_retry && is_retried(inquiry, issued);
+}
+
+/* A task can die of a failure although the request was sent again: the retry finds its work done, or it was
+ * another thread's. Returns what the task died after, or NULL. */
+static const char *blame_retried(struct inquiry *inquiry, struct bytes exception)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const uint32_t injected = find_injection(run, diagnosis->failure);
+    const struct journal_entry *entry = injected == NO_POSITION ? NULL : trace_entry(run, injected);
+    const uint32_t failed = entry == NULL || entry->request == 0
+                                ? NO_POSITION
+                                : trace_find(run, WIRE_ISSUED, entry->request, inquiry->end);
+    const uint32_t slow = find_timed_out(inquiry, true);
+    const bool is_injected = failed != NO_POSITION && ends_with_retry(inquiry, failed);
+    const bool is_slow = slow != NO_POSITION && (stack_trace_is_timeout(run->texts, exception) ||
+                                                 ends_with_retry(inquiry, slow));
+    if (!is_injected && !is_slow) {
+        return NULL;
+    }
+    inquiry_keep_former(inquiry);
+    diagnosis->request = is_injected ? failed : slow;
+    diagnosis->why_or_null = NULL;
+    diagnosis->triggers =
+        is_injected ? triggers_of_failure(failure_met(run->world, entry)) : TRIGGER_TIMEOUT;
+    return is_injected ? "after one transient failure and its retry"
+                       : "after a request had timed out";
+}
+
 /* Returns what the task died after. */
 static const char *blame(struct inquiry *inquiry)
 {
@@ -176,7 +220,7 @@ static const char *blame(struct inquiry *inquiry)
     const char *type = stack_trace_read(run->texts, exception).type;
     diagnosis->request = unanswered_before(run, diagnosis->failure);
     if (diagnosis->request == NO_POSITION && stack_trace_is_timeout(run->texts, exception)) {
-        diagnosis->request = find_timed_out(inquiry);
+        diagnosis->request = find_timed_out(inquiry, false);
     }
     if (diagnosis->request != NO_POSITION) {
         diagnosis->triggers = TRIGGER_TIMEOUT;
@@ -185,7 +229,8 @@ static const char *blame(struct inquiry *inquiry)
     if (triggers_are_valid(bytes_of_text(type))) {
         diagnosis->triggers = text_format(run->texts, TRIGGER_EXCEPTION "%s", type);
     }
-    return "of an exception that no failed request explains";
+    const char *words = blame_retried(inquiry, exception);
+    return words != NULL ? words : "of an exception that no failed request explains";
 }
 
 void diagnose_dead_task(struct inquiry *inquiry)
