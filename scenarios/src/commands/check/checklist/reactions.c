@@ -34,6 +34,14 @@ static const char *place_of(struct text_pool *texts, const struct cell *cell)
                      : text_format(texts, "%s (%.*s)", shown->call, (int)size, shown->site);
 }
 
+/* Also the report of a failure has these lines, since they often explain a finding. */
+static void report(struct generator *generator, const char **lines, const char *line)
+{
+    struct text_pool *texts = &generator->session->texts;
+    *lines = text_format(texts, "%s%s\n", *lines, line);
+    generator->reactions = text_format(texts, "%s%s\n", generator->reactions, line);
+}
+
 /* --- between calls ----------------------------------------------------------------------------- */
 
 /* A failure that may have taken effect is rightly retried only by some calls. */
@@ -85,7 +93,7 @@ void reactions_compare(struct generator *generator, const struct cells *cells)
     for (uint32_t i = 0; i < BUFFER_COUNT(&cells->sites, struct known_site *); i++) {
         const char *note = note_or_null(cells, *BUFFER_AT(&cells->sites, struct known_site *, i));
         if (note != NULL && ++count <= NOTES_MAX) {
-            generator->remarks = text_format(cells->texts, "%s%s\n", generator->remarks, note);
+            report(generator, &generator->remarks, note);
         }
     }
     if (count > NOTES_MAX) {
@@ -198,13 +206,13 @@ static void conclude(struct generator *generator, const struct experiment *exper
     }
     for (uint32_t i = 0; follower != NULL && i < experiment->outage_count; i++) {
         if (experiment->effects[i] == EFFECT_NONE) {
-            generator->cautions =
-                text_format(texts,
-                            "%s%s ignores the setting %s, which makes %s try longer in an outage\n",
-                            generator->cautions,
-                            place_of(texts, experiment->outages[i]),
-                            experiment->raise.name,
-                            follower->shown.call);
+            report(generator,
+                   &generator->cautions,
+                   text_format(texts,
+                               "%s ignores the setting %s, which makes %s try longer in an outage",
+                               place_of(texts, experiment->outages[i]),
+                               experiment->raise.name,
+                               follower->shown.call));
         }
     }
 }

@@ -394,6 +394,7 @@ static enum status prepare(struct generator *generator, const struct wiring *wir
         return STATUS_USAGE;
     }
     generator->cautions = "";
+    generator->reactions = "";
     generator->remarks = conditions_weigh_pins(&generator->rules);
     return find_simplest(generator);
 }

@@ -33,6 +33,7 @@ struct generator {
     struct pick *simplest_recipe;
     const char *cautions;     /* from the stages, each with a newline */
     const char *remarks;      /* lines on what the user's settings rule out */
+    const char *reactions;    /* those lines of both that compare the sink's calls */
     struct generated current; /* of the last generator_scenario_of */
     struct condition *focus_or_null;
     struct steering steering;

@@ -3,6 +3,7 @@
 #include "reports/pass.h"
 #include "reports/text.h"
 #include "scenarios/src/base/interrupt.h"
+#include "scenarios/src/base/words.h"
 #include "scenarios/src/commands/check/findings/findings.h"
 #include "scenarios/src/commands/check/hosted.h"
 #include "scenarios/src/commands/check/plan/plan.h"
@@ -274,6 +275,10 @@ void check_result_print(const struct generator *generator, const struct check_re
     report_text_check(stdout, run, (struct report_view){output_style(), detail, code});
     if (run->verdict != REPORT_HOLDS && result->left_out_or_null != NULL) {
         report_pass_line(stdout, "not tested", "%s", result->left_out_or_null);
+    }
+    for (struct bytes rest = bytes_of_text(generator->reactions);
+         rest.size > 0 && run->verdict != REPORT_HOLDS && !is_verbose;) {
+        report_pass_line(stdout, "note", "%s", text_copy(texts, words_split(&rest, '\n')));
     }
     if (is_verbose || run->verdict != REPORT_HOLDS) {
         (void)fputs(result->breaches, stdout);
