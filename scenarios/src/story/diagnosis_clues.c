@@ -286,7 +286,7 @@ void diagnose_odd_record(struct inquiry *inquiry)
         return;
     }
     const struct source_record *lost = &log->records[diagnosis->record - 1];
-    const bool has_previous = diagnosis->record - 1 > log->split_starts[lost->record.split];
+    const bool has_previous = lost > log->records && lost[-1].record.split == lost->record.split;
     const struct source_record *odd = lost->oddity == ODD_NONE && has_previous ? lost - 1 : lost;
     if (odd->oddity != ODD_NONE) {
         diagnosis->why_or_null = text_format(run->texts,
