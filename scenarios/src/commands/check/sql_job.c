@@ -108,6 +108,20 @@ static const char *check_sink(struct text_pool *texts,
     return outcome.verdict_or_null != NULL ? summary_of(&outcome) : "no verdict";
 }
 
+static bool has_several_connectors(const struct sql_listing *listing)
+{
+    const char *first = NULL;
+    bool has_other = false;
+    for (const struct sql_sink *at = listing->sinks; at < listing->sinks + listing->sink_count;
+         at++) {
+        if (!at->discards && at->connector != NULL) {
+            first = first == NULL ? at->connector : first;
+            has_other |= strcmp(first, at->connector) != 0;
+        }
+    }
+    return has_other;
+}
+
 static enum status check_sinks(const struct options *options, sql_checker *check)
 {
     struct text_pool texts = {0};
@@ -124,8 +138,6 @@ static enum status check_sinks(const struct options *options, sql_checker *check
     const char *summary = "";
     const uint64_t started_ms = wall_milliseconds();
     size_t checked = 0;
-    const char *connector_or_null = NULL;
-    bool has_several_connectors = false;
     for (size_t i = 0; i < listing.sink_count; i++) {
         const struct sql_sink *sink = &listing.sinks[i];
         struct options own = storing > 1 ? options_of(&texts, options, sink->table) : *options;
@@ -144,11 +156,6 @@ static enum status check_sinks(const struct options *options, sql_checker *check
                 wall_milliseconds() + time_budget_ms_until(own.deadline_ms) / (storing - checked);
         }
         checked += sink->discards ? 0 : 1;
-        if (!sink->discards && sink->connector != NULL) {
-            has_several_connectors |=
-                connector_or_null != NULL && strcmp(connector_or_null, sink->connector) != 0;
-            connector_or_null = sink->connector;
-        }
         const char *line = sink->discards
                                ? text_format(&texts, "skipped: %s stores nothing", sink->connector)
                                : check_sink(&texts, &own, check, sink, &status);
@@ -157,7 +164,7 @@ static enum status check_sinks(const struct options *options, sql_checker *check
     if (listing.sink_count > 1 || storing < listing.sink_count) {
         (void)printf("Sinks of %s:\n%s", job, summary);
     }
-    if (has_several_connectors) {
+    if (has_several_connectors(&listing)) {
         report_pass_line(
             stdout, "not tested", "these connectors in one process (--run tests that)");
     }
