@@ -62,6 +62,13 @@ uint32_t bigquery_draw_one(struct bigquery *state, enum bigquery_site site, uint
     return fault_pick(state->env.world->fault, &bigquery_model_sites[site], state->lane, offered);
 }
 
+uint32_t bigquery_draw_unlisted(struct bigquery *state, enum bigquery_site site, uint32_t outcome)
+{
+    const uint32_t offered = UINT32_C(1) << outcome | 1;
+    return fault_pick_directly(
+        state->env.world->fault, &bigquery_model_sites[site], state->lane, offered);
+}
+
 uint32_t
 bigquery_reading(struct bigquery *state, enum bigquery_option option, enum bigquery_site site)
 {

@@ -164,6 +164,7 @@ struct table {
     uint32_t others_changes; /* of the staleness, while clients looked */
     struct keyed_row *keys;  /* newest first */
     const struct mutation *mutations; /* newest first (BQD-04) */
+    bool is_provided;                 /* by the run, in place of the user's own table */
     bool was_streamed_to;             /* by insertAll, under this name */
     nanos drops_inserts_until;        /* BQI-11 */
     nanos fresh_until;                /* the Storage Write API has written recently (BQD-10) */
@@ -366,6 +367,8 @@ static inline bool bigquery_may_set_back(const struct bigquery *state)
 uint32_t bigquery_draw(struct bigquery *state, enum bigquery_site site);
 /* The same with one outcome on offer beside the calm one. */
 uint32_t bigquery_draw_one(struct bigquery *state, enum bigquery_site site, uint32_t outcome);
+/* The same, without the entry that the catalogue of failures has for that outcome. */
+uint32_t bigquery_draw_unlisted(struct bigquery *state, enum bigquery_site site, uint32_t outcome);
 /* The reading of an open clause: as the option says, or drawn once for the run. */
 uint32_t
 bigquery_reading(struct bigquery *state, enum bigquery_option option, enum bigquery_site site);

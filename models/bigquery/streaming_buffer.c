@@ -79,8 +79,12 @@ enum insert_route_outcome bigquery_route_insert(struct bigquery *state,
         (!is_new && now >= table->drops_inserts_until)) {
         return INSERT_ROUTE_CURRENT;
     }
-    const uint32_t route = bigquery_draw_one(
-        state, SITE_INSERT_ROUTE, is_new ? INSERT_ROUTE_NOT_FOUND : INSERT_ROUTE_DROPPED);
+    /* The catalogue's entry is for a table that the program has created itself. */
+    const uint32_t route =
+        is_new && table->is_provided
+            ? bigquery_draw_unlisted(state, SITE_INSERT_ROUTE, INSERT_ROUTE_NOT_FOUND)
+            : bigquery_draw_one(
+                  state, SITE_INSERT_ROUTE, is_new ? INSERT_ROUTE_NOT_FOUND : INSERT_ROUTE_DROPPED);
     if (route == INSERT_ROUTE_NOT_FOUND) {
         state->setback_count++;
         model_note_partial_fault(&state->env, request, FAULT_REFUSED, PORT_NOT_FOUND);

@@ -283,7 +283,8 @@ void bigquery_insert_table(struct bigquery *state,
     state->digest = digest_fold(state->digest, table->resource);
     bigquery_set_columns(state, table, columns_of(given), 0);
     bigquery_set_layout(state, table, layout);
-    if (provided_by_run(request)) {
+    table->is_provided = provided_by_run(request);
+    if (table->is_provided) {
         table->denied_until = 0;
         table->denies_writes = bigquery_option(state, OPTION_WRITES_DENIED) != 0;
         if (layout.time == NULL && layout.range == NULL && layout.clustering == NULL) {

@@ -55,16 +55,19 @@ static const struct failure_table tables[] = {
 };
 /* clang-format on */
 
-const struct failure_catalogue failure_catalogue = {
-    .tables = tables,
-    .count = ARRAY_COUNT(tables),
-    .reads = "GetWriteStream GetDataset GetJob GetTable GetQueryResults ListTableData ListDatasets "
-             "ListTables ReadRows SampleRowKeys PingAndWarm GetAppProfile GetSession GetDatabase "
-             "GetDatabaseDdl GetInstance GetTopic GetSubscription ListTopics GetTask ListTasks "
-             "GetQueue ListQueues GetObject ReadObject ListObjects GetBucket Metadata Fetch "
-             "ListOffsets DescribeProducers ListTransactions List Stat GetStatus ListStatus "
-             "connect session read GET HEAD",
-};
+static const char reads[] =
+    "GetWriteStream GetDataset GetJob GetTable GetQueryResults ListTableData ListDatasets "
+    "ListTables ReadRows SampleRowKeys PingAndWarm GetAppProfile GetSession GetDatabase "
+    "GetDatabaseDdl GetInstance GetTopic GetSubscription ListTopics GetTask ListTasks "
+    "GetQueue ListQueues GetObject ReadObject ListObjects GetBucket Metadata Fetch "
+    "ListOffsets DescribeProducers ListTransactions List Stat GetStatus ListStatus "
+    "connect session read GET HEAD";
+
+#define SETTLING_TABLE_COUNT 3u /* the last ones */
+
+const struct failure_catalogue failure_catalogue = {tables, ARRAY_COUNT(tables), reads};
+const struct failure_catalogue failure_catalogue_of_0_8 = {
+    tables, ARRAY_COUNT(tables) - SETTLING_TABLE_COUNT, reads};
 
 const struct failure *failure_named(const char *destination_or_null, const char *name)
 {

@@ -220,13 +220,15 @@ void traffic_init(struct backend *backend)
                                                .control = control_call,
                                                .offers = offers_method};
     const bool is_of_0_2 = backend->settings->is_of_0_2;
+    const struct failure_catalogue *catalogue =
+        backend->settings->is_of_0_8 ? &failure_catalogue_of_0_8 : &failure_catalogue;
     const struct link_options options = {
         .latency_least = 1,
         .delay_unit = MS(10),
         .deadline_default = MS(100),
         .resets_lost_calls = true,
         .late_effect_max = is_of_0_2 ? SECONDS(1) : LATE_WRITE_DELAY_MAX,
-        .failures = {.catalogue_or_null = is_of_0_2 ? NULL : &failure_catalogue, .is_drawn = true},
+        .failures = {.catalogue_or_null = is_of_0_2 ? NULL : catalogue, .is_drawn = true},
         .choose_or_null = is_of_0_2 ? NULL : choose_fate,
     };
     backend->calls =

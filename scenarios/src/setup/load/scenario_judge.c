@@ -62,7 +62,9 @@ static void build_outages(struct build *build)
     struct link_options *link = &build->config->link;
     json_t *kinds = build_value_of(build, FIELD_FAULTS_KINDS)->json;
     if (build_flag(build, FIELD_FAULTS_CATALOGUE)) {
-        link->failures.catalogue_or_null = &failure_catalogue;
+        if (link->failures.catalogue_or_null == NULL) { /* a hosted sink has chosen its own */
+            link->failures.catalogue_or_null = &failure_catalogue;
+        }
         link->failures.is_drawn = true;
     }
     link->terminal_errors = build_flag(build, FIELD_FAULTS_TERMINAL);
