@@ -48,7 +48,17 @@ const char *review_violation(const struct traced_run *run, const struct result *
     return trace;
 }
 
-/* Nothing that was found in a run with an unreadable payload can be trusted. */
+static bool has_loss(const struct result *result)
+{
+    bool has = false;
+    for (uint32_t i = 0; i < result->finding_count; i++) {
+        has |= result->findings[i].finding.class == FINDING_LOSS;
+    }
+    return has;
+}
+
+/* Nothing that was found in a run with an unreadable payload can be trusted. An odd record may be stored in
+ * such a form, but the same payload may then hold the ordinary records that seem to be lost. */
 void outcome_judge_reading(struct hosted *hosted, struct result *result)
 {
     const struct reading_state *reading = hosted->run.world->reading_or_null;
@@ -67,6 +77,8 @@ void outcome_judge_reading(struct hosted *hosted, struct result *result)
             complain("%s: %s", hosted->name, reading->unreadable_or_null);
         }
         outcome_make_limit(result, reading->unreadable_or_null);
+    } else if (reading->unreadable_or_null != NULL && has_loss(result)) {
+        outcome_make_limit(result, "a payload with an odd record could not be read");
     }
 }
 

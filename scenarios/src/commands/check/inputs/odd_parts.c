@@ -4,6 +4,7 @@
 #include "scenarios/src/hosted/observers/first_error.h"
 #include "scenarios/src/setup/hosted/descriptor.h"
 #include "scenarios/src/setup/hosted/odd_records.h"
+#include "sim/reading.h"
 #include "sinks/base/digest.h"
 
 #include <string.h>
@@ -28,6 +29,7 @@ struct sight {
     bool has_failed;
     bool has_given_up_odd_record;
     bool is_accident;
+    bool has_unreadable;
     struct deeds deeds;
 };
 
@@ -37,6 +39,7 @@ struct search {
     uint32_t count;
     bool is_first; /* the sink creates its destination when an odd record arrives */
     const char *refused;
+    const char *unjudged;
     struct deeds *deeds_or_null[ODD_COUNT]; /* of the runs that passed */
 };
 
@@ -110,6 +113,8 @@ static void observe(void *data, struct reproducer *reproducer)
             (entry->kind == WORLD_SECONDARY || entry->kind == HOST_SKIPPED) && entry->record != 0 &&
             job->log->records[entry->record - 1].oddity != ODD_NONE;
     }
+    sight->has_unreadable =
+        world->reading_or_null != NULL && world->reading_or_null->unreadable_or_null != NULL;
     sight->has_failed = world->kind_counts[HOST_HALF_FAILED] > 0;
     sight->has_thrown = first_error_of(job->sink)->exception[0] != '\0';
     sight->is_accident = sight->has_thrown && first_error_of(job->sink)->is_accidental;
@@ -166,6 +171,10 @@ static bool take(void *context, uint64_t index, const struct stage_outcome *outc
     const enum oddity oddity = search->oddities[index];
     if (outcome->verdict == RUN_REFUSED ||
         (oddity != ODD_NONE && search->deeds_or_null[ODD_NONE] == NULL)) {
+        return false;
+    }
+    if (outcome->verdict == RUN_LIMIT && sight->has_unreadable && oddity_frees_record(oddity)) {
+        search->unjudged = text_format(texts, "%s, %s", search->unjudged, oddity_words(oddity));
         return false;
     }
     if (!outcome->is_lost && is_refused(outcome)) {
@@ -251,11 +260,18 @@ enum status odd_parts_try(struct stages *stages, struct kept_inputs *kept)
 {
     struct generator *generator = stages->generator;
     struct text_pool *texts = &generator->session->texts;
-    struct search search = {.stages = stages};
+    struct search search = {.stages = stages, .unjudged = ""};
     search.count = list_oddities(generator, search.oddities);
     enum status status = run_batch(&search);
     if (status == STATUS_OK && creates_destination(generator) && !stages_are_over(stages)) {
         status = run_as_first(&search);
+    }
+    if (search.unjudged[0] != '\0') {
+        generator->cautions = text_format(
+            texts,
+            "%srecords with%s were not judged, because the payloads with them could not be read\n",
+            generator->cautions,
+            search.unjudged + 1);
     }
     struct deeds *known = search.deeds_or_null[ODD_NONE];
     for (uint32_t i = 0; known != NULL && i < ODD_PARTS_KEPT_MAX; i++) {
