@@ -101,6 +101,24 @@ static bool is_not_awaited(const struct inquiry *inquiry, uint32_t start)
     return trace_message(run, start)->method != &bigquery_query_method;
 }
 
+/* The job at `start` is only the latest try if the sink has already heard that another one failed. */
+static void blame_unfinished_job(struct inquiry *inquiry, uint32_t start)
+{
+    const struct traced_run *run = inquiry->run;
+    inquiry->diagnosis.step = STEP_JOB_NOT_AWAITED;
+    for (uint32_t at = start; at-- > inquiry->hold.write;) {
+        if (inquiry->diagnosis.chain.has[at] && trace_message(run, at)->job != 0 &&
+            trace_message(run, at)->meaning == PRINT_FAILS) {
+            inquiry->diagnosis.step = STEP_JOB_KEEPS_FAILING;
+            inquiry->diagnosis.why_or_null =
+                text_format(run->texts,
+                            "the sink ran the job again after each failure, such as %s",
+                            trace_sentence(run, at));
+            return;
+        }
+    }
+}
+
 /* A sink that never hears of the failure has not waited for the job, which is another mistake. */
 void diagnose_load(struct inquiry *inquiry)
 {
@@ -129,7 +147,7 @@ void diagnose_load(struct inquiry *inquiry)
     }
     if (report >= end) {
         if (diagnosis->step == STEP_NOT_STORED && is_not_awaited(inquiry, start)) {
-            diagnosis->step = STEP_JOB_NOT_AWAITED;
+            blame_unfinished_job(inquiry, start);
         }
         return;
     }

@@ -193,6 +193,24 @@ static bool diagnose_dead_letter(struct inquiry *inquiry)
     return false;
 }
 
+/* A change that the destination stored behind an older one was not lost on its way there. */
+static void diagnose_shadowed(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    for (uint32_t at = inquiry->end; at-- > 0;) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if ((entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED) &&
+            entry->record == inquiry->diagnosis.record && entry->code == EFFECT_SHADOWED) {
+            inquiry_keep_former(inquiry);
+            inquiry_decide(inquiry, STEP_OLDER_TIMESTAMP, at);
+            inquiry->diagnosis.why_or_null =
+                "the destination already had a cell with a later timestamp; a timestamp from a "
+                "machine's clock can go back after a restart";
+            return;
+        }
+    }
+}
+
 /* A zombie's copy of a change can come between the writes of two subtasks that share its key. Returns
  * the first of those two, or else `own`, which is the change's last write. */
 static uint32_t
@@ -251,5 +269,6 @@ void diagnose_final_value(struct inquiry *inquiry, record_id shown)
             }
             diagnosis->step = STEP_DELETE_NOT_APPLIED;
         }
+        diagnose_shadowed(inquiry);
     }
 }
