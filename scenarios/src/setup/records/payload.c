@@ -316,18 +316,29 @@ static struct bytes object_among_cells(struct text_pool *pool, struct bytes line
     return best;
 }
 
-/* Lines with the parts of a Kafka record between commas, without quotes. */
+/* A record without a value leaves its cell empty. */
+static bool is_line_without_value(struct bytes line)
+{
+    return line.size > 0 && !may_hide_row(line) &&
+           (line.data[0] == ',' || line.data[line.size - 1] == ',' ||
+            words_find(line, BYTES_LITERAL(",,"), 0) < line.size);
+}
+
+/* Lines with the parts of a Kafka record between commas, without quotes. At least one has a row. */
 static struct payload
 read_record_lines(struct unwrapping *unwrapping, struct bytes text, uint32_t depth)
 {
     struct buffer rows = {0};
-    while (text.size > 0) {
-        const struct bytes json =
-            object_among_cells(unwrapping->pool, words_trim(words_split(&text, '\n')));
-        if (json.size == 0 || !find_rows(unwrapping, json, depth + 1, &rows)) {
-            buffer_fini(&rows);
-            return (struct payload){.kind = PAYLOAD_UNREADABLE};
-        }
+    bool is_readable = true;
+    while (is_readable && text.size > 0) {
+        const struct bytes line = words_trim(words_split(&text, '\n'));
+        const struct bytes json = object_among_cells(unwrapping->pool, line);
+        is_readable = json.size > 0 ? find_rows(unwrapping, json, depth + 1, &rows)
+                                    : is_line_without_value(line);
+    }
+    if (!is_readable || rows.size == 0) {
+        buffer_fini(&rows);
+        return (struct payload){.kind = PAYLOAD_UNREADABLE};
     }
     return containers_finish(unwrapping->pool, &rows);
 }

@@ -63,6 +63,7 @@ static void text_is_read_in_its_usual_packings(void **state)
         {"eyJpZCI6MX0=", "1 "},
         {"eyJpZCI6MX0=\neyJpZCI6Mn0=", "1 2 "},
         {"a2V5,eyJpZCI6MX0=,7\n,eyJpZCI6Mn0=,8\n", "1 2 "},
+        {"a2V5,,6\na2V5,eyJpZCI6MX0=,7\n8,\n,eyJpZCI6Mn0=,9\n", "1 2 "},
         {"a2V5,{\"id\":1,\"n\":\",}\"},7", "1 "},
         {"{\"id\":1},7\n{\"id\":2},8", "1 2 "},
         {"{\"id\":1},{\"id\":2}", "unreadable"},
