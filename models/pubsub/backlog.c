@@ -8,6 +8,7 @@
 #include <stddef.h>
 
 #define FORGOTTEN_ACK_DELAY SECONDS(1)
+#define HOPELESS_REST       SECONDS(1)
 
 struct key_chain {
     struct tree_node node;
@@ -122,6 +123,7 @@ void backlog_add(struct pubsub *model, struct backlog *backlog, const struct pub
     entry->by_id.key = (struct bytes){entry->order + sizeof(nanos), sizeof(uint32_t)};
     tree_insert(&backlog->entries, &entry->by_id);
     backlog->count++;
+    backlog->rests_until = 0;
 }
 
 static void discard(struct arena *arena, struct backlog *backlog, struct entry *entry)
@@ -214,7 +216,22 @@ static struct lease deliver(struct pubsub *model, struct backlog *backlog, struc
 nanos backlog_next_expiry(const struct backlog *backlog)
 {
     const struct entry *entry = first_in(&backlog->leases);
-    return entry == NULL ? TIME_NEVER : bytes_u64_be(entry->order);
+    const nanos expiry = entry == NULL ? TIME_NEVER : bytes_u64_be(entry->order);
+    return backlog->rests_until != 0 && backlog->rests_until < expiry ? backlog->rests_until
+                                                                      : expiry;
+}
+
+/* Whether each message has failed more often than any dead-letter policy allows. A worker can hand such
+ * messages back a hundred times a second. Slowing that down changes no order, since no other is waiting. */
+static bool is_hopeless(const struct pubsub *model, const struct backlog *backlog)
+{
+    bool is = model->serves_worker && !pubsub_is_as_in_0_8(model);
+    for (const struct entry *entry = tree_from(&backlog->entries, (struct bytes){0});
+         is && entry != NULL;
+         entry = tree_after(&backlog->entries, entry->by_id.key)) {
+        is = entry->failures > PUBSUB_ATTEMPTS_MAX;
+    }
+    return is;
 }
 
 static void fail_delivery(struct pubsub *model, struct backlog *backlog, struct entry *entry)
@@ -228,6 +245,9 @@ static void fail_delivery(struct pubsub *model, struct backlog *backlog, struct 
         CLAUSE_APPLIES("PS-28");
         withhold(backlog, entry, bytes_u64_be(entry->order) + backoff);
     } else {
+        if (is_hopeless(model, backlog)) {
+            backlog->rests_until = bytes_u64_be(entry->order) + HOPELESS_REST;
+        }
         await_delivery(backlog, entry);
     }
 }
@@ -265,6 +285,10 @@ uint32_t backlog_pull(struct pubsub *model,
     const nanos now = world_now(model->env.world);
     struct entry *entry = NULL;
     expire_leases(model, backlog, now);
+    if (now < backlog->rests_until) {
+        return 0;
+    }
+    backlog->rests_until = 0;
     uint32_t count = 0;
     while (count < count_max && (entry = first_in(&backlog->ready)) != NULL) {
         if (now - entry->published.at > backlog->retention) {

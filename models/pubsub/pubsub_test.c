@@ -380,6 +380,33 @@ static void policies_space_and_number_the_attempts(void **state)
     testkit_close(kit);
 }
 
+static void hand_back(struct testkit *kit, struct ack_ids ids)
+{
+    const struct bytes id = {ids.items[0], sizeof(ids.items[0])};
+    const struct pubsub_modify_ack_deadline_request request = {.subscription = SUBSCRIPTION,
+                                                               .ack_ids = {&id, 1}};
+    assert_int_equal(testkit_call(kit, &pubsub_modify_ack_deadline_method, &request), PORT_OK);
+}
+
+static void only_a_backlog_of_hopeless_messages_rests(void **state)
+{
+    (void)state;
+    struct testkit *kit = start_for_worker();
+    subscribe(kit, (struct pubsub_subscription){0});
+    assert_int_equal(publish(kit, "", "a"), PORT_OK);
+    for (uint32_t round = 0; round <= PUBSUB_ATTEMPTS_MAX; round++) {
+        hand_back(kit, assert_pulled(kit, "a"));
+    }
+    (void)assert_pulled(kit, "");
+    testkit_run_for(kit, SECONDS(1));
+    hand_back(kit, assert_pulled(kit, "a"));
+    (void)assert_pulled(kit, "");
+    assert_int_equal(publish(kit, "", "b"), PORT_OK);
+    hand_back(kit, assert_pulled(kit, "ab"));
+    (void)assert_pulled(kit, "a");
+    testkit_close(kit);
+}
+
 static void each_stream_of_a_worker_has_its_own_limit(void **state)
 {
     (void)state;
@@ -453,6 +480,7 @@ TEST_MAIN(pubsub,
           TEST_CLAUSES("PS-25", a_stream_delivers_up_to_its_outstanding_limit),
           TEST(a_workers_acknowledgement_may_be_forgotten_once),
           TEST_CLAUSES("PS-16 PS-28", policies_space_and_number_the_attempts),
+          TEST_CLAUSES("PS-10", only_a_backlog_of_hopeless_messages_rests),
           TEST(each_stream_of_a_worker_has_its_own_limit),
           TEST_CLAUSES("PS-26", lists_have_pages_and_keep_to_their_project),
           TEST(tables_are_consistent))

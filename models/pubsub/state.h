@@ -84,6 +84,7 @@ struct backlog {
     struct pubsub_retry retry;
     uint64_t stream; /* that is pulling, if its leases are counted apart; else 0 */
     uint32_t count;
+    nanos rests_until;   /* nothing is delivered before then, unless a new message arrives */
     struct tree entries; /* by id */
     struct tree ready;   /* by ready_at and id: what the next pull may start with */
     struct tree leases;  /* by deadline and id; also what is withheld until then */
@@ -212,6 +213,7 @@ void backlog_set_deadline(struct backlog *backlog, uint32_t id, nanos deadline);
 /* Deliver a message again although it was acknowledged. False, and no effect, the second time. */
 bool backlog_forget_ack(struct pubsub *model, struct backlog *backlog, uint32_t id);
 uint32_t backlog_count_leases(struct pubsub *model, struct backlog *backlog, uint32_t count_max);
+/* When a lease or a rest next ends. */
 nanos backlog_next_expiry(const struct backlog *backlog);
 void backlog_clear(struct pubsub *model, struct backlog *backlog);
 
