@@ -13,13 +13,14 @@ import java.lang.instrument.UnmodifiableClassException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.ProtectionDomain;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
  * Loads and links the libraries that a worker used in its first run, and has the shim fork each
- * attempt from there. It initializes no class, so the attempts share no state of their code. Those
- * of a Flink job share the state of Flink's own classes, and the constants of Kafka's client.
+ * attempt from there. It initializes none of them, so the attempts share no state of their code.
+ * Those of a Flink job share the state of Flink's own classes, and the constants of Kafka's client.
  */
 final class ForkServer {
   /** Sees a worker's own classes, which each attempt must load itself to get their probes. */
@@ -76,11 +77,16 @@ final class ForkServer {
       warmUpFlink();
     }
     Set<String> own = Set.copyOf(Files.readAllLines(Path.of(stem + ".own"), ISO_8859_1));
+    Set<String> loaded = new HashSet<>();
     for (String line : Files.readAllLines(Path.of(stem + ".classes"), ISO_8859_1)) {
       String name = line.split(" ", 2)[0];
+      loaded.add(name);
       if (name.contains("/") && !own.contains(name)) {
         load(name.replace('/', '.'));
       }
+    }
+    if (WorkerCode.JOB_MAIN == null) {
+      JdkWarmUp.run(loaded);
     }
     System.gc();
     serve();

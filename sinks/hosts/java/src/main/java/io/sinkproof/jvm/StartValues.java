@@ -11,11 +11,12 @@ import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
 /**
- * Gives each fork of a JVM what a new JVM would take from the clock: its start time and uptime, and
- * the order in which {@code Set.of} and {@code Map.of} iterate.
+ * Gives each fork of a JVM what a new JVM would take from the clock: its start time and uptime, the
+ * id of its MBean server, and the order in which {@code Set.of} and {@code Map.of} iterate.
  */
 final class StartValues implements ClassFileTransformer {
   private static final String RUNTIME = "sun/management/RuntimeImpl";
+  private static final String BEAN_SERVER = "javax/management/MBeanServerDelegate";
   private static final String COLLECTIONS = "java/util/ImmutableCollections";
 
   private static long startMillis;
@@ -38,7 +39,7 @@ final class StartValues implements ClassFileTransformer {
   /** Called by patched code, with the name of the field or method that it replaces. */
   static long of(String name) {
     return switch (name) {
-      case "getStartupTime" -> startMillis;
+      case "vmStartupTime", "stamp" -> startMillis;
       case "getUptime" -> (System.nanoTime() - startNanos) / 1_000_000;
       case "REVERSE" -> Seeds.seed() & 1;
       default -> Seeds.seed() >>> Integer.SIZE;
@@ -48,7 +49,8 @@ final class StartValues implements ClassFileTransformer {
   @Override
   public byte[] transform(
       ClassLoader loader, String name, Class<?> old, ProtectionDomain domain, byte[] bytes) {
-    if (name == null || !(name.equals(RUNTIME) || name.startsWith(COLLECTIONS))) {
+    if (name == null
+        || !(name.equals(RUNTIME) || name.equals(BEAN_SERVER) || name.startsWith(COLLECTIONS))) {
       return null;
     }
     ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
@@ -71,7 +73,10 @@ final class StartValues implements ClassFileTransformer {
 
     @Override
     public void visitFieldInsn(int opcode, String owner, String field, String type) {
-      if (opcode != Opcodes.GETSTATIC || !(field.equals("SALT32L") || field.equals("REVERSE"))) {
+      if (opcode == Opcodes.GETFIELD && (field.equals("vmStartupTime") || field.equals("stamp"))) {
+        mv.visitInsn(Opcodes.POP);
+      } else if (opcode != Opcodes.GETSTATIC
+          || !(field.equals("SALT32L") || field.equals("REVERSE"))) {
         super.visitFieldInsn(opcode, owner, field, type);
         return;
       }
@@ -84,7 +89,7 @@ final class StartValues implements ClassFileTransformer {
     @Override
     public void visitMethodInsn(
         int opcode, String owner, String method, String type, boolean isInterface) {
-      if (isInterface && (method.equals("getStartupTime") || method.equals("getUptime"))) {
+      if (isInterface && method.equals("getUptime")) {
         mv.visitInsn(Opcodes.POP);
         Bridge.START_VALUE.call(mv, method);
       } else {
