@@ -316,6 +316,7 @@ void feed_release(struct feed *feed,
     }
     if (may_wait_in_state(feed, how)) {
         row->is_passed = true;
+        row->is_behind_latest |= how == FEED_RESET_TO_LATEST;
         flink_job_see_commit(feed);
         return;
     }

@@ -21,6 +21,7 @@ struct feed_row {
     nanos produced_at;        /* if is_produced */
     bool is_produced;
     bool is_passed;              /* a whole Flink job has committed or acknowledged it */
+    bool is_behind_latest;       /* such a job has begun at the latest offset, beyond it */
     struct feed_reader releaser; /* until the next feed_advance */
 };
 

@@ -29,6 +29,11 @@ static nanos later(nanos a, nanos b)
     return a > b ? a : b;
 }
 
+bool flink_job_began_beyond(const struct world *world, record_id record)
+{
+    return record != 0 && feed_of(world)->rows[record - 1].is_behind_latest;
+}
+
 bool flink_job_exists(const struct world *world)
 {
     return feed_of(world) != NULL && feed_of(world)->plan.habits.job.is_whole_job;

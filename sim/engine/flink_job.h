@@ -67,6 +67,10 @@ enum flink_job_moment flink_job_moment(const struct feed *feed);
 /* Whether a world's program is a whole Flink job. */
 bool flink_job_exists(const struct world *world);
 
+/* Whether an attempt of the job has begun at the latest offset, beyond a record. The offset of a
+ * checkpoint may be the latest too. */
+bool flink_job_began_beyond(const struct world *world, record_id record);
+
 /* Whether the job's consumer group must have offsets before its first start. */
 bool flink_job_needs_group_offsets(const struct feed *feed);
 

@@ -42,8 +42,9 @@ const char *flink_job_sentence(const struct traced_run *run, uint32_t position)
 const char *flink_job_title(enum step_kind step)
 {
     static const char *const own[STEP_KIND_COUNT] = {
-        [STEP_OFFSET_RESET] = ("the job restarted before its first checkpoint, and its source "
-                               "skipped to the latest offset"),
+        [STEP_OFFSET_RESET] =
+            ("the job restarted before a checkpoint had its offsets, and its source "
+             "skipped to the latest offset"),
         [STEP_PART_IGNORED] = "one of a record's writes failed, and the job went on without it",
         [STEP_PARTLY_STORED] = "a record has only some of its effects",
         [STEP_SHORT_TOTAL] = "a sum or a count lacks records",
@@ -197,9 +198,13 @@ static void diagnose_missing_record(struct inquiry *inquiry)
                lookup != 0 ? lookup : read);
         diagnosis->triggers = lookup != 0 ? TRIGGER_FAILED_REQUEST : diagnosis->triggers;
     } else {
+        /* A checkpoint can complete before the source has found its partitions. */
+        const bool is_skipped = (read == 0 || read > recovery.completion) &&
+                                flink_job_began_beyond(run->world, diagnosis->record);
         decide(inquiry,
-               takes_checkpoints(inquiry) ? STEP_JOB_NOT_IN_CHECKPOINT
-                                          : STEP_JOB_WITHOUT_CHECKPOINTS,
+               is_skipped                   ? STEP_OFFSET_RESET
+               : takes_checkpoints(inquiry) ? STEP_JOB_NOT_IN_CHECKPOINT
+                                            : STEP_JOB_WITHOUT_CHECKPOINTS,
                recovery.restore);
         diagnosis->triggers = TRIGGER_RESTART;
     }
