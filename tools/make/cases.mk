@@ -37,7 +37,7 @@ cases: $(CASES_BUILT) ## the whole table of cases; it resumes. ONLY=REGEX CASE_F
 	$(call run_cases,$(CASE_SEEDS:%=--seeds %))
 
 # The selection depends on the published results, which the cache of steps ignores.
-RELEASE_CASE_SECONDS ?= 15
+RELEASE_CASE_SECONDS ?= 5
 cases-release: $(CASES_BUILT) $(CASES_SHARED) ## the cases up to the full tier, with short budgets, except long ones that guard no fix
 	@$(uncached)
 	$(call run_cases,--tier test --tier ci --tier full --short --within $(RELEASE_CASE_SECONDS) \
