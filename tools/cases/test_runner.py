@@ -115,10 +115,10 @@ def test_the_evidence_claims_only_what_has_run(run, load):
         return evidence.render(PAGE, *evidence.last_results(load(text)))
 
     row = HOLDS.replace("200", "201") + 'evidence = "Tasks"\n'
-    assert "|  | never run |" in page(row)
+    assert "Tasks" not in page(row)
     run(row)
     assert "| 201 | no finding |" in page(row)
-    assert "|  | never run |" in page(row + "status = 1")
+    assert "Tasks" not in page(row + "status = 1")
     run(row + "status = 1")
     assert "|  | FAILED |" in page(row + "status = 1")
 
@@ -126,10 +126,11 @@ def test_the_evidence_claims_only_what_has_run(run, load):
 @pytest.mark.parametrize(
     ("whole_commit", "short_state", "line"),
     [
-        ("HEAD", State.PASSED, "| 1,000 | holds | 0.8 |"),
-        ("old", State.PASSED, "| 50 | no finding | 0.8 |"),
+        ("HEAD", State.PASSED, "| 1,000 | holds |"),
+        ("old", State.PASSED, "| 50 | no finding |"),
         ("HEAD", State.FAILED, "|  | FAILED |"),
-        ("old", State.NEVER_RUN, "| 1,000 | holds | 0.7 |"),
+        ("HEAD", State.NEVER_RUN, "| 1,000 | holds |"),
+        ("old", State.NEVER_RUN, "| Result |\n|---|---|---|\n\n"),
     ],
 )
 def test_a_short_result_never_stands_for_a_whole_check(

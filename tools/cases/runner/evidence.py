@@ -60,25 +60,34 @@ def release_of(commit: str) -> tuple[int, ...]:
     return tuple(map(int, re.findall(r"\d+", found)))
 
 
-def most_telling(whole: Rows, short: Rows) -> Rows:
-    """A short result counts if it is of a later release than the whole one, or has failed on the same."""
+def of_this_release(rows: Rows) -> Rows:
+    """An older result counts as none."""
+    now = release_of("HEAD")
     return [
-        max(pair, key=lambda row: (release_of(row[1].commit), row[1].state is State.FAILED))
-        for pair in zip(whole, short, strict=True)
+        (case, result if release_of(result.commit) == now else Result(case.id, State.NOT_RUN))
+        for case, result in rows
     ]
 
 
-def oldest_release(rows: Rows) -> str:
-    return ".".join(map(str, min((release_of(each.commit) for each in passes(rows)), default=())))
+def most_telling(whole: Rows, short: Rows) -> Rows:
+    """A short result counts if there is no whole one, or if only the short one has failed."""
+    order = [State.NEVER_RUN, State.NOT_RUN, State.PASSED, State.FAILED]
+    pairs = zip(whole, short, strict=True)
+    return [max(pair, key=lambda row: order.index(row[1].state)) for pair in pairs]
+
+
+def has_run(result: Result) -> bool:
+    return result.state in (State.PASSED, State.FAILED)
 
 
 def published_sinks(rows: Rows) -> Cells:
-    yield ["Sink", "Runs", "Result", "sinkproof"]
+    yield ["Sink", "Runs", "Result"]
     for label, own in grouped(rows, lambda case: case.labels.evidence).items():
         words = [word for row in own if row[1].state is State.PASSED for word in outcome(*row)]
         counts = sorted({result.runs for result in passes(own)})
         runs = "–".join(f"{count:,}" for count in sorted({*counts[:1], *counts[-1:]}))
-        yield [label, runs, ", ".join([*dict.fromkeys(words), *gaps(own)]), oldest_release(own)]
+        if any(has_run(result) for _, result in own):
+            yield [label, runs, ", ".join([*dict.fromkeys(words), *gaps(own)])]
 
 
 def planted_bugs(rows: Rows) -> Cells:
@@ -93,11 +102,10 @@ def planted_bugs(rows: Rows) -> Cells:
 
 
 def tiers(rows: Rows) -> Cells:
-    """Counts only the results of the present release."""
     yield ["Tier", "Passed", "Failed", "Not run", "CPU minutes"]
     for tier in table.TIERS:
         every = [result for case, result in rows if case.labels.tier == tier]
-        own = [each for each in every if release_of(each.commit) == release_of("HEAD")]
+        own = [each for each in every if has_run(each)]
         counts = Counter(result.state for result in own)
         minutes = f"{sum(result.cpu_seconds for result in own) / 60:.1f}"
         yield [tier, counts[State.PASSED], counts[State.FAILED], len(every) - len(own), minutes]
@@ -120,7 +128,8 @@ def last_results(of: table.Table) -> tuple[Rows, Rows]:
 
 
 def render(page: str, whole: Rows, short: Rows) -> str:
-    telling = most_telling(whole, short)
+    short = of_this_release(short)
+    telling = most_telling(of_this_release(whole), short)
     for make, rows in ((tiers, short), (published_sinks, telling), (planted_bugs, telling)):
         place = re.search(rf"<!-- {make.__name__} -->\n(.*?)<!-- end -->", page, re.DOTALL)
         if place is None:
