@@ -114,7 +114,7 @@ static const struct example {
     {STEP_JOB_KEEPS_FAILING,
      FINDING_LOSS,
      "none",
-     "read1 send1 ok send +job rejected +job send1 ok +job" END},
+     "read1 send1 +job rejected +job send1 ok +next-job" END},
     {STEP_NOT_STORED, FINDING_LOSS, "none", "read1 send1 ok +job send +job ok +job" END},
     {STEP_FAILED_JOB_IGNORED,
      FINDING_LOSS,
@@ -421,8 +421,9 @@ static void add_word(struct script *script, struct bytes text)
     } else if (words_equal(text, "+warn")) {
         script->transcript->warnings[script->transcript->warning_count++] =
             (struct transcript_warning){script->journal.count, "WARN cannot convert a row"};
-    } else if (words_equal(text, "+job")) {
-        script->transcript->details[script->transcript->count - 1].message.job = 1;
+    } else if (words_equal(text, "+job") || words_equal(text, "+next-job")) {
+        script->transcript->details[script->transcript->count - 1].message.job =
+            words_equal(text, "+job") ? 1 : 2;
     } else if (words_equal(text, "+old")) {
         script->attempt--;
     } else if (words_equal(text, "+place")) {

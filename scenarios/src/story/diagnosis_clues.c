@@ -106,7 +106,7 @@ static void blame_unfinished_job(struct inquiry *inquiry, uint32_t start)
 {
     const struct traced_run *run = inquiry->run;
     inquiry->diagnosis.step = STEP_JOB_NOT_AWAITED;
-    for (uint32_t at = start; at-- > inquiry->hold.write;) {
+    for (uint32_t at = start; at-- > inquiry->hold.handed;) {
         if (inquiry->diagnosis.chain.has[at] && trace_message(run, at)->job != 0 &&
             trace_message(run, at)->meaning == PRINT_FAILS) {
             inquiry->diagnosis.step = STEP_JOB_KEEPS_FAILING;
