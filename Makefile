@@ -130,9 +130,9 @@ if_accepted = $(if $(shell $(GCC) $1 -fsyntax-only -x c /dev/null 2>&1 || echo n
 TUNING := -fno-tree-vectorize -fno-plt \
     $(call if_accepted,-mmemset-strategy=$(COPYING) -mmemcpy-strategy=$(COPYING))
 
-# -g1 is enough for the stack traces of sanitizers; CFLAGS=-g adds the rest.
+# -g1 is enough for stack traces, and compiles and links faster; CFLAGS=-g adds the rest.
 VARIANT_release := GCC 0 -O2 -g $(TUNING)
-VARIANT_debug := GCC 1 -O0 -g
+VARIANT_debug := GCC 1 -O0 -g1
 VARIANT_clang := CLANG 0 -O2 -g1
 VARIANT_asan := CLANG 1 -O1 -g1 $(SANITIZE)
 VARIANT_coverage := GCC 1 -O0 --coverage
