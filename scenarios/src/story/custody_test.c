@@ -132,6 +132,31 @@ static const struct example {
      FINDING_LOSS,
      "none",
      "read1 read2 send1 uploaded send2 uploaded delete ok" END},
+    {STEP_OVERWRITTEN,
+     FINDING_LOSS,
+     "none",
+     "read1 read2 send2 uploaded send1 uploaded +overtaken delete ok" END},
+    {STEP_DISCARDED,
+     FINDING_LOSS,
+     "none",
+     "read1 read2 send2 uploaded send1 uploaded delete ok" END},
+    {STEP_OVERWRITTEN,
+     FINDING_LOSS,
+     "none",
+     "read1 read2 send1 uploaded send2 uploaded send exists" END},
+    {STEP_OVERWRITTEN,
+     FINDING_LOSS,
+     "none",
+     "read1 read2 send1 uploaded send2 uploaded send denied" END},
+    {STEP_OVERWRITTEN,
+     FINDING_LOSS,
+     "none",
+     "read1 read2 send1 uploaded send2 uploaded send exists delete ok" END},
+    {STEP_CONFLICT_IGNORED, FINDING_LOSS, "ALREADY_EXISTS", "read1 send1 uploaded send exists" END},
+    {STEP_DISCARDED,
+     FINDING_LOSS,
+     "none",
+     "read1 read2 send1 uploaded send2 uploaded +overtaken delete ok" END},
     {STEP_DISCARDED, FINDING_LOSS, "none", "read1 read2 send1 ok send2 uploaded delete ok" END},
     {STEP_NOT_CONNECTED,
      FINDING_LOSS,
@@ -382,7 +407,8 @@ static void add_entry(struct script *script, const struct word *word, struct byt
                                  .records = records,
                                  .record_count = is_wire ? (uint32_t)digits.size : 0,
                                  .has_offset = script->has_offsets,
-                                 .meaning = word->meaning};
+                                 .meaning = word->meaning,
+                                 .generation = script->journal.count};
     const struct journal_entry entry = {
         .time = MS(100) * script->journal.count,
         .kind = kind,
@@ -424,6 +450,8 @@ static void add_word(struct script *script, struct bytes text)
     } else if (words_equal(text, "+job") || words_equal(text, "+next-job")) {
         script->transcript->details[script->transcript->count - 1].message.job =
             words_equal(text, "+job") ? 1 : 2;
+    } else if (words_equal(text, "+overtaken")) {
+        script->transcript->details[script->transcript->count - 1].message.generation = 1;
     } else if (words_equal(text, "+old")) {
         script->attempt--;
     } else if (words_equal(text, "+place")) {

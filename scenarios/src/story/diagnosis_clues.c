@@ -17,6 +17,20 @@ static bool finishes_file(const struct inquiry *inquiry, uint32_t issued)
            PRINT_FINISHES_FILE;
 }
 
+/* Uploads that are in flight together take effect in any order, which only their generations show. */
+static int64_t generation_of(const struct inquiry *inquiry, uint32_t issued)
+{
+    return trace_message(inquiry->run, inquiry_response(inquiry, issued))->generation;
+}
+
+/* A failed request about a file cannot lose a row that the file no longer has. */
+static bool blames_failed_request(enum step_kind step)
+{
+    return step == STEP_ERROR_IGNORED || step == STEP_TRANSIENT_ERROR_IGNORED ||
+           step == STEP_CONFLICT_IGNORED || step == STEP_COMMIT_ERROR_IGNORED ||
+           step == STEP_DISCARDED_AT_ERROR || step == STEP_DISCARDED_AT_CONFLICT;
+}
+
 /* The journal has no effects of a staging bucket, so only the requests show that two uploads had one name. */
 static bool diagnose_replaced_file(struct inquiry *inquiry)
 {
@@ -24,15 +38,19 @@ static bool diagnose_replaced_file(struct inquiry *inquiry)
     struct diagnosis *diagnosis = &inquiry->diagnosis;
     const uint32_t write = inquiry->hold.write;
     const uint32_t end = write != 0 && finishes_file(inquiry, write) ? diagnosis->position : 0;
-    for (uint32_t at = write + 1; at < end; at++) {
+    for (uint32_t at = 0; at < end; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
         const struct printed_message *upload = trace_message(run, at);
         if (entry->kind == WIRE_ISSUED && upload->record_count > 0 &&
             !diagnosis->chain.carries[entry->request] &&
             strcmp(upload->names, trace_message(run, write)->names) == 0 &&
             finishes_file(inquiry, at) &&
+            generation_of(inquiry, at) > generation_of(inquiry, write) &&
             trace_find(run, WORLD_CREATED, trace_entry(run, write)->request, inquiry->end) ==
                 NO_POSITION) {
+            if (at < write || blames_failed_request(diagnosis->step)) {
+                inquiry_keep_former(inquiry);
+            }
             inquiry_decide(inquiry, STEP_OVERWRITTEN, inquiry_response(inquiry, at));
             inquiry_add_request(inquiry, at);
             diagnosis->triggers = TRIGGER_NONE;
@@ -131,10 +149,11 @@ void diagnose_load(struct inquiry *inquiry)
                            !trace_is_injected(run, diagnosis->position);
     const bool is_candidate = is_discarded || is_sequel || diagnosis->step == STEP_NOT_STORED ||
                               diagnosis->step == STEP_COMMIT_INCOMPLETE;
-    const uint32_t start =
-        is_candidate && !inquiry->custody.was_visible && !diagnose_replaced_file(inquiry)
-            ? find_job_start(inquiry)
-            : NO_POSITION;
+    if (inquiry->custody.was_visible || ((is_candidate || blames_failed_request(diagnosis->step)) &&
+                                         diagnose_replaced_file(inquiry))) {
+        return;
+    }
+    const uint32_t start = is_candidate ? find_job_start(inquiry) : NO_POSITION;
     if (start == NO_POSITION) {
         return;
     }

@@ -347,6 +347,9 @@ struct message_copy message_copy_of(const struct message_context *context,
     if (context->print->meaning != NULL) {
         copy.meaning = context->print->meaning(message, value);
     }
+    if (copy.meaning == PRINT_FINISHES_FILE) {
+        copy.generation = context->print->generation(value);
+    }
     const struct bytes job =
         context->print->job != NULL ? context->print->job(message, value) : (struct bytes){0};
     copy.job = job.size == 0 ? 0 : digest_bytes(job);
@@ -384,6 +387,7 @@ struct printed_message message_print(const struct message_context *context,
     result.records = printer.records;
     result.meaning = copy->meaning;
     result.job = copy->job;
+    result.generation = copy->generation;
     result.text = copy->summary[0] != '\0' ? copy->summary : result.text;
     if (result.record_count > 0) {
         result.text =

@@ -24,6 +24,7 @@ struct message_copy {
     const char *summary; /* in place of the fields, unless it is empty */
     enum print_meaning meaning;
     uint64_t job;
+    int64_t generation;
 };
 
 struct message_copy message_copy_of(const struct message_context *context,

@@ -37,7 +37,8 @@ struct printed_message {
     uint64_t offset; /* the field labelled "offset", or 0 */
     bool has_offset;
     enum print_meaning meaning;
-    uint64_t job; /* a digest of the id of the job that it starts or reports on, or 0 */
+    uint64_t job;       /* a digest of the id of the job that it starts or reports on, or 0 */
+    int64_t generation; /* of the file that it finishes, or 0 */
 };
 
 /* A record that the service accepted and that never became visible. */
@@ -69,6 +70,8 @@ struct wiring_print {
     enum print_meaning (*meaning)(const struct port_message *message, const void *value);
     /* The id of a job that goes on after its request, such as a load; else empty. */
     struct bytes (*job)(const struct port_message *message, const void *value);
+    /* For a response with PRINT_FINISHES_FILE: the file's generation, which each upload raises. */
+    int64_t (*generation)(const void *value);
     bool has_transactions; /* what it creates without a value is an open or prepared transaction */
     bool has_sessions;     /* rows wait in the transaction of their connection */
 };

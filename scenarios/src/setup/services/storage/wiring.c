@@ -39,7 +39,14 @@ static enum print_meaning meaning_of(const struct port_message *message, const v
                                                               : PRINT_PLAIN;
 }
 
-static const struct wiring_print print = {.labels = labels, .meaning = meaning_of};
+static int64_t generation_of(const void *value)
+{
+    const struct storage_write_object_response *response = value;
+    return response->resource->generation;
+}
+
+static const struct wiring_print print = {
+    .labels = labels, .meaning = meaning_of, .generation = generation_of};
 
 const struct wiring wiring_storage = {
     .service = &storage_service,
