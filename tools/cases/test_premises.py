@@ -24,6 +24,27 @@ task0: stages a file for checkpoint 1
 task0: sends request 1: InsertAll table=t rows=[1..3]
 task0: request 1: InsertAll table=t rows=[1..3] -> OK but it rejects row 0 [with an error]"""
 
+THIRD = """writer0: record 1 is handed to the writer
+writer0: the barrier of checkpoint 1 arrives
+coordinator0: checkpoint 1 is completed
+committer0: is asked to commit checkpoint 1: 1 committable(s)
+committer0: sends request 1: Commit stream=s
+writer0: is replaced but keeps running as a zombie, attempt 1
+committer0: fails (exception)
+committer0: fails (exception)
+policy0: record 1 is handled by the failure policy
+source0: record 1 must be read again, but the source no longer has it
+coordinator0: the job has finished: all input is committed"""
+FOURTH = """worker0: message 1 is delivered
+worker0: sends request 1: JoinGroup group=g
+worker0: request 1: JoinGroup group=g -> OK
+worker0: message 1 is deleted after its last attempt"""
+# What FIRST shows, whichever record and request are in question.
+OF_FIRST = (
+    " requested unfinished read another-read not-checkpointed served at-service after-failure"
+    " disturbed repeated"
+)
+
 
 def holding(lines: str, record: int, request: int, position: int) -> set[str]:
     trace = "".join(f"#{at} 0.0 s  {line}\n" for at, line in enumerate(lines.split("\n")))
@@ -33,7 +54,8 @@ def holding(lines: str, record: int, request: int, position: int) -> set[str]:
 
 
 def test_the_reader_knows_every_premise() -> None:
-    table = Path("scenarios/src/story/facts/premises.def").read_text()
+    folder = Path("scenarios/src/story/facts")
+    table = (folder / "premises.def").read_text() + (folder / "events.def").read_text()
     assert set(re.findall(r'^X\(\w+, "([\w-]+)"', table, re.MULTILINE)) == set(premises.FACTS)
 
 
@@ -43,19 +65,42 @@ def test_the_reader_knows_every_premise() -> None:
         (
             (FIRST, 1, 1, 4),
             "released read-once unsent failed not-retried tied others-redelivered not-refused"
-            " other-request",
+            " other-request overtaken passed at-error" + OF_FIRST,
         ),
         (
             (FIRST, 2, 1, 4),
-            "redelivered sent sent-twice not-of-others failed not-refused other-request",
+            "redelivered sent sent-twice not-of-others failed not-refused other-request at-error"
+            + OF_FIRST,
         ),
-        ((FIRST, 2, 2, 8), "redelivered sent sent-twice not-of-others not-retried tied not-refused"),
+        (
+            (FIRST, 2, 2, 8),
+            "redelivered sent sent-twice not-of-others not-retried tied not-refused" + OF_FIRST,
+        ),
         (
             (SECOND, 1, 1, 6),
             "read-once restarted sent not-of-others failed error-inside not-retried tied"
-            " refused-and-revoked staged other-request",
+            " refused-and-revoked staged other-request requested unfinished read not-checkpointed"
+            " served at-service after-failure at-error disturbed repositioned",
+        ),
+        (
+            (THIRD, 1, 1, 7),
+            "read-once unsent not-of-others failed not-retried tied not-refused other-request"
+            " requested unanswered read passed checkpointed commit-called at-error threw-again"
+            " disturbed given-up gone zombie",
+        ),
+        (
+            (FOURTH, 1, 1, 3),
+            "released read-once unsent not-of-others not-retried tied not-refused other-request"
+            " requested unfinished read passed not-checkpointed served rebalanced exhausted",
         ),
     ],
 )
 def test_exactly_the_true_facts_hold(run: tuple[str, int, int, int], facts: str) -> None:
     assert holding(*run) == set(facts.split())
+
+
+def test_each_known_bug_of_a_library_declares_a_premise() -> None:
+    """Steps and other remedies do not compile without one."""
+    entries = Path("scenarios/src/story/cause/hazard.c").read_text().split("[HAZARD_")[3:]
+    assert entries
+    assert all("NEEDS(" in each for each in entries)

@@ -1,6 +1,7 @@
 """Checks the premises that a finding declares against the trace of its saved failure.
 
-This reader shares no code with sinkproof's. The definitions are those of story/facts/premises.def.
+This reader shares no code with sinkproof's. The definitions are those of story/facts/premises.def
+and events.def.
 """
 
 import re
@@ -15,6 +16,8 @@ RECORDS = re.compile(r" \w+=\[([\d.,]+)( and \d+ more)?\]$")
 DELIVERY = re.compile(r"(?:record|message) (\d+) is (?:handed to the writer|polled|delivered|read)$")
 RELEASE = "is (acknowledged|covered by|skipped[ ,]|filtered out by|moved to|deleted after|due,)"
 NO_WRITE = re.compile("Get|List|Read|StreamingRead|Sample|BatchGet|Run|Acknowledge$|OffsetCommit$")
+EXCEPTION = re.compile(r"fails \(|a task fails: |\w+(\(.*\))? threw ")
+COMPLETION = r".*(checkpoint|savepoint).* (is completed|completes)$"
 START = re.compile(r"is (open|started), attempt")
 
 
@@ -28,11 +31,31 @@ class Line:
     process: tuple[str, int]  # its lane, and how often that has started
     text: str
 
+    @property
+    def status(self) -> str:
+        """What follows the arrow of a response, or nothing."""
+        return self.text.partition(" -> ")[2] if self.text.startswith("request ") else ""
+
+    @property
+    def is_effect(self) -> bool:
+        is_other = self.text.startswith(("rejects request", "injected fault"))
+        return self.process[0].startswith("service") and not is_other
+
+    @property
+    def is_failed_request(self) -> bool:
+        is_error = self.status[:2] not in ("", "OK") or self.status.endswith("[with an error]")
+        return is_error or self.text.startswith("cancels request")
+
+    @property
+    def is_error(self) -> bool:
+        return self.is_failed_request or bool(EXCEPTION.match(self.text))
+
 
 @dataclass(frozen=True)
 class Request:
     line: Line
     number: int
+    method: str
     is_write: bool
     records: frozenset[int]
     has_more: bool
@@ -60,16 +83,17 @@ def read_request(line: Line) -> Request | None:
     spans = [each.split("..") for each in listed[1].split(",")] if listed else []
     records = frozenset(n for span in spans for n in range(int(span[0]), int(span[-1]) + 1))
     is_write = bool(records) and not NO_WRITE.match(match[4])
-    return Request(line, int(match[2]), is_write, records, bool(listed and listed[2]))
+    return Request(line, int(match[2]), match[4], is_write, records, bool(listed and listed[2]))
 
 
 class Reader:
     def __init__(self, trace: str, subject: dict[str, Any]) -> None:
-        self.lines = [each for each in read_lines(trace) if each.position < subject["end"]]
+        self.whole = list(read_lines(trace))
+        self.lines = [each for each in self.whole if each.position < subject["end"]]
         self.requests = list(filter(None, map(read_request, self.lines)))
         self.record, self.number = subject["record"], subject["request"]
         self.position, self.end = subject["position"], subject["end"]
-        self.name = f"(?:record|message) {self.record} "
+        self.name = f"(?:record|message) {self.record or '[0-9]+'} "
 
     def find(self, pattern: str) -> list[Line]:
         return [each for each in self.lines if re.match(pattern, each.text)]
@@ -118,8 +142,48 @@ class Reader:
     def is_unsent_after(self, line: Line) -> bool:
         return self.times_sent(self.writes(line, self.next_delivery), 1) == 0
 
-    def times_delivered(self) -> int:
-        return len(self.deliveries) + len(self.find(f"{self.name}is handed to the zombie"))
+    def is_redelivered(self) -> bool:
+        lines = self.deliveries + self.find(f"{self.name}is handed to the zombie")
+        return len({each.text.split()[1] for each in lines}) < len(lines)
+
+    @property
+    def since_read(self) -> list[Line]:
+        first = self.deliveries[0].position if self.deliveries else 0
+        return [each for each in self.lines if each.position >= first]
+
+    def occurs_since_read(self, pattern: str) -> bool:
+        return any(re.match(pattern, each.text) for each in self.since_read)
+
+    @property
+    def deciding(self) -> Line:
+        """Consecutive effects share the line of the first."""
+        return [each for each in self.whole if each.position <= self.position][-1]
+
+    def is_overtaken(self) -> bool:
+        later: set[int] = set()
+        is_open = False
+        for line in self.whole:
+            delivery, request = DELIVERY.match(line.text), read_request(line)
+            if delivery and line.position > self.deliveries[0].position:
+                later.add(int(delivery[1]))
+            if request and request.records & later - {self.record}:
+                return True
+            is_open |= bool(request and request.has_more)
+        if is_open:
+            raise Undecided
+        return False
+
+    def is_unfinished(self) -> bool:
+        closing = len(self.find("is asked to (close|stop)$")) - len(self.find("has (closed|stopped)$"))
+        return closing > 0 or not self.find(".* has finished: all input is committed")
+
+    def is_repeated(self) -> bool:
+        return sum(each.method == self.request.method for each in self.requests) > 1
+
+    def is_rebalanced(self) -> bool:
+        return self.occurs_since_read(r"is expelled|sends request \d+: JoinGroup") or any(
+            each.is_failed_request and ": Heartbeat" in each.text for each in self.since_read
+        )
 
     def has_restarted(self) -> bool:
         return bool(self.find(r"the \w+ starts, attempt (?!1\b)|Flink restarts its tasks"))
@@ -163,8 +227,8 @@ class Reader:
 
 FACTS: dict[str, Callable[[Reader], bool]] = {
     "released": lambda run: run.release < run.end,
-    "redelivered": lambda run: run.times_delivered() > 1,
-    "read-once": lambda run: run.times_delivered() <= 1,
+    "redelivered": Reader.is_redelivered,
+    "read-once": lambda run: not run.is_redelivered(),
     "restarted": Reader.has_restarted,
     "sent": lambda run: run.times_sent(run.writes(), 1) >= 1,
     "sent-twice": lambda run: run.times_sent(run.writes(), 2) >= 2,
@@ -179,6 +243,41 @@ FACTS: dict[str, Callable[[Reader], bool]] = {
     "refused-and-revoked": Reader.is_refused_and_revoked,
     "staged": lambda run: bool(run.find("stages ")),
     "other-request": Reader.is_other_request,
+    "requested": lambda run: any(each.number == run.number for each in run.requests),
+    "unanswered": lambda run: not run.response and not run.find(rf"cancels request {run.number}\b"),
+    "overtaken": Reader.is_overtaken,
+    "unfinished": Reader.is_unfinished,
+    "read": lambda run: bool(run.deliveries),
+    "another-read": lambda run: any(
+        (match := DELIVERY.match(each.text)) and int(match[1]) != run.record for each in run.lines
+    ),
+    "passed": lambda run: run.occurs_since_read(
+        "the barrier of|the input has ended|asks to commit offset|.* has finished:|no more .* moving"
+        rf"|checkpoint \d+ begins|{run.name}{RELEASE}"
+    ),
+    "checkpointed": lambda run: bool(run.find(COMPLETION)),
+    "not-checkpointed": lambda run: not run.find(COMPLETION),
+    "commit-called": lambda run: run.occurs_since_read(r"is asked to commit|calls .*commit\("),
+    "served": lambda run: any(
+        each.is_effect or each.status.startswith("OK") for each in run.since_read
+    ),
+    "at-service": lambda run: run.deciding.is_effect or bool(run.deciding.status),
+    "after-failure": lambda run: any(each.is_failed_request for each in run.since_read),
+    "at-error": lambda run: run.deciding.is_error,
+    "threw-again": lambda run: len(run.find(EXCEPTION.pattern)) > 1,
+    "disturbed": lambda run: any(
+        each.is_error or re.match("(injected )?fault:", each.text) for each in run.lines
+    ),
+    "given-up": lambda run: run.occurs_since_read(
+        ".* (is handled by the failure policy|is written to the secondary output)|.*dead.letter"
+    ),
+    "rebalanced": Reader.is_rebalanced,
+    "repositioned": lambda run: run.has_restarted()
+    or bool(run.find(f"seeks to offset|{run.name}is skipped by auto.offset.reset")),
+    "exhausted": lambda run: bool(run.find(f"{run.name}is deleted after its last attempt")),
+    "gone": lambda run: bool(run.find(".* but the source no longer has it")),
+    "zombie": lambda run: bool(run.find("is replaced but keeps running")),
+    "repeated": Reader.is_repeated,
 }
 
 

@@ -2,7 +2,7 @@
 #ifndef SCENARIOS_SRC_STORY_CAUSE_HAZARD_H
 #define SCENARIOS_SRC_STORY_CAUSE_HAZARD_H
 
-#include <stdbool.h>
+#include "scenarios/src/story/facts/premise.h"
 
 enum hazard {
     HAZARD_NONE = 0,
@@ -20,6 +20,7 @@ struct hazard_type {
     const char *remedy;
     /* It harms no row, no setting rules it out, and a program in docs/bugs.md shows it without sinkproof. */
     bool is_mere_stall;
+    premise_set premises; /* of the remedy, which is never printed without one */
 };
 
 extern const struct hazard_type hazard_types[HAZARD_COUNT];

@@ -74,7 +74,7 @@ void review_diagnosis(struct inquiry *inquiry)
     const struct premise_subject subject = diagnosis_subject(inquiry->run, diagnosis);
     const struct premise_results found =
         premises_check(&subject, step_types[diagnosis->step].premises);
-    if (found.refuted != 0) {
+    if (step_types[diagnosis->step].premises != 0 && !premises_support(found)) {
         withdraw(inquiry, found.refuted);
     } else {
         diagnosis->premises = found.holding;

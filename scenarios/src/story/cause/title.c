@@ -91,6 +91,11 @@ const char *title_of_step(const struct traced_run *run, enum step_kind step)
 
 const char *title_of(const struct traced_run *run, const struct diagnosis *diagnosis)
 {
+    const struct premise_subject subject = diagnosis_subject(run, diagnosis);
+    if (diagnosis->step == STEP_FAILURE &&
+        premises_check(&subject, NEEDS(THREW_AGAIN)).refuted != 0) {
+        return phrase(run, "the {sink} fails, and the run ends without a recovery");
+    }
     return title_is_released_after_write(diagnosis)
                ? phrase(run, "{records} were {released} although their write had not stored them")
                : title_of_step(run, diagnosis->step);

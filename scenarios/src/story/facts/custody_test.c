@@ -218,7 +218,7 @@ static const struct example {
      FINDING_LOSS,
      "none",
      "read1 put-threw revoke read2 accept2 send2 store2 ok" END},
-    {STEP_REORDERED, FINDING_FINAL_VALUE, "none", "read1 send1 store1 remove1 ok"},
+    {STEP_REORDERED, FINDING_FINAL_VALUE, "none", "read2 read1 send1 store1 remove1 ok"},
     {STEP_REPEATED_FROM_STATE,
      FINDING_DUPLICATE,
      "restart",

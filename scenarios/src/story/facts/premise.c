@@ -1,10 +1,11 @@
 #include "scenarios/src/story/facts/premise.h"
 
 #include "scenarios/src/story/facts/chain.h"
+#include "scenarios/src/story/facts/events.h"
 #include "scenarios/src/story/journal/phrase.h"
 #include "sim/engine/flink_job.h"
 
-_Static_assert(PREMISE_COUNT <= 32, "a set has a bit for each premise");
+_Static_assert(PREMISE_COUNT <= 64, "a set has a bit for each premise");
 
 enum answer {
     ANSWER_NONE = 0,
@@ -66,17 +67,61 @@ count_writes(const struct premise_subject *subject, uint32_t from, uint32_t end,
     return count;
 }
 
-static uint32_t count_deliveries(const struct premise_subject *subject)
+static bool *flags_by_record(const struct traced_run *run)
 {
-    uint32_t count = 0;
+    return text_memory(
+        run->texts, (size_t)run->transcript_or_null->log->record_count + 1, sizeof(bool));
+}
+
+static bool is_redelivered(const struct premise_subject *subject)
+{
+    bool *was_delivered = flags_by_record(subject->run);
     for (uint32_t at = 0; at < subject->end; at++) {
         const struct journal_entry *entry = trace_entry(subject->run, at);
-        count += (entry->kind == HOST_RECORD || entry->kind == HOST_ZOMBIE_RECORD) &&
-                         entry->record == subject->record
-                     ? 1
-                     : 0;
+        if ((entry->kind != HOST_RECORD && entry->kind != HOST_ZOMBIE_RECORD) ||
+            (subject->record != 0 && entry->record != subject->record)) {
+            continue;
+        }
+        if (was_delivered[entry->record]) {
+            return true;
+        }
+        was_delivered[entry->record] = true;
     }
-    return count;
+    return false;
+}
+
+static bool is_overtaken(const struct premise_subject *subject)
+{
+    const struct traced_run *run = subject->run;
+    bool *is_later = flags_by_record(run);
+    bool was_read = false;
+    for (uint32_t at = 0; at < run->world->journal->count; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind == HOST_RECORD) {
+            was_read |= entry->record == subject->record;
+            is_later[entry->record] = was_read && entry->record != subject->record;
+        }
+        const struct printed_message *request = trace_message(run, at);
+        for (uint32_t i = 0; entry->kind == WIRE_ISSUED && i < request->record_count; i++) {
+            if (is_later[request->records[i]]) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static bool is_unfinished(const struct premise_subject *subject)
+{
+    const enum terms_engine engine = terms_of(subject->run->world)->engine;
+    int64_t closing = 0;
+    bool has_finished = false;
+    for (uint32_t at = 0; at < subject->end; at++) {
+        const uint8_t kind = trace_entry(subject->run, at)->kind;
+        closing += kind == HOST_CLOSE ? 1 : kind == HOST_CLOSED ? -1 : 0;
+        has_finished |= kind == HOST_JOB_FINISHED;
+    }
+    return !has_finished || closing > 0 || engine == TERMS_WORKER || engine == TERMS_FLINK_JOB;
 }
 
 static bool has_restarted(const struct premise_subject *subject)
@@ -109,6 +154,13 @@ static bool has_failed(const struct premise_subject *subject)
                NO_POSITION;
 }
 
+static bool is_unanswered(const struct premise_subject *subject)
+{
+    const uint32_t request = trace_entry(subject->run, subject->request)->request;
+    return response_of(subject) == NO_POSITION &&
+           trace_find(subject->run, WIRE_CANCELLED, request, subject->end) == NO_POSITION;
+}
+
 static bool has_error_inside(const struct premise_subject *subject)
 {
     const uint32_t response = response_of(subject);
@@ -130,8 +182,7 @@ static bool are_others_redelivered(const struct premise_subject *subject,
                                    struct premise_delivery delivery)
 {
     const struct traced_run *run = subject->run;
-    bool *was_delivered = text_memory(
-        run->texts, (size_t)run->transcript_or_null->log->record_count + 1, sizeof(bool));
+    bool *was_delivered = flags_by_record(run);
     for (uint32_t at = 0; at < delivery.release; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
         if (entry->kind != HOST_RECORD || entry->record == subject->record ||
@@ -196,25 +247,31 @@ static bool applies(const struct premise_subject *subject,
                     enum premise premise,
                     struct premise_delivery delivery)
 {
-    const premise_set of_run = NEEDS(RESTARTED) | NEEDS(REFUSED_AND_REVOKED) | NEEDS(STAGED);
-    const premise_set of_request_alone = NEEDS(FAILED) | NEEDS(ERROR_INSIDE);
+    const premise_set of_run = NEEDS(RESTARTED) | NEEDS(REFUSED_AND_REVOKED) | NEEDS(STAGED) |
+                               NEEDS(REDELIVERED) | NEEDS(REQUESTED) | NEEDS(UNFINISHED);
+    const premise_set of_request_alone = NEEDS(FAILED) | NEEDS(ERROR_INSIDE) | NEEDS(UNANSWERED);
     const premise_set of_request =
         of_request_alone | NEEDS(NOT_OF_OTHERS) | NEEDS(NOT_RETRIED) | NEEDS(OTHER_REQUEST);
     const premise_set of_delivery = NEEDS(UNSENT) | NEEDS(NOT_RETRIED) | NEEDS(TIED) |
                                     NEEDS(OTHERS_REDELIVERED) | NEEDS(NOT_REFUSED);
     const premise_set of_content = NEEDS(SENT) | NEEDS(SENT_TWICE) | NEEDS(UNSENT) |
-                                   NEEDS(NOT_OF_OTHERS) | NEEDS(NOT_RETRIED) | NEEDS(OTHER_REQUEST);
+                                   NEEDS(NOT_OF_OTHERS) | NEEDS(NOT_RETRIED) |
+                                   NEEDS(OTHER_REQUEST) | NEEDS(OVERTAKEN);
+    const premise_set of_details = of_content | NEEDS(FAILED) | NEEDS(ERROR_INSIDE) | NEEDS(TIED);
     const struct transcript *transcript = subject->run->transcript_or_null;
     const enum terms_engine engine = terms_of(subject->run->world)->engine;
-    const premise_set own = UINT32_C(1) << premise;
-    if (transcript == NULL || transcript->is_full) {
+    const premise_set own = UINT64_C(1) << premise;
+    if (transcript == NULL || (transcript->is_full && (own & of_details) != 0)) {
         return false;
+    }
+    if (events_settle(premise)) {
+        return true;
     }
     return (subject->record != 0 || (own & (of_run | of_request_alone)) != 0) &&
            (subject->request != NO_POSITION || (own & of_request) == 0) &&
            (delivery.first != NO_POSITION || (own & of_delivery) == 0) &&
            (!transcript->log->equal_payloads || (own & of_content) == 0) &&
-           (premise != PREMISE_RELEASED || engine == TERMS_WORKER) &&
+           (premise != PREMISE_RELEASED || engine != TERMS_FLINK_JOB) &&
            (premise != PREMISE_TIED ||
             trace_release_of(subject->run, subject->record) != NO_POSITION);
 }
@@ -228,9 +285,9 @@ static enum answer answer(const struct premise_subject *subject,
     case PREMISE_RELEASED:
         return answer_of(trace_release_of(run, subject->record) < subject->end);
     case PREMISE_REDELIVERED:
-        return answer_of(count_deliveries(subject) > 1);
+        return answer_of(is_redelivered(subject));
     case PREMISE_READ_ONCE:
-        return answer_of(count_deliveries(subject) <= 1);
+        return answer_of(!is_redelivered(subject));
     case PREMISE_RESTARTED:
         return answer_of(has_restarted(subject));
     case PREMISE_SENT:
@@ -264,6 +321,18 @@ static enum answer answer(const struct premise_subject *subject,
         return answer_of(trace_find(run, HOST_STAGED, 0, subject->end) != NO_POSITION);
     case PREMISE_OTHER_REQUEST:
         return answer_of(!has_stored(subject));
+    case PREMISE_REQUESTED:
+        return answer_of(subject->request < subject->end);
+    case PREMISE_UNANSWERED:
+        return answer_of(is_unanswered(subject));
+    case PREMISE_OVERTAKEN:
+        return answer_of(is_overtaken(subject));
+    case PREMISE_UNFINISHED:
+        return answer_of(is_unfinished(subject));
+#define X(constant, ...) case PREMISE_##constant:
+#include "scenarios/src/story/facts/events.def"
+#undef X
+        return answer_of(events_show(subject, premise));
     case PREMISE_COUNT:
         break;
     }
@@ -273,12 +342,9 @@ static enum answer answer(const struct premise_subject *subject,
 struct premise_results premises_check(const struct premise_subject *subject, premise_set premises)
 {
     struct premise_results results = {0};
-    if (premises == 0) {
-        return results;
-    }
     const struct premise_delivery delivery = premise_delivery_of(subject);
     for (enum premise premise = 0; premise < PREMISE_COUNT; premise++) {
-        const premise_set own = UINT32_C(1) << premise;
+        const premise_set own = UINT64_C(1) << premise;
         if ((premises & own) != 0 && applies(subject, premise, delivery)) {
             const enum answer found = answer(subject, premise, delivery);
             results.holding |= found == ANSWER_YES ? own : 0;
@@ -292,8 +358,10 @@ static const struct {
     const char *name;
     const char *denial;
 } texts[PREMISE_COUNT] = {
-#define X(constant, name, denial) {(name), (denial)},
+#define X(constant, ...)         TEXTS(__VA_ARGS__, 0)
+#define TEXTS(name, denial, ...) {(name), (denial)},
 #include "scenarios/src/story/facts/premises.def"
+#undef TEXTS
 #undef X
 };
 
@@ -304,7 +372,9 @@ const char *premise_name(enum premise premise)
 
 const char *premises_denial(const struct traced_run *run, premise_set refuted)
 {
-    CHECK(refuted != 0);
+    if (refuted == 0) {
+        return "the run has too few details";
+    }
     enum premise first = 0;
     while ((refuted >> first & 1) == 0) {
         first++;

@@ -1,5 +1,6 @@
-/* Facts of a journal that a sentence states. Each step and each remedy declares its own, and is printed only if
- * they hold. They are read from the entries alone, and use nothing that custody or a rule has concluded. */
+/* Facts of a journal that a sentence states. Each step and each remedy must declare at least one, or it does not
+ * compile, and is printed only if they hold.
+ * They are read from the entries alone, and use nothing that custody or a rule has concluded. */
 #ifndef SCENARIOS_SRC_STORY_FACTS_PREMISE_H
 #define SCENARIOS_SRC_STORY_FACTS_PREMISE_H
 
@@ -13,8 +14,8 @@ enum premise {
 };
 
 /* A set of them, as in the tables: NEEDS(FAILED) | NEEDS(NOT_RETRIED). */
-typedef uint32_t premise_set;
-#define NEEDS(constant) (UINT32_C(1) << PREMISE_##constant)
+typedef uint64_t premise_set;
+#define NEEDS(constant) (UINT64_C(1) << PREMISE_##constant)
 
 /* What the facts are about. The positions are those of a diagnosis. */
 struct premise_subject {
@@ -34,9 +35,15 @@ struct premise_results {
 /* O(entries) for each. */
 struct premise_results premises_check(const struct premise_subject *subject, premise_set premises);
 
+/* Whether a sentence may be printed: nothing is refuted, and the journal shows at least one fact. */
+static inline bool premises_support(struct premise_results results)
+{
+    return results.refuted == 0 && results.holding != 0;
+}
+
 const char *premise_name(enum premise premise);
 
-/* What the run shows in place of the first of a set that is not empty. */
+/* What the run shows in place of the first of the set. */
 const char *premises_denial(const struct traced_run *run, premise_set refuted);
 
 /* The delivery, as premises.def defines it: the positions from `first` up to `end`. */

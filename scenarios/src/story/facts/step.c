@@ -2,6 +2,13 @@
 
 #include "scenarios/src/story/facts/chain.h"
 
+#define X(constant, word, names, blame, title, of_sink, of_worker, deed, premises)                 \
+    _Static_assert(((premises) != 0) !=                                                            \
+                       ((constant) == STEP_UNDETERMINED || (constant) == STEP_UNEXPLAINED),        \
+                   #constant " must declare what the journal has to show");
+#include "scenarios/src/story/facts/steps.def"
+#undef X
+
 const struct step_type step_types[STEP_KIND_COUNT] = {
     {"",
      NAMES_NOTHING,

@@ -5,6 +5,11 @@
 #include "scenarios/src/story/journal/phrase.h"
 #include "sim/engine/flink_job.h"
 
+#define X(constant, text, premises)                                                                \
+    _Static_assert((premises) != 0, #constant " must declare what the journal has to show");
+#include "scenarios/src/story/words/remedies.def"
+#undef X
+
 static const struct {
     const char *text;
     premise_set premises;
@@ -65,13 +70,15 @@ static enum remedy remedy_of(const struct traced_run *run, const struct diagnosi
 
 struct advice advice_of(const struct traced_run *run, const struct diagnosis *diagnosis)
 {
-    if (diagnosis->hazard != HAZARD_NONE) {
-        return (struct advice){hazard_types[diagnosis->hazard].remedy, 0};
-    }
+    const struct hazard_type *hazard = &hazard_types[diagnosis->hazard];
+    const bool is_hazard = diagnosis->hazard != HAZARD_NONE;
     const enum remedy remedy = remedy_of(run, diagnosis);
     const struct premise_subject subject = diagnosis_subject(run, diagnosis);
-    const struct premise_results found = premises_check(&subject, remedies[remedy].premises);
-    return found.refuted != 0
-               ? (struct advice){"", 0}
-               : (struct advice){phrase_of_table(run, remedies[remedy].text), found.holding};
+    const struct premise_results found =
+        premises_check(&subject, is_hazard ? hazard->premises : remedies[remedy].premises);
+    if (!premises_support(found)) {
+        return (struct advice){"", 0};
+    }
+    return (struct advice){is_hazard ? hazard->remedy : phrase_of_table(run, remedies[remedy].text),
+                           found.holding};
 }

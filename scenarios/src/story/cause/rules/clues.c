@@ -343,7 +343,11 @@ void diagnose_mistaken_identity(struct inquiry *inquiry)
     if (diagnosis->class != FINDING_LOSS) {
         return;
     }
-    if (feed != NULL && feed_plan(feed)->has_near_keys) {
+    const enum step_kind step = diagnosis->step;
+    const bool may_be_mistaken = step == STEP_OVERWRITTEN || step == STEP_CONFLICT_IGNORED ||
+                                 step == STEP_NOT_STORED || step == STEP_ACKNOWLEDGED_UNSENT ||
+                                 step == STEP_TAKEN_FOR_DONE || step == STEP_PARTLY_STORED;
+    if (feed != NULL && feed_plan(feed)->has_near_keys && may_be_mistaken) {
         diagnosis->remedy = REMEDY_EACH_ID_IN_KEY;
     } else if (diagnosis->step == STEP_NOT_STORED && method != NULL &&
                strcmp(method->name, "CheckAndMutateRow") == 0) {

@@ -155,11 +155,7 @@ void diagnose_by_place(struct inquiry *inquiry)
             text_format(run->texts, "handed to %s", trace_lane(run, hold->handed)),
             unsent_words(inquiry));
         if (hold->obstacle != 0) {
-            inquiry_add_request(inquiry, inquiry_request_of(inquiry, hold->obstacle));
-            inquiry->diagnosis.why_or_null = phrase(
-                run,
-                "the {sink} may have given the {record} up when %s failed; the journal cannot tell",
-                trace_call(run, inquiry_request_of(inquiry, hold->obstacle)));
+            inquiry_show(inquiry, hold->obstacle);
         }
         return;
     case CUSTODY_REQUEST:

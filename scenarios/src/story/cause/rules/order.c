@@ -204,8 +204,7 @@ static void diagnose_shadowed(struct inquiry *inquiry)
             inquiry_keep_former(inquiry);
             inquiry_decide(inquiry, STEP_OLDER_TIMESTAMP, at);
             inquiry->diagnosis.why_or_null =
-                "the destination already had a cell with a later timestamp; a timestamp from a "
-                "machine's clock can go back after a restart";
+                "the destination already had a cell with a later timestamp";
             return;
         }
     }

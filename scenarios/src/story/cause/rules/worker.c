@@ -184,7 +184,8 @@ bool diagnose_released_row(struct inquiry *inquiry)
     } else {
         inquiry_decide(inquiry, STEP_ACKNOWLEDGED_EARLY, released);
         say(inquiry,
-            end != 0 ? "the process ended before it was stored" : "its write failed after that");
+            end != 0 ? "the process ended before it was stored"
+                     : "it had not been stored, and no later write stored it");
     }
     return true;
 }
