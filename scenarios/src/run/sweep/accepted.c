@@ -21,14 +21,22 @@ uint32_t accepted_find(const struct accepted *accepted, const char *cause)
     return index;
 }
 
+/* A loss without triggers also stands for each ignored error that a report lists under its id. */
+static bool covers(const struct accepted_entry *entry, struct cause_key finding)
+{
+    struct bytes id = bytes_of_text(finding.id);
+    const bool is_known_loss = words_skip(&id, "loss/") && !words_skip(&id, "undetermined");
+    return cause_covers((struct cause_key){entry->cause, entry->triggers}, finding) ||
+           (entry->triggers[0] == '\0' && is_known_loss && cause_includes(entry->cause, finding));
+}
+
 uint32_t accepted_match(const struct accepted *accepted, struct cause_key finding, nanos delay)
 {
     uint32_t index = accepted->count;
     for (uint32_t i = 0; i < accepted->count; i++) {
         const struct accepted_entry *entry = &accepted->entries[i];
         if ((index == accepted->count || strcmp(entry->cause, finding.id) == 0) &&
-            (entry->window == 0 || delay > entry->window) &&
-            cause_covers((struct cause_key){entry->cause, entry->triggers}, finding)) {
+            (entry->window == 0 || delay > entry->window) && covers(entry, finding)) {
             index = i;
         }
     }

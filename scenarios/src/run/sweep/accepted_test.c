@@ -94,7 +94,9 @@ static void an_entry_covers_only_its_triggers(void **state)
     assert_int_equal(match(&accepted, "loss/restore/not-restored", "rescale"), 1);
     assert_int_equal(match(&accepted, "loss/restore/not-restored", "none"), 3);
     assert_int_equal(match(&accepted, "loss/Get/error-ignored", "http_401"), 2);
-    assert_int_equal(match(&accepted, "loss/Get/transient-error-ignored", "timeout"), 3);
+    assert_int_equal(match(&accepted, "loss/Get/transient-error-ignored", "timeout"), 2);
+    assert_int_equal(match(&accepted, "loss/Get/not-stored", "none"), 3);
+    assert_int_equal(match(&accepted, "loss/Other/transient-error-ignored", "timeout"), 3);
     assert_int_equal(match(&accepted, "loss/undetermined/not-restored/not-flushed", "none"), 1);
     assert_int_equal(match(&accepted, "loss/undetermined/not-stored/not-flushed", "deadlock"), 3);
     assert_int_equal(match(&accepted, "loss/undetermined", "none"), 3);
