@@ -6,7 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define HANDLER_WEIGHT 4u /* as so many lines */
+#define HANDLER_WEIGHT  4u  /* as so many lines */
+#define FIRST_OF_METHOD 16u /* more than any suspicion */
 
 /* The methods that Flink, the Python host and client libraries call. */
 static const char *const entry_points[] = {
@@ -182,6 +183,7 @@ struct ranked {
     struct report_source source;
     uint32_t tier;
     size_t weight;
+    bool is_handler;
 };
 
 static int compare_ranks(const void *a, const void *b)
@@ -235,53 +237,69 @@ is_listed(const struct code_method *method, size_t index, const struct code *oth
                : method->lines[index].has_run && !has_line_run(other_or_null, method, index);
 }
 
-/* A gap in a method that has run comes before a whole method, whose caller has such a gap. */
-static size_t rank(struct text_pool *texts,
-                   const struct code *code,
-                   const struct code *other_or_null,
-                   const struct report_source **ranges)
+/* The ranges of a method that are listed. Returns their number. */
+static size_t list_ranges(struct text_pool *texts,
+                          const struct code_method *method,
+                          const struct code *other_or_null,
+                          struct ranked *found)
+{
+    const struct code_line *lines = method->lines;
+    size_t count = 0;
+    for (size_t first = 0, end = 1; first < method->line_count; first = end++) {
+        if (!is_listed(method, first, other_or_null)) {
+            continue;
+        }
+        while (end < method->line_count && is_listed(method, end, other_or_null) &&
+               (lines[end].handler[0] == '\0' || !method->has_run)) {
+            end++;
+        }
+        const bool is_handler = lines[first].handler[0] != '\0';
+        found[count++] = (struct ranked){
+            .source = source_of(texts, method, lines[first], lines[end - 1].number),
+            .weight = end - first + (is_handler ? HANDLER_WEIGHT : 0),
+            .is_handler = is_handler,
+        };
+    }
+    return count;
+}
+
+static struct ranked *room_for_ranges(struct text_pool *texts, const struct code *code)
 {
     size_t room = 1;
     for (size_t i = 0; i < code->count; i++) {
         room += code->methods[i].line_count;
     }
-    struct ranked *found = text_memory(texts, room, sizeof *found);
-    size_t count = 0;
-    for (size_t i = 0; i < code->count; i++) {
-        const struct code_method *method = &code->methods[i];
-        const struct code_line *lines = method->lines;
-        const bool matters =
-            method->has_run || (method->reach != CODE_REACH_NONE && is_owner_used(code, method));
-        for (size_t first = 0, end = 1; matters && first < method->line_count; first = end++) {
-            if (!is_listed(method, first, other_or_null)) {
-                continue;
-            }
-            while (end < method->line_count && is_listed(method, end, other_or_null) &&
-                   (lines[end].handler[0] == '\0' || !method->has_run)) {
-                end++;
-            }
-            found[count] = (struct ranked){
-                .source = source_of(texts, method, lines[first], lines[end - 1].number),
-                .tier = 2 * (uint32_t)method->reach + (method->has_run ? 1 : 0),
-                .weight = end - first + (lines[first].handler[0] != '\0' ? HANDLER_WEIGHT : 0),
-            };
-            count++;
-        }
-    }
+    return text_memory(texts, room, sizeof(struct ranked));
+}
+
+static const struct report_source *
+sources_in_order(struct text_pool *texts, struct ranked *found, size_t count)
+{
     qsort(found, count, sizeof *found, compare_ranks);
     struct report_source *list = text_memory(texts, count + 1, sizeof *list);
     for (size_t i = 0; i < count; i++) {
         list[i] = found[i].source;
     }
-    *ranges = list;
-    return count;
+    return list;
 }
 
+/* A gap in a method that has run comes before a whole method, whose caller has such a gap. */
 size_t code_never_ran(struct text_pool *texts,
                       const struct code *code,
                       const struct report_source **ranges)
 {
-    return rank(texts, code, NULL, ranges);
+    struct ranked *found = room_for_ranges(texts, code);
+    size_t count = 0;
+    for (const struct code_method *at = code->methods; at < code->methods + code->count; at++) {
+        const bool matters =
+            at->has_run || (at->reach != CODE_REACH_NONE && is_owner_used(code, at));
+        const size_t end = count + (matters ? list_ranges(texts, at, NULL, found + count) : 0);
+        for (; count < end; count++) {
+            found[count].tier = 2 * (uint32_t)at->reach + (at->has_run ? 1 : 0);
+        }
+    }
+    *ranges = sources_in_order(texts, found, count);
+    return count;
 }
 
 void code_report(struct text_pool *texts, const struct code *code, struct report_scope *scope)
@@ -293,12 +311,59 @@ void code_report(struct text_pool *texts, const struct code *code, struct report
                                          : "nothing that the sink's calls can reach";
 }
 
+static bool is_of_operator(const struct code_method *method)
+{
+    return strstr(method->owner, "Writer") != NULL || strstr(method->owner, "Committer") != NULL;
+}
+
+static bool has_place(const struct code_method *method, const struct report_source *place_or_null)
+{
+    return place_or_null != NULL && method->line_count > 0 &&
+           strcmp(method->file, place_or_null->file) == 0 && method->line <= place_or_null->first &&
+           place_or_null->first <= method->lines[method->line_count - 1].number;
+}
+
+/* Two runs part at a branch of a method that both have entered. What only the failing one calls follows from that. */
+static uint32_t suspicion_of(const struct code_method *method, struct code_comparison comparison)
+{
+    const struct report_source *blamed = comparison.blamed_or_null;
+    bool is_shared = false;
+    for (size_t i = 0; i < method->line_count && !is_shared; i++) {
+        is_shared = has_line_run(comparison.passing, method, i);
+    }
+    const bool is_near = blamed != NULL && strcmp(method->file, blamed->file) == 0;
+    return (is_shared ? 3u : 0u) +
+           (is_near                  ? 3u
+            : is_of_operator(method) ? 2u
+                                     : 0u) +
+           2 * (uint32_t)method->reach;
+}
+
 size_t code_ran_only(struct text_pool *texts,
                      const struct code *code,
-                     const struct code *other,
+                     struct code_comparison comparison,
                      const struct report_source **ranges)
 {
-    return other->count == 0 ? 0 : rank(texts, code, other, ranges);
+    struct ranked *found = room_for_ranges(texts, code);
+    size_t count = 0;
+    for (size_t i = 0; i < code->count && comparison.passing->count > 0; i++) {
+        const struct code_method *method = &code->methods[i];
+        struct ranked *own = found + count;
+        const size_t listed =
+            method->has_run ? list_ranges(texts, method, comparison.passing, own) : 0;
+        const uint32_t suspicion = listed == 0 ? 0 : suspicion_of(method, comparison);
+        qsort(own, listed, sizeof *own, compare_ranks);
+        for (size_t k = 0; k < listed; k++) {
+            const bool is_first =
+                found + count == own && !has_place(method, comparison.blamed_or_null);
+            own[k].tier = suspicion + (is_first ? FIRST_OF_METHOD : 0);
+            if (!own[k].is_handler || !comparison.skips_handlers) {
+                found[count++] = own[k];
+            }
+        }
+    }
+    *ranges = sources_in_order(texts, found, count);
+    return count;
 }
 
 /* --- places ------------------------------------------------------------------------------------ */
@@ -324,10 +389,8 @@ code_find_call(struct text_pool *texts, const struct code *code, const char *cal
             continue;
         }
         const bool is_named = strcmp(whole, text_format(texts, "%s.%s", method->owner, name)) == 0;
-        const bool is_operator =
-            strstr(method->owner, "Writer") != NULL || strstr(method->owner, "Committer") != NULL;
-        const uint32_t score =
-            1u + (is_named ? 4u : 0u) + (method->has_run ? 2u : 0u) + (is_operator ? 1u : 0u);
+        const uint32_t score = 1u + (is_named ? 4u : 0u) + (method->has_run ? 2u : 0u) +
+                               (is_of_operator(method) ? 1u : 0u);
         /* Of equals the last is taken: in one file, a subclass follows its base class. */
         if (score >= best_score) {
             const bool is_rival =

@@ -53,10 +53,18 @@ size_t code_never_ran(struct text_pool *texts,
                       const struct code *code,
                       const struct report_source **ranges);
 
-/* Likewise those that have run, but not in `other`. */
+/* What the lines of a failing run are compared with. */
+struct code_comparison {
+    const struct code *passing;
+    const struct report_source *blamed_or_null; /* the place that the report names anyway */
+    bool skips_handlers;                        /* of exceptions */
+};
+
+/* The lines that have run, but not in the passing run, the most suspect first. Each method has one range before
+ * any has a second. */
 size_t code_ran_only(struct text_pool *texts,
                      const struct code *code,
-                     const struct code *other,
+                     struct code_comparison comparison,
                      const struct report_source **ranges);
 
 /* The method of a call as traces show it, such as "Writer.flush(false)"; NULL if that is unclear. */

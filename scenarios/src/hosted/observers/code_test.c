@@ -93,6 +93,31 @@ static void calls_and_frames_are_found_in_the_code_that_ran(void **state)
     text_pool_fini(&texts);
 }
 
+static void the_branch_at_which_two_runs_part_comes_first(void **state)
+{
+    (void)state;
+    /* clang-format off */
+#define RUN(ran) "{'methods':[" \
+    METHOD("W", "flush", 20, "'send'", "[20,true],[21," ran "],[22," ran "]") "," \
+    METHOD("W", "send", 30, "'count'", "[30,true],[31," ran "],[32,true],[33," ran ",'catch A']") "," \
+    METHOD("W", "count", 40, "", "[40," ran "],[41," ran "],[42," ran "]") "]}"
+    /* clang-format on */
+    struct text_pool texts = {0};
+    const struct code failing = read_text(&texts, RUN("true"));
+    const struct code passing = read_text(&texts, RUN("false"));
+    struct code_comparison comparison = {
+        &passing, code_find_call(&texts, &failing, "flush"), false};
+    const struct report_source *ranges = NULL;
+    assert_int_equal(code_ran_only(&texts, &failing, comparison, &ranges), 4);
+    assert_string_equal(ranges[0].words, "W.java:33 (send: catch A)");
+    assert_string_equal(ranges[1].words, "W.java:40-42 (count)");
+    assert_string_equal(ranges[2].words, "W.java:21-22 (flush)");
+    comparison.skips_handlers = true;
+    assert_int_equal(code_ran_only(&texts, &failing, comparison, &ranges), 3);
+    assert_string_equal(ranges[0].words, "W.java:31 (send)");
+    text_pool_fini(&texts);
+}
+
 static void a_damaged_listing_names_no_more_than_it_has(void **state)
 {
     (void)state;
@@ -103,7 +128,8 @@ static void a_damaged_listing_names_no_more_than_it_has(void **state)
         const struct code code = read_text(&texts, text);
         const struct report_source *ranges = NULL;
         assert_in_range(code_never_ran(&texts, &code, &ranges), 0, 8);
-        assert_int_equal(code_ran_only(&texts, &code, &code, &ranges), 0);
+        assert_int_equal(
+            code_ran_only(&texts, &code, (struct code_comparison){.passing = &code}, &ranges), 0);
         text_pool_fini(&texts);
     }
 }
@@ -112,4 +138,5 @@ TEST_MAIN(code,
           TEST(what_writing_can_reach_comes_first),
           TEST(each_line_counts_once_and_a_class_that_never_ran_counts_too),
           TEST(calls_and_frames_are_found_in_the_code_that_ran),
+          TEST(the_branch_at_which_two_runs_part_comes_first),
           TEST(a_damaged_listing_names_no_more_than_it_has))

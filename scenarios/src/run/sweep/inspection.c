@@ -267,6 +267,26 @@ locate(const struct traced_run *run, const struct code *code, const struct diagn
                : code_find_call(run->texts, code, diagnosis->call_or_null);
 }
 
+/* An exception may be thrown far below the operator's method that made the mistake. */
+static void add_caller(const struct traced_run *run,
+                       const struct code *code,
+                       const struct diagnosis *diagnosis,
+                       struct report_violation *violation)
+{
+    const struct report_source *thrown = violation->source_or_null;
+    const struct report_source *call =
+        diagnosis->step == STEP_FAILURE && diagnosis->call_or_null != NULL
+            ? code_find_call(run->texts, code, diagnosis->call_or_null)
+            : NULL;
+    if (thrown != NULL && call != NULL && strcmp(thrown->file, call->file) != 0) {
+        struct report_source *caller = text_memory(run->texts, 1, sizeof *caller);
+        *caller = *call;
+        caller->words = text_format(run->texts, "the failing call: %s", call->words);
+        violation->related = caller;
+        violation->related_count = 1;
+    }
+}
+
 static uint32_t crashes_of(const struct reproducer *reproducer)
 {
     return reproducer_world(reproducer)->kind_counts[HOST_CRASHED];
@@ -334,6 +354,7 @@ void inspection_add(struct session *session,
     violation->files_or_null = files_that_ran(texts, &code);
     violation->harm_or_null = diagnosis.harm_or_null;
     violation->source_or_null = locate(&run, &code, &diagnosis);
+    add_caller(&run, &code, &diagnosis, violation);
     own_lines_add(session->hosted_or_null, &run, &diagnosis, violation);
     struct report_timeline *failing =
         session->options->html == NULL ? NULL : draw_failure(&inspection, finding, &diagnosis);
@@ -363,11 +384,14 @@ void inspection_add(struct session *session,
     const bool has_tried_all = difference == NULL && compares;
     difference = has_tried_all ? pass_by_evidence(&inspection, &faulted) : difference;
     /* The threads of a crashed sink unwind through handlers that a real crash would not run. */
-    if (difference != NULL ? is_worker || crashes_of(reproducer) == crashes
-                           : compares && simplest_or_null != NULL && (is_worker || crashes == 0) &&
-                                 passes_when_simplest(&inspection, simplest_or_null)) {
+    const uint32_t passing_crashes = difference != NULL ? crashes_of(reproducer) : 0;
+    if (difference != NULL || (compares && simplest_or_null != NULL &&
+                               passes_when_simplest(&inspection, simplest_or_null))) {
         const struct code other = code_of_last_run(session);
-        violation->suspect_count = code_ran_only(texts, &ran, &other, &violation->suspects);
+        const struct code_comparison comparison = {&other,
+                                                   is_worker ? NULL : violation->source_or_null,
+                                                   !is_worker && passing_crashes != crashes};
+        violation->suspect_count = code_ran_only(texts, &ran, comparison, &violation->suspects);
     }
     /* No call of a worker shows how it has rewound. */
     if ((violation->source_or_null == NULL || diagnosis.step == STEP_LEFT_BY_REWIND) &&
