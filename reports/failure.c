@@ -285,8 +285,8 @@ static void take_events(const struct report_violation *violation, void *context,
         add(&line, "    decided by: %s", violation->decisive);
         finish(&line, FAILURE_PART_PLAIN, context, take);
     }
-    take_list(violation->summary.is_injected ? "the sink's exception, after an injected error:"
-                                             : "the sink's exception:",
+    take_list(violation->summary.is_injected ? "the exception, after an injected error:"
+                                             : "the exception:",
               violation->exception,
               violation->exception_count,
               context,

@@ -165,8 +165,8 @@ static void write_violation(FILE *file, const struct report_violation *violation
     write_summary(file, violation);
     write_diagrams(file, violation, index);
     write_block(file,
-                violation->summary.is_injected ? "The sink's exception, after an injected error"
-                                               : "The sink's exception",
+                violation->summary.is_injected ? "The exception, after an injected error"
+                                               : "The exception",
                 violation->exception,
                 violation->exception_count);
     write_block(file, "The sink's blocked thread", violation->stack, violation->stack_count);
@@ -230,7 +230,7 @@ static void write_scope(FILE *file, const struct report_run *run)
 static void write_verdict(FILE *file, const char *tag, const struct report_run *run)
 {
     (void)fprintf(file, "<%s>", tag);
-    html_text(file, run->scenario);
+    html_text(file, report_title(run));
     (void)fprintf(file, ": %s</%s>\n", report_verdict_name(run->verdict), tag);
 }
 

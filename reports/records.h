@@ -262,6 +262,8 @@ struct report_code_share {
 
 /* What a check covered. */
 struct report_scope {
+    const char
+        *title_or_null; /* what people call the check, where that is not its scenario's name */
     const char *guarantee;
     bool is_of_worker; /* which has instances, and is not rescaled */
     bool is_of_job;    /* a worker that is a whole Flink job */
@@ -364,6 +366,12 @@ struct report_run {
     uint64_t accepted_runs; /* violating, with accepted findings only */
     uint64_t cut_short;     /* of these, runs in which the job did not finish */
 };
+
+static inline const char *report_title(const struct report_run *run)
+{
+    const struct report_scope *scope = run->scope_or_null;
+    return scope != NULL && scope->title_or_null != NULL ? scope->title_or_null : run->scenario;
+}
 
 /* What a sweep found of what an earlier one had found. */
 struct report_old_failure {

@@ -36,7 +36,7 @@ static const char *name_of(const struct report_violation *violation)
 static void write_row(FILE *file, const struct report_run *run)
 {
     (void)fprintf(file, "| %s ", mark_of(run->as_expected, run_is_known(run)));
-    escape_markdown(file, run->scenario);
+    escape_markdown(file, report_title(run));
     (void)fputs(" | ", file);
     escape_markdown(file, run->profile);
     (void)fprintf(file, " | %s", report_verdict_name(run->verdict));
@@ -81,7 +81,7 @@ static void open_fold(FILE *file, const char *first, const char *second, const c
 static void write_failure(FILE *file, const struct report_run *run, size_t index)
 {
     const struct report_violation *violation = &run->violations[index];
-    open_fold(file, run->scenario, name_of(violation), violation->subject);
+    open_fold(file, report_title(run), name_of(violation), violation->subject);
     failure_lines(violation, file, take_line);
     (void)fputs("</pre>\n</details>\n", file);
 }
@@ -90,7 +90,7 @@ static void write_missing(FILE *file, const struct report_run *run)
 {
     for (size_t i = 0; i < run->shortfall_count; i++) {
         (void)fputs("\n- ", file);
-        escape_markdown(file, run->scenario);
+        escape_markdown(file, report_title(run));
         (void)fputs(": missing: ", file);
         escape_markdown(file, run->shortfalls[i]);
     }

@@ -121,13 +121,7 @@ static void print_marks(FILE *file, const struct report_run *run)
         (run->scope_or_null != NULL && run->scope_or_null->is_of_worker)) {
         return;
     }
-    (void)fprintf(file,
-                  "  coverage: %zu of %zu points reached, and %zu of %" PRIu64
-                  " pairs of a fault and a phase\n",
-                  marks,
-                  marks + run->never_count,
-                  pairs,
-                  run->pair_count);
+    (void)fprintf(file, "  coverage: %zu of %zu points reached\n", marks, marks + run->never_count);
     if (tells_never) {
         print_never(file, run);
     }
@@ -138,7 +132,7 @@ static void print_verdict(FILE *file, const struct report_run *run, enum report_
     const char *colour = run->as_expected                      ? GREEN
                          : run->verdict == REPORT_INCONCLUSIVE ? YELLOW
                                                                : RED;
-    (void)fprintf(file, "%s: ", run->scenario);
+    (void)fprintf(file, "%s: ", report_title(run));
     print_in(file, style, colour, report_verdict_name(run->verdict));
     (void)fprintf(file,
                   "%s%s%s\n",
@@ -349,7 +343,7 @@ void report_text_run(FILE *file, const struct report_run *run, enum report_style
 static void print_failing(FILE *file, const struct report_run *run, enum report_style style)
 {
     const struct report_scope *scope = run->scope_or_null;
-    (void)fprintf(file, "%s: ", run->scenario);
+    (void)fprintf(file, "%s: ", report_title(run));
     print_in(file,
              style,
              run->verdict == REPORT_INCONCLUSIVE ? YELLOW : RED,
@@ -368,7 +362,7 @@ void report_text_check(FILE *file, const struct report_run *run, struct report_v
     const bool holds = run->verdict == REPORT_HOLDS;
     const bool is_verbose = view.detail == REPORT_DETAIL_WHOLE;
     if (holds) {
-        (void)fprintf(file, "%s: ", run->scenario);
+        (void)fprintf(file, "%s: ", report_title(run));
         print_in(file, view.style, GREEN, report_verdict_name(run->verdict));
         report_accepted_clause(file, run);
         report_pass_assuming(file, run, NULL);

@@ -93,17 +93,16 @@ static void marks_that_were_never_reached_are_told(void **state)
     (void)state;
     char text[TEXT_SIZE];
     tell_marks(500, 0, 3, text);
-    assert_non_null(
-        strstr(text,
-               "  coverage: 1 of 4 points reached, and 1 of 304 pairs of a fault and a phase\n"
-               "  never reached:\n"
-               "    a.1, b.2, c.3\n"));
+    assert_non_null(strstr(text,
+                           "  coverage: 1 of 4 points reached\n"
+                           "  never reached:\n"
+                           "    a.1, b.2, c.3\n"));
     tell_marks(500, 0, 6, text);
     assert_non_null(strstr(text,
                            "  never reached (5 of 6, all in --json):\n"
                            "    a.1, b.2, c.3, d.4, e.5\n"));
     tell_marks(499, 0, 3, text);
-    assert_non_null(strstr(text, "  coverage: 1 of 4 points reached, and 1 of 304 pairs"));
+    assert_non_null(strstr(text, "  coverage: 1 of 4 points reached\n"));
     assert_null(strstr(text, "never"));
     tell_marks(500, 1, 3, text);
     assert_null(strstr(text, "coverage:"));

@@ -1,5 +1,7 @@
 #include "scenarios/src/run/sweep/baseline_reactions.h"
 
+#include "scenarios/src/base/words.h"
+
 #include <string.h>
 
 /* A cell's key leaves out its call site, whose lines move between releases. */
@@ -8,11 +10,14 @@ struct old_reaction {
     enum report_reaction reaction;
 };
 
+/* The key has no role of a writer or worker either, since older results call a worker a writer. */
 static const char *key_of(struct text_pool *texts, const struct report_cell *cell)
 {
+    struct bytes call = bytes_of_text(cell->call);
+    (void)(words_skip(&call, "writer ") || words_skip(&call, "worker "));
     return text_format(texts,
                        "%s|%s|%s|%s|%d",
-                       cell->call,
+                       text_copy(texts, call),
                        cell->failure,
                        cell->variant,
                        cell->moment,

@@ -258,7 +258,7 @@ static struct cell cell_of_failure(const struct origin *origin,
     struct cell cell = cell_at(origin, point, outcome);
     cell.site_or_null = site;
     cell.gravity = cells_gravity_of(failure);
-    cell.shown.call = sites_call_name(origin->scratch, &point->call);
+    cell.shown.call = sites_call_name(origin->scratch, origin->job->is_of_worker, &point->call);
     cell.shown.site = site->label.text;
     cell.shown.failure = failure->name;
     cell.shown.seen = failure->seen;
@@ -281,7 +281,7 @@ add_failures(const struct origin *origin, const struct point *point, const struc
 {
     const struct failure_table *table = point->table_or_null;
     const bool is_of_job = origin->script->aim_count == 0;
-    const char *name = sites_call_name(origin->scratch, &point->call);
+    const char *name = sites_call_name(origin->scratch, origin->job->is_of_worker, &point->call);
     const char *call = text_format(origin->scratch, "%s|%s", name, site->label.text);
     /* Most requests are like an earlier one. */
     if (!is_new(origin->cells,
@@ -455,8 +455,9 @@ is_tried(const struct event *event, const struct small_job *job, const struct po
 }
 
 static const char *
-event_name(struct text_pool *texts, const struct event *event, const struct point *point)
+event_name(const struct origin *origin, const struct event *event, const struct point *point)
 {
+    struct text_pool *texts = origin->scratch;
     if (event->kind == EVENT_OTHER || event->kind == EVENT_PROOF || point->step == JOURNAL_NONE) {
         return event->words;
     }
@@ -466,7 +467,8 @@ event_name(struct text_pool *texts, const struct event *event, const struct poin
                        event->words,
                        point->is_last_flush ? "the last flush" : cells_step_words(point->step),
                        has_call ? " of " : "",
-                       has_call ? sites_call_name(texts, &point->call) : "");
+                       has_call ? sites_call_name(texts, origin->job->is_of_worker, &point->call)
+                                : "");
 }
 
 static enum cell_rank
@@ -507,7 +509,7 @@ static void add_events(const struct origin *origin, const struct point *point)
             continue;
         }
         struct cell cell = cell_at(origin, point, outcome);
-        cell.shown.failure = event_name(origin->scratch, event, point);
+        cell.shown.failure = event_name(origin, event, point);
         cell.shown.variant = point->moment == POINT_IN_BATCH ? "" : origin->job->name;
         if (origin->script->aim_count > 0 && event->kind == EVENT_PROOF) {
             cell.shown.variant = "after a failed request";

@@ -606,6 +606,8 @@ void checklist_follow_seeds(struct checklist *checklist)
 static void name_missed(struct checklist *checklist)
 {
     struct text_pool *texts = checklist->cells.texts;
+    const bool is_of_worker =
+        engine_descriptor_of(checklist->stages->generator->settings.sink)->fetches_input;
     struct seen_site *missed = NULL;
     const uint32_t count = list_missed(checklist, &missed);
     for (uint32_t i = 0; i < count; i++) {
@@ -618,7 +620,7 @@ static void name_missed(struct checklist *checklist)
         checklist->gaps[checklist->gap_count++] =
             text_format(texts,
                         "failures of the rare call %s%s%s",
-                        sites_call_name(texts, &missed[i].call),
+                        sites_call_name(texts, is_of_worker, &missed[i].call),
                         label[0] == '\0' ? "" : ", ",
                         label);
     }

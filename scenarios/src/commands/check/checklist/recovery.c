@@ -205,7 +205,7 @@ static void add_second_failure(struct cells *cells,
     cell.script.aims[cell.script.aim_count++] = aim;
     cell.site_or_null = site;
     cell.gravity = cells_gravity_of(failure);
-    cell.shown.call = sites_call_name(cells->texts, &aim.point.call);
+    cell.shown.call = sites_call_name(cells->texts, cell.job->is_of_worker, &aim.point.call);
     cell.shown.site = site->label.text;
     cell.shown.failure = failure->name;
     cell.shown.seen = failure->seen;

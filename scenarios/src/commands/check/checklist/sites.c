@@ -45,9 +45,12 @@ sites_add(struct buffer *sites, struct text_pool *texts, const struct site_label
     return added;
 }
 
-const char *sites_call_name(struct text_pool *texts, const struct failure_call *call)
+const char *
+sites_call_name(struct text_pool *texts, bool is_of_worker, const struct failure_call *call)
 {
-    const char *role = lane_kind_of(call->sender) == LANE_COMMITTER ? "committer" : "writer";
+    const char *role = is_of_worker                                   ? "worker"
+                       : lane_kind_of(call->sender) == LANE_COMMITTER ? "committer"
+                                                                      : "writer";
     static const char *const resources[] = {[RESOURCE_SECOND] = "second destination",
                                             [RESOURCE_FURTHER] = "further destinations",
                                             [RESOURCE_DEAD_LETTERS] = "dead letters",

@@ -26,7 +26,8 @@ const struct known_site *
 sites_add(struct buffer *sites, struct text_pool *texts, const struct site_label *label);
 
 /* Such as "writer Publish (dead letters)". */
-const char *sites_call_name(struct text_pool *texts, const struct failure_call *call);
+const char *
+sites_call_name(struct text_pool *texts, bool is_of_worker, const struct failure_call *call);
 
 /* The tasks of a slot share an endpoint, so a request of the committer may count as the writer's. Whether a site
  * is such a one, because the committer makes the same call from the same lines in another of these sites. */

@@ -419,12 +419,25 @@ static enum status prepare_with_roles(struct generator *generator, const struct 
     return status;
 }
 
+/* A SQL file may have several sinks, which only their tables tell apart. */
+static const char *title_of_check(struct session *session, const struct sink_type *sink)
+{
+    const struct options *options = session->options;
+    const char *name =
+        options->check_name_or_null != NULL ? options->check_name_or_null : sink->name;
+    const struct hosted_type *type = hosted_type_of(sink);
+    return type != NULL && type->sql_or_null != NULL && strcmp(name, sink->name) != 0
+               ? text_format(&session->texts, "check/%s (%s)", name, sink->name)
+               : text_format(&session->texts, "check/%s", name);
+}
+
 enum status
 generator_open(struct generator *generator, struct session *session, const struct sink_type *sink)
 {
     *generator = (struct generator){
         .session = session,
         .name = text_format(&session->texts, "check/%s", sink->name),
+        .title = title_of_check(session, sink),
         .records.ignores_unknown = session->options->given[OPTION_IGNORE_UNKNOWN_VALUES],
     };
     const struct wiring *wiring = wiring_of(sink->service);

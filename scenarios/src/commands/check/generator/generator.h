@@ -25,7 +25,8 @@ struct generated {
 
 struct generator {
     struct session *session;
-    const char *name; /* of the scenarios, and of the result: "check/SINK" */
+    const char *name;  /* of the scenarios, and of the result: "check/SINK" */
+    const char *title; /* in what people read: with the name that sinkproof.yaml gives the check */
     struct settings settings;
     struct ruleset rules;
     struct user_records records;

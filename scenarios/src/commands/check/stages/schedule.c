@@ -322,7 +322,7 @@ enum status schedule_run(struct check *check, struct check_evidence *evidence)
         check->stages.tries_remedy = check->remedy_or_null != NULL;
         progress_start_on(&progress,
                           remedies_progress_file(check->remedy_or_null),
-                          check->stages.tries_remedy ? "with that change" : generator->name,
+                          check->stages.tries_remedy ? "with that change" : generator->title,
                           0);
         progress.stage_or_null = "seeds"; /* each batch of another stage puts its title here */
         check->stages.progress_or_null = &progress;

@@ -196,6 +196,7 @@ struct report_scope *scope_of(struct generator *generator,
     const struct board *board =
         session->hosted_or_null == NULL ? NULL : hosted_board(session->hosted_or_null);
     struct report_scope *scope = text_memory(&session->texts, 1, sizeof *scope);
+    scope->title_or_null = generator->title;
     scope->guarantee = settings_at(&generator->settings, "guarantee")->initial.text;
     scope->is_of_worker = engine_descriptor_of(generator->settings.sink)->fetches_input;
     const struct worker_terms *terms = worker_terms_of(generator->settings.sink);
