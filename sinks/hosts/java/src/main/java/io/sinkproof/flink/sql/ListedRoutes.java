@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.flink.table.catalog.Column;
 
-/** A column of metadata that picks one of the destinations in an option, as in {@code 'a;b'}. */
+/**
+ * A column of metadata that picks one of the destinations in an option, as in {@code 'a;b'}, or one
+ * that matches a pattern.
+ */
 record ListedRoutes(Column column, Wiring wiring, String option, List<String> names)
     implements Router {
   /** Generated rows use only so many of them. */
@@ -18,15 +21,25 @@ record ListedRoutes(Column column, Wiring wiring, String option, List<String> na
   static Optional<Router> of(Columns columns) {
     Wiring wiring = columns.wiring();
     for (Column column : columns.written().filter(Columns::isText).toList()) {
-      String option = Metadata.of(column, wiring).map(it -> it.rule().text("picks", "")).orElse("");
-      String list = Wiring.withStandIns(wiring.options().getOrDefault(option, ""));
+      Rule rule = Metadata.of(column, wiring).map(Metadata::rule).orElse(Rule.NONE);
+      String option = rule.text("picks", "");
+      String list = wiring.options().get(option);
       List<String> names =
-          Stream.of(list.split(";")).map(String::strip).distinct().limit(ROUTES_MAX).toList();
-      if (names.size() > 1 && wiring.flags().destination() == null) {
+          list == null
+              ? MatchingNames.of(wiring.options().getOrDefault(rule.text("matches", ""), ""))
+              : several(Wiring.withStandIns(list));
+      if (!names.isEmpty() && wiring.flags().destination() == null) {
         return Optional.of(new ListedRoutes(column, wiring, option, names));
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns no names for a list of one. */
+  private static List<String> several(String list) {
+    List<String> names =
+        Stream.of(list.split(";")).map(String::strip).distinct().limit(ROUTES_MAX).toList();
+    return names.size() > 1 ? names : List.of();
   }
 
   @Override

@@ -22,10 +22,12 @@ import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
  *   <li>samples: the values to use
  *   <li>derived: a value that follows from the row. {key} is its key, {version}, {hex} and {time}
  *       rise with its version, and {OPTION} is the first item of an option. A list gives the fields
- *       of a ROW.
+ *       of a ROW. A position with several parts has {transaction} or {commit_time}, then {event}
+ *       and {row}; each of them alone orders some neighbouring versions.
  *   <li>times: values with milliseconds, which replace the derived one if each key is sent once
  *   <li>derived_with: by option, the value to derive instead if the table has that option
  *   <li>picks: the option that lists the destinations among which the value chooses
+ *   <li>matches: the option that has a regular expression in place of that list
  *   <li>stored: its name at the service; for a map, what precedes the name of an entry
  *   <li>null_entry: what is known about a NULL value in a map, which no row has
  *   <li>required: whether the connector fails the job for NULL
@@ -41,6 +43,12 @@ record Metadata(Column column, Rule rule, Map<String, String> options) {
 
   /** So many versions in a row lie around each multiple of 2^31. */
   private static final int NEIGHBORS = 4;
+
+  /** A transaction has an event with two rows, and then an event with one. */
+  private static final int ROWS_OF_TRANSACTION = 3;
+
+  /** The next event has one more digit, so their texts sort the other way round. */
+  private static final long FIRST_EVENT = 9_999_999;
 
   static final Instant FIRST_TIME = Instant.parse("2026-01-01T00:00:00Z");
 
@@ -108,6 +116,9 @@ record Metadata(Column column, Rule rule, Map<String, String> options) {
       return template;
     }
     // Flink casts the column to the type of the metadata.
+    if (type.is(LogicalTypeFamily.NUMERIC) && text.equals("{row}")) {
+      return Long.valueOf(valueOf("row", type, key, version));
+    }
     if (type.is(LogicalTypeFamily.NUMERIC)) {
       return text.contains("{key}") ? key.hashCode() & (long) Integer.MAX_VALUE : version;
     }
@@ -117,12 +128,17 @@ record Metadata(Column column, Rule rule, Map<String, String> options) {
   }
 
   private String valueOf(String placeholder, LogicalType type, String key, long version) {
+    long step = version % ROWS_OF_TRANSACTION;
     return switch (placeholder) {
       case "key" -> key;
       case "version" -> Long.toString(position(version));
       case "hex" -> Long.toHexString(position(version));
       case "time" ->
           FIRST_TIME.plusMillis(version * (hasMilliseconds(type) ? STEP_MS : 1000)).toString();
+      case "transaction" -> valueOf("version", type, key, version - step + 1);
+      case "commit_time" -> valueOf("time", type, key, version - step + 1);
+      case "event" -> Long.toString(FIRST_EVENT + step / 2);
+      case "row" -> Long.toString(step % 2);
       default -> options.get(placeholder).split(";")[0].strip();
     };
   }

@@ -107,6 +107,24 @@ class RowsTest {
   }
 
   @Test
+  void eachPartOfAPositionAloneOrdersSomeVersions() throws Refusal {
+    String fields =
+        "a STRING PRIMARY KEY NOT ENFORCED, n INT,"
+            + " s ROW<t TIMESTAMP_LTZ(3), r STRING, m INT> METADATA FROM 'spanner-change-sequence'";
+    Table table = google("bigquery", fields, "");
+    String[] ends = {
+      "004Z, r=9999999, m=0}",
+      "004Z, r=9999999, m=1}",
+      "004Z, r=10000000, m=0}",
+      "757Z, r=9999999, m=0}"
+    };
+    for (int i = 0; i < ends.length; i++) {
+      Object position = table.valueOf("s", "{\"a\":\"k\",\"n\":%d}".formatted(3 + i));
+      assertEquals("{t=2026-01-01T00:00:01." + ends[i], position.toString());
+    }
+  }
+
+  @Test
   void aCellTimestampOfAChangelogRisesByLessThanASecond() throws Refusal {
     String fields = "k STRING, f ROW<n INT>, t TIMESTAMP_LTZ(3) METADATA FROM 'timestamp'";
     Table table = google("bigtable", fields, "");
