@@ -8,6 +8,7 @@
 struct flink_job_habits {
     bool is_whole_job;
     bool is_known;       /* a trial run has shown the rest */
+    bool cannot_rescale; /* the program gives each operator one subtask */
     bool needs_drain;    /* its last rows wait for a watermark */
     nanos settling_time; /* within which it stores a row, and completes a checkpoint after that */
 };
@@ -56,6 +57,7 @@ struct flink_job_sightings {
     nanos delay;       /* from the last row's publication to the last effect before any drain */
     uint32_t unstored; /* rows, when it had fallen quiet */
     bool needed_drain;
+    bool can_rescale;
 };
 
 /* What a run has shown of the worker, beside its outcome. */

@@ -429,6 +429,9 @@ enum group_progress feed_advance(struct feed *feed, const struct ledger *ledger,
     if (feed_is_done(feed) || job->attempt == 0 || job->failed) {
         return GROUP_PROGRESSES;
     }
+    if (flink_job_is_down(feed)) {
+        return judge_quiet_job(feed, patience);
+    }
     feed_publish(feed);
     follow_rows(feed, ledger);
     if (faults_of(job->world) != feed->progress.faults) {

@@ -45,6 +45,9 @@ struct flink_job_state {
     nanos interval;
     bool has_event_time;
     bool needs_group_offsets;
+    bool deletes_checkpoints;
+    bool is_down;
+    bool has_drawn_checkpoint; /* the fate of the next one */
 
     enum flink_job_moment moment;
     bool is_running;

@@ -19,6 +19,13 @@ enum {
     FAILURE_SCALE_UP,
 };
 
+/* The outcomes of job.checkpoint. */
+enum {
+    CHECKPOINT_COMPLETES = 0,
+    CHECKPOINT_ABORTED,
+    CHECKPOINT_NOTIFICATION_SKIPPED,
+};
+
 static nanos now_of(const struct feed *feed)
 {
     return world_now(feed->job->world);
@@ -61,6 +68,11 @@ int flink_job_scale(const struct feed *feed)
     return feed->flink.scale;
 }
 
+bool flink_job_is_down(const struct feed *feed)
+{
+    return feed->flink.is_down;
+}
+
 enum flink_job_moment flink_job_moment(const struct feed *feed)
 {
     return feed->flink.moment;
@@ -75,6 +87,9 @@ static void see_start(struct feed *feed, const struct flink_job_report *report)
         flink->interval = later(flink->interval, report->interval);
         flink->has_event_time |= report->has_event_time;
         flink->needs_group_offsets |= report->needs_group_offsets;
+        flink->deletes_checkpoints |= report->deletes_checkpoints;
+        flink->has_drawn_checkpoint = false;
+        feed->seen.job.can_rescale |= report->abilities != 0;
         flink->drain = DRAIN_NOT_ORDERED;
         flink->unfinished = flink->attempt == feed->job->attempt ? flink->unfinished + 1 : 1;
         flink->attempt = feed->job->attempt;
@@ -97,7 +112,15 @@ static void see_completion(struct feed *feed)
         now_of(feed) < flink->write_held_until && flink->held_since <= flink->begun_at;
 }
 
-static void follow(struct feed *feed, const struct flink_job_report *report)
+/* A job without checkpoints loses nothing by being submitted again. The trial run lets any job go on, so
+ * that it can tell what is wrong. */
+static bool stays_down(const struct feed *feed)
+{
+    return feed->flink.deletes_checkpoints && feed->plan.habits.job.is_known;
+}
+
+static void
+follow(struct feed *feed, const struct half *half, const struct flink_job_report *report)
 {
     struct flink_job_state *flink = &feed->flink;
     switch (report->event) {
@@ -107,6 +130,7 @@ static void follow(struct feed *feed, const struct flink_job_report *report)
         return;
     case FLINK_JOB_CHECKPOINT_BEGINS:
         flink->begun_at = now_of(feed);
+        flink->has_drawn_checkpoint = false;
         if (flink->moment == FLINK_JOB_BEFORE_FIRST || flink->moment == FLINK_JOB_BETWEEN) {
             flink->moment = FLINK_JOB_IN_CHECKPOINT;
         }
@@ -125,6 +149,17 @@ static void follow(struct feed *feed, const struct flink_job_report *report)
         flink->drain =
             flink->unfinished == 0 && flink->drain == DRAIN_ORDERED ? DRAIN_DONE : flink->drain;
         return;
+    case FLINK_JOB_CHECKPOINT_IS_ABORTED:
+        feed_note_fault(half, (struct journal_entry){.code = FAULT_CHECKPOINT_ABORTED});
+        flink->moment = flink->has_checkpoint ? FLINK_JOB_BETWEEN : FLINK_JOB_BEFORE_FIRST;
+        return;
+    case FLINK_JOB_NOTIFICATION_IS_SKIPPED:
+        feed_note_fault(half, (struct journal_entry){.code = FAULT_NOTICE_LOST});
+        flink->saved_since = 0; /* its commits wait for the next checkpoint */
+        return;
+    case FLINK_JOB_FAILS_TERMINALLY:
+        flink->is_down = stays_down(feed);
+        return;
     case FLINK_JOB_CHECKPOINT_FAILS:
     case FLINK_JOB_DRAINS:
         return;
@@ -138,6 +173,9 @@ void flink_job_take_report(const struct sink_env *env, const struct flink_job_re
 {
     const struct half *half = half_of(env);
     struct feed *feed = half->job->feed_or_null;
+    const uint32_t detail = report->event == FLINK_JOB_SUBMITTED          ? report->abilities
+                            : report->event == FLINK_JOB_FAILS_TERMINALLY ? stays_down(feed)
+                                                                          : report->was_ordered;
     WORLD_DETAIL(half->job->world, .text = report->text);
     job_note(half->job,
              (struct journal_entry){.kind = HOST_FLINK_JOB,
@@ -146,9 +184,9 @@ void flink_job_take_report(const struct sink_env *env, const struct flink_job_re
                                     .attempt = half->attempt,
                                     .checkpoint = report->checkpoint,
                                     .a = report->parallelism,
-                                    .b = report->was_ordered});
+                                    .b = detail});
     half->job->world->dirty = true;
-    follow(feed, report);
+    follow(feed, half, report);
 }
 
 void flink_job_see_rows(struct feed *feed)
@@ -181,6 +219,24 @@ static bool has_changed(struct feed *feed)
     return has;
 }
 
+/* A checkpoint can begin and complete in one instant, so its fate is ordered when it has rows to save. The
+ * fault is noted when the launcher reports that it has struck. */
+static void offer_checkpoint_fault(struct feed *feed, const struct half *half)
+{
+    struct flink_job_state *flink = &feed->flink;
+    if (flink->interval == 0 || flink->has_drawn_checkpoint ||
+        (flink->moment != FLINK_JOB_BEFORE_FIRST && flink->moment != FLINK_JOB_BETWEEN)) {
+        return;
+    }
+    flink->has_drawn_checkpoint = true;
+    const uint32_t fate =
+        engine_pick(feed->job, ENGINE_SITE_JOB_CHECKPOINT, half->lane, CHOICE_ALL);
+    if (fate != CHECKPOINT_COMPLETES) {
+        flink->order =
+            fate == CHECKPOINT_ABORTED ? FLINK_JOB_ABORT_CHECKPOINT : FLINK_JOB_SKIP_NOTIFICATION;
+    }
+}
+
 void flink_job_offer_failure(struct feed *feed, const struct half *half)
 {
     struct flink_job_state *flink = &feed->flink;
@@ -205,6 +261,8 @@ void flink_job_offer_failure(struct feed *feed, const struct half *half)
                        : failure == FAILURE_SCALE_UP ? 1
                                                      : flink->scale;
         kill(feed, half);
+    } else {
+        offer_checkpoint_fault(feed, half);
     }
 }
 
@@ -309,6 +367,10 @@ struct flink_job_verdict flink_job_judge_quiet(struct feed *feed, nanos patience
     struct flink_job_state *flink = &feed->flink;
     const struct standing standing = standing_of(feed);
     const nanos now = now_of(feed);
+    if (flink->is_down) {
+        feed->seen.quiet_since = feed->progress.at;
+        return (struct flink_job_verdict){.ending = standing.has_bad ? FEED_BLOCKED : FEED_STUCK};
+    }
     if (flink->drain == DRAIN_DONE) {
         return (struct flink_job_verdict){.ending = settle(feed, standing)};
     }

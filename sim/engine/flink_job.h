@@ -9,7 +9,7 @@
 
 /* The code of a HOST_FLINK_JOB. Its `checkpoint` is 0 where the job has none. */
 enum flink_job_event {
-    FLINK_JOB_SUBMITTED = 0, /* from a checkpoint, with a = its parallelism */
+    FLINK_JOB_SUBMITTED = 0, /* from a checkpoint; a = its parallelism, b = its abilities */
     FLINK_JOB_CHECKPOINT_BEGINS,
     FLINK_JOB_CHECKPOINT_COMPLETES,
     FLINK_JOB_CHECKPOINT_FAILS,
@@ -17,7 +17,16 @@ enum flink_job_event {
     FLINK_JOB_TASKS_RESTART,
     FLINK_JOB_DRAINS,
     FLINK_JOB_FINISHES,
+    FLINK_JOB_CHECKPOINT_IS_ABORTED, /* as was ordered */
+    FLINK_JOB_NOTIFICATION_IS_SKIPPED,
+    FLINK_JOB_FAILS_TERMINALLY, /* b = 1 if it stays down */
     FLINK_JOB_EVENT_COUNT,
+};
+
+/* Whether a restore with fewer or more subtasks would change any operator. */
+enum flink_job_ability {
+    FLINK_JOB_CAN_SHRINK = 1,
+    FLINK_JOB_CAN_GROW = 2,
 };
 
 struct flink_job_report {
@@ -30,6 +39,8 @@ struct flink_job_report {
     nanos interval; /* 0: it takes no checkpoints */
     bool has_event_time;
     bool needs_group_offsets; /* it fails where its consumer group has committed none */
+    bool deletes_checkpoints; /* when it fails terminally */
+    uint32_t abilities;
 };
 
 /* Call in a step of the worker. */
@@ -40,6 +51,8 @@ enum flink_job_order {
     FLINK_JOB_FAIL_ONE_TASK,
     FLINK_JOB_FAIL_ALL_TASKS,
     FLINK_JOB_DRAIN, /* stop with a savepoint after the last watermark, which closes all windows */
+    FLINK_JOB_ABORT_CHECKPOINT, /* the next one */
+    FLINK_JOB_SKIP_NOTIFICATION,
 };
 
 bool flink_job_has_order(const struct feed *feed);
@@ -50,6 +63,9 @@ int flink_job_scale(const struct feed *feed);
 
 /* The `b` of an injected crash that fails tasks, and leaves the cluster running. No kill has this value. */
 #define FLINK_JOB_TASK_FAULT (1u << 16)
+
+/* Whether the job has failed terminally, and nothing is left from which it could be resumed. */
+bool flink_job_is_down(const struct feed *feed);
 
 /* Where the job is in its cycle of checkpoints. */
 enum flink_job_moment {

@@ -21,6 +21,9 @@ enum habit {
     WAITS_FOR_WATERMARK,
     NEVER_CHECKPOINTS,
     KEEPS_FAILING,
+    NEEDS_EACH_NOTIFICATION, /* it drops what it holds when it misses one */
+    NEVER_RESTARTS,
+    NEVER_RESTARTS_BUT_RETAINS,
 };
 
 struct toy_state {
@@ -37,7 +40,7 @@ struct toy_cluster {
     uint32_t checkpoint;
     uint32_t ticks;
     nanos delay;
-
+    enum flink_job_order fate; /* of the next checkpoint */
     bool is_finished;
 };
 
@@ -65,6 +68,8 @@ static void report(const struct sink_env *env, enum flink_job_event event)
         &(struct flink_job_report){.event = event,
                                    .checkpoint = cluster.checkpoint,
                                    .interval = SECONDS(INTERVAL),
+                                   .deletes_checkpoints =
+                                       cluster.habit != NEVER_RESTARTS_BUT_RETAINS,
                                    .has_event_time = cluster.habit == WAITS_FOR_WATERMARK});
 }
 
@@ -79,10 +84,23 @@ static void restore(const struct sink_env *env, enum flink_job_event event)
 
 static void take_checkpoint(const struct sink_env *env)
 {
+    const enum flink_job_order fate = cluster.fate;
+    cluster.fate = FLINK_JOB_NO_ORDER;
     cluster.checkpoint++;
-    cluster.saved = cluster.state;
     report(env, FLINK_JOB_CHECKPOINT_BEGINS);
+    if (fate != FLINK_JOB_NO_ORDER && cluster.habit == NEEDS_EACH_NOTIFICATION) {
+        memset(cluster.state.wait, 0, sizeof cluster.state.wait);
+    }
+    if (fate == FLINK_JOB_ABORT_CHECKPOINT) {
+        report(env, FLINK_JOB_CHECKPOINT_IS_ABORTED);
+        return;
+    }
+    cluster.saved = cluster.state;
     report(env, FLINK_JOB_CHECKPOINT_COMPLETES);
+    if (fate == FLINK_JOB_SKIP_NOTIFICATION) {
+        report(env, FLINK_JOB_NOTIFICATION_IS_SKIPPED);
+        return;
+    }
     for (record_id id = 1; id <= RECORDS; id++) {
         if (cluster.state.is_read[id]) {
             feed_release(feed_of(cluster.world), feed_reader_of(env), id, FEED_COMMITTED);
@@ -116,8 +134,13 @@ static void tick(const struct sink_env *env)
         move_rows(env, true);
         cluster.is_finished = true;
         report(env, FLINK_JOB_FINISHES);
+    } else if (order == FLINK_JOB_ABORT_CHECKPOINT || order == FLINK_JOB_SKIP_NOTIFICATION) {
+        cluster.fate = order;
     } else if (order != FLINK_JOB_NO_ORDER || cluster.habit == KEEPS_FAILING) {
         report(env, FLINK_JOB_TASK_FAILS);
+        if (cluster.habit == NEVER_RESTARTS || cluster.habit == NEVER_RESTARTS_BUT_RETAINS) {
+            report(env, FLINK_JOB_FAILS_TERMINALLY);
+        }
         restore(env, FLINK_JOB_TASKS_RESTART);
     } else {
         move_rows(env, false);
@@ -182,6 +205,8 @@ enum {
 static void prepare(enum habit habit)
 {
     static const struct feed_plan plan = {.habits.job.is_whole_job = true};
+    static const struct feed_plan known = {
+        .habits.job = {.is_whole_job = true, .is_known = true, .settling_time = SECONDS(20)}};
     static const struct sink_half writer = {
         sizeof(struct toy_job), start, take_event, digest_of, stop};
     static const struct sink_type sink = {.name = "toy-job",
@@ -192,7 +217,7 @@ static void prepare(enum habit habit)
     toy_use_group(&toy, &group);
     group.host.begin = see_world;
     cluster = (struct toy_cluster){.habit = habit};
-    toy.log.plan_or_null = &plan;
+    toy.log.plan_or_null = habit >= NEVER_RESTARTS ? &known : &plan;
     toy.config.job.sink = &sink;
     toy.config.job.subtasks = 1;
     toy.config.job.record_burst = RECORDS;
@@ -282,7 +307,43 @@ static void a_checkpoint_that_overtakes_a_slow_write_is_followed_by_a_kill(void 
     assert_int_equal(toy.result.crashes, 1);
 }
 
+static uint32_t run_with_checkpoint_fault(enum habit habit, uint16_t fault)
+{
+    prepare(habit);
+    (void)toy_pin(&toy,
+                  (struct toy_pin){.site = toy_site(ENGINE_SITE_JOB_CHECKPOINT), .value = fault});
+    toy_run(&toy);
+    return toy.result.finding_count;
+}
+
+static void a_job_must_not_need_each_notification(void **state)
+{
+    (void)state;
+    assert_int_equal(run(NEEDS_EACH_NOTIFICATION, NO_FAILURE), 0);
+    for (uint16_t fault = 1; fault < engine_sites[ENGINE_SITE_JOB_CHECKPOINT].outcome_count;
+         fault++) {
+        assert_int_equal(run_with_checkpoint_fault(HOLDS_IN_STATE, fault), 0);
+        assert_int_equal(cluster.world->kind_counts[HOST_INJECTED], 1);
+        assert_int_equal(ending(), FEED_ALL_RELEASED);
+        assert_true(run_with_checkpoint_fault(NEEDS_EACH_NOTIFICATION, fault) > 0);
+        assert_int_equal(toy.result.findings[0].finding.class, FINDING_LOSS);
+    }
+}
+
+static void a_job_that_fails_terminally_stays_down_unless_it_retains_checkpoints(void **state)
+{
+    (void)state;
+    assert_int_equal(run(NEVER_RESTARTS, ONE_TASK), 0);
+    assert_int_equal(ending(), FEED_STUCK);
+    assert_int_equal(run(NEVER_RESTARTS, KILL), 0);
+    assert_int_equal(ending(), FEED_ALL_RELEASED);
+    assert_int_equal(run(NEVER_RESTARTS_BUT_RETAINS, ONE_TASK), 0);
+    assert_int_equal(ending(), FEED_ALL_RELEASED);
+}
+
 TEST_MAIN(flink_job,
+          TEST(a_job_must_not_need_each_notification),
+          TEST(a_job_that_fails_terminally_stays_down_unless_it_retains_checkpoints),
           TEST(every_failure_is_injected_and_a_correct_job_survives_it),
           TEST(a_checkpoint_that_overtakes_a_slow_write_is_followed_by_a_kill),
 

@@ -110,6 +110,18 @@ static uint32_t ignored_lookup(const struct inquiry *inquiry, uint32_t from)
     return 0;
 }
 
+/* The first checkpoint after a position that was aborted or not notified, while the tasks kept running; or 0. */
+static uint32_t missed_notification(const struct inquiry *inquiry, uint32_t from)
+{
+    for (uint32_t at = from; at < inquiry->end; at++) {
+        if (is_event(inquiry->run, at, FLINK_JOB_CHECKPOINT_IS_ABORTED) ||
+            is_event(inquiry->run, at, FLINK_JOB_NOTIFICATION_IS_SKIPPED)) {
+            return at;
+        }
+    }
+    return 0;
+}
+
 static void diagnose_missing_record(struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;
@@ -126,7 +138,13 @@ static void diagnose_missing_record(struct inquiry *inquiry)
     if (!is_of_release(diagnosis->step) && diagnosis->step != STEP_UNSENT_AFTER_ERROR) {
         return;
     }
-    if (recovery.restore == 0) {
+    const uint32_t missed = missed_notification(inquiry, read);
+    if (recovery.restore == 0 && lookup == 0 && missed != 0 &&
+        diagnosis->step != STEP_UNSENT_AFTER_ERROR) {
+        inquiry_show(inquiry, read);
+        decide(inquiry, STEP_JOB_NOT_NOTIFIED, missed);
+        diagnosis->triggers = TRIGGER_CHECKPOINT;
+    } else if (recovery.restore == 0) {
         decide(inquiry,
                is_partial ? STEP_PARTLY_STORED : STEP_JOB_DROPPED,
                lookup != 0 ? lookup : read);
@@ -152,6 +170,26 @@ static void diagnose_missing_record(struct inquiry *inquiry)
     }
 }
 
+static void diagnose_terminal_failure(struct inquiry *inquiry, uint32_t fault, uint32_t end)
+{
+    uint32_t count = 0;
+    for (uint32_t at = 0; at < end; at++) {
+        if (is_event(inquiry->run, at, FLINK_JOB_TASK_FAILS)) {
+            inquiry_show(inquiry, at);
+            count++;
+        }
+    }
+    inquiry->diagnosis.chain.has[fault] |= fault != 0;
+    inquiry->diagnosis.triggers = fault != 0 ? TRIGGER_FAULT : TRIGGER_NONE;
+    decide(inquiry, STEP_JOB_FAILED_TERMINALLY, end);
+    inquiry_say(inquiry,
+                text_format(inquiry->run->texts,
+                            "stalled: the job failed terminally after %" PRIu32
+                            " failure%s of a task, and stays down",
+                            count,
+                            count == 1 ? "" : "s"));
+}
+
 static void diagnose_stall(struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;
@@ -161,6 +199,10 @@ static void diagnose_stall(struct inquiry *inquiry)
     uint32_t count = 0;
     for (uint32_t at = 0; at < inquiry->end; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
+        if (is_event(run, at, FLINK_JOB_FAILS_TERMINALLY) && entry->b != 0) {
+            diagnose_terminal_failure(inquiry, fault, at);
+            return;
+        }
         if (entry->kind == HOST_INJECTED) {
             fault = at;
             count = 0;

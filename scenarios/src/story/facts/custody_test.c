@@ -565,8 +565,10 @@ static void every_kind_of_step_has_a_journal(void **state)
         [STEP_JOB_WITHOUT_CHECKPOINTS] = true,
         [STEP_JOB_STATE_LOST] = true,
         [STEP_JOB_DROPPED] = true,
+        [STEP_JOB_NOT_NOTIFIED] = true,
         [STEP_JOB_DROPPED_AFTER_ERROR] = true,
         [STEP_JOB_RESTART_LOOP] = true,
+        [STEP_JOB_FAILED_TERMINALLY] = true,
     };
     for (size_t i = 0; i < ARRAY_COUNT(examples); i++) {
         has_journal[examples[i].step] = true;

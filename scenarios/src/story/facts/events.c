@@ -57,6 +57,18 @@ static bool completes_checkpoint(const struct premise_subject *subject, uint32_t
            is_job_event(entry, FLINK_JOB_CHECKPOINT_COMPLETES);
 }
 
+static bool skips_notification(const struct premise_subject *subject, uint32_t at)
+{
+    return is_job_event(entry_of(subject, at), FLINK_JOB_CHECKPOINT_IS_ABORTED) ||
+           is_job_event(entry_of(subject, at), FLINK_JOB_NOTIFICATION_IS_SKIPPED);
+}
+
+static bool stays_down(const struct premise_subject *subject, uint32_t at)
+{
+    const struct journal_entry *entry = entry_of(subject, at);
+    return is_job_event(entry, FLINK_JOB_FAILS_TERMINALLY) && entry->b != 0;
+}
+
 static bool calls_commit(const struct premise_subject *subject, uint32_t at)
 {
     const struct journal_entry *entry = entry_of(subject, at);

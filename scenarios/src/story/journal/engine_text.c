@@ -75,6 +75,13 @@ const char *engine_text_of_flink_job(const struct traced_run *run, uint32_t posi
         return "is drained, which closes its windows";
     case FLINK_JOB_FINISHES:
         return "finishes";
+    case FLINK_JOB_CHECKPOINT_IS_ABORTED:
+        return text_format(run->texts, "%s is aborted, and the tasks keep running", checkpoint);
+    case FLINK_JOB_NOTIFICATION_IS_SKIPPED:
+        return text_format(run->texts, "no task is notified that %s has completed", checkpoint);
+    case FLINK_JOB_FAILS_TERMINALLY:
+        return entry->b != 0 ? "fails terminally, and Flink deletes its checkpoints"
+                             : "fails terminally, and is to be submitted again";
     case FLINK_JOB_EVENT_COUNT:
         break;
     }

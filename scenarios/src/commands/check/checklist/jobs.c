@@ -268,7 +268,8 @@ static void list_for_whole_job(struct generator *generator,
         generator,
         jobs,
         text_format(texts,
-                    "$plan=requests " FAULTS " faults.kinds=order,latency,crash," REQUEST_FAULTS
+                    "$plan=requests " FAULTS " faults.kinds=order,latency,crash,"
+                    "checkpoint_aborted,notice_lost," REQUEST_FAULTS
                     " faults.caps.crash=3 workload.splits=3 engine.record_interval=%s "
                     "engine.restart.delay=%s %s",
                     worker_rules_interval(texts, terms, 55),

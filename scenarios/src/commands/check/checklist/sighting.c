@@ -315,7 +315,7 @@ reaction_of(const struct history *history, struct sighting *sighting, struct rep
     const bool is_step_retried = point->table_or_null != NULL && point->call.request == 0 &&
                                  is_tried_again(history, sighting);
     sighting->is_called_again = after.is_called_again || is_step_retried;
-    if (!after.has_met) {
+    if (!after.has_met || !whole_job_has_met(sighting, history->world)) {
         return REACTION_NOT_REACHED;
     }
     if (result->end == RUN_END_FAILED || after.has_letter || after.has_failed) {

@@ -8,8 +8,14 @@
 
 #include <string.h>
 
-#define FAILURE_SITE "job.failure"
-#define WRITE_SITE   "job.write"
+#define FAILURE_SITE    "job.failure"
+#define CHECKPOINT_SITE "job.checkpoint"
+#define WRITE_SITE      "job.write"
+
+static bool is_at(const struct point *point, const char *site)
+{
+    return strcmp(point->site->name, site) == 0;
+}
 
 /* A source polls for as long as the job waits, which may be for hours. */
 bool whole_job_has_point(const struct sighting *sighting,
@@ -20,7 +26,62 @@ bool whole_job_has_point(const struct sighting *sighting,
         return sighting->point_count < SCRIPT_POINTS_MAX / 8 ||
                !cells_call_only_reads(&offer_or_null->call);
     }
-    return strcmp(site->name, FAILURE_SITE) == 0 || strcmp(site->name, WRITE_SITE) == 0;
+    return strcmp(site->name, FAILURE_SITE) == 0 || strcmp(site->name, WRITE_SITE) == 0 ||
+           strcmp(site->name, CHECKPOINT_SITE) == 0;
+}
+
+/* --- faults that take effect ------------------------------------------------------------------- */
+
+static bool is_effect_of(const struct journal_entry *entry, const struct aim *aim)
+{
+    static const struct {
+        const char *outcome;
+        enum flink_job_event event;
+    } effects[] = {{"one_task", FLINK_JOB_TASK_FAILS},
+                   {"all_tasks", FLINK_JOB_TASK_FAILS},
+                   {"aborted", FLINK_JOB_CHECKPOINT_IS_ABORTED},
+                   {"notification_skipped", FLINK_JOB_NOTIFICATION_IS_SKIPPED}};
+    enum flink_job_event event = FLINK_JOB_SUBMITTED;
+    for (size_t i = 0; i < ARRAY_COUNT(effects); i++) {
+        if (strcmp(effects[i].outcome, aim->point.site->outcomes[aim->outcome].name) == 0) {
+            event = effects[i].event;
+        }
+    }
+    return entry->kind == HOST_FLINK_JOB && entry->code == event &&
+           (event != FLINK_JOB_TASK_FAILS || entry->b != 0);
+}
+
+bool whole_job_has_met(const struct sighting *sighting, const struct world *world)
+{
+    const struct aim *aim = &sighting->script.aims[sighting->script.aim_count - 1];
+    bool has = !is_at(&aim->point, FAILURE_SITE) && !is_at(&aim->point, CHECKPOINT_SITE);
+    for (uint32_t at = sighting->hit_position; at < world->journal->count && !has; at++) {
+        has = is_effect_of(journal_at(world->journal, at), aim);
+    }
+    return has;
+}
+
+static void drop_idle_rescales(struct point *point, uint64_t abilities)
+{
+    const uint32_t down = script_outcome(point->site, point->mask, "scaled_down");
+    const uint32_t up = script_outcome(point->site, point->mask, "scaled_up");
+    if ((abilities & FLINK_JOB_CAN_SHRINK) == 0) {
+        point->mask &= ~(UINT32_C(1) << down);
+    }
+    if ((abilities & FLINK_JOB_CAN_GROW) == 0) {
+        point->mask &= ~(UINT32_C(1) << up);
+    }
+}
+
+static uint64_t abilities_of(const struct traced_run *run)
+{
+    uint64_t abilities = 0;
+    for (uint32_t at = 0; at < run->world->journal->count; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        abilities |=
+            entry->kind == HOST_FLINK_JOB && entry->code == FLINK_JOB_SUBMITTED ? entry->b : 0;
+    }
+    return abilities;
 }
 
 /* --- destinations ------------------------------------------------------------------------------ */
@@ -61,13 +122,16 @@ static void name_destination(struct point *point, const struct traced_run *run, 
 void whole_job_observe(struct sighting *sighting, const struct traced_run *run)
 {
     const uint32_t count = run->world->journal->count;
+    const uint64_t abilities = abilities_of(run);
     uint32_t next = 0;
     for (struct point *point = sighting->points; point < sighting->points + sighting->point_count;
          point++) {
         uint32_t issued = count;
         if (point->table_or_null != NULL && point->call.request != 0) {
             issued = trace_find(run, WIRE_ISSUED, point->call.request, count);
-        } else if (strcmp(point->site->name, WRITE_SITE) == 0) {
+        } else if (is_at(point, FAILURE_SITE)) {
+            drop_idle_rescales(point, abilities);
+        } else if (is_at(point, WRITE_SITE)) {
             issued = next > point->position ? next : point->position;
             while (issued < count && !is_write(run, issued)) {
                 issued++;
@@ -100,11 +164,13 @@ static const struct target {
     {FLINK_JOB_BEFORE_FIRST, false, "killed", false},
     {FLINK_JOB_IN_CHECKPOINT, true, "all_tasks", false},
     {FLINK_JOB_BETWEEN, false, "one_task", false},
+    {FLINK_JOB_IN_CHECKPOINT, false, "one_task", false},
     {FLINK_JOB_BEFORE_FIRST, true, "all_tasks", false},
     {FLINK_JOB_BEFORE_COMMIT, false, "one_task", false},
     {FLINK_JOB_BEFORE_COMMIT, true, "all_tasks", false},
     {FLINK_JOB_BEFORE_COMMIT, false, "scaled_down", false},
     {FLINK_JOB_BETWEEN, true, "scaled_up", false},
+    {FLINK_JOB_BEFORE_COMMIT, false, "scaled_up", false},
     {FLINK_JOB_IN_RESTORE, false, "killed", false},
     {FLINK_JOB_IN_RESTORE, true, "all_tasks", false},
 };
@@ -142,8 +208,9 @@ static struct cell cell_at(const struct origin *origin, const struct point *poin
     struct cell cell = {
         .shown = {.call = REPORT_CELL_ENGINE,
                   .variant =
-                      script->aim_count == 0
-                          ? origin->job->name
+                      script->aim_count == 0 ? origin->job->name
+                      : is_at(&script->aims[0].point, CHECKPOINT_SITE)
+                          ? "after a skipped notification"
                           : text_format(origin->texts,
                                         "after a crash %s",
                                         words_of_moment(script->aims[0].point.job_moment, false)),
@@ -170,7 +237,7 @@ static const struct point *point_for(const struct sighting *sighting, const stru
     for (const struct point *point = sighting->points;
          point < sighting->points + sighting->point_count;
          point++) {
-        if (!point->is_after_faults || strcmp(point->site->name, FAILURE_SITE) != 0) {
+        if (!point->is_after_faults || !is_at(point, FAILURE_SITE)) {
             continue;
         }
         const bool begins = previous == NULL || previous->job_moment != point->job_moment;
@@ -193,15 +260,54 @@ static void add_failures_of_job(const struct origin *origin)
                 ? is_second == (target->moment == FLINK_JOB_IN_RESTORE)
                 : origin->job->events != EVENTS_NONE && target->is_followed && !is_second;
         const struct point *point = fits ? point_for(origin->sighting, target) : NULL;
-        if (point != NULL) {
-            struct cell cell =
-                cell_at(origin, point, script_outcome(point->site, point->mask, target->outcome));
+        const uint32_t outcome =
+            point == NULL ? 0 : script_outcome(point->site, point->mask, target->outcome);
+        if (outcome != 0) {
+            struct cell cell = cell_at(origin, point, outcome);
             cell.shown.failure = words_of_outcome(target->outcome);
             cell.shown.moment = words_of_moment(target->moment, target->is_last);
             cell.is_last = !target->is_followed || origin->job->events != EVENTS_ALL;
             cell.rank = is_second || origin->job->events != EVENTS_ALL ? RANK_CRASH : RANK_OPENING;
             cells_add_own(origin->cells, &cell);
         }
+    }
+}
+
+/* The second checkpoint is taken, so that a commit precedes the fault. */
+static void add_faults_of_checkpoint(const struct origin *origin)
+{
+    static const char *const faults[][2] = {{"aborted", "aborted checkpoint"},
+                                            {"notification_skipped", "skipped notification"}};
+    const struct sighting *sighting = origin->sighting;
+    const struct point *point = NULL;
+    for (uint32_t i = 0, seen = 0; i < sighting->point_count && seen < 2; i++) {
+        if (is_at(&sighting->points[i], CHECKPOINT_SITE)) {
+            point = &sighting->points[i];
+            seen++;
+        }
+    }
+    for (size_t i = 0; point != NULL && i < ARRAY_COUNT(faults); i++) {
+        struct cell cell =
+            cell_at(origin, point, script_outcome(point->site, point->mask, faults[i][0]));
+        cell.shown.failure = faults[i][1];
+        cell.shown.moment = "while the tasks keep running";
+        cell.is_last = i == 0;
+        cell.rank = RANK_OPENING;
+        cells_add_own(origin->cells, &cell);
+    }
+}
+
+/* The restored checkpoint then has the commits of two. */
+static void add_crash_after_skip(const struct origin *origin)
+{
+    const struct target target = {FLINK_JOB_BEFORE_COMMIT, false, "killed", false};
+    const struct point *point = point_for(origin->sighting, &target);
+    if (point != NULL) {
+        struct cell cell =
+            cell_at(origin, point, script_outcome(point->site, point->mask, target.outcome));
+        cell.shown.failure = words_of_outcome(target.outcome);
+        cell.rank = RANK_CRASH;
+        cells_add_own(origin->cells, &cell);
     }
 }
 
@@ -292,7 +398,16 @@ void whole_job_add_cells(struct cells *cells,
     struct text_pool texts = {0};
     const struct origin origin = {cells, job, sighting, &texts};
     const uint32_t count = sighting->point_count;
+    const struct script *script = &sighting->script;
+    if (script->aim_count > 0 && is_at(&script->aims[0].point, CHECKPOINT_SITE)) {
+        add_crash_after_skip(&origin);
+        text_pool_fini(&texts);
+        return;
+    }
     add_failures_of_job(&origin);
+    if (script->aim_count == 0 && job->events == EVENTS_ALL) {
+        add_faults_of_checkpoint(&origin);
+    }
     for (uint32_t i = 0; i < 2 * count && (job->events == EVENTS_ALL || job->lead_or_null != NULL);
          i++) {
         const struct point *point = &sighting->points[i < count ? i : i - count];

@@ -177,6 +177,7 @@ static void add_job_rules(struct ruleset *rules, const struct worker_terms *term
                          "workload.records=6..14 engine.burst=1..3 engine.record_interval=%s..%s",
                          worker_rules_interval(texts, terms, 20),
                          worker_rules_interval(texts, terms, 70)));
+    add_rule(rules, "$plan=recover|backlog", "faults.kinds+=checkpoint_aborted,notice_lost");
     ruleset_add(rules,
                 &(struct wiring_rule){.scope = "latest-checkpoint",
                                       .condition =
@@ -226,11 +227,16 @@ void worker_rules_add(struct ruleset *rules)
     ruleset_add_table(rules, last_rules);
 }
 
+#define JOB_GAPS                                                                                   \
+    "values that are wrong without faults too\ndowntime that outlasts a transaction, zombie "      \
+    "tasks, savepoints and upgrades (the check of a sink has these)\n"
+
 const char *worker_rules_gaps(const struct worker_terms *terms)
 {
     if (worker_is_flink_job(terms)) {
-        return "values that are wrong without faults too\ndowntime that outlasts a transaction, "
-               "zombie tasks, savepoints and upgrades (the check of a sink has these)\n";
+        return terms->input.habits.job.cannot_rescale
+                   ? JOB_GAPS "rescaling, since the program gives each operator one subtask\n"
+                   : JOB_GAPS;
     }
     return terms->is_in_real_time
                ? "values that are wrong without faults too\nseveral faults in "

@@ -17,6 +17,9 @@ static const char *const event_words[FLINK_JOB_EVENT_COUNT] = {
     [FLINK_JOB_TASKS_RESTART] = "tasks_restart",
     [FLINK_JOB_DRAINS] = "drains",
     [FLINK_JOB_FINISHES] = "finishes",
+    [FLINK_JOB_CHECKPOINT_IS_ABORTED] = "checkpoint_is_aborted",
+    [FLINK_JOB_NOTIFICATION_IS_SKIPPED] = "notification_is_skipped",
+    [FLINK_JOB_FAILS_TERMINALLY] = "fails_terminally",
 };
 
 static bool send_line(const struct flink_channel *channel, const char *line)
@@ -82,6 +85,10 @@ static void report_event(const json_t *line, const char *word, const struct sink
         .interval = nanos_mul(NANOS_PER_MS, number_in(line, "interval_ms")),
         .has_event_time = json_is_true(json_object_get(line, "event_time")),
         .needs_group_offsets = json_is_true(json_object_get(line, "group_offsets")),
+        .deletes_checkpoints = json_is_true(json_object_get(line, "deletes_checkpoints")),
+        .abilities =
+            (json_is_true(json_object_get(line, "can_shrink")) ? FLINK_JOB_CAN_SHRINK : 0u) |
+            (json_is_true(json_object_get(line, "can_grow")) ? FLINK_JOB_CAN_GROW : 0u),
     };
     while (report.event < FLINK_JOB_EVENT_COUNT && strcmp(event_words[report.event], word) != 0) {
         report.event++;
@@ -113,7 +120,9 @@ bool flink_channel_order(struct flink_channel *channel, struct feed *feed)
 {
     static const char *const lines[] = {[FLINK_JOB_FAIL_ONE_TASK] = "fail_one_task\n",
                                         [FLINK_JOB_FAIL_ALL_TASKS] = "fail_all_tasks\n",
-                                        [FLINK_JOB_DRAIN] = "drain\n"};
+                                        [FLINK_JOB_DRAIN] = "drain\n",
+                                        [FLINK_JOB_ABORT_CHECKPOINT] = "abort_checkpoint\n",
+                                        [FLINK_JOB_SKIP_NOTIFICATION] = "skip_notification\n"};
     const enum flink_job_order order =
         channel->folder_or_null == NULL ? FLINK_JOB_NO_ORDER : flink_job_take_order(feed);
     return order != FLINK_JOB_NO_ORDER && send_line(channel, lines[order]);

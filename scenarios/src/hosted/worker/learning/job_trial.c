@@ -77,6 +77,7 @@ void job_trial_settle(const struct learning *learning)
     const struct flink_job_sightings *seen = &learning->reading.seen.job;
     if (is_job(learning) && learning->reading.outcome.ending == FEED_ALL_RELEASED) {
         input->habits.job.is_known = true;
+        input->habits.job.cannot_rescale = !seen->can_rescale;
         input->habits.job.needs_drain = seen->needed_drain;
         input->habits.job.settling_time =
             seen->delay + seen->delay / 2 + input->checkpoint_interval + SETTLING_MARGIN;

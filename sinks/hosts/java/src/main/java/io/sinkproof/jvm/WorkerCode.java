@@ -44,6 +44,13 @@ final class WorkerCode {
     return isInDirectory || (mayBeOfProject && Projects.of(name).equals(mainProject));
   }
 
+  /** Returns false for the classes of the JDK, of a launcher and of well-known frameworks. */
+  static boolean mayBeOwn(String name) {
+    return !name.startsWith("java/")
+        && !startsWithAny(name, LAUNCHERS)
+        && !startsWithAny(name, FRAMEWORKS);
+  }
+
   boolean isMain(String name) {
     return name != null && name.equals(mainClass);
   }

@@ -25,6 +25,21 @@ public final class Cautions {
         : "the job takes no checkpoints, so a restart loses its state and the rows on their way";
   }
 
+  static String localEnvironment() {
+    return "the job makes a local environment, which restores nothing after a crash of its process;"
+        + " the verdict assumes that it is then started from its latest checkpoint";
+  }
+
+  static String staticFields(String fields) {
+    return "main sets %s, which tasks do not see, since a TaskManager does not run main"
+        .formatted(fields);
+  }
+
+  static String sharedStaticFields() {
+    return "the tasks see the static fields of main, as they would not on a cluster, because a"
+        + " library cannot work with two copies of the job's classes";
+  }
+
   /** Takes the names of operators. */
   public static String noUid(String operators, boolean isSql) {
     return "state without a uid in %s, which a changed %s cannot restore%s"

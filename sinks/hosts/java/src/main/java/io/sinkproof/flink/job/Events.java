@@ -3,7 +3,11 @@ package io.sinkproof.flink.job;
 import io.sinkproof.jvm.Failures;
 import io.sinkproof.jvm.Secrets;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.flink.api.common.JobID;
+import org.apache.flink.runtime.checkpoint.CheckpointException;
+import org.apache.flink.runtime.checkpoint.CheckpointFailureReason;
+import org.apache.flink.runtime.checkpoint.CheckpointProperties;
 import org.apache.flink.runtime.checkpoint.CompletedCheckpoint;
 import org.apache.flink.runtime.checkpoint.PendingCheckpoint;
 import org.apache.flink.runtime.executiongraph.Execution;
@@ -18,11 +22,53 @@ public final class Events {
 
   private static volatile Volume volume;
 
+  // Each of these faults was ordered, and waits for a checkpoint.
+  private static final AtomicBoolean ABORTS = new AtomicBoolean();
+  private static final AtomicBoolean SKIPS = new AtomicBoolean();
+
+  /** Of the checkpoint that has completed last. Its notifications follow on the same thread. */
+  private static volatile boolean isSkipped;
+
   private Events() {}
 
   static void begin(Channel reports, Volume checkpoints) {
     channel = reports;
     volume = checkpoints;
+    ABORTS.set(false);
+    SKIPS.set(false);
+  }
+
+  static void abortNextCheckpoint() {
+    ABORTS.set(true);
+  }
+
+  static void skipNextNotification() {
+    SKIPS.set(true);
+  }
+
+  /**
+   * Takes the coordinator, and a PendingCheckpoint that all tasks have acknowledged. Returns true
+   * if it is now aborted. Flink does not count the reason as a failure, so the tasks live on, as
+   * they do after a failure in another region.
+   */
+  public static boolean abortsCheckpoint(Object coordinator, Object checkpoint) {
+    PendingCheckpoint pending = (PendingCheckpoint) checkpoint;
+    if (((CheckpointProperties) Members.field(pending, "props")).isSavepoint()
+        || !ABORTS.getAndSet(false)) {
+      return false;
+    }
+    report("checkpoint_is_aborted", pending.getCheckpointID());
+    Members.callPrivate(
+        coordinator,
+        "abortPendingCheckpoint",
+        pending,
+        new CheckpointException(CheckpointFailureReason.CHECKPOINT_DECLINED_TASK_NOT_READY));
+    return true;
+  }
+
+  /** Returns true if a task is not to be told that the last checkpoint has completed. */
+  public static boolean skipsNotification() {
+    return isSkipped;
   }
 
   /** Takes a PendingCheckpoint. */
@@ -39,6 +85,10 @@ public final class Events {
       volume.keep(
           completed.getJobId(), completed.getCheckpointID(), completed.getExternalPointer());
       report("checkpoint_completes", completed.getCheckpointID());
+    }
+    isSkipped = !completed.getProperties().isSavepoint() && SKIPS.getAndSet(false);
+    if (isSkipped) {
+      report("notification_is_skipped", completed.getCheckpointID());
     }
   }
 
@@ -64,6 +114,14 @@ public final class Events {
     }
     String text = isOrdered ? task : task + ": " + Secrets.mask(Failures.summary(cause));
     channel.report("task_fails", Map.of("text", text, "ordered", isOrdered));
+  }
+
+  /** Takes the cause of a failure after which Flink does not restart the job. */
+  public static void jobFails(Object error) {
+    if (channel != null) {
+      String text = Secrets.mask(Failures.summary((Throwable) error));
+      channel.report("fails_terminally", Map.of("text", text));
+    }
   }
 
   /** Takes the scheduler. */

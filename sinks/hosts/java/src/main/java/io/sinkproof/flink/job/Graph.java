@@ -11,10 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.apache.flink.api.common.eventtime.NoWatermarksGenerator;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
-import org.apache.flink.api.connector.sink2.SupportsWriterState;
 import org.apache.flink.api.connector.source.Boundedness;
 import org.apache.flink.api.connector.source.Source;
-import org.apache.flink.core.execution.CheckpointingMode;
 import org.apache.flink.runtime.jobgraph.JobType;
 import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
 import org.apache.flink.streaming.api.environment.CheckpointConfig;
@@ -96,8 +94,7 @@ final class Graph {
       add("checkpoints", Cautions.noCheckpoints(exact.isEmpty() ? null : names(exact)), true);
     } else {
       add("checkpoints", "every %d ms".formatted(interval), false);
-      if (!exact.isEmpty()
-          && checkpoints.getCheckpointingConsistencyMode() == CheckpointingMode.AT_LEAST_ONCE) {
+      if (!exact.isEmpty() && modeOf(checkpoints).equals("AT_LEAST_ONCE")) {
         add("mode", Cautions.modeContradicts(names(exact)), true);
       }
       List<Node> nameless = nodes.stream().filter(this::hasStateWithoutUid).toList();
@@ -110,8 +107,8 @@ final class Graph {
         add("start", Cautions.startsAtLatest(source.name(), "its starting offsets"), true);
       }
     }
-    if (nodes.stream().anyMatch(it -> it.node().getParallelism() > Cluster.PARALLELISM_MAX)) {
-      add("parallelism", "it is lowered to " + Cluster.PARALLELISM_MAX, false);
+    if (nodes.stream().anyMatch(it -> it.node().getParallelism() > Scaling.PARALLELISM_MAX)) {
+      add("parallelism", "it is lowered to " + Scaling.PARALLELISM_MAX, false);
     }
     Map<String, Object> report = new LinkedHashMap<>();
     report.put("lines", lines);
@@ -126,8 +123,14 @@ final class Graph {
     return report;
   }
 
-  private void add(String label, String text, boolean isCaution) {
+  void add(String label, String text, boolean isCaution) {
     lines.add(Map.of("label", label, "text", text, "caution", isCaution));
+  }
+
+  private static String modeOf(CheckpointConfig checkpoints) {
+    String since120 = "getCheckpointingConsistencyMode";
+    String getter = Members.has(checkpoints, since120) ? since120 : "getCheckpointingMode";
+    return Members.call(checkpoints, getter).toString();
   }
 
   private static String names(List<Node> some) {
@@ -207,7 +210,7 @@ final class Graph {
         it.node().getStateKeySerializer() != null
             || !isSql
                 && (sources.contains(it)
-                    || it.code() instanceof SupportsWriterState && isExactlyOnce(it)
+                    || Members.has(it.code(), "getWriterStateSerializer") && isExactlyOnce(it)
                     || it.code() instanceof CheckpointedFunction && !sinks.contains(it));
     return hasState && it.node().getTransformationUID() == null && it.node().getUserHash() == null;
   }

@@ -12,13 +12,15 @@ import java.util.function.Consumer;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
+import org.objectweb.asm.Label;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * Makes Flink's JobManager tell {@link Events} what it does, and leads Kafka's clients to the
- * model, whichever brokers the job names. No class of the user is changed.
+ * Makes Flink's JobManager tell {@link Events} what it does, leads the jobs of every environment to
+ * {@link Context}, and Kafka's clients to the model, whichever brokers the job names. No class of
+ * the user is changed.
  */
 final class JobPatcher implements ClassFileTransformer, Opcodes {
   /** Code for the start of a method. The owner is the end of a name, as a jar may relocate it. */
@@ -32,6 +34,8 @@ final class JobPatcher implements ClassFileTransformer, Opcodes {
   private static final String RUNTIME = "org/apache/flink/runtime/";
   private static final String COORDINATOR = RUNTIME + "checkpoint/CheckpointCoordinator";
   private static final String EVENTS = "io/sinkproof/flink/job/Events";
+  private static final String CONTEXT = "io/sinkproof/flink/job/Context";
+  private static final String ENVIRONMENTS = "org/apache/flink/streaming/api/environment/";
   private static final String OBJECT = "Ljava/lang/Object;";
 
   /** The numbers are those of local variables, of which a long takes two. */
@@ -45,6 +49,29 @@ final class JobPatcher implements ClassFileTransformer, Opcodes {
               RUNTIME + "executiongraph/failover/ExecutionFailureHandler",
               "handleFailure(",
               tell("taskFails", 1, 2)),
+          new Patch(
+              RUNTIME + "executiongraph/failover/flip1/ExecutionFailureHandler",
+              "handleFailure(",
+              tell("taskFails", 1, 2)),
+          new Patch(
+              RUNTIME + "executiongraph/DefaultExecutionGraph", "failJob(", tell("jobFails", 1)),
+          new Patch(COORDINATOR, "completePendingCheckpoint(", returnIf("abortsCheckpoint", 0, 1)),
+          new Patch(
+              RUNTIME + "executiongraph/Execution",
+              "notifyCheckpointOnComplete(",
+              returnIf("skipsNotification")),
+          new Patch(
+              ENVIRONMENTS + "StreamExecutionEnvironment",
+              "executeAsync(Lorg/apache/flink/streaming/api/graph/StreamGraph;",
+              JobPatcher::submitToContext),
+          new Patch(
+              ENVIRONMENTS + "StreamExecutionEnvironment",
+              "areExplicitEnvironmentsAllowed(",
+              JobPatcher::allow),
+          new Patch(
+              ENVIRONMENTS + "LocalStreamEnvironment",
+              "validateAndGetConfiguration(",
+              code -> call(code, CONTEXT, "localEnvironmentBegins", "V")),
           new Patch(
               RUNTIME + "scheduler/DefaultScheduler", "restartTasks(", tell("tasksRestart", 0)),
           firstDelay(COORDINATOR, "getRandomInitDelay(", "baseInterval"),
@@ -63,17 +90,20 @@ final class JobPatcher implements ClassFileTransformer, Opcodes {
 
   /** Call it before any class of Flink's runtime is loaded. */
   static void install(Instrumentation jvm) throws IOException, Refusal {
+    List<Patch> applied = new ArrayList<>();
     for (Patch patch : PATCHES) {
-      List<Patch> applied = new ArrayList<>();
       try (InputStream in = ClassLoader.getSystemResourceAsStream(patch.owner() + ".class")) {
         if (in != null) {
           apply(List.of(patch), in.readAllBytes(), applied);
         }
       }
-      if (applied.isEmpty() && patch.isNeeded()) {
+    }
+    for (Patch patch : PATCHES) {
+      // Some classes have moved between releases.
+      if (patch.isNeeded() && applied.stream().noneMatch(it -> it.method.equals(patch.method))) {
         throw new Refusal(
-            "sinkproof does not support this build of Flink, which lacks %s) in %s; use 1.20 or 2.x"
-                .formatted(patch.method(), patch.owner().replaceFirst(".*/", "")));
+            "sinkproof does not support this build of Flink, which lacks %s) in %s; use %s"
+                .formatted(patch.method(), patch.owner().replaceFirst(".*/", ""), "1.17 to 2.3"));
       }
     }
     jvm.addTransformer(new JobPatcher());
@@ -124,13 +154,45 @@ final class JobPatcher implements ClassFileTransformer, Opcodes {
   }
 
   private static Consumer<MethodVisitor> tell(String event, int... variables) {
+    return code -> call(code, EVENTS, event, "V", variables);
+  }
+
+  private static Consumer<MethodVisitor> returnIf(String question, int... variables) {
     return code -> {
-      for (int variable : variables) {
-        code.visitVarInsn(ALOAD, variable);
-      }
-      String type = "(" + OBJECT.repeat(variables.length) + ")V";
-      code.visitMethodInsn(INVOKESTATIC, EVENTS, event, type, false);
+      Label original = new Label();
+      call(code, EVENTS, question, "Z", variables);
+      code.visitJumpInsn(IFEQ, original);
+      code.visitInsn(RETURN);
+      code.visitLabel(original);
+      resume(code);
     };
+  }
+
+  private static void submitToContext(MethodVisitor code) {
+    call(code, CONTEXT, "submit", "Lorg/apache/flink/core/execution/JobClient;", 0, 1);
+    code.visitInsn(ARETURN);
+    resume(code);
+  }
+
+  private static void allow(MethodVisitor code) {
+    code.visitInsn(ICONST_1);
+    code.visitInsn(IRETURN);
+    resume(code);
+  }
+
+  private static void call(
+      MethodVisitor code, String owner, String method, String result, int... variables) {
+    for (int variable : variables) {
+      code.visitVarInsn(ALOAD, variable);
+    }
+    String type = "(" + OBJECT.repeat(variables.length) + ")" + result;
+    code.visitMethodInsn(INVOKESTATIC, owner, method, type, false);
+  }
+
+  /** The original code may begin with a frame of its own, and two cannot share an offset. */
+  private static void resume(MethodVisitor code) {
+    code.visitFrame(F_SAME, 0, null, 0, null);
+    code.visitInsn(NOP);
   }
 
   /** The longest delay that Flink draws, so that each run has rows before its first checkpoint. */
@@ -142,7 +204,7 @@ final class JobPatcher implements ClassFileTransformer, Opcodes {
           code.visitVarInsn(ALOAD, 0);
           code.visitFieldInsn(GETFIELD, owner, interval, Type.LONG_TYPE.getDescriptor());
           code.visitInsn(LRETURN);
-          code.visitFrame(F_SAME, 0, null, 0, null);
+          resume(code);
         });
   }
 

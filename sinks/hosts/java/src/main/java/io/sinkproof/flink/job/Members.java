@@ -28,11 +28,20 @@ final class Members {
 
   /** Returns whether {@link #call} would find a method. */
   static boolean has(Object owner, String name, Object... arguments) {
-    return method(owner, name, arguments) != null;
+    return owner != null && method(owner.getClass().getMethods(), name, arguments) != null;
   }
 
   static Object call(Object owner, String name, Object... arguments) {
-    Method method = method(owner, name, arguments);
+    return invoke(owner.getClass().getMethods(), owner, name, arguments);
+  }
+
+  /** Calls a method that the owner's class itself declares. */
+  static Object callPrivate(Object owner, String name, Object... arguments) {
+    return invoke(owner.getClass().getDeclaredMethods(), owner, name, arguments);
+  }
+
+  private static Object invoke(Method[] methods, Object owner, String name, Object[] arguments) {
+    Method method = method(methods, name, arguments);
     if (method == null) {
       throw new IllegalStateException(
           "sinkproof does not support this Flink, which lacks the method " + name);
@@ -49,8 +58,8 @@ final class Members {
     }
   }
 
-  private static Method method(Object owner, String name, Object[] arguments) {
-    for (Method method : owner == null ? new Method[0] : owner.getClass().getMethods()) {
+  private static Method method(Method[] methods, String name, Object[] arguments) {
+    for (Method method : methods) {
       boolean fits =
           method.getName().equals(name) && method.getParameterCount() == arguments.length;
       for (int i = 0; fits && i < arguments.length; i++) {

@@ -33,7 +33,8 @@ record Volume(Path folder) {
     }
   }
 
+  /** The upper part of the id changes when the job is rescaled. */
   private Path fileOf(JobID job) {
-    return folder.resolve(job + ".latest");
+    return folder.resolve(job.getLowerPart() + ".latest");
   }
 }

@@ -10,6 +10,7 @@ import org.apache.flink.api.common.state.ValueState;
 import org.apache.flink.api.common.state.ValueStateDescriptor;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.core.execution.JobClient;
+import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.functions.KeyedProcessFunction;
 import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
@@ -63,19 +64,24 @@ final class WarmUp {
 
   static void run(boolean isSql) throws Exception {
     Volume volume = new Volume(Files.createTempDirectory("warm-up"));
-    Cluster cluster = new Cluster(volume, ClassLoader.getSystemClassLoader());
+    ClassLoader loader = ClassLoader.getSystemClassLoader();
+    Cluster cluster = new Cluster(volume, loader);
     io.sinkproof.flink.job.Context.install(
         Configuration.fromMap(
             Map.of("parallelism.default", "2", "execution.checkpointing.interval", "1s")),
-        graph -> {
+        (graph, hasDefaultParallelism) -> {
           new Graph(graph, isSql).describe();
-          return cluster.submit(cluster.prepare(graph, 0));
-        });
+          return cluster.submit(cluster.prepare(graph, loader, false), loader);
+        },
+        () -> {});
     StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();
-    env.fromSequence(1, 4)
-        .keyBy(number -> number % 2)
-        .process(new Count())
-        .sinkTo(new DiscardingSink<>());
+    DataStream<String> counted =
+        env.fromSequence(1, 4).keyBy(number -> number % 2).process(new Count());
+    try {
+      counted.sinkTo(new DiscardingSink<>());
+    } catch (NoClassDefFoundError e) {
+      counted.filter(String::isEmpty).print(); // Flink 1.17 and 1.18 lack that sink.
+    }
     JobClient client = env.executeAsync("warm-up");
     client.getJobExecutionResult().get();
     if (isSql) {
