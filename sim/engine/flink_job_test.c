@@ -63,14 +63,13 @@ static void produce(void *context, record_id id, const struct sink_record *recor
 
 static void report(const struct sink_env *env, enum flink_job_event event)
 {
-    flink_job_take_report(
-        env,
-        &(struct flink_job_report){.event = event,
-                                   .checkpoint = cluster.checkpoint,
-                                   .interval = SECONDS(INTERVAL),
-                                   .deletes_checkpoints =
-                                       cluster.habit != NEVER_RESTARTS_BUT_RETAINS,
-                                   .has_event_time = cluster.habit == WAITS_FOR_WATERMARK});
+    flink_job_take_report(env,
+                          &(struct flink_job_report){
+                              .event = event,
+                              .checkpoint = cluster.checkpoint,
+                              .interval = SECONDS(INTERVAL),
+                              .deletes_checkpoints = cluster.habit != NEVER_RESTARTS_BUT_RETAINS,
+                              .has_event_time = cluster.habit == WAITS_FOR_WATERMARK});
 }
 
 static void restore(const struct sink_env *env, enum flink_job_event event)

@@ -80,6 +80,7 @@ static struct judge_question question_of_state(const struct reference *reference
             for (uint32_t k = 0; effect->role == EFFECT_OWED && k < effect->field_count; k++) {
                 const char *name = effect->fields[k].name;
                 if (effect->rules[k] != FIELD_CUMULATIVE ||
+                    !reference_forbids_duplicates(reference, effect->kind->family->name) ||
                     totals_have(reference->totals, effect->kind->family, name)) {
                     continue;
                 }
@@ -104,7 +105,8 @@ static struct judge_question question_of_counters(const struct reference *refere
 {
     for (const struct measure *measure = reference->totals->measures; measure != NULL;
          measure = measure->next) {
-        if (totals_is_unjudged_counter(measure)) {
+        if (totals_is_unjudged_counter(measure) &&
+            reference_forbids_duplicates(reference, measure->family->name)) {
             return (struct judge_question){
                 text_format(reference->pool,
                             "%s kept changing, but not by a fixed amount for each message, so "

@@ -492,6 +492,14 @@ static const struct {
      BENCH_FAILS,
      "the sum of"},
     {"sums_again", {.handle = sums_again}, BENCH_HOLDS, "counted messages twice"},
+    {"sums_again",
+     {.handle = sums_again, .flags = {.at_least_once = "zero, two", .forbids_duplicates = true}},
+     BENCH_HOLDS,
+     "counted messages twice"},
+    {"sums_again",
+     {.handle = sums_again, .flags = {.at_least_once = "three", .forbids_duplicates = true}},
+     BENCH_FAILS,
+     "the sum of"},
     {"drops_sum", {.handle = drops_sum}, BENCH_FAILS, "the sum of"},
     {"counts_by_account",
      {.handle = counts_by_account, .flags = {.forbids_duplicates = true}},
@@ -672,6 +680,7 @@ static void no_name_changes_a_verdict(void **state)
         for (size_t i = seed % 3; i < ARRAY_COUNT(cases); i += 3) {
             const struct reference_flags *flags = &cases[i].worker.flags;
             if (flags->compare == NULL && flags->ignore == NULL && flags->dead_letters == NULL &&
+                flags->at_least_once == NULL &&
                 bench_check(&pool, &cases[i].worker, names).verdict != cases[i].verdict) {
                 fail_msg("%s has another verdict with the names %s, %s and %s",
                          cases[i].name,

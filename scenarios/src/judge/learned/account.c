@@ -1,5 +1,6 @@
 #include "scenarios/src/judge/learned/account.h"
 
+#include "scenarios/src/judge/contents/names.h"
 #include "scenarios/src/judge/final/state.h"
 #include "scenarios/src/judge/learned/areas.h"
 #include "scenarios/src/judge/learned/letters.h"
@@ -58,6 +59,15 @@ const struct copy *account_successor(const struct account *account, const struct
     return NULL;
 }
 
+static void note_repeat(struct account *account, const struct copy *copy)
+{
+    const struct effect *effect = copy->effect_or_null;
+    if (!names_list_resource(account->reference->flags.at_least_once, effect->kind->family->name)) {
+        account->lines[copy->record].repeat_or_null = copy;
+        account->lines[copy->record].repeat_count = final_state_count(copy, effect);
+    }
+}
+
 static bool add_copy(struct account *account, struct copy *copy)
 {
     const struct held_message *message = &account->run->messages[copy->record];
@@ -76,8 +86,7 @@ static bool add_copy(struct account *account, struct copy *copy)
     }
     if (effect->role == EFFECT_OWED && !effect->is_deletion &&
         final_state_count(copy, effect) > 1) {
-        line->repeat_or_null = copy;
-        line->repeat_count = final_state_count(copy, effect);
+        note_repeat(account, copy);
     }
     if (message->key == 0) {
         return false;

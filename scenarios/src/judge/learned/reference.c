@@ -8,6 +8,12 @@
 #include "scenarios/src/setup/workers/markers.h"
 #include "sinks/base/digest.h"
 
+bool reference_forbids_duplicates(const struct reference *reference, const char *output)
+{
+    return reference->flags.forbids_duplicates &&
+           !names_list_resource(reference->flags.at_least_once, output);
+}
+
 const char *reference_short_name(const char *output)
 {
     return strrchr(output, '/') == NULL ? output : strrchr(output, '/') + 1;

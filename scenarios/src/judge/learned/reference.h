@@ -13,6 +13,8 @@ struct reference_flags {
     const char *compare;
     const char *ignore;
     const char *dead_letters;
+    const char
+        *at_least_once; /* the outputs of a job to which `forbids_duplicates` does not apply */
     bool requires_order;
     bool requires_latest;
     bool requires_every_version;
@@ -222,6 +224,9 @@ bool effect_agrees(const struct effect *effect, uint32_t field, struct part part
 
 /* Whether the user says that an output takes dead letters. */
 bool reference_is_for_letters(const struct reference *reference, const char *output);
+
+/* Whether the guarantee of an output is stronger than at-least-once. */
+bool reference_forbids_duplicates(const struct reference *reference, const char *output);
 
 /* The last segment of a resource's name. */
 const char *reference_short_name(const char *output);

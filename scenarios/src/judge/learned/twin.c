@@ -206,8 +206,9 @@ static enum field_rule rule_of(struct subject subject)
         !follows_values(subject)) {
         return FIELD_MASKED;
     }
-    return is_of_key && flags->forbids_duplicates && flags->keeps_order ? FIELD_STATE
-                                                                        : FIELD_CUMULATIVE;
+    const bool is_exact =
+        reference_forbids_duplicates(subject.twins->reference, subject.effect->kind->family->name);
+    return is_of_key && is_exact && flags->keeps_order ? FIELD_STATE : FIELD_CUMULATIVE;
 }
 
 void twin_learn(struct reference *reference, struct holdings *trial, struct study *study)

@@ -117,6 +117,12 @@ bool unmarked_compares(const struct reference *reference,
     return does;
 }
 
+static bool forbids_duplicates(const struct reference *reference,
+                               const struct unmarked_place *place)
+{
+    return reference_forbids_duplicates(reference, place->example->holding->output);
+}
+
 static struct projection projection_of(const struct reference *reference,
                                        const struct unmarked_place *place,
                                        const struct holdings *run)
@@ -126,7 +132,7 @@ static struct projection projection_of(const struct reference *reference,
     for (record_id id = 1; id <= run->message_count; id++) {
         projection.has_redelivery |= run->messages[id].deliveries > 1;
     }
-    projection.has_redelivery &= !reference->flags.forbids_duplicates;
+    projection.has_redelivery &= !forbids_duplicates(reference, place);
     return projection;
 }
 
@@ -236,13 +242,13 @@ static void choose_fields(struct lesson *lesson, struct unmarked_place *place)
             continue;
         }
         field->follows_deliveries =
-            !reference->flags.forbids_duplicates && changes_in(lesson, one, REPEATED);
+            !forbids_duplicates(reference, place) && changes_in(lesson, one, REPEATED);
         place->is_required |= names_list_field(reference->flags.compare, field->name);
         link = &field->next;
     }
     struct projection all = {reference, place->example, place->fields, .counts_copies = true};
     all.counts_copies = place->counts_copies =
-        place->fields != NULL && reference->flags.forbids_duplicates && !varies(lesson, all);
+        place->fields != NULL && forbids_duplicates(reference, place) && !varies(lesson, all);
     if (place->fields != NULL && varies(lesson, all)) {
         place->fields = NULL;
     }

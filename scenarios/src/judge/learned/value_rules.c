@@ -32,7 +32,12 @@ static void judge_amounts(struct violations to, const struct copy *copy, enum au
     }
     const struct part_field *wanted = &effect->fields[i];
     const char *name = violations_shown(to, bytes_of_text(wanted->name));
-    if (topic == AUDIT_VALUES && !to.account->reference->flags.forbids_duplicates) {
+    const bool is_exact =
+        reference_forbids_duplicates(to.account->reference, effect->kind->family->name);
+    if (topic == AUDIT_EXCESSES && !is_exact) {
+        return;
+    }
+    if (topic == AUDIT_VALUES && !is_exact) {
         violations_note(to,
                         text_format(violations_pool(to),
                                     "%s in %s counted messages twice, which at-least-once allows",
@@ -156,7 +161,7 @@ static void judge_copies(struct violations to, enum audit_topic topic)
 
 void value_rules_judge_excesses(struct violations to)
 {
-    const struct measure *measure = violations_first_total(to.account, TALLY_EXCESS);
+    const struct measure *measure = violations_first_excess(to.account, true);
     if (measure != NULL && measure->may_count_attempts) {
         ask_about_counter(to, measure->field, measure->family->name);
     } else if (measure != NULL) {
@@ -231,11 +236,12 @@ void value_rules_judge(struct violations to)
             wrong,
             (struct violation){.class = FINDING_CORRUPT, .subject = AUDIT_FLAW_WRONG_TOTAL});
     }
-    if (excess != NULL && !to.account->reference->flags.forbids_duplicates) {
+    const struct measure *allowed = violations_first_excess(to.account, false);
+    if (allowed != NULL) {
         violations_note(to,
                         text_format(violations_pool(to),
                                     "%s counted messages twice, which at-least-once allows",
-                                    totals_describe(violations_pool(to), excess)));
+                                    totals_describe(violations_pool(to), allowed)));
     }
     note_letters(to);
 }

@@ -58,18 +58,32 @@ void violations_ask(struct violations to, const char *question)
         to.remarks->question_or_null == NULL ? question : to.remarks->question_or_null;
 }
 
-const struct measure *violations_first_total(const struct account *account,
-                                             enum tally_verdict verdict)
+static const struct measure *
+first_total(const struct account *account, enum tally_verdict verdict, const bool *is_exact_or_null)
 {
     const struct measure *first = NULL;
     for (const struct measure *measure = account->reference->totals->measures; measure != NULL;
          measure = measure->next) {
-        if (account->verdicts[measure->index] == verdict &&
+        const bool fits = is_exact_or_null == NULL ||
+                          *is_exact_or_null == reference_forbids_duplicates(account->reference,
+                                                                            measure->family->name);
+        if (fits && account->verdicts[measure->index] == verdict &&
             (first == NULL || (first->may_count_attempts && !measure->may_count_attempts))) {
             first = measure;
         }
     }
     return first;
+}
+
+const struct measure *violations_first_total(const struct account *account,
+                                             enum tally_verdict verdict)
+{
+    return first_total(account, verdict, NULL);
+}
+
+const struct measure *violations_first_excess(const struct account *account, bool is_forbidden)
+{
+    return first_total(account, TALLY_EXCESS, &is_forbidden);
 }
 
 void violations_report_total(struct violations to,

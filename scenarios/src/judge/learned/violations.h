@@ -45,6 +45,8 @@ violations_flaw(enum finding_class class, enum audit_flaw subject, const struct 
 /* One that may count attempts comes last. NULL if none has this verdict. */
 const struct measure *violations_first_total(const struct account *account,
                                              enum tally_verdict verdict);
+/* Likewise, of those that are too large in an output with, or without, a guarantee against that. */
+const struct measure *violations_first_excess(const struct account *account, bool is_forbidden);
 void violations_report_total(struct violations to,
                              const struct measure *measure,
                              struct violation violation);

@@ -39,6 +39,7 @@ struct worker_terms {
     /* A bit per served service in which it keeps further copies of its rows. In any other, a row outside
      * the destination is a dead letter. */
     uint32_t copying_services;
+    const char *mixed_guarantee_or_null; /* in words, if a job's destinations differ in that */
 };
 
 /* NULL unless the sink is a worker. */

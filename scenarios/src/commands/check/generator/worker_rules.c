@@ -234,9 +234,9 @@ void worker_rules_add(struct ruleset *rules)
 const char *worker_rules_gaps(const struct worker_terms *terms)
 {
     if (worker_is_flink_job(terms)) {
-        return terms->input.habits.job.cannot_rescale
-                   ? JOB_GAPS "rescaling, since the program gives each operator one subtask\n"
-                   : JOB_GAPS;
+        return terms->input.habits.job.cannot_rescale ? JOB_GAPS
+                   "rescaling, since the program gives each operator one subtask\n"
+                                                      : JOB_GAPS;
     }
     return terms->is_in_real_time
                ? "values that are wrong without faults too\nseveral faults in "

@@ -201,6 +201,9 @@ struct report_scope *scope_of(struct generator *generator,
     scope->is_of_worker = engine_descriptor_of(generator->settings.sink)->fetches_input;
     const struct worker_terms *terms = worker_terms_of(generator->settings.sink);
     scope->is_of_job = terms != NULL && worker_is_flink_job(terms);
+    if (terms != NULL && terms->mixed_guarantee_or_null != NULL) {
+        scope->guarantee = terms->mixed_guarantee_or_null;
+    }
     scope->tried = summary->tried;
     scope->upgrade_or_null = upgrades_counts(generator);
     scope->checklist_or_null = checklist_or_null;

@@ -177,6 +177,9 @@ make_words(struct text_pool *pool, const struct options *options, struct buffer 
     for (const char *const *at = sql_properties(pool, options); *at != NULL; at++) {
         engine_add(words, *at);
     }
+    if (options->setup != NULL) {
+        engine_add(words, PROPERTY "setup=true");
+    }
     if (options->flink_home != NULL) {
         engine_add(words, text_format(pool, PROPERTY "home=%s", options->flink_home));
     }

@@ -54,6 +54,11 @@ void flink_graph_see(struct flink_graph *graph, const json_t *report)
         graph->interval = interval > graph->interval ? interval : graph->interval;
         graph->count++;
         graph->sink_count += (uint32_t)json_integer_value(json_object_get(report, "sinks"));
+        graph->committing_count +=
+            (uint32_t)json_integer_value(json_object_get(report, "committing"));
+        if (graph->unjudged_or_null == NULL) {
+            graph->unjudged_or_null = text_or_null(graph, report, "unjudged");
+        }
         graph->exactly_once_count += json_is_true(json_object_get(report, "exactly_once"));
         add_lines(graph, lines);
     }

@@ -21,11 +21,13 @@ struct flink_graph {
 
     uint32_t count;              /* of the jobs that the program submits */
     uint32_t exactly_once_count; /* of those whose sinks all declare that */
-    uint32_t sink_count;         /* without those that print or discard */
+    uint32_t sink_count;         /* without those that print, discard or cannot be judged */
+    uint32_t committing_count;   /* of the sinks that may commit in two phases */
     nanos interval;              /* the longest between checkpoints; 0: it takes none */
     struct flink_graph_line *lines;
     const char *refusal_or_null;
-    const char *failure_or_null; /* the first of a task */
+    const char *unjudged_or_null; /* what a sink does that cannot be judged */
+    const char *failure_or_null;  /* the first of a task */
 };
 
 /* Take any report of the launcher. */

@@ -19,12 +19,7 @@ static void adopt_graph(struct learning *learning)
     const struct flink_graph *graph = &worker->graph;
     worker->graph.is_adopted = true;
     worker->terms.input.checkpoint_interval = graph->interval;
-    if (learning->flags->guarantee == NULL && graph->count > 0 &&
-        graph->exactly_once_count == graph->count) {
-        struct worker_flags *flags = text_memory(learning->texts, 1, sizeof *flags);
-        learning->flags = memcpy(flags, learning->flags, sizeof *flags);
-        flags->guarantee = "exactly-once";
-    }
+    learning->guarantees.is_inferred = learning->flags->guarantee == NULL;
     if (graph->lines != NULL) {
         (void)fprintf(stderr, "The graph of %s shows:\n", worker->hosted->name);
     }
@@ -40,6 +35,51 @@ void job_trial_begin(const struct learning *learning)
     }
 }
 
+void job_trial_see_commits(struct learning *learning, const struct world *world)
+{
+    if (is_job(learning)) {
+        job_guarantees_observe(
+            &learning->guarantees, learning->texts, world, learning->worker->holdings_or_null);
+    }
+}
+
+/* The check has the strongest guarantee, and the judge exempts the other destinations. */
+static void adopt_guarantees(struct learning *learning)
+{
+    struct job_guarantees *guarantees = &learning->guarantees;
+    struct text_pool *texts = learning->texts;
+    job_guarantees_decide(guarantees, &learning->worker->graph);
+    const char *exact = job_guarantees_list(guarantees, texts, true, true);
+    const char *loose = job_guarantees_list(guarantees, texts, false, true);
+    struct worker_flags *flags = text_memory(texts, 1, sizeof *flags);
+    learning->flags = memcpy(flags, learning->flags, sizeof *flags);
+    flags->guarantee = exact == NULL ? NULL : "exactly-once";
+    learning->worker->terms.mixed_guarantee_or_null =
+        exact == NULL || loose == NULL
+            ? NULL
+            : text_format(texts, "exactly-once in %s, and at-least-once in %s", exact, loose);
+}
+
+static void announce_guarantees(const struct learning *learning)
+{
+    const struct job_guarantees *guarantees = &learning->guarantees;
+    const char *exact = job_guarantees_list(guarantees, learning->texts, true, true);
+    const char *loose = job_guarantees_list(guarantees, learning->texts, false, true);
+    if (exact != NULL) {
+        lines_say("guarantee",
+                  text_format(learning->texts,
+                              "exactly-once in %s, as its sink commits in two phases",
+                              exact));
+    }
+    if (loose != NULL) {
+        lines_say("guarantee",
+                  text_format(learning->texts,
+                              "at-least-once in %s, where no commit waits for a checkpoint "
+                              "(--guarantee overrides this)",
+                              loose));
+    }
+}
+
 bool job_trial_observe(struct learning *learning)
 {
     struct worker *worker = learning->worker;
@@ -51,6 +91,11 @@ bool job_trial_observe(struct learning *learning)
     }
     const struct worker_routes *routes = learning->routes;
     struct worker_input *input = &worker->terms.input;
+    if (worker->graph.sink_count == 0 && worker->graph.unjudged_or_null != NULL &&
+        routes->output_count == 0 && routes->unmarked_or_null == NULL) {
+        worker->graph.refusal_or_null = worker->graph.unjudged_or_null;
+        return false;
+    }
     if (input->patience == FIRST_PATIENCE && worker->graph.count > 0) {
         input->patience = 0;
         return learning->stored_count < routes->record_count ||
@@ -71,8 +116,11 @@ bool job_trial_observe(struct learning *learning)
     return may_need_time;
 }
 
-void job_trial_settle(const struct learning *learning)
+void job_trial_settle(struct learning *learning)
 {
+    if (learning->guarantees.is_inferred) {
+        adopt_guarantees(learning);
+    }
     struct worker_input *input = &learning->worker->terms.input;
     const struct flink_job_sightings *seen = &learning->reading.seen.job;
     if (is_job(learning) && learning->reading.outcome.ending == FEED_ALL_RELEASED) {
@@ -91,6 +139,9 @@ const char *job_trial_refusal(const struct learning *learning)
 
 void job_trial_announce(const struct learning *learning)
 {
+    if (learning->guarantees.is_inferred) {
+        announce_guarantees(learning);
+    }
     for (const struct flink_graph_line *line = learning->worker->graph.lines; line != NULL;
          line = line->next) {
         if (line->is_caution) {

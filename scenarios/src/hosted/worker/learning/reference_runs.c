@@ -98,6 +98,10 @@ struct obstacle reference_runs_make(struct learning *learning)
     struct worker_terms *terms = &learning->worker->terms;
     struct reference *reference = learning->reference;
     (void)read_flags(learning, &reference->flags);
+    if (terms->mixed_guarantee_or_null != NULL) {
+        reference->flags.at_least_once =
+            job_guarantees_list(&learning->guarantees, learning->texts, false, false);
+    }
     reference->has_offsets = terms->source == FEED_TOPIC;
     reference->flags.keeps_order = keeps_order(learning);
     for (uint32_t i = 0; i < terms->sample_count; i++) {

@@ -4,6 +4,7 @@
 
 #include "scenarios/src/hosted/worker/flags.h"
 #include "scenarios/src/hosted/worker/instance.h"
+#include "scenarios/src/hosted/worker/learning/job_guarantees.h"
 #include "scenarios/src/hosted/worker/learning/trial_cause.h"
 #include "scenarios/src/judge/learned/routes.h"
 
@@ -61,6 +62,7 @@ struct learning {
     uint32_t request_count;
     bool keeps_failing;
     bool hands_rows_back; /* they came again sooner than any lease ends, so it fills no batch */
+    struct job_guarantees guarantees;
 };
 
 #endif

@@ -112,6 +112,7 @@ static bool run_once(struct learning *learning, uint32_t rows, bool is_one_at_a_
     const struct result *result = reproducer_run(reproducer, &request);
     const struct world *world = reproducer_world(reproducer);
     source_observe(learning, world);
+    job_trial_see_commits(learning, world);
     learning->routes =
         worker_routes_read(learning->texts, world, learning->worker->holdings_or_null);
     learning->output_or_null = worker_routes_choose(learning->routes, learning->flags->destination);

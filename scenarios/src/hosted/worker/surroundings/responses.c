@@ -49,10 +49,47 @@ static struct http_response of_google(const struct asker *asker, struct responde
     return response;
 }
 
+/* The target below the address of the schema registry; NULL if the request is not for that. A job asks for
+ * /sinkproof-registry/HOST[/PATH]/-/TARGET (Registries.java), which is turned back into its own request. */
+static const char *registry_target_or_null(const struct asker *asker,
+                                           struct responder_request *request)
+{
+    const struct url *url = asker->surroundings->setup.registry_or_null;
+    struct bytes rest = bytes_of_text(request->target);
+    const char *end = strstr(request->target, "/-/");
+    if (words_skip(&rest, "/sinkproof-registry/") && end != NULL && (const char *)rest.data < end) {
+        const char *place = (const char *)rest.data;
+        const char *path = strchr(place, '/');
+        request->authority = text_format(asker->texts, "%.*s", (int)(path - place), place);
+        request->target = text_format(asker->texts, "%.*s%s", (int)(end - path), path, end + 2);
+        return end + 2;
+    }
+    if (url == NULL || !is_at(url, asker->texts, request->authority)) {
+        return NULL;
+    }
+    const int size = (int)strlen(url->target) - (strrchr(url->target, '/')[1] == '\0');
+    rest = bytes_of_text(request->target);
+    return words_skip(&rest, text_format(asker->texts, "%.*s", size, url->target))
+               ? (const char *)rest.data
+               : NULL;
+}
+
+static struct http_response
+of_registry(const struct asker *asker, struct responder_request request, const char *target)
+{
+    struct surroundings *surroundings = asker->surroundings;
+    request.target = target;
+    return asker_draw_declared(asker)
+               ? schema_registry_failure(asker->texts)
+               : schema_registry_respond(
+                     &surroundings->run.registry, &surroundings->run.texts, request, asker->texts);
+}
+
 struct http_response responses_find(const struct asker *asker, struct responder_request request)
 {
     struct surroundings *surroundings = asker->surroundings;
     struct text_pool *texts = asker->texts;
+    const char *in_registry = registry_target_or_null(asker, &request);
     struct bytes rest = bytes_of_text(request.target);
     const uint32_t row = markers_next(&rest);
     const struct url *known = NULL;
@@ -77,7 +114,8 @@ struct http_response responses_find(const struct asker *asker, struct responder_
                                                 filled(texts, at->content, row)};
         }
     }
-    const struct http_response response = of_google(asker, request);
+    const struct http_response response =
+        in_registry != NULL ? of_registry(asker, request, in_registry) : of_google(asker, request);
     (void)snprintf(surroundings->run.last_host,
                    sizeof(surroundings->run.last_host),
                    "%.*s",

@@ -217,6 +217,7 @@ put(const struct setup_entry *entry, struct world *world, struct text_pool *text
         return put_object(&item);
     case SETUP_NONE:
     case SETUP_SECRET:
+    case SETUP_SUBJECT:
     case SETUP_RESPONSE:
     case SETUP_GRPC:
     case SETUP_PROGRAM:

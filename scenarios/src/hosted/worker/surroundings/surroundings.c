@@ -4,10 +4,12 @@
 #include "scenarios/src/hosted/child/engine.h"
 #include "scenarios/src/hosted/worker/surroundings/operations.h"
 #include "scenarios/src/hosted/worker/surroundings/secrets.h"
+#include "scenarios/src/setup/workers/binary/schema.h"
 #include "scenarios/src/setup/workers/markers.h"
 
-#define REDIS_PORT 6379u
-#define LINE       "\n           "
+#define REDIS_PORT    6379u
+#define REGISTRY_PORT 8081u
+#define LINE          "\n           "
 
 /* The one that --source names, the only one, or the only one that pushes. */
 static const char *choose_pushed(struct surroundings *surroundings,
@@ -125,6 +127,32 @@ static const char *project_of(const struct worker_flags *flags)
     return project[0] == '\0' ? "p" : project;
 }
 
+/* The trial run reports a --message-schema that cannot be read. */
+static void fill_registry(struct surroundings *surroundings,
+                          struct text_pool *texts,
+                          const struct worker_flags *flags)
+{
+    struct message_schema schema = {0};
+    if (flags->message_schema != NULL &&
+        message_schema_load(texts, flags->message_schema, &schema) == NULL &&
+        schema.format == MESSAGE_AVRO && schema.prefix.size > 0) {
+        schema_registry_add(
+            &surroundings->registry,
+            texts,
+            (struct registered_schema){
+                NULL, "", text_copy(texts, schema.root.body), "AVRO", schema.registry_id});
+    }
+    for (const struct setup_entry *at = surroundings->setup.first; at != NULL; at = at->next) {
+        if (at->kind == SETUP_SUBJECT) {
+            const char *text = text_copy(texts, at->content);
+            schema_registry_add(
+                &surroundings->registry,
+                texts,
+                (struct registered_schema){NULL, at->name, text, schema_registry_type_of(text), 0});
+        }
+    }
+}
+
 const char *surroundings_read(struct surroundings *surroundings,
                               struct text_pool *texts,
                               const struct worker_flags *flags)
@@ -134,6 +162,7 @@ const char *surroundings_read(struct surroundings *surroundings,
     surroundings->project = project_of(flags);
     surroundings->setup = setup_file_read(
         &file, flags->setup == NULL ? NULL : document_read(&file), surroundings->project);
+    fill_registry(surroundings, texts, flags);
     surroundings->hosts = text_format(
         texts, OPERATIONS_HOSTS SECRETS_HOST " accounts.google.com %s", surroundings->setup.hosts);
     return file.problem_or_null != NULL ? file.problem_or_null
@@ -144,6 +173,7 @@ void surroundings_begin_run(struct surroundings *surroundings)
 {
     text_pool_fini(&surroundings->run.texts);
     memset(&surroundings->run, 0, sizeof(surroundings->run));
+    surroundings->run.registry = surroundings->registry;
 }
 
 void surroundings_fini(struct surroundings *surroundings)
@@ -212,6 +242,9 @@ static const char *lines_for_host(struct text_pool *texts, const char *address)
     if (url.port == SETUP_POSTGRES_PORT) {
         return text_format(
             texts, LINE "postgres:" LINE "  host: %s" LINE "  sql: {file: schema.sql}", url.host);
+    }
+    if (url.port == REGISTRY_PORT) {
+        return text_format(texts, LINE "schema_registry:" LINE "  url: http://%s", url.authority);
     }
     if (url.port == 443 || url.port == 80 || url.port / 1000 == 8) {
         return text_format(texts,

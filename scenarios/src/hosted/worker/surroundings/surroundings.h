@@ -4,6 +4,7 @@
 
 #include "scenarios/src/edge/id_tokens.h"
 #include "scenarios/src/hosted/worker/flags.h"
+#include "scenarios/src/hosted/worker/surroundings/schema_registry.h"
 #include "scenarios/src/setup/workers/declared/described.h"
 #include "scenarios/src/setup/workers/declared/setup_file.h"
 
@@ -15,6 +16,7 @@ struct surroundings {
     const char *project;
     const char *event_or_null; /* the type of --event, unless it is Pub/Sub's */
     bool has_message_schema;
+    struct schema_registry registry; /* as each run finds it */
     struct id_tokens tokens;
     char unjudged_services[80]; /* of operations.h that it has used, separated by commas */
     bool is_as_in_0_7;          /* a history of that release is replayed */
@@ -22,6 +24,7 @@ struct surroundings {
     /* Of the last run. */
     struct {
         struct text_pool texts;
+        struct schema_registry registry;
         /* By enum setup_kind: the last thing that the worker asked for in vain; may be NULL. */
         const char *missing[SETUP_PROGRAM + 1];
         const char *unserved_or_null; /* the lines that would declare a call that no model has */

@@ -120,6 +120,7 @@ static const char *frame(struct text_pool *pool, const char *id, struct message_
         }
         byte_writer_varint(&writer, (uint64_t)(schema->root.place - 1) * 2);
     }
+    schema->registry_id = (uint32_t)number;
     schema->prefix = (struct bytes){writer.data, writer.size};
     return NULL;
 }

@@ -24,7 +24,8 @@ struct message_schema {
     enum message_format format;
     const struct message_type *types;
     struct message_type root;
-    struct bytes prefix; /* of each message */
+    struct bytes prefix;  /* of each message */
+    uint32_t registry_id; /* in the prefix */
 };
 
 /* These return NULL, or one line that says what is wrong. All memory is the pool's. */

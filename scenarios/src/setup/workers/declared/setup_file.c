@@ -583,6 +583,42 @@ static void read_kafka(struct setup_reader *reader, const struct document_node *
     }
 }
 
+static void read_subject(struct setup_reader *reader, const struct document_node *node)
+{
+    const struct bytes schema = content_of(reader, node, file_read_text);
+    json_t *text = json_stringn((const char *)schema.data, schema.size);
+    if (text == NULL || schema.size == 0 || memchr(schema.data, 0, schema.size) != NULL) {
+        document_refuse(reader->file, node, "expected a schema as text, or {file: PATH}");
+    }
+    json_decref(text);
+    (void)add(reader,
+              node,
+              (struct setup_entry){.kind = SETUP_SUBJECT, .name = node->key, .content = schema});
+}
+
+static void read_registry(struct setup_reader *reader, const struct document_node *node)
+{
+    struct document *file = reader->file;
+    if (strcmp(node->key, "subjects") == 0) {
+        for (const struct document_node *subject = document_first(file, node, DOCUMENT_MAPPING);
+             subject != NULL;
+             subject = subject->next) {
+            read_subject(reader, subject);
+        }
+        return;
+    }
+    struct url *url = text_memory(reader->texts, 1, sizeof(*url));
+    if (strcmp(node->key, "url") != 0) {
+        document_refuse(file, node, "unknown key; allowed: url subjects");
+    } else if (!url_parse(reader->texts, node->text, url) || url->host[0] == '\0') {
+        document_refuse(file, node, "expected a URL, as in http://registry:8081");
+    } else {
+        add_host(reader, node, url->host);
+        add_port(reader, node, url->port);
+        reader->setup.registry_or_null = url;
+    }
+}
+
 static const char *const *words_of(const struct setup_reader *reader,
                                    const struct document_node *command)
 {
@@ -640,6 +676,7 @@ setup_file_read(struct document *document, const struct document_node *all, cons
         {"http", read_response},
         {"grpc", read_grpc},
         {"kafka", read_kafka},
+        {"schema_registry", read_registry},
         {"programs", read_program},
     };
     struct setup_reader reader = {
@@ -658,7 +695,7 @@ setup_file_read(struct document *document, const struct document_node *all, cons
         document,
         root,
         "bigquery bigtable spanner firestore postgres mysql mongodb redis objects secrets "
-        "http grpc kafka programs");
+        "http grpc kafka schema_registry programs");
     read_other_databases(&reader, root);
     for (size_t i = 0; i < ARRAY_COUNT(sections); i++) {
         const struct document_node *section = document_get(document, root, sections[i].key);

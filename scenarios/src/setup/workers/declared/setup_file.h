@@ -19,6 +19,7 @@ enum setup_kind {
     SETUP_SQL,    /* its name is "postgres" or "mysql", and its part names it in errors */
     SETUP_OBJECT,
     SETUP_SECRET,
+    SETUP_SUBJECT, /* of the schema registry; its content is the schema */
     SETUP_RESPONSE,
     SETUP_GRPC, /* a response whose target is the method, and whose status is an enum port_code */
     SETUP_PROGRAM,
@@ -66,6 +67,7 @@ struct setup_file {
     uint16_t ports[SETUP_PORTS_MAX]; /* of the models and the responses */
     uint32_t port_count;
     bool has_entry_per_message;
+    const struct url *registry_or_null; /* the address of the schema registry */
     struct {
         nanos retention; /* this and the next: 0 if it is not given, TIME_NEVER for no limit */
         nanos offsets_retention;

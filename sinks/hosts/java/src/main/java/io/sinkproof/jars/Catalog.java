@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -37,13 +38,24 @@ public record Catalog(String flink) {
 
   /** Takes the value of a flag. A minor version stands for the release that is tested. */
   static Catalog of(String version) throws Refusal {
-    Map<?, ?> releases = (Map<?, ?>) DATA.get("releases");
+    return of(version, (Map<?, ?>) DATA.get("releases"), "1.20");
+  }
+
+  /** A whole job runs on Flink's own cluster, so it may have an older release. */
+  static Catalog ofWholeJob(String version) throws Refusal {
+    Map<Object, Object> releases = new LinkedHashMap<>((Map<?, ?>) DATA.get("releases of jobs"));
+    releases.putAll((Map<?, ?>) DATA.get("releases"));
+    return of(version, releases, "1.17");
+  }
+
+  private static Catalog of(String version, Map<?, ?> releases, String first) throws Refusal {
     String full = releases.get(version) instanceof String known ? known : version;
-    if (!full.matches("(1\\.20|[2-9]\\.\\d{1,3})\\.\\d{1,3}(-[\\w.-]{1,40})?")) {
+    if (!full.matches("(1\\.\\d\\d|[2-9]\\.\\d{1,3})\\.\\d{1,3}(-[\\w.-]{1,40})?")
+        || full.startsWith("1.") && !releases.containsKey(full.substring(0, first.length()))) {
       throw new Refusal(
-          "allowed: %s, or a full version from 1.20.0 on"
+          "allowed: %s, or a full version from %s.0 on"
               .formatted(
-                  releases.keySet().stream().map(String::valueOf).collect(joining(", "))));
+                  releases.keySet().stream().map(String::valueOf).collect(joining(", ")), first));
     }
     return new Catalog(full);
   }

@@ -33,7 +33,9 @@ public final class Fetch {
       result =
           args[0].equals("kafka")
               ? fetch.forKafka(args[1])
-              : fetch.forFlink(Catalog.of(args[1]), tablesOf(args[0], args[3]));
+              : fetch.forFlink(
+                  args[0].equals("job") ? Catalog.ofWholeJob(args[1]) : Catalog.of(args[1]),
+                  tablesOf(args[0], args[3]));
     } catch (Refusal e) {
       result = Map.of("problem", e.getMessage());
     }

@@ -72,5 +72,8 @@ class FetchTest {
       assertThrows(Refusal.class, () -> fetch(RESOLVES, "").forKafka(text));
     }
     assertThrows(Refusal.class, () -> Catalog.of("1.19.1"));
+    assertEquals("1.19.1", Catalog.ofWholeJob("1.19.1").flink());
+    assertEquals("1.17.2", Catalog.ofWholeJob("1.17").flink());
+    assertThrows(Refusal.class, () -> Catalog.ofWholeJob("1.16.3"));
   }
 }

@@ -13,6 +13,7 @@ import org.apache.flink.api.common.eventtime.NoWatermarksGenerator;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.connector.source.Boundedness;
 import org.apache.flink.api.connector.source.Source;
+import org.apache.flink.core.fs.Path;
 import org.apache.flink.runtime.jobgraph.JobType;
 import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
 import org.apache.flink.streaming.api.environment.CheckpointConfig;
@@ -80,14 +81,65 @@ final class Graph {
     if (graph.getJobType() == JobType.BATCH || sources.stream().allMatch(Graph::isBounded)) {
       return "its input is bounded, so it would not read the rows that arrive later" + SINKS_ALONE;
     }
-    return null;
+    if (nodes.stream().anyMatch(it -> SinkKind.compactsFiles(it.code()))) {
+      return "it compacts the files of a sink, which the check of a whole job cannot follow"
+          + SINKS_ALONE;
+    }
+    // With responses from --setup, such a sink may let the job's other writes be judged.
+    List<Node> storing = sinks.stream().filter(it -> !storesNothing(it)).toList();
+    boolean cannotStart =
+        !storing.isEmpty()
+            && storing.stream().allMatch(it -> SinkKind.unmodelledService(it.code()) != null)
+            && !Boolean.getBoolean("sinkproof.job.setup");
+    return cannotStart ? whyUnjudged() + SINKS_ALONE : null;
+  }
+
+  /** Returns what the first sink that cannot be judged does, or null. */
+  private String whyUnjudged() {
+    return sinks.stream().map(Graph::whyUnjudged).filter(Objects::nonNull).findFirst().orElse(null);
+  }
+
+  private static String whyUnjudged(Node sink) {
+    String service = SinkKind.unmodelledService(sink.code());
+    if (service != null) {
+      return "its sink %s (%s) writes to %s, of which a whole job has no model"
+          .formatted(sink.name(), sink.className(), service);
+    }
+    return SinkKind.writesPlainFiles(sink.code())
+        ? "its sink %s writes files without checkpoints; only those of a FileSink are judged"
+            .formatted(sink.name())
+        : null;
+  }
+
+  /** A table of files has its writer before a sink that discards. */
+  private void describeSinks(Map<String, Object> report) {
+    List<Node> judged =
+        nodes.stream()
+            .filter(it -> sinks.contains(it) || SinkKind.writesFiles(it.code()) && !isCommitter(it))
+            .filter(it -> !storesNothing(it) && whyUnjudged(it) == null)
+            .toList();
+    for (Node sink : judged) {
+      Object builder = Members.field(sink.code(), "bucketsBuilder");
+      if (Members.field(builder, "basePath") instanceof Path folder
+          && CommittedFiles.isReplaced(folder.toUri())) {
+        String bucket = CommittedFiles.bucketOf(folder.toUri());
+        add("files", "the bucket %s stands for %s".formatted(bucket, folder), false);
+      }
+    }
+    if (whyUnjudged() != null) {
+      add("not judged", whyUnjudged(), true);
+      report.put("unjudged", whyUnjudged());
+    }
+    report.put("sinks", judged.size());
+    report.put("committing", judged.stream().filter(it -> SinkKind.mayCommit(it.code())).count());
+    report.put("exactly_once", !judged.isEmpty() && judged.stream().allMatch(Graph::isExactlyOnce));
   }
 
   /** Returns the members of the report of its submission. */
   Map<String, Object> describe() {
     CheckpointConfig checkpoints = graph.getCheckpointConfig();
     long interval = checkpoints.isCheckpointingEnabled() ? checkpoints.getCheckpointInterval() : 0;
-    List<Node> exact = sinks.stream().filter(Graph::isExactlyOnce).toList();
+    List<Node> exact = sinks.stream().filter(it -> SinkKind.mayCommit(it.code())).toList();
     add("sources", names(sources), false);
     add("sinks", names(sinks), false);
     if (interval == 0) {
@@ -112,12 +164,10 @@ final class Graph {
     }
     Map<String, Object> report = new LinkedHashMap<>();
     report.put("lines", lines);
-    report.put("sinks", sinks.stream().filter(it -> !storesNothing(it)).count());
-
+    describeSinks(report);
     report.put(
         "interval_ms",
         interval == 0 ? 0 : Math.max(interval, checkpoints.getMinPauseBetweenCheckpoints()));
-    report.put("exactly_once", !sinks.isEmpty() && exact.size() == sinks.size());
     report.put("event_time", nodes.stream().anyMatch(Graph::makesWatermarks));
     report.put("group_offsets", sources.stream().anyMatch(it -> resetOf(it).equals("NONE")));
     return report;
@@ -188,10 +238,7 @@ final class Graph {
   }
 
   private static boolean isExactlyOnce(Node sink) {
-    return sink.className().contains("ExactlyOnce")
-        || Members.values(sink.code()).stream()
-            .anyMatch(
-                it -> it instanceof Enum<?> constant && constant.name().equals("EXACTLY_ONCE"));
+    return SinkKind.declaresExactlyOnce(sink.code());
   }
 
   /** Returns where Kafka's source begins without state and committed offsets, or "". */

@@ -9,6 +9,7 @@ import java.security.ProtectionDomain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
@@ -19,17 +20,25 @@ import org.objectweb.asm.Type;
 
 /**
  * Makes Flink's JobManager tell {@link Events} what it does, leads the jobs of every environment to
- * {@link Context}, and Kafka's clients to the model, whichever brokers the job names. No class of
- * the user is changed.
+ * {@link Context}, and file sinks to {@link CommittedFiles}. The clients of Kafka and of a schema
+ * registry reach the models, whichever hosts the job names. No class of the user is changed.
  */
 final class JobPatcher implements ClassFileTransformer, Opcodes {
-  /** Code for the start of a method. The owner is the end of a name, as a jar may relocate it. */
-  private record Patch(String owner, String method, Consumer<MethodVisitor> code) {
+  /** Changes a method. The owner is the end of a name, as a jar may relocate it. */
+  private record Patch(String owner, UnaryOperator<MethodVisitor> change, String method) {
+    /** Takes code for the start of the method. */
+    Patch(String owner, String method, Consumer<MethodVisitor> code) {
+      this(owner, next -> startingWith(code, next), method);
+    }
+
     /** Flink 2.3 has moved the first delay, and a job need not have Kafka's client. */
     boolean isNeeded() {
       return owner.startsWith(RUNTIME) && !method.endsWith("Delay(");
     }
   }
+
+  /** The models also speak HTTP without TLS there. */
+  static final String MODELS = "http://localhost:443";
 
   private static final String RUNTIME = "org/apache/flink/runtime/";
   private static final String COORDINATOR = RUNTIME + "checkpoint/CheckpointCoordinator";
@@ -72,6 +81,12 @@ final class JobPatcher implements ClassFileTransformer, Opcodes {
               ENVIRONMENTS + "LocalStreamEnvironment",
               "validateAndGetConfiguration(",
               code -> call(code, CONTEXT, "localEnvironmentBegins", "V")),
+          new Patch("FileSink$RowFormatBuilder", JobPatcher::commitToModel, "createBucketWriter("),
+          new Patch("FileSink$BulkFormatBuilder", JobPatcher::commitToModel, "createBucketWriter("),
+          new Patch(
+              "schemaregistry/client/rest/utils/UrlList",
+              "<init>(Ljava/util/List;",
+              JobPatcher::useRegistry),
           new Patch(
               RUNTIME + "scheduler/DefaultScheduler", "restartTasks(", tell("tasksRestart", 0)),
           firstDelay(COORDINATOR, "getRandomInitDelay(", "baseInterval"),
@@ -133,7 +148,7 @@ final class JobPatcher implements ClassFileTransformer, Opcodes {
             for (Patch patch : patches) {
               if ((method + type).startsWith(patch.method())) {
                 applied.add(patch);
-                return startingWith(patch, code);
+                return patch.change().apply(code);
               }
             }
             return code;
@@ -143,12 +158,12 @@ final class JobPatcher implements ClassFileTransformer, Opcodes {
     return writer.toByteArray();
   }
 
-  private static MethodVisitor startingWith(Patch patch, MethodVisitor code) {
+  private static MethodVisitor startingWith(Consumer<MethodVisitor> start, MethodVisitor code) {
     return new MethodVisitor(ASM9, code) {
       @Override
       public void visitCode() {
         super.visitCode();
-        patch.code().accept(mv);
+        start.accept(mv);
       }
     };
   }
@@ -213,6 +228,31 @@ final class JobPatcher implements ClassFileTransformer, Opcodes {
     code.visitMethodInsn(
         INVOKESTATIC, "java/util/List", "of", "(" + OBJECT + ")Ljava/util/List;", true);
     code.visitVarInsn(ASTORE, 0);
+  }
+
+  private static void useRegistry(MethodVisitor code) {
+    call(code, "io/sinkproof/flink/job/Registries", "redirect", "Ljava/util/List;", 1);
+    code.visitVarInsn(ASTORE, 1);
+  }
+
+  /** Makes one call of {@code FileSystem.get(folder).createRecoverableWriter(...)}. */
+  private static MethodVisitor commitToModel(MethodVisitor code) {
+    return new MethodVisitor(ASM9, code) {
+      @Override
+      public void visitMethodInsn(
+          int opcode, String owner, String name, String type, boolean isOfInterface) {
+        if (!owner.equals("org/apache/flink/core/fs/FileSystem")) {
+          super.visitMethodInsn(opcode, owner, name, type, isOfInterface);
+        } else if (name.equals("createRecoverableWriter")) {
+          if (!type.startsWith("()")) {
+            super.visitInsn(POP); // It has options for HDFS.
+          }
+          String replaced = "(Ljava/net/URI;" + type.substring(type.indexOf(')'));
+          super.visitMethodInsn(
+              INVOKESTATIC, "io/sinkproof/flink/job/CommittedFiles", "writerFor", replaced, false);
+        }
+      }
+    };
   }
 
   private static void usePlaintext(MethodVisitor code) {

@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Reaches members of Flink and its connectors that are private, or differ between versions. */
 final class Members {
@@ -24,6 +25,20 @@ final class Members {
       }
     }
     return null;
+  }
+
+  /** Returns the names of an object's methods, without those of the JDK. */
+  static List<String> methodNames(Object owner) {
+    List<String> names = new ArrayList<>();
+    Class<?> type = owner.getClass();
+    for (; type != null && !type.getModule().isNamed(); type = type.getSuperclass()) {
+      try {
+        Stream.of(type.getDeclaredMethods()).map(Method::getName).forEach(names::add);
+      } catch (LinkageError e) {
+        // A method has the type of an optional library, so nothing is known of this class.
+      }
+    }
+    return names;
   }
 
   /** Returns whether {@link #call} would find a method. */

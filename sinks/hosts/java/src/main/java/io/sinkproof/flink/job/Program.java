@@ -63,10 +63,10 @@ final class Program {
     } else if (loader instanceof MainLoader own) {
       Set<String> fields = own.fieldsSetByMain();
       if (!fields.isEmpty()) {
-        graph.add("static fields", Cautions.staticFields(String.join(", ", fields)), false);
+        graph.add("statics", Cautions.staticFields(String.join(", ", fields)), false);
       }
     } else if (!name.isEmpty()) {
-      graph.add("static fields", Cautions.sharedStaticFields(), true);
+      graph.add("statics", Cautions.sharedStaticFields(), true);
     }
   }
 

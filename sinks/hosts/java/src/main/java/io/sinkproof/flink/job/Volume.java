@@ -11,6 +11,10 @@ record Volume(Path folder) {
   /** The number is 0 if the job has no checkpoint. */
   record Pointer(long checkpoint, String path) {}
 
+  static Volume ofThisJob() {
+    return new Volume(Path.of(System.getenv("SINKPROOF_CHECKPOINTS")));
+  }
+
   String uri() {
     return folder.toUri().toString();
   }

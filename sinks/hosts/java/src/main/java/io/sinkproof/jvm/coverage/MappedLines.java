@@ -102,7 +102,7 @@ public final class MappedLines {
   private static boolean executesJob(AbstractInsnNode instruction) {
     return instruction instanceof MethodInsnNode call
         && call.name.equals("execute")
-        && call.owner.endsWith("/StreamExecutionEnvironment");
+        && call.owner.startsWith("org/apache/flink/streaming/api/environment/");
   }
 
   private static void insertProbes(InsnList code, int index) {
