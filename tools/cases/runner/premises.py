@@ -258,7 +258,7 @@ FACTS: dict[str, Callable[[Reader], bool]] = {
     "checkpointed": lambda run: bool(run.find(COMPLETION)),
     "not-checkpointed": lambda run: not run.find(COMPLETION),
     "not-notified": lambda run: run.occurs_since_read(
-        r"checkpoint \d+ is aborted, and the tasks keep running|no task is notified"
+        r"checkpoint \d+ (is aborted, and the tasks keep running|fails$)|no task is notified"
     ),
     "failed-terminally": lambda run: bool(run.find("fails terminally, and Flink deletes")),
     "commit-called": lambda run: run.occurs_since_read(r"is asked to commit|calls .*commit\("),

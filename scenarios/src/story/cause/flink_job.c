@@ -110,11 +110,12 @@ static uint32_t ignored_lookup(const struct inquiry *inquiry, uint32_t from)
     return 0;
 }
 
-/* The first checkpoint after a position that was aborted or not notified, while the tasks kept running; or 0. */
+/* The first checkpoint after a position that was aborted or not notified; or 0. */
 static uint32_t missed_notification(const struct inquiry *inquiry, uint32_t from)
 {
     for (uint32_t at = from; at < inquiry->end; at++) {
         if (is_event(inquiry->run, at, FLINK_JOB_CHECKPOINT_IS_ABORTED) ||
+            is_event(inquiry->run, at, FLINK_JOB_CHECKPOINT_FAILS) ||
             is_event(inquiry->run, at, FLINK_JOB_NOTIFICATION_IS_SKIPPED)) {
             return at;
         }
@@ -139,8 +140,12 @@ static void diagnose_missing_record(struct inquiry *inquiry)
         return;
     }
     const uint32_t missed = missed_notification(inquiry, read);
-    if (recovery.restore == 0 && lookup == 0 && missed != 0 &&
-        diagnosis->step != STEP_UNSENT_AFTER_ERROR) {
+    /* A restart of its own region from an earlier checkpoint would have read the record again. */
+    const bool has_lived_on =
+        recovery.restore == 0 ||
+        (is_event(run, recovery.restore, FLINK_JOB_TASKS_RESTART) && read > recovery.completion &&
+         !flink_job_began_beyond(run->world, diagnosis->record));
+    if (has_lived_on && lookup == 0 && missed != 0 && diagnosis->step != STEP_UNSENT_AFTER_ERROR) {
         inquiry_show(inquiry, read);
         decide(inquiry, STEP_JOB_NOT_NOTIFIED, missed);
         diagnosis->triggers = TRIGGER_CHECKPOINT;

@@ -60,6 +60,7 @@ static bool completes_checkpoint(const struct premise_subject *subject, uint32_t
 static bool skips_notification(const struct premise_subject *subject, uint32_t at)
 {
     return is_job_event(entry_of(subject, at), FLINK_JOB_CHECKPOINT_IS_ABORTED) ||
+           is_job_event(entry_of(subject, at), FLINK_JOB_CHECKPOINT_FAILS) ||
            is_job_event(entry_of(subject, at), FLINK_JOB_NOTIFICATION_IS_SKIPPED);
 }
 
