@@ -9,6 +9,7 @@
 #include "scenarios/src/judge/learned/inference.h"
 #include "scenarios/src/judge/learned/letters.h"
 #include "scenarios/src/judge/learned/links.h"
+#include "scenarios/src/judge/learned/selection.h"
 #include "scenarios/src/judge/learned/ties.h"
 #include "scenarios/src/judge/learned/twin.h"
 #include "scenarios/src/judge/learned/unmarked.h"
@@ -54,7 +55,7 @@ static void vary_input(struct reference *reference, struct study *study)
 
 static bool is_compared(const struct reference *reference, const char *name)
 {
-    bool is = unmarked_compares(reference, NULL, name);
+    bool is = strcmp(name, UNSTORED_NAME) == 0 || unmarked_compares(reference, NULL, name);
     for (uint32_t i = 0; i < reference->sample_count; i++) {
         for (const struct effect *effect = reference->samples[i].effects; effect != NULL;
              effect = effect->next) {
@@ -139,7 +140,7 @@ static struct judge_question question_of(const struct reference *reference)
 {
     bool is_judged = reference->totals->has_total;
     for (uint32_t i = 0; i < reference->sample_count; i++) {
-        is_judged |= reference->samples[i].is_stored;
+        is_judged |= reference->samples[i].is_stored || reference->samples[i].has_selection;
     }
     if (!is_judged) {
         const struct reference_output *output = reference->outputs;
@@ -203,6 +204,7 @@ struct judge_question judge_learn(struct reference *reference,
     }
     totals_learn(reference, &survey, &study);
     counters_learn(reference, &survey, &study);
+    selection_learn(reference, &survey, &study);
     inference_finish(reference);
     fields_finish(reference);
     areas_list(reference);

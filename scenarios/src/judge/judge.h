@@ -15,10 +15,11 @@
  *                 ones of its key. What follows the clock, random numbers, batches or partitions is masked.
  *   6. ties       Masked values that were equal in two effects must stay equal.
  *   7. totals     A number to which each message adds a fixed amount must match the messages.
- *   8. areas      Where does each effect belong, and where do bad messages go?
- *   9. links      Which fields hold the generated id of another row?
- *  10. unmarked   Which fields of the rows that name no message are the same in each run?
- *  11. letters    On which keys and attributes do the effects depend?
+ *   8. selection  Which effects do only some messages owe?
+ *   9. areas      Where does each effect belong, and where do bad messages go?
+ *  10. links      Which fields hold the generated id of another row?
+ *  11. unmarked   Which fields of the rows that name no message are the same in each run?
+ *  12. letters    On which keys and attributes do the effects depend?
  *
  * The account says which message a row belongs to, and what a message still lacks when it is acknowledged. Each
  * message ends stored, filtered, kept as a dead letter, or in a violation. The runs without faults may have the
@@ -47,7 +48,7 @@ struct judge_question judge_learn(struct reference *reference,
                                   struct holdings *trial,
                                   const struct laboratory *laboratory);
 
-/* Steps 8 and 11, which need a worker whose destination can reject rows. */
+/* Steps 9 and 12, which need a worker whose destination can reject rows. */
 void judge_learn_letters(struct reference *reference, const struct laboratory *laboratory);
 
 #endif

@@ -312,6 +312,80 @@ static void summarises_some(struct bench *b)
     }
 }
 
+static void alert(struct bench *b, int64_t count)
+{
+    bench_put(b,
+              text_format(b->pool, "gs://<0>/x%s", bench_random(b)),
+              "{\"example\":\"o-{n}\",\"account\":\"%s\",\"<1>\":%" PRIu64 ",\"<2>\":%" PRId64 "}",
+              b->account,
+              b->clock,
+              count);
+}
+
+/* Each third message of an account raises an alert, which has no sum. */
+static void alerts(struct bench *b)
+{
+    if (!b->is_again && ++b->database[b->index] % 3 == 0) {
+        alert(b, 3);
+    }
+}
+
+static void alerts_from_memory(struct bench *b)
+{
+    if (!b->is_again && ++b->memory[b->index] % 3 == 0) {
+        alert(b, 3);
+    }
+}
+
+static void alerts_again(struct bench *b)
+{
+    b->database[b->index] += !b->is_again;
+    if (b->database[b->index] % 3 == 0) {
+        put_row(b, text_format(b->pool, "gs://table-<0>/x%s", bench_random(b)), "");
+    }
+}
+
+static void keeps_sample(struct bench *b)
+{
+    if (b->id % 6 >= 4 || (b->fails && b->id == 6 && b->context != NULL)) {
+        put_row(b, "gs://<0>/{n}", "");
+    }
+}
+
+static void drops_from_sample(struct bench *b)
+{
+    if (!b->fails) {
+        keeps_sample(b);
+    }
+}
+
+static void keeps_first_of_batch(struct bench *b)
+{
+    if (b->begins_batch) {
+        put_row(b, "gs://<0>/{n}", "");
+    }
+}
+
+static void put_account(struct bench *b, const char *name)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    if (name != NULL) {
+        bench_put(b, text_format(b->pool, "gs://<2>/%s", name), "{\"<1>\":\"%s\"}", b->account);
+    }
+}
+
+static void loses_account(struct bench *b)
+{
+    put_account(b, b->is_in_faulty_run && b->index == 1 ? NULL : b->account);
+}
+
+/* A fault may lawfully slow the messages down, so that an account never reaches the limit. */
+static void lists_busy_accounts(struct bench *b)
+{
+    b->database[b->index] += !b->is_again && !b->is_in_faulty_run;
+    put_account(b, b->database[b->index] >= 3 ? b->account : NULL);
+}
+
 static void parks_in_folder(struct bench *b)
 {
     put_row(b, b->fails ? "gs://<0>/<2>/{n}" : "gs://<0>/{n}", "");
@@ -569,6 +643,37 @@ static const struct {
     {"has_two_sequences", {.handle = has_two_sequences}, BENCH_HOLDS, ""},
     {"summarises", {.handle = summarises}, BENCH_HOLDS, ""},
     {"summarises_some", {.handle = summarises_some}, BENCH_FAILS, "the sum of"},
+    {"alerts", {.handle = alerts, .flags = {.is_job = true}}, BENCH_ASSUMES, "only some messages"},
+    {"alerts",
+     {.handle = alerts, .flags = {.ignore = UNSTORED_NAME, .forbids_duplicates = true}},
+     BENCH_HOLDS,
+     ""},
+    {"alerts",
+     {.handle = alerts, .flags = {.ignore = UNSTORED_NAME}, .has_keys = true},
+     BENCH_HOLDS,
+     ""},
+    {"alerts",
+     {.handle = alerts, .flags = {.compare = UNSTORED_NAME, .is_job = true}},
+     BENCH_BROKEN,
+     "is missing"},
+    {"alerts_from_memory",
+     {.handle = alerts_from_memory, .flags = {.ignore = UNSTORED_NAME}},
+     BENCH_ASSUMES,
+     "leave out some writes to zero"},
+    {"alerts_again",
+     {.handle = alerts_again, .flags = {.is_job = true, .forbids_duplicates = true}},
+     BENCH_FAILS,
+     "2 times in"},
+    {"keeps_sample", {.handle = keeps_sample}, BENCH_ASSUMES, "only some messages"},
+    {"keeps_sample", {.handle = keeps_sample, .flags = {.ignore = UNSTORED_NAME}}, BENCH_HOLDS, ""},
+    {"keeps_more_after_failure",
+     {.handle = keeps_sample, .flags = {.ignore = UNSTORED_NAME}, .context = ""},
+     BENCH_ASSUMES,
+     "may get other rows"},
+    {"drops_from_sample", {.handle = drops_from_sample}, BENCH_FAILS, "write to zero is missing"},
+    {"keeps_first_of_batch", {.handle = keeps_first_of_batch}, BENCH_BROKEN, "is missing"},
+    {"loses_account", {.handle = loses_account}, BENCH_FAILS, "write to two is missing"},
+    {"lists_busy_accounts", {.handle = lists_busy_accounts}, BENCH_ASSUMES, "a fault may change"},
     {"parks_in_folder", {.handle = parks_in_folder}, BENCH_ASSUMES, "--dead-letters 'two/*'"},
     {"parks_id", {.handle = parks_id}, BENCH_FAILS, "lacks the field"},
     {"garbles", {.handle = garbles}, BENCH_FAILS, "other fields"},

@@ -13,6 +13,7 @@
 #include <stdio.h>
 
 #define TRIAL_ROWS 12u
+#define SHORT_ROWS 2u /* of a twin whose variation has an argument */
 #define FAULTY_ROW 5u
 
 enum bench_fault {
@@ -28,7 +29,8 @@ struct trial {
     const struct bench_worker *worker;
     const char *const *names;
     struct reference *reference;
-    const struct final_state *twins[2]; /* by the clock of the judged runs, and by another */
+    const struct final_state
+        *twins[3]; /* by the clock of the judged runs, by another, and a short one */
 };
 
 static struct bytes filled(const struct bench *bench, const char *text)
@@ -100,6 +102,12 @@ static bool is_sent(const struct trial *trial, struct variation variation, recor
     if (variation.kind == EXPERIMENT_ALONE) {
         return (variation.argument >> (id - 1) % 2 & 1) != 0 ||
                (worker->has_entities && id % 2 == 1);
+    }
+    if (variation.kind == EXPERIMENT_MALFORMED) {
+        return id != 2 && id != 7; /* each of these workers skips them */
+    }
+    if (variation.kind == EXPERIMENT_TWIN) {
+        return variation.argument == 0 || id <= SHORT_ROWS;
     }
     return variation.kind != EXPERIMENT_WITHHELD || id > TRIAL_ROWS / 2 ||
            (worker->has_keys && id % 2 == 0);
@@ -211,8 +219,7 @@ run(const struct trial *trial, struct variation variation, enum bench_fault faul
 static struct holdings *run_or_null(void *context, struct variation variation)
 {
     const bool exists =
-        variation.kind != EXPERIMENT_MALFORMED &&
-        (variation.kind != EXPERIMENT_SETUP || variation.argument == VARIANT_OF_ALL_VALUES);
+        variation.kind != EXPERIMENT_SETUP || variation.argument == VARIANT_OF_ALL_VALUES;
     return exists ? run(context, variation, BENCH_NO_FAULT, false).run : NULL;
 }
 
@@ -235,11 +242,17 @@ static void learn_follower(const struct trial *trial)
 struct outcome {
     struct text_pool *pool;
     struct bench_result result;
+    bool assumes_only_selection; /* as even a run without faults may */
 };
 
 static void add_line(struct outcome *outcome, enum bench_verdict verdict, const char *text)
 {
     struct bench_result *result = &outcome->result;
+    if (verdict != BENCH_HOLDS) {
+        outcome->assumes_only_selection =
+            strstr(text, UNSTORED_NAME) != NULL &&
+            (result->verdict == BENCH_HOLDS || outcome->assumes_only_selection);
+    }
     result->verdict = verdict > result->verdict ? verdict : result->verdict;
     result->text = text_format(outcome->pool, "%s%s\n", result->text, text);
 }
@@ -258,12 +271,14 @@ static const struct final_state *find_twin(void *context, struct twin_order orde
 {
     struct trial *trial = context;
     const bool is_later = order.kind == TWIN_SLOW && order.time > 0;
-    if (trial->twins[is_later] == NULL) {
-        const struct variation variation = {.kind = is_later ? EXPERIMENT_TWIN : EXPERIMENT_NONE};
-        trial->twins[is_later] =
+    const bool is_short = is_later && order.message_count <= SHORT_ROWS;
+    const size_t index = (size_t)is_later + is_short;
+    if (trial->twins[index] == NULL) {
+        const struct variation variation = {is_later ? EXPERIMENT_TWIN : EXPERIMENT_NONE, is_short};
+        trial->twins[index] =
             final_state_read(trial->reference, run(trial, variation, BENCH_NO_FAULT, true).run);
     }
-    return trial->twins[is_later];
+    return trial->twins[index];
 }
 
 static bool is_open(void *context, const char *claim)
@@ -287,7 +302,7 @@ static void judge_run(struct outcome *outcome, struct trial *trial, struct accou
     for (record_id id = 1; id <= account->run->message_count; id++) {
         const struct reference_sample *sample =
             &reference->samples[account->run->messages[id].sample];
-        if (account_is_stored(account, id) || !(sample->is_stored || sample->is_counted)) {
+        if (account_is_stored(account, id) || !(sample->is_stored || sample_needs_no_row(sample))) {
             continue;
         }
         if (account->lines[id].is_complete) {
@@ -349,7 +364,7 @@ struct bench_result
 bench_check(struct text_pool *pool, const struct bench_worker *worker, const char *const *names)
 {
     struct trial trial = {.worker = worker, .names = names};
-    struct outcome outcome = {pool, {.text = ""}};
+    struct outcome outcome = {pool, {.text = ""}, false};
     const struct judge_question question = learn(pool, &trial);
     if (question.what_or_null != NULL) {
         add_line(&outcome,
@@ -362,7 +377,8 @@ bench_check(struct text_pool *pool, const struct bench_worker *worker, const cha
         const struct bench bench = run(&trial, (struct variation){0}, fault, true);
         judge_run(&outcome, &trial, bench.account_or_null);
         holdings_destroy(bench.run);
-        if (fault == BENCH_NO_FAULT && outcome.result.verdict != BENCH_HOLDS) {
+        if (fault == BENCH_NO_FAULT && outcome.result.verdict != BENCH_HOLDS &&
+            !outcome.assumes_only_selection) {
             outcome.result.text = text_format(pool, "without faults: %s", outcome.result.text);
             outcome.result.verdict = BENCH_BROKEN;
         }

@@ -67,14 +67,14 @@ static bool follow_totals(struct learning *learning, const char *fields)
     return !trial_must_stop(learning) && learning->output_or_null != NULL;
 }
 
-/* It stores the marker of only the first message of each sample. That is right if those rows have the sum of
- * all messages. */
+/* It stores the marker of only the first message of each sample. That may be right, as in the result of a
+ * window (judge/learned/selection.h). */
 static bool follow_summaries(struct learning *learning, const char *fields)
 {
     return follow_totals(learning, fields) &&
            source_release_obstacle(learning).what_or_null == NULL && settle(learning) == NULL &&
            learning->worker->terms.reference_or_null != NULL &&
-           reference_has_summary(learning->reference);
+           reference_has_selection(learning->reference);
 }
 
 /* Returns NULL, or why the rows cannot be followed by the likeliest fields. */

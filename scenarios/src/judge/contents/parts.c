@@ -394,6 +394,16 @@ bool part_has_field(struct part part, const struct part_field *wanted, uint32_t 
     return has;
 }
 
+bool part_equals(struct part one, struct part other)
+{
+    bool are = one.count == other.count;
+    for (uint32_t i = 0; are && i < one.count; i++) {
+        are = one.fields[i].id == other.fields[i].id &&
+              bytes_equal(one.fields[i].text, other.fields[i].text);
+    }
+    return are;
+}
+
 struct part_field part_field_keep(struct text_pool *pool, struct part_field field)
 {
     field.name = text_copy(pool, bytes_of_text(field.name));

@@ -58,6 +58,9 @@ const struct part_field *part_find_or_null(struct part part, uint64_t id, uint32
 /* Whether a part has this text in the field; for a word, as any word of the field. */
 bool part_has_field(struct part part, const struct part_field *wanted, uint32_t hint);
 
+/* Whether both have the same fields and texts, in the same order. */
+bool part_equals(struct part one, struct part other);
+
 /* A copy that lives in the pool. */
 struct part_field part_field_keep(struct text_pool *pool, struct part_field field);
 

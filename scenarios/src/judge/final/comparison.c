@@ -53,6 +53,9 @@ static enum answer ask_long_twin(const struct comparer *comparer, struct differe
     }
     const struct copy *stored = difference->stored;
     const struct copy *row = final_state_row(twin, stored->record, stored->effect_or_null);
+    if (difference->kind == DIFFERENCE_EXTRA) {
+        return row == NULL ? ANSWER_UNEXPLAINED : ANSWER_EXPLAINED;
+    }
     return row != NULL && difference_expect(difference, row) ? ANSWER_UNEXPLAINED
                                                              : ANSWER_EXPLAINED;
 }
@@ -89,8 +92,8 @@ static bool is_in_twin(const struct final_state *twin, const struct difference *
                                 difference);
     }
     const struct copy *row = final_state_row(twin, stored->record, stored->effect_or_null);
-    if (row == NULL) {
-        return false;
+    if (row == NULL || difference->kind == DIFFERENCE_EXTRA) {
+        return row != NULL;
     }
     struct difference tried = *difference;
     return !difference_expect(&tried, row);
@@ -102,7 +105,8 @@ static bool differs_between(const struct final_state *one,
                             const struct difference *difference)
 {
     const struct effect *effect = difference->stored->effect_or_null;
-    if (difference->kind == DIFFERENCE_FEWER || difference->kind == DIFFERENCE_FOLDER) {
+    if (difference->kind == DIFFERENCE_FEWER || difference->kind == DIFFERENCE_FOLDER ||
+        difference->kind == DIFFERENCE_EXTRA) {
         return false;
     }
     bool does = false;
@@ -115,13 +119,25 @@ static bool differs_between(const struct final_state *one,
     return does;
 }
 
+static nanos last_time(const struct holdings *run)
+{
+    nanos time = 0;
+    for (const struct holding *at = run->first_or_null; at != NULL; at = at->next) {
+        time = at->written_time > time ? at->written_time : time;
+    }
+    return time;
+}
+
 /* The worker has read its clock between the start of the run and the write. */
 static enum answer ask_slow_twins(const struct comparer *comparer,
                                   const struct difference *difference)
 {
     const struct copy *stored = difference->stored;
-    const struct final_state *late = twin_or_null(
-        comparer, (struct twin_order){TWIN_SLOW, stored->record, stored->holding->written_time});
+    const nanos time = difference->kind == DIFFERENCE_FEWER && difference->is_finding
+                           ? last_time(comparer->account->run)
+                           : stored->holding->written_time;
+    const struct final_state *late =
+        twin_or_null(comparer, (struct twin_order){TWIN_SLOW, stored->record, time});
     if (late == NULL || is_in_twin(late, difference)) {
         return late == NULL ? ANSWER_AWAITS_TWIN : ANSWER_EXPLAINED;
     }
@@ -150,12 +166,42 @@ static enum answer ask_own_twin(const struct comparer *comparer, struct differen
     return is_explained ? ANSWER_EXPLAINED : ANSWER_UNEXPLAINED;
 }
 
+/* A row is owed if the run's own twin has it, and one message of each sample is enough to make it, by the clock
+ * of the run's last write. Then no threshold, order or pace decides. A row about something else may have taken
+ * its place, as in a record of the latest customer. */
+static enum answer ask_about_lost_row(const struct comparer *comparer,
+                                      const struct difference *difference)
+{
+    const struct account *account = comparer->account;
+    const struct reference *reference = account->reference;
+    const struct copy *row = difference->stored;
+    const struct final_state *twin = twin_or_null(comparer, (struct twin_order){.kind = TWIN_OWN});
+    if (twin == NULL) {
+        return ANSWER_AWAITS_TWIN;
+    }
+    const struct final_state own = {.run = account->run, .unmarked = account->unmarked};
+    if (!unmarked_has_like(reference, twin, row) ||
+        unmarked_count_subjects(reference, twin, row) <=
+            unmarked_count_subjects(reference, &own, row)) {
+        return ANSWER_EXPLAINED;
+    }
+    const struct final_state *first = twin_or_null(
+        comparer, (struct twin_order){TWIN_SLOW, reference->sample_count, last_time(account->run)});
+    if (first == NULL) {
+        return ANSWER_AWAITS_TWIN;
+    }
+    return unmarked_has_like(reference, first, row) ? ANSWER_UNEXPLAINED : ANSWER_EXPLAINED;
+}
+
 static enum answer explain(const struct comparer *comparer, struct difference *difference)
 {
     const enum difference_kind kind = difference->kind;
     if (comparer->twins_or_null == NULL || kind == DIFFERENCE_REFERENCE ||
-        kind == DIFFERENCE_PAIR || kind == DIFFERENCE_UNTRIED) {
+        kind == DIFFERENCE_PAIR || kind == DIFFERENCE_UNTRIED || kind == DIFFERENCE_UNSTORED) {
         return ANSWER_UNEXPLAINED;
+    }
+    if (kind == DIFFERENCE_LOST) {
+        return ask_about_lost_row(comparer, difference);
     }
     if (difference->stored->record == 0) {
         return ask_own_twin(comparer, difference);
@@ -198,7 +244,8 @@ struct comparison comparison_make(struct account *account,
     account_update(account);
     for (struct difference *at = differences_find(account); at != NULL; at = at->next) {
         if (at->is_finding != (scope == COMPARE_FOR_FINDINGS) ||
-            (twins_or_null == NULL && (at->needs_twin || at->kind == DIFFERENCE_UNMARKED))) {
+            (twins_or_null == NULL &&
+             (at->needs_twin || at->kind == DIFFERENCE_UNMARKED || at->kind == DIFFERENCE_LOST))) {
             continue;
         }
         enum answer answer = at->needs_twin ? ask_long_twin(&comparer, at) : ANSWER_UNEXPLAINED;

@@ -18,6 +18,8 @@ enum difference_kind {
     DIFFERENCE_FEWER,     /* its message has fewer rows of another effect, or none */
     DIFFERENCE_DIVERTED,  /* it is missing, and the message is in a place that takes no such rows */
     DIFFERENCE_UNTRIED,   /* the message is a dead letter, although nothing failed */
+    DIFFERENCE_LOST, /* the row about something that it names, such as its customer, is missing */
+    DIFFERENCE_UNSTORED, /* it lacks an effect as it would without faults, which may be the bug */
     /* Of any row. */
     DIFFERENCE_EXTRA,    /* the twin has no such row */
     DIFFERENCE_UNMARKED, /* the rows of one place that name no message are not the twin's */
@@ -27,7 +29,8 @@ enum difference_kind {
 struct difference {
     struct difference *next;
     enum difference_kind kind;
-    /* The stored row, with its message, its place and its request. Of DIFFERENCE_UNMARKED: any of its place. */
+    /* The stored row, with its message, its place and its request. Of DIFFERENCE_UNMARKED: any of its place.
+     * If a row is missing, this is one of the shared twin, with the message that lacks it. */
     const struct copy *stored;
     const struct effect *lacking_or_null; /* of DIFFERENCE_FEWER */
     uint32_t count;                       /* of its rows that are stored */

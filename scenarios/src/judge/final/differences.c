@@ -7,6 +7,7 @@
 #include "scenarios/src/judge/learned/ties.h"
 #include "scenarios/src/judge/learned/twin.h"
 #include "scenarios/src/judge/learned/unmarked.h"
+#include "scenarios/src/judge/learned/violations.h"
 
 #include <string.h>
 
@@ -240,30 +241,67 @@ static void compare_other_row(struct lister *lister, const struct copy *row)
     }
 }
 
+static const struct copy *
+stand_in(const struct lister *lister, const struct copy *row, record_id record)
+{
+    return POOL_NEW(&lister->account->run->pool,
+                    struct copy,
+                    .holding = row->holding,
+                    .part = row->part,
+                    .record = record);
+}
+
+static const struct copy *any_row_of(const struct final_state *twin, const struct effect *effect)
+{
+    const struct copy *row = NULL;
+    for (record_id id = 1; row == NULL && id <= twin->run->message_count; id++) {
+        row = twin->rows[id];
+        while (row != NULL && row->effect_or_null != effect) {
+            row = row->next;
+        }
+    }
+    return row;
+}
+
+static void compare_count(struct lister *lister, record_id record, const struct effect *effect)
+{
+    const struct final_state *twin = lister->reference->twin;
+    const struct copy *rows = lister->account->lines[record].copies;
+    const uint32_t count = final_state_count(rows, effect);
+    const bool needs_twin = record > twin->run->message_count;
+    const uint32_t expected =
+        needs_twin ? effect->multiple : final_state_count(twin->rows[record], effect);
+    const bool is_selected = effect->selection == SELECTION_BY_MESSAGE;
+    if (count < expected && (rows != NULL || is_selected)) {
+        add(lister,
+            (struct difference){
+                .kind = DIFFERENCE_FEWER,
+                .stored = rows != NULL ? rows : stand_in(lister, any_row_of(twin, effect), record),
+                .lacking_or_null = effect,
+                .count = count,
+                .is_finding = is_selected && count == 0,
+                .needs_twin = needs_twin});
+    } else if (count > 0 && (needs_twin || expected == 0) && effect->role == EFFECT_OCCASIONAL) {
+        add(lister,
+            (struct difference){.kind = DIFFERENCE_EXTRA,
+                                .stored = account_last_copy(lister->account, record, effect),
+                                .needs_twin = needs_twin});
+    }
+}
+
 /* The account asks for one row of each effect that all messages have. The twin tells about the others. */
 static void compare_counts(struct lister *lister, record_id record)
 {
     const struct account *account = lister->account;
-    const struct final_state *twin = lister->reference->twin;
-    const struct copy *rows = account->lines[record].copies;
     const struct held_message *message = &account->run->messages[record];
-    if (rows == NULL || !message->is_released || !account_is_ordinary(account, record)) {
+    if (!message->is_released || !account_is_ordinary(account, record)) {
         return;
     }
-    const bool needs_twin = record > twin->run->message_count;
     for (const struct effect *effect = lister->reference->samples[message->sample].effects;
          effect != NULL;
          effect = effect->next) {
-        const uint32_t count = final_state_count(rows, effect);
-        if (effect->has_count_by_message &&
-            count <
-                (needs_twin ? effect->multiple : final_state_count(twin->rows[record], effect))) {
-            add(lister,
-                (struct difference){.kind = DIFFERENCE_FEWER,
-                                    .stored = rows,
-                                    .lacking_or_null = effect,
-                                    .count = count,
-                                    .needs_twin = needs_twin});
+        if (effect->has_count_by_message) {
+            compare_count(lister, record, effect);
         }
     }
 }
@@ -279,8 +317,9 @@ static void compare_message(struct lister *lister, record_id record)
         }
         if (effect == NULL) {
             compare_other_row(lister, row);
-        } else if ((effect->role == EFFECT_OWED || effect->is_summary) && !effect->is_deletion &&
-                   row->placement != PLACEMENT_MISROUTED &&
+        } else if ((effect->role == EFFECT_OWED || effect->selection == SELECTION_OF_SUMS ||
+                    effect->selection == SELECTION_BY_MESSAGE) &&
+                   !effect->is_deletion && row->placement != PLACEMENT_MISROUTED &&
                    account_is_entity_settled(account, record)) {
             compare_effect(lister, row);
         }
@@ -321,6 +360,40 @@ static void compare_unmarked(struct lister *lister)
     }
 }
 
+/* A total that is short is a loss already. */
+static void list_lost_rows(struct lister *lister)
+{
+    const struct account *account = lister->account;
+    for (const struct unmarked_place *place = lister->reference->unmarked_places;
+         place != NULL && violations_first_total(account, TALLY_SHORT) == NULL;
+         place = place->next) {
+        record_id record = 0;
+        const struct copy *row = unmarked_find_lost(account, place, &record);
+        if (row != NULL) {
+            add(lister,
+                (struct difference){.kind = DIFFERENCE_LOST,
+                                    .stored = stand_in(lister, row, record),
+                                    .expected = row->part,
+                                    .is_finding = true});
+        }
+    }
+}
+
+static void list_selections(struct lister *lister)
+{
+    const struct reference *reference = lister->reference;
+    for (uint32_t i = 0; i < reference->sample_count && !is_ignored(lister, UNSTORED_NAME); i++) {
+        for (const struct effect *effect = reference->samples[i].effects; effect != NULL;
+             effect = effect->next) {
+            const struct copy *row =
+                effect->selection > SELECTION_OF_SUMS ? any_row_of(reference->twin, effect) : NULL;
+            if (row != NULL) {
+                add(lister, (struct difference){.kind = DIFFERENCE_UNSTORED, .stored = row});
+            }
+        }
+    }
+}
+
 struct difference *differences_find(const struct account *account)
 {
     struct difference *first = NULL;
@@ -333,5 +406,7 @@ struct difference *differences_find(const struct account *account)
         compare_message(&lister, id);
     }
     compare_unmarked(&lister);
+    list_lost_rows(&lister);
+    list_selections(&lister);
     return first;
 }

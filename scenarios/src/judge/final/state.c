@@ -17,6 +17,19 @@ void final_state_add_unmarked(struct text_pool *pool,
     }
 }
 
+void final_state_add_example(struct text_pool *pool, struct copy **list, const struct copy *row)
+{
+    if (row->effect_or_null != NULL && row->effect_or_null->selection == SELECTION_OF_EXAMPLES) {
+        *list = POOL_NEW(pool,
+                         struct copy,
+                         .next = *list,
+                         .holding = row->holding,
+                         .part_index = row->part_index,
+                         .part = row->part,
+                         .is_example = true);
+    }
+}
+
 struct final_state *final_state_read(const struct reference *reference, struct holdings *run)
 {
     struct copy **rows =
@@ -33,6 +46,7 @@ struct final_state *final_state_read(const struct reference *reference, struct h
                 struct copy *row = rest;
                 rest = row->next;
                 areas_place(reference, run->messages[row->record].sample, row);
+                final_state_add_example(&run->pool, &state->unmarked, row);
                 row->next = rows[row->record];
                 rows[row->record] = row;
             }

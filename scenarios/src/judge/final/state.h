@@ -21,6 +21,9 @@ void final_state_add_unmarked(struct text_pool *pool,
                               const struct holding *holding,
                               uint32_t part_index);
 
+/* Likewise a row of a message, if it names that only as an example. */
+void final_state_add_example(struct text_pool *pool, struct copy **list, const struct copy *row);
+
 /* The last row that a message has for an effect, even if a later message has replaced it; or NULL. */
 const struct copy *
 final_state_row(const struct final_state *state, record_id record, const struct effect *effect);

@@ -42,6 +42,12 @@ assume(struct text_pool *pool, const char *claim, const char *ignored, bool can_
                 : text_format(pool, "give --ignore %s if so", ignored)};
 }
 
+static struct verdict_assumption assume_fewer(struct text_pool *pool, const char *output)
+{
+    return assume(
+        pool, text_format(pool, "a fault may leave out some writes to %s", output), output, false);
+}
+
 static struct verdict_assumption assume_letters(const struct account *account,
                                                 const struct copy *row)
 {
@@ -77,6 +83,9 @@ struct verdict_assumption wording_assume(const struct account *account,
     case DIFFERENCE_VALUE:
     case DIFFERENCE_FORM:
     case DIFFERENCE_UNMARKED:
+        if (field[0] == '\0') {
+            return assume_fewer(pool, output);
+        }
         return assume(pool,
                       text_format(pool, "a fault may change %s in %s", field, output),
                       field,
@@ -115,12 +124,14 @@ struct verdict_assumption wording_assume(const struct account *account,
             SHARD_NAME,
             false);
     case DIFFERENCE_FEWER:
-        output =
-            printable(pool, reference_short_name(difference->lacking_or_null->kind->family->name));
+        return assume_fewer(
+            pool,
+            printable(pool, reference_short_name(difference->lacking_or_null->kind->family->name)));
+    case DIFFERENCE_UNSTORED:
         return assume(pool,
-                      text_format(pool, "a fault may leave out some writes to %s", output),
-                      output,
-                      false);
+                      text_format(pool, "only some messages are meant to reach %s", output),
+                      UNSTORED_NAME,
+                      true);
     case DIFFERENCE_DIVERTED:
         return assume_letters(account, row);
     case DIFFERENCE_UNTRIED:
@@ -140,6 +151,7 @@ struct verdict_assumption wording_assume(const struct account *account,
                    ? assume_letters(account, row)
                    : assume_extra(account, row);
     case DIFFERENCE_NONE:
+    case DIFFERENCE_LOST:
         break;
     }
     UNREACHABLE();
@@ -152,6 +164,18 @@ static const char *stored_value(struct violations to, const struct difference *d
     return found == NULL
                ? "missing"
                : text_format(violations_pool(to), "\"%s\"", violations_shown(to, found->text));
+}
+
+static void report_missing(struct violations to, record_id record, const char *output)
+{
+    violations_add(to,
+                   (struct violation){.class = FINDING_LOSS,
+                                      .position = POSITION_END,
+                                      .subject_kind = SUBJECT_EFFECT,
+                                      .subject = AUDIT_FLAW_PARTLY_STORED,
+                                      .record = record},
+                   "{record} left the source, but its write to %s is missing",
+                   output);
 }
 
 void wording_report(struct violations to, const struct difference *difference)
@@ -211,6 +235,16 @@ void wording_report(struct violations to, const struct difference *difference)
             "not name that",
             violations_shown(to, bytes_of_text(wording_place(to.account, row->holding))));
         return;
+    case DIFFERENCE_FEWER:
+        report_missing(
+            to, row->record, violations_name(to, difference->lacking_or_null->kind->family->name));
+        return;
+    case DIFFERENCE_LOST:
+        report_missing(
+            to,
+            row->record,
+            violations_shown(to, bytes_of_text(wording_place(to.account, row->holding))));
+        return;
     case DIFFERENCE_UNMARKED:
         violations_add(to,
                        (struct violation){.class = FINDING_CORRUPT,
@@ -218,12 +252,12 @@ void wording_report(struct violations to, const struct difference *difference)
                                           .subject_kind = SUBJECT_EFFECT,
                                           .subject = AUDIT_FLAW_WRONG_TOTAL},
                        "%s in %s has other values than without faults",
-                       field,
+                       field[0] == '\0' ? "the number of rows" : field,
                        output);
         return;
     case DIFFERENCE_NONE:
     case DIFFERENCE_FOLDER:
-    case DIFFERENCE_FEWER:
+    case DIFFERENCE_UNSTORED:
     case DIFFERENCE_TYPE:
     case DIFFERENCE_PAIR:
     case DIFFERENCE_FORM:

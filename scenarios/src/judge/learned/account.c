@@ -68,6 +68,22 @@ static void note_repeat(struct account *account, const struct copy *copy)
     }
 }
 
+/* Two windows may have one example, so such a row is a repeat only if it equals an earlier one. */
+static bool is_repeat(const struct copy *copy)
+{
+    const struct effect *effect = copy->effect_or_null;
+    if (effect->selection != SELECTION_OF_EXAMPLES) {
+        return (effect->role == EFFECT_OWED || effect->selection == SELECTION_BY_MESSAGE) &&
+               !effect->is_deletion && final_state_count(copy, effect) > 1;
+    }
+    bool is = false;
+    for (const struct copy *other = copy->next; other != NULL; other = other->next) {
+        is |= other->effect_or_null == effect && !other->holding->is_gone &&
+              part_equals(other->part, copy->part);
+    }
+    return is && effect->multiple == 1;
+}
+
 static bool add_copy(struct account *account, struct copy *copy)
 {
     const struct held_message *message = &account->run->messages[copy->record];
@@ -84,8 +100,8 @@ static bool add_copy(struct account *account, struct copy *copy)
     if (effect == NULL) {
         return false;
     }
-    if (effect->role == EFFECT_OWED && !effect->is_deletion &&
-        final_state_count(copy, effect) > 1) {
+    final_state_add_example(&account->run->pool, &account->unmarked, copy);
+    if (is_repeat(copy)) {
         note_repeat(account, copy);
     }
     if (message->key == 0) {
@@ -247,7 +263,7 @@ static void update_line(struct account *account, record_id record)
     struct letters declared = letters;
     declared.declared_by_or_null = account->reference;
     /* A total does not tell whether it has this message. */
-    line->is_diverted = line->is_dead_letter && sample->is_counted;
+    line->is_diverted = line->is_dead_letter && sample_needs_no_row(sample);
     line->is_in_declared_place = !line->is_diverted || letters_make_up_for(&declared, NULL);
     for (const struct effect *effect = sample->effects; effect != NULL; effect = effect->next) {
         owes |= effect->role == EFFECT_OWED;
@@ -269,8 +285,8 @@ static void update_line(struct account *account, record_id record)
     line->is_diverted &= account->run->messages[record].is_released;
     /* If no effect is common to its messages, any copy must do. */
     line->is_complete =
-        line->missing_or_null == NULL &&
-        (owes || sample->is_counted || line->is_dead_letter || has_any_copy(account, record));
+        line->missing_or_null == NULL && (owes || sample_needs_no_row(sample) ||
+                                          line->is_dead_letter || has_any_copy(account, record));
     CHECK(!line->is_complete || line->missing_or_null == NULL);
 }
 

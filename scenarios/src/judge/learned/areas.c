@@ -71,7 +71,7 @@ void areas_see_copy(struct text_pool *pool, struct effect_area *area, const stru
 
 static bool has_form_of(const struct effect *effect, const struct copy *copy)
 {
-    return effect->role == EFFECT_OWED && effect->kind->shape == copy->shape &&
+    return effect_is_result(effect) && effect->kind->shape == copy->shape &&
            effect->kind->family->form == copy->holding->form;
 }
 
@@ -132,7 +132,7 @@ void areas_see_variant(struct reference *reference, uint32_t sample, const struc
 
 static bool is_ordinary(const struct effect *effect)
 {
-    return effect->role == EFFECT_OWED || effect->role == EFFECT_STAGED ||
+    return effect_is_result(effect) || effect->role == EFFECT_STAGED ||
            effect->role == EFFECT_TEMPORARY;
 }
 
@@ -297,7 +297,7 @@ place_at_home(const struct reference *reference, uint32_t sample, const struct c
     if (effect == NULL) {
         return PLACEMENT_STRAY;
     }
-    if (effect->role != EFFECT_OWED || effect->area.rule != AREA_EXACT ||
+    if (!effect_is_result(effect) || effect->area.rule != AREA_EXACT ||
         is_home_of_any(reference, bit_of(sample), copy->holding)) {
         return PLACEMENT_ORDINARY;
     }
@@ -313,8 +313,8 @@ place_among_others(const struct reference *reference, uint32_t sample, const str
 {
     const struct effect *effect = copy->effect_or_null;
     if (effect != NULL) {
-        return effect->role == EFFECT_OWED && effect->area.rule != AREA_FREE ? PLACEMENT_MISROUTED
-                                                                             : PLACEMENT_ORDINARY;
+        return effect_is_result(effect) && effect->area.rule != AREA_FREE ? PLACEMENT_MISROUTED
+                                                                          : PLACEMENT_ORDINARY;
     }
     /* Invalid messages and failed ones may share a table. Without a failure, a row there is misplaced. */
     return reference->flags.dead_letters != NULL || !reference->samples[sample].is_stored ||
@@ -338,8 +338,8 @@ place_elsewhere(const struct reference *reference, uint32_t sample, struct copy 
     }
     const bool is_new_shard =
         effect != NULL && effect->area.rule == AREA_FREE && has_compared_values(effect, copy->part);
-    return is_new_shard || (effect != NULL && effect->role != EFFECT_OWED) ? PLACEMENT_ORDINARY
-                                                                           : PLACEMENT_LETTER;
+    return is_new_shard || (effect != NULL && !effect_is_result(effect)) ? PLACEMENT_ORDINARY
+                                                                         : PLACEMENT_LETTER;
 }
 
 static enum placement place(const struct reference *reference, uint32_t sample, struct copy *copy)

@@ -4,7 +4,6 @@
 #include "scenarios/src/judge/contents/names.h"
 #include "scenarios/src/judge/learned/areas.h"
 #include "scenarios/src/judge/learned/fields.h"
-#include "scenarios/src/judge/learned/totals.h"
 #include "scenarios/src/setup/workers/markers.h"
 
 /* Counts of messages. */
@@ -61,16 +60,6 @@ static struct effect_kind *kind_for(struct reference *reference, const struct co
     return kind;
 }
 
-static bool are_equal(struct part one, struct part other)
-{
-    bool are = one.count == other.count;
-    for (uint32_t i = 0; are && i < one.count; i++) {
-        are = one.fields[i].id == other.fields[i].id &&
-              bytes_equal(one.fields[i].text, other.fields[i].text);
-    }
-    return are;
-}
-
 /* Whether a copy went only because its row or object was written anew for another message. */
 static bool is_carried_on(const struct copy *list, const struct copy *copy)
 {
@@ -80,7 +69,7 @@ static bool is_carried_on(const struct copy *list, const struct copy *copy)
          later = later->next) {
         is_carried = later->shape == copy->shape &&
                      strcmp(later->holding->output, copy->holding->output) == 0 &&
-                     (later->is_shared || are_equal(later->part, copy->part));
+                     (later->is_shared || part_equals(later->part, copy->part));
     }
     return is_carried;
 }
@@ -414,25 +403,6 @@ static bool looks_shared(const struct effect *effect)
     return effect->evidence->overwritten > 0 && !effect->evidence->has_passing_place;
 }
 
-/* A worker that drops messages has no sum of them all. So rows that have such a sum are another grouping of
- * the messages, and the one that each names is only an example. */
-static void find_summaries(const struct reference *reference, struct reference_sample *sample)
-{
-    bool has_summary = false;
-    bool has_other = false;
-    for (struct effect *effect = sample->effects; effect != NULL; effect = effect->next) {
-        for (uint32_t i = 0; effect->kind->may_be_summary && i < effect->field_count; i++) {
-            effect->is_summary |=
-                effect->role == EFFECT_OWED && sample->is_counted && !effect->kind->is_rewritten &&
-                totals_have_sum(reference->totals, effect->kind->family, effect->fields[i].name);
-        }
-        effect->role = effect->is_summary ? EFFECT_OCCASIONAL : effect->role;
-        has_summary |= effect->is_summary;
-        has_other |= !effect->is_summary && !effect->kind->family->is_ignored;
-    }
-    sample->is_stored &= has_other || !has_summary;
-}
-
 static void finish_sample(struct reference_sample *sample)
 {
     bool is_kept = sample->is_counted;
@@ -453,7 +423,6 @@ static void finish_sample(struct reference_sample *sample)
 void inference_finish(struct reference *reference)
 {
     for (uint32_t i = 0; i < reference->sample_count; i++) {
-        find_summaries(reference, &reference->samples[i]);
         finish_sample(&reference->samples[i]);
     }
     bool has_versions = false;

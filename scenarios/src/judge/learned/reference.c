@@ -227,15 +227,11 @@ bool copy_is_added_again(const struct copy *copy, uint32_t field)
            part_number(old->text, &before) && amount != 0 && now == before + amount;
 }
 
-bool reference_has_summary(const struct reference *reference)
+bool reference_has_selection(const struct reference *reference)
 {
     bool has = true;
     for (uint32_t i = 0; i < reference->sample_count; i++) {
-        const struct effect *effect = reference->samples[i].effects;
-        while (effect != NULL && !effect->is_summary) {
-            effect = effect->next;
-        }
-        has &= effect != NULL || reference->samples[i].effects == NULL;
+        has &= reference->samples[i].has_selection || reference->samples[i].effects == NULL;
     }
     return has;
 }
@@ -257,6 +253,7 @@ static void check_effect(const struct reference *reference, const struct effect 
     CHECK(effect->role != EFFECT_OWED || effect->kind->is_owed);
     CHECK(effect->role != EFFECT_OWED || !effect->kind->family->is_ignored);
     CHECK(effect->role != EFFECT_OWED || !effect->is_stage);
+    CHECK(effect->selection == SELECTION_NONE || effect->role == EFFECT_OCCASIONAL);
     for (uint32_t i = 0; i < effect->field_count; i++) {
         const enum field_rule rule = effect->rules[i];
         CHECK(rule < FIELD_RULE_COUNT);

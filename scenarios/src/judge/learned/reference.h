@@ -5,7 +5,8 @@
 #include "scenarios/src/judge/contents/holdings.h"
 #include "scenarios/src/setup/workers/terms.h"
 
-#define SHARD_NAME "@shard" /* in a flag: which of several like places a row is in */
+#define SHARD_NAME    "@shard"    /* in a flag: which of several like places a row is in */
+#define UNSTORED_NAME "@unstored" /* likewise: the messages that lack an effect without faults */
 
 /* The user's flags; each text may be NULL. */
 struct reference_flags {
@@ -19,6 +20,7 @@ struct reference_flags {
     bool requires_latest;
     bool requires_every_version;
     bool forbids_duplicates;
+    bool is_job;      /* a whole Flink job */
     bool keeps_order; /* the source delivers the messages of a key in their order */
 };
 
@@ -72,6 +74,14 @@ enum effect_role {
     EFFECT_IGNORED,
 };
 
+/* Which messages of a sample have an effect; see selection.h. */
+enum selection {
+    SELECTION_NONE = 0,   /* its role tells */
+    SELECTION_OF_SUMS,    /* a row names one of the messages whose sum it has */
+    SELECTION_BY_MESSAGE, /* always the same ones, so the twin tells which owe it */
+    SELECTION_OF_EXAMPLES, /* a row names any message of a group, and is compared as if it named none */
+};
+
 /* Effects of any samples that lie in one output and column, and have their marker in the same field. */
 struct effect_kind {
     struct effect_kind *next;
@@ -84,6 +94,7 @@ struct effect_kind {
     bool has_cumulative_field;
     bool may_be_summary; /* some messages have no row, and a number in the rows varies */
     bool is_owed;        /* for some sample */
+    bool has_examples;   /* likewise */
 };
 
 /* How much of the name of its area all copies of an effect have in common; see areas.h. */
@@ -113,6 +124,7 @@ struct effect {
     struct effect *next;
     struct effect_kind *kind;
     enum effect_role role;
+    enum selection selection;
     struct part_field *fields; /* of all its copies; the text of one that varies means nothing */
     enum field_rule *rules;
     uint32_t field_count;
@@ -124,7 +136,6 @@ struct effect {
     bool is_in_both_runs; /* of the survey, so its constants follow neither the clock nor batches */
     bool is_receipt;      /* it has only the id of a message whose data is elsewhere */
     bool is_stage;        /* on the way to a table, whatever its role */
-    bool is_summary;      /* it names one of the messages whose sum it has */
     bool has_shard_by_message; /* each message always goes to the same one of several areas */
     bool has_count_by_message; /* not every message has just one, but each always has as many */
     bool has_fixed_timestamp;  /* of a cell */
@@ -132,6 +143,12 @@ struct effect {
     uint32_t multiple;                /* how many equal copies a message got */
     struct effect_evidence *evidence; /* of inference.c */
 };
+
+/* Whether its rows are what the program is for, as against bookkeeping and steps on the way. */
+static inline bool effect_is_result(const struct effect *effect)
+{
+    return effect->role == EFFECT_OWED || effect->selection != SELECTION_NONE;
+}
 
 struct reference_sample {
     struct part message;  /* with "{n}" for its marker */
@@ -143,8 +160,15 @@ struct reference_sample {
     const struct signature *signatures;        /* of a follower */
     bool is_stored;                            /* it has a copy in an output that is judged */
     bool is_counted;                           /* it adds to a total */
+    bool has_selection;                        /* among its effects */
     const struct effect_kind *deletes_or_null; /* of the earlier messages of its key */
 };
+
+/* Whether a message of it may be handled in full, and yet have no row of its own. */
+static inline bool sample_needs_no_row(const struct reference_sample *sample)
+{
+    return sample->is_counted || sample->has_selection;
+}
 
 struct reference {
     struct text_pool *pool;
@@ -180,6 +204,8 @@ struct copy {
     struct part part; /* with "{n}" for the marker */
     record_id record;
     bool is_shared; /* with other messages */
+    bool
+        is_example; /* among the rows that name no message, it stands for one of SELECTION_OF_EXAMPLES */
     uint64_t shape;
     struct effect *effect_or_null;
     /* Only in an account. */
@@ -191,8 +217,8 @@ struct copy {
 /* Whether a message has added the amount in this field of its effect to its own row once more. */
 bool copy_is_added_again(const struct copy *copy, uint32_t field);
 
-/* Whether each sample that has effects has a summary among them. */
-bool reference_has_summary(const struct reference *reference);
+/* Whether each sample that has effects has a selection among them. */
+bool reference_has_selection(const struct reference *reference);
 
 void reference_fini(struct reference *reference);
 

@@ -305,7 +305,8 @@ see_rows(const struct reference *reference, const struct final_state *trial, str
     uint32_t pairs = 0;
     effect->forms = text_memory(reference->pool, effect->field_count + 1, sizeof(*effect->forms));
     effect->first_digits = text_memory(reference->pool, effect->field_count + 1, 1);
-    effect->has_count_by_message = !effect->kind->is_versioned && !effect->is_summary &&
+    effect->has_count_by_message = effect->selection == SELECTION_NONE &&
+                                   !effect->kind->is_versioned &&
                                    (effect->role == EFFECT_OCCASIONAL ||
                                     (effect->role == EFFECT_OWED && effect->multiple > 1));
     effect->has_fixed_timestamp = effect->kind->column[0] != '\0' && effect->is_in_both_runs;
@@ -329,6 +330,7 @@ see_rows(const struct reference *reference, const struct final_state *trial, str
         }
     }
     effect->has_count_by_message &= pairs > 0;
+    effect->has_count_by_message |= effect->selection == SELECTION_BY_MESSAGE;
     effect->has_shard_by_message &= pairs >= AGREEMENTS_MIN && effect->multiple == 1;
     effect->has_fixed_timestamp &=
         pairs >= AGREEMENTS_MIN && effect->multiple == 1 && !reference->has_real_clock;
@@ -340,6 +342,7 @@ static bool needs_long_twin(const struct reference *reference)
     for (uint32_t i = 0; i < reference->sample_count; i++) {
         for (const struct effect *effect = reference->samples[i].effects; effect != NULL;
              effect = effect->next) {
+            does |= effect->selection == SELECTION_BY_MESSAGE;
             for (uint32_t k = 0; k < effect->field_count; k++) {
                 does |= effect->rules[k] == FIELD_DERIVED || effect->rules[k] == FIELD_STATE;
             }

@@ -1,11 +1,16 @@
 #include "scenarios/src/judge/learned/unmarked.h"
 
+#include "scenarios/src/base/words.h"
 #include "scenarios/src/judge/contents/names.h"
 #include "scenarios/src/judge/learned/links.h"
 #include "scenarios/src/judge/learned/totals.h"
+#include "scenarios/src/setup/workers/markers.h"
 #include "sinks/base/digest.h"
 
+#include <stdlib.h>
 #include <string.h>
+
+#define QUANTITY_MAX (INT64_C(1000000000) * PART_ONE) /* a larger number may be a time */
 
 /* Some fields of the rows in a place. */
 struct projection {
@@ -15,6 +20,13 @@ struct projection {
     const struct unmarked_field *end_or_null;
     bool has_redelivery; /* so what follows deliveries is left out */
     bool counts_copies;
+    bool has_only_identity;
+};
+
+struct row_set {
+    uint64_t digest; /* in which the order of the rows does not show */
+    uint32_t row_count;
+    uint32_t distinct_count;
 };
 
 static bool
@@ -28,39 +40,53 @@ is_beside(const struct reference *reference, const struct copy *row, const struc
                reference_family(reference, example->holding);
 }
 
-/* A digest of the set of the rows, in which their order does not show. */
-static uint64_t digest_of(struct projection projection, const struct final_state *state)
+static bool is_in(struct projection projection, const struct copy *row)
+{
+    return holding_is_current(row->holding) &&
+           is_beside(projection.reference, row, projection.example);
+}
+
+/* 0 if the row has none of the fields. */
+static uint64_t digest_of(struct projection projection, const struct copy *row)
+{
+    uint64_t digest = 0;
+    for (const struct unmarked_field *field = projection.first; field != projection.end_or_null;
+         field = field->next) {
+        const struct part_field *found = part_find_or_null(row->part, field->id, 0);
+        if (found != NULL && !(projection.has_redelivery && field->follows_deliveries) &&
+            (field->is_identity || !projection.has_only_identity)) {
+            digest = digest_fold(digest_fold(digest, field->id), digest_bytes(found->text));
+        }
+    }
+    return digest;
+}
+
+static struct row_set set_of(struct projection projection, const struct final_state *state)
 {
     struct text_pool scratch = {0};
     struct pool_index *seen = pool_index_create(&scratch);
-    uint64_t sum = 0;
+    struct row_set set = {0};
     for (const struct copy *row = state->unmarked; row != NULL; row = row->next) {
-        if (!holding_is_current(row->holding) ||
-            !is_beside(projection.reference, row, projection.example)) {
+        const uint64_t digest = is_in(projection, row) ? digest_of(projection, row) : 0;
+        if (digest == 0) {
             continue;
-        }
-        uint64_t digest = 0;
-        for (const struct unmarked_field *field = projection.first; field != projection.end_or_null;
-             field = field->next) {
-            const struct part_field *found = part_find_or_null(row->part, field->id, 0);
-            if (found != NULL && !(projection.has_redelivery && field->follows_deliveries)) {
-                digest = digest_fold(digest_fold(digest, field->id), digest_bytes(found->text));
-            }
         }
         bool *is_seen = pool_index_at(
             seen, (struct bytes){(const uint8_t *)&digest, sizeof(digest)}, sizeof(bool));
-        sum += (*is_seen && !projection.counts_copies) || digest == 0 ? 0 : digest_mix(digest);
+        set.digest += *is_seen && !projection.counts_copies ? 0 : digest_mix(digest);
+        set.row_count++;
+        set.distinct_count += !*is_seen;
         *is_seen = true;
     }
     text_pool_fini(&scratch);
-    return sum;
+    return set;
 }
 
 static bool are_equal(struct projection projection,
                       const struct final_state *one,
                       const struct final_state *other)
 {
-    return digest_of(projection, one) == digest_of(projection, other);
+    return set_of(projection, one).digest == set_of(projection, other).digest;
 }
 
 static const struct unmarked_place *place_or_null(const struct reference *reference,
@@ -164,8 +190,12 @@ bool unmarked_compare(const struct reference *reference,
     CHECK(place != NULL);
     CHECK(place->fields != NULL);
     const struct projection all = projection_of(reference, place, state->run);
-    if (!have_same_input(state->run, twin->run) || are_equal(all, state, twin)) {
+    if (!have_same_input(state->run, twin->run)) {
         return true;
+    }
+    if (are_equal(all, state, twin)) {
+        /* Two alerts may be equal in all that is compared. */
+        return !place->has_examples || set_of(all, state).row_count >= set_of(all, twin).row_count;
     }
     /* The fields may be right one by one, and in the wrong rows. */
     struct projection one = all;
@@ -178,12 +208,96 @@ bool unmarked_compare(const struct reference *reference,
     return false;
 }
 
+/* --- lost rows --------------------------------------------------------------------------------- */
+
+static struct projection identity_of(const struct reference *reference, const struct copy *row)
+{
+    const struct unmarked_place *place = place_or_null(reference, row);
+    CHECK(place != NULL);
+    return (struct projection){reference, place->example, place->fields, .has_only_identity = true};
+}
+
+bool unmarked_has_like(const struct reference *reference,
+                       const struct final_state *state,
+                       const struct copy *row)
+{
+    const struct projection identity = identity_of(reference, row);
+    const uint64_t wanted = digest_of(identity, row);
+    const struct copy *other = state->unmarked;
+    while (other != NULL && (!is_in(identity, other) || digest_of(identity, other) != wanted)) {
+        other = other->next;
+    }
+    return other != NULL;
+}
+
+uint32_t unmarked_count_subjects(const struct reference *reference,
+                                 const struct final_state *state,
+                                 const struct copy *row)
+{
+    return set_of(identity_of(reference, row), state).distinct_count;
+}
+
+/* Whether a field, or a word of it, is a text of the message. A number may be there by chance. */
+static bool has_text_of(struct part message, struct part row, uint64_t field_id)
+{
+    bool has = false;
+    for (uint32_t i = 0; !has && i < message.count; i++) {
+        const struct bytes text = message.fields[i].text;
+        has = message.fields[i].word == 0 && !message.fields[i].is_literal && text.size > 0 &&
+              !part_number(text, &(int64_t){0}) &&
+              words_find(text, BYTES_LITERAL(MARKER_PLACE), 0) == text.size &&
+              part_has_field(
+                  row, &(struct part_field){.word = 1, .id = field_id + 1, .text = text}, 0);
+    }
+    return has;
+}
+
+static bool
+is_about(const struct unmarked_place *place, const struct copy *row, struct part message)
+{
+    bool is = false;
+    for (const struct unmarked_field *field = place->fields; field != NULL; field = field->next) {
+        if (field->is_identity && part_find_or_null(row->part, field->id, 0) != NULL) {
+            if (!has_text_of(message, row->part, field->id)) {
+                return false;
+            }
+            is = true;
+        }
+    }
+    return is;
+}
+
+const struct copy *unmarked_find_lost(const struct account *account,
+                                      const struct unmarked_place *place,
+                                      record_id *record)
+{
+    const struct reference *reference = account->reference;
+    const struct final_state own = {.run = account->run, .unmarked = account->unmarked};
+    const struct projection all = {.reference = reference, .example = place->example};
+    for (const struct copy *row = reference->twin->unmarked; row != NULL; row = row->next) {
+        if (!is_in(all, row) || digest_of(identity_of(reference, row), row) == 0 ||
+            unmarked_has_like(reference, &own, row)) {
+            continue;
+        }
+        for (*record = 1; *record <= account->run->message_count; ++*record) {
+            const struct held_message *message = &account->run->messages[*record];
+            if (message->is_released && account_is_ordinary(account, *record) &&
+                !account->lines[*record].is_skipped &&
+                is_about(place, row, reference->samples[message->sample].message)) {
+                return row;
+            }
+        }
+    }
+    return NULL;
+}
+
 /* --- learning ---------------------------------------------------------------------------------- */
 
 enum {
     SHIFTED = 0,
     REBATCHED,
     REPEATED,
+    VARIED,
     OTHER_COUNT
 };
 
@@ -197,7 +311,7 @@ struct lesson {
 static bool changes_in(struct lesson *lesson, struct projection projection, uint32_t other)
 {
     static const enum experiment_kind kinds[OTHER_COUNT] = {
-        EXPERIMENT_SHIFTED, EXPERIMENT_REBATCHED, EXPERIMENT_REPEATED};
+        EXPERIMENT_SHIFTED, EXPERIMENT_REBATCHED, EXPERIMENT_REPEATED, EXPERIMENT_VARIANTS};
     struct holdings *run = study_once(lesson->study, kinds[other]);
     if (run != NULL && lesson->others[other] == NULL) {
         lesson->others[other] = final_state_read(lesson->reference, run);
@@ -255,6 +369,53 @@ static void choose_fields(struct lesson *lesson, struct unmarked_place *place)
     place->is_saturated = place->fields != NULL && are_equal(all, lesson->trial, reference->twin);
 }
 
+static bool is_quantity(const struct unmarked_place *place, const struct unmarked_field *field)
+{
+    const struct part_field *found = part_find_or_null(place->example->part, field->id, 0);
+    int64_t number = 0;
+    return found != NULL && part_number(found->text, &number) && llabs(number) < QUANTITY_MAX;
+}
+
+/* The pace and the clock decide what falls into a window, but the run's own twin has both. */
+static void choose_fields_of_examples(struct lesson *lesson, struct unmarked_place *place)
+{
+    const struct reference *reference = lesson->reference;
+    for (struct unmarked_field **link = &place->fields; *link != NULL;) {
+        struct unmarked_field *field = *link;
+        const struct projection one = {
+            reference, place->example, field, .end_or_null = field->next};
+        if (!is_quantity(place, field) && changes_in(lesson, one, SHIFTED)) {
+            *link = field->next;
+            continue;
+        }
+        place->is_required |= names_list_field(reference->flags.compare, field->name);
+        link = &field->next;
+    }
+    place->counts_copies = forbids_duplicates(reference, place);
+}
+
+/* Where the worker deletes rows, the order of the messages may decide whether one is left. */
+static void find_identity(struct lesson *lesson, struct unmarked_place *place)
+{
+    const struct reference *reference = lesson->reference;
+    for (const struct copy *row = reference->twin->unmarked; row != NULL; row = row->next) {
+        if (is_beside(reference, row, place->example) &&
+            (row->holding->is_deletion ||
+             (row->holding->is_gone && row->holding->replaced_by_or_null == NULL))) {
+            return;
+        }
+    }
+    for (struct unmarked_field *field = place->fields; field != NULL; field = field->next) {
+        for (uint32_t i = 0; i < reference->sample_count; i++) {
+            field->is_identity |=
+                has_text_of(reference->samples[i].message, place->example->part, field->id);
+        }
+        const struct projection one = {
+            reference, place->example, field, .end_or_null = field->next};
+        field->is_identity = field->is_identity && changes_in(lesson, one, VARIED);
+    }
+}
+
 /* The twin has more messages than the trial run, and another clock. */
 static void list_columns(const struct lesson *lesson, struct unmarked_place *place)
 {
@@ -287,6 +448,7 @@ void unmarked_learn(struct reference *reference,
         if (*link == NULL) {
             *link = POOL_NEW(reference->pool, struct unmarked_place, .example = row);
         }
+        (*link)->has_examples |= row->is_example;
         /* In real time there are no twins. What the worker always deletes may be left behind. */
         const struct reference_output *family = reference_family(reference, row->holding);
         if (!study->laboratory->has_real_clock && holding_is_current(row->holding) &&
@@ -296,7 +458,8 @@ void unmarked_learn(struct reference *reference,
     }
     for (struct unmarked_place *place = reference->unmarked_places; place != NULL;
          place = place->next) {
-        choose_fields(&lesson, place);
+        (place->has_examples ? choose_fields_of_examples : choose_fields)(&lesson, place);
+        find_identity(&lesson, place);
         list_columns(&lesson, place);
     }
 }

@@ -7,6 +7,7 @@
 
 #include "scenarios/src/judge/final/difference.h"
 #include "scenarios/src/judge/final/state.h"
+#include "scenarios/src/judge/learned/account.h"
 #include "scenarios/src/judge/learned/study.h"
 
 struct unmarked_field {
@@ -14,6 +15,7 @@ struct unmarked_field {
     const char *name;
     uint64_t id;
     bool follows_deliveries;
+    bool is_identity; /* it has a text of the message, and so tells what the row is about */
 };
 
 /* A table, topic, folder or column. */
@@ -24,6 +26,7 @@ struct unmarked_place {
     struct pool_index *columns_or_null; /* the ids of all fields, unless their names vary */
     bool counts_copies; /* equal rows are as many in each run, and the guarantee allows no more */
     bool is_saturated;  /* further messages have added nothing */
+    bool has_examples;  /* so nothing else judges its rows, and all but times and ids is compared */
     bool is_required;   /* --compare names a field */
 };
 
@@ -48,6 +51,22 @@ bool unmarked_compares(const struct reference *reference,
 bool unmarked_needs_twin(const struct reference *reference,
                          const struct unmarked_place *place,
                          const struct final_state *state);
+
+/* A row of the shared twin that is about something that a message names, if the state has no row about that in
+ * the place; or NULL. `record` gets the first such message that the account has settled. */
+const struct copy *unmarked_find_lost(const struct account *account,
+                                      const struct unmarked_place *place,
+                                      record_id *record);
+
+/* Whether a state has a row about the same thing as this one of the shared twin. */
+bool unmarked_has_like(const struct reference *reference,
+                       const struct final_state *state,
+                       const struct copy *row);
+
+/* About how many different things the rows in the place of that row are. */
+uint32_t unmarked_count_subjects(const struct reference *reference,
+                                 const struct final_state *state,
+                                 const struct copy *row);
 
 /* Compare the place of a difference with the run's own twin. If they differ, name a field in the difference
  * and return false. */

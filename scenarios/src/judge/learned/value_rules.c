@@ -98,7 +98,7 @@ static void judge_unexpected(struct violations to, const struct copy *copy)
                        violations_flaw(FINDING_CORRUPT, AUDIT_FLAW_WRONG_VALUE, copy),
                        "{record} is in %s, but with other fields than without faults",
                        name);
-    } else if (kind != NULL && kind->is_owed && !kind->is_versioned &&
+    } else if (kind != NULL && kind->is_owed && !kind->is_versioned && !kind->has_examples &&
                copy->placement != PLACEMENT_LETTER && !copy->is_shared) {
         report_misplaced(to, copy);
     }

@@ -36,7 +36,7 @@ static void adopt_sample(const struct learning *learning, uint32_t sample)
     struct worker_terms *terms = &learning->worker->terms;
     const struct reference_sample *known =
         terms->reference_or_null == NULL ? NULL : &terms->reference_or_null->samples[sample];
-    bool has_effect = known != NULL && (known->is_stored || known->is_counted);
+    bool has_effect = known != NULL && (known->is_stored || sample_needs_no_row(known));
     for (record_id id = 1; known == NULL && id <= learning->routes->record_count; id++) {
         has_effect |=
             worker_sample_of(terms, id) == sample && worker_routes_copies(learning->routes, id) > 0;

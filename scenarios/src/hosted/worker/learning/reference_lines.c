@@ -29,6 +29,7 @@ struct summary {
     bool is_versioned;
     bool has_deletions;
     bool is_routed;
+    bool has_selection;
     struct name_list tied;
 };
 
@@ -69,8 +70,9 @@ add_effect(const struct reference *reference, struct summary *summary, const str
 {
     struct text_pool *texts = reference->pool;
     const struct effect_kind *kind = effect->kind;
-    if (effect->is_summary) {
-        return; /* its totals stand for it */
+    if (effect->selection != SELECTION_NONE) {
+        summary->has_selection |= effect->selection != SELECTION_OF_SUMS; /* or it has totals */
+        return;
     }
     add_name(texts,
              &summary->roles[effect->role],
@@ -195,6 +197,10 @@ static void print_destination(const struct learning *learning,
                               "a message has up to %" PRIu32 " here, and needs them all",
                               summary->effects_max));
     }
+    if (summary->has_selection) {
+        lines_say("selected",
+                  "only some messages have a row here, so a run without faults tells what is owed");
+    }
     if (summary->has_deletions) {
         lines_say("deletes", "what --setup has here for a message must be gone after it");
     }
@@ -251,11 +257,12 @@ static void print_output(const struct learning *learning, const struct reference
     const struct summary summary =
         summary_of(texts, learning->worker->terms.reference_or_null, family);
     const char *name = words_printable(texts, bytes_of_text(family->name));
-    uint32_t lines = summary.totals.count + summary.unjudged.count + summary.unmarked.count;
+    uint32_t lines = summary.has_selection + summary.totals.count + summary.unjudged.count +
+                     summary.unmarked.count;
     for (size_t i = 0; i < ARRAY_COUNT(summary.roles); i++) {
         lines += summary.roles[i].count;
     }
-    if (summary.effects_max + summary.totals.count > 0) {
+    if (summary.effects_max + summary.totals.count > 0 || summary.has_selection) {
         print_destination(learning, family, &summary);
     }
     if (family->is_ignored || lines == 0) {

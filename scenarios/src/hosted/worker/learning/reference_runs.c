@@ -103,6 +103,7 @@ struct obstacle reference_runs_make(struct learning *learning)
             job_guarantees_list(&learning->guarantees, learning->texts, false, false);
     }
     reference->has_offsets = terms->source == FEED_TOPIC;
+    reference->flags.is_job = worker_is_flink_job(terms);
     reference->flags.keeps_order = keeps_order(learning);
     for (uint32_t i = 0; i < terms->sample_count; i++) {
         reference->samples[i].envelope = laboratory_envelope(learning->texts, &terms->envelopes[i]);

@@ -1,0 +1,169 @@
+#include "scenarios/src/judge/learned/selection.h"
+
+#include "scenarios/src/judge/contents/names.h"
+#include "scenarios/src/judge/learned/totals.h"
+
+/* The copies of one run, with their effects. */
+struct view {
+    const struct holdings *run;
+    struct copy **copies;
+};
+
+struct subject {
+    struct reference *reference;
+    struct study *study;
+    struct view views[SURVEY_PAIR];
+    uint32_t sample;
+    const struct effect *effect;
+};
+
+/* Counts of the messages of the sample. */
+struct census {
+    uint32_t stored;
+    uint32_t unstored;
+    uint32_t unexcused; /* of those: no later message of their key stands for them */
+    bool is_removed;    /* some copy was replaced or deleted */
+};
+
+static const struct copy *copy_in(struct view view, record_id id, const struct effect *effect)
+{
+    const struct copy *copy = view.copies[id];
+    while (copy != NULL && copy->effect_or_null != effect) {
+        copy = copy->next;
+    }
+    return copy;
+}
+
+static bool is_superseded(const struct subject *subject, struct view view, record_id record)
+{
+    const struct held_message *messages = view.run->messages;
+    const bool may_be = messages[record].key != 0 && subject->effect->kind->is_versioned;
+    bool is = false;
+    for (record_id id = record + 1; may_be && id <= view.run->message_count; id++) {
+        if (messages[id].key != messages[record].key) {
+            continue;
+        }
+        is |= subject->reference->samples[messages[id].sample].deletes_or_null != NULL;
+        for (const struct copy *copy = view.copies[id]; copy != NULL; copy = copy->next) {
+            is |=
+                copy->effect_or_null != NULL && copy->effect_or_null->kind == subject->effect->kind;
+        }
+    }
+    return is;
+}
+
+static struct census census_of(const struct subject *subject, struct view view)
+{
+    struct census census = {0};
+    for (record_id id = 1; id <= view.run->message_count; id++) {
+        const struct held_message *message = &view.run->messages[id];
+        if (message->sample != subject->sample || !message->is_released) {
+            continue;
+        }
+        const struct copy *copy = copy_in(view, id, subject->effect);
+        census.stored += copy != NULL;
+        census.unstored += copy == NULL;
+        census.unexcused += copy == NULL && !is_superseded(subject, view, id);
+        census.is_removed |= copy != NULL && copy->holding->is_gone;
+    }
+    return census;
+}
+
+/* Whether the messages that both runs have let go have the effect in both or in neither. */
+static bool selects_alike(const struct subject *subject, enum experiment_kind kind)
+{
+    const struct view unlike = subject->views[SURVEY_UNLIKE];
+    struct holdings *run = study_once(subject->study, kind);
+    if (run == NULL) {
+        return false;
+    }
+    const struct view other = {run, survey_effects(subject->reference, run)};
+    bool does = true;
+    for (record_id id = 1; id <= run->message_count && id <= unlike.run->message_count; id++) {
+        does &= !run->messages[id].is_released || run->messages[id].is_malformed ||
+                !unlike.run->messages[id].is_released ||
+                (copy_in(other, id, subject->effect) == NULL) ==
+                    (copy_in(unlike, id, subject->effect) == NULL);
+    }
+    return does;
+}
+
+/* The first message of a sample alone is what any window or too coarse a key would keep. A counter may agree
+ * with one experiment by chance, but not with repeated, missing and irregularly malformed messages. */
+static bool follows_own_message(const struct subject *subject, struct census unlike)
+{
+    return unlike.stored > 1 && !unlike.is_removed && selects_alike(subject, EXPERIMENT_TWIN) &&
+           selects_alike(subject, EXPERIMENT_WITHHELD) &&
+           selects_alike(subject, EXPERIMENT_REPEATED) &&
+           selects_alike(subject, EXPERIMENT_MALFORMED);
+}
+
+static bool has_sum_of_all(const struct subject *subject)
+{
+    const struct effect *effect = subject->effect;
+    bool has = false;
+    for (uint32_t i = 0; i < effect->field_count; i++) {
+        has |= totals_have_sum(
+            subject->reference->totals, effect->kind->family, effect->fields[i].name);
+    }
+    return has && effect->kind->may_be_summary && !effect->kind->is_rewritten &&
+           subject->reference->samples[subject->sample].is_counted;
+}
+
+static enum selection selection_of(const struct subject *subject)
+{
+    const struct reference_flags *flags = &subject->reference->flags;
+    if (has_sum_of_all(subject)) {
+        return SELECTION_OF_SUMS;
+    }
+    /* In real time there are no twins to tell what is owed. */
+    if (subject->reference->has_real_clock || names_list_field(flags->compare, UNSTORED_NAME)) {
+        return SELECTION_NONE;
+    }
+    const bool is_declared = names_list_field(flags->ignore, UNSTORED_NAME);
+    struct census censuses[SURVEY_PAIR];
+    bool is_selective = false;
+    for (uint32_t i = 0; i < SURVEY_PAIR; i++) {
+        censuses[i] = census_of(subject, subject->views[i]);
+        is_selective |= censuses[i].unexcused > 0 &&
+                        (is_declared || censuses[i].unstored >= censuses[i].stored);
+    }
+    if (!is_selective) {
+        return SELECTION_NONE;
+    }
+    if (follows_own_message(subject, censuses[SURVEY_UNLIKE])) {
+        return SELECTION_BY_MESSAGE;
+    }
+    return is_declared || flags->is_job ? SELECTION_OF_EXAMPLES : SELECTION_NONE;
+}
+
+static void learn_sample(struct subject subject)
+{
+    struct reference_sample *sample = &subject.reference->samples[subject.sample];
+    bool has_other = false;
+    for (struct effect *effect = sample->effects; effect != NULL; effect = effect->next) {
+        subject.effect = effect;
+        effect->selection = effect->role == EFFECT_OWED && !effect->is_deletion
+                                ? selection_of(&subject)
+                                : SELECTION_NONE;
+        effect->kind->has_examples |= effect->selection == SELECTION_OF_EXAMPLES;
+        sample->has_selection |= effect->selection != SELECTION_NONE;
+        has_other |= effect->selection == SELECTION_NONE && !effect->kind->family->is_ignored;
+    }
+    for (struct effect *effect = sample->effects; effect != NULL; effect = effect->next) {
+        effect->role = effect->selection == SELECTION_NONE ? effect->role : EFFECT_OCCASIONAL;
+    }
+    sample->is_stored &= has_other || !sample->has_selection;
+}
+
+void selection_learn(struct reference *reference, const struct survey *survey, struct study *study)
+{
+    struct subject subject = {reference, study, {{0}}, 0, NULL};
+    for (uint32_t i = 0; i < SURVEY_PAIR; i++) {
+        subject.views[i] =
+            (struct view){survey->runs[i], survey_effects(reference, survey->runs[i])};
+    }
+    for (; subject.sample < reference->sample_count; subject.sample++) {
+        learn_sample(subject);
+    }
+}
