@@ -49,6 +49,7 @@ enum option {
     OPTION_ORDERS_INITS,
     OPTION_COMPACTED,
     OPTION_LEADERLESS_FOR,
+    OPTION_JUDGES_TIMESTAMPS,
 };
 
 /* --- faults ----------------------------------------------------------------------------------- */
@@ -261,6 +262,15 @@ static enum broker_error end_transaction(struct kafka *kafka, const void *payloa
 
 /* --- Produce ---------------------------------------------------------------------------------- */
 
+static struct bytes encode_record(const struct target *target, const struct kafka_record *record)
+{
+    const size_t size = port_encoded_size(&kafka_record_message, record);
+    struct byte_writer writer;
+    byte_writer_init(&writer, target_take(target, size + 1), size);
+    port_encode(&kafka_record_message, record, &writer);
+    return byte_writer_view(&writer);
+}
+
 static struct kafka_stored_batch *copy_batch(const struct target *target,
                                              const struct kafka_batch *batch)
 {
@@ -269,11 +279,7 @@ static struct kafka_stored_batch *copy_batch(const struct target *target,
     int64_t *timestamps = target_take(target, count * sizeof(*timestamps));
     memcpy(timestamps, batch->timestamps.items, count * sizeof(*timestamps));
     for (uint32_t i = 0; i < count; i++) {
-        const size_t size = port_encoded_size(&kafka_record_message, batch->records.items[i]);
-        struct byte_writer writer;
-        byte_writer_init(&writer, target_take(target, size + 1), size);
-        port_encode(&kafka_record_message, batch->records.items[i], &writer);
-        values[i] = byte_writer_view(&writer);
+        values[i] = encode_record(target, batch->records.items[i]);
     }
     struct kafka_stored_batch *stored = target_take(target, sizeof(*stored));
     *stored = (struct kafka_stored_batch){
@@ -287,18 +293,41 @@ static struct kafka_stored_batch *copy_batch(const struct target *target,
     return stored;
 }
 
-static struct port_list as_broker_records(const struct broker_logs *logs,
+/* The judge finds the timestamp, in microseconds, as a last header. Consumers never get that header. Without the
+ * option it is left out, because a producer that sets no timestamp gives each replay another. */
+static struct bytes
+with_timestamp(const struct target *target, struct kafka_record record, int64_t timestamp_ms)
+{
+    uint8_t digits[sizeof("18446744073709551615")];
+    struct byte_writer writer;
+    byte_writer_init(&writer, digits, sizeof(digits));
+    byte_writer_decimal(&writer, (uint64_t)timestamp_ms * (NANOS_PER_MS / NANOS_PER_US));
+    const struct kafka_header header = {
+        .key = BYTES_LITERAL("@timestamp"), .value = byte_writer_view(&writer), .has_value = true};
+    const void **headers = target_take(target, (record.headers.count + 1) * sizeof(*headers));
+    for (uint32_t i = 0; i < record.headers.count; i++) {
+        headers[i] = record.headers.items[i];
+    }
+    headers[record.headers.count] = &header;
+    record.headers = (struct port_list){headers, record.headers.count + 1};
+    return encode_record(target, &record);
+}
+
+static struct port_list as_broker_records(const struct kafka *kafka,
                                           const struct kafka_batch *batch,
                                           struct port_texts values)
 {
+    const struct broker_logs *logs = &kafka->cluster.logs;
     const struct target *target = &logs->target;
     struct broker_record *records = target_take(target, values.count * sizeof(*records));
     const void **items = target_take(target, values.count * sizeof(*items));
     for (uint32_t i = 0; i < values.count; i++) {
         const struct kafka_record *record = batch->records.items[i];
         records[i].key = record->key;
-        records[i].value =
-            record->has_value || !logs->is_compacted ? values.items[i] : (struct bytes){0};
+        records[i].value = !record->has_value && logs->is_compacted ? (struct bytes){0}
+                           : cluster_option(&kafka->cluster, OPTION_JUDGES_TIMESTAMPS) != 0
+                               ? with_timestamp(target, *record, batch->timestamps.items[i])
+                               : values.items[i];
         items[i] = &records[i];
     }
     return (struct port_list){items, values.count};
@@ -318,7 +347,7 @@ static enum broker_error append(struct kafka *kafka,
         .topic = batch->topic,
         .partition = batch->partition,
         .sequence = batch->sequence,
-        .records = as_broker_records(&kafka->cluster.logs, batch, stored->records),
+        .records = as_broker_records(kafka, batch, stored->records),
     };
     struct broker_append appended = {0};
     kafka->cluster.logs.appends_input = kafka_feed_is_requeued(kafka, batch);
@@ -685,6 +714,11 @@ static const struct sink_option options[] = {
                                .max = HOURS(1),
                                .sentence = "How long the fault no_leader leaves a partition "
                                            "without a leader. With 0 it does not occur."},
+    [OPTION_JUDGES_TIMESTAMPS] = {.key = "judges_timestamps",
+                                  .type = SINK_OPTION_BOOL,
+                                  .max = 1,
+                                  .sentence = "Whether a record's timestamp is judged with its "
+                                              "value. A contract that names @timestamp sets it."},
 };
 
 static const char *const readers[] = {"read_committed", "read_uncommitted", NULL};

@@ -383,12 +383,27 @@ content_of(void *context, struct world *world, struct bytes value, uint64_t dige
     return content;
 }
 
+static struct field_names without_timestamp(struct text_pool *scratch, struct field_names all)
+{
+    struct field_name *items = text_memory(scratch, all.count + 1, sizeof(*items));
+    size_t count = 0;
+    for (size_t i = 0; i < all.count; i++) {
+        if (strcmp(all.items[i].stored_name, "@timestamp") != 0) {
+            items[count++] = all.items[i];
+        }
+    }
+    return (struct field_names){items, count};
+}
+
 /* For traces, which offer any part of a request and must not run the user's code. */
 static record_id identify(void *context, struct bytes value, uint64_t digest)
 {
     (void)digest;
     struct text_pool scratch = {0};
-    const struct outcome outcome = read_value(context, &scratch, value, false);
+    /* A request to Kafka has the timestamps apart from its records. */
+    struct recogniser recogniser = *(const struct recogniser *)context;
+    recogniser.compared = without_timestamp(&scratch, recogniser.compared);
+    const struct outcome outcome = read_value(&recogniser, &scratch, value, false);
     const record_id id = outcome.pack.count == 1 ? outcome.rows[0].record : 0;
     text_pool_fini(&scratch);
     return id;

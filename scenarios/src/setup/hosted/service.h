@@ -34,6 +34,7 @@ struct hosted_model {
     struct bytes destinations;  /* all, separated by spaces */
     struct bytes changelog_key; /* its stored names, with spaces; empty: no changelog */
     struct bytes schema;
+    bool names_timestamp; /* among the fields of the contract */
     struct sink_option_table sink_options;
     /* to be changed by `prepare` */
     struct sink_option_value *options;

@@ -137,6 +137,9 @@ make_destination(struct build *build, const struct row_maker *maker, struct wiri
         .options = memcpy(options, service->options, size),
         .input_or_null = build->scenario->schema_or_null,
     };
+    for (uint32_t i = 0; i < type->field_count; i++) {
+        model->names_timestamp |= strcmp(type->fields_or_null[i].stored_name, "@timestamp") == 0;
+    }
     enum err err = find_schema(build, maker, &model->schema);
     err = err == ERR_OK ? list_destinations(build, type, &model->destinations) : err;
     err = err == ERR_OK ? list_changelog_key(build, maker, &model->changelog_key) : err;

@@ -41,6 +41,7 @@ static enum err prepare(struct reader *reader, struct hosted_model *model)
 {
     (void)reader;
     hosted_model_option(model, "compacted")->number = model->changelog_key.size > 0;
+    hosted_model_option(model, "judges_timestamps")->number = model->names_timestamp;
     model->release_max =
         nanos_add(wiring_option(&model->sink_options, "transaction_timeout", HOURS(1)),
                   hosted_model_option(model, "timeout_scan_interval")->number);

@@ -5,7 +5,7 @@
 #include "sinks/base/digest.h"
 #include "sinks/port/kafka.h"
 
-/* "@key", "@value", or the last header of that name. */
+/* "@key", "@value", or the last header of that name. The model may add one for "@timestamp". */
 static const struct bytes *part_of(const struct kafka_record *record, const char *name)
 {
     if (strcmp(name, "@key") == 0) {
@@ -43,8 +43,9 @@ record_field(struct text_pool *scratch, struct bytes value, const char *field)
         return (struct stored_field){0};
     }
     const struct bytes *part = part_of(record, field);
-    return part != NULL ? (struct stored_field){.data = *part, .is_raw = true}
-                        : service_json_field(scratch, record->value, field);
+    return part != NULL
+               ? (struct stored_field){.data = *part, .is_raw = strcmp(field, "@timestamp") != 0}
+               : service_json_field(scratch, record->value, field);
 }
 
 static struct served_sequence sequence_of(const struct port_method *method, const void *payload)
