@@ -18,7 +18,8 @@ struct audit_change {
     struct bytes value;
     const struct model_request *request_or_null;
     bool is_removal;
-    bool is_hidden; /* readers skip it because of its name */
+    bool is_hidden;          /* readers skip it because of its name */
+    struct bytes attributes; /* of an object: those that its writer set, as JSON; or empty */
     /* Of a cell. */
     struct bytes family;
     struct bytes qualifier;

@@ -56,7 +56,8 @@ void storage_show_rows(struct storage *state,
                                              .value = value,
                                              .request_or_null = request_or_null,
                                              .is_removal = !object->is_there,
-                                             .is_hidden = is_hidden});
+                                             .is_hidden = is_hidden,
+                                             .attributes = object->traits.attributes});
     if (is_hidden) {
         return;
     }

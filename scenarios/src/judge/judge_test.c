@@ -379,11 +379,94 @@ static void loses_account(struct bench *b)
     put_account(b, b->is_in_faulty_run && b->index == 1 ? NULL : b->account);
 }
 
+static void caches_account(struct bench *b)
+{
+    const bool is_down = b->is_in_faulty_run && b->index == 1;
+    if (is_down) {
+        bench_fail(b);
+    }
+    put_account(b, is_down ? NULL : b->account);
+}
+
 /* A fault may lawfully slow the messages down, so that an account never reaches the limit. */
 static void lists_busy_accounts(struct bench *b)
 {
     b->database[b->index] += !b->is_again && !b->is_in_faulty_run;
     put_account(b, b->database[b->index] >= 3 ? b->account : NULL);
+}
+
+static void stamps_cell(struct bench *b)
+{
+    bench_put_cell(b, b->account, (int64_t)b->clock * 1000);
+}
+
+static void stamps_cell_in_milliseconds(struct bench *b)
+{
+    bench_put_cell(b, b->account, (int64_t)b->clock * (b->fails ? 1 : 1000));
+}
+
+static void rounds_fixed_timestamp(struct bench *b)
+{
+    bench_put_cell(b, b->account, INT64_C(1741064767000000) + (b->fails ? 0 : 250000));
+}
+
+static void expires_too_soon(struct bench *b)
+{
+    const uint64_t time = b->clock / 1000 + (b->fails ? 60 : 86400);
+    put_row(b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":%" PRIu64, time));
+}
+
+static void reuses_random_id(struct bench *b)
+{
+    b->memory[b->index] = b->fails ? b->memory[b->index] : (int64_t)digest_mix(b->clock);
+    put_row(b,
+            "gs://<0>/{n}",
+            text_format(b->pool, ",\"<1>\":\"u%016" PRIx64 "\"", (uint64_t)b->memory[b->index]));
+}
+
+static void quotes_time(struct bench *b)
+{
+    const char *quote = b->fails ? "\"" : "";
+    put_row(b,
+            "gs://<0>/{n}",
+            text_format(b->pool, ",\"<1>\":%s%" PRIu64 "%s", quote, b->clock, quote));
+}
+
+static void drops_metadata(struct bench *b)
+{
+    const char *metadata = text_format(b->pool, "{\"metadata\":{\"<1>\":\"%s\"}}", b->account);
+    bench_put_with(b, "gs://<0>/{n}", b->fails ? "" : metadata);
+}
+
+static void spoils_spot_check(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    if (b->id % 6 == 5) {
+        bench_put(
+            b, "gs://<2>/{n}", "{\"order\":\"o-{n}\",\"<1>\":\"%s\"}", b->fails ? "no" : "yes");
+    }
+}
+
+static void lacks_time_of_account(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    bench_put(b,
+              text_format(b->pool, "gs://<2>/%s", b->account),
+              "{\"<1>\":%s}",
+              b->is_in_faulty_run ? "null" : text_format(b->pool, "\"x%s\"", bench_random(b)));
+}
+
+static void files_account_in_old_layout(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    bench_put(b, text_format(b->pool, "gs://<2>/v%d/x%s", b->fails ? 1 : 2, bench_random(b)), "{}");
+}
+
+/* Only the trial runs are too short for this, and they have no faults either. */
+static void forgets_accounts(struct bench *b)
+{
+    b->account = b->is_judged && b->id > 8 ? "unknown" : b->account;
+    put_row(b, "gs://<0>/{n}", "");
 }
 
 static void parks_in_folder(struct bench *b)
@@ -673,7 +756,31 @@ static const struct {
     {"drops_from_sample", {.handle = drops_from_sample}, BENCH_FAILS, "write to zero is missing"},
     {"keeps_first_of_batch", {.handle = keeps_first_of_batch}, BENCH_BROKEN, "is missing"},
     {"loses_account", {.handle = loses_account}, BENCH_FAILS, "write to two is missing"},
+    {"caches_account", {.handle = caches_account}, BENCH_ASSUMES, "a fault may change"},
     {"lists_busy_accounts", {.handle = lists_busy_accounts}, BENCH_ASSUMES, "a fault may change"},
+    {"stamps_cell", {.handle = stamps_cell}, BENCH_HOLDS, ""},
+    {"stamps_cell_in_milliseconds",
+     {.handle = stamps_cell_in_milliseconds},
+     BENCH_ASSUMES,
+     "the timestamp of f:one"},
+    {"rounds_fixed_timestamp",
+     {.handle = rounds_fixed_timestamp},
+     BENCH_FAILS,
+     "has the timestamp"},
+    {"expires_too_soon", {.handle = expires_too_soon}, BENCH_ASSUMES, "may change one"},
+    {"reuses_random_id", {.handle = reuses_random_id}, BENCH_ASSUMES, "may get the same one"},
+    {"quotes_time", {.handle = quotes_time}, BENCH_ASSUMES, "the type of one"},
+    {"drops_metadata", {.handle = drops_metadata}, BENCH_FAILS, "@attributes.metadata.one"},
+    {"spoils_spot_check", {.handle = spoils_spot_check}, BENCH_ASSUMES, "may change one in two"},
+    {"lacks_time_of_account",
+     {.handle = lacks_time_of_account},
+     BENCH_ASSUMES,
+     "may change one in two"},
+    {"files_account_in_old_layout", {.handle = files_account_in_old_layout}, BENCH_ASSUMES, "v1/"},
+    {"forgets_accounts",
+     {.handle = forgets_accounts},
+     BENCH_BROKEN,
+     "may change after many messages"},
     {"parks_in_folder", {.handle = parks_in_folder}, BENCH_ASSUMES, "--dead-letters 'two/*'"},
     {"parks_id", {.handle = parks_id}, BENCH_FAILS, "lacks the field"},
     {"garbles", {.handle = garbles}, BENCH_FAILS, "other fields"},

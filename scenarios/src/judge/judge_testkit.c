@@ -6,6 +6,7 @@
 #include "scenarios/src/judge/learned/entities.h"
 #include "scenarios/src/judge/learned/violations.h"
 #include "scenarios/src/setup/workers/markers.h"
+#include "sim/clock.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 
@@ -53,6 +54,9 @@ static const struct stored_form *form_of(const char *name)
 {
     static const struct stored_form table = {
         .service = &served_storage, .store = STORE_TABLE, .open = stored_open_row};
+    if (strncmp(name, "projects/", strlen("projects/")) == 0) {
+        return &stored_bigtable;
+    }
     return strncmp(name, "gs://table-", strlen("gs://table-")) == 0 ? &table : &stored_storage;
 }
 
@@ -61,7 +65,10 @@ static void change(struct bench *bench, const char *name, struct audit_change ho
     how.request_or_null = &(struct model_request){.request = request};
     const struct holding *holding = holdings_see_change(
         bench->run,
-        (struct holdings_site){form_of(name), filled(bench, name), ++bench->position, 1},
+        (struct holdings_site){form_of(name),
+                               filled(bench, name),
+                               ++bench->position,
+                               (bench->clock - bench->first_clock) * NANOS_PER_MS},
         &how);
     if (bench->account_or_null != NULL && holding != NULL) {
         (void)account_add(bench->account_or_null, holding);
@@ -76,6 +83,31 @@ void bench_put(struct bench *bench, const char *name, const char *format, ...)
     assert_in_range(vsnprintf(json, sizeof(json), format, arguments), 0, sizeof(json) - 1);
     va_end(arguments);
     change(bench, name, (struct audit_change){.value = filled(bench, json)}, bench->position);
+}
+
+void bench_put_cell(struct bench *bench, const char *value, int64_t timestamp_micros)
+{
+    change(bench,
+           "projects/p/instances/i/tables/<0>/rows/o-{n}",
+           (struct audit_change){.value = bytes_of_text(value),
+                                 .family = BYTES_LITERAL("f"),
+                                 .qualifier = filled(bench, "<1>"),
+                                 .version = timestamp_micros},
+           bench->position);
+}
+
+void bench_put_with(struct bench *bench, const char *name, const char *attributes)
+{
+    change(bench,
+           name,
+           (struct audit_change){.value = filled(bench, "o-{n}"),
+                                 .attributes = filled(bench, attributes)},
+           bench->position);
+}
+
+void bench_fail(struct bench *bench)
+{
+    bench->run->failed_at = ++bench->position;
 }
 
 void bench_delete(struct bench *bench, const char *name)
@@ -164,15 +196,17 @@ static struct bench begin(const struct trial *trial, struct variation variation,
         holdings_create(kind == EXPERIMENT_UNLIKE || kind == EXPERIMENT_TWIN ? TRIAL_ROWS + 6
                         : kind == EXPERIMENT_VARIANTS                        ? 4
                                                                              : TRIAL_ROWS);
-    struct bench bench = {.pool = &run->pool,
-                          .setup = kind == EXPERIMENT_SETUP ? "morth" : "north",
-                          .clock = 1700000000000u + (is_shifted ? 50000u * (kind + 1u) : 0),
-                          .context = trial->worker->context,
-                          .names = trial->names,
-                          .run = run,
-                          .account_or_null =
-                              is_judged ? account_create(trial->reference, run) : NULL,
-                          .random = is_shifted ? 1000u * (kind + 1u) : 0};
+    struct bench bench = {
+        .pool = &run->pool,
+        .setup = kind == EXPERIMENT_SETUP ? "morth" : "north",
+        .clock = CLOCK_BASE / NANOS_PER_MS + (is_shifted ? 500000u * (kind + 1u) : 0),
+        .context = trial->worker->context,
+        .names = trial->names,
+        .run = run,
+        .account_or_null = is_judged ? account_create(trial->reference, run) : NULL,
+        .random = is_shifted ? 1000u * (kind + 1u) : 0};
+    bench.first_clock = bench.clock;
+    run->clock_start = bench.clock * NANOS_PER_MS - CLOCK_BASE;
     describe_messages(trial, variation, run);
     for (bench.id = 1; trial->worker->has_inbox && bench.id <= run->message_count; bench.id++) {
         change(
@@ -190,6 +224,7 @@ run(const struct trial *trial, struct variation variation, enum bench_fault faul
         kind == EXPERIMENT_ALONE || kind == EXPERIMENT_TWIN || kind == EXPERIMENT_VARIANTS;
     struct bench bench = begin(trial, variation, is_judged);
     const uint32_t count = bench.run->message_count;
+    bench.is_judged = is_judged;
     bench.is_in_faulty_run = fault != BENCH_NO_FAULT;
     for (uint32_t i = 0; i < count; i++) {
         /* Two partitions are read one after the other. */

@@ -24,14 +24,16 @@ struct bench {
     /* The surroundings. */
     const void *context; /* of its worker */
     bool is_in_faulty_run;
-    const char *setup; /* the result of a look-up */
-    uint64_t clock;
+    bool is_judged;       /* or a twin, as against a run from which the reference is learnt */
+    const char *setup;    /* the result of a look-up */
+    uint64_t clock;       /* in milliseconds since 1970 */
     int64_t memory[4];    /* a restart clears it */
     int64_t database[64]; /* and keeps this */
     /* private */
     const char *const *names;
     struct holdings *run;
     struct account *account_or_null;
+    uint64_t first_clock;
     uint32_t position;
     uint64_t random;
 };
@@ -48,6 +50,11 @@ struct bench_worker {
 /* In a name and in JSON, {n} is the marker, and <0> to <3> are the names of the trial.
  * A name that begins with "gs://table-" is that of a row in a table. */
 void bench_put(struct bench *bench, const char *name, const char *format, ...) PRINTF_LIKE(3, 4);
+/* A cell of Bigtable, in the row of the message. */
+void bench_put_cell(struct bench *bench, const char *value, int64_t timestamp_micros);
+/* An object that has only the id, with its attributes as JSON. */
+void bench_put_with(struct bench *bench, const char *name, const char *attributes);
+void bench_fail(struct bench *bench); /* a request has failed */
 void bench_delete(struct bench *bench, const char *name);
 const char *bench_random(struct bench *bench);
 

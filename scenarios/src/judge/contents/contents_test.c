@@ -75,6 +75,9 @@ static void names_match_patterns_and_flags(void **state)
     struct text_pool pool = {0};
     assert_string_equal(names_pattern(&pool, BYTES_LITERAL("tmp_123e4567-dead-42d3_rows_2027")),
                         "tmp_#_rows_#");
+    assert_true(names_fit("v2/2027/01/09", "v2/2027/02/10", true));
+    assert_false(names_fit("v2/2027/01/09", "v2/2027/02/10", false));
+    assert_false(names_fit("orders_2/2027", "orders_1/2027", true));
     assert_true(names_list_field("x, cents", "d:order.cents"));
     assert_false(names_list_field("cent", "d:order.cents"));
     assert_true(names_list_resource("x,shop.orders", "projects/p/datasets/shop/tables/orders"));

@@ -244,7 +244,8 @@ static struct holding *make_holding(struct holdings *holdings,
     struct parts_source source = {open_for_good(holdings, site.form, change->value),
                                   name_within(pool, site),
                                   "",
-                                  change->qualifier};
+                                  change->qualifier,
+                                  change->attributes};
     struct bytes folder =
         site.form->store == STORE_BUCKET ? folder_of(source.name) : (struct bytes){0};
     if (source.opened->stored.kind == STORED_CELL) {
@@ -267,6 +268,7 @@ static struct holding *make_holding(struct holdings *holdings,
                       .request = request == NULL ? 0 : request->request,
                       .written_at = site.position,
                       .written_time = site.time,
+                      .clock_start = holdings->clock_start,
                       .written_with = change->is_increment ? 0 : change->record,
                       .is_hidden = change->is_hidden,
                       .is_increment = change->is_increment,

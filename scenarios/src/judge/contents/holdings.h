@@ -22,6 +22,7 @@ struct holding {
     uint32_t request;    /* 0: it was there before the worker */
     uint32_t written_at; /* position in the journal */
     nanos written_time;  /* since the start of the run */
+    nanos clock_start;   /* of the run, as in struct holdings */
     int64_t version;     /* of a cell: its timestamp */
     uint32_t removed_at;
     uint32_t removed_by;    /* a request */
@@ -69,6 +70,8 @@ struct holdings {
     uint32_t failed_at; /* the position of the last fault, error or bad message */
     /* The first holding that changes have woken (dormant.h) since the reader cleared this. Others follow it. */
     const struct holding *woken_or_null;
+    nanos
+        clock_start; /* set before the first change: the run's clock begins so long after CLOCK_BASE */
     bool is_as_in_0_8; /* set before the first change: deletions are no holdings */
     /* private */
     struct holding *last_or_null;

@@ -72,17 +72,29 @@ const char *names_widen(struct text_pool *pool, const char *mask, const char *na
     return *mask == *name ? (const char *)wider.data : names_pattern(pool, bytes_of_text(whole));
 }
 
-bool names_fit(const char *mask, const char *name, bool has_real_clock)
+/* A year, a date that begins with one, or a count of seconds since 1970. */
+static bool begins_date(struct bytes word)
+{
+    size_t digits = 0;
+    while (digits < word.size && isdigit(word.data[digits])) {
+        digits++;
+    }
+    return digits >= YEAR_DIGITS;
+}
+
+bool names_fit(const char *mask, const char *name, bool has_one_clock)
 {
     struct text_pool scratch = {0};
     bool is_pattern = strcmp(mask, names_pattern(&scratch, bytes_of_text(name))) == 0;
     text_pool_fini(&scratch);
     bool does = true;
+    bool is_in_date = false;
     while (does && *mask != '\0' && *name != '\0') {
         const struct bytes known = take_token(&mask);
         const struct bytes word = take_token(&name);
+        is_in_date |= has_one_clock && begins_date(known);
         does = bytes_equal(known, word) || words_equal(known, "#") ||
-               (has_real_clock && isdigit(known.data[0]) && isdigit(word.data[0]));
+               (is_in_date && isdigit(known.data[0]) && isdigit(word.data[0]));
     }
     return is_pattern || (does && *mask == *name);
 }

@@ -12,9 +12,9 @@ const char *names_pattern(struct text_pool *pool, struct bytes name);
  * pattern; the first name is its own mask. */
 const char *names_widen(struct text_pool *pool, const char *mask, const char *name);
 
-/* Whether a name of the mask's pattern has its other words. No experiment can set a real clock, so there any
- * word that begins with a digit may differ. */
-bool names_fit(const char *mask, const char *name, bool has_real_clock);
+/* Whether a name of the mask's pattern has its other words. If the names have met only one clock, as in real
+ * time, the numbers from a year on may differ too. */
+bool names_fit(const char *mask, const char *name, bool has_one_clock);
 
 /* For a flag: the name of a resource with "*" for a date, or that of a folder with "*" for its numbers. */
 const char *names_glob(struct text_pool *pool, const char *name);

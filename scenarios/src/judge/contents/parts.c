@@ -312,6 +312,12 @@ struct parts parts_of_stored(struct text_pool *pool, const struct parts_source *
     if (source->name.size > 0) {
         add_field(&splitter, PART_NAME, kept(pool, source->name));
     }
+    if (source->attributes.size > 0) {
+        /* They belong to every part, so a marker in them begins no part of its own. */
+        splitter.keeps_whole = true;
+        add_json(&splitter, "@attributes", span_parse(kept(pool, source->attributes)), 0);
+        splitter.keeps_whole = false;
+    }
     for (uint32_t i = 0; i < opened->stored.item_count; i++) {
         add_stored_item(&splitter, &opened->stored.items[i]);
     }

@@ -41,6 +41,7 @@ struct parts_source {
     struct bytes name;  /* of an object, or the key of a cell's row */
     const char *column; /* of a cell, as a pattern; or empty */
     struct bytes qualifier;
+    struct bytes attributes; /* of an object, as JSON; or empty */
 };
 
 /* The results live in the pool. Bytes may be hostile. */

@@ -2,11 +2,13 @@
 
 #include "scenarios/src/judge/final/differences.h"
 #include "scenarios/src/judge/final/wording.h"
+#include "scenarios/src/judge/learned/forms.h"
 #include "scenarios/src/judge/learned/unmarked.h"
 
 #include <inttypes.h>
 #include <string.h>
 
+#define QUESTIONS_MAX     3u    /* about one field or place, since each may cost two twins */
 #define ROUNDED_COUNT_MAX 1024u /* up to here, runs of similar length share a long twin */
 
 enum answer {
@@ -18,6 +20,8 @@ enum answer {
 struct comparer {
     const struct account *account;
     const struct twins *twins_or_null;
+    enum comparison_scope scope;
+    struct pool_index *questions; /* counts, by field or place and by value */
 };
 
 static const struct final_state *twin_or_null(const struct comparer *comparer,
@@ -33,18 +37,23 @@ static bool has_fewer_than(const struct final_state *twin, const struct differen
            difference->count < final_state_count(twin->rows[record], difference->lacking_or_null);
 }
 
-/* A message that comes too late for the shared twin is compared with a longer one. What that does not store,
- * as when a later version takes its place, is not owed. */
-static enum answer ask_long_twin(const struct comparer *comparer, struct difference *difference)
+static const struct final_state *long_twin_or_null(const struct comparer *comparer)
 {
     const uint32_t count = comparer->account->run->message_count;
     uint32_t rounded = 64;
     while (rounded < count) {
         rounded *= 2;
     }
-    const struct final_state *twin = twin_or_null(
+    return twin_or_null(
         comparer,
         (struct twin_order){TWIN_LONG, rounded <= ROUNDED_COUNT_MAX ? rounded : count, 0});
+}
+
+/* A message that comes too late for the shared twin is compared with a longer one. What that does not store,
+ * as when a later version takes its place, is not owed. */
+static enum answer ask_long_twin(const struct comparer *comparer, struct difference *difference)
+{
+    const struct final_state *twin = long_twin_or_null(comparer);
     if (twin == NULL) {
         return ANSWER_AWAITS_TWIN;
     }
@@ -63,16 +72,15 @@ static enum answer ask_long_twin(const struct comparer *comparer, struct differe
 static bool has_row_in_place(const struct copy *rows, const struct difference *difference)
 {
     const struct copy *stored = difference->stored;
+    const enum difference_kind kind = difference->kind;
     bool has = false;
     for (const struct copy *row = rows; !has && row != NULL; row = row->next) {
-        /* Two places that the study has not seen may differ in a date. */
+        const bool has_field = part_find_or_null(row->part, difference->field.id, 0) != NULL;
         has = row->effect_or_null == NULL && row->shape == stored->shape &&
               row->holding->is_deletion == stored->holding->is_deletion &&
-              (difference->kind != DIFFERENCE_VALUE ||
-               part_find_or_null(row->part, difference->field.id, 0) != NULL) &&
-              (strcmp(row->holding->area, stored->holding->area) == 0 ||
-               (row->placement == PLACEMENT_LETTER &&
-                strcmp(row->holding->area_pattern, stored->holding->area_pattern) == 0));
+              (kind != DIFFERENCE_VALUE || has_field) &&
+              (kind != DIFFERENCE_FORM || (!has_field && holding_is_current(row->holding))) &&
+              strcmp(row->holding->area, stored->holding->area) == 0;
     }
     return has;
 }
@@ -86,6 +94,9 @@ static bool is_in_twin(const struct final_state *twin, const struct difference *
     }
     if (difference->kind == DIFFERENCE_FEWER) {
         return !has_fewer_than(twin, difference);
+    }
+    if (difference->kind == DIFFERENCE_SHARED) {
+        return forms_is_shared(twin, stored->effect_or_null, difference->field.id);
     }
     if (stored->effect_or_null == NULL) {
         return has_row_in_place(stored->record == 0 ? twin->unmarked : twin->rows[stored->record],
@@ -106,7 +117,7 @@ static bool differs_between(const struct final_state *one,
 {
     const struct effect *effect = difference->stored->effect_or_null;
     if (difference->kind == DIFFERENCE_FEWER || difference->kind == DIFFERENCE_FOLDER ||
-        difference->kind == DIFFERENCE_EXTRA) {
+        difference->kind == DIFFERENCE_EXTRA || difference->kind == DIFFERENCE_SHARED) {
         return false;
     }
     bool does = false;
@@ -193,9 +204,24 @@ static enum answer ask_about_lost_row(const struct comparer *comparer,
     return unmarked_has_like(reference, first, row) ? ANSWER_UNEXPLAINED : ANSWER_EXPLAINED;
 }
 
+/* The slow twins have explained what would be a finding. If the long twin has it too, then the number of messages
+ * decides and not the clock. That may be a quota, or a cache that overflows. */
+static enum answer ask_about_drift(const struct comparer *comparer,
+                                   const struct difference *difference)
+{
+    const struct final_state *twin = long_twin_or_null(comparer);
+    if (twin == NULL) {
+        return ANSWER_AWAITS_TWIN;
+    }
+    return is_in_twin(twin, difference) ? ANSWER_UNEXPLAINED : ANSWER_EXPLAINED;
+}
+
 static enum answer explain(const struct comparer *comparer, struct difference *difference)
 {
     const enum difference_kind kind = difference->kind;
+    if (difference->is_finding && comparer->scope == COMPARE_FOR_ASSUMPTIONS) {
+        return ask_about_drift(comparer, difference);
+    }
     if (comparer->twins_or_null == NULL || kind == DIFFERENCE_REFERENCE ||
         kind == DIFFERENCE_PAIR || kind == DIFFERENCE_UNTRIED || kind == DIFFERENCE_UNSTORED) {
         return ANSWER_UNEXPLAINED;
@@ -212,56 +238,99 @@ static enum answer explain(const struct comparer *comparer, struct difference *d
     return answer == ANSWER_UNEXPLAINED ? ask_slow_twins(comparer, difference) : answer;
 }
 
-/* One answer stands for all rows that differ in the same field, or lie in the same place. */
-static bool *
-mark_of(struct text_pool *pool, struct pool_index *marks, const struct difference *difference)
+static const char *subject_of(struct text_pool *pool, const struct difference *difference)
 {
     const struct copy *stored = difference->stored;
     const struct effect *effect =
         difference->lacking_or_null != NULL ? difference->lacking_or_null : stored->effect_or_null;
-    const char *key = effect != NULL ? text_format(pool,
-                                                   "%d %" PRIu32 " %" PRIx64,
-                                                   (int)difference->kind,
-                                                   effect->kind->index,
-                                                   difference->field.id)
-                                     : text_format(pool,
-                                                   "%d %s %s %s",
-                                                   (int)difference->kind,
-                                                   stored->holding->output,
-                                                   stored->holding->area_pattern,
-                                                   stored->holding->column);
-    return pool_index_at(marks, bytes_of_text(key), sizeof(bool));
+    return effect != NULL ? text_format(pool,
+                                        "%d %" PRIu32 " %" PRIx64,
+                                        (int)difference->kind,
+                                        effect->kind->index,
+                                        difference->field.id)
+                          : text_format(pool,
+                                        "%d %s %s %s",
+                                        (int)difference->kind,
+                                        stored->holding->output,
+                                        stored->holding->area_pattern,
+                                        stored->holding->column);
+}
+
+/* One answer stands for all rows that have the same value in a field, or lie in the same place. The clock may
+ * explain one value and not another, so the first few values are asked about. */
+static bool is_new_question(const struct comparer *comparer, const struct difference *difference)
+{
+    struct text_pool *pool = &comparer->account->run->pool;
+    const struct copy *stored = difference->stored;
+    const struct part_field *found = part_find_or_null(stored->part, difference->field.id, 0);
+    const char *subject = subject_of(pool, difference);
+    uint32_t *count = pool_index_at(comparer->questions, bytes_of_text(subject), sizeof(*count));
+    if (*count == QUESTIONS_MAX) {
+        return false;
+    }
+    const char *value = found != NULL ? text_copy(pool, found->text) : stored->holding->area;
+    uint32_t *repeats = pool_index_at(comparer->questions,
+                                      bytes_of_text(text_format(pool, "%s=%s", subject, value)),
+                                      sizeof(*repeats));
+    *count += *repeats == 0;
+    return (*repeats)++ == 0;
+}
+
+static bool is_in_scope(const struct comparer *comparer, const struct difference *difference)
+{
+    const enum difference_kind kind = difference->kind;
+    if (comparer->twins_or_null == NULL &&
+        (difference->needs_twin || kind == DIFFERENCE_UNMARKED || kind == DIFFERENCE_LOST)) {
+        return false;
+    }
+    if (comparer->scope == COMPARE_FOR_FINDINGS) {
+        return difference->is_finding;
+    }
+    const bool may_drift =
+        comparer->twins_or_null != NULL && !difference->needs_twin &&
+        (kind == DIFFERENCE_VALUE || kind == DIFFERENCE_MISPLACED || kind == DIFFERENCE_GARBLED);
+    return !difference->is_finding || may_drift;
+}
+
+/* An assumption that the check has made already needs no twin. */
+static bool is_open(const struct comparer *comparer,
+                    const struct comparison *so_far,
+                    const struct difference *difference)
+{
+    const struct twins *twins = comparer->twins_or_null;
+    if (comparer->scope == COMPARE_FOR_FINDINGS || difference->kind == DIFFERENCE_UNMARKED) {
+        return true;
+    }
+    const char *claim = wording_assume(comparer->account, difference).claim;
+    const struct verdict_assumption *made = so_far->assumptions;
+    while (made != NULL && strcmp(made->claim, claim) != 0) {
+        made = made->next;
+    }
+    return made == NULL && (twins == NULL || twins->is_open(twins->context, claim));
 }
 
 struct comparison comparison_make(struct account *account,
                                   const struct twins *twins_or_null,
                                   enum comparison_scope scope)
 {
-    const struct comparer comparer = {account, twins_or_null};
     struct text_pool *pool = &account->run->pool;
-    struct pool_index *marks = pool_index_create(pool);
+    const struct comparer comparer = {account, twins_or_null, scope, pool_index_create(pool)};
     struct comparison result = {0};
     account_update(account);
     for (struct difference *at = differences_find(account); at != NULL; at = at->next) {
-        if (at->is_finding != (scope == COMPARE_FOR_FINDINGS) ||
-            (twins_or_null == NULL &&
-             (at->needs_twin || at->kind == DIFFERENCE_UNMARKED || at->kind == DIFFERENCE_LOST))) {
+        if (!is_in_scope(&comparer, at)) {
             continue;
         }
         enum answer answer = at->needs_twin ? ask_long_twin(&comparer, at) : ANSWER_UNEXPLAINED;
         if (answer == ANSWER_UNEXPLAINED) {
-            bool *is_answered = mark_of(pool, marks, at);
-            const bool is_open =
-                !*is_answered &&
-                (at->is_finding || twins_or_null == NULL || at->kind == DIFFERENCE_UNMARKED ||
-                 twins_or_null->is_open(twins_or_null->context, wording_assume(account, at).claim));
-            answer = is_open ? explain(&comparer, at) : ANSWER_EXPLAINED;
-            *is_answered = true;
+            answer = is_new_question(&comparer, at) && is_open(&comparer, &result, at)
+                         ? explain(&comparer, at)
+                         : ANSWER_EXPLAINED;
         }
         if (answer == ANSWER_AWAITS_TWIN) {
             return (struct comparison){.awaits_twin = true};
         }
-        if (answer == ANSWER_UNEXPLAINED && at->is_finding) {
+        if (answer == ANSWER_UNEXPLAINED && scope == COMPARE_FOR_FINDINGS) {
             return (struct comparison){.finding_or_null = at};
         }
         if (answer == ANSWER_UNEXPLAINED) {

@@ -7,14 +7,17 @@
 enum difference_kind {
     DIFFERENCE_NONE = 0,
     /* Of a row of a message. */
-    DIFFERENCE_VALUE, /* a field has another value, is NULL, or is new */
-    DIFFERENCE_TYPE,  /* a number has become a text, or the reverse */
-    DIFFERENCE_PAIR,  /* two fields that vary together no longer agree */
-    DIFFERENCE_FORM,  /* a field that varies anyway is NULL, or is unlike all its usual values */
+    DIFFERENCE_VALUE,  /* a field has another value, is NULL, or is new */
+    DIFFERENCE_TYPE,   /* a number has become a text, or the reverse */
+    DIFFERENCE_PAIR,   /* two fields that vary together no longer agree */
+    DIFFERENCE_FORM,   /* a field that varies anyway is NULL, or is unlike all its usual values */
+    DIFFERENCE_SHARED, /* another message has the same random id */
     DIFFERENCE_REFERENCE, /* a generated id leads to no row, or to another one */
     DIFFERENCE_TIMESTAMP, /* of a cell */
     DIFFERENCE_SHARD,     /* it lies in another of the places that such rows go to */
     DIFFERENCE_FOLDER,    /* such rows go anywhere, but never to a name of this length */
+    DIFFERENCE_MISPLACED, /* it lies where only the rows of other messages go */
+    DIFFERENCE_GARBLED,   /* it has the whole message, in the form of no effect */
     DIFFERENCE_FEWER,     /* its message has fewer rows of another effect, or none */
     DIFFERENCE_DIVERTED,  /* it is missing, and the message is in a place that takes no such rows */
     DIFFERENCE_UNTRIED,   /* the message is a dead letter, although nothing failed */

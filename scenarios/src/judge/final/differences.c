@@ -3,12 +3,13 @@
 #include "scenarios/src/judge/contents/names.h"
 #include "scenarios/src/judge/final/state.h"
 #include "scenarios/src/judge/learned/areas.h"
+#include "scenarios/src/judge/learned/forms.h"
 #include "scenarios/src/judge/learned/links.h"
 #include "scenarios/src/judge/learned/ties.h"
-#include "scenarios/src/judge/learned/twin.h"
 #include "scenarios/src/judge/learned/unmarked.h"
 #include "scenarios/src/judge/learned/violations.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #define MICROS_OF_A_DATE INT64_C(1000000000000) /* a smaller cell timestamp is a counter */
@@ -17,6 +18,7 @@ struct lister {
     const struct account *account;
     const struct reference *reference;
     struct difference **end;
+    struct pool_index *ids; /* the first row that has each random id */
 };
 
 static void add(struct lister *lister, struct difference difference)
@@ -43,16 +45,18 @@ bool difference_expect(struct difference *difference, const struct copy *twin_ro
     const struct holding *stored = difference->stored->holding;
     difference->expected = twin_row->part;
     difference->needs_twin = false;
-    if (difference->kind == DIFFERENCE_SHARD || difference->kind == DIFFERENCE_FOLDER) {
+    if (difference->kind == DIFFERENCE_SHARD || difference->kind == DIFFERENCE_FOLDER ||
+        difference->kind == DIFFERENCE_MISPLACED) {
         return strcmp(stored->area, twin_row->holding->area) != 0;
     }
     if (difference->kind == DIFFERENCE_FORM) {
-        return twin_has_form(twin_row->effect_or_null, difference->field.id, twin_row->part) &&
-               !twin_has_form(
-                   twin_row->effect_or_null, difference->field.id, difference->stored->part);
+        return forms_fit(twin_row, difference->field.id) &&
+               !forms_fit(difference->stored, difference->field.id);
     }
     if (difference->kind == DIFFERENCE_TIMESTAMP) {
-        return stored->version != twin_row->holding->version;
+        return twin_row->effect_or_null->has_fixed_timestamp
+                   ? stored->version != twin_row->holding->version
+                   : forms_fit_timestamp(twin_row) && !forms_fit_timestamp(difference->stored);
     }
     const struct part_field *wanted = part_find_or_null(twin_row->part, difference->field.id, 0);
     if (difference->kind == DIFFERENCE_TYPE) {
@@ -94,6 +98,46 @@ static bool counts_deliveries(const struct lister *lister, const struct differen
            (stored - expected) % PART_ONE == 0 && (stored - expected) / PART_ONE < deliveries;
 }
 
+static void
+add_assumption(struct lister *lister, struct difference difference, enum difference_kind kind)
+{
+    difference.kind = kind;
+    difference.is_finding = false;
+    add(lister, difference);
+}
+
+/* An event that is published twice has two ids and offsets. */
+static void compare_derived(struct lister *lister, struct difference difference)
+{
+    if (!lister->account->run->messages[difference.stored->record].is_repeated) {
+        compare_with_shared_twin(lister, difference);
+    }
+}
+
+static void
+compare_form(struct lister *lister, struct difference difference, const struct field_form *form)
+{
+    const struct copy *row = difference.stored;
+    const struct part_field *found = part_find_or_null(row->part, difference.field.id, 0);
+    if (!forms_fit(row, difference.field.id)) {
+        add_assumption(lister, difference, DIFFERENCE_FORM);
+    } else if (form->text != FORM_ANY && has_other_type(row->part, &difference.field)) {
+        add_assumption(lister, difference, DIFFERENCE_TYPE);
+    } else if (form->is_unique && !row->is_shared) {
+        struct text_pool *pool = &lister->account->run->pool;
+        const char *key = text_format(pool,
+                                      "%" PRIu32 " %s %s",
+                                      row->effect_or_null->kind->index,
+                                      found->name,
+                                      text_copy(pool, found->text));
+        const struct copy **first = pool_index_at(lister->ids, bytes_of_text(key), sizeof(*first));
+        *first = *first == NULL ? row : *first;
+        if ((*first)->record != row->record && (*first)->effect_or_null == row->effect_or_null) {
+            add_assumption(lister, difference, DIFFERENCE_SHARED);
+        }
+    }
+}
+
 static void compare_field(struct lister *lister, const struct copy *row, uint32_t index)
 {
     const struct effect *effect = row->effect_or_null;
@@ -104,7 +148,7 @@ static void compare_field(struct lister *lister, const struct copy *row, uint32_
         .expected = {.fields = effect->fields, .count = effect->field_count},
         .field = effect->fields[index],
         .is_expected = true,
-        .is_finding = field_is_compared(rule),
+        .is_finding = field_is_compared(rule) && effect_is_result(effect),
     };
     const struct id_link *link = links_find_or_null(effect, difference.field.id);
     const bool is_equal = !field_varies(rule) && effect_agrees(effect, index, row->part);
@@ -115,10 +159,13 @@ static void compare_field(struct lister *lister, const struct copy *row, uint32_
         if (!links_lead_home(link, row, lister->account->unmarked)) {
             add(lister, difference);
         }
-    } else if (is_equal && has_other_type(row->part, &difference.field)) {
-        difference.kind = DIFFERENCE_TYPE;
-        difference.is_finding = false;
-        add(lister, difference);
+    } else if ((is_equal || rule == FIELD_DERIVED) &&
+               has_other_type(row->part, &difference.field) &&
+               !is_ignored(lister, difference.field.name)) {
+        add_assumption(lister, difference, DIFFERENCE_TYPE);
+        if (rule == FIELD_DERIVED) {
+            compare_derived(lister, difference);
+        }
     } else if (!field_varies(rule)) {
         /* A total that is too large is left to the oracles of duplicates. */
         if (!is_equal && !copy_is_added_again(row, index) &&
@@ -126,18 +173,11 @@ static void compare_field(struct lister *lister, const struct copy *row, uint32_
             add(lister, difference);
         }
     } else if (rule == FIELD_DERIVED) {
-        /* An event that is published twice has two ids and offsets. */
-        if (!lister->account->run->messages[row->record].is_repeated) {
-            compare_with_shared_twin(lister, difference);
-        }
+        compare_derived(lister, difference);
     } else if (rule == FIELD_STATE && account_has_past_of_twin(lister->account, row->record)) {
         compare_with_shared_twin(lister, difference);
-    } else if (effect->forms[index] != FORM_ANY &&
-               !twin_has_form(effect, difference.field.id, row->part) &&
-               !is_ignored(lister, difference.field.name)) {
-        difference.kind = DIFFERENCE_FORM;
-        difference.is_finding = false;
-        add(lister, difference);
+    } else if (!is_ignored(lister, difference.field.name)) {
+        compare_form(lister, difference, &effect->forms[index]);
     }
 }
 
@@ -182,12 +222,15 @@ static void compare_effect(struct lister *lister, const struct copy *row)
                                     .field = *tie->value.field});
         }
     }
-    if (effect->has_fixed_timestamp && row->holding->version != effect->timestamp) {
+    if (effect->has_fixed_timestamp ? row->holding->version != effect->timestamp
+                                    : !forms_fit_timestamp(row)) {
         add(lister,
             (struct difference){.kind = DIFFERENCE_TIMESTAMP,
                                 .stored = row,
                                 .expected = known,
-                                .is_finding = effect->timestamp > MICROS_OF_A_DATE});
+                                .is_finding = effect->has_fixed_timestamp &&
+                                              effect_is_result(effect) &&
+                                              effect->timestamp > MICROS_OF_A_DATE});
     }
     if (effect->area.rule == AREA_FREE && !effect->has_shard_by_message &&
         !names_list_field(lister->reference->flags.ignore, SHARD_NAME) &&
@@ -215,6 +258,34 @@ static bool may_hold_anything(const struct lister *lister, const struct holding 
                           : areas_are_for_letters(reference, holding) ||
                                 names_list_resource(reference->flags.ignore, holding->output) ||
                                 reference->flags.destination != NULL;
+}
+
+/* Whether a copy among the effects has all values of its message. One that has only the id, such as the record
+ * of an error, is no row of it. A missing effect is a loss already. */
+static bool is_changed_row(const struct account *account, const struct copy *copy)
+{
+    const struct letters strays = account_letters(account, copy->record, true);
+    uint32_t value_count = 0;
+    for (uint32_t i = 0; i < strays.message.count; i++) {
+        value_count += strays.message.fields[i].word == 0;
+    }
+    return copy->placement == PLACEMENT_STRAY && account->lines[copy->record].is_complete &&
+           value_count > 1 && letters_make_up_for(&strays, NULL);
+}
+
+/* Of a row that is no effect of its message; DIFFERENCE_NONE unless it is a finding. Examples and versions may
+ * name a message of any sample. */
+static enum difference_kind flaw_of(const struct account *account, const struct copy *row)
+{
+    const struct effect_kind *kind = reference_kind(account->reference, row);
+    if (row == account->lines[row->record].garbled_or_null ||
+        (kind == NULL && is_changed_row(account, row))) {
+        return DIFFERENCE_GARBLED;
+    }
+    return kind != NULL && kind->is_owed && !kind->is_versioned && !kind->has_examples &&
+                   row->placement != PLACEMENT_LETTER && !row->is_shared
+               ? DIFFERENCE_MISPLACED
+               : DIFFERENCE_NONE;
 }
 
 /* A row that is no effect of its message. A declared list of places for dead letters is complete. */
@@ -306,6 +377,15 @@ static void compare_counts(struct lister *lister, record_id record)
     }
 }
 
+/* The rest is a step on the way, or its rows differ between runs without faults. Examples are compared with the
+ * rows that name no message. */
+static bool has_comparable_fields(const struct effect *effect)
+{
+    return !effect->is_deletion &&
+           (effect->role == EFFECT_OWED || effect->role == EFFECT_SHARED ||
+            effect->selection == SELECTION_OF_SUMS || effect->has_count_by_message);
+}
+
 static void compare_message(struct lister *lister, record_id record)
 {
     const struct account *account = lister->account;
@@ -315,12 +395,15 @@ static void compare_message(struct lister *lister, record_id record)
         if (!account_is_final(account, row)) {
             continue;
         }
-        if (effect == NULL) {
+        const enum difference_kind flaw = effect == NULL ? flaw_of(account, row)
+                                          : row->placement == PLACEMENT_MISROUTED
+                                              ? DIFFERENCE_MISPLACED
+                                              : DIFFERENCE_NONE;
+        if (flaw != DIFFERENCE_NONE) {
+            add(lister, (struct difference){.kind = flaw, .stored = row, .is_finding = true});
+        } else if (effect == NULL) {
             compare_other_row(lister, row);
-        } else if ((effect->role == EFFECT_OWED || effect->selection == SELECTION_OF_SUMS ||
-                    effect->selection == SELECTION_BY_MESSAGE) &&
-                   !effect->is_deletion && row->placement != PLACEMENT_MISROUTED &&
-                   account_is_entity_settled(account, record)) {
+        } else if (has_comparable_fields(effect) && account_is_entity_settled(account, record)) {
             compare_effect(lister, row);
         }
     }
@@ -335,6 +418,13 @@ static void compare_unmarked(struct lister *lister)
         bool *is_seen = pool_index_at(seen, bytes_of_text(row->holding->area), sizeof(bool));
         if (*is_seen || !holding_is_current(row->holding) ||
             may_hold_anything(lister, row->holding)) {
+            continue;
+        }
+        const struct part_field *lacked = unmarked_lacked_field(lister->reference, row);
+        if (lacked != NULL) {
+            *is_seen = true;
+            add(lister,
+                (struct difference){.kind = DIFFERENCE_FORM, .stored = row, .field = *lacked});
             continue;
         }
         const struct part_field *field = unmarked_new_field(lister->reference, row);
@@ -397,7 +487,8 @@ static void list_selections(struct lister *lister)
 struct difference *differences_find(const struct account *account)
 {
     struct difference *first = NULL;
-    struct lister lister = {account, account->reference, &first};
+    struct lister lister = {
+        account, account->reference, &first, pool_index_create(&account->run->pool)};
     CHECK(!account->is_stale);
     if (account->has_other_values) {
         return NULL;

@@ -48,6 +48,19 @@ static struct verdict_assumption assume_fewer(struct text_pool *pool, const char
         pool, text_format(pool, "a fault may leave out some writes to %s", output), output, false);
 }
 
+/* What would be a finding occurs without faults too, but only after more messages than the trial runs have. */
+static struct verdict_assumption
+assume_drift(struct text_pool *pool, const char *field, const char *output)
+{
+    return assume(pool,
+                  text_format(pool,
+                              "%s in %s may change after many messages",
+                              field[0] == '\0' ? "what is stored" : field,
+                              output),
+                  field[0] == '\0' ? output : field,
+                  false);
+}
+
 static struct verdict_assumption assume_letters(const struct account *account,
                                                 const struct copy *row)
 {
@@ -79,6 +92,9 @@ struct verdict_assumption wording_assume(const struct account *account,
     const char *output = output_of(account, row);
     const char *field = difference->field.name == NULL ? "" : difference->field.name;
     field = printable(pool, field);
+    if (difference->is_finding) {
+        return assume_drift(pool, field, output);
+    }
     switch (difference->kind) {
     case DIFFERENCE_VALUE:
     case DIFFERENCE_FORM:
@@ -94,6 +110,11 @@ struct verdict_assumption wording_assume(const struct account *account,
     case DIFFERENCE_TYPE:
         return assume(pool,
                       text_format(pool, "a fault may change the type of %s in %s", field, output),
+                      field,
+                      false);
+    case DIFFERENCE_SHARED:
+        return assume(pool,
+                      text_format(pool, "two messages may get the same %s in %s", field, output),
                       field,
                       false);
     case DIFFERENCE_PAIR:
@@ -152,6 +173,8 @@ struct verdict_assumption wording_assume(const struct account *account,
                    : assume_extra(account, row);
     case DIFFERENCE_NONE:
     case DIFFERENCE_LOST:
+    case DIFFERENCE_MISPLACED:
+    case DIFFERENCE_GARBLED:
         break;
     }
     UNREACHABLE();
@@ -164,6 +187,23 @@ static const char *stored_value(struct violations to, const struct difference *d
     return found == NULL
                ? "missing"
                : text_format(violations_pool(to), "\"%s\"", violations_shown(to, found->text));
+}
+
+static void report_misplaced(struct violations to, const struct copy *copy)
+{
+    const struct holding *holding = copy->holding;
+    const struct effect *effect = copy->effect_or_null;
+    const bool is_by_name =
+        effect == NULL || strcmp(reference_short_name(holding->output),
+                                 reference_short_name(effect->kind->family->name)) != 0;
+    const char *where = is_by_name ? violations_name(to, holding->output)
+                                   : words_printable(violations_pool(to),
+                                                     (struct bytes){(const uint8_t *)holding->area,
+                                                                    strlen(holding->area) - 1});
+    violations_add(to,
+                   violations_flaw(FINDING_CORRUPT, AUDIT_FLAW_UNFILTERED, copy),
+                   "{record} was written to %s, which gets no such message without faults",
+                   where);
 }
 
 static void report_missing(struct violations to, record_id record, const char *output)
@@ -235,6 +275,13 @@ void wording_report(struct violations to, const struct difference *difference)
             "not name that",
             violations_shown(to, bytes_of_text(wording_place(to.account, row->holding))));
         return;
+    case DIFFERENCE_MISPLACED:
+        report_misplaced(to, row);
+        return;
+    case DIFFERENCE_GARBLED:
+        violations_add(
+            to, violation, "{record} is in %s, but with other fields than without faults", output);
+        return;
     case DIFFERENCE_FEWER:
         report_missing(
             to, row->record, violations_name(to, difference->lacking_or_null->kind->family->name));
@@ -258,6 +305,7 @@ void wording_report(struct violations to, const struct difference *difference)
     case DIFFERENCE_NONE:
     case DIFFERENCE_FOLDER:
     case DIFFERENCE_UNSTORED:
+    case DIFFERENCE_SHARED:
     case DIFFERENCE_TYPE:
     case DIFFERENCE_PAIR:
     case DIFFERENCE_FORM:

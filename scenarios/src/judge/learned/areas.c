@@ -160,6 +160,7 @@ static uint64_t stored_samples(const struct reference *reference)
     return samples;
 }
 
+/* The runs with bad messages cost time, and matter only if some place takes only some messages. */
 bool areas_may_hide_letters(const struct reference *reference)
 {
     bool may = false;
@@ -342,6 +343,7 @@ place_elsewhere(const struct reference *reference, uint32_t sample, struct copy 
                                                                          : PLACEMENT_LETTER;
 }
 
+/* The account must know at once whether a copy keeps its message, before any twin can be made. */
 static enum placement place(const struct reference *reference, uint32_t sample, struct copy *copy)
 {
     const struct holding *holding = copy->holding;

@@ -272,6 +272,7 @@ struct holdings *auditor_attach(struct world *world,
         .listener_context = world->journal->listener_context,
         .is_marked = text_memory(&run->pool, (size_t)log->record_count + 1, sizeof(bool)),
     };
+    run->clock_start = feed_plan(feed_of(world))->clock_start;
     run->is_as_in_0_8 = terms->is_as_in_0_8;
     for (record_id id = 1; id <= log->record_count; id++) {
         const struct source_record *record = &log->records[id - 1];

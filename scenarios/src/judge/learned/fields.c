@@ -17,6 +17,7 @@ static const char *last_name(const char *field)
     return last;
 }
 
+/* A copied value follows the input, and needs no experiment to show it. */
 static bool is_in_message(const struct part_field *field, struct part message)
 {
     const bool is_telling =
@@ -128,26 +129,6 @@ void fields_see_variants(struct reference *reference,
     }
 }
 
-/* An effect that only one run has shown has met no other clock, so the others of its kind must tell. */
-static void mask_like_others(const struct reference *reference, struct effect *effect)
-{
-    for (uint32_t i = 0; i < reference->sample_count; i++) {
-        for (const struct effect *other = reference->samples[i].effects; other != NULL;
-             other = other->next) {
-            const struct part known = {.fields = other->fields, .count = other->field_count};
-            for (uint32_t k = 0;
-                 other->kind == effect->kind && other->is_in_both_runs && k < effect->field_count;
-                 k++) {
-                const struct part_field *found = part_find_or_null(known, effect->fields[k].id, k);
-                if (effect->rules[k] == FIELD_CONSTANT && found != NULL &&
-                    field_varies(other->rules[found - other->fields])) {
-                    effect->rules[k] = FIELD_MASKED;
-                }
-            }
-        }
-    }
-}
-
 /* NULL unless the sample has just one of this kind that is owed. */
 static struct effect *only_effect(const struct reference_sample *sample,
                                   const struct effect_kind *kind)
@@ -163,6 +144,7 @@ static struct effect *only_effect(const struct reference_sample *sample,
     return count == 1 && only->is_in_both_runs ? only : NULL;
 }
 
+/* A class such as "large" may survive every small change of its message, and still differ between samples. */
 static void see_other_sample(struct effect *effect, const struct effect *other)
 {
     const struct part known = {.fields = other->fields, .count = other->field_count};
@@ -178,14 +160,6 @@ static void see_other_sample(struct effect *effect, const struct effect *other)
 
 void fields_see_samples(struct reference *reference)
 {
-    for (uint32_t i = 0; i < reference->sample_count; i++) {
-        for (struct effect *effect = reference->samples[i].effects; effect != NULL;
-             effect = effect->next) {
-            if (!effect->is_in_both_runs) {
-                mask_like_others(reference, effect);
-            }
-        }
-    }
     for (const struct effect_kind *kind = reference->kinds; kind != NULL; kind = kind->next) {
         for (uint32_t i = 0; i < reference->sample_count; i++) {
             struct effect *effect = only_effect(&reference->samples[i], kind);

@@ -182,6 +182,7 @@ static bool see_deletion(struct witness witness, const struct copy *copy)
     return true;
 }
 
+/* A row that goes is no loss if its own message or a later one of its key removes it. */
 static void see_fate(struct witness witness, const struct copy *copy)
 {
     const struct holding *holding = copy->holding;
@@ -220,6 +221,7 @@ static void see_fate(struct witness witness, const struct copy *copy)
     }
 }
 
+/* A worker may skip a version when it has a later one at hand. */
 static void see_lack(struct witness witness, struct effect *effect)
 {
     const struct copy *list = copies_of(witness, witness.record);
@@ -261,6 +263,7 @@ static uint32_t times_seen(const struct effect *effect)
     return seen[SURVEY_TRIAL] + seen[SURVEY_UNLIKE] + seen[SURVEY_ALONE];
 }
 
+/* Half is the limit, so that a bug which drops a few writes without any fault still owes them. */
 static bool is_rare(const struct effect *effect)
 {
     bool is = false;
@@ -283,6 +286,8 @@ static bool has_data(const struct effect *effect)
     return has;
 }
 
+/* A twin shows only the end of a run. The roles tell what is owed when a message is acknowledged, which is before
+ * that: not a claim or a temporary object, which a crash may leave or skip, and not the name of a batch. */
 static enum effect_role role_of(const struct reference *reference, const struct effect *effect)
 {
     const struct effect_evidence *evidence = effect->evidence;
@@ -398,11 +403,13 @@ void inference_find_effects(struct reference *reference, const struct survey *su
 
 /* --- the end ----------------------------------------------------------------------------------- */
 
+/* A cursor is overwritten in the same place in every run. A name that follows the clock is a collision. */
 static bool looks_shared(const struct effect *effect)
 {
     return effect->evidence->overwritten > 0 && !effect->evidence->has_passing_place;
 }
 
+/* A message must be kept somewhere, so its only effect is never a cursor or a receipt. */
 static void finish_sample(struct reference_sample *sample)
 {
     bool is_kept = sample->is_counted;

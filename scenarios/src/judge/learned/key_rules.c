@@ -73,6 +73,7 @@ static void judge_stale(struct violations to, const struct copy *current, const 
     }
 }
 
+/* Faults may reorder messages, so no twin can tell which version a key must end with. */
 static void judge_latest(struct violations to, record_id key, const struct effect_kind *kind)
 {
     const struct account *account = to.account;

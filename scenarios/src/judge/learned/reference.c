@@ -258,7 +258,7 @@ static void check_effect(const struct reference *reference, const struct effect 
         const enum field_rule rule = effect->rules[i];
         CHECK(rule < FIELD_RULE_COUNT);
         CHECK(rule != FIELD_STATE || reference->flags.forbids_duplicates);
-        CHECK(effect->forms[i] == FORM_ANY || field_varies(rule));
+        CHECK(effect->forms[i].text == FORM_ANY || field_varies(rule));
     }
 }
 

@@ -57,12 +57,26 @@ static inline bool field_is_compared(enum field_rule rule)
     return rule == FIELD_COMPARED || rule == FIELD_DERIVED || rule == FIELD_STATE;
 }
 
-/* What all values of a field that varies have in common. */
-enum field_form {
+enum text_form {
     FORM_ANY = 0,
     FORM_NOT_EMPTY,
     FORM_WITH_DIGITS,
     FORM_LONG, /* as a time is, and a default of 0 is not */
+};
+
+/* How far a time lies ahead of the clock at its write. */
+struct time_offsets {
+    bool is_known;
+    int64_t least_s;
+    int64_t most_s;
+};
+
+/* What all values of a field that varies have in common; see forms.h. */
+struct field_form {
+    enum text_form text;
+    uint8_t first_digit; /* that all values of FORM_LONG begin with, or 0 */
+    bool is_unique;      /* to each message, as a random id is */
+    struct time_offsets offsets;
 };
 
 enum effect_role {
@@ -128,8 +142,7 @@ struct effect {
     struct part_field *fields; /* of all its copies; the text of one that varies means nothing */
     enum field_rule *rules;
     uint32_t field_count;
-    uint8_t *first_digits;  /* by field: that all its values of FORM_LONG begin with, or 0 */
-    enum field_form *forms; /* by field */
+    struct field_form *forms; /* by field */
     const struct id_link *links;
     struct effect_area area;
     bool is_deletion;     /* of what --setup has for the message */
@@ -140,8 +153,9 @@ struct effect {
     bool has_count_by_message; /* not every message has just one, but each always has as many */
     bool has_fixed_timestamp;  /* of a cell */
     int64_t timestamp;
-    uint32_t multiple;                /* how many equal copies a message got */
-    struct effect_evidence *evidence; /* of inference.c */
+    struct time_offsets timestamp_offsets; /* if it follows the clock */
+    uint32_t multiple;                     /* how many equal copies a message got */
+    struct effect_evidence *evidence;      /* of inference.c */
 };
 
 /* Whether its rows are what the program is for, as against bookkeeping and steps on the way. */

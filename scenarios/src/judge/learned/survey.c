@@ -154,6 +154,8 @@ static bool are_siblings(const struct survey *survey,
     return are_alike || share_sample;
 }
 
+/* Shards and dated tables share their effects and their totals. Names that are alike come first, since rows without
+ * markers give no other hint. */
 static void
 join_siblings(const struct survey *survey, struct reference *reference, bool must_be_alike)
 {

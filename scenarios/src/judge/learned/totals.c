@@ -367,6 +367,7 @@ static const struct tally_reading *read_run(struct tally *tally)
     return readings;
 }
 
+/* The second run has more messages, so a total must have grown. */
 static bool may_be_total(const struct reference *reference, const struct measure *measure)
 {
     return !measure->is_bookkeeping && !measure->is_random &&

@@ -1,9 +1,9 @@
 #include "scenarios/src/judge/learned/twin.h"
 
 #include "scenarios/src/judge/contents/names.h"
+#include "scenarios/src/judge/learned/forms.h"
 #include "scenarios/src/judge/learned/survey.h"
 
-#include <ctype.h>
 #include <string.h>
 
 #define AGREEMENTS_MIN 2u /* of messages, in two runs */
@@ -190,6 +190,8 @@ static struct agreement agreement_without_first(struct subject subject)
     return all;
 }
 
+/* The final comparison needs these rules for two reasons. Without them each run would need a twin of its own. And
+ * no twin tells whether a value that a fault has changed follows the input, so that the change is a finding. */
 static enum field_rule rule_of(struct subject subject)
 {
     if (!recurs(subject) || !is_unchanged(subject, EXPERIMENT_TWIN)) {
@@ -232,79 +234,14 @@ void twin_learn(struct reference *reference, struct holdings *trial, struct stud
 
 /* --- what rows have in common ------------------------------------------------------------------ */
 
-#define TIME_SIZE      10u /* of seconds since 1970; a fraction of this size may be a duration */
-#define LONG_TEXT_SIZE 16u /* a shorter random text may have no digit by chance */
-
-/* An id in base 62 or 64, such as Firestore's, has so many letters that even a long one may have no digit. */
-static bool is_mixed_case_id(struct bytes text)
-{
-    bool has_upper = false;
-    bool has_lower = false;
-    for (size_t at = 0; at < text.size; at++) {
-        has_upper |= isupper(text.data[at]) != 0;
-        has_lower |= islower(text.data[at]) != 0;
-        if (!isalnum(text.data[at]) && text.data[at] != '-' && text.data[at] != '_') {
-            return false;
-        }
-    }
-    return has_upper && has_lower;
-}
-
-static enum field_form form_of(const struct part_field *field_or_null, bool must_be_telling)
-{
-    const struct bytes text = field_or_null == NULL ? (struct bytes){0} : field_or_null->text;
-    bool has_digit = false;
-    bool has_letter = false;
-    for (size_t at = 0; at < text.size; at++) {
-        has_digit |= isdigit(text.data[at]) != 0;
-        has_letter |= isalpha(text.data[at]) != 0;
-    }
-    const bool is_telling = (text.size >= LONG_TEXT_SIZE && !is_mixed_case_id(text)) || !has_letter;
-    if (!has_digit || (must_be_telling && !is_telling)) {
-        return text.size == 0 ? FORM_ANY : FORM_NOT_EMPTY;
-    }
-    const bool is_long = text.size >= (must_be_telling ? TIME_SIZE : TIME_SIZE / 2) &&
-                         !(must_be_telling && part_number(text, &(int64_t){0}) &&
-                           memchr(text.data, '.', TIME_SIZE) != NULL);
-    return is_long ? FORM_LONG : FORM_WITH_DIGITS;
-}
-
-bool twin_has_form(const struct effect *effect, uint64_t field_id, struct part row)
-{
-    const struct part known = {.fields = effect->fields, .count = effect->field_count};
-    const struct part_field *field = part_find_or_null(known, field_id, 0);
-    CHECK(field != NULL);
-    const struct part_field *found = part_find_or_null(row, field_id, 0);
-    const enum field_form form = effect->forms[field - effect->fields];
-    const uint8_t digit = effect->first_digits[field - effect->fields];
-    return form_of(found, false) >= form &&
-           (form != FORM_LONG || digit == 0 || (found != NULL && found->text.data[0] == digit));
-}
-
-static void see_row(struct effect *effect, const struct copy *row, bool is_first)
-{
-    for (uint32_t i = 0; i < effect->field_count; i++) {
-        const struct part_field *field = part_find_or_null(row->part, effect->fields[i].id, i);
-        const enum field_form form = field_varies(effect->rules[i]) && effect->fields[i].word == 0
-                                         ? form_of(field, true)
-                                         : FORM_ANY;
-        const uint8_t first = form == FORM_LONG && field != NULL ? field->text.data[0] : 0;
-        effect->first_digits[i] =
-            isdigit(first) && (is_first || first == effect->first_digits[i]) ? first : 0;
-        effect->forms[i] = is_first || form < effect->forms[i] ? form : effect->forms[i];
-    }
-    effect->timestamp = is_first ? row->holding->version : effect->timestamp;
-    effect->has_fixed_timestamp &= row->holding->version == effect->timestamp;
-}
-
+/* The number of a message's rows, their shard and a cell's timestamp are compared only if two runs without faults
+ * agree in them. Otherwise they follow the batches or the clock. */
 static void
 see_rows(const struct reference *reference, const struct final_state *trial, struct effect *effect)
 {
     const struct final_state *const states[] = {trial, reference->twin};
     uint32_t count = 0;
     uint32_t pairs = 0;
-    effect->forms = text_memory(reference->pool, effect->field_count + 1, sizeof(*effect->forms));
-    effect->first_digits = text_memory(reference->pool, effect->field_count + 1, 1);
     effect->has_count_by_message = effect->selection == SELECTION_NONE &&
                                    !effect->kind->is_versioned &&
                                    (effect->role == EFFECT_OCCASIONAL ||
@@ -317,7 +254,8 @@ see_rows(const struct reference *reference, const struct final_state *trial, str
         for (size_t i = 0; i < ARRAY_COUNT(states); i++) {
             rows[i] = final_state_row(states[i], id, effect);
             if (rows[i] != NULL) {
-                see_row(effect, rows[i], count++ == 0);
+                effect->timestamp = count++ == 0 ? rows[i]->holding->version : effect->timestamp;
+                effect->has_fixed_timestamp &= rows[i]->holding->version == effect->timestamp;
             }
         }
         effect->has_count_by_message &= id > trial->run->message_count ||
@@ -361,6 +299,7 @@ void twin_keep(struct reference *reference, const struct final_state *trial, str
         for (struct effect *effect = reference->samples[i].effects; effect != NULL;
              effect = effect->next) {
             see_rows(reference, trial, effect);
+            forms_learn(reference, trial, effect);
         }
     }
 }

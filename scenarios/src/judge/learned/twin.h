@@ -17,7 +17,4 @@ void twin_learn(struct reference *reference, struct holdings *trial, struct stud
  * effect what its rows have in common there and in the trial run, although their values vary. */
 void twin_keep(struct reference *reference, const struct final_state *trial, struct study *study);
 
-/* Whether a row has a field that varies, in the form that it always has without faults. */
-bool twin_has_form(const struct effect *effect, uint64_t field_id, struct part row);
-
 #endif

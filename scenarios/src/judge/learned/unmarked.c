@@ -101,7 +101,8 @@ static const struct unmarked_place *place_or_null(const struct reference *refere
 
 bool unmarked_is_known(const struct reference *reference, const struct copy *row)
 {
-    return place_or_null(reference, row) != NULL;
+    const struct unmarked_place *place = place_or_null(reference, row);
+    return place != NULL && names_fit(place->mask, row->holding->area, reference->has_real_clock);
 }
 
 static struct bytes key_of(const struct part_field *field)
@@ -120,6 +121,18 @@ const struct part_field *unmarked_new_field(const struct reference *reference,
             pool_index_find_or_null(place->columns_or_null, key_of(field)) == NULL &&
             !names_list_field(reference->flags.ignore, field->name)) {
             return field;
+        }
+    }
+    return NULL;
+}
+
+const struct part_field *unmarked_lacked_field(const struct reference *reference,
+                                               const struct copy *row)
+{
+    const struct unmarked_place *place = place_or_null(reference, row);
+    for (uint32_t i = 0; place != NULL && i < place->usual.count; i++) {
+        if (part_find_or_null(row->part, place->usual.fields[i].id, i) == NULL) {
+            return &place->usual.fields[i];
         }
     }
     return NULL;
@@ -283,6 +296,7 @@ const struct copy *unmarked_find_lost(const struct account *account,
             const struct held_message *message = &account->run->messages[*record];
             if (message->is_released && account_is_ordinary(account, *record) &&
                 !account->lines[*record].is_skipped &&
+                message->first_delivered_at > account->run->failed_at &&
                 is_about(place, row, reference->samples[message->sample].message)) {
                 return row;
             }
@@ -435,6 +449,47 @@ static void list_columns(const struct lesson *lesson, struct unmarked_place *pla
     }
 }
 
+static bool is_in_each_row(const struct lesson *lesson,
+                           const struct unmarked_place *place,
+                           const struct part_field *field)
+{
+    const struct projection all = {.reference = lesson->reference, .example = place->example};
+    const struct final_state *const states[] = {lesson->trial, lesson->reference->twin};
+    bool is = holding_is_current(place->example->holding);
+    for (size_t i = 0; i < ARRAY_COUNT(states); i++) {
+        for (const struct copy *row = states[i]->unmarked; is && row != NULL; row = row->next) {
+            is = !is_in(all, row) || part_find_or_null(row->part, field->id, 0) != NULL;
+        }
+    }
+    return is;
+}
+
+/* A time or a random id is not compared, but it must be there. Nor may a row go to a place whose name differs in
+ * a word that never varied. */
+static void find_habits(const struct lesson *lesson, struct unmarked_place *place)
+{
+    const struct reference *reference = lesson->reference;
+    const struct part example = place->example->part;
+    struct part_field *usual = text_memory(reference->pool, example.count + 1, sizeof(*usual));
+    place->usual.fields = usual;
+    for (const struct part_field *field = example.fields; field < example.fields + example.count;
+         field++) {
+        if (field->word == 0 && !names_list_field(reference->flags.ignore, field->name) &&
+            is_in_each_row(lesson, place, field)) {
+            usual[place->usual.count++] = *field;
+        }
+    }
+    place->mask = place->example->holding->area;
+    const struct final_state *const states[] = {lesson->trial, reference->twin};
+    for (size_t i = 0; i < ARRAY_COUNT(states); i++) {
+        for (const struct copy *row = states[i]->unmarked; row != NULL; row = row->next) {
+            if (is_beside(reference, row, place->example)) {
+                place->mask = names_widen(reference->pool, place->mask, row->holding->area);
+            }
+        }
+    }
+}
+
 void unmarked_learn(struct reference *reference,
                     const struct final_state *trial,
                     struct study *study)
@@ -461,5 +516,6 @@ void unmarked_learn(struct reference *reference,
         (place->has_examples ? choose_fields_of_examples : choose_fields)(&lesson, place);
         find_identity(&lesson, place);
         list_columns(&lesson, place);
+        find_habits(&lesson, place);
     }
 }

@@ -22,6 +22,8 @@ struct unmarked_field {
 struct unmarked_place {
     struct unmarked_place *next;
     const struct copy *example;         /* in the shared twin */
+    const char *mask;                   /* of the names of its areas; see names.h */
+    struct part usual;                  /* the fields that each of its rows has */
     struct unmarked_field *fields;      /* that are compared; there may be none */
     struct pool_index *columns_or_null; /* the ids of all fields, unless their names vary */
     bool counts_copies; /* equal rows are as many in each run, and the guarantee allows no more */
@@ -42,6 +44,10 @@ bool unmarked_is_known(const struct reference *reference, const struct copy *row
 const struct part_field *unmarked_new_field(const struct reference *reference,
                                             const struct copy *row);
 
+/* A field that such a row lacks, although each row of its place has it without faults; or NULL. */
+const struct part_field *unmarked_lacked_field(const struct reference *reference,
+                                               const struct copy *row);
+
 /* Whether a field of an output is compared; the output may be NULL, for any. */
 bool unmarked_compares(const struct reference *reference,
                        const struct reference_output *family_or_null,
@@ -53,7 +59,8 @@ bool unmarked_needs_twin(const struct reference *reference,
                          const struct final_state *state);
 
 /* A row of the shared twin that is about something that a message names, if the state has no row about that in
- * the place; or NULL. `record` gets the first such message that the account has settled. */
+ * the place; or NULL. `record` gets such a message that came after the last failure. So a cache, which the next
+ * message fills again, has lost nothing. */
 const struct copy *unmarked_find_lost(const struct account *account,
                                       const struct unmarked_place *place,
                                       record_id *record);

@@ -19,7 +19,8 @@ static void ask_about_counter(struct violations to, const char *field, const cha
                                violations_name(to, output)));
 }
 
-/* A row to which its message has added its amount again is a duplicate. */
+/* A row to which its message has added its amount again is a duplicate. The final comparison would call it a wrong
+ * value, also under at-least-once, which allows it. */
 static void judge_amounts(struct violations to, const struct copy *copy, enum audit_topic topic)
 {
     const struct effect *effect = copy->effect_or_null;
@@ -57,54 +58,8 @@ static void judge_amounts(struct violations to, const struct copy *copy, enum au
     }
 }
 
-static void report_misplaced(struct violations to, const struct copy *copy)
-{
-    const struct holding *holding = copy->holding;
-    const struct effect *effect = copy->effect_or_null;
-    const bool is_by_name =
-        effect == NULL || strcmp(reference_short_name(holding->output),
-                                 reference_short_name(effect->kind->family->name)) != 0;
-    const char *where = is_by_name ? violations_name(to, holding->output)
-                                   : words_printable(violations_pool(to),
-                                                     (struct bytes){(const uint8_t *)holding->area,
-                                                                    strlen(holding->area) - 1});
-    violations_add(to,
-                   violations_flaw(FINDING_CORRUPT, AUDIT_FLAW_UNFILTERED, copy),
-                   "{record} was written to %s, which gets no such message without faults",
-                   where);
-}
-
-/* Whether a copy among the effects has all values of its message. One that has only the id, such as the record
- * of an error, is no row of it. A missing effect is a loss already. */
-static bool is_changed_row(const struct account *account, const struct copy *copy)
-{
-    const struct letters strays = account_letters(account, copy->record, true);
-    uint32_t value_count = 0;
-    for (uint32_t i = 0; i < strays.message.count; i++) {
-        value_count += strays.message.fields[i].word == 0;
-    }
-    return copy->placement == PLACEMENT_STRAY && account->lines[copy->record].is_complete &&
-           value_count > 1 && letters_make_up_for(&strays, NULL);
-}
-
-/* A copy of a message whose sample has no such effect. */
-static void judge_unexpected(struct violations to, const struct copy *copy)
-{
-    const struct effect_kind *kind = reference_kind(to.account->reference, copy);
-    const struct account_line *line = &to.account->lines[copy->record];
-    const char *name = violations_name(to, copy->holding->output);
-    if (copy == line->garbled_or_null || (kind == NULL && is_changed_row(to.account, copy))) {
-        violations_add(to,
-                       violations_flaw(FINDING_CORRUPT, AUDIT_FLAW_WRONG_VALUE, copy),
-                       "{record} is in %s, but with other fields than without faults",
-                       name);
-    } else if (kind != NULL && kind->is_owed && !kind->is_versioned && !kind->has_examples &&
-               copy->placement != PLACEMENT_LETTER && !copy->is_shared) {
-        report_misplaced(to, copy);
-    }
-}
-
-/* An event that is published twice has two ids and offsets. */
+/* No twin has the run's random ids, so only the run itself shows whether its effects agree in them. An event that
+ * is published twice has two ids and offsets. */
 static void judge_ties(struct violations to, record_id record)
 {
     const struct held_message *message = &to.account->run->messages[record];
@@ -144,15 +99,8 @@ static void judge_copies(struct violations to, enum audit_topic topic)
     for (record_id id = 1; !account->has_other_values && id <= account->run->message_count; id++) {
         for (const struct copy *copy = account->lines[id].copies; copy != NULL; copy = copy->next) {
             const struct effect *effect = copy->effect_or_null;
-            if (!account_is_final(account, copy)) {
-                continue;
-            }
-            if (effect == NULL && topic == AUDIT_VALUES) {
-                judge_unexpected(to, copy);
-            } else if (copy->placement == PLACEMENT_MISROUTED && topic == AUDIT_VALUES) {
-                report_misplaced(to, copy);
-            } else if (effect != NULL && effect->role == EFFECT_OWED &&
-                       account_is_entity_settled(account, id)) {
+            if (effect != NULL && effect->role == EFFECT_OWED && account_is_final(account, copy) &&
+                copy->placement != PLACEMENT_MISROUTED && account_is_entity_settled(account, id)) {
                 judge_amounts(to, copy, topic);
             }
         }

@@ -9,7 +9,8 @@
 
 #include <inttypes.h>
 
-#define NAMES_SHOWN 24u
+#define NAMES_SHOWN     24u
+#define UNLISTED_FIELDS "@column @attributes.contentType" /* each cell or object has them */
 
 struct name_list {
     struct pool_index *known;
@@ -97,7 +98,8 @@ add_effect(const struct reference *reference, struct summary *summary, const str
              k++) {
             has_compared_word |= field_is_compared(effect->rules[k]);
         }
-        if (field->word != 0 || strcmp(field->name, "@column") == 0 || effect->is_deletion ||
+        if (field->word != 0 || words_contain(UNLISTED_FIELDS, bytes_of_text(field->name)) ||
+            effect->is_deletion ||
             (effect->rules[i] == FIELD_CUMULATIVE &&
              totals_have(reference->totals, kind->family, field->name))) {
             continue;
@@ -166,7 +168,7 @@ static struct summary summary_of(struct text_pool *texts,
                      totals_describe(texts, is_in_sum ? measure->sum_or_null : measure));
         } else if ((measure->kind == MEASURE_VALUES || measure->keeps_growing) &&
                    !totals_have(reference->totals, family, measure->field) &&
-                   !words_contain(PART_NAME " @column", bytes_of_text(measure->field))) {
+                   !words_contain(PART_NAME " " UNLISTED_FIELDS, bytes_of_text(measure->field))) {
             add_name(texts,
                      unmarked_compares(reference, family, measure->field) ? &summary.unmarked
                                                                           : &summary.unjudged,
