@@ -469,6 +469,35 @@ static void forgets_accounts(struct bench *b)
     put_row(b, "gs://<0>/{n}", "");
 }
 
+static void swaps_columns(struct bench *b)
+{
+    bench_put(b,
+              "gs://<0>/{n}",
+              "o-{n},%" PRIu64 ",%s,%s",
+              b->clock,
+              b->fails ? "sale" : b->account,
+              b->fails ? b->account : "sale");
+}
+
+static void adds_column(struct bench *b)
+{
+    bench_put(
+        b, "gs://<0>/{n}", "o-{n},%" PRIu64 ",%s%s", b->clock, b->account, b->fails ? ",x" : "");
+}
+
+static void shortens_id(struct bench *b)
+{
+    put_row(b,
+            "gs://<0>/{n}",
+            text_format(b->pool, ",\"<1>\":\"u%.*s\"", b->fails ? 9 : 16, bench_random(b)));
+}
+
+static void parks_other_amount(struct bench *b)
+{
+    b->cents *= b->fails ? 100 : 1;
+    parks(b);
+}
+
 static void parks_in_folder(struct bench *b)
 {
     put_row(b, b->fails ? "gs://<0>/<2>/{n}" : "gs://<0>/{n}", "");
@@ -781,6 +810,13 @@ static const struct {
      {.handle = forgets_accounts},
      BENCH_BROKEN,
      "may change after many messages"},
+    {"swaps_columns", {.handle = swaps_columns}, BENCH_ASSUMES, "may change @data"},
+    {"adds_column", {.handle = adds_column}, BENCH_ASSUMES, "may change @data"},
+    {"shortens_id", {.handle = shortens_id}, BENCH_ASSUMES, "may change one"},
+    {"parks_other_amount",
+     {.handle = parks_other_amount, .flags = {.dead_letters = "two"}},
+     BENCH_FAILS,
+     "lacks the field cents"},
     {"parks_in_folder", {.handle = parks_in_folder}, BENCH_ASSUMES, "--dead-letters 'two/*'"},
     {"parks_id", {.handle = parks_id}, BENCH_FAILS, "lacks the field"},
     {"garbles", {.handle = garbles}, BENCH_FAILS, "other fields"},

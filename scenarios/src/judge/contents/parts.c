@@ -246,6 +246,9 @@ static void add_row(struct splitter *splitter, struct bytes row)
 /* The body of a message, a task or an object. The fields so far are its envelope. */
 static void add_payload(struct splitter *splitter, const struct opened *opened)
 {
+    if (decompress_is_gzip(opened->stored.body)) {
+        add_field(splitter, "@encoding", BYTES_LITERAL("gzip"));
+    }
     splitter->shared_count = field_count(splitter);
     const struct bytes data = decoded(splitter->pool, opened->stored.body);
     const struct bytes text = words_trim(data);

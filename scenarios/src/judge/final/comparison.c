@@ -216,6 +216,28 @@ static enum answer ask_about_drift(const struct comparer *comparer,
     return is_in_twin(twin, difference) ? ANSWER_UNEXPLAINED : ANSWER_EXPLAINED;
 }
 
+/* Only the clock can excuse it, since the run's own twin has the same bad messages. */
+static enum answer ask_about_constant(const struct comparer *comparer,
+                                      const struct difference *difference)
+{
+    const struct account *account = comparer->account;
+    const struct final_state *twin = twin_or_null(
+        comparer,
+        (struct twin_order){
+            TWIN_SLOW, account->run->message_count, difference->stored->holding->written_time});
+    if (twin == NULL) {
+        return ANSWER_AWAITS_TWIN;
+    }
+    const struct copy *row = twin->unmarked;
+    while (row != NULL &&
+           !(holding_is_current(row->holding) &&
+             unmarked_changed_constant(account->reference, row) != NULL &&
+             unmarked_changed_constant(account->reference, row)->id == difference->field.id)) {
+        row = row->next;
+    }
+    return row != NULL ? ANSWER_EXPLAINED : ANSWER_UNEXPLAINED;
+}
+
 static enum answer explain(const struct comparer *comparer, struct difference *difference)
 {
     const enum difference_kind kind = difference->kind;
@@ -228,6 +250,9 @@ static enum answer explain(const struct comparer *comparer, struct difference *d
     }
     if (kind == DIFFERENCE_LOST) {
         return ask_about_lost_row(comparer, difference);
+    }
+    if (kind == DIFFERENCE_CONSTANT) {
+        return ask_about_constant(comparer, difference);
     }
     if (difference->stored->record == 0) {
         return ask_own_twin(comparer, difference);

@@ -15,7 +15,7 @@ enum difference_kind {
     DIFFERENCE_REFERENCE, /* a generated id leads to no row, or to another one */
     DIFFERENCE_TIMESTAMP, /* of a cell */
     DIFFERENCE_SHARD,     /* it lies in another of the places that such rows go to */
-    DIFFERENCE_FOLDER,    /* such rows go anywhere, but never to a name of this length */
+    DIFFERENCE_FOLDER,    /* such rows go anywhere, but never to a name of this length or date */
     DIFFERENCE_MISPLACED, /* it lies where only the rows of other messages go */
     DIFFERENCE_GARBLED,   /* it has the whole message, in the form of no effect */
     DIFFERENCE_FEWER,     /* its message has fewer rows of another effect, or none */
@@ -24,7 +24,8 @@ enum difference_kind {
     DIFFERENCE_LOST, /* the row about something that it names, such as its customer, is missing */
     DIFFERENCE_UNSTORED, /* it lacks an effect as it would without faults, which may be the bug */
     /* Of any row. */
-    DIFFERENCE_EXTRA,    /* the twin has no such row */
+    DIFFERENCE_EXTRA, /* the twin has no such row */
+    DIFFERENCE_CONSTANT, /* it names no message, and differs in what all rows of its place have in common */
     DIFFERENCE_UNMARKED, /* the rows of one place that name no message are not the twin's */
 };
 

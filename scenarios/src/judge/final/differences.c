@@ -232,9 +232,10 @@ static void compare_effect(struct lister *lister, const struct copy *row)
                                               effect_is_result(effect) &&
                                               effect->timestamp > MICROS_OF_A_DATE});
     }
-    if (effect->area.rule == AREA_FREE && !effect->has_shard_by_message &&
-        !names_list_field(lister->reference->flags.ignore, SHARD_NAME) &&
-        !has_usual_length(&effect->area, row->holding)) {
+    const bool may_go_anywhere = effect->area.rule == AREA_FREE && !effect->has_shard_by_message;
+    if (((may_go_anywhere && !has_usual_length(&effect->area, row->holding)) ||
+         !forms_fit_area(row)) &&
+        !is_ignored(lister, SHARD_NAME)) {
         add(lister,
             (struct difference){.kind = DIFFERENCE_FOLDER, .stored = row, .expected = known});
     }
@@ -469,6 +470,24 @@ static void list_lost_rows(struct lister *lister)
     }
 }
 
+/* A run with bad messages or dead letters has other rows than its own twin, or a twin with the same bug. What is
+ * the same in all rows without them must still be so. */
+static void compare_unmarked_constants(struct lister *lister)
+{
+    const struct account *account = lister->account;
+    if (account_is_plain(account) || !account_is_settled(account)) {
+        return;
+    }
+    for (const struct copy *row = account->unmarked; row != NULL; row = row->next) {
+        const struct part_field *field = unmarked_changed_constant(lister->reference, row);
+        if (field != NULL && holding_is_current(row->holding) &&
+            !may_hold_anything(lister, row->holding)) {
+            add(lister,
+                (struct difference){.kind = DIFFERENCE_CONSTANT, .stored = row, .field = *field});
+        }
+    }
+}
+
 static void list_selections(struct lister *lister)
 {
     const struct reference *reference = lister->reference;
@@ -497,6 +516,7 @@ struct difference *differences_find(const struct account *account)
         compare_message(&lister, id);
     }
     compare_unmarked(&lister);
+    compare_unmarked_constants(&lister);
     list_lost_rows(&lister);
     list_selections(&lister);
     return first;

@@ -98,6 +98,7 @@ struct verdict_assumption wording_assume(const struct account *account,
     switch (difference->kind) {
     case DIFFERENCE_VALUE:
     case DIFFERENCE_FORM:
+    case DIFFERENCE_CONSTANT:
     case DIFFERENCE_UNMARKED:
         if (field[0] == '\0') {
             return assume_fewer(pool, output);
@@ -306,6 +307,7 @@ void wording_report(struct violations to, const struct difference *difference)
     case DIFFERENCE_FOLDER:
     case DIFFERENCE_UNSTORED:
     case DIFFERENCE_SHARED:
+    case DIFFERENCE_CONSTANT:
     case DIFFERENCE_TYPE:
     case DIFFERENCE_PAIR:
     case DIFFERENCE_FORM:

@@ -401,6 +401,16 @@ bool account_is_plain(const struct account *account)
     return is;
 }
 
+bool account_is_settled(const struct account *account)
+{
+    bool is = true;
+    for (record_id id = 1; is && id <= account->run->message_count; id++) {
+        const struct held_message *message = &account->run->messages[id];
+        is = message->deliveries == 0 || message->is_released || message->is_malformed;
+    }
+    return is;
+}
+
 bool account_is_final(const struct account *account, const struct copy *row)
 {
     const struct held_message *message = &account->run->messages[row->record];

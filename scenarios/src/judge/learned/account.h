@@ -60,6 +60,9 @@ bool account_is_ordinary(const struct account *account, record_id record);
 /* Whether that is so of all messages that were delivered, and the source has let them go. */
 bool account_is_plain(const struct account *account);
 
+/* Whether the source has let go of all good messages that it has delivered. */
+bool account_is_settled(const struct account *account);
+
 /* Whether the messages of its key have come as in a twin, up to this one. */
 bool account_has_past_of_twin(const struct account *account, record_id record);
 

@@ -12,6 +12,7 @@
 #define MICROS_PER_SECOND INT64_C(1000000)
 #define TIME_MARGIN_S                                                                              \
     120 /* for rounding to minutes, and for the duration of a run without faults */
+#define SECONDS_PER_DAY INT64_C(86400)
 #define UNIQUE_ROWS_MIN 4u
 #define TIME_SIZE       10u /* of seconds since 1970; a fraction of this size may be a duration */
 #define LONG_TEXT_SIZE  16u /* a shorter random text may have no digit by chance */
@@ -67,9 +68,34 @@ static bool parse_seconds(struct bytes text, int64_t *seconds)
     return is_time;
 }
 
-static int64_t seconds_at(const struct holding *holding, nanos since_start)
+/* The first eight digits from a year on, whatever stands between them. */
+static bool parse_date(struct bytes text, int64_t *seconds)
 {
-    return (int64_t)((CLOCK_BASE + holding->clock_start + since_start) / NANOS_PER_S);
+    char date[] = "____-__-__";
+    size_t size = 0;
+    for (size_t at = 0; at < text.size && size < strlen(date); at++) {
+        if (isdigit(text.data[at])) {
+            size += date[size] == '-';
+            date[size++] = (char)text.data[at];
+        } else if (size < strlen("2027")) {
+            size = 0;
+        }
+    }
+    int64_t days = 0;
+    const bool is_date = times_parse(BIGQUERY_FIELD_DATE, bytes_of_text(date), &days);
+    *seconds = days * SECONDS_PER_DAY;
+    return is_date;
+}
+
+/* The clock of the run, so long after a moment of it. */
+static int64_t clock_at(struct time_offsets offsets,
+                        const struct holding *holding,
+                        nanos since_start,
+                        int64_t later_s)
+{
+    const int64_t seconds =
+        (int64_t)((CLOCK_BASE + holding->clock_start + since_start) / NANOS_PER_S) + later_s;
+    return offsets.is_daily ? seconds - seconds % SECONDS_PER_DAY : seconds;
 }
 
 static void see_time(struct time_offsets *offsets,
@@ -77,20 +103,81 @@ static void see_time(struct time_offsets *offsets,
                      int64_t seconds,
                      bool is_first)
 {
-    const int64_t offset = seconds - seconds_at(holding, holding->written_time);
+    const int64_t offset = seconds - clock_at(*offsets, holding, holding->written_time, 0);
     offsets->least_s = is_first || offset < offsets->least_s ? offset : offsets->least_s;
     offsets->most_s = is_first || offset > offsets->most_s ? offset : offsets->most_s;
     offsets->is_known &= offsets->most_s - offsets->least_s <= TIME_MARGIN_S;
 }
 
+static void see_date(struct time_offsets *offsets,
+                     const struct holding *holding,
+                     struct bytes text,
+                     bool is_first)
+{
+    int64_t seconds = 0;
+    offsets->is_known = offsets->is_known && parse_date(text, &seconds);
+    see_time(offsets, holding, seconds, is_first);
+}
+
 /* The clock may have been read at any time between the start of the run and the write. */
 static bool is_in_time(struct time_offsets offsets, const struct holding *holding, int64_t seconds)
 {
-    return seconds >= seconds_at(holding, 0) + offsets.least_s - TIME_MARGIN_S &&
-           seconds <= seconds_at(holding, holding->written_time) + offsets.most_s + TIME_MARGIN_S;
+    const int64_t margin = offsets.is_daily ? 0 : TIME_MARGIN_S;
+    return seconds >= clock_at(offsets, holding, 0, -margin) + offsets.least_s &&
+           seconds <= clock_at(offsets, holding, holding->written_time, margin) + offsets.most_s;
+}
+
+static bool has_date(struct time_offsets offsets, const struct holding *holding, struct bytes text)
+{
+    int64_t seconds = 0;
+    return !offsets.is_known ||
+           (parse_date(text, &seconds) && is_in_time(offsets, holding, seconds));
 }
 
 /* --- rows -------------------------------------------------------------------------------------- */
+
+static uint32_t count_words(struct part part, const struct part_field *field)
+{
+    const struct part_field *word = field + 1;
+    while (word < part.fields + part.count && word->word != 0) {
+        word++;
+    }
+    return (uint32_t)(word - field - 1);
+}
+
+/* Of the words that do not vary. One that is missing is a difference of its own. */
+static bool
+has_words_in_order(const struct copy *row, uint32_t index, const struct part_field *found)
+{
+    const struct effect *effect = row->effect_or_null;
+    const uint32_t count = count_words(row->part, found);
+    uint32_t next = 1;
+    for (uint32_t i = index + 1;
+         i < effect->field_count && effect->fields[i].id == found->id + (i - index);
+         i++) {
+        if (field_varies(effect->rules[i]) || !effect_agrees(effect, i, row->part)) {
+            continue;
+        }
+        while (next <= count && !bytes_equal(found[next].text, effect->fields[i].text)) {
+            next++;
+        }
+        if (next++ > count) {
+            return count == 0;
+        }
+    }
+    return true;
+}
+
+static bool
+has_time(const struct field_form *form, const struct holding *holding, struct bytes text)
+{
+    int64_t seconds = 0;
+    if (form->offsets.is_known) {
+        return parse_seconds(text, &seconds) && is_in_time(form->offsets, holding, seconds);
+    }
+    return has_date(form->date, holding, text) &&
+           (form->text != FORM_LONG || form->first_digit == 0 || text.data[0] == form->first_digit);
+}
 
 bool forms_fit(const struct copy *row, uint64_t field_id)
 {
@@ -98,18 +185,18 @@ bool forms_fit(const struct copy *row, uint64_t field_id)
     const struct part known = {.fields = effect->fields, .count = effect->field_count};
     const struct part_field *field = part_find_or_null(known, field_id, 0);
     CHECK(field != NULL);
-    const struct field_form *form = &effect->forms[field - effect->fields];
-    const struct part_field *found = part_find_or_null(row->part, field_id, 0);
-    if (form->text == FORM_ANY || text_form_of(found, false) < form->text) {
+    const uint32_t index = (uint32_t)(field - effect->fields);
+    const struct field_form *form = &effect->forms[index];
+    const struct part_field *found = part_find_or_null(row->part, field_id, index);
+    if (form->text == FORM_ANY || found == NULL) {
         return form->text == FORM_ANY;
     }
-    int64_t seconds = 0;
-    if (form->offsets.is_known) {
-        return parse_seconds(found->text, &seconds) &&
-               is_in_time(form->offsets, row->holding, seconds);
-    }
-    return form->text != FORM_LONG || form->first_digit == 0 ||
-           found->text.data[0] == form->first_digit;
+    /* An id without padding is sometimes a little shorter. */
+    return text_form_of(found, false) >= form->text && has_time(form, row->holding, found->text) &&
+           (!form->is_unique || 4 * found->text.size >= 3 * form->least_size) &&
+           (row->is_shared ||
+            ((form->word_count == 0 || count_words(row->part, found) == form->word_count) &&
+             has_words_in_order(row, index, found)));
 }
 
 bool forms_fit_timestamp(const struct copy *row)
@@ -117,6 +204,13 @@ bool forms_fit_timestamp(const struct copy *row)
     const struct time_offsets offsets = row->effect_or_null->timestamp_offsets;
     return !offsets.is_known ||
            is_in_time(offsets, row->holding, row->holding->version / MICROS_PER_SECOND);
+}
+
+bool forms_fit_area(const struct copy *row)
+{
+    return has_date(row->effect_or_null->area_date,
+                    row->holding,
+                    bytes_of_text(reference_short_name(row->holding->output)));
 }
 
 bool forms_is_shared(const struct final_state *state,
@@ -154,7 +248,7 @@ static bool may_be_random_id(struct bytes text)
 }
 
 static void see_value(struct field_form *form,
-                      const struct holding *holding,
+                      const struct copy *row,
                       const struct part_field *field_or_null,
                       bool is_first)
 {
@@ -169,7 +263,12 @@ static void see_value(struct field_form *form,
     form->is_unique &= may_be_random_id(field_or_null->text);
     int64_t seconds = 0;
     form->offsets.is_known &= parse_seconds(field_or_null->text, &seconds);
-    see_time(&form->offsets, holding, seconds, is_first);
+    see_time(&form->offsets, row->holding, seconds, is_first);
+    see_date(&form->date, row->holding, field_or_null->text, is_first);
+    const size_t size = field_or_null->text.size;
+    form->least_size = is_first || size < form->least_size ? size : form->least_size;
+    const uint32_t words = count_words(row->part, field_or_null);
+    form->word_count = is_first || words == form->word_count ? words : 0;
 }
 
 /* Returns how many rows have been seen now. */
@@ -183,10 +282,14 @@ static uint32_t see_state(struct effect *effect, const struct final_state *state
         for (uint32_t i = 0; i < effect->field_count; i++) {
             const bool varies = field_varies(effect->rules[i]) && effect->fields[i].word == 0;
             see_value(&effect->forms[i],
-                      row->holding,
+                      row,
                       varies ? part_find_or_null(row->part, effect->fields[i].id, i) : NULL,
                       count == 0);
         }
+        see_date(&effect->area_date,
+                 row->holding,
+                 bytes_of_text(reference_short_name(row->holding->output)),
+                 count == 0);
         see_time(&effect->timestamp_offsets,
                  row->holding,
                  row->holding->version / MICROS_PER_SECOND,
@@ -201,14 +304,18 @@ void forms_learn(const struct reference *reference,
 {
     /* A time follows the clock only if it has met two of them. No experiment can set a real one. */
     const bool may_be_time = effect->is_in_both_runs && !reference->has_real_clock;
+    const struct time_offsets dates = {.is_known = may_be_time, .is_daily = true};
+    effect->area_date = dates;
     effect->forms = text_memory(reference->pool, effect->field_count + 1, sizeof(*effect->forms));
     for (uint32_t i = 0; i < effect->field_count; i++) {
         effect->forms[i] = (struct field_form){.is_unique = effect->rules[i] == FIELD_MASKED,
-                                               .offsets.is_known = may_be_time};
+                                               .offsets.is_known = may_be_time,
+                                               .date = dates};
     }
     effect->timestamp_offsets.is_known = may_be_time && effect->kind->column[0] != '\0';
     const uint32_t count = see_state(effect, reference->twin, see_state(effect, trial, 0));
     effect->timestamp_offsets.is_known &= count > 0;
+    effect->area_date.is_known &= count > 0;
     for (uint32_t i = 0; i < effect->field_count; i++) {
         const uint64_t id = effect->fields[i].id;
         effect->forms[i].is_unique = effect->forms[i].is_unique && count >= UNIQUE_ROWS_MIN &&

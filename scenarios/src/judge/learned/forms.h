@@ -19,6 +19,9 @@ bool forms_fit(const struct copy *row, uint64_t field_id);
 /* Likewise for the timestamp of a cell. */
 bool forms_fit_timestamp(const struct copy *row);
 
+/* Likewise for the date in the name of its table. That of an object is in a field. */
+bool forms_fit_area(const struct copy *row);
+
 /* Whether two messages have the same value in a field of an effect. */
 bool forms_is_shared(const struct final_state *state,
                      const struct effect *effect,

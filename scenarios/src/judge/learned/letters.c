@@ -8,6 +8,7 @@
 #include "sinks/base/base64.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 bool letters_include(const struct letters *letters, const struct copy *copy)
@@ -19,12 +20,17 @@ bool letters_include(const struct letters *letters, const struct copy *copy)
             areas_are_for_letters(letters->declared_by_or_null, copy->holding));
 }
 
+/* A letter may have any format, so the text may lie inside a field. But one number is no part of another. */
 static bool part_has(struct part part, struct bytes text)
 {
+    int64_t wanted = 0;
+    const bool is_number = part_number(text, &wanted);
     bool has = false;
     for (uint32_t i = 0; !has && i < part.count; i++) {
-        has = part.fields[i].word == 0 &&
-              words_find(part.fields[i].text, text, 0) < part.fields[i].text.size;
+        const struct part_field *field = &part.fields[i];
+        int64_t number = 0;
+        has = field->word == 0 && words_find(field->text, text, 0) < field->text.size &&
+              (!is_number || !part_number(field->text, &number) || llabs(number) == llabs(wanted));
     }
     return has;
 }

@@ -67,6 +67,7 @@ enum text_form {
 /* How far a time lies ahead of the clock at its write. */
 struct time_offsets {
     bool is_known;
+    bool is_daily; /* only the date counts, of the time and of the clock */
     int64_t least_s;
     int64_t most_s;
 };
@@ -76,7 +77,10 @@ struct field_form {
     enum text_form text;
     uint8_t first_digit; /* that all values of FORM_LONG begin with, or 0 */
     bool is_unique;      /* to each message, as a random id is */
+    size_t least_size;   /* of such an id */
+    uint32_t word_count; /* or 0, if that varies */
     struct time_offsets offsets;
+    struct time_offsets date; /* the first one in its text */
 };
 
 enum effect_role {
@@ -154,6 +158,7 @@ struct effect {
     bool has_fixed_timestamp;  /* of a cell */
     int64_t timestamp;
     struct time_offsets timestamp_offsets; /* if it follows the clock */
+    struct time_offsets area_date;         /* in the name of its table */
     uint32_t multiple;                     /* how many equal copies a message got */
     struct effect_evidence *evidence;      /* of inference.c */
 };

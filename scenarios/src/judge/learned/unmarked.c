@@ -138,6 +138,18 @@ const struct part_field *unmarked_lacked_field(const struct reference *reference
     return NULL;
 }
 
+const struct part_field *unmarked_changed_constant(const struct reference *reference,
+                                                   const struct copy *row)
+{
+    const struct unmarked_place *place = place_or_null(reference, row);
+    for (uint32_t i = 0; place != NULL && i < place->constants.count; i++) {
+        if (!part_has_field(row->part, &place->constants.fields[i], i)) {
+            return &place->constants.fields[i];
+        }
+    }
+    return NULL;
+}
+
 bool unmarked_compares(const struct reference *reference,
                        const struct reference_output *family_or_null,
                        const char *field)
@@ -451,32 +463,50 @@ static void list_columns(const struct lesson *lesson, struct unmarked_place *pla
 
 static bool is_in_each_row(const struct lesson *lesson,
                            const struct unmarked_place *place,
-                           const struct part_field *field)
+                           const struct part_field *field,
+                           bool has_same_text)
 {
     const struct projection all = {.reference = lesson->reference, .example = place->example};
     const struct final_state *const states[] = {lesson->trial, lesson->reference->twin};
     bool is = holding_is_current(place->example->holding);
     for (size_t i = 0; i < ARRAY_COUNT(states); i++) {
         for (const struct copy *row = states[i]->unmarked; is && row != NULL; row = row->next) {
-            is = !is_in(all, row) || part_find_or_null(row->part, field->id, 0) != NULL;
+            is = !is_in(all, row) ||
+                 (has_same_text ? part_has_field(row->part, field, 0)
+                                : part_find_or_null(row->part, field->id, 0) != NULL);
         }
     }
     return is;
 }
 
-/* A time or a random id is not compared, but it must be there. Nor may a row go to a place whose name differs in
+static bool is_compared(const struct unmarked_place *place, uint64_t field_id)
+{
+    const struct unmarked_field *field = place->fields;
+    while (field != NULL && field->id != field_id) {
+        field = field->next;
+    }
+    return field != NULL;
+}
+
+/* A time or a random id is not compared, but it must be there. A number that never changed may count bad messages. Nor may a row go to a place whose name differs in
  * a word that never varied. */
 static void find_habits(const struct lesson *lesson, struct unmarked_place *place)
 {
     const struct reference *reference = lesson->reference;
     const struct part example = place->example->part;
     struct part_field *usual = text_memory(reference->pool, example.count + 1, sizeof(*usual));
+    struct part_field *constants = text_memory(reference->pool, example.count + 1, sizeof(*usual));
     place->usual.fields = usual;
+    place->constants.fields = constants;
     for (const struct part_field *field = example.fields; field < example.fields + example.count;
          field++) {
         if (field->word == 0 && !names_list_field(reference->flags.ignore, field->name) &&
-            is_in_each_row(lesson, place, field)) {
+            is_in_each_row(lesson, place, field, false)) {
             usual[place->usual.count++] = *field;
+            if (is_compared(place, field->id) && !part_number(field->text, &(int64_t){0}) &&
+                is_in_each_row(lesson, place, field, true)) {
+                constants[place->constants.count++] = *field;
+            }
         }
     }
     place->mask = place->example->holding->area;

@@ -24,6 +24,7 @@ struct unmarked_place {
     const struct copy *example;         /* in the shared twin */
     const char *mask;                   /* of the names of its areas; see names.h */
     struct part usual;                  /* the fields that each of its rows has */
+    struct part constants;              /* those of them that have the same value in each */
     struct unmarked_field *fields;      /* that are compared; there may be none */
     struct pool_index *columns_or_null; /* the ids of all fields, unless their names vary */
     bool counts_copies; /* equal rows are as many in each run, and the guarantee allows no more */
@@ -47,6 +48,10 @@ const struct part_field *unmarked_new_field(const struct reference *reference,
 /* A field that such a row lacks, although each row of its place has it without faults; or NULL. */
 const struct part_field *unmarked_lacked_field(const struct reference *reference,
                                                const struct copy *row);
+
+/* A constant of its place in which such a row differs; or NULL. */
+const struct part_field *unmarked_changed_constant(const struct reference *reference,
+                                                   const struct copy *row);
 
 /* Whether a field of an output is compared; the output may be NULL, for any. */
 bool unmarked_compares(const struct reference *reference,

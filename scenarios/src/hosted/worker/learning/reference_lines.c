@@ -9,8 +9,9 @@
 
 #include <inttypes.h>
 
-#define NAMES_SHOWN     24u
-#define UNLISTED_FIELDS "@column @attributes.contentType" /* each cell or object has them */
+#define NAMES_SHOWN 24u
+#define UNLISTED_FIELDS                                                                            \
+    "@column @encoding @attributes.contentType" /* they are no news to the user */
 
 struct name_list {
     struct pool_index *known;
