@@ -352,6 +352,20 @@ static void keeps_sample(struct bench *b)
     }
 }
 
+static void keeps_larger_sample(struct bench *b)
+{
+    if (b->id % 6 >= 2) {
+        put_row(b, "gs://<0>/{n}", "");
+    }
+}
+
+static void skips_one(struct bench *b)
+{
+    if (b->id != 9) {
+        put_row(b, "gs://<0>/{n}", "");
+    }
+}
+
 static void drops_from_sample(struct bench *b)
 {
     if (!b->fails) {
@@ -782,6 +796,8 @@ static const struct {
      {.handle = keeps_sample, .flags = {.ignore = UNSTORED_NAME}, .context = ""},
      BENCH_ASSUMES,
      "may get other rows"},
+    {"keeps_larger_sample", {.handle = keeps_larger_sample}, BENCH_ASSUMES, "only some messages"},
+    {"skips_one", {.handle = skips_one}, BENCH_BROKEN, "is missing"},
     {"drops_from_sample", {.handle = drops_from_sample}, BENCH_FAILS, "write to zero is missing"},
     {"keeps_first_of_batch", {.handle = keeps_first_of_batch}, BENCH_BROKEN, "is missing"},
     {"loses_account", {.handle = loses_account}, BENCH_FAILS, "write to two is missing"},

@@ -70,32 +70,46 @@ static struct census census_of(const struct subject *subject, struct view view)
 }
 
 /* Whether the messages that both runs have let go have the effect in both or in neither. */
-static bool selects_alike(const struct subject *subject, enum experiment_kind kind)
+static bool selects_alike(const struct subject *subject, struct view other)
 {
     const struct view unlike = subject->views[SURVEY_UNLIKE];
-    struct holdings *run = study_once(subject->study, kind);
-    if (run == NULL) {
-        return false;
-    }
-    const struct view other = {run, survey_effects(subject->reference, run)};
-    bool does = true;
-    for (record_id id = 1; id <= run->message_count && id <= unlike.run->message_count; id++) {
-        does &= !run->messages[id].is_released || run->messages[id].is_malformed ||
-                !unlike.run->messages[id].is_released ||
-                (copy_in(other, id, subject->effect) == NULL) ==
-                    (copy_in(unlike, id, subject->effect) == NULL);
+    bool does = other.run != NULL;
+    for (record_id id = 1;
+         does && id <= other.run->message_count && id <= unlike.run->message_count;
+         id++) {
+        const struct held_message *message = &other.run->messages[id];
+        does = !message->is_released || message->is_malformed ||
+               !unlike.run->messages[id].is_released ||
+               (copy_in(other, id, subject->effect) == NULL) ==
+                   (copy_in(unlike, id, subject->effect) == NULL);
     }
     return does;
 }
 
-/* The first message of a sample alone is what any window or too coarse a key would keep. A counter may agree
- * with one experiment by chance, but not with repeated, missing and irregularly malformed messages. */
-static bool follows_own_message(const struct subject *subject, struct census unlike)
+static struct view view_of(const struct subject *subject, enum experiment_kind kind)
 {
-    return unlike.stored > 1 && !unlike.is_removed && selects_alike(subject, EXPERIMENT_TWIN) &&
-           selects_alike(subject, EXPERIMENT_WITHHELD) &&
-           selects_alike(subject, EXPERIMENT_REPEATED) &&
-           selects_alike(subject, EXPERIMENT_MALFORMED);
+    struct holdings *run = study_once(subject->study, kind);
+    return (struct view){run, run == NULL ? NULL : survey_effects(subject->reference, run)};
+}
+
+/* The first message of a sample alone is what any window or too coarse a key would keep, and a few missing ones
+ * may be collisions of a hash. A counter may agree with one experiment by chance, but not with repeated, missing
+ * and irregularly malformed messages. */
+static bool follows_own_message(const struct subject *subject, bool is_declared)
+{
+    if (!selects_alike(subject, subject->views[SURVEY_TRIAL])) {
+        return false;
+    }
+    const struct view twin = view_of(subject, EXPERIMENT_TWIN);
+    if (!selects_alike(subject, twin)) {
+        return false;
+    }
+    const struct census census = census_of(subject, twin);
+    return census.stored > 1 && !census.is_removed &&
+           (is_declared || 2 * census.unstored >= census.stored) &&
+           selects_alike(subject, view_of(subject, EXPERIMENT_WITHHELD)) &&
+           selects_alike(subject, view_of(subject, EXPERIMENT_REPEATED)) &&
+           selects_alike(subject, view_of(subject, EXPERIMENT_MALFORMED));
 }
 
 static bool has_sum_of_all(const struct subject *subject)
@@ -121,20 +135,19 @@ static enum selection selection_of(const struct subject *subject)
         return SELECTION_NONE;
     }
     const bool is_declared = names_list_field(flags->ignore, UNSTORED_NAME);
-    struct census censuses[SURVEY_PAIR];
-    bool is_selective = false;
+    bool is_lacked = false;
+    bool is_lacked_by_most = false;
     for (uint32_t i = 0; i < SURVEY_PAIR; i++) {
-        censuses[i] = census_of(subject, subject->views[i]);
-        is_selective |= censuses[i].unexcused > 0 &&
-                        (is_declared || censuses[i].unstored >= censuses[i].stored);
+        const struct census census = census_of(subject, subject->views[i]);
+        is_lacked |= census.unexcused > 0;
+        is_lacked_by_most |= census.unexcused > 0 && census.unstored >= census.stored;
     }
-    if (!is_selective) {
-        return SELECTION_NONE;
-    }
-    if (follows_own_message(subject, censuses[SURVEY_UNLIKE])) {
+    if (is_lacked && follows_own_message(subject, is_declared)) {
         return SELECTION_BY_MESSAGE;
     }
-    return is_declared || flags->is_job ? SELECTION_OF_EXAMPLES : SELECTION_NONE;
+    return (is_declared && is_lacked) || (flags->is_job && is_lacked_by_most)
+               ? SELECTION_OF_EXAMPLES
+               : SELECTION_NONE;
 }
 
 static void learn_sample(struct subject subject)

@@ -1,4 +1,4 @@
-/* Effects that most messages of a sample lack even without faults, as with alerts, sessions and samples.
+/* Effects that many messages of a sample lack even without faults, as with alerts, sessions and samples.
  *
  * What a run without faults does not store is not owed. But that run may have the bug, as when a worker stores
  * only the last message of each batch. So such an effect stays owed by all messages, unless one of these holds:
