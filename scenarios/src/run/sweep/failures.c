@@ -536,16 +536,21 @@ static bool examine(void *context, void *state, void *memory, uint64_t item)
     return true;
 }
 
+/* Each assumption costs another long run, and none about a service excuses a leak. */
+static void test_assumptions(const struct summary_finding *finding,
+                             struct reproducer *reproducer,
+                             struct slot *slot)
+{
+    if (!finding->is_slow || strcmp(summary_oracle_name(finding->oracle), "no-leak") != 0) {
+        assumptions_test(&slot->assumptions, reproducer, finding->cause);
+    }
+}
+
 static bool work(void *context, void *state, void *memory, uint64_t item)
 {
     const struct collector *collector = context;
-    struct slot *slot = memory;
-    (void)examine(context, state, slot, item);
-    const struct summary_finding *finding = collector->findings[item];
-    /* Each assumption costs another long run, and none about a service excuses a leak. */
-    if (!finding->is_slow || strcmp(summary_oracle_name(finding->oracle), "no-leak") != 0) {
-        assumptions_test(&slot->assumptions, state, finding->cause);
-    }
+    (void)examine(context, state, memory, item);
+    test_assumptions(collector->findings[item], state, memory);
     return true;
 }
 
@@ -746,7 +751,7 @@ static enum err examine_here(struct collector *collector)
                        collector->options->simplest_or_null,
                        collector->violations);
     }
-    assumptions_test(&slot->assumptions, reproducer, collector->findings[0]->cause);
+    test_assumptions(collector->findings[0], reproducer, slot);
     assumptions_report(&slot->assumptions, &collector->session->texts, collector->violations);
     free(slot);
     reproducer_destroy(reproducer);

@@ -176,12 +176,12 @@ static void shrink_tape(struct search *search)
     free(shrinking);
 }
 
-/* A sink in C runs so fast that the plain search needs no help. */
 static void shrink_from_cause(struct search *search)
 {
     struct text_pool texts = {0};
     struct tape tape = search->best->tape;
-    if (is_hosted(search) && search->culprit.cause_or_null != NULL && tape.count > 1 &&
+    reproducer_use(search->reproducer, search->scenario);
+    if (search->culprit.cause_or_null != NULL && tape.count > 1 && !is_late(search) &&
         focus_tape(&texts, search->reproducer, &search->culprit, &tape)) {
         (void)fails(search, reproducer_tape_request(&tape));
     }
@@ -341,9 +341,15 @@ static void simplify(struct search *search)
 {
     const uint32_t seeds = is_hosted(search) ? FRESH_SEEDS_HOSTED : FRESH_SEEDS;
     const uint32_t count = search->generator->rules.pick_count;
-    shrink_from_cause(search);
+    /* A sink in C runs so fast that the plain search needs no help. */
     if (is_hosted(search)) {
         shrink_size(search);
+        const uint32_t choices = search->best->tape.count;
+        shrink_from_cause(search);
+        /* Faults that have moved to the first requests need fewer rows. */
+        if (search->best->tape.count < choices) {
+            shrink_size(search);
+        }
     }
     shrink_tape(search);
     drop_preferences(search);
