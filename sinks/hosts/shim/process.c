@@ -114,12 +114,6 @@ __attribute__((constructor)) static void start(void)
     }
 }
 
-void sinkproof_shim_release_children(void)
-{
-    family_stop();
-}
-
-/* The process is sinkproof's child only once it has the first turn. */
 void sinkproof_shim_attach(int parent)
 {
     begin(family_start(parent, "1"));

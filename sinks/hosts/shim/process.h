@@ -5,10 +5,7 @@
 
 #include "sinks/hosts/shim/calls.h"
 
-/* From now on, the caller's children leave its virtual time. */
-EXPORTED void sinkproof_shim_release_children(void);
-
-/* In such a child, begin as a whole program that reports to the socket `parent`. */
+/* In an attempt, begin as a whole program that reports to the socket `parent`. */
 EXPORTED void sinkproof_shim_attach(int parent);
 
 /* The same for a copy from cloning.h, which keeps its threads. It has yet to await its start. */

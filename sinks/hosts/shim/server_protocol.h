@@ -1,4 +1,4 @@
-/* Between a JVM's fork server and sinkproof, over the SOCK_SEQPACKET socket of SHIM_FORK_SERVER_VARIABLE.
+/* Between a fork server and sinkproof, over the SOCK_SEQPACKET socket of SHIM_FORK_SERVER_VARIABLE.
  * Once the server has said SHIM_SERVER_READY, it leaves virtual time and obeys these requests. It ends
  * when the socket is closed. */
 #ifndef SINKS_HOSTS_SHIM_SERVER_PROTOCOL_H

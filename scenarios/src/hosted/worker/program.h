@@ -26,7 +26,7 @@ struct worker_command {
     nanos hang_after;
     const char *const *volumes_or_null; /* whole paths; NULL last */
     struct worker_target target;
-    struct origins *origins_or_null; /* of a JVM; see jvm/origins.h */
+    struct origins *origins_or_null; /* see forks/origins.h */
     bool is_flink_job;               /* its launcher needs the folder of flink_job/channel.h */
     bool needs_real_time;            /* a trial run in virtual time has shown that */
 };

@@ -19,7 +19,7 @@ struct spawn {
     int log;
     /* set by the caller */
     bool is_probe;              /* it runs in the real working directory, and may write nothing */
-    bool may_change_namespaces; /* it keeps the capabilities for that; see jvm/origins.h */
+    bool may_change_namespaces; /* it keeps the capabilities for that; see forks/origins.h */
     /* private */
     struct temporary_folder folder;
     struct temporary_folder temporary;   /* inside that one */

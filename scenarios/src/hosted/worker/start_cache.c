@@ -50,7 +50,7 @@ void start_cache_open(struct start_cache *cache,
         return;
     }
     cache->folder_or_null = folder;
-    if (command->target.is_forked && !command->target.is_python) {
+    if (command->target.is_forked) {
         cache->origins = (struct origins){.command = command, .owner = getpid()};
         command->origins_or_null = &cache->origins;
     }
@@ -127,11 +127,13 @@ bool start_cache_complete(struct start_cache *cache)
     }
     struct text_pool pool = {0};
     cache->folder_or_null = NULL;
-    const bool has_classes = complete_java(&pool, folder);
-    cache->origins.phase = has_classes ? ORIGINS_COLD : ORIGINS_WAITING;
+    const struct worker_command *forked = cache->origins.command;
+    const bool can_share =
+        complete_java(&pool, folder) || (forked != NULL && forked->target.is_python);
+    cache->origins.phase = can_share ? ORIGINS_COLD : ORIGINS_WAITING;
     const char *imports = path_of(&pool, folder, IMPORTS_COMPLETE);
     const bool has_imports =
         rename(path_of(&pool, folder, IMPORTS_GROWING), imports) == 0 && size_of(imports) > 0;
     text_pool_fini(&pool);
-    return has_imports || has_classes;
+    return has_imports || can_share;
 }

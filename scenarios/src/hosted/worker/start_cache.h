@@ -11,7 +11,7 @@
 #ifndef SCENARIOS_SRC_HOSTED_WORKER_START_CACHE_H
 #define SCENARIOS_SRC_HOSTED_WORKER_START_CACHE_H
 
-#include "scenarios/src/hosted/worker/jvm/origins.h"
+#include "scenarios/src/hosted/worker/forks/origins.h"
 
 #define START_CACHE_VARIABLE "SINKPROOF_START_CACHE" /* names the folder */
 

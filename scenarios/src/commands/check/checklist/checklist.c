@@ -6,7 +6,7 @@
 #include "scenarios/src/commands/check/generator/worker_rules.h"
 #include "scenarios/src/commands/check/inputs/odd_parts.h"
 #include "scenarios/src/commands/check/inputs/thresholds.h"
-#include "scenarios/src/hosted/worker/jvm/rehearsal.h"
+#include "scenarios/src/hosted/worker/forks/rehearsal.h"
 #include "scenarios/src/setup/hosted/descriptor.h"
 
 #include <assert.h>

@@ -1,7 +1,7 @@
 #include "scenarios/src/commands/check/stages/rehearsals.h"
 
 #include "scenarios/src/base/interrupt.h"
-#include "scenarios/src/hosted/worker/jvm/rehearsal.h"
+#include "scenarios/src/hosted/worker/forks/rehearsal.h"
 #include "scenarios/src/run/review.h"
 
 #define SEEDS_TO_PAY 20u

@@ -1,5 +1,5 @@
 /* When a check of a JVM lets its search use rehearsed forks, and whether their results may stand. See
- * hosted/worker/jvm/rehearsal.h. */
+ * hosted/worker/forks/rehearsal.h. */
 #ifndef SCENARIOS_SRC_COMMANDS_CHECK_STAGES_REHEARSALS_H
 #define SCENARIOS_SRC_COMMANDS_CHECK_STAGES_REHEARSALS_H
 

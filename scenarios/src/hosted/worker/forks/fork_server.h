@@ -1,7 +1,7 @@
 /* A Python or Java command that has loaded its libraries and stands still before its own first line. Each
  * attempt is a fork of it. The other side is sinkproof/worker/fork_server.py, or ForkServer.java. */
-#ifndef SCENARIOS_SRC_HOSTED_WORKER_FORK_SERVER_H
-#define SCENARIOS_SRC_HOSTED_WORKER_FORK_SERVER_H
+#ifndef SCENARIOS_SRC_HOSTED_WORKER_FORKS_FORK_SERVER_H
+#define SCENARIOS_SRC_HOSTED_WORKER_FORKS_FORK_SERVER_H
 
 #include "scenarios/src/hosted/worker/spawn.h"
 #include "sinks/hosts/shim/server_protocol.h"
@@ -27,10 +27,5 @@ bool fork_server_send(int control,
                       enum shim_request_kind kind,
                       const int *descriptors,
                       size_t descriptor_count);
-
-/* For Python; jvm/requests.h has the same for Java. False if the machine has no process or socket left. */
-bool fork_server_fork(struct fork_server *server,
-                      struct process_patience patience,
-                      struct process_tree *tree);
 
 #endif

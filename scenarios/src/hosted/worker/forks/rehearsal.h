@@ -3,8 +3,8 @@
  *
  * They also inherit the static state of the libraries, so they may search, but only a cold process may
  * accuse; see origins.h. The other side is Rehearsal.java. */
-#ifndef SCENARIOS_SRC_HOSTED_WORKER_JVM_REHEARSAL_H
-#define SCENARIOS_SRC_HOSTED_WORKER_JVM_REHEARSAL_H
+#ifndef SCENARIOS_SRC_HOSTED_WORKER_FORKS_REHEARSAL_H
+#define SCENARIOS_SRC_HOSTED_WORKER_FORKS_REHEARSAL_H
 
 #include <stdbool.h>
 

@@ -1,19 +1,19 @@
-/* The JVMs that all attempts of a worker descend from, in all processes of sinkproof.
+/* The fork servers that all attempts of a worker descend from, in all processes of sinkproof.
  *
  *   cold origin ---- a branch for each instance ---- attempts
  *        |
  *        `-- rehearsed origin ---- a branch for each instance ---- attempts
  *
  * The cold origin has loaded the libraries, and has run none of the worker's code. The rehearsed one is a
- * copy of it that has run a few attempts itself (rehearsal.h). A branch is a copy in the namespaces of one
- * instance, where that instance's folder lies over the origin's.
+ * copy of it that has run a few attempts itself (rehearsal.h); only a JVM has one. A branch is a copy in the
+ * namespaces of one instance, where that instance's folder lies over the origin's.
  *
  * The process that owns the origins makes the trial runs, and confirms what the others find, so its
  * attempts are cold. Those of the processes that it forks after a rehearsal are not. */
-#ifndef SCENARIOS_SRC_HOSTED_WORKER_JVM_ORIGINS_H
-#define SCENARIOS_SRC_HOSTED_WORKER_JVM_ORIGINS_H
+#ifndef SCENARIOS_SRC_HOSTED_WORKER_FORKS_ORIGINS_H
+#define SCENARIOS_SRC_HOSTED_WORKER_FORKS_ORIGINS_H
 
-#include "scenarios/src/hosted/worker/fork_server.h"
+#include "scenarios/src/hosted/worker/forks/fork_server.h"
 #include "sinks/hosts/shim/server_protocol.h"
 
 enum origin_kind {
@@ -23,7 +23,7 @@ enum origin_kind {
 };
 
 enum origins_phase {
-    ORIGINS_WAITING = 0, /* for the first run's list of classes */
+    ORIGINS_WAITING = 0, /* for the first run's list of classes or imports */
     ORIGINS_COLD,
     ORIGINS_REHEARSING, /* attempts run inside the rehearsed origin */
     ORIGINS_COMPARING,  /* the owner's attempts are forks of it */

@@ -1,6 +1,6 @@
-#include "scenarios/src/hosted/worker/jvm/requests.h"
+#include "scenarios/src/hosted/worker/forks/requests.h"
 
-#include "scenarios/src/hosted/worker/fork_server.h"
+#include "scenarios/src/hosted/worker/forks/fork_server.h"
 #include "sinks/hosts/shim/server_protocol.h"
 
 #include <errno.h>
@@ -35,7 +35,7 @@ static pid_t await_id(int socket)
     return id;
 }
 
-bool jvm_request_fork(int server, struct process_tree *tree)
+bool fork_server_request_fork(int server, struct process_tree *tree)
 {
     const int clock = send_with_socket(server, SHIM_REQUEST_FORK, &(int){0}, 1);
     const pid_t child = clock < 0 ? 0 : await_id(server);
@@ -48,7 +48,7 @@ bool jvm_request_fork(int server, struct process_tree *tree)
     return true;
 }
 
-struct jvm_branch jvm_request_branch(int server, const struct spawn *spawn)
+struct fork_server_branch fork_server_request_branch(int server, const struct spawn *spawn)
 {
     int descriptors[SHIM_BRANCH_COUNT] = {
         [SHIM_BRANCH_LOG] = spawn->log,
@@ -61,12 +61,12 @@ struct jvm_branch jvm_request_branch(int server, const struct spawn *spawn)
     const pid_t id = await_id(control);
     if (id <= 0) {
         (void)close(control);
-        return (struct jvm_branch){0};
+        return (struct fork_server_branch){0};
     }
-    return (struct jvm_branch){control, id};
+    return (struct fork_server_branch){control, id};
 }
 
-bool jvm_request_rehearsals(struct jvm_branch branch, struct process_tree *tree)
+bool fork_server_request_rehearsals(struct fork_server_branch branch, struct process_tree *tree)
 {
     const int clock = send_with_socket(branch.control, SHIM_REQUEST_REHEARSE, &(int){0}, 1);
     if (clock >= 0) {

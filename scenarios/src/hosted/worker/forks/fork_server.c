@@ -1,4 +1,4 @@
-#include "scenarios/src/hosted/worker/fork_server.h"
+#include "scenarios/src/hosted/worker/forks/fork_server.h"
 
 #include "sim/clock.h"
 
@@ -91,25 +91,4 @@ bool fork_server_send(int control,
         memcpy(space + CMSG_LEN(0), descriptors, size);
     }
     return sendmsg(control, &message, MSG_NOSIGNAL) > 0;
-}
-
-bool fork_server_fork(struct fork_server *server,
-                      struct process_patience patience,
-                      struct process_tree *tree)
-{
-    int clock[2];
-    if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, clock) != 0) {
-        return false;
-    }
-    if (fork_server_send(server->control, SHIM_REQUEST_FORK, &clock[1], 1)) {
-        (void)process_tree_run(&server->tree, server->time, patience);
-    }
-    (void)close(clock[1]);
-    const pid_t child = fork_server_hear(server);
-    if (child <= 0) {
-        (void)close(clock[0]);
-        return false;
-    }
-    process_tree_adopt(tree, child, clock[0]);
-    return true;
 }

@@ -1,9 +1,9 @@
-#include "scenarios/src/hosted/worker/jvm/rehearsal.h"
+#include "scenarios/src/hosted/worker/forks/rehearsal.h"
 
 #include "scenarios/src/base/interrupt.h"
 #include "scenarios/src/base/port_map.h"
 #include "scenarios/src/hosted/child/engine.h"
-#include "scenarios/src/hosted/worker/jvm/origins.h"
+#include "scenarios/src/hosted/worker/forks/origins.h"
 #include "scenarios/src/hosted/worker/learning/trial.h"
 #include "scenarios/src/run/sweep/reproducer.h"
 
@@ -37,7 +37,9 @@ static const struct piece comparison = {NO_FAULTS, 100, OTHER_TIME};
 
 static struct origins *origins_of(const struct hosted *hosted)
 {
-    return hosted->worker_or_null == NULL ? NULL : hosted->worker_or_null->command.origins_or_null;
+    const struct worker *worker = hosted->worker_or_null;
+    return worker == NULL || worker->command.target.is_python ? NULL
+                                                              : worker->command.origins_or_null;
 }
 
 static struct scenario *scenario_of(struct hosted *hosted, const struct piece *piece)

@@ -1,9 +1,9 @@
-#include "scenarios/src/hosted/worker/jvm/origins.h"
+#include "scenarios/src/hosted/worker/forks/origins.h"
 
 #include "scenarios/src/base/interrupt.h"
 #include "scenarios/src/base/port_map.h"
 #include "scenarios/src/hosted/driver/subprocess.h"
-#include "scenarios/src/hosted/worker/jvm/requests.h"
+#include "scenarios/src/hosted/worker/forks/requests.h"
 
 #include <unistd.h>
 
@@ -97,9 +97,9 @@ bool origins_begin_rehearsal(struct origins *origins, const struct spawn *spawn)
     struct fork_server *server = &origins->servers[ORIGIN_REHEARSED];
     const struct fork_server *cold = &origins->servers[ORIGIN_COLD];
     if (server->control == 0) {
-        const struct jvm_branch branch = jvm_request_branch(cold->control, spawn);
+        const struct fork_server_branch branch = fork_server_request_branch(cold->control, spawn);
         *server = (struct fork_server){.time = cold->time, .control = branch.control};
-        if (branch.control > 0 && jvm_request_rehearsals(branch, &server->tree)) {
+        if (branch.control > 0 && fork_server_request_rehearsals(branch, &server->tree)) {
             await_next_start(origins);
         }
     }
