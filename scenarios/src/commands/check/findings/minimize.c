@@ -27,7 +27,7 @@
 #define EVENTS_MAX            3000000u
 #define EVENTS_PER_FORK       5000u
 #define EVENTS_PER_HOSTED_RUN 15000u
-#define LARGE_RUN_EVENTS      1000u
+#define LARGE_RUN_EVENTS      500u
 #define SMALL_LOOP_CHOICES    2u
 #define SMALL_LOOP_FAILURES   10u
 #define FRESH_SEEDS_HOSTED    4u
@@ -322,19 +322,23 @@ static bool fails_as_found(struct search *search)
                      : reproducer_tape_request(&tape));
 }
 
-/* Each later try is cheaper with fewer rows and subtasks. */
-static void shrink_size(struct search *search)
+static void shrink_setting(struct search *search, const char *path)
 {
     const struct ruleset *rules = &search->generator->rules;
     for (uint32_t i = 0; i < rules->pick_count && has_budget(search) &&
                          search->best_events > EVENTS_PER_HOSTED_RUN + LARGE_RUN_EVENTS;
          i++) {
-        const uint32_t setting = rules->draws[i]->setting;
-        if (setting == settings_find(rules->settings, "workload.records") ||
-            setting == settings_find(rules->settings, "engine.subtasks")) {
+        if (rules->draws[i]->setting == settings_find(rules->settings, path)) {
             (void)simplify_pick(search, i, 0);
         }
     }
+}
+
+/* Each later try is cheaper with fewer subtasks and rows. A subtask often has a client of its own. */
+static void shrink_size(struct search *search)
+{
+    shrink_setting(search, "engine.subtasks");
+    shrink_setting(search, "workload.records");
 }
 
 static void simplify(struct search *search)

@@ -20,6 +20,9 @@
 #define TEXT(number)    TEXT_OF(number)
 #define TEXT_OF(number) #number
 
+/* Put before the alternatives of a size. No seed draws these values, but shrinking tries them. */
+#define OR_UP_TO(number) "1.." TEXT(number) "*0|"
+
 /* A kind takes one seed in SHARE * cost, so each adds the same to the cost of the ordinary runs. */
 #define SHARE 37u
 
@@ -52,7 +55,7 @@
     SMALL_ROWS_QUICKLY ONE_WRITER "workload.records=" #count " engine.checkpoint.interval=2s "
 
 /* Small runs find most bugs, so they come first. Every kind follows before seed 100, cheapest first. */
-/* clang-format off: lines of a table */
+/* clang-format off */
 static const struct extreme {
     const char *name;
     uint32_t first_seed; /* those that recur differ modulo SHARE */
@@ -67,16 +70,17 @@ static const struct extreme {
      66,
      12,
      "requests",
-     NO_FAULTS SMALL_ROWS_QUICKLY ONE_WRITER "workload.records=2100..2600|" TEXT(
-         ROWS_MAX) "*2 "
-                   "engine.burst=@workload.records engine.checkpoint.interval=30s"},
+     NO_FAULTS SMALL_ROWS_QUICKLY ONE_WRITER
+     "workload.records=" OR_UP_TO(2100) "2100..2600|" TEXT(ROWS_MAX) "*2 "
+     "engine.burst=@workload.records engine.checkpoint.interval=30s"},
     /* Hundreds of rows in the state and committables that a crash restores. */
     {"surge",
      41,
      3,
      "recover",
-     SMALL_ROWS_QUICKLY "workload.records=150..600 engine.burst=130..300 engine.record_interval=- "
-                        "engine.subtasks=-*2|2 engine.sources=- faults.caps.crash=1"},
+     SMALL_ROWS_QUICKLY
+     "workload.records=" OR_UP_TO(150) "150..600 engine.burst=130..300 engine.record_interval=- "
+     "engine.subtasks=-*2|2 engine.sources=- faults.caps.crash=1"},
     {"checkpoints",
      82,
      20,
@@ -90,20 +94,20 @@ static const struct extreme {
      46,
      4,
      "recover*2|requests",
-     SMALL_ROWS_QUICKLY "workload.records=220..260 engine.subtasks=12..13|" TEXT(
-         SUBTASKS_MAX) " "
-                       "engine.sources=- engine.routing=round_robin engine.burst=60..260 "
-                       "engine.record_interval=- "
-                       "engine.rescale_to=-|5,12 faults.kinds-=outage faults.cap_total=1..2"},
+     SMALL_ROWS_QUICKLY
+     "workload.records=" OR_UP_TO(220) "220..260 "
+     "engine.subtasks=" OR_UP_TO(12) "12..13|" TEXT(SUBTASKS_MAX) " "
+     "engine.sources=- engine.routing=round_robin engine.burst=60..260 engine.record_interval=- "
+     "engine.rescale_to=-|5,12 faults.kinds-=outage faults.cap_total=1..2"},
     /* Every subtask starts again beside the output of all the others. */
     {"wide_restart",
      74,
      16,
      "requests",
      NO_FAULTS SMALL_ROWS_QUICKLY
-     "workload.records=136 engine.sources=- engine.routing=round_robin engine.burst=34 "
-     "engine.record_interval=1s engine.checkpoint.interval=- engine.failovers=2 "
-     "engine.subtasks=" TEXT(SUBTASKS_MAX)},
+     "workload.records=" OR_UP_TO(136) "136 engine.sources=- engine.routing=round_robin "
+     "engine.burst=34 engine.record_interval=1s engine.checkpoint.interval=- engine.failovers=2 "
+     "engine.subtasks=" OR_UP_TO(SUBTASKS_MAX) TEXT(SUBTASKS_MAX)},
     {"idle",
      36,
      2,
