@@ -54,6 +54,18 @@ assert 3 <= time.monotonic() - end < 4
     assert not Path("lock").exists()
 
 
+def test_later_attempts_come_from_a_branch_of_one_server() -> None:
+    first = """
+if not os.path.exists(os.environ["SINKPROOF_START_CACHE"] + "/imports.new"):
+    process = "self"
+    for ancestor in ("branch", "server"):
+        process = open(f"/proc/{process}/stat").read().rpartition(")")[2].split()[1]
+        assert os.path.samefile(f"/proc/{process}/exe", "/proc/self/exe"), ancestor
+"""
+    flags = [*FLAGS, "--seeds", "1-2"]
+    assert "holds" in check_worker("worker.py", *flags, records="rows.jsonl", env={"FIRST": first})
+
+
 def test_a_loss_fails_the_test() -> None:
     flags = [*FLAGS, "--stop-at", "any"]
     with pytest.raises(AssertionError, match="finding: loss/"):
