@@ -30,6 +30,8 @@ final class Rehearsal {
 
   private static native void awaitEnd();
 
+  private static native void abandonThreads();
+
   private static native void say(int word);
 
   /** Takes the user's classes and all classes that the first run loaded, by their paths. */
@@ -57,6 +59,10 @@ final class Rehearsal {
         giveUp(SHARES_OWN_CLASS);
       }
     }
+    // A finalizer acts for its killed attempt: it may return a connection to the JDK's pool.
+    System.gc();
+    abandonThreads();
+    state.restore();
     server = null;
   }
 
