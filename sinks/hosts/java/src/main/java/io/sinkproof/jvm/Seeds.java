@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ForkJoinWorkerThread;
 
 /**
  * The source of all unseeded randomness. Each calling class has a sequence of its own, which starts
@@ -49,10 +50,11 @@ public final class Seeds {
 
   /**
    * For ThreadLocalRandom, which some clients call in every turn of their I/O loop. Finding the
-   * caller is slow, so a thread that has drawn often for one class gets a sequence of its own.
+   * caller is slow, so a thread that has drawn often for one class gets a sequence of its own. That
+   * of a ForkJoinPool does not, since earlier runs of the process decide which tasks it gets.
    */
   static long nextOnThread() {
-    if (REPEATED.get() != null) {
+    if (REPEATED.get() != null || Thread.currentThread() instanceof ForkJoinWorkerThread) {
       return next();
     }
     ThreadDraws draws = THREAD_DRAWS.get();

@@ -22,6 +22,7 @@ import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
@@ -38,6 +39,12 @@ class AgentTest {
   private static final class Library {
     static void draw() {
       SHARED.nextLong();
+    }
+
+    static void drawOften() {
+      for (int i = 0; i < 99; i++) {
+        ThreadLocalRandom.current().nextLong();
+      }
     }
   }
 
@@ -64,6 +71,24 @@ class AgentTest {
       Library.draw();
       assertEquals(first, generator.get());
     }
+  }
+
+  @Test
+  void drawsInAPoolDoNotDependOnTheOtherTasksOfTheirThread() throws Exception {
+    ForkJoinPool pool = new ForkJoinPool(1);
+    Set<Long> values = new HashSet<>();
+    for (Runnable earlier : List.<Runnable>of(() -> {}, Library::drawOften)) {
+      Seeds.restart(1);
+      CompletableFuture<Long> value = new CompletableFuture<>();
+      pool.execute(
+          () -> {
+            earlier.run();
+            value.complete(ThreadLocalRandom.current().nextLong());
+          });
+      values.add(value.get());
+    }
+    pool.shutdown();
+    assertEquals(1, values.size());
   }
 
   @Test
