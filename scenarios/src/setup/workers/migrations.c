@@ -36,10 +36,10 @@ static int rank_of(const char *at)
                                                                            : (unsigned char)*at;
 }
 
-static int compare_found(const void *left, const void *right)
+int migration_compare(const char *left, const char *right)
 {
-    const char *a = ((const struct found *)left)->name;
-    const char *b = ((const struct found *)right)->name;
+    const char *a = left;
+    const char *b = right;
     int order = (int)matches("R__*", a) - (int)matches("R__*", b);
     while (order == 0 && (*a != '\0' || *b != '\0')) {
         if (isdigit((unsigned char)*a) && isdigit((unsigned char)*b)) {
@@ -54,9 +54,13 @@ static int compare_found(const void *left, const void *right)
             order = rank_of(a++) - rank_of(b++);
         }
     }
-    return order != 0
-               ? order
-               : strcmp(((const struct found *)left)->name, ((const struct found *)right)->name);
+    return order != 0 ? order : strcmp(left, right);
+}
+
+static int compare_found(const void *left, const void *right)
+{
+    return migration_compare(((const struct found *)left)->name,
+                             ((const struct found *)right)->name);
 }
 
 static void
@@ -75,18 +79,26 @@ add_folder(struct text_pool *pool, const char *folder, const char *prefix, struc
     }
 }
 
-static struct bytes without_undoing(struct bytes sql)
+/* Whatever the spacing and the letter case of the line. */
+static bool begins_with_mark(struct bytes line, const char *mark)
 {
-    static const char *const marks[] = {"-- +goose Down",
-                                        "-- +goose down",
-                                        "-- +migrate Down",
-                                        "-- migrate:down",
-                                        "---- create above / drop below ----"};
+    for (size_t i = 0; i < line.size && *mark != '\0'; i++) {
+        if (!isspace(line.data[i]) && tolower(line.data[i]) != *mark++) {
+            return false;
+        }
+    }
+    return *mark == '\0';
+}
+
+struct bytes migration_without_undoing(struct bytes sql)
+{
+    static const char *const marks[] = {
+        "--+goosedown", "--+migratedown", "--migrate:down", "----createabove/dropbelow----"};
     for (struct bytes rest = sql; rest.size > 0;) {
         const size_t size = sql.size - rest.size;
-        struct bytes line = words_trim(words_split(&rest, '\n'));
+        const struct bytes line = words_split(&rest, '\n');
         for (size_t i = 0; i < ARRAY_COUNT(marks); i++) {
-            if (words_skip(&line, marks[i])) {
+            if (begins_with_mark(line, marks[i])) {
                 return (struct bytes){sql.data, size};
             }
         }
@@ -121,7 +133,7 @@ struct migrations migrations_read(struct text_pool *pool, const char *folder)
                 .problem_or_null = text_format(
                     pool, "\"%s\" cannot be read, is not text, or exceeds 64 MiB", items[i].path)};
         } else {
-            items[i].sql = without_undoing(items[i].sql);
+            items[i].sql = migration_without_undoing(items[i].sql);
         }
     }
     buffer_fini(&found);

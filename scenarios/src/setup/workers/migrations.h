@@ -19,4 +19,10 @@ struct migrations {
  * ordered by their names, with numbers compared by value. Flyway's repeatable ones come last. */
 struct migrations migrations_read(struct text_pool *pool, const char *folder);
 
+/* The order of two names, as strcmp gives it. */
+int migration_compare(const char *left, const char *right);
+
+/* The text before the first mark of a part that undoes it. */
+struct bytes migration_without_undoing(struct bytes sql);
+
 #endif

@@ -89,6 +89,7 @@ static void each_tool_has_its_order_and_nothing_is_undone(void **state)
            "a\n-- +goose Down\n!",
            "2.sql",
            "-- migrate:up\r\nb\r\n-- migrate:down\r\n!");
+    EXPECT("a\nb\n", "1.sql", "a\n--+goose  DOWN\n!", "2.sql", "b\n--migrate:down\n!");
 }
 
 static void versions_run_in_the_order_of_their_numbers(void **state)
