@@ -156,10 +156,14 @@ static struct culprit culprit_of(const struct examination *examination)
 static bool show(const struct examination *examination, const struct run_request *request)
 {
     const struct culprit culprit = culprit_of(examination);
-    return reproducer_shows(examination->reproducer,
-                            request,
-                            &culprit,
-                            examination->collector->session->options->hang_after);
+    const struct collector *collector = examination->collector;
+    bool shows = false;
+    for (uint32_t left = reproducer_tries(collector->options->scenario); left > 0 && !shows;
+         left--) {
+        shows = reproducer_shows(
+            examination->reproducer, request, &culprit, collector->session->options->hang_after);
+    }
+    return shows;
 }
 
 static void copy_tape(struct tape *target, const struct tape *source)

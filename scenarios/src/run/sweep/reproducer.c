@@ -7,7 +7,9 @@
 #include "scenarios/src/run/policy.h"
 #include "scenarios/src/run/sweep/run_log.h"
 #include "scenarios/src/run/sweep/summary.h"
+#include "scenarios/src/setup/hosted/type.h"
 #include "scenarios/src/setup/services/catalogue.h"
+#include "scenarios/src/setup/workers/terms.h"
 #include "scenarios/src/story/journal/trace_text.h"
 #include "sim/engine/engine.h"
 #include "sim/search/deviation.h"
@@ -22,8 +24,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define ALIGNMENT  ((size_t)4096)
-#define OFFERS_MAX (UINT32_C(1) << 20)
+#define ALIGNMENT       ((size_t)4096)
+#define OFFERS_MAX      (UINT32_C(1) << 20)
+#define REAL_TIME_TRIES 6u
 
 /* All of it lies in one piece of memory that is shared with forked processes. */
 /* A small run is slow only while its process warms up. */
@@ -510,6 +513,14 @@ static bool breaks(const struct result *result, uint8_t oracle)
         }
     }
     return false;
+}
+
+uint32_t reproducer_tries(const struct scenario *scenario)
+{
+    const struct hosted_type *type = hosted_type_of(scenario->config.job.sink);
+    return type != NULL && type->worker_or_null != NULL && type->worker_or_null->is_in_real_time
+               ? REAL_TIME_TRIES
+               : 1;
 }
 
 bool reproducer_shows(struct reproducer *reproducer,

@@ -120,6 +120,10 @@ bool reproducer_shows(struct reproducer *reproducer,
                       const struct culprit *culprit,
                       nanos hang_after);
 
+/* How often to repeat a run that has failed before, until it does so again. Only a program in real time
+ * gets several tries, because its threads and timers may race. */
+uint32_t reproducer_tries(const struct scenario *scenario);
+
 /* After reproducer_shows: the violation that is the culprit's, or NULL. */
 const struct finding *reproducer_find(const struct reproducer *reproducer,
                                       const struct culprit *culprit);

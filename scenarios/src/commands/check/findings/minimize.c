@@ -316,10 +316,14 @@ static bool fails_as_found(struct search *search)
     }
     search->scenario->config.is_impatient = search->is_impatient;
     reproducer_use(search->reproducer, search->scenario);
-    return fails(search,
-                 search->probe_or_null == NULL
-                     ? reproducer_seed_request(search->scenario, best->finding.seed)
-                     : reproducer_tape_request(&tape));
+    bool does = false;
+    for (uint32_t left = reproducer_tries(search->scenario); left > 0 && !does; left--) {
+        does = fails(search,
+                     search->probe_or_null == NULL
+                         ? reproducer_seed_request(search->scenario, best->finding.seed)
+                         : reproducer_tape_request(&tape));
+    }
+    return does;
 }
 
 static void shrink_setting(struct search *search, const char *path)
