@@ -202,6 +202,13 @@ static struct trial_cause cause_of_no_rows(const struct learning *learning)
             "checked; " DESTINATIONS};
     }
     const char *program = side_program_or_null(learning);
+    const char *unjudged = learning->worker->surroundings.unjudged_services;
+    if (program == NULL && unjudged[0] != '\0') {
+        return (struct trial_cause){
+            text_format(texts, "it wrote only to %s, where nothing is judged", unjudged),
+            "if its rows go there, it cannot be checked; " DESTINATIONS
+            ". Otherwise give it samples that it stores"};
+    }
     return program == NULL
                ? (struct trial_cause){0}
                : (struct trial_cause){
