@@ -92,10 +92,10 @@ static const struct sockaddr *on_loopback(union remote_address *own, uint16_t po
     return &own->any;
 }
 
-/* PostgreSQL, MySQL, MongoDB and Redis. */
+/* PostgreSQL, MySQL, MongoDB, Redis and Elasticsearch. */
 static bool is_database(uint16_t port)
 {
-    return port == 5432 || port == 3306 || port == 27017 || port == 6379;
+    return port == 5432 || port == 3306 || port == 27017 || port == 6379 || port == 9200;
 }
 
 const struct sockaddr *

@@ -194,14 +194,31 @@ static struct bytes with_plain_types(struct text_pool *pool,
         pool, replaced(pool, head, "vnd.elasticsearch+", ""), frame_from(request, head.size));
 }
 
+/* Clients from 7.14 on refuse a node whose version is below 6. */
+static struct bytes with_version_7(struct text_pool *pool, struct bytes body)
+{
+    const struct bytes number = span_member(span_member(span_parse(body), "version"), "number");
+    if (number.size == 0) {
+        return body;
+    }
+    const struct bytes head = {body.data, (size_t)(number.data - body.data)};
+    return joined(pool,
+                  joined(pool, head, BYTES_LITERAL("\"7.17.0\"")),
+                  frame_from(body, head.size + number.size));
+}
+
 /* Clients of version 7 need the type of each written document, which OpenSearch 2 has dropped. Those
  * from 7.14 on need the header. */
 static struct bytes
 as_elasticsearch(struct text_pool *pool, struct bytes request, struct bytes response)
 {
     const struct bytes target = http1_word(request, 1);
-    if (!words_equal(http1_word(request, 0), "HEAD") &&
-        frame_find(target, "/_search") == target.size) {
+    struct bytes query = target;
+    if (words_equal(http1_word(request, 0), "GET") && words_equal(words_split(&query, '?'), "/")) {
+        response =
+            http1_with_body(pool, response, with_version_7(pool, plain_body(pool, response)));
+    } else if (!words_equal(http1_word(request, 0), "HEAD") &&
+               frame_find(target, "/_search") == target.size) {
         const struct bytes body = plain_body(pool, response);
         response = http1_with_body(
             pool,

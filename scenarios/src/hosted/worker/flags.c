@@ -7,8 +7,11 @@
 #include "scenarios/src/hosted/engines/sql.h"
 #include "scenarios/src/hosted/worker/history.h"
 
+#include <jansson.h>
+
 #include <ctype.h>
 #include <string.h>
+#include <sys/stat.h>
 
 #define NAME_SIZE_MAX 64u
 
@@ -125,9 +128,34 @@ refuse_own_flags(struct text_pool *pool, const struct options *options, bool is_
                : "--records and --schema: allowed only with a worker's command after --";
 }
 
-static struct worker_flags *take_flags(struct text_pool *pool, struct options *options)
+/* Whether the file is a saved failure whose notes name no server. Its errors are reported when it is run. */
+static bool is_saved_on_models(const char *path)
+{
+    struct text_pool pool = {0};
+    struct bytes text = {0};
+    struct stat status;
+    const bool can_read_twice = stat(path, &status) == 0 && S_ISREG(status.st_mode);
+    json_t *json = can_read_twice && file_read_text(&pool, path, &text) == ERR_OK
+                       ? json_loadb((const char *)text.data, text.size, JSON_ALLOW_NUL, NULL)
+                       : NULL;
+    const json_t *about = json_object_get(json, "about");
+    bool is_on_models = json_object_get(json, "tape") != NULL;
+    for (size_t i = 0; i < json_array_size(about); i++) {
+        const char *note = json_string_value(json_array_get(about, i));
+        is_on_models &= note == NULL || strncmp(note, SAVED_SERVER, strlen(SAVED_SERVER)) != 0;
+    }
+    json_decref(json);
+    text_pool_fini(&pool);
+    return is_on_models;
+}
+
+static struct worker_flags *
+take_flags(struct text_pool *pool, struct options *options, bool is_subject)
 {
     struct worker_flags *flags = text_memory(pool, 1, sizeof(*flags));
+    flags->repeats_run_on_models = !is_subject &&
+                                   options->argument_count > options->trailing_count &&
+                                   is_saved_on_models(options->arguments[0]);
     flags->out = options->out != NULL ? options->out : OUT_FOLDER_DEFAULT;
     flags->records = take(options, OPTION_RECORDS, &options->records);
     flags->key = take(options, OPTION_KEY, &options->key);
@@ -180,7 +208,7 @@ static const char *take_job(struct text_pool *pool, struct options *options, boo
     const char *problem = refuse_other_flags(pool, options, true);
     problem = problem != NULL ? problem : flink_job_command_make(pool, options, is_subject, job);
     if (problem == NULL) {
-        struct worker_flags *flags = take_flags(pool, options);
+        struct worker_flags *flags = take_flags(pool, options, is_subject);
         flags->job_or_null = job;
         flags->words = job->words;
         put_name(pool, options, is_subject, name_of(pool, &job->name, 1));
@@ -192,7 +220,7 @@ static const char *take_command(struct text_pool *pool, struct options *options,
 {
     const size_t count = options->trailing_count;
     const char **words = text_memory(pool, count + 1, sizeof(*words));
-    struct worker_flags *flags = take_flags(pool, options);
+    struct worker_flags *flags = take_flags(pool, options, is_subject);
     flags->words =
         memcpy(words, options->arguments + options->argument_count - count, count * sizeof(*words));
     const bool is_history = count == 1 && has_ending(words[0], "." WORKER_HISTORY_ENDING);

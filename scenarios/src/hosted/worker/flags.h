@@ -6,6 +6,8 @@
 #include "scenarios/src/hosted/worker/flink_job/command.h"
 #include "scenarios/src/run/options.h"
 
+#define SAVED_SERVER "server: " /* begins the note of a saved failure that names its real servers */
+
 /* Each flag is NULL if it was not given. */
 struct worker_flags {
     const char *const *words;                    /* the command; NULL last */
@@ -34,8 +36,9 @@ struct worker_flags {
     bool auto_restart;
     bool no_retry;
     bool avoids_namespaces;
-    bool avoids_probes;   /* --no-coverage */
-    const char *out;      /* the folder for saved files */
+    bool repeats_run_on_models; /* the command's saved failure used no real server */
+    bool avoids_probes;         /* --no-coverage */
+    const char *out;            /* the folder for saved files */
     struct bytes history; /* the content of the file that stands in for the command; or empty */
 };
 

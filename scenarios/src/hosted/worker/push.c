@@ -146,9 +146,19 @@ void push_begin_run(struct push *push, struct world *world)
 
 /* --- finding the endpoint ---------------------------------------------------------------------- */
 
+/* sinkproof listens in the worker's network too, and earlier. */
+static bool is_served(const struct setup_file *setup, uint16_t port)
+{
+    bool is = setup_file_has_port(setup, port);
+    for (size_t i = 0; i < SETUP_DATABASE_COUNT; i++) {
+        is |= setup->databases[i].is_real && setup->databases[i].port == port;
+    }
+    return is;
+}
+
 static bool is_better_port(const struct push *push, uint16_t port, uint16_t best)
 {
-    return !setup_file_has_port(&push->surroundings->setup, port) && port < FIRST_EPHEMERAL_PORT &&
+    return !is_served(&push->surroundings->setup, port) && port < FIRST_EPHEMERAL_PORT &&
            best != USUAL_PORT && (best == 0 || port < best || port == USUAL_PORT);
 }
 

@@ -7,6 +7,7 @@
 #include "scenarios/src/base/port_map.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/hosted/child/program.h"
+#include "scenarios/src/hosted/worker/databases/databases.h"
 #include "scenarios/src/hosted/worker/isolation.h"
 #include "scenarios/src/hosted/worker/launcher.h"
 #include "scenarios/src/hosted/worker/learning.h"
@@ -237,6 +238,13 @@ worker_open(struct hosted *hosted, const struct worker_flags *flags, bool *needs
         announce_surroundings(worker);
     }
     return status;
+}
+
+const char *worker_servers(struct text_pool *pool, const struct hosted *hosted_or_null)
+{
+    return hosted_or_null == NULL || hosted_or_null->worker_or_null == NULL
+               ? NULL
+               : databases_versions(hosted_or_null->worker_or_null->resources.databases, pool);
 }
 
 bool worker_is_in_real_time(const struct hosted *hosted_or_null)

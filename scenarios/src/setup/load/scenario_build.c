@@ -191,6 +191,20 @@ find_service(struct build *build, const struct port_service *service, uint32_t *
                          service->name);
 }
 
+/* The trial run chooses a worker's destination, and may since have moved it, as from the model of PostgreSQL
+ * to a real server. A saved failure then runs with the new one. */
+static enum err follow_worker(struct build *build)
+{
+    const struct sink_type *sink = build->config->job.sink;
+    const struct hosted_type *hosted = hosted_type_of(sink);
+    if (hosted == NULL || hosted->worker_or_null == NULL ||
+        service_index(build->config, sink->service, 0) != UINT32_MAX) {
+        return ERR_OK;
+    }
+    build->config->service_count = 0;
+    return default_models(build);
+}
+
 /* What the sink calls, and what the one after it does. */
 static enum err find_services(struct build *build)
 {
@@ -242,6 +256,7 @@ static enum err read_models(struct build *build)
     for (uint32_t i = 0; err == ERR_OK && i < count; i++) {
         err = read_model(build, i, json_array_get(list->json, i));
     }
+    err = err != ERR_OK ? err : follow_worker(build);
     if (err != ERR_OK) {
         return err;
     }

@@ -6,6 +6,7 @@
 #include "scenarios/src/hosted/destinations/real_server.h"
 #include "scenarios/src/hosted/engines/engines.h"
 #include "scenarios/src/hosted/engines/fetched_jars.h"
+#include "scenarios/src/hosted/worker/worker.h"
 #include "scenarios/src/run/sweep/failures.h"
 #include "scenarios/src/run/sweep/inputs.h"
 #include "scenarios/src/run/sweep/run_reports.h"
@@ -112,9 +113,11 @@ void saved_stamp(struct generator *generator,
             (void)json_array_append_new(about, json_sprintf("%s%s", about_labels[i], text));
         }
     }
-    const char *server = real_server_version(generator->session->hosted_or_null);
+    const struct hosted *hosted = generator->session->hosted_or_null;
+    const char *server = real_server_version(hosted);
+    server = server != NULL ? server : worker_servers(&generator->session->texts, hosted);
     if (server != NULL) {
-        (void)json_array_append_new(about, json_sprintf("server: %s", server));
+        (void)json_array_append_new(about, json_sprintf(SAVED_SERVER "%s", server));
     }
     const struct fetched_jars *jars = generator->session->options->fetched_or_null;
     if (jars != NULL) {

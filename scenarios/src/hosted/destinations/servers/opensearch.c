@@ -2,15 +2,22 @@
 #include "models/values/json_span.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/edge/frames/http.h"
+#include "scenarios/src/hosted/destinations/servers/mirror.h"
 #include "scenarios/src/hosted/destinations/servers/server.h"
 #include "sinks/base/format.h"
 
 #include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #define CURSOR_ROWS_MIN 64u /* fewer are read whole */
 #define DOCUMENTS_MAX   "1000000"
+#define PAGE_SIZE       "10000" /* the default limit, which a worker's own template brings back */
+
+/* An id that the node makes up has its address in these characters (TimeBasedUUIDGenerator). */
+#define GENERATED_ID_SIZE 20u
+#define NODE_MARK_OFFSET  8u
 
 /* It writes to its configuration, so it gets one of its own. conda-forge's has its Java beside it. */
 static const char start_script[] =
@@ -64,6 +71,16 @@ call(struct server_pool *server, struct text_pool *pool, const char *request, st
     return server_has_failed(server) ? ((struct bytes){0}) : span_parse(reply);
 }
 
+static void put_template(struct server_pool *server, struct text_pool *pool)
+{
+    (void)call(server,
+               pool,
+               "PUT /_template/sinkproof",
+               BYTES_LITERAL("{\"index_patterns\":[\"*\"],\"settings\":{\"number_of_replicas\":0,"
+                             "\"refresh_interval\":-1,\"translog.durability\":\"async\","
+                             "\"max_result_window\":" DOCUMENTS_MAX "}}"));
+}
+
 static bool log_in(struct server_pool *server)
 {
     if (!channel_open(&server->admin, &protocol_opensearch, server->address)) {
@@ -80,14 +97,21 @@ static bool log_in(struct server_pool *server)
                    sizeof(server->version),
                    "OpenSearch %.*s",
                    FORMAT_BYTES(span_raw(span_member(version, "number"))));
-    (void)call(server,
-               &pool,
-               "PUT /_template/sinkproof",
-               BYTES_LITERAL("{\"index_patterns\":[\"*\"],\"settings\":{\"number_of_replicas\":0,"
-                             "\"refresh_interval\":-1,\"translog.durability\":\"async\","
-                             "\"max_result_window\":" DOCUMENTS_MAX "}}"));
+    put_template(server, &pool);
     text_pool_fini(&pool);
     return true;
+}
+
+/* A worker sets up the node itself, and must find none of that in its next run. */
+static void remove_settings(struct server_pool *server, struct text_pool *pool)
+{
+    static const char *const kinds[] = {
+        "_data_stream", "_index_template", "_component_template", "_template", "_ingest/pipeline"};
+    for (size_t i = 0; i < ARRAY_COUNT(kinds); i++) {
+        (void)call(server, pool, text_format(pool, "DELETE /%s/*", kinds[i]), (struct bytes){0});
+    }
+    put_template(server, pool);
+    server->tables.node_mark[0] = '\0';
 }
 
 /* The schema is the body of the request that creates an index. */
@@ -95,6 +119,9 @@ static void reset(struct server_pool *server, const struct server_contents *cont
 {
     struct text_pool pool = {0};
     (void)call(server, &pool, "DELETE /*", (struct bytes){0});
+    if (contents->destinations[0] == NULL) {
+        remove_settings(server, &pool);
+    }
     const struct bytes body = contents->schema.size > 0
                                   ? contents->schema
                                   : BYTES_LITERAL("{\"mappings\":{\"dynamic\":false}}");
@@ -113,6 +140,26 @@ static uint64_t number_at(struct bytes object, const char *outer, const char *in
     uint64_t number = 0;
     return frame_number(span_member(span_member(object, outer), inner), 10, &number) ? number
                                                                                      : UINT64_MAX;
+}
+
+/* The source of a hit, after its id unless that is left out. Empty after a failure. */
+static struct bytes
+document_of(struct server_pool *server, struct text_pool *pool, struct bytes hit, bool has_id)
+{
+    const struct bytes source = span_member(hit, "_source");
+    const struct bytes members = words_trim(frame_from(source, 1));
+    if (members.size == 0) {
+        server_fail(server,
+                    "the index %s keeps no _source, so its documents cannot be read",
+                    words_printable(pool, span_raw(span_member(hit, "_index"))));
+        return (struct bytes){0};
+    }
+    return !has_id ? source
+                   : bytes_of_text(text_format(pool,
+                                               "{\"_id\":%s%s%s",
+                                               text_copy(pool, span_member(hit, "_id")),
+                                               span_is(members, '}') ? "" : ",",
+                                               text_copy(pool, members)));
 }
 
 /* Add the documents that were written since the cursor, and move it on. False if they are not the only
@@ -140,24 +187,12 @@ static bool read_since(struct server_pool *server,
     const struct bytes found = span_member(reply, "hits");
     struct bytes hits = span_member(found, "hits");
     for (struct bytes hit = {0}; hits.size > 0 && span_next_item(&hits, &hit);) {
-        const struct bytes members = words_trim(frame_from(span_member(hit, "_source"), 1));
-        if (members.size == 0) {
-            server_fail(server,
-                        "the index %s keeps no _source, so its documents cannot be read",
-                        destination);
-            break;
-        }
         uint64_t write = 0;
         if (has_one_shard && frame_number(span_member(hit, "_seq_no"), 10, &write) &&
             write >= cursor->next_write) {
             cursor->next_write = write + 1;
         }
-        *BUFFER_ADD(rows, struct bytes) =
-            bytes_of_text(text_format(pool,
-                                      "{\"_id\":%s%s%s",
-                                      text_copy(pool, span_member(hit, "_id")),
-                                      span_is(members, '}') ? "" : ",",
-                                      text_copy(pool, members)));
+        *BUFFER_ADD(rows, struct bytes) = document_of(server, pool, hit, true);
     }
     if (number_at(found, "total", "value") != BUFFER_COUNT(rows, struct bytes) ||
         number_at(reply, "_shards", "failed") != 0) {
@@ -189,6 +224,106 @@ static enum server_reading read_rows(struct server_pool *server,
     return server_has_failed(server) ? SERVER_READ_NOTHING : SERVER_READ_ALL;
 }
 
+/* --- all indexes, for a worker ------------------------------------------------------------------ */
+
+struct document {
+    struct bytes index;
+    struct mirror_row row;
+};
+
+static bool is_generated(struct server_pool *server, struct text_pool *pool, struct bytes id)
+{
+    char *mark = server->tables.node_mark;
+    const size_t size = sizeof(server->tables.node_mark) - 1;
+    if (id.size == GENERATED_ID_SIZE && mark[0] == '\0') {
+        const struct bytes reply = call(server, pool, "POST /sinkproof/_doc", BYTES_LITERAL("{}"));
+        const struct bytes example =
+            frame_from(span_raw(span_member(reply, "_id")), NODE_MARK_OFFSET);
+        (void)snprintf(mark, size + 1, "%.*s", FORMAT_BYTES(example));
+        (void)call(server, pool, "DELETE /sinkproof", (struct bytes){0});
+    }
+    return id.size == GENERATED_ID_SIZE && memcmp(id.data + NODE_MARK_OFFSET, mark, size) == 0;
+}
+
+/* A generated id differs in each run, so its document counts as a row without a key. */
+static struct document
+take_hit(struct server_pool *server, struct text_pool *pool, struct bytes hit)
+{
+    struct document document = {.index = span_raw(span_member(hit, "_index")),
+                                .row.key = span_raw(span_member(hit, "_id"))};
+    document.row.has_primary_key = !is_generated(server, pool, document.row.key);
+    document.row.json = document_of(server, pool, hit, document.row.has_primary_key);
+    (void)frame_number(span_member(hit, "_version"), 10, &document.row.version);
+    return document;
+}
+
+/* The response, which outlasts further calls. */
+static struct bytes
+ask(struct server_pool *server, struct text_pool *pool, const char *request, const char *body)
+{
+    return bytes_of_text(text_copy(pool, call(server, pool, request, bytes_of_text(body))));
+}
+
+static struct buffer list_documents(struct server_pool *server, struct text_pool *pool)
+{
+    struct buffer documents = {0};
+    (void)ask(server, pool, "POST /_refresh", "");
+    struct bytes page =
+        ask(server, pool, "POST /_search?scroll=1m&sort=_doc&version=true&size=" PAGE_SIZE, "");
+    const uint64_t total = number_at(span_member(page, "hits"), "total", "value");
+    const struct bytes id = span_member(page, "_scroll_id");
+    const char *scroll = text_format(pool, "{\"scroll_id\":%s}", text_copy(pool, id));
+    while (!server_has_failed(server)) {
+        const size_t size_before = documents.size;
+        struct bytes hits = span_member(span_member(page, "hits"), "hits");
+        for (struct bytes hit = {0}; hits.size > 0 && span_next_item(&hits, &hit);) {
+            *BUFFER_ADD(&documents, struct document) = take_hit(server, pool, hit);
+        }
+        const bool is_complete = BUFFER_COUNT(&documents, struct document) == total;
+        if (number_at(page, "_shards", "failed") != 0 ||
+            (!is_complete && documents.size == size_before)) {
+            server_fail(server, "a search of all indexes did not return all documents");
+        } else if (is_complete) {
+            break;
+        }
+        page = ask(server, pool, "POST /_search/scroll?scroll=1m", scroll);
+    }
+    if (id.size > 0) {
+        (void)ask(server, pool, "DELETE /_search/scroll", scroll);
+    }
+    return documents;
+}
+
+static int compare_documents(const void *left, const void *right)
+{
+    const struct document *a = left;
+    const struct document *b = right;
+    const int order = bytes_compare(a->index, b->index);
+    return order != 0 ? order : bytes_compare(a->row.json, b->row.json);
+}
+
+/* The order of a search depends on generated ids, which choose the shard. */
+static enum server_scan scan(struct server_pool *server, struct mirror *mirror, bool is_first)
+{
+    (void)is_first;
+    struct text_pool pool = {0};
+    struct buffer documents = list_documents(server, &pool);
+    const uint32_t count =
+        server_has_failed(server) ? 0 : BUFFER_COUNT(&documents, struct document);
+    if (count > 0) {
+        qsort(documents.data, count, sizeof(struct document), compare_documents);
+    }
+    mirror_begin_scan(mirror);
+    for (uint32_t i = 0; i < count; i++) {
+        struct document *document = BUFFER_AT(&documents, struct document, i);
+        document->row.table = mirror_table(mirror, document->index);
+        (void)mirror_see(mirror, document->row);
+    }
+    buffer_fini(&documents);
+    text_pool_fini(&pool);
+    return server_has_failed(server) ? SERVER_SCANNED_NOTHING : SERVER_SCANNED_ALL;
+}
+
 #define NODE_SPEAKING(service_, protocol_)                                                         \
     {                                                                                              \
         .service = (service_), .name = "OpenSearch", .protocol = (protocol_),                      \
@@ -196,7 +331,7 @@ static enum server_reading read_rows(struct server_pool *server,
         .install_hint =                                                                            \
             "`micromamba create -p DIR -c conda-forge opensearch` installs it in DIR/bin",         \
         .process = {.stop_signal = SIGKILL, .refuses_root = true}, .start_words = start_words,     \
-        .log_in = log_in, .reset = reset, .read = read_rows,                                       \
+        .log_in = log_in, .reset = reset, .read = read_rows, .scan = scan, .default_port = 9200,   \
     }
 
 const struct server_kind server_opensearch = NODE_SPEAKING("opensearch", &protocol_opensearch);

@@ -57,6 +57,7 @@ struct server_tables {
     char layout[48]; /* a checksum of the catalog when they were listed */
     char snapshot[256];
     struct mongodb_values *values_or_null; /* in `texts`, which only a reset empties there */
+    char node_mark[9]; /* what the ids that OpenSearch generates have in common; or empty */
     /* The state that `rewind` returns to. */
     struct text_pool start_texts;
     const char *rewind_or_null; /* the statements */

@@ -15,6 +15,7 @@ static const struct server_kind *const kinds[SETUP_DATABASE_COUNT] = {
     [SETUP_MYSQL] = &server_mariadb,
     [SETUP_MONGODB] = &server_mongodb,
     [SETUP_REDIS] = &server_redis,
+    [SETUP_ELASTICSEARCH] = &server_elasticsearch,
 };
 
 /* A file may also be the schema of another service, if the database is only the worker's ledger. */
@@ -56,8 +57,13 @@ const char *databases_open(struct worker *worker, const struct worker_flags *fla
             return text_format(
                 texts, "%s is not on the PATH; %s", kinds[i]->program, kinds[i]->install_hint);
         }
-        declared->is_real |= i != SETUP_POSTGRES && worker->terms.is_in_real_time &&
+        /* A worker may itself serve its metrics at Elasticsearch's port. */
+        const bool is_likely = i == SETUP_ELASTICSEARCH
+                                   ? server_find_program(texts, kinds[i]) != NULL
+                                   : i != SETUP_POSTGRES;
+        declared->is_real |= is_likely && worker->terms.is_in_real_time &&
                              !setup_file_has_port(setup, kinds[i]->default_port);
+        declared->port = declared->port != 0 ? declared->port : kinds[i]->default_port;
     }
     return take_schema(worker, flags);
 }
@@ -79,15 +85,26 @@ bool databases_listen(const struct databases *databases, struct endpoint *endpoi
     for (const struct database *at = databases->all; at < databases->all + SETUP_DATABASE_COUNT;
          at++) {
         if (at->declared->is_real) {
-            const uint16_t port =
-                at->declared->port != 0 ? at->declared->port : at->kind->default_port;
-            is_listening &= endpoint_relay(endpoint, port, at->kind->protocol);
+            is_listening &= endpoint_relay(endpoint, at->declared->port, at->kind->protocol);
         }
         if (at->declared->is_real && at->kind == &server_postgres) { /* else the model has it */
             is_listening &= endpoint_relay(endpoint, SETUP_POSTGRES_PORT, at->kind->protocol);
         }
     }
     return is_listening;
+}
+
+const char *databases_versions(const struct databases *databases, struct text_pool *pool)
+{
+    const char *list = NULL;
+    for (const struct database *at = databases->all; at < databases->all + SETUP_DATABASE_COUNT;
+         at++) {
+        if (at->is_used) {
+            list = list == NULL ? at->server.version
+                                : text_format(pool, "%s, %s", list, at->server.version);
+        }
+    }
+    return list;
 }
 
 const char *databases_service_of(const struct databases *databases, const char *table)

@@ -1,8 +1,8 @@
-/* The real databases of a worker: PostgreSQL, MariaDB, MongoDB and Redis, behind the relay's faults.
+/* The real databases of a worker: PostgreSQL, MariaDB, MongoDB, Redis and OpenSearch, behind the relay's faults.
  *
  * One is served if --setup or --server declares it, or once a trial run has shown the need: a connection to
  * its port, or SQL that the model of PostgreSQL lacks. A program in real time leaves no record of failed
- * connections, so it finds the last three from its start. */
+ * connections, so it finds MariaDB, MongoDB, Redis and an installed OpenSearch from its start. */
 #ifndef SCENARIOS_SRC_HOSTED_WORKER_DATABASES_DATABASES_H
 #define SCENARIOS_SRC_HOSTED_WORKER_DATABASES_DATABASES_H
 
@@ -23,6 +23,9 @@ bool databases_listen(const struct databases *databases, struct endpoint *endpoi
 /* `shift` is that of the run's wall clock. */
 void databases_begin_run(struct databases *databases, struct world *world, nanos shift);
 void databases_end_run(struct databases *databases);
+
+/* Those that the worker has used, as a list for people; NULL if it has used none. */
+const char *databases_versions(const struct databases *databases, struct text_pool *pool);
 
 /* The service, as a contract names it, of the server that had this table in the last run. */
 const char *databases_service_of(const struct databases *databases, const char *table);

@@ -56,8 +56,12 @@ static bool was_refused_at(const struct worker *worker, uint16_t port)
 }
 
 /* A history tells what its trial decided. In real time, the start of a server may have outlasted a timeout. */
-bool database_needs_learn(struct worker *worker)
+bool database_needs_learn(const struct learning *learning)
 {
+    struct worker *worker = learning->worker;
+    const bool stays_on_models = learning->flags->repeats_run_on_models &&
+                                 worker->resources.refused_sql[0] == '\0' &&
+                                 learning->stored_count > 0 && !learning->keeps_failing;
     struct databases *databases = worker->resources.databases;
     bool must_repeat = false;
     for (uint32_t i = 0; i < SETUP_DATABASE_COUNT; i++) {
@@ -65,7 +69,7 @@ bool database_needs_learn(struct worker *worker)
         struct setup_database *declared = &worker->surroundings.setup.databases[i];
         const char *gap = i == SETUP_POSTGRES ? gap_of_model(worker) : NULL;
         const bool is_wanted =
-            !declared->is_real &&
+            !declared->is_real && !stays_on_models &&
             (i == SETUP_POSTGRES ? gap != NULL
                                  : was_refused_at(worker, database->kind->default_port));
         database->is_missing |=

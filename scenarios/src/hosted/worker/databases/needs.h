@@ -4,8 +4,9 @@
 
 #include "scenarios/src/hosted/worker/learning/state.h"
 
-/* After a trial run, while its record lasts. True if the run must be repeated with a further server. */
-bool database_needs_learn(struct worker *worker);
+/* After a trial run, while its record lasts. True if the run must be repeated with a further server.
+ * A saved failure that used none is repeated without, unless the worker can no longer do its work so. */
+bool database_needs_learn(const struct learning *learning);
 
 /* Lines for a refusal, each after a newline: how to install the servers that were missed. May be empty. */
 const char *database_needs_advice(const struct worker *worker);

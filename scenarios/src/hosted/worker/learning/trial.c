@@ -127,7 +127,7 @@ static bool run_once(struct learning *learning, uint32_t rows, bool is_one_at_a_
         learning->stored_count += worker_routes_copies(learning->routes, marker) > 0;
     }
     const struct traced_run run = reproducer_traced(reproducer, learning->texts);
-    const bool lacked_database = database_needs_learn(learning->worker);
+    const bool lacked_database = database_needs_learn(learning);
     if (!lacked_database) {
         evidence_keep(learning, &run);
     }

@@ -18,7 +18,7 @@
 #define HEADERS_MAX    100u
 
 static const char *const database_names[SETUP_DATABASE_COUNT] = {
-    "postgres", "mysql", "mongodb", "redis"};
+    "postgres", "mysql", "mongodb", "redis", "elasticsearch"};
 
 struct setup_reader {
     struct document *file;
@@ -694,8 +694,8 @@ setup_file_read(struct document *document, const struct document_node *all, cons
     document_allow(
         document,
         root,
-        "bigquery bigtable spanner firestore postgres mysql mongodb redis objects secrets "
-        "http grpc kafka schema_registry programs");
+        "bigquery bigtable spanner firestore postgres mysql mongodb redis elasticsearch objects "
+        "secrets http grpc kafka schema_registry programs");
     read_other_databases(&reader, root);
     for (size_t i = 0; i < ARRAY_COUNT(sections); i++) {
         const struct document_node *section = document_get(document, root, sections[i].key);

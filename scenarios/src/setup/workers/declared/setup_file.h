@@ -52,6 +52,7 @@ enum setup_database_kind {
     SETUP_MYSQL,
     SETUP_MONGODB,
     SETUP_REDIS,
+    SETUP_ELASTICSEARCH,
     SETUP_DATABASE_COUNT,
 };
 
