@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A connector's limits on batches, files and work in flight. Some runs lower them, so that a few
@@ -91,12 +92,21 @@ public final class Limits {
       Collection<Setting> declared,
       Map<String, String> given,
       Predicate<Map<String, String>> isAccepted) {
+    return accepted(declared.stream().flatMap(it -> lower(it).stream()), given, isAccepted);
+  }
+
+  /** Takes settings that are all known to bound a batch or a file, whatever their names. */
+  public static Limits of(Collection<Setting> known) {
+    Stream<Lowered> all = known.stream().flatMap(it -> lower(it, it.isMemorySize, false).stream());
+    return accepted(all, Map.of(), any -> true);
+  }
+
+  private static Limits accepted(
+      Stream<Lowered> all, Map<String, String> given, Predicate<Map<String, String>> isAccepted) {
     Limits limits = new Limits();
     // Batches come first, because a connector may require its queue to be the larger.
     List<Lowered> candidates =
-        declared.stream()
-            .flatMap(setting -> lower(setting).stream())
-            .sorted(Comparator.comparingLong(Lowered::value).thenComparing(it -> it.setting.name))
+        all.sorted(Comparator.comparingLong(Lowered::value).thenComparing(it -> it.setting.name))
             .toList();
     for (Lowered candidate : candidates) {
       var ofKind = limits.byKind.computeIfAbsent(candidate.kind, any -> new ArrayList<>());
@@ -144,6 +154,10 @@ public final class Limits {
     if (meet(name, OTHERS) || !isQueue && !meet(name, BATCHES) || !isSize && !meet(name, COUNTS)) {
       return Optional.empty();
     }
+    return lower(setting, isSize, isQueue);
+  }
+
+  private static Optional<Lowered> lower(Setting setting, boolean isSize, boolean isQueue) {
     long count = isQueue ? QUEUE_COUNT : BATCH_COUNT;
     long value = !isSize ? count : isQueue ? QUEUE_BYTES : BATCH_BYTES;
     return setting.value != null && setting.value <= value

@@ -5,8 +5,11 @@ import static io.sinkproof.flink.sql.Reflection.callStatic;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.apache.flink.api.common.io.InputFormat;
+import org.apache.flink.configuration.ConfigOption;
+import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.core.io.InputSplit;
 import org.apache.flink.table.catalog.Catalog;
 import org.apache.flink.table.catalog.ObjectIdentifier;
@@ -62,6 +65,13 @@ final class IcebergLake extends Lake {
       }
       format.close();
     }
+  }
+
+  /** The size of a data file is left out, because the writer looks at it only every 1,000 rows. */
+  @Override
+  Set<ConfigOption<?>> limits() {
+    return Set.of(
+        ConfigOptions.key("commit.manifest.min-count-to-merge").intType().noDefaultValue());
   }
 
   @Override

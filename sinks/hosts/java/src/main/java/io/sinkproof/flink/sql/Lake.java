@@ -5,8 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.table.catalog.Catalog;
 import org.apache.flink.table.catalog.CatalogDatabaseImpl;
 import org.apache.flink.table.catalog.ObjectIdentifier;
@@ -39,6 +41,12 @@ abstract class Lake {
 
   /** Returns the option because of which a key does not simply keep its last change. */
   abstract Optional<String> whyNoUpserts(Map<String, String> options);
+
+  /**
+   * Returns the table properties that bound how much is kept before it is written, merged or
+   * compacted. A format's factory does not declare its table properties.
+   */
+  abstract Set<ConfigOption<?>> limits();
 
   /** Returns whether the format stores other values than it was given in this column. */
   boolean computes(String column, Map<String, String> options) {

@@ -6,9 +6,12 @@ import static io.sinkproof.flink.sql.Reflection.callStatic;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.flink.configuration.ConfigOption;
+import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.table.catalog.Catalog;
 import org.apache.flink.table.catalog.ObjectIdentifier;
 import org.apache.flink.table.data.RowData;
@@ -56,6 +59,17 @@ final class PaimonLake extends Lake {
     return Stream.of("sequence.field", "ignore-delete", "deduplicate.ignore-delete")
         .filter(key -> !options.getOrDefault(key, "false").equalsIgnoreCase("false"))
         .findFirst();
+  }
+
+  @Override
+  Set<ConfigOption<?>> limits() {
+    return Set.of(
+        ConfigOptions.key("compaction.min.file-num").intType().noDefaultValue(),
+        ConfigOptions.key("num-sorted-run.compaction-trigger").intType().noDefaultValue(),
+        ConfigOptions.key("manifest.merge-min-count").intType().noDefaultValue(),
+        ConfigOptions.key("write.batch-size").intType().noDefaultValue(),
+        ConfigOptions.key("target-file-size").memoryType().noDefaultValue(),
+        ConfigOptions.key("manifest.target-file-size").memoryType().noDefaultValue());
   }
 
   /** A group of fields is not stored while its sequence field is NULL. */

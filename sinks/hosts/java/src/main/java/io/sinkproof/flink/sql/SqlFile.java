@@ -60,12 +60,15 @@ public final class SqlFile {
     requireJars();
     Target target = Distribution.withSettings(sink.getValue(), flags.flinkHome());
     SqlSink loaded = new SqlSink(sink.getKey(), target, flags, plansQuery);
-    if (plansQuery && Flags.isUpgrade(System.getProperties())) {
+    boolean isUpgrade = Flags.isUpgrade(System.getProperties());
+    if (plansQuery && isUpgrade) {
       loaded.planWholeJobs();
     } else if (plansQuery) {
       loaded.findNeighbor();
       loaded.findSmallOptions();
       loaded.findLimits();
+    } else if (!isUpgrade && Lake.of(target) != null) {
+      loaded.findLimits(); // This process creates the table of each run.
     }
     return loaded;
   }

@@ -205,14 +205,16 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
     mayRaise = !names.isEmpty();
   }
 
-  /** The options of a lake's table are stored with it, so a run cannot change them. */
+  /** A lake's table is created anew for each run. The trial run shows whether it takes them. */
   void findLimits() throws Refusal {
+    Map<String, String> options = optionsAt(1);
     if (lake == null) {
-      Map<String, String> options = optionsAt(1);
       var numbers = FactoryOptions.numbers(FactoryOptions.of(target.connector()), options);
       limits = Limits.among(numbers, options, this::isAccepted);
-      limits.declare(contract);
+    } else {
+      limits = Limits.of(FactoryOptions.numbers(lake.limits(), options));
     }
+    limits.declare(contract);
   }
 
   Map<String, String> optionsFor(Setup setup) throws Refusal {
@@ -416,7 +418,7 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
   @Override
   public void prepare(Setup setup, String destination) throws Exception {
     ModelFileSystem.mount(setup, false);
-    lake.create(setup, nameInLake(), stored.copy(wiring.optionsFor(setup)));
+    lake.create(setup, nameInLake(), stored.copy(optionsFor(setup)));
   }
 
   @Override
@@ -430,7 +432,7 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
   }
 
   private <V> V planInLake(Setup setup, Function<Catalog, V> action) throws Refusal {
-    ResolvedCatalogTable created = stored.copy(wiring.optionsFor(setup));
+    ResolvedCatalogTable created = stored.copy(optionsFor(setup));
     try {
       return lake.plan(setup, nameInLake(), created, action);
     } catch (Exception | LinkageError e) {
