@@ -140,6 +140,7 @@ static void each_entry_has_its_own_result(void **state)
         {"bigtable.order", "reversed", 0, "2:0 1:0 0:0 0", "a@0=old;b@0=x;"},
         {"bigtable.entries", "middle_unavailable", 0, "0:0 1:14 2:0 0", "a@0=new;"},
         {"bigtable.entries", "middle_applied_but_timed_out", 0, "0:0 1:4 2:0 0", "a@0=new;b@0=x;"},
+        {"bigtable.entries", "middle_timed_out", 0, "0:0 1:4 2:0 0", "a@0=new;"},
         {"bigtable.entries", "half_applied_then_cut", 0, "0:0 14", "a@0=old;"},
         {"bigtable.entries", "middle_omitted", 0, "0:0 2:0 0", "a@0=new;"},
         {"bigtable.rejection", "whole_request", 1, "3", ""},

@@ -145,6 +145,9 @@ static struct bt_error injected_error(enum bt_entries fault, uint32_t turn, bool
         (fault == ENTRIES_ONE_FAILS && is_middle)) {
         return (struct bt_error){PORT_UNAVAILABLE, "The tablet is unavailable"};
     }
+    if (fault == ENTRIES_ONE_EXPIRES && is_middle) {
+        return (struct bt_error){PORT_DEADLINE_EXCEEDED, "The tablet did not respond in time"};
+    }
     if (fault == ENTRIES_ONE_THROTTLED && is_middle) {
         return (struct bt_error){PORT_RESOURCE_EXHAUSTED, "The tablet is overloaded"};
     }
@@ -157,10 +160,11 @@ static enum bt_entries draw_fault(struct bt_call *call)
     const enum bt_entries fault = (enum bt_entries)bt_draw(call->state, SITE_ENTRIES, CHOICE_ALL);
     if (fault != ENTRIES_APPLIED) {
         const uint8_t kind = bigtable_model.sites[SITE_ENTRIES].outcomes[fault].kind;
-        const enum port_code code = fault == ENTRIES_ONE_THROTTLED   ? PORT_RESOURCE_EXHAUSTED
-                                    : fault == ENTRIES_ONE_OMITTED   ? PORT_INTERNAL
-                                    : fault == ENTRIES_ONE_AMBIGUOUS ? PORT_DEADLINE_EXCEEDED
-                                                                     : PORT_UNAVAILABLE;
+        const bool times_out = fault == ENTRIES_ONE_AMBIGUOUS || fault == ENTRIES_ONE_EXPIRES;
+        const enum port_code code = fault == ENTRIES_ONE_THROTTLED ? PORT_RESOURCE_EXHAUSTED
+                                    : fault == ENTRIES_ONE_OMITTED ? PORT_INTERNAL
+                                    : times_out                    ? PORT_DEADLINE_EXCEEDED
+                                                                   : PORT_UNAVAILABLE;
         model_note_partial_fault(&call->state->env, call->request, (enum fault_kind)kind, code);
     }
     return fault;

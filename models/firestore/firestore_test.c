@@ -271,6 +271,10 @@ static void the_writes_of_a_batch_fail_one_by_one(void **state)
     assert_int_equal(testkit_call(f->kit, &firestore_batch_write_method, &request), PORT_OK);
     assert_int_equal(status_at(f, 0), PORT_RESOURCE_EXHAUSTED);
     (void)assert_document(f, NAME("c/b"), "\"n\":1");
+    pin->value = WRITE_EXPIRED;
+    assert_int_equal(testkit_call(f->kit, &firestore_batch_write_method, &request), PORT_OK);
+    assert_int_equal(status_at(f, 0), PORT_DEADLINE_EXCEEDED);
+    (void)assert_document(f, NAME("c/b"), "\"n\":1");
     pin->value = WRITE_TIMED_OUT;
     assert_int_equal(testkit_call(f->kit, &firestore_batch_write_method, &request), PORT_OK);
     assert_int_equal(status_at(f, 0), PORT_DEADLINE_EXCEEDED);

@@ -305,6 +305,7 @@ static bool draw_write(struct firestore *model, struct rpc_status *status)
         [WRITE_UNAVAILABLE] = {PORT_UNAVAILABLE, "The service is temporarily unavailable."},
         [WRITE_EXHAUSTED] = {PORT_RESOURCE_EXHAUSTED, "Some resource has been exhausted."},
         [WRITE_TIMED_OUT] = {PORT_DEADLINE_EXCEEDED, "A deadline was exceeded on the server."},
+        [WRITE_EXPIRED] = {PORT_DEADLINE_EXCEEDED, "A deadline was exceeded on the server."},
     };
     const uint32_t outcome = fs_pick(model, SITE_BATCH_WRITE, CHOICE_ALL);
     CHECK(outcome < ARRAY_COUNT(failures));

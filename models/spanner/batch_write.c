@@ -55,6 +55,9 @@ static bool run_group(struct spanner *model,
     if (outcome == GROUP_ABORTED) {
         return SP_FAIL(model, PORT_ABORTED, "Transaction was aborted.");
     }
+    if (outcome == GROUP_EXPIRED) {
+        return SP_FAIL(model, PORT_DEADLINE_EXCEEDED, "Deadline exceeded.");
+    }
     if (outcome == GROUP_KEY_OUTAGE) {
         return SP_FAIL(model,
                        PORT_FAILED_PRECONDITION,
@@ -79,6 +82,9 @@ static void note_group_fault(struct spanner *model, uint32_t outcome)
     } else if (outcome == GROUP_TIMED_OUT) {
         model_note_partial_fault(
             &model->env, model->request, FAULT_AMBIGUOUS, PORT_DEADLINE_EXCEEDED);
+    } else if (outcome == GROUP_EXPIRED) {
+        model_note_partial_fault(
+            &model->env, model->request, FAULT_REFUSED, PORT_DEADLINE_EXCEEDED);
     } else if (outcome == GROUP_OMITTED) {
         model_note_partial_fault(&model->env, model->request, FAULT_STREAM_CUT, PORT_UNAVAILABLE);
     }

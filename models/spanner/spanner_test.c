@@ -248,6 +248,8 @@ static void groups_commit_independently_and_in_any_order(void **state)
     assert_batch_write(f, "insert t k,v 3,c", "0=ALREADY_EXISTS OK");
     group->value = GROUP_TIMED_OUT;
     assert_batch_write(f, "insert t k,v 4,d", "0=DEADLINE_EXCEEDED OK");
+    group->value = GROUP_EXPIRED;
+    assert_batch_write(f, "delete t", "0=DEADLINE_EXCEEDED OK");
     group->value = GROUP_CUT;
     assert_batch_write(f, "delete t", "UNAVAILABLE");
     group->value = GROUP_OMITTED;

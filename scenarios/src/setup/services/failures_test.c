@@ -91,6 +91,27 @@ static void entries_name_only_methods_that_exist(void **state)
     for_each_entry(check_calls);
 }
 
+static void check_other_effect(const struct failure_table *table, const struct failure *failure)
+{
+    bool has_other = failure->shape != SHAPE_RESPONSE || failure->effect != APPLIED_YES ||
+                     failure->code == PORT_OK;
+    for (const struct failure *other = table->failures; other < table->failures + table->count;
+         other++) {
+        has_other |= other->shape == SHAPE_RESPONSE && other->code == failure->code &&
+                     other->effect != APPLIED_YES;
+    }
+    if (!has_other) {
+        fail_msg("the error of %s always takes effect", failure->name);
+    }
+}
+
+/* Otherwise a sink that takes the error for a success would never lose a row. */
+static void an_ambiguous_error_in_a_response_also_comes_without_effect(void **state)
+{
+    (void)state;
+    for_each_entry(check_other_effect);
+}
+
 static void older_histories_lack_exactly_the_later_tables(void **state)
 {
     (void)state;
@@ -105,4 +126,5 @@ TEST_MAIN(failures,
           TEST(older_histories_lack_exactly_the_later_tables),
           TEST(a_name_means_one_sourced_entry_at_a_destination),
           TEST(an_entry_at_a_site_is_a_documented_outcome_there),
+          TEST(an_ambiguous_error_in_a_response_also_comes_without_effect),
           TEST(entries_name_only_methods_that_exist))
