@@ -1,5 +1,7 @@
 #include "scenarios/src/commands/check/checklist/jobs.h"
 
+#include "scenarios/src/base/words.h"
+#include "scenarios/src/commands/check/generator/limit_rules.h"
 #include "scenarios/src/commands/check/generator/pace.h"
 #include "scenarios/src/commands/check/generator/shared_rules.h"
 #include "scenarios/src/commands/check/generator/worker_rules.h"
@@ -28,6 +30,10 @@
 /* Threads can race only if their responses arrive at the same time, so the rows come in bursts. */
 #define DENSE_ROWS                                                                                 \
     "workload.records=24 engine.burst=3 engine.record_interval=15ms link.latency=20ms"
+
+/* Rows go on for many round trips, so a response finds some in flight and some in a buffer. */
+#define STEADY_ROWS                                                                                \
+    "workload.records=40 engine.burst=1 engine.record_interval=15ms link.latency=20ms"
 
 /* A job is left out unless the rules vary the setting that it needs, which the contract decides. */
 static const struct {
@@ -70,6 +76,9 @@ static const struct {
     {"workload.poison.service", {"with rejected rows", .settings = "workload.poison.service=1/3"}},
     {"workload.poison.serializer", {"with bad rows", .settings = "workload.poison.serializer=1/3"}},
 };
+
+/* In the jobs that need these, the service refuses a request and no client library can cure that. */
+#define REPAIRED "$missing workload.grows_at workload.poison.service"
 
 struct lister {
     struct generator *generator;
@@ -161,6 +170,38 @@ static void add_queue(const struct lister *lister, nanos record_interval)
         (struct small_job){"with requests that queue up",
                            with_small_batches(lister, settings),
                            .has_queue = true});
+}
+
+/* A repair must keep the rows that have arrived since the refused request. A sink that gives rows up
+ * then also sends its dead letters between checkpoints, where another handler sees them fail. */
+static void add_busy_repairs(const struct lister *lister, const char *small_batches)
+{
+    struct text_pool *texts = &lister->generator->session->texts;
+    const struct hosted_type *type = hosted_type_of(lister->generator->settings.sink);
+    for (size_t i = 0; i < ARRAY_COUNT(further_jobs) && small_batches[0] != '\0'; i++) {
+        const char *needs = further_jobs[i].needs_or_null;
+        if (needs != NULL && words_contain(REPAIRED, bytes_of_text(needs)) &&
+            ruleset_varies(&lister->generator->rules, needs)) {
+            struct small_job job = further_jobs[i].job;
+            job.name = text_format(texts, "%s and small batches", job.name);
+            job.settings = text_format(texts, STEADY_ROWS " %s%s", job.settings, small_batches);
+            job.has_bad_neighbours = type->declared.policy == POLICY_DEAD_LETTER &&
+                                     strcmp(needs, "workload.poison.service") == 0;
+            add(lister, job);
+        }
+    }
+}
+
+static void add_repairs(const struct lister *lister)
+{
+    add_busy_repairs(lister, with_small_batches(lister, ""));
+    for (enum limit_kind kind = LIMIT_COUNTS; kind < LIMIT_KIND_COUNT; kind++) {
+        const struct setting *flag = limit_rules_drawn(lister->generator, kind);
+        if (flag != NULL) {
+            add_busy_repairs(
+                lister, text_format(&lister->generator->session->texts, " %s=true", flag->path));
+        }
+    }
 }
 
 /* The subtasks of a Flink job may share a client. Each task of a connector has a worker of its own. */
@@ -347,6 +388,7 @@ void jobs_list(struct generator *generator, struct buffer *jobs)
     }
     if (is_hosted) {
         add_company(&lister);
+        add_repairs(&lister);
     }
 }
 
