@@ -15,7 +15,7 @@ jobs:
           - bigquery-buffered bigquery-buffered-sql bigquery-sequences
           - bigquery-default bigquery-sql bigquery-avro bigquery-protobuf
           - bigquery-loads bigquery-loads-sql
-          - bigtable bigtable-sql
+          - bigtable bigtable-sql bigtable-changes
           - pubsub pubsub-sql
           - spanner spanner-sql
           - tasks tasks-sql tasks-metadata

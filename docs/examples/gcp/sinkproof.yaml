@@ -24,4 +24,5 @@ checks:
   bigquery-avro: {target: GcpRecords$Avro, seeds: 1-10}
   bigquery-protobuf: {target: GcpRecords$Protobuf, seeds: 1-10}
   bigquery-sequences: {target: bigquery-changes.sql, seeds: 1-10}
+  bigtable-changes: {target: bigtable-changes.sql, seeds: 1-10}
   tasks-metadata: {target: tasks.sql, seeds: 1-10}
