@@ -1,76 +1,37 @@
 #include "models/kafka/kafka_feed.h"
 
+#include "models/kafka/kafka_fed_topics.h"
 #include "models/kafka/kafka_relays.h"
-#include "sim/engine/feed_plan.h"
 #include "sim/engine/flink_job.h"
-#include "sim/link/later_steps.h"
 
 /* The input begins when each partition has been fetched, or a consumer that starts at the latest offset
  * would miss its first rows. It waits this long for that. */
 #define ASSIGNMENT_PATIENCE SECONDS(20)
-
-#define UPSTREAM_PRODUCER_ID UINT64_C(1000000000) /* beyond any that the cluster assigns */
-
-struct position {
-    struct feed_reader reader;
-    uint64_t offset;
-};
-
-struct partition {
-    /* record_id, by offset from the first; 0 for a gap, and for a message of the worker's own making */
-    struct arena_array records;
-    uint32_t record_count;
-    struct arena_array attempts; /* uint16_t, by instance: the last that has fetched */
-    uint64_t end;                /* after the last of the feed's records */
-    uint64_t released;           /* all below it are */
-    struct position passed_on;   /* a commit that counts once the relays are empty */
-    struct position fetched;     /* where the last Fetch ended */
-    struct position latest;      /* the last result of asking for the end */
-};
-
-struct kafka_feed {
-    struct bytes topic;
-    uint64_t first_offset; /* earlier records were committed, and have been compacted away */
-    nanos first_fetched_at;
-    uint32_t unfetched_count;
-    struct partition *partitions;
-    /* uint32_t, by record: how many copies the worker has published to this topic and not yet committed */
-    struct arena_array requeued;
-};
 
 static struct world *world_of(const struct kafka *kafka)
 {
     return kafka->cluster.logs.target.env.world;
 }
 
-static struct position position_of(const struct model_request *request, int64_t offset)
+static struct fed_position position_of(const struct model_request *request, int64_t offset)
 {
-    return (struct position){{request->sender, request->attempt},
-                             offset < 0 ? 0 : (uint64_t)offset};
+    return (struct fed_position){{request->sender, request->attempt},
+                                 offset < 0 ? 0 : (uint64_t)offset};
 }
 
-static bool is_same(struct position a, struct position b)
+static bool is_same(struct fed_position a, struct fed_position b)
 {
     return a.reader.lane == b.reader.lane && a.reader.attempt == b.reader.attempt &&
            a.offset == b.offset;
 }
 
-static struct partition *partition_or_null(const struct kafka *kafka,
-                                           const struct kafka_partition *named)
+static struct fed_partition *partition_or_null(const struct kafka *kafka,
+                                               const struct kafka_partition *named)
 {
-    const struct kafka_feed *source = kafka->feed_or_null;
-    return source != NULL && bytes_equal(source->topic, named->topic) &&
-                   named->index < cluster_partition_count(&kafka->cluster)
-               ? &source->partitions[named->index]
+    const struct fed_topic *topic = kafka_fed_topic_or_null(kafka, named->topic);
+    return topic != NULL && named->index < cluster_partition_count(&kafka->cluster)
+               ? &topic->partitions[named->index]
                : NULL;
-}
-
-static record_id *record_at(const struct kafka *kafka, struct partition *partition, uint64_t offset)
-{
-    return arena_array_at(&partition->records,
-                          world_of(kafka)->arena,
-                          narrow_u32(offset - kafka->feed_or_null->first_offset),
-                          sizeof(record_id));
 }
 
 static uint32_t *requeued_of(const struct kafka *kafka, record_id record)
@@ -79,84 +40,19 @@ static uint32_t *requeued_of(const struct kafka *kafka, record_id record)
         &kafka->feed_or_null->requeued, world_of(kafka)->arena, record, sizeof(uint32_t));
 }
 
-static struct port_list headers_of(struct model_scratch *scratch, struct feed_envelope envelope)
-{
-    const void **items = SCRATCH_NEW(scratch, const void *, envelope.attribute_count + 1);
-    for (uint32_t i = 0; i < envelope.attribute_count; i++) {
-        struct kafka_header *header = SCRATCH_NEW(scratch, struct kafka_header, 1);
-        *header = (struct kafka_header){.key = envelope.attributes[i].name,
-                                        .value = envelope.attributes[i].value,
-                                        .has_value = true};
-        items[i] = header;
-    }
-    return (struct port_list){items, envelope.attribute_count};
-}
-
 void kafka_feed_allow_aborts(const struct service *service)
 {
     ((struct kafka *)service->state)->feeds_aborts = true;
 }
 
-/* The producer has failed once, so a consumer with read_uncommitted gets the record twice (KP-07). */
-static void
-draw_aborted_copy(struct kafka *kafka, struct broker_log *log, struct kafka_stored_batch batch)
-{
-    struct world *world = world_of(kafka);
-    const struct source_step step = {"input", lane_make(LANE_RUN, 0), 0, world_now(world)};
-    if (!kafka->feeds_aborts || failure_draw_at_source(world, step) == NULL) {
-        return;
-    }
-    batch.base_offset = log->end_offset++;
-    batch.producer_id = UPSTREAM_PRODUCER_ID;
-    batch.kind = KAFKA_BATCH_TRANSACTIONAL;
-    kafka_store(kafka,
-                log,
-                scratch_keep_message(&kafka->groups.scratch, &kafka_stored_batch_message, &batch));
-    const struct broker_slot slot = {
-        .log = log, .producer_id = batch.producer_id, .first_offset = batch.base_offset};
-    kafka_store_marker(&kafka->cluster.logs, &slot, false);
-    log->end_offset++;
-}
-
-/* The journal gets no entry, because the topic is no destination. */
-static void produce(void *context, record_id id, const struct sink_record *record)
-{
-    struct kafka *kafka = context;
-    struct model_scratch *scratch = &kafka->groups.scratch;
-    const struct feed *feed = feed_of(world_of(kafka));
-    const uint32_t index = feed_partition_of(feed, id);
-    struct partition *partition = &kafka->feed_or_null->partitions[index];
-    struct broker_log *log = broker_log_of(&kafka->cluster.logs, kafka->feed_or_null->topic, index);
-    const uint32_t gap_every = feed_plan(feed)->gap_every;
-    log->end_offset +=
-        gap_every > 0 && partition->record_count > 0 && partition->record_count % gap_every == 0;
-    partition->record_count++;
-    const struct feed_envelope envelope = feed_envelope_of(feed, id);
-    const struct kafka_record message = {.key = envelope.key,
-                                         .has_key = envelope.has_key,
-                                         .headers = headers_of(scratch, envelope),
-                                         .value = record->value,
-                                         .has_value = record->value.size > 0};
-    const struct bytes encoded = scratch_encode(scratch, &kafka_record_message, &message);
-    const int64_t timestamp =
-        (int64_t)((CLOCK_BASE + envelope.time_shift + world_now(world_of(kafka))) / NANOS_PER_MS);
-    struct kafka_stored_batch batch = {.records = {&encoded, 1}, .timestamps = {&timestamp, 1}};
-    draw_aborted_copy(kafka, log, batch);
-    batch.base_offset = log->end_offset;
-    kafka_store(kafka, log, scratch_keep_message(scratch, &kafka_stored_batch_message, &batch));
-    scratch_reset(scratch);
-    *record_at(kafka, partition, log->end_offset) = id;
-    partition->end = ++log->end_offset;
-}
-
 static void release(struct kafka *kafka,
-                    struct partition *partition,
-                    struct position until,
+                    struct fed_partition *partition,
+                    struct fed_position until,
                     enum feed_release how)
 {
     for (; partition->released < until.offset && partition->released < partition->end;
          partition->released++) {
-        const record_id record = *record_at(kafka, partition, partition->released);
+        const record_id record = *kafka_fed_record_at(kafka, partition, partition->released);
         if (record != 0 && *requeued_of(kafka, record) > 0) {
             (*requeued_of(kafka, record))--;
         } else if (record != 0) {
@@ -170,83 +66,78 @@ static void release(struct kafka *kafka,
 static bool may_wait_in_relay(struct kafka *kafka)
 {
     return feed_plan(feed_of(world_of(kafka)))->habits.has_relay &&
-           kafka_relays_hold_records(kafka, kafka->feed_or_null->topic);
+           kafka_relays_hold_records(kafka);
 }
 
-static void release_passed_on(struct kafka *kafka)
+static void release_passed_on(struct kafka *kafka, const struct fed_topic *topic)
 {
     const uint32_t count = feed_log(feed_of(world_of(kafka)))->split_count;
-    for (uint32_t i = 0; i < count; i++) {
-        struct partition *partition = &kafka->feed_or_null->partitions[i];
+    for (uint32_t i = 0; topic->partitions != NULL && i < count; i++) {
+        struct fed_partition *partition = &topic->partitions[i];
         if (partition->released < partition->passed_on.offset && !may_wait_in_relay(kafka)) {
             release(kafka, partition, partition->passed_on, FEED_COMMITTED);
         }
     }
 }
 
-static void open_topic(struct kafka *kafka, struct bytes topic, uint64_t first_offset)
+static bool has_own_source(const struct kafka *kafka)
 {
-    const struct target *target = &kafka->cluster.logs.target;
-    const uint32_t count = feed_log(feed_of(world_of(kafka)))->split_count;
-    struct kafka_feed *source = target_take(target, sizeof(*source));
-    *source = (struct kafka_feed){.topic = scratch_keep(&kafka->groups.scratch, topic),
-                                  .first_offset = first_offset,
-                                  .first_fetched_at = TIME_NEVER,
-                                  .unfetched_count = count};
-    source->partitions = target_take(target, count * sizeof(struct partition));
-    for (uint32_t i = 0; first_offset > 0 && i < count; i++) {
-        source->partitions[i].released = first_offset;
-        struct broker_log *log = broker_log_of(&kafka->cluster.logs, topic, i);
-        log->start_offset = first_offset;
-        log->end_offset = first_offset;
-    }
-    kafka->feed_or_null = source;
+    return kafka->feed_or_null != NULL && kafka->feed_or_null->topics->partitions != NULL;
 }
 
-static void attach(struct kafka *kafka, struct feed *feed)
+static bool is_all_assigned(struct kafka *kafka)
 {
-    (void)feed_attach(
-        feed, &(struct feed_source){FEED_TOPIC, kafka->feed_or_null->topic, kafka, produce});
+    const struct kafka_feed *source = kafka->feed_or_null;
+    const uint32_t splits = feed_log(feed_of(world_of(kafka)))->split_count;
+    bool is = true;
+    for (uint32_t i = 0; is && i < source->topic_count; i++) {
+        const struct fed_topic *topic = &source->topics[i];
+        is = topic->partitions != NULL;
+        for (uint32_t k = 0; is && k < splits; k++) {
+            is = topic->partitions[k].fetched.reader.attempt != 0 ||
+                 k >= kafka_topic_state(kafka, topic->name)->partitions;
+        }
+    }
+    return is;
 }
 
-static void
-attach_when_assigned(struct kafka *kafka, struct feed *feed, const struct kafka_partition *asked)
+static void attach_when_assigned(struct kafka *kafka)
 {
-    const nanos now = world_now(world_of(kafka));
-    if (kafka->feed_or_null == NULL) {
-        open_topic(kafka, asked->topic, 0);
-    }
     struct kafka_feed *source = kafka->feed_or_null;
-    const struct partition *partition = partition_or_null(kafka, asked);
-    if (partition == NULL) {
+    const nanos now = world_now(world_of(kafka));
+    if (!has_own_source(kafka) || feed_source(feed_of(world_of(kafka)))->kind != FEED_NONE) {
         return;
     }
     source->first_fetched_at = now < source->first_fetched_at ? now : source->first_fetched_at;
-    source->unfetched_count -= partition->fetched.reader.attempt == 0;
-    if (source->unfetched_count == 0 || now >= source->first_fetched_at + ASSIGNMENT_PATIENCE) {
-        attach(kafka, feed);
+    if (is_all_assigned(kafka) || now >= source->first_fetched_at + ASSIGNMENT_PATIENCE) {
+        kafka_fed_topics_attach(kafka);
     }
 }
 
 void kafka_feed_see_topic(struct kafka *kafka, struct bytes topic)
 {
-    struct feed *feed = feed_of(world_of(kafka));
-    if (feed == NULL || kafka->feed_or_null != NULL ||
-        !bytes_equal(feed_plan(feed)->habits.source, topic)) {
+    const struct feed *feed = feed_of(world_of(kafka));
+    if (feed == NULL) {
         return;
     }
-    open_topic(kafka, topic, feed_log(feed)->first_position);
-    if (feed_plan(feed)->habits.needs_backlog) {
-        attach(kafka, feed);
+    const struct feed_habits *habits = &feed_plan(feed)->habits;
+    const uint32_t other = feed_other_index(feed, topic);
+    if (other < habits->others.count) {
+        kafka_fed_topic_open(kafka, 1 + other, topic, 0);
+    } else if (!has_own_source(kafka) && bytes_equal(habits->source, topic)) {
+        kafka_fed_topic_open(kafka, 0, topic, feed_log(feed)->first_position);
+        if (habits->needs_backlog) {
+            kafka_fed_topics_attach(kafka);
+        }
     }
 }
 
 int64_t kafka_feed_earlier_commit(const struct kafka *kafka, struct bytes topic)
 {
-    const struct kafka_feed *source = kafka->feed_or_null;
+    const struct fed_topic *fed = kafka_fed_topic_or_null(kafka, topic);
     const struct feed *feed = feed_of(world_of(kafka));
-    if (source != NULL && source->first_offset > 0 && bytes_equal(source->topic, topic)) {
-        return (int64_t)source->first_offset;
+    if (fed != NULL && fed->partitions->first_offset > 0) {
+        return (int64_t)fed->partitions->first_offset;
     }
     return feed != NULL && flink_job_needs_group_offsets(feed) ? 0 : -1;
 }
@@ -262,8 +153,15 @@ void kafka_feed_see_join(struct kafka *kafka)
 void kafka_feed_see_listing(struct kafka *kafka)
 {
     const struct feed *feed = feed_of(world_of(kafka));
-    if (feed != NULL && feed_plan(feed)->habits.is_named) {
-        (void)kafka_find_partition(kafka, feed_plan(feed)->habits.source, 0);
+    if (feed == NULL) {
+        return;
+    }
+    const struct feed_habits *habits = &feed_plan(feed)->habits;
+    if (habits->is_named) {
+        (void)kafka_find_partition(kafka, habits->source, 0);
+    }
+    for (uint32_t i = 0; i < habits->others.count; i++) {
+        (void)kafka_find_partition(kafka, habits->others.names[i], 0);
     }
 }
 
@@ -280,15 +178,15 @@ void kafka_feed_see_fetch(struct kafka *kafka,
                           struct port_list batches)
 {
     struct feed *feed = feed_of(world_of(kafka));
-    if (feed != NULL && feed_wants(feed, FEED_TOPIC, asked->topic)) {
-        attach_when_assigned(kafka, feed, asked);
+    if (feed != NULL && feed_wants(feed, FEED_TOPIC, asked->topic) && !has_own_source(kafka)) {
+        kafka_fed_topic_open(kafka, 0, asked->topic, 0);
     }
-    struct partition *partition = partition_or_null(kafka, asked);
+    struct fed_partition *partition = partition_or_null(kafka, asked);
     if (partition == NULL) {
         return;
     }
     /* A consumer that measures its lag also asks for the end, but does not jump there. */
-    const struct position start =
+    const struct fed_position start =
         position_of(kafka->cluster.logs.target.request_or_null, asked->offset);
     if (is_same(start, partition->latest) && !is_same(start, partition->fetched)) {
         release(kafka, partition, start, FEED_RESET_TO_LATEST);
@@ -309,12 +207,13 @@ void kafka_feed_see_fetch(struct kafka *kafka,
         const struct kafka_stored_batch *batch = batches.items[i];
         partition->fetched.offset = batch->base_offset + batch->timestamps.count;
         for (uint64_t offset = batch->base_offset; offset < partition->fetched.offset; offset++) {
-            const record_id record = *record_at(kafka, partition, offset);
+            const record_id record = *kafka_fed_record_at(kafka, partition, offset);
             if (record != 0 && offset >= start.offset) {
                 feed_deliver(feed, start.reader, record);
             }
         }
     }
+    attach_when_assigned(kafka);
 }
 
 static bool contains(struct bytes text, struct bytes part)
@@ -347,8 +246,8 @@ static record_id original_of(const struct feed *feed, struct bytes value)
     return named_count == 1 ? named : 0;
 }
 
-static struct partition *partition_of_batch_or_null(const struct kafka *kafka,
-                                                    const struct kafka_batch *batch)
+static struct fed_partition *partition_of_batch_or_null(const struct kafka *kafka,
+                                                        const struct kafka_batch *batch)
 {
     return partition_or_null(
         kafka, &(struct kafka_partition){.topic = batch->topic, .index = batch->partition});
@@ -369,12 +268,12 @@ bool kafka_feed_is_requeued(const struct kafka *kafka, const struct kafka_batch 
 
 void kafka_feed_see_produce(struct kafka *kafka, const struct kafka_batch *batch, uint64_t offset)
 {
-    struct partition *partition = partition_of_batch_or_null(kafka, batch);
+    struct fed_partition *partition = partition_of_batch_or_null(kafka, batch);
     for (uint32_t i = 0; partition != NULL && i < batch->records.count; i++) {
         const struct kafka_record *message = batch->records.items[i];
         const record_id record = original_of(feed_of(world_of(kafka)), message->value);
         if (record != 0) {
-            *record_at(kafka, partition, offset + i) = record;
+            *kafka_fed_record_at(kafka, partition, offset + i) = record;
             partition->end = offset + i + 1;
             (*requeued_of(kafka, record))++;
         }
@@ -387,7 +286,7 @@ void kafka_feed_see_latest(struct kafka *kafka, const struct kafka_partition *as
     if (feed != NULL) {
         feed_note_measured(feed, asked->topic);
     }
-    struct partition *partition = partition_or_null(kafka, asked);
+    struct fed_partition *partition = partition_or_null(kafka, asked);
     if (partition != NULL) {
         partition->latest = position_of(kafka->cluster.logs.target.request_or_null, offset);
     }
@@ -397,7 +296,8 @@ bool kafka_feed_may_use(const struct kafka *kafka, struct bytes topic)
 {
     const struct feed *feed = feed_of(world_of(kafka));
     return feed != NULL && (feed_plan(feed)->habits.source.size == 0 ||
-                            bytes_equal(feed_plan(feed)->habits.source, topic));
+                            bytes_equal(feed_plan(feed)->habits.source, topic) ||
+                            kafka_fed_topic_or_null(kafka, topic) != NULL);
 }
 
 void kafka_feed_see_commit(struct kafka *kafka,
@@ -407,8 +307,8 @@ void kafka_feed_see_commit(struct kafka *kafka,
     if (kafka->feed_or_null == NULL) {
         return;
     }
-    struct partition *partition = partition_or_null(kafka, committed);
-    const struct position until = position_of(request, committed->offset);
+    struct fed_partition *partition = partition_or_null(kafka, committed);
+    const struct fed_position until = position_of(request, committed->offset);
     if (partition == NULL) {
         feed_note_relay(feed_of(world_of(kafka)));
         kafka_relays_see_commit(kafka, committed);
@@ -416,5 +316,7 @@ void kafka_feed_see_commit(struct kafka *kafka,
         partition->passed_on = until;
         partition->passed_on.offset = until.offset < partition->end ? until.offset : partition->end;
     }
-    release_passed_on(kafka);
+    for (uint32_t i = 0; i < kafka->feed_or_null->topic_count; i++) {
+        release_passed_on(kafka, &kafka->feed_or_null->topics[i]);
+    }
 }

@@ -1,4 +1,4 @@
-/* A topic as the source of a worker (sim/engine/feed.h). Without a worker, these functions do nothing. */
+/* Topics as the sources of a worker (sim/engine/feed.h). Without a worker, these functions do nothing. */
 #ifndef MODELS_KAFKA_KAFKA_FEED_H
 #define MODELS_KAFKA_KAFKA_FEED_H
 
@@ -13,6 +13,8 @@ void kafka_feed_see_assignment(struct kafka *kafka, const struct kafka_partition
 void kafka_feed_see_fetch(struct kafka *kafka,
                           const struct kafka_partition *asked,
                           struct port_list batches);
+/* Whether a Fetch must find nothing in a partition for now; see kafka_feed_order.c. */
+bool kafka_feed_holds_back(struct kafka *kafka, const struct kafka_partition *asked);
 void kafka_feed_see_latest(struct kafka *kafka,
                            const struct kafka_partition *asked,
                            int64_t offset);
@@ -29,7 +31,7 @@ void kafka_feed_see_commit(struct kafka *kafka,
                            const struct model_request *request,
                            const struct kafka_partition *committed);
 
-/* Whether the topic is the source, or may turn out to be. It then needs a partition for each split. */
+/* Whether the topic is a source, or may turn out to be. It then needs a partition for each split. */
 bool kafka_feed_may_use(const struct kafka *kafka, struct bytes topic);
 
 /* The offset that a group had committed in each partition of a topic before the run, or -1. */

@@ -88,15 +88,14 @@ enum broker_error kafka_find_partition(struct kafka *kafka, struct bytes topic, 
     }
     struct world *world = target_of(kafka)->env.world;
     struct kafka_topic_state *state = kafka_topic_state(kafka, topic);
-    const uint32_t count =
-        state->partitions > 0 ? state->partitions : cluster_partition_count(&kafka->cluster);
     if (state->partitions == 0) {
-        state->partitions = count;
+        state->partitions = cluster_partition_count(&kafka->cluster);
         struct kafka_topic *added = add(kafka, &kafka->topics, sizeof(*added));
         added->name = world_resource_name(world, world_resource(world, topic));
         kafka_feed_see_topic(kafka, added->name);
     }
-    return index < count ? BROKER_NONE : BROKER_UNKNOWN_TOPIC_OR_PARTITION;
+    return index < kafka_topic_state(kafka, topic)->partitions ? BROKER_NONE
+                                                               : BROKER_UNKNOWN_TOPIC_OR_PARTITION;
 }
 
 bool kafka_lacks_leader(struct kafka *kafka, struct bytes topic, uint32_t index)
@@ -286,8 +285,9 @@ fetch_partition(struct kafka *kafka, struct reading *reading, struct kafka_resul
     const uint32_t first = seek(batches, offset, last_offset_of_batch);
     uint32_t end = first;
     int64_t left = reading->partition->max_bytes;
-    for (; end < batches->count && last_offset_of_batch(batches->items[end]) < reading->visible_end;
-         end++) {
+    const uint64_t visible_end =
+        kafka_feed_holds_back(kafka, reading->partition) ? 0 : reading->visible_end;
+    for (; end < batches->count && last_offset_of_batch(batches->items[end]) < visible_end; end++) {
         const int64_t size = size_of(batches->items[end]);
         if (reading->has_batches && (size > left || size > reading->bytes_left)) {
             break;

@@ -28,8 +28,8 @@ struct kafka {
     struct arena_array committed;       /* by the resource of a group */
     struct kafka_staged_offset *staged; /* by open transactions */
     uint64_t offset_writes;
-    uint64_t message_max; /* of a topic without its own limit */
-    struct kafka_feed *feed_or_null;
+    uint64_t message_max;            /* of a topic without its own limit */
+    struct kafka_feed *feed_or_null; /* see kafka_fed_topics.h */
     struct kafka_relay *relays_or_null;
     bool feeds_aborts; /* the producer of a worker's input uses transactions */
     nanos wait;        /* before the response leaves */

@@ -1,5 +1,7 @@
 #include "models/kafka/kafka_relays.h"
 
+#include "models/kafka/kafka_fed_topics.h"
+
 struct kafka_relay {
     struct kafka_relay *next;
     struct bytes topic;
@@ -38,13 +40,13 @@ void kafka_relays_see_commit(struct kafka *kafka, const struct kafka_partition *
     }
 }
 
-bool kafka_relays_hold_records(struct kafka *kafka, struct bytes source)
+bool kafka_relays_hold_records(struct kafka *kafka)
 {
     bool holds = false;
     for (const struct kafka_relay *relay = kafka->relays_or_null; !holds && relay != NULL;
          relay = relay->next) {
         holds =
-            !bytes_equal(relay->topic, source) &&
+            kafka_fed_topic_or_null(kafka, relay->topic) == NULL &&
             kafka_has_records_from(kafka,
                                    broker_log_of(&kafka->cluster.logs, relay->topic, relay->index),
                                    relay->committed);

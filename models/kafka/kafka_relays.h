@@ -9,7 +9,7 @@ void kafka_relays_add(struct kafka *kafka, const struct kafka_partition *partiti
 
 void kafka_relays_see_commit(struct kafka *kafka, const struct kafka_partition *committed);
 
-/* Whether any, except those of the source, has records beyond its committed offset. */
-bool kafka_relays_hold_records(struct kafka *kafka, struct bytes source);
+/* Whether any, except those of the fed topics, has records beyond its committed offset. */
+bool kafka_relays_hold_records(struct kafka *kafka);
 
 #endif

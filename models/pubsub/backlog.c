@@ -183,6 +183,9 @@ void backlog_acknowledge(struct pubsub *model, struct backlog *backlog, uint32_t
     if (entry != NULL) {
         release(model, backlog, entry, FEED_ACKNOWLEDGED);
     }
+    if (model->has_first_rows) {
+        pubsub_feed_attach(model);
+    }
 }
 
 bool backlog_forget_ack(struct pubsub *model, struct backlog *backlog, uint32_t id)

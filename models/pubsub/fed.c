@@ -1,4 +1,4 @@
-/* The subscription that a worker reads. Its messages come from the engine's feed, not from a topic. */
+/* The subscriptions that a worker reads. Their messages come from the engine's feed, not from a topic. */
 #include "models/pubsub/envelope.h"
 #include "models/pubsub/filter.h"
 #include "models/pubsub/state.h"
@@ -22,22 +22,31 @@ static struct port_list attributes_of(struct pubsub *model, struct feed_envelope
     return (struct port_list){items, envelope.attribute_count};
 }
 
-static void produce(void *context, record_id id, const struct sink_record *record)
+static struct subscription *subscription_for(const struct pubsub *model,
+                                             struct feed_envelope envelope)
 {
-    struct pubsub *model = context;
+    const struct feed *feed = feed_of(model->env.world);
+    const uint32_t index = feed_other_index(feed, envelope.topic);
+    return index < feed_plan(feed)->habits.others.count ? model->other_fed[index]
+                                                        : model->fed_or_null;
+}
+
+/* The id of a first row is 0. */
+static void
+publish(struct pubsub *model, struct feed_envelope envelope, struct bytes data, record_id id)
+{
+    struct subscription *subscription = subscription_for(model, envelope);
     const nanos now = world_now(model->env.world);
-    const struct feed_envelope envelope = feed_envelope_of(feed_of(model->env.world), id);
     const bool is_tidy = pubsub_is_as_in_0_8(model);
     const nanos exact = clock_true_wall(now) + envelope.time_shift;
     const nanos wall = is_tidy ? exact : pubsub_publish_time(model->last_publish_time, exact);
     model->last_publish_time = wall;
     const struct proto_timestamp time = {(int64_t)(wall / NANOS_PER_S),
                                          (int32_t)(wall % NANOS_PER_S)};
-    scratch_reset(&model->scratch);
     model->last_id++;
     model->fed_at = now;
     const struct pubsub_message message = {
-        .data = record->value,
+        .data = data,
         .attributes = attributes_of(model, envelope),
         .message_id = scratch_format(
             &model->scratch, "%" PRIu64, (is_tidy ? 0 : PUBSUB_FIRST_ID) + model->last_id),
@@ -45,15 +54,17 @@ static void produce(void *context, record_id id, const struct sink_record *recor
         .ordering_key = model->serves_worker ? envelope.ordering_key : (struct bytes){0},
     };
     bool passes = false;
-    (void)pubsub_filter_run(model->fed_or_null->settings->filter, message.attributes, &passes);
+    (void)pubsub_filter_run(subscription->settings->filter, message.attributes, &passes);
     if (!passes && model->serves_worker) {
-        feed_release(feed_of(model->env.world), model->reader, id, FEED_FILTERED);
+        if (id != 0) {
+            feed_release(feed_of(model->env.world), model->reader, id, FEED_FILTERED);
+        }
         return;
     }
     const bool is_overtaken =
         model->serves_worker && pubsub_pick(model, SITE_ORDER, CHOICE_ALL) == ORDER_OVERTAKEN;
     backlog_add(model,
-                &model->fed_or_null->backlog,
+                &subscription->backlog,
                 &(struct published){.message = &message,
                                     .id = model->last_id,
                                     .at = now,
@@ -63,15 +74,52 @@ static void produce(void *context, record_id id, const struct sink_record *recor
     pubsub_streams_wake(model, now);
 }
 
+static void produce(void *context, record_id id, const struct sink_record *record)
+{
+    struct pubsub *model = context;
+    scratch_reset(&model->scratch);
+    publish(model, feed_envelope_of(feed_of(model->env.world), id), record->value, id);
+}
+
+void pubsub_feed_attach(struct pubsub *model)
+{
+    struct feed *feed = feed_of(model->env.world);
+    const struct feed_first_rows rows = feed_first_rows(feed);
+    bool is_ready = model->fed_or_null != NULL && feed_source(feed)->kind == FEED_NONE;
+    for (uint32_t i = 0; i < feed_plan(feed)->habits.others.count; i++) {
+        is_ready &= model->other_fed[i] != NULL;
+    }
+    for (uint32_t i = 0; is_ready && !model->has_first_rows && i < rows.count; i++) {
+        publish(model, rows.items[i].envelope, rows.items[i].data, 0);
+    }
+    model->has_first_rows |= is_ready && rows.count > 0;
+    for (uint32_t i = 0; is_ready && i < rows.count; i++) {
+        is_ready = subscription_for(model, rows.items[i].envelope)->backlog.count == 0;
+    }
+    if (is_ready) {
+        (void)feed_attach(
+            feed,
+            &(struct feed_source){FEED_SUBSCRIPTION, model->fed_or_null->node.key, model, produce});
+    }
+}
+
+/* Retention only bounds the recovery windows. */
 void pubsub_feed_subscription(struct pubsub *model, struct subscription *subscription)
 {
     struct feed *feed = feed_of(model->env.world);
-    const struct feed_source source = {FEED_SUBSCRIPTION, subscription->node.key, model, produce};
-    if (feed != NULL && feed_attach(feed, &source)) {
+    if (feed == NULL) {
+        return;
+    }
+    const uint32_t other = feed_other_index(feed, subscription->node.key);
+    if (feed_wants(feed, FEED_SUBSCRIPTION, subscription->node.key) && model->fed_or_null == NULL) {
         model->fed_or_null = subscription;
         model->counts.retention = subscription->backlog.retention;
-        subscription->backlog.retention = TIME_NEVER; /* it only bounds the recovery windows */
+        subscription->backlog.retention = TIME_NEVER;
+    } else if (other < feed_plan(feed)->habits.others.count) {
+        model->other_fed[other] = subscription;
+        subscription->backlog.retention = TIME_NEVER;
     }
+    pubsub_feed_attach(model);
 }
 
 void pubsub_model_answer_as_in_0_7(const struct service *service)
@@ -97,8 +145,11 @@ struct pubsub_worker_counts pubsub_model_worker_counts(const struct service *ser
 const struct failure *
 pubsub_draw_step(struct pubsub *model, const struct backlog *backlog, const char *name)
 {
-    if (model->fed_or_null == NULL || backlog != &model->fed_or_null->backlog ||
-        pubsub_is_as_in_0_8(model)) {
+    bool is_fed = model->fed_or_null != NULL && backlog == &model->fed_or_null->backlog;
+    for (uint32_t i = 0; i < FEED_OTHERS_MAX; i++) {
+        is_fed |= model->other_fed[i] != NULL && backlog == &model->other_fed[i]->backlog;
+    }
+    if (!is_fed || pubsub_is_as_in_0_8(model)) {
         return NULL;
     }
     struct world *world = model->env.world;

@@ -7,7 +7,7 @@
 #include "models/pubsub/retry.h"
 #include "models/scratch.h"
 #include "models/tree.h"
-#include "sim/engine/feed.h"
+#include "sim/engine/feed_plan.h"
 #include "sim/link/failure.h"
 #include "sinks/base/list.h"
 
@@ -127,9 +127,11 @@ struct pubsub {
     bool is_as_in_0_8;
     nanos last_publish_time; /* of a worker's input */
     struct pubsub_worker_counts counts;
-    struct subscription *fed_or_null; /* that a worker reads */
-    nanos fed_at;                     /* when that last got or gave a message */
-    struct feed_reader reader;        /* whose request or stream is being served */
+    struct subscription *fed_or_null;                /* that a worker reads */
+    struct subscription *other_fed[FEED_OTHERS_MAX]; /* each is NULL until it is read */
+    bool has_first_rows;                             /* they have been published */
+    nanos fed_at;                                    /* when that last got or gave a message */
+    struct feed_reader reader;                       /* whose request or stream is being served */
     pubsub_observer *observer_or_null;
     void *observer_context;
     uint64_t digest;
@@ -219,6 +221,8 @@ void backlog_clear(struct pubsub *model, struct backlog *backlog);
 
 /* fed.c. The first subscription that a worker pulls from gets its input. */
 void pubsub_feed_subscription(struct pubsub *model, struct subscription *subscription);
+/* Let the input begin if all fed subscriptions are read, and their first rows are acknowledged. */
+void pubsub_feed_attach(struct pubsub *model);
 /* Draw from the catalogue whether a step fails for the worker that is being served; NULL if not. */
 const struct failure *
 pubsub_draw_step(struct pubsub *model, const struct backlog *backlog, const char *name);

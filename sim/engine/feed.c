@@ -70,10 +70,17 @@ uint32_t feed_partition_of(const struct feed *feed, record_id record)
 {
     const struct source_log *log = feed_log(feed);
     const struct source_record *logged = &log->records[record - 1];
-    if (!feed->plan.has_shared_keys && record <= feed->row_count) {
+    const struct feed_plan *plan = &feed->plan;
+    if (!plan->is_one_sequence && record <= feed->row_count) {
         return logged->record.split;
     }
-    return ((logged->order_key != 0 ? logged->order_key : record) - 1) % log->split_count;
+    const uint32_t first = (logged->order_key != 0 ? logged->order_key : record) - 1;
+    const bool avoids_last = plan->late_partition != FEED_PARTITION_BUSY && log->split_count > 1 &&
+                             first < feed->row_count / 2;
+    /* The joins of one sample must reach every partition, however long a round is. */
+    const uint32_t turn =
+        plan->round_size == 0 ? first : first / plan->round_size + first % plan->round_size;
+    return turn % (log->split_count - avoids_last);
 }
 
 struct feed_outcome feed_outcome(const struct feed *feed)
@@ -149,6 +156,9 @@ bool feed_wants(struct feed *feed, enum feed_kind kind, struct bytes name)
     if (is_pulled) {
         add_name(feed, &feed->read, name);
     }
+    if (is_pulled && feed_other_index(feed, name) < habits->others.count) {
+        return false;
+    }
     if (feed->source.kind != FEED_NONE) {
         return kind == feed->source.kind && bytes_equal(name, feed->source.name);
     }
@@ -161,9 +171,7 @@ bool feed_wants(struct feed *feed, enum feed_kind kind, struct bytes name)
     if (habits->source.size == 0 || (habits->names_only_topics && kind != FEED_TOPIC)) {
         return kind != FEED_TOPIC || !feed_is_internal(name);
     }
-    return bytes_equal(name, habits->source) ||
-           (ends_with(name, habits->source) &&
-            name.data[name.size - habits->source.size - 1] == '/');
+    return feed_source_is_named(name, habits->source);
 }
 
 bool feed_attach(struct feed *feed, const struct feed_source *source)
@@ -236,7 +244,8 @@ void feed_publish(struct feed *feed)
     if (now < feed->produce_at) {
         return;
     }
-    for (uint32_t i = 0; i < config->record_burst && job->emitted_left > 0; i++) {
+    const uint32_t lack = job->emitted_left == feed->row_count ? feed->plan.burst_lack : 0;
+    for (uint32_t i = lack; i < config->record_burst && job->emitted_left > 0; i++) {
         produce_one(feed);
     }
     const bool is_idle = config->idle > 0 && ++feed->bursts % config->idle_every == 0;

@@ -49,6 +49,8 @@ struct feed_envelope {
     struct bytes key;          /* of Kafka */
     struct bytes ordering_key; /* of Pub/Sub: the key, if other messages share it; or empty */
     struct bytes topic;        /* of Kafka, which exists before the worker names it; or empty */
+    bool is_for_subscription;  /* which `topic` then names */
+    record_id joins;           /* an earlier record of another source, whose time it has; or 0 */
     nanos time_shift;          /* by which the worker's wall clock is ahead of clock_true_wall */
 };
 

@@ -2,7 +2,7 @@
 #ifndef SIM_ENGINE_FEED_PLAN_H
 #define SIM_ENGINE_FEED_PLAN_H
 
-#include "sim/engine/feed.h"
+#include "sim/engine/feed_sources.h"
 
 /* Of a worker that is a whole Flink job. */
 struct flink_job_habits {
@@ -10,6 +10,8 @@ struct flink_job_habits {
     bool is_known;       /* a trial run has shown the rest */
     bool cannot_rescale; /* the program gives each operator one subtask */
     bool needs_drain;    /* its last rows wait for a watermark */
+    bool needs_jump;     /* its last rows wait for distant timers */
+    bool has_conflict;   /* of its settings, which each run is to report */
     nanos settling_time; /* within which it stores a row, and completes a checkpoint after that */
 };
 
@@ -26,6 +28,7 @@ struct feed_habits {
     bool must_pass_bad;     /* the rows behind a bad message are owed */
     bool has_relay;         /* it passes rows on through another topic that it reads */
     bool has_probe;         /* something restarts it when it stalls */
+    struct feed_others others;
     struct flink_job_habits job;
 };
 
@@ -42,7 +45,13 @@ struct feed_plan {
     const bool *withheld_or_null; /* by record: it is never published */
     uint32_t gap_every;           /* Kafka: an offset is left out after so many records; 0: never */
     bool has_near_keys;           /* so the rows differ from their samples */
-    bool has_shared_keys; /* the log then has all records in its first split, in their order */
+    bool is_one_sequence; /* the log then has all records in its first split, in their order */
+    /* Of samples that are joined: how many records make a round of them; otherwise 0. The first burst lacks
+     * `burst_lack` records, so that the last rows of each join come with the next burst. */
+    uint32_t round_size;
+    uint32_t burst_lack;
+    nanos catch_up; /* Kafka: after a restart, each partition is served this much after the last */
+    enum feed_late_partition late_partition;
 };
 
 const struct feed_plan *feed_plan(const struct feed *feed);
@@ -57,6 +66,7 @@ struct flink_job_sightings {
     nanos delay;       /* from the last row's publication to the last effect before any drain */
     uint32_t unstored; /* rows, when it had fallen quiet */
     bool needed_drain;
+    nanos useful_jump; /* of its clock, after which it stored more; 0: none */
     bool can_rescale;
 };
 

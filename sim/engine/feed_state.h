@@ -41,6 +41,17 @@ enum flink_job_drain {
     DRAIN_DONE,
 };
 
+struct flink_job_timers {
+    bool exist;
+    bool has_silent_sink;
+    bool are_ordered; /* to fire, since its tasks last started */
+    bool are_firing;
+    uint32_t jumps;
+    nanos jump; /* of the wall clock, in all */
+    nanos fired_at;
+    uint32_t effects; /* before the first jump */
+};
+
 struct flink_job_state {
     nanos interval;
     bool has_event_time;
@@ -72,6 +83,8 @@ struct flink_job_state {
     enum flink_job_drain drain;
     nanos drained_at;
     uint32_t effects_at_drain;
+    struct flink_job_timers timers;
+    uint32_t cycles; /* completed checkpoints that had rows to commit */
 };
 
 struct feed {
@@ -83,6 +96,7 @@ struct feed {
     struct feed_row *rows; /* by record - 1 */
     uint32_t row_count;    /* without the spares */
     const struct feed_envelope *envelopes_or_null;
+    struct feed_first_rows first_rows;
     uint32_t next_split;
     uint32_t bursts;
     nanos produce_at;
@@ -135,6 +149,11 @@ void flink_job_see_commit(struct feed *feed);
 void flink_job_see_effect(struct feed *feed);
 void flink_job_offer_failure(struct feed *feed, const struct half *half);
 nanos flink_job_draw_write_delay(struct feed *feed, const struct half *half);
+
+/* flink_job_timers.c */
+bool flink_job_timers_are_pending(const struct feed *feed, uint32_t unstored, nanos patience);
+void flink_job_timers_order(struct feed *feed);
+void flink_job_timers_see_fired(struct feed *feed, nanos next);
 
 struct flink_job_verdict {
     enum feed_ending ending;

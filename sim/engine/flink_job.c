@@ -95,6 +95,7 @@ static void see_start(struct feed *feed, const struct flink_job_report *report)
         flink->attempt = feed->job->attempt;
     }
     flink->is_running = true;
+    flink->timers.are_ordered = flink->timers.are_firing = false;
     flink->started_at = now_of(feed);
     flink->moment = flink->has_read ? FLINK_JOB_IN_RESTORE : FLINK_JOB_IDLE;
 }
@@ -108,6 +109,9 @@ static void see_completion(struct feed *feed)
         flink->moment == FLINK_JOB_IN_CHECKPOINT || flink->moment == FLINK_JOB_IN_RESTORE
             ? FLINK_JOB_BEFORE_COMMIT
             : FLINK_JOB_IDLE;
+    if (flink->moment == FLINK_JOB_BEFORE_COMMIT) {
+        delay_reach(feed->job, DELAY_BEFORE_COMMIT, ++flink->cycles);
+    }
     flink->must_kill =
         now_of(feed) < flink->write_held_until && flink->held_since <= flink->begun_at;
 }
@@ -160,7 +164,12 @@ follow(struct feed *feed, const struct half *half, const struct flink_job_report
     case FLINK_JOB_FAILS_TERMINALLY:
         flink->is_down = stays_down(feed);
         return;
+    case FLINK_JOB_FIRES_TIMERS:
+        flink_job_timers_see_fired(feed, report->amount);
+        return;
     case FLINK_JOB_CHECKPOINT_FAILS:
+    case FLINK_JOB_DROPS_LATE_ROWS:
+    case FLINK_JOB_STATE_EXPIRES:
     case FLINK_JOB_DRAINS:
         return;
     case FLINK_JOB_EVENT_COUNT:
@@ -183,7 +192,7 @@ void flink_job_take_report(const struct sink_env *env, const struct flink_job_re
                                     .lane = half->lane,
                                     .attempt = half->attempt,
                                     .checkpoint = report->checkpoint,
-                                    .a = report->parallelism,
+                                    .a = report->amount,
                                     .b = detail});
     half->job->world->dirty = true;
     follow(feed, half, report);
@@ -326,6 +335,8 @@ static enum feed_ending settle(struct feed *feed, struct standing standing)
     seen->unstored = standing.unstored;
     seen->needed_drain =
         feed->flink.drain == DRAIN_DONE && feed->effects != feed->flink.effects_at_drain;
+    const struct flink_job_timers *timers = &feed->flink.timers;
+    seen->useful_jump = timers->effects != feed->flink.effects_at_drain ? timers->jump : 0;
     const struct feed_reader reader = {lane_make(LANE_WRITER, 0), feed->flink.attempt};
     for (record_id id = 1; id <= feed->row_count; id++) {
         if (feed->rows[id - 1].is_produced) {
@@ -340,8 +351,9 @@ static nanos silence_needed(const struct feed *feed, struct standing standing, n
 {
     const struct flink_job_habits *habits = &feed->plan.habits.job;
     const nanos longest = later(patience, QUIET_CHECKPOINTS * feed->flink.interval);
-    const bool awaits_no_row =
-        habits->needs_drain || audit_judging_or_null(feed->job->world) == NULL;
+    const bool awaits_no_row = habits->needs_drain ||
+                               (habits->needs_jump && !feed->flink.timers.are_ordered) ||
+                               audit_judging_or_null(feed->job->world) == NULL;
     const bool is_finished = feed->source.kind != FEED_NONE &&
                              (standing.unstored == 0 || (standing.unpassed == 0 && awaits_no_row));
     return habits->is_known && is_finished ? habits->settling_time : longest;
@@ -358,7 +370,9 @@ void flink_job_see_effect(struct feed *feed)
 {
     if (feed->flink.drain == DRAIN_NOT_ORDERED && feed->effects != feed->flink.effects_at_drain) {
         feed->flink.effects_at_drain = feed->effects;
-        feed->seen.job.delay = nanos_sub(now_of(feed), feed->published_at);
+        feed->seen.job.delay = feed->flink.timers.jump > 0
+                                   ? feed->seen.job.delay
+                                   : nanos_sub(now_of(feed), feed->published_at);
     }
 }
 
@@ -378,8 +392,9 @@ struct flink_job_verdict flink_job_judge_quiet(struct feed *feed, nanos patience
         flink->progress_at = feed->progress.at;
         flink->failures_at_progress = flink->failures + feed->progress.starts;
     }
-    const nanos since = later(later(feed->progress.at, feed->job->world->fault->last_at),
-                              later(flink->started_at, feed->redelivery_at));
+    const nanos since =
+        later(later(feed->progress.at, feed->job->world->fault->last_at),
+              later(later(flink->started_at, flink->timers.fired_at), feed->redelivery_at));
     const nanos quiet_at = nanos_add(since, silence_needed(feed, standing, patience));
     const nanos stuck_at = nanos_add(later(quiet_at, flink->drained_at), DRAIN_PATIENCE);
     const bool loops =
@@ -391,8 +406,13 @@ struct flink_job_verdict flink_job_judge_quiet(struct feed *feed, nanos patience
     }
     const bool is_healthy =
         flink->is_running && (flink->interval == 0 || flink->saved_since >= since);
-    if (now < quiet_at || !is_healthy || flink->drain == DRAIN_ORDERED) {
+    if (now < quiet_at || !is_healthy || flink->drain == DRAIN_ORDERED ||
+        flink->timers.are_firing) {
         return (struct flink_job_verdict){.look_at = now < quiet_at ? quiet_at : stuck_at};
+    }
+    if (standing.withheld == 0 && flink_job_timers_are_pending(feed, standing.unstored, patience)) {
+        flink_job_timers_order(feed);
+        return (struct flink_job_verdict){.ends_faults = true, .look_at = now};
     }
     if (standing.unstored > 0 && feed->plan.habits.holds_rows && feed->plan.grace > 0 &&
         !feed->is_on_notice) {

@@ -20,6 +20,9 @@ enum flink_job_event {
     FLINK_JOB_CHECKPOINT_IS_ABORTED, /* as was ordered */
     FLINK_JOB_NOTIFICATION_IS_SKIPPED,
     FLINK_JOB_FAILS_TERMINALLY, /* b = 1 if it stays down */
+    FLINK_JOB_DROPS_LATE_ROWS,  /* since the last report; a = how many */
+    FLINK_JOB_STATE_EXPIRES,    /* likewise; a = its time to live */
+    FLINK_JOB_FIRES_TIMERS,     /* as was ordered; a = how far the next one is away, or 0 */
     FLINK_JOB_EVENT_COUNT,
 };
 
@@ -32,7 +35,7 @@ enum flink_job_ability {
 struct flink_job_report {
     enum flink_job_event event;
     uint32_t checkpoint;
-    uint32_t parallelism;
+    uint64_t amount; /* the `a` of its event */
     bool was_ordered;
     struct bytes text; /* of a failure: the task and its exception */
     /* Of a submission. */
@@ -46,6 +49,15 @@ struct flink_job_report {
 /* Call in a step of the worker. */
 void flink_job_take_report(const struct sink_env *env, const struct flink_job_report *report);
 
+/* The job has set a timer in processing time, and so may hold rows for longer than any run waits. */
+void flink_job_note_timers(struct feed *feed);
+
+/* Whether a sink of the job has had no row yet. */
+void flink_job_note_silent_sink(struct feed *feed, bool is_silent);
+
+/* By how much the job's wall clock has been set forward to reach its timers. */
+nanos flink_job_clock_jump(const struct feed *feed);
+
 enum flink_job_order {
     FLINK_JOB_NO_ORDER = 0,
     FLINK_JOB_FAIL_ONE_TASK,
@@ -53,6 +65,7 @@ enum flink_job_order {
     FLINK_JOB_DRAIN, /* stop with a savepoint after the last watermark, which closes all windows */
     FLINK_JOB_ABORT_CHECKPOINT, /* the next one */
     FLINK_JOB_SKIP_NOTIFICATION,
+    FLINK_JOB_FIRE_TIMERS, /* those of processing time that the wall clock has passed */
 };
 
 bool flink_job_has_order(const struct feed *feed);

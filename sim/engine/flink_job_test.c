@@ -19,6 +19,7 @@ enum habit {
     HOLDS_IN_STATE = 0,
     HOLDS_IN_FIELD,
     WAITS_FOR_WATERMARK,
+    WAITS_FOR_TIMER, /* of a day; each that fires sets another, an hour later */
     NEVER_CHECKPOINTS,
     KEEPS_FAILING,
     NEEDS_EACH_NOTIFICATION, /* it drops what it holds when it misses one */
@@ -40,6 +41,7 @@ struct toy_cluster {
     uint32_t checkpoint;
     uint32_t ticks;
     nanos delay;
+    nanos fired_at;            /* how far its clock had jumped when the first timer fired */
     enum flink_job_order fate; /* of the next checkpoint */
     bool is_finished;
 };
@@ -116,7 +118,8 @@ static void move_rows(const struct sink_env *env, bool is_draining)
             *wait = HOLD;
             feed_deliver(feed_of(cluster.world), feed_reader_of(env), id);
             cluster.world->dirty = true;
-        } else if (*wait > 0 && (cluster.habit != WAITS_FOR_WATERMARK || is_draining)) {
+        } else if (*wait > 0 && (is_draining || (cluster.habit != WAITS_FOR_WATERMARK &&
+                                                 cluster.habit != WAITS_FOR_TIMER))) {
             *wait = is_draining ? 0 : *wait - 1;
             if (*wait == 0) {
                 cluster.delay += feed_draw_write_delay(env, false); /* it does not wait for that */
@@ -126,6 +129,16 @@ static void move_rows(const struct sink_env *env, bool is_draining)
     }
 }
 
+static void fire_timers(const struct sink_env *env)
+{
+    const nanos jump = flink_job_clock_jump(feed_of(cluster.world));
+    cluster.fired_at = cluster.fired_at == 0 && jump >= DAYS(1) ? jump : cluster.fired_at;
+    move_rows(env, jump >= DAYS(1));
+    flink_job_take_report(env,
+                          &(struct flink_job_report){.event = FLINK_JOB_FIRES_TIMERS,
+                                                     .amount = jump == 0 ? DAYS(1) : HOURS(1)});
+}
+
 static void tick(const struct sink_env *env)
 {
     const enum flink_job_order order = flink_job_take_order(feed_of(cluster.world));
@@ -133,6 +146,8 @@ static void tick(const struct sink_env *env)
         move_rows(env, true);
         cluster.is_finished = true;
         report(env, FLINK_JOB_FINISHES);
+    } else if (order == FLINK_JOB_FIRE_TIMERS) {
+        fire_timers(env);
     } else if (order == FLINK_JOB_ABORT_CHECKPOINT || order == FLINK_JOB_SKIP_NOTIFICATION) {
         cluster.fate = order;
     } else if (order != FLINK_JOB_NO_ORDER || cluster.habit == KEEPS_FAILING) {
@@ -164,6 +179,7 @@ static void take_event(void *state,
         (void)feed_attach(feed_of(cluster.world),
                           &(struct feed_source){.kind = FEED_TOPIC, .produce = produce});
         restore(env, FLINK_JOB_SUBMITTED);
+        flink_job_note_timers(feed_of(cluster.world));
         effects_simple(effects, SINK_EFFECT_OPENED);
     } else if (!cluster.is_finished) {
         tick(env);
@@ -276,6 +292,21 @@ static void a_drain_closes_the_last_windows(void **state)
     assert_false(cluster.is_finished);
 }
 
+static void the_clock_jumps_to_a_distant_timer_and_not_for_ever(void **state)
+{
+    (void)state;
+    static const enum habit habits[] = {WAITS_FOR_TIMER, HOLDS_IN_STATE};
+    for (size_t i = 0; i < ARRAY_COUNT(habits); i++) {
+        prepare(habits[i]);
+        toy.config.facts.stall_bound = MINUTES(5);
+        toy_run(&toy);
+        assert_int_equal(toy.result.finding_count, 0);
+        assert_int_equal(ending(), FEED_ALL_RELEASED);
+        assert_int_equal(cluster.fired_at, i == 0 ? DAYS(1) : 0);
+        assert_int_equal(feed_sightings(feed_of(cluster.world)).job.useful_jump > 0, i == 0);
+    }
+}
+
 static void a_job_that_never_settles_has_stalled_and_lost_nothing(void **state)
 {
     (void)state;
@@ -349,4 +380,5 @@ TEST_MAIN(flink_job,
           TEST(a_committed_row_may_wait_in_state),
           TEST(a_row_that_no_checkpoint_has_is_lost_at_a_restore),
           TEST(a_drain_closes_the_last_windows),
+          TEST(the_clock_jumps_to_a_distant_timer_and_not_for_ever),
           TEST(a_job_that_never_settles_has_stalled_and_lost_nothing))

@@ -385,19 +385,24 @@ const struct failure *failure_draw_at_source(struct world *world, struct source_
 /* The `b` of such an entry. */
 #define OF_DECLARED 503u
 
-void failure_note_declared(struct world *world, struct source_step step)
+void failure_note_declared(struct world *world, struct source_step step, nanos delay)
 {
+    if (delay > 0) {
+        fault_lasts_until(world->fault, nanos_add(step.now, delay));
+    }
     world_note(world,
                (struct journal_entry){.kind = HOST_INJECTED,
-                                      .code = FAULT_REFUSED,
+                                      .code = delay > 0 ? FAULT_LATENCY : FAULT_REFUSED,
                                       .lane = step.sender,
                                       .attempt = step.attempt,
+                                      .a = delay,
                                       .b = OF_DECLARED});
 }
 
 bool failure_is_of_declared(const struct journal_entry *entry)
 {
-    return entry->kind == HOST_INJECTED && entry->code == FAULT_REFUSED && entry->request == 0 &&
+    return entry->kind == HOST_INJECTED &&
+           (entry->code == FAULT_REFUSED || entry->code == FAULT_LATENCY) && entry->request == 0 &&
            entry->generation == 0 && entry->b == OF_DECLARED;
 }
 

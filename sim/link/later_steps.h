@@ -22,8 +22,9 @@ struct source_step {
 /* Draw whether it fails, and journal that. A model may call this while it handles a request. */
 const struct failure *failure_draw_at_source(struct world *world, struct source_step step);
 
-/* Journal that a response which the user has declared is unavailable at this step. */
-void failure_note_declared(struct world *world, struct source_step step);
+/* Journal that a response which the user has declared comes this late at this step; with 0, that it is
+ * unavailable. */
+void failure_note_declared(struct world *world, struct source_step step, nanos delay);
 bool failure_is_of_declared(const struct journal_entry *entry);
 
 bool failure_is_later_step(const struct failure_call *call);

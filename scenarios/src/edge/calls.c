@@ -303,8 +303,9 @@ static void respond(struct calls *calls,
                     const struct failure *failure_or_null)
 {
     if (call->is_kafka) {
+        const struct kafka_listener listener = {call->kafka_address, calls->kafka_clusters_or_null};
         const struct kafka_step step = kafka_exchange_finish(
-            calls->scratch, buffer_bytes(&call->kafka_request), call->kafka_address, answer);
+            calls->scratch, buffer_bytes(&call->kafka_request), listener, answer);
         call->is_on_link = false;
         end_kafka(calls, call, &step);
         return;
@@ -628,8 +629,9 @@ static uint32_t kafka_index(struct served_table services)
 
 static void take_kafka(struct calls *calls, struct call *call, const struct input *input)
 {
+    const struct kafka_listener listener = {input->number, calls->kafka_clusters_or_null};
     const struct kafka_step step =
-        kafka_exchange_start(calls->scratch, input->data, input->number, calls->kafka_offer);
+        kafka_exchange_start(calls->scratch, input->data, listener, calls->kafka_offer);
     if (step.action != KAFKA_CALL) {
         end_kafka(calls, call, &step);
         return;

@@ -51,6 +51,7 @@ struct calls {
     nanos timeout_default;     /* of a call that has none */
     bool digests_wording;      /* as 0.2.0 did; otherwise only the code of an error counts */
     enum kafka_offer kafka_offer;
+    struct kafka_clusters *kafka_clusters_or_null;
     bool allows_silence; /* the owner makes the calls of sim/link/silence.h */
     /* read */
     uint64_t response_digest;

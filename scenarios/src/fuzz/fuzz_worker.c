@@ -8,6 +8,7 @@
 #include "scenarios/src/setup/workers/envelope.h"
 #include "scenarios/src/setup/workers/markers.h"
 #include "scenarios/src/setup/workers/sample_lines.h"
+#include "scenarios/src/setup/workers/sample_times.h"
 
 #include <string.h>
 
@@ -42,6 +43,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     CHECK(is_redirect == (next.size > 0));
     buffer_fini(&next);
     (void)push_request_retry_after(sample);
+    struct sample_times times = {0};
+    struct bytes timed = sample;
+    if (sample_times_mark(&pool, &times, &timed) == NULL) {
+        CHECK(times.count > 0 || bytes_equal(timed, sample));
+        (void)sample_times_fill(&pool, &times, timed, size * DAYS(1));
+    }
+    CHECK(sample_times_find_fixed(sample).value.size <= size);
     const char *problem = worker_envelope_open(&pool, &sample, &envelope);
     CHECK(problem == NULL || strchr(problem, '\n') == NULL);
     if (problem == NULL) {

@@ -261,6 +261,8 @@ FACTS: dict[str, Callable[[Reader], bool]] = {
         r"checkpoint \d+ (is aborted, and the tasks keep running|fails$)|no task is notified"
     ),
     "failed-terminally": lambda run: bool(run.find("fails terminally, and Flink deletes")),
+    "dropped-late": lambda run: bool(run.find(r"has dropped \d+ rows? as late")),
+    "state-expired": lambda run: bool(run.find("has found state expired")),
     "commit-called": lambda run: run.occurs_since_read(r"is asked to commit|calls .*commit\("),
     "served": lambda run: any(
         each.is_effect or each.status.startswith("OK") for each in run.since_read

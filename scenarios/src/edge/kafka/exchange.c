@@ -138,11 +138,12 @@ fail_each(struct text_pool *scratch, struct port_list partitions, int32_t error)
 
 struct kafka_step kafka_exchange_start(struct text_pool *scratch,
                                        struct bytes request,
-                                       uint64_t address,
+                                       struct kafka_listener listener,
                                        enum kafka_offer offer)
 {
     struct exchange exchange;
     read_header(&exchange, scratch, request);
+    exchange.request.listener = listener;
     const struct api *api = exchange.api_or_null;
     const int16_t newest = kafka_newest_version(exchange.key, offer);
     if (api == NULL || newest < 0) {
@@ -185,7 +186,7 @@ struct kafka_step kafka_exchange_start(struct text_pool *scratch,
     }
     if (api->method_or_null == NULL) {
         return respond(&exchange,
-                       (struct kafka_response){.address = address,
+                       (struct kafka_response){.listener = listener,
                                                .keys = exchange.request.keys,
                                                .sasl = exchange.request.sasl,
                                                .offer = offer});
@@ -250,14 +251,15 @@ static bool wants_no_acknowledgement(const struct exchange *exchange)
 
 struct kafka_step kafka_exchange_finish(struct text_pool *scratch,
                                         struct bytes request,
-                                        uint64_t address,
+                                        struct kafka_listener listener,
                                         const struct port_answer *answer)
 {
     struct exchange exchange;
     read_header(&exchange, scratch, request);
+    exchange.request.listener = listener;
     CHECK(exchange.api_or_null != NULL);
     const bool is_silent = wants_no_acknowledgement(&exchange);
-    struct kafka_response response = {.address = address};
+    struct kafka_response response = {.listener = listener};
     if (answer->status.count > 0) {
         (void)read_body(&exchange);
         response.error = error_of(&exchange, &answer->status);

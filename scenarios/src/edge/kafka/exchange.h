@@ -4,6 +4,7 @@
 #define SCENARIOS_SRC_EDGE_KAFKA_EXCHANGE_H
 
 #include "scenarios/src/base/text.h"
+#include "scenarios/src/edge/kafka/clusters.h"
 #include "sinks/port/port.h"
 
 /* The replay of a history offers only the APIs and versions of the release that recorded it. */
@@ -30,16 +31,15 @@ struct kafka_step {
     struct bytes topic; /* the first that the request names; may be empty */
 };
 
-/* `address` is where the connection came in: the IPv4 address, shifted left by 16, and the port. */
 struct kafka_step kafka_exchange_start(struct text_pool *scratch,
                                        struct bytes request,
-                                       uint64_t address,
+                                       struct kafka_listener listener,
                                        enum kafka_offer offer);
 
-/* Takes the same request and address again. Never says KAFKA_CALL. */
+/* Takes the same request and listener again. Never says KAFKA_CALL. */
 struct kafka_step kafka_exchange_finish(struct text_pool *scratch,
                                         struct bytes request,
-                                        uint64_t address,
+                                        struct kafka_listener listener,
                                         const struct port_answer *answer);
 
 #endif

@@ -14,6 +14,7 @@
 #include <stdio.h>
 
 #define ADDRESS    (UINT64_C(0x7f000001) << 16 | 9092)
+#define LISTENER   ((struct kafka_listener){.address = ADDRESS})
 #define SAMPLE_MAX 65536u
 
 /* Correlation id 7, no client id, transactional id "a", producer 1, epoch 0, commit. */
@@ -48,7 +49,8 @@ static void for_each_request(request_check *check, void *context)
 /* The value of record N is "N " repeated. */
 static void count_records(struct text_pool *scratch, struct bytes request, void *count)
 {
-    const struct kafka_step step = kafka_exchange_start(scratch, request, ADDRESS, KAFKA_OFFER_ALL);
+    const struct kafka_step step =
+        kafka_exchange_start(scratch, request, LISTENER, KAFKA_OFFER_ALL);
     assert_int_not_equal(step.action, KAFKA_CLOSE);
     const struct kafka_produce_request *produce = step.payload;
     for (uint32_t i = 0; step.method == &kafka_produce_method && i < produce->batches.count; i++) {
@@ -80,10 +82,10 @@ static void what_real_clients_send_is_read(void **state)
 static void cut_and_damage(struct text_pool *scratch, struct bytes request, void *random)
 {
     const struct kafka_step whole =
-        kafka_exchange_start(scratch, request, ADDRESS, KAFKA_OFFER_ALL);
+        kafka_exchange_start(scratch, request, LISTENER, KAFKA_OFFER_ALL);
     for (size_t size = 0; size < request.size && whole.method != NULL; size++) {
         const struct kafka_step step = kafka_exchange_start(
-            scratch, (struct bytes){request.data, size}, ADDRESS, KAFKA_OFFER_ALL);
+            scratch, (struct bytes){request.data, size}, LISTENER, KAFKA_OFFER_ALL);
         assert_int_equal(step.action, KAFKA_CLOSE);
         assert_non_null(step.problem_or_null);
     }
@@ -95,7 +97,7 @@ static void cut_and_damage(struct text_pool *scratch, struct bytes request, void
         /* The batch ends the request, but for at most three bytes of tagged fields. */
         copy[request.size - 4 - draw % (batch->wire_bytes - 24)] ^= (uint8_t)(1 << (draw >> 61));
         produce = kafka_exchange_start(
-                      scratch, (struct bytes){copy, request.size}, ADDRESS, KAFKA_OFFER_ALL)
+                      scratch, (struct bytes){copy, request.size}, LISTENER, KAFKA_OFFER_ALL)
                       .payload;
         assert_non_null(produce);
         assert_int_equal(((const struct kafka_batch *)produce->batches.items[0])->error,
@@ -200,7 +202,7 @@ fail_with(struct text_pool *scratch, struct bytes request, enum port_code code, 
 {
     struct port_answer answer = {.status = port_status_grpc(code)};
     answer.status.causes[0].reason = reason;
-    return kafka_exchange_finish(scratch, request, ADDRESS, &answer);
+    return kafka_exchange_finish(scratch, request, LISTENER, &answer);
 }
 
 static void failures_are_told_in_the_terms_of_the_version(void **state)
@@ -215,7 +217,7 @@ static void failures_are_told_in_the_terms_of_the_version(void **state)
                        BYTES_LITERAL("\0\0\0\x07\0\0\0\0\0\x35"));
     assert_int_equal(fail_with(&scratch, END_TXN("\x01"), PORT_UNAVAILABLE, 0).action, KAFKA_CLOSE);
     assert_string_equal(
-        kafka_exchange_start(&scratch, END_TXN("\x05"), ADDRESS, KAFKA_OFFER_ALL).problem_or_null,
+        kafka_exchange_start(&scratch, END_TXN("\x05"), LISTENER, KAFKA_OFFER_ALL).problem_or_null,
         "UNIMPLEMENTED: version 5 of Kafka's EndTxn (it has versions 0 to 3; set the client's "
         "protocol version)");
     text_pool_fini(&scratch);
@@ -226,7 +228,7 @@ static void the_coordinator_is_at_the_address_that_was_asked(void **state)
     (void)state;
     struct text_pool scratch = {0};
     const struct bytes find = BYTES_LITERAL("\0\x0a\0\0\0\0\0\x07\xff\xff\0\x01g");
-    assert_bytes_equal(kafka_exchange_start(&scratch, find, ADDRESS, KAFKA_OFFER_ALL).response,
+    assert_bytes_equal(kafka_exchange_start(&scratch, find, LISTENER, KAFKA_OFFER_ALL).response,
                        BYTES_LITERAL("\0\0\0\x07\0\0\0\0\0\x01\0\x09"
                                      "127.0.0.1\0\0\x23\x84"));
     text_pool_fini(&scratch);
@@ -243,7 +245,7 @@ static void too_many_topics_are_refused_by_name(void **state)
         kafka_write_string(&request, BYTES_LITERAL("t"));
     }
     const struct kafka_step step =
-        kafka_exchange_start(&scratch, buffer_bytes(&request.bytes), ADDRESS, KAFKA_OFFER_ALL);
+        kafka_exchange_start(&scratch, buffer_bytes(&request.bytes), LISTENER, KAFKA_OFFER_ALL);
     assert_non_null(strstr(step.problem_or_null, "limit of 10000 topics"));
     buffer_fini(&request.bytes);
     text_pool_fini(&scratch);
@@ -260,18 +262,18 @@ static void flexible_versions_are_served_except_to_old_histories(void **state)
     struct text_pool scratch = {0};
     const struct bytes find = BYTES_LITERAL("\0\x0a\0\x04\0\0\0\x07\xff\xff\0"
                                             "\x01\x02\x02t\0");
-    assert_bytes_equal(kafka_exchange_start(&scratch, find, ADDRESS, KAFKA_OFFER_ALL).response,
+    assert_bytes_equal(kafka_exchange_start(&scratch, find, LISTENER, KAFKA_OFFER_ALL).response,
                        BYTES_LITERAL("\0\0\0\x07\0"
                                      "\0\0\0\0\x02\x02t" BROKER "\0\0\0\0\0"));
     const struct bytes metadata = BYTES_LITERAL("\0\x03\0\x09\0\0\0\x07\xff\xff\0"
                                                 "\x02\x02t\0\x01\0\0\0");
-    assert_int_equal(kafka_exchange_start(&scratch, metadata, ADDRESS, KAFKA_OFFER_OF_0_3).action,
+    assert_int_equal(kafka_exchange_start(&scratch, metadata, LISTENER, KAFKA_OFFER_OF_0_3).action,
                      KAFKA_CLOSE);
-    assert_bytes_equal(kafka_exchange_start(&scratch, metadata, ADDRESS, KAFKA_OFFER_ALL).topic,
+    assert_bytes_equal(kafka_exchange_start(&scratch, metadata, LISTENER, KAFKA_OFFER_ALL).topic,
                        BYTES_LITERAL("t"));
     const void *topic = &(struct kafka_topic){.name = BYTES_LITERAL("t"), .partitions = 1};
     const struct port_answer answer = {.payload = &(struct kafka_metadata_response){{&topic, 1}}};
-    assert_bytes_equal(kafka_exchange_finish(&scratch, metadata, ADDRESS, &answer).response,
+    assert_bytes_equal(kafka_exchange_finish(&scratch, metadata, LISTENER, &answer).response,
                        BYTES_LITERAL("\0\0\0\x07\0"
                                      "\0\0\0\0\x02" BROKER "\0\0\x0asinkproof\0\0\0\x01"
                                      "\x02\0\0\x02t\0\x02"
@@ -288,18 +290,18 @@ static void a_group_request_is_read_whole_and_not_for_old_histories(void **state
     const struct bytes join = BYTES_LITERAL("\0\13\0\5\0\0\0\1\0\0" /* JoinGroup 5 */
                                             "\0\1g\0\0\47\20\0\0\165\60\0\1m\0\3pod\0\1t"
                                             "\0\0\0\1\0\5range\0\0\0\2xy");
-    const struct kafka_step step = kafka_exchange_start(&scratch, join, ADDRESS, KAFKA_OFFER_ALL);
+    const struct kafka_step step = kafka_exchange_start(&scratch, join, LISTENER, KAFKA_OFFER_ALL);
     const struct kafka_group_request *request = step.payload;
     assert_ptr_equal(step.method, &kafka_join_method);
     assert_int_equal(request->session_timeout_ms, 10000);
     assert_int_equal(request->rebalance_timeout_ms, 30000);
     assert_bytes_equal(request->instance_id, BYTES_LITERAL("pod"));
     assert_int_equal(request->entries.count, 1);
-    assert_int_equal(kafka_exchange_start(&scratch, join, ADDRESS, KAFKA_OFFER_OF_0_6).action,
+    assert_int_equal(kafka_exchange_start(&scratch, join, LISTENER, KAFKA_OFFER_OF_0_6).action,
                      KAFKA_CLOSE);
     for (size_t size = 0; size < join.size; size++) {
         const struct bytes cut = {join.data, size};
-        assert_int_equal(kafka_exchange_start(&scratch, cut, ADDRESS, KAFKA_OFFER_ALL).action,
+        assert_int_equal(kafka_exchange_start(&scratch, cut, LISTENER, KAFKA_OFFER_ALL).action,
                          KAFKA_CLOSE);
     }
     text_pool_fini(&scratch);

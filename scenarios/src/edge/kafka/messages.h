@@ -11,6 +11,7 @@
 
 struct kafka_request {
     struct kafka_reader reader;
+    struct kafka_listener listener;
     int16_t version;
     struct bytes topic;          /* the first that is named */
     struct port_list partitions; /* struct kafka_partition: all that are named, or one per topic */
@@ -23,7 +24,7 @@ struct kafka_response {
     struct kafka_writer writer;
     struct text_pool *scratch;
     int16_t version;
-    uint64_t address;            /* of the broker, as in struct input */
+    struct kafka_listener listener;
     int32_t error;               /* of the whole request */
     const void *payload_or_null; /* the model's; NULL with an error */
     struct port_list results;    /* struct kafka_result: the payload's, or each with the error */

@@ -27,6 +27,12 @@ static void skip(struct kafka_request *request, size_t size)
     (void)byte_reader_bytes(&request->reader.bytes, size);
 }
 
+static struct bytes read_topic(struct kafka_request *request)
+{
+    return kafka_topic_in_model(
+        request->reader.memory->scratch, request->listener, kafka_read_string(&request->reader));
+}
+
 /* Reads what follows a partition's index. */
 typedef void
 partition_reader(void *context, struct kafka_request *request, struct kafka_partition *partition);
@@ -38,7 +44,7 @@ read_partitions(struct kafka_request *request, void *context, partition_reader *
     struct kafka_reader *reader = &request->reader;
     struct buffer partitions = {0};
     for (uint32_t topics = kafka_read_count(reader); topics > 0; topics--) {
-        const struct bytes topic = kafka_read_string(reader);
+        const struct bytes topic = read_topic(request);
         request->topic = partitions.size == 0 ? topic : request->topic;
         for (uint32_t count = kafka_read_count(reader); count > 0; count--) {
             struct kafka_partition *partition = NEW(request, struct kafka_partition);
@@ -148,7 +154,7 @@ const void *kafka_read_metadata(struct kafka_request *request)
     metadata->all_topics |= request->version == 0 && count == 0;
     struct buffer named = {0};
     for (uint32_t i = 0; i < count; i++) {
-        topics[i] = kafka_read_string(&request->reader);
+        topics[i] = read_topic(request);
         kafka_skip_tags(&request->reader);
         *BUFFER_ADD(&named, const void *) = POOL_NEW(request->reader.memory->scratch,
                                                      struct kafka_partition,

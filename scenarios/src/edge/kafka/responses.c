@@ -49,6 +49,13 @@ static uint32_t end_of_topic(struct port_list results, uint32_t first)
     return end;
 }
 
+/* The offsets of a group may name topics of another cluster. */
+static void put_topic(struct kafka_response *response, struct bytes name)
+{
+    const struct bytes own = kafka_topic_for_client(response->listener, name);
+    kafka_write_string(&response->writer, own.data != NULL ? own : name);
+}
+
 /* An array of topics, each with an array of partitions. `write` adds what follows an index. */
 static void write_partitions(struct kafka_response *response,
                              void (*write)(struct kafka_response *, const struct kafka_result *))
@@ -62,7 +69,7 @@ static void write_partitions(struct kafka_response *response,
     kafka_write_count(writer, topics);
     for (uint32_t i = 0; i < results.count;) {
         const uint32_t end = end_of_topic(results, i);
-        kafka_write_string(writer, ((const struct kafka_result *)results.items[i])->topic);
+        put_topic(response, ((const struct kafka_result *)results.items[i])->topic);
         kafka_write_count(writer, end - i);
         for (; i < end; i++) {
             const struct kafka_result *result = results.items[i];
@@ -140,7 +147,7 @@ void kafka_write_list_offsets(struct kafka_response *response)
 /* The address that the client connected to, so that it stays with that listener. */
 static void write_broker(struct kafka_response *response)
 {
-    const uint32_t host = (uint32_t)(response->address >> 16);
+    const uint32_t host = (uint32_t)(response->listener.address >> 16);
     const char *name = text_format(response->scratch,
                                    "%u.%u.%u.%u",
                                    host >> 24,
@@ -149,13 +156,13 @@ static void write_broker(struct kafka_response *response)
                                    host & 0xff);
     put(response, BROKER_ID, 4);
     kafka_write_string(&response->writer, bytes_of_text(name));
-    put(response, (int64_t)(response->address & 0xffff), 4);
+    put(response, (int64_t)(response->listener.address & 0xffff), 4);
 }
 
 static void write_topic(struct kafka_response *response, const struct kafka_topic *topic)
 {
     put(response, topic->error, 2);
-    kafka_write_string(&response->writer, topic->name);
+    put_topic(response, topic->name);
     put_since(response, 1, false, 1); /* internal */
     kafka_write_count(&response->writer, topic->partitions);
     for (uint32_t i = 0; i < topic->partitions; i++) {
@@ -177,10 +184,25 @@ static void write_topic(struct kafka_response *response, const struct kafka_topi
     kafka_write_tags(&response->writer);
 }
 
+static struct port_list own_topics(const struct kafka_response *response, struct port_list all)
+{
+    const void **items = text_memory(response->scratch, (size_t)all.count + 1, sizeof(*items));
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < all.count; i++) {
+        const struct kafka_topic *topic = all.items[i];
+        if (topic->name.size == 0 ||
+            kafka_topic_for_client(response->listener, topic->name).data != NULL) {
+            items[count++] = topic;
+        }
+    }
+    return (struct port_list){items, count};
+}
+
 void kafka_write_metadata(struct kafka_response *response)
 {
     const struct kafka_metadata_response *metadata = response->payload_or_null;
-    const struct port_list topics = metadata == NULL ? ((struct port_list){0}) : metadata->topics;
+    const struct port_list topics =
+        metadata == NULL ? ((struct port_list){0}) : own_topics(response, metadata->topics);
     put_throttle_since(response, 3);
     kafka_write_count(&response->writer, 1);
     write_broker(response);

@@ -158,7 +158,7 @@ static bool is_compressed(const struct exchange *exchange)
 /* False if the request is for a model. */
 static bool send_fixed_response(struct exchange *exchange, const char *verb)
 {
-    const struct edge *edge = exchange->http->edge;
+    struct edge *edge = exchange->http->edge;
     struct text_pool texts = {0};
     struct http_response response = {0};
     struct buffer inflated = {0};
@@ -170,10 +170,14 @@ static bool send_fixed_response(struct exchange *exchange, const char *verb)
             header(exchange, "Host", ""),
             text_copy(&texts, buffer_bytes(&exchange->target)),
             buffer_bytes(is_inflated ? &inflated : &exchange->body),
-            strcmp(header(exchange, "Metadata-Flavor", ""), "Google") == 0};
+            strcmp(header(exchange, "Metadata-Flavor", ""), "Google") == 0,
+            &exchange->peer,
+            edge->call_count + 1};
         edge->responder_or_null(edge->context, request, &texts, &response);
     }
-    if (response.status != 0) {
+    if (response.status == RESPONDER_LATER) {
+        exchange->call = ++edge->call_count;
+    } else if (response.status != 0) {
         queue_end(&exchange->peer, response.status, response.body, response.headers);
     }
     buffer_fini(&inflated);

@@ -5,9 +5,11 @@
 #include "scenarios/src/hosted/worker/databases/databases.h"
 #include "scenarios/src/hosted/worker/databases/needs.h"
 #include "scenarios/src/hosted/worker/learning/adoption.h"
+#include "scenarios/src/hosted/worker/learning/control_streams.h"
 #include "scenarios/src/hosted/worker/learning/declarations.h"
 #include "scenarios/src/hosted/worker/learning/followers.h"
 #include "scenarios/src/hosted/worker/learning/input_trials.h"
+#include "scenarios/src/hosted/worker/learning/job_inputs.h"
 #include "scenarios/src/hosted/worker/learning/job_trial.h"
 #include "scenarios/src/hosted/worker/learning/keys.h"
 #include "scenarios/src/hosted/worker/learning/reference_runs.h"
@@ -34,11 +36,20 @@ static void keep_lack(struct learning *learning)
     learning->lack_or_null = lack == NULL ? NULL : text_copy(learning->texts, bytes_of_text(lack));
 }
 
-static void try_samples(struct learning *learning)
+static void try_anew(struct learning *learning)
 {
     reference_runs_begin(learning);
+    followers_declare_joins(learning);
     trial_learn(learning);
     keep_lack(learning);
+}
+
+static void try_samples(struct learning *learning)
+{
+    try_anew(learning);
+    if (control_streams_find(learning)) {
+        try_anew(learning);
+    }
     if (!learning->worker->history.is_of_0_8 && followers_find(learning)) {
         trial_learn(learning);
         keep_lack(learning);
@@ -177,5 +188,6 @@ enum status worker_learn(struct worker *worker, const struct worker_flags *flags
         input_trials_run(&learning);
         reference_runs_find_letters(&learning);
     }
+    job_inputs_judge_settings(&learning);
     return STATUS_OK;
 }

@@ -30,6 +30,8 @@ static uint64_t digest_of_input(const struct world *world)
     const struct feed_plan *plan = feed_plan(feed_of(world));
     const uint64_t numbers[] = {job->record_interval,
                                 job->record_burst,
+                                job->idle,
+                                plan->late_partition,
                                 job->subtasks,
                                 job->log->split_count,
                                 job->log->first_position,

@@ -272,6 +272,7 @@ void worker_close(struct hosted *hosted)
             push_destroy(worker->push);
         }
         worker_twins_fini(&worker->twins);
+        kafka_clusters_fini(&worker->graph.clusters);
         if (worker->reference_or_null != NULL) {
             reference_fini(worker->reference_or_null);
         }

@@ -171,7 +171,9 @@ static bool is_stored(struct audit *audit, record_id record)
         return account_is_stored(auditor->account_or_null, record);
     }
     return auditor->has_marked
-               ? auditor->is_marked[record]
+               ? auditor->is_marked[auditor->terms->input.has_joins
+                                        ? worker_marker_of(auditor->terms, record)
+                                        : record]
                : message->deliveries > 0 && message->delivered_at < auditor->last_write;
 }
 

@@ -138,11 +138,13 @@ static const char *const push_copies_words[] = {
 static const struct choice_outcome http_outcomes[] = {
     {"declared", 20, FAULT_NONE, NULL},
     {"status_503", 1, FAULT_REFUSED, "X-03"},
+    {"slow_75s", 0, FAULT_LATENCY, NULL}, /* only for the checklist */
 };
 
 static const char *const http_words[] = {
     "an HTTP request gets its declared response",
     "an HTTP request to a declared host gets status 503",
+    "a request to a declared host gets its response after 75 s",
 };
 
 const struct choice_site hosted_sites[HOSTED_SITE_COUNT] = {

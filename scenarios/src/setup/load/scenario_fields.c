@@ -17,6 +17,7 @@ static const char *const workload_change_names[] = {
     "inserts", "updates", "retractions", "upserts", NULL};
 static const char *const record_format_names[] = {
     "auto", "records", "rows", "changes", "header", NULL};
+static const char *const late_partition_names[] = {"none", "idle", "added", NULL};
 static const char *const growth_names[] = {"text", "json", "datetime", "list", "required", NULL};
 static const char *const near_key_names[] = {"none",
                                              "samples",

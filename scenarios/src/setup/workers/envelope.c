@@ -45,6 +45,15 @@ read_attributes(struct text_pool *pool, struct bytes rest, struct feed_envelope 
     return NULL;
 }
 
+static const char *
+problem_of_source(struct text_pool *pool, struct bytes name, struct bytes value, bool was_named)
+{
+    if (!span_is(value, '"')) {
+        return text_format(pool, "%s is not a string", words_printable(pool, name));
+    }
+    return was_named ? "it names two sources; allowed: one \"@topic\" or \"@subscription\"" : NULL;
+}
+
 const char *
 worker_envelope_open(struct text_pool *pool, struct bytes *sample, struct feed_envelope *envelope)
 {
@@ -75,16 +84,19 @@ worker_envelope_open(struct text_pool *pool, struct bytes *sample, struct feed_e
         } else if (words_equal(span_raw(name), "@attributes")) {
             attributes = value;
             problem = read_attributes(pool, value, envelope);
-        } else if (words_equal(span_raw(name), "@topic")) {
+        } else if (words_contain("@topic @subscription", span_raw(name))) {
+            const bool was_named = envelope->topic.size > 0;
+            envelope->is_for_subscription = words_equal(span_raw(name), "@subscription");
             envelope->topic = text_of(pool, value);
-            problem = span_is(value, '"') ? NULL : "\"@topic\" is not a string";
+            problem = problem_of_source(pool, name, value, was_named);
         } else if (words_equal(span_raw(name), "@key")) {
             envelope->has_key = !span_is(value, 'n');
             envelope->key = envelope->has_key ? text_of(pool, value) : (struct bytes){0};
         } else {
             problem = text_format(
                 pool,
-                "%s is unknown; allowed beside \"@data\": \"@attributes\", \"@key\", \"@topic\"",
+                "%s is unknown; allowed beside \"@data\": \"@attributes\", \"@key\", \"@topic\", "
+                "\"@subscription\"",
                 words_printable(pool, name));
         }
     }

@@ -1,5 +1,5 @@
 /* A sample may wrap its message to give it more than data: an object with "@data", and any of
- * "@attributes", "@key" and "@topic". */
+ * "@attributes", "@key", and "@topic" or "@subscription". */
 #ifndef SCENARIOS_SRC_SETUP_WORKERS_ENVELOPE_H
 #define SCENARIOS_SRC_SETUP_WORKERS_ENVELOPE_H
 

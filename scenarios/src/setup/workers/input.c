@@ -69,6 +69,42 @@ static enum err refuse_unsupported(const struct build *build, const struct worke
     return ERR_OK;
 }
 
+nanos worker_input_time(const struct feed_plan *plan, const struct job_config *job, record_id id)
+{
+    const uint32_t bursts = (id - 1 + plan->burst_lack) / job->record_burst;
+    const nanos idle = job->idle == 0 ? 0 : nanos_mul(job->idle, bursts / job->idle_every);
+    return nanos_add(nanos_add(CLOCK_BASE + plan->clock_start, idle),
+                     nanos_mul(job->record_interval, bursts));
+}
+
+/* Each burst has whole rounds of the samples. Unless the worker needs the rows of a join at once, it ends
+ * before the last of them, so that a fault finds the others in the worker's state. A join that the end of the
+ * input would cut short is left out. */
+static enum err
+plan_joins(struct build *build, const struct worker_terms *terms, struct feed_plan *plan)
+{
+    const struct source_log *log = build->log;
+    const uint32_t round = plan->round_size = terms->sample_count;
+    uint32_t *burst = &build->config->job.record_burst;
+    *burst = (*burst + round - 1) / round * round;
+    for (uint32_t i = 0; i < round && !terms->input.joins_at_once; i++) {
+        plan->burst_lack = terms->follows[i] > 0 ? round - i : plan->burst_lack;
+    }
+    const uint32_t count = log->record_count + log->spare_count;
+    bool *withheld = scenario_take(build->reader->memory, (size_t)count + 1);
+    if (withheld == NULL) {
+        return reader_out_of_memory(build->reader);
+    }
+    for (record_id id = 1; id <= count; id++) {
+        const record_id end =
+            worker_marker_of(terms, id) <= log->record_count ? log->record_count : count;
+        withheld[id] = worker_last_of_entity(terms, id) > end ||
+                       (terms->withheld_or_null != NULL && terms->withheld_or_null[id]);
+    }
+    plan->withheld_or_null = withheld;
+    return ERR_OK;
+}
+
 enum err worker_input_plan(struct build *build, const struct worker_terms *terms)
 {
     struct feed_plan *plan = scenario_take(build->reader->memory, sizeof(*plan));
@@ -84,14 +120,20 @@ enum err worker_input_plan(struct build *build, const struct worker_terms *terms
         .repeats = build_value_of(build, FIELD_WORKLOAD_REPEATS)->ratio,
         .gap_every = (uint32_t)build_number(build, FIELD_WORKLOAD_GAP_EVERY)};
     plan->withheld_or_null = terms->withheld_or_null;
-    plan->has_shared_keys = worker_has_shared_keys(terms);
+    plan->catch_up = build_number(build, FIELD_WORKLOAD_CATCH_UP);
+    plan->late_partition =
+        (enum feed_late_partition)build_number(build, FIELD_WORKLOAD_LATE_PARTITION);
+    plan->is_one_sequence = worker_has_shared_keys(terms) || terms->input.times.count > 0 ||
+                            plan->habits.others.count > 0 ||
+                            plan->late_partition != FEED_PARTITION_BUSY;
     if (build_flag(build, FIELD_WORKLOAD_SPARE_ROWS)) {
         plan->grace = grace;
         build->log->spare_count = spare_count(build, terms);
     }
     build->log->plan_or_null = plan;
-    const enum err err = refuse_unsupported(build, terms);
-    return err == ERR_OK ? lay_out(build, plan->has_shared_keys) : err;
+    enum err err = refuse_unsupported(build, terms);
+    err = err == ERR_OK && terms->input.has_joins ? plan_joins(build, terms, plan) : err;
+    return err == ERR_OK ? lay_out(build, plan->is_one_sequence) : err;
 }
 
 /* Rows 1 and 2 are a pair, and so on. In all fields of their key but one, they get a number in common. */

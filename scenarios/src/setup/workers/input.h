@@ -4,6 +4,7 @@
 
 #include "scenarios/src/setup/load/scenario_build.h"
 #include "scenarios/src/setup/workers/binary/schema.h"
+#include "scenarios/src/setup/workers/sample_times.h"
 #include "sim/engine/feed_plan.h"
 
 #define WORKER_KEY_FIELDS_MAX 8u /* as workload.near_field */
@@ -11,6 +12,12 @@
 struct worker_input {
     struct feed_habits habits;
     struct message_schema schema;
+    struct sample_times times;
+    bool has_joins;            /* samples of several sources share their number */
+    bool joins_at_once;        /* it may give up on a row whose partner comes a little later */
+    bool topic_may_grow;       /* by a partition */
+    bool has_event_time;       /* it is a whole Flink job that makes watermarks */
+    nanos state_ttl;           /* the shortest of such a job; 0: its state does not expire */
     uint32_t spare_rows;       /* that fill any one batch */
     nanos first_delivery;      /* in a run without faults */
     nanos time_per_row;        /* of its own work */
@@ -32,6 +39,9 @@ bool worker_input_shares_key(const struct feed_envelope *sample);
 /* Call before the records get their rows: adds the spare records and the feed's plan to the log. Both
  * functions return ERR_OK, or the reader's error. */
 MUST_USE enum err worker_input_plan(struct build *build, const struct worker_terms *terms);
+
+/* When a record is published if the worker reads from the start of the run, since 1970. */
+nanos worker_input_time(const struct feed_plan *plan, const struct job_config *job, record_id id);
 
 /* Give a record that was made from this sample its key, or make it a tombstone. The earlier records of the
  * array must have had their turn. */

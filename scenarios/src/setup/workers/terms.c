@@ -38,6 +38,9 @@ bool worker_is_judged_by(const struct worker_terms *terms, const char *oracle, b
     if (terms->fails_on_batches) {
         return words_equal(name, "liveness");
     }
+    if (words_equal(name, "contract")) {
+        return terms->input.habits.job.has_conflict;
+    }
     if (words_contain("at-least-once effectively-once exactly-once-write liveness", name)) {
         return is_usual;
     }
@@ -60,7 +63,52 @@ record_id worker_marker_of(const struct worker_terms *terms, record_id record)
     return record - terms->follows[worker_sample_of(terms, record)];
 }
 
+record_id worker_last_of_entity(const struct worker_terms *terms, record_id record)
+{
+    const record_id first = worker_marker_of(terms, record);
+    record_id last = first + terms->sample_count - 1;
+    while (worker_marker_of(terms, last) != first) {
+        last--;
+    }
+    return last;
+}
+
+bool worker_sample_is_joined(const struct worker_terms *terms, uint32_t sample)
+{
+    return terms->input.has_joins &&
+           worker_last_of_entity(terms, sample + 1) != worker_marker_of(terms, sample + 1);
+}
+
 /* --- the rows ---------------------------------------------------------------------------------- */
+
+/* The rows of a join describe one event. */
+static struct bytes with_times(struct text_pool *pool,
+                               const struct worker_terms *terms,
+                               const struct job_config *job,
+                               record_id id,
+                               struct bytes text)
+{
+    const record_id timed = terms->input.has_joins ? worker_marker_of(terms, id) : id;
+    return sample_times_fill(
+        pool, &terms->input.times, text, worker_input_time(job->log->plan_or_null, job, timed));
+}
+
+static struct feed_envelope envelope_with_times(struct text_pool *pool,
+                                                const struct worker_terms *terms,
+                                                const struct job_config *job,
+                                                record_id id,
+                                                struct feed_envelope envelope)
+{
+    struct feed_attribute *all =
+        text_memory(pool, (size_t)envelope.attribute_count + 1, sizeof(*all));
+    for (uint32_t i = 0; i < envelope.attribute_count; i++) {
+        all[i] = envelope.attributes[i];
+        all[i].value = with_times(pool, terms, job, id, all[i].value);
+    }
+    envelope.attributes = all;
+    envelope.key = with_times(pool, terms, job, id, envelope.key);
+    return envelope;
+}
 
 /* Some sample is always stored. */
 uint32_t
@@ -76,9 +124,10 @@ worker_sample_for(const struct worker_terms *terms, const struct source_log *log
 
 const struct feed_envelope *worker_envelopes(struct text_pool *pool,
                                              const struct worker_terms *terms,
-                                             const struct source_log *log,
+                                             const struct job_config *job,
                                              nanos shift)
 {
+    const struct source_log *log = job->log;
     struct feed_envelope *all = text_memory(pool, (size_t)log->record_count + 1, sizeof(*all));
     for (record_id id = 1; id <= log->record_count; id++) {
         const uint32_t sample = worker_sample_for(terms, log, id);
@@ -86,9 +135,28 @@ const struct feed_envelope *worker_envelopes(struct text_pool *pool,
             pool,
             worker_envelope_for(pool, terms->envelopes[sample], terms->samples[sample]),
             worker_marker_of(terms, id));
+        if (terms->input.times.count > 0) {
+            all[id - 1] = envelope_with_times(pool, terms, job, id, all[id - 1]);
+        }
         all[id - 1].time_shift = shift;
+        all[id - 1].joins =
+            terms->input.has_joins && terms->follows[sample] > 0 ? worker_marker_of(terms, id) : 0;
     }
     return all;
+}
+
+/* What a join makes of an entity that lacks a row is not known, so all its rows are bad or none. */
+static bool
+has_bad_partner(const struct worker_terms *terms, const struct source_log *log, record_id id)
+{
+    const record_id first = worker_marker_of(terms, id);
+    const record_id last = terms->input.has_joins ? worker_last_of_entity(terms, id) : 0;
+    bool has = false;
+    for (record_id other = first; other <= last && other <= log->record_count; other++) {
+        has |= worker_marker_of(terms, other) == first &&
+               (log->records[other - 1].traits & RECORD_POISON_SERIALIZER) != 0;
+    }
+    return has;
 }
 
 /* A service rejects rows by their marker, and nothing can follow a bad message. So only the first message
@@ -98,11 +166,12 @@ traits_of(const struct worker_terms *terms, const struct source_log *log, record
 {
     const uint8_t own = log->records[id - 1].traits;
     const uint8_t first = log->records[worker_marker_of(terms, id) - 1].traits;
-    if (((own | first) & RECORD_POISON_SERIALIZER) != 0) {
+    if (((own | first) & RECORD_POISON_SERIALIZER) != 0 || has_bad_partner(terms, log, id)) {
         return RECORD_POISON_SERIALIZER;
     }
-    const bool is_withheld = terms->withheld_or_null != NULL && terms->withheld_or_null[id];
-    return is_withheld || terms->is_filtered[worker_sample_for(terms, log, id)]
+    const bool *withheld_or_null = log->plan_or_null->withheld_or_null;
+    return (withheld_or_null != NULL && withheld_or_null[id]) ||
+                   terms->is_filtered[worker_sample_for(terms, log, id)]
                ? RECORD_SKIPPED
                : first & RECORD_POISON_SERVICE;
 }
@@ -118,8 +187,10 @@ static enum err make_row(struct build *build,
     const bool is_bad = traits == RECORD_POISON_SERIALIZER;
     const record_id marker = is_bad ? id : worker_marker_of(terms, id);
     struct text_pool scratch = {0};
-    const struct bytes row = markers_fill(
-        &scratch, is_bad ? BYTES_LITERAL(BAD_MESSAGE) : terms->samples[sample], marker);
+    const struct bytes timed =
+        with_times(&scratch, terms, &build->config->job, id, terms->samples[sample]);
+    const struct bytes row =
+        markers_fill(&scratch, is_bad ? BYTES_LITERAL(BAD_MESSAGE) : timed, marker);
     const struct bytes key =
         markers_fill(&scratch, BYTES_LITERAL(MARKER_PLACE), worker_marker_of(terms, id));
     *record = (struct source_record){.record = like->record,

@@ -67,6 +67,12 @@ bool worker_is_judged_by(const struct worker_terms *terms, const char *oracle, b
 
 bool worker_has_entities(const struct worker_terms *terms);
 
+/* The last record that has the marker of this one. It may be beyond the end of a run. */
+record_id worker_last_of_entity(const struct worker_terms *terms, record_id record);
+
+/* Whether a sample shares its number with one of another source. */
+bool worker_sample_is_joined(const struct worker_terms *terms, uint32_t sample);
+
 /* Whether several messages have one key, or concern one entity. */
 bool worker_has_shared_keys(const struct worker_terms *terms);
 
@@ -83,7 +89,7 @@ worker_sample_for(const struct worker_terms *terms, const struct source_log *log
 /* The envelope of each record of a run. */
 const struct feed_envelope *worker_envelopes(struct text_pool *pool,
                                              const struct worker_terms *terms,
-                                             const struct source_log *log,
+                                             const struct job_config *job,
                                              nanos shift);
 
 /* The part of hosted_wire that gives a scenario its rows, models and destinations. ERR_OK, or the

@@ -1,6 +1,7 @@
 #include "scenarios/src/story/cause/flink_job.h"
 
 #include "scenarios/src/story/facts/triggers.h"
+#include "sim/engine/feed_plan.h"
 #include "sim/link/later_steps.h"
 
 #include <inttypes.h>
@@ -123,6 +124,20 @@ static uint32_t missed_notification(const struct inquiry *inquiry, uint32_t from
     return 0;
 }
 
+/* Whether a record's result depends on rows of another source, and a restore lies between them. A request that
+ * failed since then may be the cause too. */
+static bool
+needs_earlier_rows(const struct inquiry *inquiry, struct recovery recovery, uint32_t read)
+{
+    const struct feed *feed = feed_of(inquiry->run->world);
+    bool does = recovery.restore != 0 && recovery.restore < read && recovery.completion != 0 &&
+                (feed_first_rows(feed).count > 0 || feed_plan(feed)->round_size > 0);
+    for (uint32_t at = read; does && at < inquiry->end; at++) {
+        does = trace_entry(inquiry->run, at)->kind != HOST_INJECTED;
+    }
+    return does;
+}
+
 static void diagnose_missing_record(struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;
@@ -140,6 +155,7 @@ static void diagnose_missing_record(struct inquiry *inquiry)
         return;
     }
     const uint32_t missed = missed_notification(inquiry, read);
+    const struct recovery earlier = recovery_after(inquiry, 0);
     /* A restart of its own region from an earlier checkpoint would have read the record again. */
     const bool has_lived_on =
         recovery.restore == 0 ||
@@ -149,6 +165,10 @@ static void diagnose_missing_record(struct inquiry *inquiry)
         inquiry_show(inquiry, read);
         decide(inquiry, STEP_JOB_NOT_NOTIFIED, missed);
         diagnosis->triggers = TRIGGER_CHECKPOINT;
+    } else if (recovery.restore == 0 && needs_earlier_rows(inquiry, earlier, read)) {
+        show_recovery(inquiry, earlier);
+        decide(inquiry, STEP_JOB_ROWS_FORGOTTEN, earlier.restore);
+        diagnosis->triggers = TRIGGER_RESTART;
     } else if (recovery.restore == 0) {
         decide(inquiry,
                is_partial ? STEP_PARTLY_STORED : STEP_JOB_DROPPED,
@@ -241,10 +261,50 @@ static void diagnose_stall(struct inquiry *inquiry)
     }
 }
 
+/* The first such event after a position, or 0. */
+static uint32_t
+event_after(const struct inquiry *inquiry, enum flink_job_event event, uint32_t from)
+{
+    for (uint32_t at = from; at < inquiry->end; at++) {
+        if (is_event(inquiry->run, at, event)) {
+            return at;
+        }
+    }
+    return 0;
+}
+
+/* Many jobs let state expire as they run, so that is a cause only after a downtime of similar length. */
+static bool diagnose_time(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct recovery recovery = recovery_after(inquiry, 0);
+    const uint32_t late =
+        event_after(inquiry, FLINK_JOB_DROPS_LATE_ROWS, delivery_of(inquiry, false));
+    const uint32_t expiry =
+        recovery.fault == 0 ? 0 : event_after(inquiry, FLINK_JOB_STATE_EXPIRES, recovery.restore);
+    const bool has_expired = expiry != 0 && trace_entry(run, recovery.restore)->time -
+                                                    trace_entry(run, recovery.fault)->time >=
+                                                trace_entry(run, expiry)->a / 2;
+    if (late == 0 && !has_expired) {
+        return false;
+    }
+    show_recovery(inquiry, recovery);
+    inquiry_say(inquiry, inquiry->seen);
+    decide(inquiry,
+           late != 0 ? STEP_JOB_DROPPED_AS_LATE : STEP_JOB_STATE_EXPIRED,
+           late != 0 ? late : expiry);
+    inquiry->diagnosis.triggers =
+        recovery.restore != 0 ? TRIGGER_RESTART : inquiry->diagnosis.triggers;
+    return true;
+}
+
 void flink_job_diagnose(struct inquiry *inquiry)
 {
     struct diagnosis *diagnosis = &inquiry->diagnosis;
     const enum step_kind step = diagnosis->step;
+    if (diagnosis->class == FINDING_LOSS && diagnose_time(inquiry)) {
+        return;
+    }
     const struct recovery first =
         recovery_after(inquiry, step == STEP_WRONG_VALUE ? 0 : delivery_of(inquiry, false));
     if (diagnosis->class == FINDING_LOSS && diagnosis->record != 0) {

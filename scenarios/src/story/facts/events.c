@@ -70,6 +70,16 @@ static bool stays_down(const struct premise_subject *subject, uint32_t at)
     return is_job_event(entry, FLINK_JOB_FAILS_TERMINALLY) && entry->b != 0;
 }
 
+static bool drops_late_rows(const struct premise_subject *subject, uint32_t at)
+{
+    return is_job_event(entry_of(subject, at), FLINK_JOB_DROPS_LATE_ROWS);
+}
+
+static bool expires_state(const struct premise_subject *subject, uint32_t at)
+{
+    return is_job_event(entry_of(subject, at), FLINK_JOB_STATE_EXPIRES);
+}
+
 static bool calls_commit(const struct premise_subject *subject, uint32_t at)
 {
     const struct journal_entry *entry = entry_of(subject, at);

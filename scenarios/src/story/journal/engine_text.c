@@ -82,6 +82,21 @@ const char *engine_text_of_flink_job(const struct traced_run *run, uint32_t posi
     case FLINK_JOB_FAILS_TERMINALLY:
         return entry->b != 0 ? "fails terminally, and Flink deletes its checkpoints"
                              : "fails terminally, and is to be submitted again";
+    case FLINK_JOB_DROPS_LATE_ROWS:
+        return text_format(run->texts,
+                           "has dropped %" PRIu64 " row%s as late",
+                           entry->a,
+                           entry->a == 1 ? "" : "s");
+    case FLINK_JOB_STATE_EXPIRES:
+        return text_format(run->texts,
+                           "has found state expired, whose time to live is %" PRIu64 " s",
+                           entry->a / NANOS_PER_S);
+    case FLINK_JOB_FIRES_TIMERS:
+        return entry->a == 0
+                   ? "has no more timers"
+                   : text_format(run->texts,
+                                 "has its clock set forward to its next timer, %" PRIu64 " s away",
+                                 entry->a / NANOS_PER_S);
     case FLINK_JOB_EVENT_COUNT:
         break;
     }

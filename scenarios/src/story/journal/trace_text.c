@@ -242,7 +242,9 @@ static const char *fault_sentence(const struct traced_run *run, const struct jou
         return "injected fault: another task of the job fails";
     }
     if (failure_is_of_declared(entry)) {
-        return "injected fault: a call that --setup answers is unavailable (503)";
+        return entry->code == FAULT_LATENCY
+                   ? "injected fault: a call that --setup answers takes 75 s"
+                   : "injected fault: a call that --setup answers is unavailable (503)";
     }
     const struct failure *failure = failure_met(run->world, entry);
     if (flink_job_exists(run->world) && entry->code == FAULT_CRASH) {

@@ -61,6 +61,7 @@ static const struct event {
     {"pubsub.order", "overtaken", "message that is overtaken", EVENT_OTHER},
     {"pubsub.ack", "redelivered_despite_ack", "redelivery after an acknowledgement", EVENT_OTHER},
     {"worker.http", "status_503", "status 503 from a declared host", EVENT_OTHER},
+    {"worker.http", "slow_75s", "slow response from a declared host", EVENT_OTHER},
     {"worker.freeze", "frozen_90s", "instance that is suspended for 90 s", EVENT_PROOF},
     {"worker.freeze",
      "frozen_90s_before",

@@ -12,9 +12,10 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define INTERVAL_MAX HOURS(1) /* of engine.record_interval */
-#define LEAD         MS(5)    /* of a row before a barrier; less than a round trip of that job */
-#define SMALL_COUNT  2u
+#define INTERVAL_MAX  HOURS(1) /* of engine.record_interval */
+#define LEAD          MS(5)    /* of a row before a barrier; less than a round trip of that job */
+#define SMALL_COUNT   2u
+#define LONG_DOWNTIME MINUTES(5)
 /* Kafka Connect's default. Flink has none, but few jobs take checkpoints much more often. */
 #define USUAL_PERIOD SECONDS(60)
 
@@ -222,6 +223,17 @@ static void add_company(const struct lister *lister)
     }
 }
 
+/* Clients look for new partitions every five minutes by default. */
+static void add_growth(const struct lister *lister, const struct worker_terms *terms)
+{
+    if (terms->input.topic_may_grow && !terms->is_in_real_time) {
+        add(lister,
+            (struct small_job){
+                "with a partition that is added",
+                .settings = "workload.splits=3 workload.late_partition=added budgets.stall=11m"});
+    }
+}
+
 static void
 list_for_worker(struct generator *generator, const struct worker_terms *terms, struct buffer *jobs)
 {
@@ -281,6 +293,7 @@ list_for_worker(struct generator *generator, const struct worker_terms *terms, s
                                .settings = "workload.repeats=1/2 engine.record_interval=10ms"});
     }
     if (terms->source == FEED_TOPIC) {
+        add_growth(&lister, terms);
         add(&lister,
             (struct small_job){
                 "with a compacted topic",
@@ -295,6 +308,35 @@ list_for_worker(struct generator *generator, const struct worker_terms *terms, s
                     .settings = text_format(
                         texts, "workload.near_keys=part workload.near_field=%" PRIu32, i + 1)});
         }
+    }
+}
+
+/* With event time, rows keep coming during the downtime, in groups a minute apart. A year ends meanwhile, and
+ * so does every window that is aligned to the calendar. */
+static void add_downtime(const struct lister *lister, const struct worker_terms *terms)
+{
+    struct text_pool *texts = &lister->generator->session->texts;
+    const struct worker_input *input = &terms->input;
+    const char *down = text_format(
+        texts, "engine.restart.delay=%" PRIu64 "ns workload.catch_up=700ms", LONG_DOWNTIME);
+    if (input->has_event_time) {
+        const nanos to_midnight = 2 * input->checkpoint_interval + LONG_DOWNTIME / 2;
+        down =
+            text_format(texts,
+                        "%s engine.idle=1m engine.idle_every=4 engine.clock_start=%" PRIu64 "ms %s",
+                        down,
+                        nanos_sub(DAYS(365), to_midnight) / NANOS_PER_MS,
+                        worker_rules_rows(texts, terms, 72, 3));
+    } else if (input->habits.others.count == 0 &&
+               (input->state_ttl == 0 || input->state_ttl > LONG_DOWNTIME)) {
+        return;
+    }
+    add(lister, (struct small_job){"with five minutes of downtime", down, .has_downtime = true});
+    if (input->has_event_time && terms->source == FEED_TOPIC) {
+        add(lister,
+            (struct small_job){"with that downtime and an idle partition",
+                               text_format(texts, "%s workload.late_partition=idle", down),
+                               .has_downtime = true});
     }
 }
 
@@ -323,6 +365,8 @@ static void list_for_whole_job(struct generator *generator,
         (struct small_job){"with a backlog",
                            worker_rules_rows(texts, terms, 600, 150),
                            .events = EVENTS_AT_CHECKPOINTS});
+    add_downtime(&lister, terms);
+    add_growth(&lister, terms);
 }
 
 void jobs_list(struct generator *generator, struct buffer *jobs)

@@ -11,6 +11,8 @@
 #define FAILURE_SITE    "job.failure"
 #define CHECKPOINT_SITE "job.checkpoint"
 #define WRITE_SITE      "job.write"
+#define LOOKUP_SITE     "worker.http"
+#define INPUT_CALL      "input" /* it is drawn only if --setup says that it can fail */
 
 static bool is_at(const struct point *point, const char *site)
 {
@@ -27,7 +29,7 @@ bool whole_job_has_point(const struct sighting *sighting,
                !cells_call_only_reads(&offer_or_null->call);
     }
     return strcmp(site->name, FAILURE_SITE) == 0 || strcmp(site->name, WRITE_SITE) == 0 ||
-           strcmp(site->name, CHECKPOINT_SITE) == 0;
+           strcmp(site->name, CHECKPOINT_SITE) == 0 || strcmp(site->name, LOOKUP_SITE) == 0;
 }
 
 /* --- faults that take effect ------------------------------------------------------------------- */
@@ -273,6 +275,42 @@ static void add_failures_of_job(const struct origin *origin)
     }
 }
 
+/* No commit is pending then, which a transaction's timeout would end. */
+static void add_downtime(const struct origin *origin)
+{
+    const struct target target = {FLINK_JOB_BETWEEN, true, "killed", false};
+    const struct point *point = point_for(origin->sighting, &target);
+    if (point != NULL) {
+        struct cell cell =
+            cell_at(origin, point, script_outcome(point->site, point->mask, target.outcome));
+        cell.shown.failure = words_of_outcome(target.outcome);
+        cell.rank = RANK_OPENING;
+        cells_add_own(origin->cells, &cell);
+    }
+}
+
+/* The first look-up after a checkpoint is taken, or else the last before one. */
+static void add_failures_of_lookup(const struct origin *origin)
+{
+    static const char *const faults[][2] = {{"status_503", "status 503 from a declared host"},
+                                            {"slow_75s", "slow response from a declared host"}};
+    const struct sighting *sighting = origin->sighting;
+    const struct point *point = NULL;
+    for (uint32_t i = 0; i < sighting->point_count; i++) {
+        if (is_at(&sighting->points[i], LOOKUP_SITE) &&
+            (point == NULL || point->job_moment != FLINK_JOB_BETWEEN)) {
+            point = &sighting->points[i];
+        }
+    }
+    for (size_t i = 0; point != NULL && i < ARRAY_COUNT(faults); i++) {
+        struct cell cell =
+            cell_at(origin, point, script_outcome(point->site, point->mask, faults[i][0]));
+        cell.shown.failure = faults[i][1];
+        cell.rank = RANK_OPENING;
+        cells_add_own(origin->cells, &cell);
+    }
+}
+
 /* The second checkpoint is taken, so that a commit precedes the fault. */
 static void add_faults_of_checkpoint(const struct origin *origin)
 {
@@ -385,7 +423,9 @@ static void add_failures_of_call(const struct origin *origin, const struct point
         cell.is_first = true;
         const bool is_new_kind = !has_cell(origin->cells, &cell);
         cell.is_broad = is_new_kind && cell.gravity != GRAVITY_OTHER && !is_minor;
-        cell.rank = rank_of_failure(&cell, failure, is_new_kind, is_write);
+        cell.rank = strcmp(point->call.name, INPUT_CALL) == 0
+                        ? RANK_OPENING
+                        : rank_of_failure(&cell, failure, is_new_kind, is_write);
         cells_add_own(origin->cells, &cell);
     }
 }
@@ -404,8 +444,12 @@ void whole_job_add_cells(struct cells *cells,
         text_pool_fini(&texts);
         return;
     }
+    if (job->has_downtime && script->aim_count == 0) {
+        add_downtime(&origin);
+    }
     add_failures_of_job(&origin);
     if (script->aim_count == 0 && job->events == EVENTS_ALL) {
+        add_failures_of_lookup(&origin);
         add_faults_of_checkpoint(&origin);
     }
     for (uint32_t i = 0; i < 2 * count && (job->events == EVENTS_ALL || job->lead_or_null != NULL);

@@ -51,13 +51,21 @@ static bool is_pinned(const struct settings *settings, const char *path_or_null)
     return index != SETTING_NONE && settings->items[index].pinned;
 }
 
+static bool is_whole_job(const struct generator *generator)
+{
+    const struct worker_terms *terms = worker_terms_of(generator->simplest->config.job.sink);
+    return terms != NULL && worker_is_flink_job(terms);
+}
+
 const char *window_job_obstacle(const struct generator *generator)
 {
     const struct job_config *config = &generator->simplest->config.job;
     const struct hosted_type *type = hosted_type_of(config->sink);
-    if (worker_terms_of(config->sink) != NULL &&
-        worker_is_flink_job(worker_terms_of(config->sink))) {
-        return "they are measured by the check of a job's sinks";
+    if (is_whole_job(generator) && !generator->session->options->given[OPTION_SURVIVE]) {
+        return "that of a whole job is measured only by check --survive";
+    }
+    if (is_whole_job(generator) && worker_terms_of(config->sink)->input.checkpoint_interval == 0) {
+        return "the job takes no checkpoints";
     }
     if (config->facts.batch || !config->checkpointing) {
         return "the job takes no checkpoints";
@@ -68,6 +76,10 @@ const char *window_job_obstacle(const struct generator *generator)
 
 bool window_job_lacks(const struct window_job *job, enum delay_kind kind)
 {
+    if (is_whole_job(job->generator)) {
+        return kind !=
+               DELAY_DOWNTIME; /* a job that is up would take each checkpoint of a long delay */
+    }
     return job->generator->simplest->config.job.is_worker &&
            (kind == DELAY_SLOW_CHECKPOINT || kind == DELAY_RESTART_LOOP);
 }
@@ -139,6 +151,10 @@ void window_job_init(struct window_job *job, struct stages *stages)
         .settings = settings_of(generator, timeout),
         .oracles = oracles_of(&generator->session->texts, config),
     };
+    if (is_whole_job(generator)) {
+        job->interval = worker_terms_of(config->job.sink)->input.checkpoint_interval;
+        job->has_checkpoints = true;
+    }
     time_limits_note(&job->limits, TIME_LIMIT_CHECKPOINT, job->has_checkpoints ? timeout : 0);
     time_limits_note(&job->limits, TIME_LIMIT_RECOVERY_WINDOW, facts->declared_window);
     time_limits_note(

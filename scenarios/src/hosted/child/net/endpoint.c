@@ -17,7 +17,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define LISTENERS_MAX   14
+#define LISTENERS_MAX   18
 #define HTTP_ROUNDS_MAX 1000u
 #define DELIVERY_MS_MAX 300 /* above TCP's delayed ACK and its first window probe */
 

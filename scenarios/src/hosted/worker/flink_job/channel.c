@@ -20,6 +20,9 @@ static const char *const event_words[FLINK_JOB_EVENT_COUNT] = {
     [FLINK_JOB_CHECKPOINT_IS_ABORTED] = "checkpoint_is_aborted",
     [FLINK_JOB_NOTIFICATION_IS_SKIPPED] = "notification_is_skipped",
     [FLINK_JOB_FAILS_TERMINALLY] = "fails_terminally",
+    [FLINK_JOB_DROPS_LATE_ROWS] = "drops_late_rows",
+    [FLINK_JOB_STATE_EXPIRES] = "state_expires",
+    [FLINK_JOB_FIRES_TIMERS] = "fires_timers",
 };
 
 static bool send_line(const struct flink_channel *channel, const char *line)
@@ -79,7 +82,9 @@ static void report_event(const json_t *line, const char *word, const struct sink
     const char *text = json_string_value(json_object_get(line, "text"));
     struct flink_job_report report = {
         .checkpoint = (uint32_t)number_in(line, "checkpoint"),
-        .parallelism = (uint32_t)number_in(line, "parallelism"),
+        .amount = strcmp(word, event_words[FLINK_JOB_FIRES_TIMERS]) == 0
+                      ? nanos_mul(NANOS_PER_MS, number_in(line, "next_ms"))
+                      : number_in(line, "parallelism"),
         .was_ordered = json_is_true(json_object_get(line, "ordered")),
         .text = bytes_of_text(text == NULL ? "" : text),
         .interval = nanos_mul(NANOS_PER_MS, number_in(line, "interval_ms")),
@@ -109,6 +114,7 @@ void flink_channel_report(struct flink_channel *channel,
         const char *word = json_string_value(json_object_get(line, "event"));
         if (word != NULL) {
             flink_graph_see(graph, line);
+            flink_operators_see(&graph->operators, graph->texts, env, line);
             report_event(line, word, env);
         }
         json_decref(line);
@@ -122,7 +128,8 @@ bool flink_channel_order(struct flink_channel *channel, struct feed *feed)
                                         [FLINK_JOB_FAIL_ALL_TASKS] = "fail_all_tasks\n",
                                         [FLINK_JOB_DRAIN] = "drain\n",
                                         [FLINK_JOB_ABORT_CHECKPOINT] = "abort_checkpoint\n",
-                                        [FLINK_JOB_SKIP_NOTIFICATION] = "skip_notification\n"};
+                                        [FLINK_JOB_SKIP_NOTIFICATION] = "skip_notification\n",
+                                        [FLINK_JOB_FIRE_TIMERS] = "fire_timers\n"};
     const enum flink_job_order order =
         channel->folder_or_null == NULL ? FLINK_JOB_NO_ORDER : flink_job_take_order(feed);
     return order != FLINK_JOB_NO_ORDER && send_line(channel, lines[order]);

@@ -3,6 +3,8 @@
 #define SCENARIOS_SRC_HOSTED_WORKER_FLINK_JOB_GRAPH_H
 
 #include "scenarios/src/base/text.h"
+#include "scenarios/src/edge/kafka/clusters.h"
+#include "scenarios/src/hosted/worker/flink_job/operators.h"
 #include "sinks/base/units.h"
 
 #include <jansson.h>
@@ -28,6 +30,8 @@ struct flink_graph {
     const char *refusal_or_null;
     const char *unjudged_or_null; /* what a sink does that cannot be judged */
     const char *failure_or_null;  /* the first of a task */
+    struct flink_operators operators;
+    struct kafka_clusters clusters; /* the caller frees it */
 };
 
 /* Take any report of the launcher. */

@@ -1,8 +1,9 @@
 #include "scenarios/src/hosted/worker/learning/adoption.h"
 
-#include "scenarios/src/base/words.h"
 #include "scenarios/src/hosted/worker/learning/lines.h"
 #include "scenarios/src/hosted/worker/learning/reference_lines.h"
+#include "scenarios/src/hosted/worker/learning/samples.h"
+#include "scenarios/src/hosted/worker/learning/source_lines.h"
 #include "scenarios/src/judge/learned/reference.h"
 #include "scenarios/src/setup/workers/markers.h"
 
@@ -41,8 +42,11 @@ static void adopt_sample(const struct learning *learning, uint32_t sample)
         has_effect |=
             worker_sample_of(terms, id) == sample && worker_routes_copies(learning->routes, id) > 0;
     }
-    const char *row = words_printable(learning->texts, learning->given[sample]);
+    const char *row = samples_shown(learning, sample);
     terms->is_filtered[sample] = !has_effect;
+    if (worker_sample_is_joined(terms, sample)) {
+        return; /* the result of a join is owed by its last row */
+    }
     if (terms->follows[sample] > 0) {
         lines_say("entities",
                   text_format(learning->texts,
@@ -68,8 +72,9 @@ void adoption_announce(const struct learning *learning)
     struct worker *worker = learning->worker;
     struct text_pool *texts = learning->texts;
     (void)fprintf(stderr, "The trial run of %s showed:\n", worker->hosted->name);
-    lines_say("source",
-              text_format(texts, "%s %s", sources[worker->terms.source], learning->source));
+    lines_say(
+        "source",
+        text_format(texts, "%s %s", sources[worker->terms.source], source_lines_names(learning)));
     adopt_outputs(learning);
     if (worker->terms.fails_on_batches) {
         lines_caution(learning,
@@ -98,9 +103,7 @@ void adoption_announce(const struct learning *learning)
                                   WORKER_SAMPLES_MAX,
                                   learning->file_rows));
     }
-    if (learning->unfed[0] != '\0') {
-        lines_caution(learning, "not fed", text_format(texts, "it also reads %s", learning->unfed));
-    }
+    source_lines_announce(learning);
     if (worker->terms.source == FEED_FUNCTION && !worker->terms.has_no_retries &&
         !worker->surroundings.pushed.function.retries) {
         lines_caution(

@@ -4,7 +4,11 @@
 
 #include "scenarios/src/hosted/worker/learning/state.h"
 
-/* Call after a trial. True if the terms now have followers, so that the trial must be repeated. */
+/* Call before a trial. A sample gets the number of the last one of another source that has its id, unless that
+ * is joined with a sample of its own source already. */
+void followers_declare_joins(struct learning *learning);
+
+/* Call after a trial. True if the terms now have other followers, so that the trial must be repeated. */
 bool followers_find(struct learning *learning);
 
 #endif

@@ -1,5 +1,6 @@
 #include "scenarios/src/hosted/worker/learning/job_trial.h"
 
+#include "scenarios/src/hosted/worker/learning/job_inputs.h"
 #include "scenarios/src/hosted/worker/learning/lines.h"
 
 #include <string.h>
@@ -30,6 +31,7 @@ static void adopt_graph(struct learning *learning)
 
 void job_trial_begin(const struct learning *learning)
 {
+    learning->worker->graph.operators.is_settled = false;
     if (is_job(learning) && !learning->worker->terms.input.habits.job.is_known) {
         learning->worker->terms.input.patience = FIRST_PATIENCE;
     }
@@ -127,6 +129,8 @@ void job_trial_settle(struct learning *learning)
         input->habits.job.is_known = true;
         input->habits.job.cannot_rescale = !seen->can_rescale;
         input->habits.job.needs_drain = seen->needed_drain;
+        input->habits.job.needs_jump = seen->useful_jump > 0;
+        job_inputs_settle(learning);
         input->habits.job.settling_time =
             seen->delay + seen->delay / 2 + input->checkpoint_interval + SETTLING_MARGIN;
     }
@@ -148,6 +152,7 @@ void job_trial_announce(const struct learning *learning)
             lines_keep_caution(learning, line->label, line->text);
         }
     }
+    job_inputs_announce(learning);
     if (learning->worker->terms.input.habits.job.needs_drain) {
         lines_caution(
             learning,

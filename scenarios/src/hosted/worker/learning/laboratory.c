@@ -322,7 +322,8 @@ static struct bytes varied_content(struct text_pool *texts,
                                    struct setup_variant *variant)
 {
     const bool has_data = entry->kind == SETUP_ROW || entry->kind == SETUP_SQL ||
-                          entry->kind == SETUP_OBJECT || entry->kind == SETUP_RESPONSE;
+                          entry->kind == SETUP_OBJECT || entry->kind == SETUP_RESPONSE ||
+                          entry->kind == SETUP_FIRST_ROW;
     if (!has_data || !bytes_is_utf8(entry->content)) {
         return entry->content;
     }

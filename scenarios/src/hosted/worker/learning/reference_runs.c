@@ -57,8 +57,10 @@ void reference_runs_begin(struct learning *learning)
         .pool = texts, .sample_count = terms->sample_count, .is_as_in_0_8 = terms->is_as_in_0_8};
     memset(terms->follows, 0, sizeof(terms->follows));
     for (uint32_t i = 0; i < terms->sample_count; i++) {
-        reference->samples[i].message = part_without_marker(
-            texts, parts_of_message(texts, markers_fill(texts, terms->samples[i], 1)), 1);
+        const struct bytes sample =
+            sample_times_blank(texts, &terms->input.times, terms->samples[i]);
+        reference->samples[i].message =
+            part_without_marker(texts, parts_of_message(texts, markers_fill(texts, sample, 1)), 1);
     }
 }
 

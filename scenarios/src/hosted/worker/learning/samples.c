@@ -80,18 +80,18 @@ static const char *stand_in_for(struct text_pool *pool, const char *text)
 
 /* The rows live in `pool`. Returns NULL, or the problem, which lives there too. */
 static const char *
-parse_rows(struct text_pool *pool, const char *path, struct text_file *text, struct buffer *rows)
+parse_rows(struct text_pool *pool, const char *path, struct bytes text, struct buffer *rows)
 {
     const struct record_file_options options = {.path = path, .format = RECORD_FORMAT_ROWS};
     struct scenario_store memory = {0};
     struct scenario_fault fault = {{0}};
     struct reader reader = {.name = path, .fault = &fault, .memory = &memory};
     struct record_file file = {0};
-    const bool is_csv =
-        csv_rows_fit(path, text_file_bytes(text)) && !document_is_yaml(path, text_file_bytes(text));
-    const char *stand_in = is_csv ? MARKER_PLACE : stand_in_for(pool, (const char *)text->data);
-    (void)overwrite((char *)text->data, MARKER_PLACE, stand_in);
-    const enum err err = record_file_parse(&reader, &options, text_file_bytes(text), &file);
+    const bool is_csv = csv_rows_fit(path, text) && !document_is_yaml(path, text);
+    char *copy = text_copy(pool, text);
+    const char *stand_in = is_csv ? MARKER_PLACE : stand_in_for(pool, copy);
+    text.data = (const uint8_t *)overwrite(copy, MARKER_PLACE, stand_in);
+    const enum err err = record_file_parse(&reader, &options, text, &file);
     for (uint32_t i = 0; err == ERR_OK && i < file.count; i++) {
         char *row = text_copy(pool, file.records[i].value);
         *BUFFER_ADD(rows, struct bytes) = bytes_of_text(overwrite(row, stand_in, MARKER_PLACE));
@@ -120,6 +120,33 @@ static const char *size_problem(const struct learning *learning, const char *pat
                              total);
 }
 
+/* The rows and the problem live as long as `scratch` and the text. */
+static const char *split_rows(struct learning *learning,
+                              struct text_pool *scratch,
+                              struct bytes text,
+                              struct buffer *rows)
+{
+    const char *path = learning->flags->records;
+    const char *problem =
+        sample_times_mark(learning->texts, &learning->worker->terms.input.times, &text);
+    if (problem != NULL) {
+        size_t line = 1;
+        for (size_t at = 0; at < text.size; at++) {
+            line += text.data[at] == '\n';
+        }
+        return text_format(scratch, "%s:%zu: %s", path, line, problem);
+    }
+    if (!split_lines(path, text, rows)) {
+        return parse_rows(scratch, path, text, rows);
+    }
+    problem = sample_lines_problem(scratch, path, text);
+    if (problem != NULL) { /* they may be JSON with comments or trailing commas */
+        rows->size = 0;
+        problem = parse_rows(scratch, path, text, rows) == NULL ? NULL : problem;
+    }
+    return problem;
+}
+
 static const char *read_samples(struct learning *learning)
 {
     const char *path = learning->flags->records;
@@ -131,14 +158,8 @@ static const char *read_samples(struct learning *learning)
         *BUFFER_ADD(&rows, struct bytes) = BYTES_LITERAL(DEFAULT_SAMPLE);
     } else if (text_file_read(path, WORKLOAD_BYTES_MAX, &text) != ERR_OK) {
         problem = text_format(&scratch, "%s: %s", path, text.problem);
-    } else if (!split_lines(path, text_file_bytes(&text), &rows)) {
-        problem = parse_rows(&scratch, path, &text, &rows);
     } else {
-        problem = sample_lines_problem(&scratch, path, text_file_bytes(&text));
-        if (problem != NULL) { /* they may be JSON with comments or trailing commas */
-            rows.size = 0;
-            problem = parse_rows(&scratch, path, &text, &rows) == NULL ? NULL : problem;
-        }
+        problem = split_rows(learning, &scratch, text_file_bytes(&text), &rows);
     }
     keep_samples(learning, &rows);
     problem = problem == NULL ? size_problem(learning, path)
@@ -147,6 +168,29 @@ static const char *read_samples(struct learning *learning)
     text_file_fini(&text);
     text_pool_fini(&scratch);
     return problem;
+}
+
+static const char *problem_of_source(const struct feed_envelope *all, uint32_t sample)
+{
+    if ((all[sample].topic.size == 0) != (all[0].topic.size == 0)) {
+        return "only some samples name their source; give each a \"@topic\" or \"@subscription\"";
+    }
+    return all[sample].is_for_subscription == all[0].is_for_subscription
+               ? NULL
+               : "the samples are for both Kafka and Pub/Sub; allowed: sources of one kind";
+}
+
+const char *samples_shown(const struct learning *learning, uint32_t sample)
+{
+    return words_printable(learning->texts,
+                           sample_times_show(learning->texts,
+                                             &learning->worker->terms.input.times,
+                                             learning->given[sample]));
+}
+
+bool samples_have_place(const struct learning *learning, uint32_t sample)
+{
+    return has_place(learning->samples[sample]);
 }
 
 static const char *unwrap_samples(struct learning *learning)
@@ -160,15 +204,12 @@ static const char *unwrap_samples(struct learning *learning)
         if (worker_history_number(&learning->worker->history, SIGHT_COMMAND, digest) != digest) {
             return WORKER_HISTORY_MISFIT;
         }
-        if (problem == NULL && !bytes_equal(terms->envelopes[i].topic, terms->envelopes[0].topic)) {
-            problem =
-                "its \"@topic\" is not that of the first sample, and only one topic gets messages";
-        }
+        problem = problem != NULL ? problem : problem_of_source(terms->envelopes, i);
         if (problem != NULL) {
             return text_format(learning->texts,
                                "%s: the sample %s: %s",
                                learning->flags->records,
-                               words_printable(learning->texts, learning->given[i]),
+                               samples_shown(learning, i),
                                problem);
         }
     }

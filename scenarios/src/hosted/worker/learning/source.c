@@ -1,42 +1,143 @@
 #include "scenarios/src/hosted/worker/learning/source.h"
 
+#include "models/kafka/kafka_reads.h"
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/hosted/worker/learning/control_streams.h"
+
+static bool is_fed(const struct feed_habits *habits, struct bytes source)
+{
+    bool is = habits->source.size > 0 && feed_source_is_named(source, habits->source);
+    for (uint32_t i = 0; i < habits->others.count; i++) {
+        is |= feed_source_is_named(source, habits->others.names[i]);
+    }
+    return is;
+}
+
+/* False if there are too many. */
+static bool add_source(struct feed_habits *habits, struct bytes name)
+{
+    if (name.size == 0 || is_fed(habits, name)) {
+        return true;
+    }
+    if (habits->others.count == FEED_OTHERS_MAX) {
+        return false;
+    }
+    habits->others.names[habits->others.count++] = name;
+    return true;
+}
+
+bool source_list(const struct learning *learning)
+{
+    struct worker_terms *terms = &learning->worker->terms;
+    struct feed_habits *habits = &terms->input.habits;
+    if (terms->envelopes[0].topic.size > 0) {
+        habits->source = terms->envelopes[0].topic;
+    }
+    habits->others.count = 0;
+    bool fits = true;
+    for (uint32_t i = 0; i < terms->sample_count; i++) {
+        fits &= add_source(habits, terms->envelopes[i].topic);
+    }
+    for (const struct setup_entry *at = learning->worker->surroundings.setup.first; at != NULL;
+         at = at->next) {
+        fits &= at->kind != SETUP_FIRST_ROW || add_source(habits, bytes_of_text(at->name));
+    }
+    return fits;
+}
+
+static const char *problem_of_names(const struct learning *learning)
+{
+    const struct worker_terms *terms = &learning->worker->terms;
+    const struct feed_habits *habits = &terms->input.habits;
+    const char *flag = learning->flags->source;
+    if (flag != NULL && !is_fed(habits, bytes_of_text(flag))) {
+        return text_format(learning->texts,
+                           "--source \"%s\": the samples are for the \"%s\" %s",
+                           flag,
+                           terms->envelopes[0].is_for_subscription ? "@subscription" : "@topic",
+                           words_printable(learning->texts, habits->source));
+    }
+    for (uint32_t i = 0; i < habits->others.count && !terms->envelopes[0].is_for_subscription;
+         i++) {
+        if (!kafka_is_legal_topic(habits->others.names[i])) {
+            return text_format(learning->texts,
+                               "\"%s\" is no name of a topic of Kafka; for Pub/Sub, give the "
+                               "samples a \"@subscription\"",
+                               words_printable(learning->texts, habits->others.names[i]));
+        }
+    }
+    return NULL;
+}
 
 const char *source_declare(struct learning *learning)
 {
     struct worker_terms *terms = &learning->worker->terms;
     const char *flag = learning->flags->source;
-    const struct bytes topic = terms->envelopes[0].topic;
-    if (flag != NULL && topic.size > 0 && !words_equal(topic, flag)) {
-        return text_format(learning->texts,
-                           "--source \"%s\": the samples are for the \"@topic\" %s",
-                           flag,
-                           words_printable(learning->texts, topic));
-    }
+    const struct feed_envelope first = terms->envelopes[0];
     terms->input.habits =
-        (struct feed_habits){.source = flag != NULL ? bytes_of_text(flag) : topic,
-                             .is_named = flag != NULL || topic.size > 0,
-                             .names_only_topics = flag == NULL,
+        (struct feed_habits){.kind = first.is_for_subscription ? FEED_SUBSCRIPTION : FEED_NONE,
+                             .source = bytes_of_text(flag != NULL ? flag : ""),
+                             .is_named = flag != NULL || first.topic.size > 0,
+                             .names_only_topics = flag == NULL && !first.is_for_subscription,
                              .may_keep_offsets = learning->flags->job_or_null == NULL,
                              .job.is_whole_job = learning->flags->job_or_null != NULL,
                              .has_probe = learning->flags->auto_restart};
-    return NULL;
+    terms->input.topic_may_grow = learning->worker->surroundings.setup.kafka.may_grow;
+    control_streams_declare(learning);
+    if (!source_list(learning)) {
+        return text_format(learning->texts,
+                           "the samples and --setup name too many sources; allowed: %u",
+                           FEED_OTHERS_MAX + 1);
+    }
+    if (terms->input.habits.others.count > 0 && !first.is_for_subscription) {
+        terms->input.habits.kind = FEED_TOPIC;
+    }
+    return problem_of_names(learning);
 }
 
-static const char *
-list_names(struct text_pool *texts, const struct feed_names *names, struct bytes except)
+static const char *with_name(struct text_pool *texts, const char *list, struct bytes name)
 {
-    const char *list = "";
+    return text_format(
+        texts, "%s%s%s", list, list[0] == '\0' ? "" : ", ", words_printable(texts, name));
+}
+
+static bool has_name(const struct feed_names *names, struct bytes name)
+{
+    bool has = names->has_more;
     for (uint32_t i = 0; i < names->count; i++) {
-        if (!bytes_equal(names->items[i], except)) {
-            list = text_format(texts,
-                               "%s%s%s",
-                               list,
-                               list[0] == '\0' ? "" : ", ",
-                               words_printable(texts, names->items[i]));
+        has |= feed_source_is_named(names->items[i], name);
+    }
+    return has;
+}
+
+static void
+observe_names(struct learning *learning, const struct feed *feed, const struct feed_names *names)
+{
+    struct text_pool *texts = learning->texts;
+    struct source_reading *reading = &learning->reading;
+    const struct feed_others *others = &feed_plan(feed)->habits.others;
+    learning->unfed = reading->unread = "";
+    for (uint32_t i = 0; i < names->count; i++) {
+        const struct bytes name = bytes_of_text(text_copy(texts, names->items[i]));
+        if (feed_other_index(feed, name) < others->count) {
+            continue;
+        }
+        if (!bytes_equal(name, feed_source(feed)->name)) {
+            learning->unfed = with_name(texts, learning->unfed, name);
+            reading->unfed.items[reading->unfed.count++] = name;
+        }
+        if (!feed_is_internal(name)) {
+            reading->candidate = text_copy(texts, name);
+            reading->candidate_count++;
         }
     }
-    return names->has_more ? text_format(texts, "%s and more", list) : list;
+    learning->unfed =
+        text_format(texts, "%s%s", learning->unfed, names->has_more ? " and more" : "");
+    for (uint32_t i = 0; i < others->count; i++) {
+        if (!has_name(names, others->names[i])) {
+            reading->unread = with_name(texts, reading->unread, others->names[i]);
+        }
+    }
 }
 
 void source_observe(struct learning *learning, const struct world *world)
@@ -48,19 +149,12 @@ void source_observe(struct learning *learning, const struct world *world)
                                          : feed_names_measured(feed);
     learning->worker->terms.source = fed->kind;
     learning->source = words_printable(learning->texts, fed->name);
-    learning->unfed = list_names(learning->texts, names, fed->name);
     learning->reading =
         (struct source_reading){.name = text_copy(learning->texts, fed->name),
                                 .seen = feed_sightings(feed),
                                 .outcome = feed_outcome(feed),
-
                                 .has_measured = feed_names_measured(feed)->count > 0};
-    for (uint32_t i = 0; i < names->count; i++) {
-        if (!feed_is_internal(names->items[i])) {
-            learning->reading.candidate = text_copy(learning->texts, names->items[i]);
-            learning->reading.candidate_count++;
-        }
-    }
+    observe_names(learning, feed, names);
 }
 
 bool source_try_backlog(struct learning *learning)
@@ -82,7 +176,8 @@ struct obstacle source_choice_obstacle(const struct learning *learning)
     const struct feed_habits *habits = &terms->input.habits;
     const bool is_pulled = terms->source == FEED_SUBSCRIPTION || terms->source == FEED_TOPIC;
     const bool is_chosen =
-        learning->flags->source != NULL || (habits->is_named && terms->source == FEED_TOPIC);
+        learning->flags->source != NULL ||
+        (habits->is_named && (terms->source == FEED_TOPIC || !habits->names_only_topics));
     if (is_chosen && !is_pulled && terms->source != FEED_NONE) {
         return (struct obstacle){
             "it listened on a port, and did not read what --source names",
@@ -94,8 +189,11 @@ struct obstacle source_choice_obstacle(const struct learning *learning)
                                              "it read several sources: %s, %s",
                                              learning->source,
                                              learning->unfed),
-                                 "name the one that the samples are for with --source, and check "
-                                 "each other one in a command of its own",
+                                 terms->source == FEED_TOPIC
+                                     ? "give each sample a \"@topic\" (docs/workers.md); or name "
+                                       "the one that the samples are for with --source"
+                                     : "give each sample a \"@subscription\" (docs/workers.md); or "
+                                       "name the one that the samples are for with --source",
                                  false};
     }
     if (learning->routes->read_count == 0 && learning->unfed[0] != '\0' &&
@@ -110,6 +208,13 @@ struct obstacle source_choice_obstacle(const struct learning *learning)
             learning->flags->source == NULL
                 ? "name a subscription or topic that it reads with --source"
                 : "the source that you named is none that it reads; correct it",
+            false};
+    }
+    if (learning->reading.unread[0] != '\0' && learning->reading.candidate_count > 0) {
+        return (struct obstacle){
+            text_format(learning->texts, "it read nothing from %s", learning->reading.unread),
+            "give rows only to the topics (\"@topic\") or subscriptions (\"@subscription\") that "
+            "it reads",
             false};
     }
     return (struct obstacle){0};

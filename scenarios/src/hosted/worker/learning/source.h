@@ -1,4 +1,4 @@
-/* Which subscription or topic gets a worker's messages, and how the worker takes them. */
+/* Which subscriptions or topics get a worker's messages, and how the worker takes them. */
 #ifndef SCENARIOS_SRC_HOSTED_WORKER_LEARNING_SOURCE_H
 #define SCENARIOS_SRC_HOSTED_WORKER_LEARNING_SOURCE_H
 
@@ -6,6 +6,9 @@
 
 /* Take what the flags and the samples declare. Returns NULL, or the problem. */
 const char *source_declare(struct learning *learning);
+
+/* Tell the feed the sources that the samples and the first rows name now. False if they are too many. */
+bool source_list(const struct learning *learning);
 
 /* Keep what a trial run showed. */
 void source_observe(struct learning *learning, const struct world *world);

@@ -13,7 +13,9 @@ struct source_reading {
     const char *name;      /* of the source that was fed */
     const char *candidate; /* one of those that could be, if there is any */
     uint32_t candidate_count;
-    bool has_measured; /* it asked for the end of a topic */
+    struct feed_names unfed; /* it reads them, and they get no rows */
+    const char *unread; /* a list of the further sources that get rows, and that it does not read */
+    bool has_measured;  /* it asked for the end of a topic */
     struct feed_sightings seen;
     struct feed_outcome outcome;
 };

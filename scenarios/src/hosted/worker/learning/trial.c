@@ -171,12 +171,20 @@ static uint32_t rows_to_fill_batch(const struct learning *learning, uint32_t row
     return trial_can_feed(learning, more) ? more : rows;
 }
 
+/* The feed leaves out a join that the end of the input would cut short. */
+static uint32_t whole_rounds(const struct worker_terms *terms, uint32_t rows)
+{
+    const uint32_t round = terms->input.has_joins ? terms->sample_count : 1;
+    return (rows + round - 1) / round * round;
+}
+
 void trial_learn(struct learning *learning)
 {
     struct worker *worker = learning->worker;
     struct resources *resources = &worker->resources;
     uint32_t rows = ROWS_PER_SAMPLE * worker->terms.sample_count;
     rows = rows < ROWS_FEW ? ROWS_FEW : rows;
+    rows = whole_rounds(&worker->terms, rows);
     resources_forget_tables(resources);
     job_trial_begin(learning);
     learning->furthest = (struct trial_evidence){0};
@@ -192,7 +200,7 @@ void trial_learn(struct learning *learning)
         if (resources->has_withheld_table && !worker_routes_reach(routes, &served_bigquery)) {
             resources->presumes_tables = true;
         } else if (rows_to_fill_batch(learning, rows) > rows) {
-            rows = rows_to_fill_batch(learning, rows);
+            rows = whole_rounds(&worker->terms, rows_to_fill_batch(learning, rows));
         } else {
             break;
         }

@@ -15,19 +15,20 @@ const struct failure *asker_draw(const struct asker *asker, const char *step)
                          step, asker->reader.lane, asker->reader.attempt, asker->now});
 }
 
-bool asker_draw_declared(const struct asker *asker)
+enum declared_fate asker_draw_declared(const struct asker *asker)
 {
     struct world *world = asker->world_or_null;
-    if (world == NULL || fault_pick(world->fault,
-                                    &hosted_sites[HOSTED_SITE_HTTP],
-                                    lane_make(LANE_RUN, 0),
-                                    CHOICE_ALL) == 0) {
-        return false;
+    if (world == NULL) {
+        return DECLARED_AT_ONCE;
     }
-    failure_note_declared(
-        world,
-        (struct source_step){.sender = asker->reader.lane, .attempt = asker->reader.attempt});
-    return true;
+    const enum declared_fate fate = (enum declared_fate)fault_pick(
+        world->fault, &hosted_sites[HOSTED_SITE_HTTP], lane_make(LANE_RUN, 0), CHOICE_ALL);
+    if (fate != DECLARED_AT_ONCE) {
+        const struct source_step step = {
+            .sender = asker->reader.lane, .attempt = asker->reader.attempt, .now = asker->now};
+        failure_note_declared(world, step, fate == DECLARED_SLOW ? DECLARED_DELAY : 0);
+    }
+    return fate;
 }
 
 struct bytes asker_parameter(const struct asker *asker, struct bytes *rest, const char *name)

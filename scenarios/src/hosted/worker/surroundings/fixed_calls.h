@@ -4,11 +4,20 @@
 #define SCENARIOS_SRC_HOSTED_WORKER_SURROUNDINGS_FIXED_CALLS_H
 
 #include "scenarios/src/edge/input.h"
+#include "scenarios/src/edge/responder.h"
 #include "scenarios/src/hosted/worker/surroundings/asker.h"
 
-/* False if the input belongs to another call. `calls` holds those of one process that are open. */
-bool fixed_calls_take_input(const struct asker *asker,
-                            struct buffer *calls,
-                            const struct input *input);
+/* False if the input belongs to another call. */
+bool fixed_calls_take_input(const struct asker *asker, const struct input *input);
+
+/* Keep the response to an HTTP request for DECLARED_DELAY. Its texts must last that long. Returns what the
+ * responder is to say. */
+struct http_response fixed_calls_hold(const struct asker *asker,
+                                      struct responder_request request,
+                                      struct http_response response);
+
+/* When the next response that is held is due; TIME_NEVER if there is none. */
+nanos fixed_calls_due(const struct buffer *calls);
+void fixed_calls_send_due(struct buffer *calls, nanos now);
 
 #endif

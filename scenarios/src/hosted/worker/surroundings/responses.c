@@ -2,6 +2,7 @@
 
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/edge/failures.h"
+#include "scenarios/src/hosted/worker/surroundings/fixed_calls.h"
 #include "scenarios/src/hosted/worker/surroundings/identity.h"
 #include "scenarios/src/hosted/worker/surroundings/operations.h"
 #include "scenarios/src/hosted/worker/surroundings/secrets.h"
@@ -79,10 +80,35 @@ of_registry(const struct asker *asker, struct responder_request request, const c
 {
     struct surroundings *surroundings = asker->surroundings;
     request.target = target;
-    return asker_draw_declared(asker)
-               ? schema_registry_failure(asker->texts)
-               : schema_registry_respond(
-                     &surroundings->run.registry, &surroundings->run.texts, request, asker->texts);
+    const enum declared_fate fate = asker_draw_declared(asker);
+    if (fate == DECLARED_UNAVAILABLE) {
+        return schema_registry_failure(asker->texts);
+    }
+    struct text_pool *lasting = &surroundings->run.texts;
+    const struct http_response response =
+        schema_registry_respond(&surroundings->run.registry,
+                                lasting,
+                                request,
+                                fate == DECLARED_SLOW ? lasting : asker->texts);
+    return fate == DECLARED_SLOW ? fixed_calls_hold(asker, request, response) : response;
+}
+
+static struct http_response of_declared(const struct asker *asker,
+                                        struct responder_request request,
+                                        const struct setup_entry *entry,
+                                        uint32_t row)
+{
+    const enum declared_fate fate = asker_draw_declared(asker);
+    if (fate == DECLARED_UNAVAILABLE) {
+        return (struct http_response){
+            503, BYTES_LITERAL("Content-Type: text/html\n"), failure_page(asker->texts, 503)};
+    }
+    struct text_pool *texts =
+        fate == DECLARED_SLOW ? &asker->surroundings->run.texts : asker->texts;
+    const struct http_response response = {(uint32_t)entry->response.status,
+                                           bytes_of_text(entry->response.headers),
+                                           filled(texts, entry->content, row)};
+    return fate == DECLARED_SLOW ? fixed_calls_hold(asker, request, response) : response;
 }
 
 struct http_response responses_find(const struct asker *asker, struct responder_request request)
@@ -105,13 +131,7 @@ struct http_response responses_find(const struct asker *asker, struct responder_
             if (!words_contain("GET HEAD", bytes_of_text(request.method))) {
                 surroundings->run.written_or_null = known->host;
             }
-            return asker_draw_declared(asker)
-                       ? (struct http_response){503,
-                                                BYTES_LITERAL("Content-Type: text/html\n"),
-                                                failure_page(texts, 503)}
-                       : (struct http_response){(uint32_t)at->response.status,
-                                                bytes_of_text(at->response.headers),
-                                                filled(texts, at->content, row)};
+            return of_declared(asker, request, at, row);
         }
     }
     const struct http_response response =

@@ -216,6 +216,7 @@ put(const struct setup_entry *entry, struct world *world, struct text_pool *text
     case SETUP_OBJECT:
         return put_object(&item);
     case SETUP_NONE:
+    case SETUP_FIRST_ROW:
     case SETUP_SECRET:
     case SETUP_SUBJECT:
     case SETUP_RESPONSE:

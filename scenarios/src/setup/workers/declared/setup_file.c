@@ -8,8 +8,10 @@
 #include "scenarios/src/setup/services/service.h"
 #include "scenarios/src/setup/workers/binary/schema.h"
 #include "scenarios/src/setup/workers/columns.h"
+#include "scenarios/src/setup/workers/envelope.h"
 #include "scenarios/src/setup/workers/markers.h"
 #include "scenarios/src/setup/workers/migrations.h"
+#include "scenarios/src/setup/workers/sample_times.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -126,11 +128,32 @@ static void add_port(struct setup_reader *reader, const struct document_node *no
 
 /* --- tables ------------------------------------------------------------------------------------ */
 
+/* A text is sent as it is, and any other value as JSON. */
+static void add_first_row(struct setup_reader *reader,
+                          const struct document_node *node,
+                          struct setup_entry row,
+                          const char *json)
+{
+    row.content = bytes_of_text(node->kind == DOCUMENT_SCALAR ? node->text : json);
+    struct bytes data = row.content;
+    struct feed_envelope envelope;
+    const char *problem = sample_times_mark(reader->texts, &(struct sample_times){0}, &data);
+    problem = problem != NULL ? problem : worker_envelope_open(reader->texts, &data, &envelope);
+    if (problem != NULL) {
+        document_refuse(reader->file, node, problem);
+    }
+    (void)add(reader, node, row);
+}
+
 static void add_row(struct setup_reader *reader,
                     const struct document_node *node,
                     struct setup_entry row,
                     const char *json)
 {
+    if (row.kind == SETUP_FIRST_ROW) {
+        add_first_row(reader, node, row, json);
+        return;
+    }
     if (json[0] != '{') {
         document_refuse(reader->file, node, "a row must be a mapping from columns to values");
     }
@@ -565,6 +588,15 @@ kafka_time_of(const struct setup_reader *reader, const struct document_node *nod
     return count <= 0 ? TIME_NEVER : nanos_mul(unit, (uint64_t)count);
 }
 
+static void read_topics(struct setup_reader *reader, const struct document_node *topics)
+{
+    for (const struct document_node *topic = document_first(reader->file, topics, DOCUMENT_MAPPING);
+         topic != NULL;
+         topic = topic->next) {
+        read_rows(reader, topic, (struct setup_entry){.kind = SETUP_FIRST_ROW, .name = topic->key});
+    }
+}
+
 /* Each member of the section is one setting. */
 static void read_kafka(struct setup_reader *reader, const struct document_node *node)
 {
@@ -575,11 +607,15 @@ static void read_kafka(struct setup_reader *reader, const struct document_node *
         reader->setup.kafka.offsets_retention = kafka_time_of(reader, node, MINUTES(1));
     } else if (strcmp(node->key, "transactional") == 0) {
         document_flag(reader->file, node, &reader->setup.kafka.is_transactional);
+    } else if (strcmp(node->key, "adds_partitions") == 0) {
+        document_flag(reader->file, node, &reader->setup.kafka.may_grow);
+    } else if (strcmp(node->key, "topics") == 0) {
+        read_topics(reader, node);
     } else {
-        document_refuse(
-            reader->file,
-            node,
-            "unknown key; allowed: retention.ms offsets.retention.minutes transactional");
+        document_refuse(reader->file,
+                        node,
+                        "unknown key; allowed: retention.ms offsets.retention.minutes "
+                        "transactional adds_partitions topics");
     }
 }
 

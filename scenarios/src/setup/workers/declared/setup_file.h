@@ -18,6 +18,7 @@ enum setup_kind {
     SETUP_ROW,    /* a JSON object; it follows its schema */
     SETUP_SQL,    /* its name is "postgres" or "mysql", and its part names it in errors */
     SETUP_OBJECT,
+    SETUP_FIRST_ROW, /* of the topic or subscription that it names; it may be wrapped, as a sample */
     SETUP_SECRET,
     SETUP_SUBJECT, /* of the schema registry; its content is the schema */
     SETUP_RESPONSE,
@@ -31,6 +32,7 @@ struct setup_entry {
     const char *name;  /* of the resource, in full */
     struct bytes content;
     bool is_per_message; /* a row or an object that has a place for a marker */
+    bool is_sample;      /* a first row that comes from --records */
     /* Of a schema or row. `part` is a table of Spanner, or a row key of Bigtable. */
     const struct served_service *service;
     const char *part;
@@ -73,8 +75,9 @@ struct setup_file {
         nanos retention; /* this and the next: 0 if it is not given, TIME_NEVER for no limit */
         nanos offsets_retention;
         bool is_transactional;
+        bool may_grow; /* by a partition */
         bool is_given;
-    } kafka; /* the topic that the worker reads */
+    } kafka; /* the topics that the worker reads */
 };
 
 /* A table without a project is in this one. The files that the document names are read too. */

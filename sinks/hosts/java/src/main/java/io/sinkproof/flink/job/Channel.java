@@ -29,6 +29,7 @@ final class Channel {
   void report(String event, Map<String, ?> details) {
     Map<String, Object> line = new LinkedHashMap<>(details);
     line.put("event", event);
+    Operators.addNews(line);
     try {
       reports.write(Json.toLine(line));
     } catch (IOException e) {

@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.flink.api.common.eventtime.NoWatermarksGenerator;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.connector.source.Boundedness;
 import org.apache.flink.api.connector.source.Source;
+import org.apache.flink.configuration.Configuration;
 import org.apache.flink.core.fs.Path;
 import org.apache.flink.runtime.jobgraph.JobType;
 import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
@@ -28,6 +30,9 @@ final class Graph {
   private static final String SINKS_ALONE =
       "; to check its sinks alone, see docs/sql.md or docs/java.md";
   private static final int NAMES_MAX = 3;
+
+  /** Its keys since Flink 1.20, and before. */
+  static final String CHECKPOINT_FOLDER = "(execution\\.checkpointing|state\\.checkpoints)\\.dir";
 
   /** An operator, and the source, sink or function that it runs; or else its factory. */
   private record Node(StreamNode node, Object code) {
@@ -94,6 +99,34 @@ final class Graph {
     return cannotStart ? whyUnjudged() + SINKS_ALONE : null;
   }
 
+  /** Gives each Kafka cluster of its sources and sinks a port. False if there are too many. */
+  boolean routeClusters() {
+    return Stream.concat(sources.stream(), sinks.stream())
+        .map(it -> KafkaSettings.of(it.code()))
+        .filter(Objects::nonNull)
+        .allMatch(it -> KafkaClusters.add(it.get("bootstrap.servers")));
+  }
+
+  /** Returns whether it takes checkpoints. */
+  boolean takesCheckpoints() {
+    return graph.getCheckpointConfig().isCheckpointingEnabled();
+  }
+
+  /** Returns whether its code or its settings name a place for checkpoints. */
+  boolean hasCheckpointFolder() {
+    return Stream.of("getCheckpointStorage", "getStateBackend")
+            .filter(getter -> Members.has(graph, getter))
+            .map(getter -> Members.call(graph, getter))
+            .anyMatch(
+                it ->
+                    Members.has(it, "getCheckpointPath")
+                        ? Members.call(it, "getCheckpointPath") != null
+                        : Members.has(it, "getCheckpointBackend"))
+        || Members.has(graph, "getJobConfiguration")
+            && Members.call(graph, "getJobConfiguration") instanceof Configuration own
+            && own.keySet().stream().anyMatch(key -> key.matches(CHECKPOINT_FOLDER));
+  }
+
   /** Returns what the first sink that cannot be judged does, or null. */
   private String whyUnjudged() {
     return sinks.stream().map(Graph::whyUnjudged).filter(Objects::nonNull).findFirst().orElse(null);
@@ -119,6 +152,7 @@ final class Graph {
             .filter(it -> !storesNothing(it) && whyUnjudged(it) == null)
             .toList();
     for (Node sink : judged) {
+      Operators.addSink(sink.node().getOperatorName(), sink.name());
       Object builder = Members.field(sink.code(), "bucketsBuilder");
       if (Members.field(builder, "basePath") instanceof Path folder
           && CommittedFiles.isReplaced(folder.toUri())) {
@@ -165,9 +199,15 @@ final class Graph {
     Map<String, Object> report = new LinkedHashMap<>();
     report.put("lines", lines);
     describeSinks(report);
-    report.put(
-        "interval_ms",
-        interval == 0 ? 0 : Math.max(interval, checkpoints.getMinPauseBetweenCheckpoints()));
+    long spacing =
+        interval == 0 ? 0 : Math.max(interval, checkpoints.getMinPauseBetweenCheckpoints());
+    InputRules rules = new InputRules(this, report);
+    sources.forEach(it -> rules.seeSource(it.name(), it.code()));
+    sinks.forEach(it -> rules.seeSink(it.name(), it.code(), spacing));
+    if (interval > 0 && !exact.isEmpty() && modeOf(checkpoints).equals("AT_LEAST_ONCE")) {
+      report.put("mode_conflict", Cautions.modeContradicts(names(exact)));
+    }
+    report.put("interval_ms", spacing);
     report.put("event_time", nodes.stream().anyMatch(Graph::makesWatermarks));
     report.put("group_offsets", sources.stream().anyMatch(it -> resetOf(it).equals("NONE")));
     return report;

@@ -44,6 +44,11 @@ final class JobPatcher implements ClassFileTransformer, Opcodes {
   private static final String COORDINATOR = RUNTIME + "checkpoint/CheckpointCoordinator";
   private static final String EVENTS = "io/sinkproof/flink/job/Events";
   private static final String CONTEXT = "io/sinkproof/flink/job/Context";
+  private static final String OPERATORS = "io/sinkproof/flink/job/Operators";
+  private static final String TIMERS = "io/sinkproof/flink/job/Timers";
+  private static final String CLUSTERS = "io/sinkproof/flink/job/KafkaClusters";
+  private static final String TIMER_SERVICE =
+      "org/apache/flink/streaming/api/operators/InternalTimerServiceImpl";
   private static final String ENVIRONMENTS = "org/apache/flink/streaming/api/environment/";
   private static final String OBJECT = "Ljava/lang/Object;";
 
@@ -99,7 +104,23 @@ final class JobPatcher implements ClassFileTransformer, Opcodes {
               "parseAndValidateAddresses(Ljava/util/List;",
               JobPatcher::useModel),
           new Patch(
-              "kafka/common/security/auth/SecurityProtocol", "forName(", JobPatcher::usePlaintext));
+              "kafka/common/security/auth/SecurityProtocol", "forName(", JobPatcher::usePlaintext),
+          new Patch(
+              RUNTIME + "metrics/groups/AbstractMetricGroup",
+              "addMetric(",
+              code -> call(code, OPERATORS, "metricIsAdded", "V", 0, 1, 2)),
+          new Patch(
+              RUNTIME + "state/ttl/TtlUtils",
+              "expired(JJJ",
+              tellTimes(OPERATORS, "stateIsRead", 0, 2, 4)),
+          new Patch(
+              TIMER_SERVICE,
+              "startTimerService(",
+              code -> call(code, TIMERS, "serviceStarts", "V", 0)),
+          new Patch(
+              TIMER_SERVICE, "registerProcessingTimeTimer(", tellTimes(TIMERS, "timerIsSet", 2)),
+          endOfEventTime("SourceOperatorStreamTask"),
+          endOfEventTime("SourceStreamTask"));
 
   private JobPatcher() {}
 
@@ -172,6 +193,24 @@ final class JobPatcher implements ClassFileTransformer, Opcodes {
     return code -> call(code, EVENTS, event, "V", variables);
   }
 
+  /** The variables are longs. */
+  private static Consumer<MethodVisitor> tellTimes(String owner, String event, int... variables) {
+    return code -> {
+      for (int variable : variables) {
+        code.visitVarInsn(LLOAD, variable);
+      }
+      code.visitMethodInsn(
+          INVOKESTATIC, owner, event, "(" + "J".repeat(variables.length) + ")V", false);
+    };
+  }
+
+  private static Patch endOfEventTime(String task) {
+    return new Patch(
+        "org/apache/flink/streaming/runtime/tasks/" + task,
+        "advanceToEndOfEventTime(",
+        code -> call(code, OPERATORS, "eventTimeEnds", "V", 0));
+  }
+
   private static Consumer<MethodVisitor> returnIf(String question, int... variables) {
     return code -> {
       Label original = new Label();
@@ -224,9 +263,7 @@ final class JobPatcher implements ClassFileTransformer, Opcodes {
   }
 
   private static void useModel(MethodVisitor code) {
-    code.visitLdcInsn("localhost:9092");
-    code.visitMethodInsn(
-        INVOKESTATIC, "java/util/List", "of", "(" + OBJECT + ")Ljava/util/List;", true);
+    call(code, CLUSTERS, "route", "Ljava/util/List;", 0);
     code.visitVarInsn(ASTORE, 0);
   }
 
