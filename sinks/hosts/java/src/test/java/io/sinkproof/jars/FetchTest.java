@@ -66,7 +66,7 @@ class FetchTest {
   }
 
   @Test
-  void onlyAVersionReachesThePom() {
+  void onlyAVersionReachesThePom() throws Refusal {
     for (String text : List.of("", "2", "latest", "2.2.0</version>", "2.2.0 a:b", "${env.X}")) {
       assertThrows(Refusal.class, () -> Catalog.of(text));
       assertThrows(Refusal.class, () -> fetch(RESOLVES, "").forKafka(text));
