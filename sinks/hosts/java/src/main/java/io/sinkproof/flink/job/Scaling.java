@@ -14,6 +14,7 @@ final class Scaling {
   static final int PARALLELISM_MAX = 3;
 
   private final List<JobVertex> vertices = new ArrayList<>();
+  private final List<String> fixed = new ArrayList<>();
 
   /** An operator to which the program itself gives one subtask may rely on that, and keeps it. */
   Scaling(JobGraph job, boolean hasDefaultParallelism) {
@@ -21,7 +22,17 @@ final class Scaling {
       if (vertex.getParallelism() > 1
           || hasDefaultParallelism && !vertex.isParallelismConfigured()) {
         vertices.add(vertex);
+      } else if (vertex.getMaxParallelism() != 1) {
+        fixed.add('"' + vertex.getName() + '"');
       }
+    }
+  }
+
+  /** Names the tasks that keep one subtask while others are rescaled. */
+  void describe(Graph graph) {
+    if (!vertices.isEmpty() && !fixed.isEmpty()) {
+      String more = fixed.size() == 1 ? "" : " and %d more".formatted(fixed.size() - 1);
+      graph.add("not rescaled", fixed.get(0) + more + ", whose parallelism is set to 1", false);
     }
   }
 
