@@ -66,17 +66,18 @@ public final class CommittedFiles {
   void upload(java.nio.file.Path content, String name) throws IOException {
     for (int attempt = 1; ; attempt++) {
       IOException error;
+      boolean mayPass = true;
       try {
         int status = send(content, name);
         if (status == HttpURLConnection.HTTP_OK) {
           return;
         }
         error = new IOException("the file system refused to commit " + name + ": " + status);
-        attempt = status == 408 || status == 429 || status >= 500 ? attempt : ATTEMPTS;
+        mayPass = status == 408 || status == 429 || status >= 500;
       } catch (IOException e) {
         error = e;
       }
-      if (attempt == ATTEMPTS) {
+      if (!mayPass || attempt == ATTEMPTS) {
         throw error;
       }
       pause(FIRST_PAUSE_MS << attempt);
