@@ -95,6 +95,10 @@ cause_of(struct text_pool *texts, enum lack lack, const char *name, const char *
 struct trial_cause
 trial_cause_in_output(struct text_pool *texts, const char *output, const char *program)
 {
+    if (strstr(output, "Unrecognized VM option 'CompileThresholdScaling") != NULL) {
+        return (struct trial_cause){"its JVM is too old for sinkproof's options",
+                                    "run it on JDK 17 or later"};
+    }
     for (size_t i = 0; i < ARRAY_COUNT(signs); i++) {
         const char *found = strstr(output, signs[i].before);
         if (found != NULL && strstr(output, signs[i].also) != NULL) {

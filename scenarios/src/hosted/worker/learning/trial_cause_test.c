@@ -27,6 +27,8 @@ static void each_runtime_names_what_is_missing(void **state)
         {"  File \"<frozen os>\", line 679, in __getitem__\nKeyError: 'TABLE'\n",
          "the environment variable TABLE is not set"},
         {"  File \"w.py\", line 3, in __getitem__\nKeyError: 'cents'\n", ""},
+        {"Unrecognized VM option 'CompileThresholdScaling=10'\n",
+         "its JVM is too old for sinkproof's options"},
         {"No module named '\x1b[2J", "the Python module \\x1b[2J is not installed"},
     };
     struct text_pool texts = {0};
