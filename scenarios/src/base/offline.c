@@ -132,14 +132,17 @@ const char *offline_enter(const char *names)
     return NULL;
 }
 
+int offline_open_network(void)
+{
+    return open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
+}
+
 int offline_make_network(void)
 {
     if (port_map_is_used()) {
         return port_map_make();
     }
-    return unshare(CLONE_NEWNET) == 0 && start_loopback()
-               ? open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC)
-               : -1;
+    return unshare(CLONE_NEWNET) == 0 && start_loopback() ? offline_open_network() : -1;
 }
 
 bool offline_use_network(int network)

@@ -20,6 +20,9 @@ const char *offline_variable_name(size_t index);
 int offline_make_network(void);
 bool offline_use_network(int network);
 
+/* A descriptor of the namespace that this process is in, which the caller closes; or -1. */
+int offline_open_network(void);
+
 /* After offline_enter: make a folder from a template for mkdtemp. Its files are in memory, are seen
  * only inside the namespace, and vanish with it. False, with errno set, if that fails. */
 bool offline_make_folder(char *path);

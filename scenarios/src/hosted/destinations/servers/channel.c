@@ -1,5 +1,8 @@
 #include "scenarios/src/hosted/destinations/servers/channel.h"
 
+#include "scenarios/src/base/offline.h"
+#include "sinks/base/check.h"
+
 #include <errno.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -50,6 +53,20 @@ uint16_t channel_free_port(void)
     return is_bound ? ntohs(address.v4.sin_port) : 0;
 }
 
+/* A socket stays in the network that it was made in. */
+static int socket_in(int network, int family)
+{
+    const int current = network == 0 ? -1 : offline_open_network();
+    const bool has_moved = current >= 0 && offline_use_network(network);
+    const int end = network == 0 || has_moved ? socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0) : -1;
+    const bool is_back = !has_moved || offline_use_network(current);
+    CHECK(is_back);
+    if (current >= 0) {
+        (void)close(current);
+    }
+    return end;
+}
+
 bool channel_open(struct channel *channel,
                   const struct protocol *protocol,
                   struct server_address address)
@@ -57,7 +74,7 @@ bool channel_open(struct channel *channel,
     channel_close(channel);
     union socket_address resolved;
     const socklen_t size = resolve(address, &resolved);
-    const int end = socket(resolved.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    const int end = socket_in(address.network, resolved.any.sa_family);
     int result = end;
     while (result >= 0 && (result = connect(end, &resolved.any, size)) != 0 && errno == EINTR) {
         result = 0;

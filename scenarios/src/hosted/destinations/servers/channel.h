@@ -16,6 +16,7 @@ struct server_address {
     const char *path_or_null;
     uint16_t port;
     bool is_ipv6;
+    int network; /* a descriptor of the namespace that has the port; 0: the current one */
 };
 
 /* Zeroed, it is closed. */

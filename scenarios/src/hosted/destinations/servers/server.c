@@ -402,7 +402,8 @@ void server_lease(struct server_pool *server)
             socket == NULL ? NULL
                            : text_format(&server->lease_texts, "%s/%s", server->folder, socket),
             slot->port,
-            false};
+            false,
+            server->network};
     }
     server->is_taken_over = slot->last_user != getpid() || server->slot != last;
     slot->last_user = getpid();

@@ -152,6 +152,7 @@ struct server_pool {
     const struct server_kind *kind;
     void *context; /* the kind's */
     const char *clock_library_or_null;
+    int network; /* as in struct server_address; the process must then be in it */
     /* read */
     char problem[400];
     bool is_users_problem; /* its schema or its URL */

@@ -1,12 +1,16 @@
 #include "scenarios/src/hosted/worker/databases/database.h"
 
 #include "scenarios/src/base/files.h"
+#include "scenarios/src/base/offline.h"
+#include "scenarios/src/base/port_map.h"
 #include "scenarios/src/hosted/child/launch.h"
 #include "scenarios/src/hosted/destinations/servers/clock.h"
 #include "scenarios/src/setup/workers/markers.h"
 #include "sim/outputs.h"
 #include "sinks/base/digest.h"
 #include "sinks/hosts/server_clock/shared_clock.h"
+
+#include <unistd.h>
 
 #define REJECTING_MAX 64u
 
@@ -21,7 +25,18 @@ static void open_server(struct database *database)
                                                      (int)(strrchr(shim, '/') - shim),
                                                      shim);
     server->clock_library_or_null = library != NULL && file_exists(library) ? library : NULL;
+    /* A port needs a network of its own, because this process moves between those of the instances. */
+    const bool needs_network = server->kind->socket_or_null == NULL && !port_map_is_used();
+    const int current = needs_network ? offline_open_network() : -1;
+    const int own = current < 0 ? -1 : offline_make_network();
+    server->network = own < 0 ? 0 : own;
     server_pool_open(server, NULL);
+    if (needs_network && (own < 0 || !offline_use_network(current))) {
+        server_fail(server, "no network namespace is to be had for %s", server->kind->name);
+    }
+    if (current >= 0) {
+        (void)close(current);
+    }
 }
 
 /* Rows that the scripts insert may depend on the clock. */
@@ -134,5 +149,8 @@ void database_close(struct database *database)
     mirror_fini(&database->mirror);
     if (database->server.kind != NULL) {
         server_pool_close(&database->server);
+    }
+    if (database->server.network != 0) {
+        (void)close(database->server.network);
     }
 }
