@@ -10,7 +10,7 @@ const Module = require("node:module");
 const path = require("node:path");
 const { fileURLToPath } = require("node:url");
 
-const FRAMES_MAX = 3;
+const FRAMES_MAX = 6;
 const FRAMES_SEARCHED = 40;
 const NUMBERS_MAX = 64;
 const LOG = process.env.SINKPROOF_CALLS;

@@ -1,13 +1,15 @@
 #include "scenarios/src/hosted/observers/code.h"
 
+#include "scenarios/src/base/words.h"
 #include "scenarios/src/story/journal/stack_trace.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define HANDLER_WEIGHT  4u  /* as so many lines */
-#define FIRST_OF_METHOD 16u /* more than any suspicion */
+#define WRAPPER_LINES   8u         /* a method with no more only passes a call on */
+#define HANDLER_WEIGHT  4u         /* as so many lines */
+#define FIRST_OF_METHOD (1u << 30) /* more than any suspicion */
 
 /* The methods that Flink, the Python host and client libraries call. */
 static const char *const entry_points[] = {
@@ -323,20 +325,17 @@ static bool has_place(const struct code_method *method, const struct report_sour
            place_or_null->first <= method->lines[method->line_count - 1].number;
 }
 
-/* Two runs part at a branch of a method that both have entered. What only the failing one calls follows from that. */
+/* Each line that ran only in the failing run may be the wrong one, and more likely so near the blamed call. */
 static uint32_t suspicion_of(const struct code_method *method, struct code_comparison comparison)
 {
     const struct report_source *blamed = comparison.blamed_or_null;
-    bool is_shared = false;
-    for (size_t i = 0; i < method->line_count && !is_shared; i++) {
-        is_shared = has_line_run(comparison.passing, method, i);
+    uint32_t lines = 0;
+    for (size_t i = 0; i < method->line_count; i++) {
+        lines += is_listed(method, i, comparison.passing) ? 1 : 0;
     }
     const bool is_near = blamed != NULL && strcmp(method->file, blamed->file) == 0;
-    return (is_shared ? 3u : 0u) +
-           (is_near                  ? 3u
-            : is_of_operator(method) ? 2u
-                                     : 0u) +
-           2 * (uint32_t)method->reach;
+    const bool is_constructor = method->name[0] == '<' || strcmp(method->name, "__init__") == 0;
+    return lines * (is_near ? 4u : is_of_operator(method) ? 2u : 1u) * (is_constructor ? 1u : 4u);
 }
 
 size_t code_ran_only(struct text_pool *texts,
@@ -381,6 +380,8 @@ code_find_call(struct text_pool *texts, const struct code *code, const char *cal
 {
     const char *whole = text_format(texts, "%.*s", (int)strcspn(call, "("), call);
     const char *name = strrchr(whole, '.') == NULL ? whole : strrchr(whole, '.') + 1;
+    /* A committer may have a helper that is named like a writer's method. */
+    const char *role = strcmp(name, "commit") == 0 ? "Committer" : "Writer";
     const struct code_method *best = NULL;
     uint32_t best_score = 0;
     for (size_t i = 0; i < code->count; i++) {
@@ -390,7 +391,7 @@ code_find_call(struct text_pool *texts, const struct code *code, const char *cal
         }
         const bool is_named = strcmp(whole, text_format(texts, "%s.%s", method->owner, name)) == 0;
         const uint32_t score = 1u + (is_named ? 4u : 0u) + (method->has_run ? 2u : 0u) +
-                               (is_of_operator(method) ? 1u : 0u);
+                               (strstr(method->owner, role) != NULL ? 1u : 0u);
         /* Of equals the last is taken: in one file, a subclass follows its base class. */
         if (score >= best_score) {
             const bool is_rival =
@@ -426,4 +427,34 @@ code_find_frame(struct text_pool *texts, const struct code *code, const char *st
         }
     }
     return best == NULL ? NULL : place_at(texts, best, best_line);
+}
+
+static const struct code_method *
+method_at(const struct code *code, struct bytes file, uint32_t line)
+{
+    const struct code_method *found = NULL;
+    for (const struct code_method *at = code->methods; at < code->methods + code->count; at++) {
+        const struct report_source place = {.file = at->file, .first = line};
+        if (at->has_run && words_equal(file, name_of_file(at)) && has_place(at, &place) &&
+            (found == NULL || at->line > found->line)) {
+            found = at;
+        }
+    }
+    return found;
+}
+
+const struct report_source *
+code_find_site(struct text_pool *texts, const struct code *code, const char *frames)
+{
+    struct bytes file = {0};
+    for (struct bytes rest = bytes_of_text(frames); rest.size > 0;) {
+        struct bytes frame = words_trim(words_split(&rest, '<'));
+        file = memchr(frame.data, ':', frame.size) != NULL ? words_split(&frame, ':') : file;
+        const uint32_t line = (uint32_t)strtoul(text_copy(texts, frame), NULL, 10);
+        const struct code_method *method = method_at(code, file, line);
+        if (method != NULL && method->line_count > WRAPPER_LINES) {
+            return place_at(texts, method, line);
+        }
+    }
+    return NULL;
 }

@@ -75,4 +75,8 @@ code_find_call(struct text_pool *texts, const struct code *code, const char *cal
 const struct report_source *
 code_find_frame(struct text_pool *texts, const struct code *code, const char *stack);
 
+/* The innermost frame of a call site, such as "A.java:12 < 40 < B.java:7", that is no mere wrapper; or NULL. */
+const struct report_source *
+code_find_site(struct text_pool *texts, const struct code *code, const char *frames);
+
 #endif

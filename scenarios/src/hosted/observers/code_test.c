@@ -93,7 +93,7 @@ static void calls_and_frames_are_found_in_the_code_that_ran(void **state)
     text_pool_fini(&texts);
 }
 
-static void the_branch_at_which_two_runs_part_comes_first(void **state)
+static void each_method_gets_a_place_before_any_gets_two(void **state)
 {
     (void)state;
     /* clang-format off */
@@ -109,12 +109,29 @@ static void the_branch_at_which_two_runs_part_comes_first(void **state)
         &passing, code_find_call(&texts, &failing, "flush"), false};
     const struct report_source *ranges = NULL;
     assert_int_equal(code_ran_only(&texts, &failing, comparison, &ranges), 4);
-    assert_string_equal(ranges[0].words, "W.java:33 (send: catch A)");
-    assert_string_equal(ranges[1].words, "W.java:40-42 (count)");
+    assert_string_equal(ranges[0].words, "W.java:40-42 (count)");
+    assert_string_equal(ranges[1].words, "W.java:33 (send: catch A)");
     assert_string_equal(ranges[2].words, "W.java:21-22 (flush)");
     comparison.skips_handlers = true;
     assert_int_equal(code_ran_only(&texts, &failing, comparison, &ranges), 3);
-    assert_string_equal(ranges[0].words, "W.java:31 (send)");
+    assert_string_equal(ranges[1].words, "W.java:31 (send)");
+    text_pool_fini(&texts);
+}
+
+static void a_call_site_is_the_first_frame_that_is_no_wrapper(void **state)
+{
+    (void)state;
+    /* clang-format off */
+    static const char text[] = "{'methods':["
+        METHOD("W", "get", 5, "", "[5,true]") ","
+        METHOD("W", "await", 10, "", "[10,true],[11,true],[12,true],[13,true],[14,true],[15,true],"
+                                     "[16,true],[17,true],[18,true]") "]}";
+    /* clang-format on */
+    struct text_pool texts = {0};
+    const struct code code = read_text(&texts, text);
+    assert_string_equal(code_find_site(&texts, &code, "X.java:12 < W.java:5 < 14")->words,
+                        "W.java:14 (await)");
+    assert_null(code_find_site(&texts, &code, "W.java:5 < < X.java:14 < :"));
     text_pool_fini(&texts);
 }
 
@@ -138,5 +155,6 @@ TEST_MAIN(code,
           TEST(what_writing_can_reach_comes_first),
           TEST(each_line_counts_once_and_a_class_that_never_ran_counts_too),
           TEST(calls_and_frames_are_found_in_the_code_that_ran),
-          TEST(the_branch_at_which_two_runs_part_comes_first),
+          TEST(each_method_gets_a_place_before_any_gets_two),
+          TEST(a_call_site_is_the_first_frame_that_is_no_wrapper),
           TEST(a_damaged_listing_names_no_more_than_it_has))

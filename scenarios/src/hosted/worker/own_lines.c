@@ -11,12 +11,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define CALLERS_SHOWN  2u
+#define CALLS_COMPARED 256u
+
 struct search {
     const struct traced_run *run;
     const struct diagnosis *diagnosis;
     const struct call_log *log;
     const struct logged_call *calls;
     uint32_t count;
+    const char *helper_or_null; /* a file; see find_helper */
 };
 
 /* --- frames ------------------------------------------------------------------------------------ */
@@ -50,7 +54,8 @@ with_callers(struct text_pool *texts, const char *label, const char *frames)
 {
     struct report_source source = read_frame(texts, frames);
     source.words = text_format(texts, "the %s: %s", label, source.words);
-    for (const char *tab = strchr(frames, '\t'); tab != NULL; tab = strchr(tab + 1, '\t')) {
+    const char *tab = strchr(frames, '\t');
+    for (uint32_t i = 0; i < CALLERS_SHOWN && tab != NULL; i++, tab = strchr(tab + 1, '\t')) {
         const char *caller = read_frame(texts, tab + 1).words;
         const char *function = strrchr(caller, '(');
         source.words = text_format(texts,
@@ -60,6 +65,49 @@ with_callers(struct text_pool *texts, const char *label, const char *frames)
                                    caller);
     }
     return source;
+}
+
+/* From the first frame outside a file on; all frames if there is none. */
+static const char *
+frames_outside(struct text_pool *texts, const char *frames_or_null, const char *file_or_null)
+{
+    for (const char *at = frames_or_null; at != NULL && file_or_null != NULL;) {
+        if (strcmp(read_frame(texts, at).file, file_or_null) != 0) {
+            return at;
+        }
+        at = strchr(at, '\t');
+        at = at == NULL ? NULL : at + 1;
+    }
+    return frames_or_null;
+}
+
+static bool begin_alike(const char *first, const char *second)
+{
+    const size_t size = strcspn(first, "\t");
+    return size == strcspn(second, "\t") && strncmp(first, second, size) == 0;
+}
+
+/* The worker's own client for HTTP: a file in which one line sends both writes and other requests, for different
+ * lines of other files. No place in it says what the worker meant to do. */
+static const char *find_helper(const struct search *search)
+{
+    struct text_pool *texts = search->run->texts;
+    const char *write = search->log->last_write;
+    const char *file = read_frame(texts, write).file;
+    const char *caller = frames_outside(texts, write, file);
+    for (uint32_t i = 0; caller != write && i < search->count && i < CALLS_COMPARED; i++) {
+        const struct logged_call *call = &search->calls[i];
+        if (call->sent != 0 && !call->is_write && begin_alike(call->frames, write) &&
+            !begin_alike(frames_outside(texts, call->frames, file), caller)) {
+            return file;
+        }
+    }
+    return NULL;
+}
+
+static const char *without_helper(const struct search *search, const char *frames_or_null)
+{
+    return frames_outside(search->run->texts, frames_or_null, search->helper_or_null);
 }
 
 /* --- calls ------------------------------------------------------------------------------------- */
@@ -239,6 +287,9 @@ static const struct report_source *find_exception(const struct search *search, s
         for (struct bytes rest = bytes_of_text(search->calls[i].frames); rest.size > 0;) {
             const char *file =
                 read_frame(run->texts, text_copy(run->texts, words_split(&rest, '\t'))).file;
+            if (search->helper_or_null != NULL && strcmp(file, search->helper_or_null) == 0) {
+                continue;
+            }
             size_t at = 0;
             while (at < code.count && strcmp(files[at].file, file) != 0) {
                 at++;
@@ -303,27 +354,32 @@ static void skip_shared_frames(const char **first, const char **second)
     }
 }
 
-void own_lines_add(const struct hosted *hosted_or_null,
-                   const struct traced_run *run,
-                   const struct diagnosis *diagnosis,
-                   struct report_violation *violation)
+const char *own_lines_add(const struct hosted *hosted_or_null,
+                          const struct traced_run *run,
+                          const struct diagnosis *diagnosis,
+                          struct report_violation *violation)
 {
     const struct call_log *log = hosted_or_null == NULL || hosted_or_null->worker_or_null == NULL
                                      ? NULL
                                      : &hosted_or_null->worker_or_null->call_log;
     if (log == NULL || log->calls.size == 0 || diagnosis->position >= run->world->journal->count) {
-        return;
+        return "";
     }
-    const struct search search = {run,
-                                  diagnosis,
-                                  log,
-                                  BUFFER_AT(&log->calls, struct logged_call, 0),
-                                  BUFFER_COUNT(&log->calls, struct logged_call)};
+    struct search search = {run,
+                            diagnosis,
+                            log,
+                            BUFFER_AT(&log->calls, struct logged_call, 0),
+                            BUFFER_COUNT(&log->calls, struct logged_call),
+                            NULL};
+    search.helper_or_null = find_helper(&search);
     struct named_call write =
         diagnosis->record == 0 ? find_next_write(&search) : find_write(&search);
     struct named_call release = find_release(&search);
     const char *request =
         diagnosis->request == NO_POSITION ? NULL : find_sender(&search, diagnosis->request);
+    write.frames_or_null = without_helper(&search, write.frames_or_null);
+    release.frames_or_null = without_helper(&search, release.frames_or_null);
+    request = without_helper(&search, request);
     const bool is_write = request != NULL && write.frames_or_null != NULL &&
                           strcmp(request, write.frames_or_null) == 0;
     const bool is_named = request == NULL || is_write || trace_is_release(run, diagnosis->request);
@@ -360,8 +416,39 @@ void own_lines_add(const struct hosted *hosted_or_null,
     const char *const choices[] = {request,
                                    is_at_release ? release.frames_or_null : NULL,
                                    write.frames_or_null,
-                                   find_latest_call(&search)};
+                                   without_helper(&search, find_latest_call(&search))};
     for (size_t i = 0; i < ARRAY_COUNT(choices) && violation->source_or_null == NULL; i++) {
         violation->source_or_null = place_or_null(run->texts, choices[i]);
+    }
+    return request == NULL ? "" : text_copy(run->texts, bytes_of_text(request));
+}
+
+/* Whether a line that ran only in the failing run follows a frame's line, in the same function. */
+static bool parts_after(const struct code *ran,
+                        const struct report_violation *violation,
+                        struct report_source frame)
+{
+    for (const struct code_method *at = ran->methods; at < ran->methods + ran->count; at++) {
+        const bool has_frame =
+            at->line_count > 0 && strcmp(at->file, frame.file) == 0 && at->line <= frame.first;
+        for (size_t i = 0; has_frame && i < violation->suspect_count; i++) {
+            const struct report_source *suspect = &violation->suspects[i];
+            if (strcmp(suspect->file, frame.file) == 0 && frame.first < suspect->first &&
+                suspect->first <= at->lines[at->line_count - 1].number) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+void own_lines_follow_error(struct text_pool *texts,
+                            const char *frames,
+                            const struct code *ran,
+                            struct report_violation *violation)
+{
+    const char *outer = frames_outside(texts, frames, read_frame(texts, frames).file);
+    if (outer != frames && parts_after(ran, violation, read_frame(texts, outer))) {
+        violation->source_or_null = place_or_null(texts, outer);
     }
 }

@@ -10,6 +10,7 @@
 #include "scenarios/src/story/words/story.h"
 #include "scenarios/src/story/words/swimlane.h"
 #include "sim/engine/feed.h"
+#include "sim/link/call_site.h"
 
 #define REMOVALS_MAX  8u  /* a longer tape has not been shrunk */
 #define ADDITIONS_MAX 24u /* that are tried */
@@ -267,23 +268,43 @@ locate(const struct traced_run *run, const struct code *code, const struct diagn
                : code_find_call(run->texts, code, diagnosis->call_or_null);
 }
 
-/* An exception may be thrown far below the operator's method that made the mistake. */
-static void add_caller(const struct traced_run *run,
-                       const struct code *code,
-                       const struct diagnosis *diagnosis,
-                       struct report_violation *violation)
+static void relate(struct text_pool *texts,
+                   const char *label,
+                   const struct report_source *place,
+                   struct report_violation *violation)
 {
-    const struct report_source *thrown = violation->source_or_null;
-    const struct report_source *call =
-        diagnosis->step == STEP_FAILURE && diagnosis->call_or_null != NULL
-            ? code_find_call(run->texts, code, diagnosis->call_or_null)
-            : NULL;
-    if (thrown != NULL && call != NULL && strcmp(thrown->file, call->file) != 0) {
-        struct report_source *caller = text_memory(run->texts, 1, sizeof *caller);
-        *caller = *call;
-        caller->words = text_format(run->texts, "the failing call: %s", call->words);
-        violation->related = caller;
-        violation->related_count = 1;
+    struct report_source *related = text_memory(texts, 1, sizeof *related);
+    *related = *place;
+    related->words = text_format(texts, "%s: %s", label, place->words);
+    violation->related = related;
+    violation->related_count = 1;
+}
+
+/* An exception may be thrown far below the operator's method that made the mistake, and an error may be dropped far
+ * below the method that is blamed for it. */
+static void add_second_place(const struct traced_run *run,
+                             const struct code *code,
+                             const struct diagnosis *diagnosis,
+                             struct report_violation *violation)
+{
+    const struct report_source *first = violation->source_or_null;
+    if (first == NULL || diagnosis->position >= run->world->journal->count) {
+        return;
+    }
+    if (diagnosis->step == STEP_FAILURE && diagnosis->call_or_null != NULL) {
+        const struct report_source *call =
+            code_find_call(run->texts, code, diagnosis->call_or_null);
+        if (call != NULL && strcmp(first->file, call->file) != 0) {
+            relate(run->texts, "the failing call", call, violation);
+        }
+    } else if (trace_is_error(run, diagnosis->position)) {
+        const struct call_site *site =
+            call_site_of(run->world, trace_entry(run, diagnosis->position)->request);
+        const struct report_source *sender =
+            site == NULL ? NULL : code_find_site(run->texts, code, site->code);
+        if (sender != NULL) {
+            relate(run->texts, "the failed request", sender, violation);
+        }
     }
 }
 
@@ -354,8 +375,8 @@ void inspection_add(struct session *session,
     violation->files_or_null = files_that_ran(texts, &code);
     violation->harm_or_null = diagnosis.harm_or_null;
     violation->source_or_null = locate(&run, &code, &diagnosis);
-    add_caller(&run, &code, &diagnosis, violation);
-    own_lines_add(session->hosted_or_null, &run, &diagnosis, violation);
+    add_second_place(&run, &code, &diagnosis, violation);
+    const char *frames = own_lines_add(session->hosted_or_null, &run, &diagnosis, violation);
     struct report_timeline *failing =
         session->options->html == NULL ? NULL : draw_failure(&inspection, finding, &diagnosis);
     violation->failing_or_null = failing;
@@ -384,18 +405,21 @@ void inspection_add(struct session *session,
     const bool has_tried_all = difference == NULL && compares;
     difference = has_tried_all ? pass_by_evidence(&inspection, &faulted) : difference;
     /* The threads of a crashed sink unwind through handlers that a real crash would not run. */
-    const uint32_t passing_crashes = difference != NULL ? crashes_of(reproducer) : 0;
+    const bool has_extra_crash =
+        !is_worker && crashes != (difference != NULL ? crashes_of(reproducer) : 0);
     if (difference != NULL || (compares && simplest_or_null != NULL &&
                                passes_when_simplest(&inspection, simplest_or_null))) {
         const struct code other = code_of_last_run(session);
-        const struct code_comparison comparison = {&other,
-                                                   is_worker ? NULL : violation->source_or_null,
-                                                   !is_worker && passing_crashes != crashes};
+        const struct code_comparison comparison = {
+            &other, is_worker ? NULL : violation->source_or_null, has_extra_crash};
         violation->suspect_count = code_ran_only(texts, &ran, comparison, &violation->suspects);
+    }
+    if ((diagnosis.premises & NEEDS(NOT_RETRIED)) != 0) {
+        own_lines_follow_error(texts, frames, &ran, violation);
     }
     /* No call of a worker shows how it has rewound. */
     if ((violation->source_or_null == NULL || diagnosis.step == STEP_LEFT_BY_REWIND) &&
-        violation->suspect_count > 0 && difference != NULL) {
+        violation->suspect_count > 0 && difference != NULL && !has_extra_crash) {
         violation->source_or_null = &violation->suspects[0];
     }
     if (experiments) {

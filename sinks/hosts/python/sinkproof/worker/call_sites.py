@@ -14,7 +14,7 @@ from importlib.machinery import ExtensionFileLoader, ModuleSpec, SourceFileLoade
 from types import CodeType, FrameType, ModuleType
 from typing import Any
 
-_FRAMES_MAX = 3
+_FRAMES_MAX = 6
 _NUMBERS_MAX = 64
 _NUMBER = re.compile(rb"\d{10,40}")
 _PACKAGE = re.compile(r".*/(?:site|dist)-packages/([^/.]+)")
