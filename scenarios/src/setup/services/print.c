@@ -121,6 +121,8 @@ static const struct print_label bigquery_labels[] = {
     {"write_streams", "stream"},
     {"lacks_routing_header", NULL},
     {"as_job", NULL},
+    {"reason",
+     NULL}, /* a number of the model's; bigquery_summary has the words of those that matter */
     {"writer_schema", NULL},
     {"schema", NULL},
     {"table_schema", NULL},

@@ -68,6 +68,9 @@ static const char *decide_repeat(struct inquiry *inquiry, uint32_t first, uint32
     diagnosis->triggers = TRIGGER_RESTART;
     if (diagnosis->handed > first && diagnosis->handed < second) {
         diagnosis->step = STEP_REPLAYED;
+        if (trace_is_same_operator(trace_entry(run, first), again) && feed_of(run->world) != NULL) {
+            return phrase(run, "after the {worker} had got it again");
+        }
         return text_format(run->texts,
                            "after attempt %u read it again",
                            (unsigned)trace_entry(run, diagnosis->handed)->attempt);

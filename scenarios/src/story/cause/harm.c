@@ -157,6 +157,15 @@ static uint32_t waiter_of(const struct inquiry *inquiry)
                : flush_of(inquiry);
 }
 
+/* Whether a checkpoint completed before a record that was given up had become a dead letter. */
+static bool lacks_dead_letter(const struct inquiry *inquiry)
+{
+    const struct diagnosis *diagnosis = &inquiry->diagnosis;
+    return diagnosis->step == STEP_UNKNOWN && diagnosis->class == FINDING_DISCARDED &&
+           diagnosis->record != 0 && inquiry->custody.covered + 1 == inquiry->end &&
+           inquiry->custody.covered != 0;
+}
+
 struct harmful_call harm_find(const struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;
@@ -165,6 +174,13 @@ struct harmful_call harm_find(const struct inquiry *inquiry)
     const bool has_calls = run->world->kind_counts[HOST_CALL] > 0 &&
                            run->transcript_or_null != NULL &&
                            diagnosis->position < run->world->journal->count;
+    if (has_calls && lacks_dead_letter(inquiry)) {
+        return blame(inquiry,
+                     flush_of(inquiry),
+                     text_format(run->texts,
+                                 "returned before record %" PRIu32 " was in the dead letters",
+                                 diagnosis->record));
+    }
     switch (has_calls ? step->blame : BLAME_NOBODY) {
     case BLAME_NOBODY:
         return blame(inquiry, NO_POSITION, "");

@@ -83,7 +83,9 @@ bool precedents_add(const struct traced_run *run, struct diagnosis *diagnosis)
     if (response == NO_POSITION || !trace_is_error(run, response)) {
         return false;
     }
-    diagnosis->explains_or_null = text_memory(run->texts, (size_t)count + 1, sizeof(bool));
+    if (diagnosis->explains_or_null == NULL) {
+        diagnosis->explains_or_null = text_memory(run->texts, (size_t)count + 1, sizeof(bool));
+    }
     add(diagnosis, response, true);
     const uint32_t issued =
         trace_find(run, WIRE_ISSUED, trace_entry(run, response)->request, response);

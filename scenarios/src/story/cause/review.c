@@ -1,5 +1,6 @@
 #include "scenarios/src/story/cause/review.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 bool review_holds(const struct inquiry *inquiry, premise_set premises)
@@ -56,6 +57,15 @@ static void show_suspension(struct inquiry *inquiry)
         if (entry->kind == HOST_INJECTED && entry->code == FAULT_LATENCY && entry->request == 0 &&
             entry->b == FEED_SIGSTOP && entry->lane == trace_entry(run, request)->lane) {
             inquiry_show(inquiry, at);
+            inquiry_show(inquiry, request);
+            if (inquiry->diagnosis.why_or_null == NULL && at < request &&
+                entry->attempt == trace_entry(run, request)->attempt) {
+                inquiry->diagnosis.why_or_null =
+                    text_format(run->texts,
+                                "%s had been suspended, and sent request %" PRIu32 " afterwards",
+                                trace_lane(run, request),
+                                trace_entry(run, request)->request);
+            }
         }
     }
 }
@@ -77,6 +87,6 @@ void review_diagnosis(struct inquiry *inquiry)
     if (step_types[diagnosis->step].premises != 0 && !premises_support(found)) {
         withdraw(inquiry, found.refuted);
     } else {
-        diagnosis->premises = found.holding;
+        diagnosis->premises |= found.holding;
     }
 }

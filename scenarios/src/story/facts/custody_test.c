@@ -212,6 +212,11 @@ static const struct example {
      FINDING_LOSS,
      "none",
      "read1 send1 hide1 ok" CHECKPOINT END "+committer return"},
+    {STEP_FAILED_JOB_IGNORED,
+     FINDING_LOSS,
+     "rejected",
+     "read1 send1 uploaded +resumable barrier1 stage ack1 complete1 commit send +job +file ok +job "
+     "send +job +poll rejected +job return"},
     {STEP_STAGED_UNUSED, FINDING_LOSS, "none", "read1 send1 uploaded" END},
     {STEP_UNDETERMINED, FINDING_LOSS, "none", "read1 put-threw read2 send2 store2 ok" END},
     {STEP_STALE_OFFSET,
@@ -464,6 +469,10 @@ static void add_word(struct script *script, struct bytes text)
     } else if (words_equal(text, "+job") || words_equal(text, "+next-job")) {
         script->transcript->details[script->transcript->count - 1].message.job =
             words_equal(text, "+job") ? 1 : 2;
+    } else if (words_equal(text, "+resumable") || words_equal(text, "+file")) {
+        script->transcript->details[script->transcript->count - 1].message.names = "file\n";
+    } else if (words_equal(text, "+poll")) {
+        script->transcript->details[script->transcript->count - 1].message.names = "job\n";
     } else if (words_equal(text, "+overtaken")) {
         script->transcript->details[script->transcript->count - 1].message.generation = 1;
     } else if (words_equal(text, "+committer")) {

@@ -2,6 +2,7 @@
 
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/story/journal/phrase.h"
+#include "sim/engine/feed.h"
 
 #include <inttypes.h>
 
@@ -149,10 +150,13 @@ static const char *change_text(const struct traced_run *run, record_id record)
     while (is_cut && value.size > 0 && (value.data[value.size] & 0xc0) == 0x80) {
         value.size--;
     }
+    /* A worker's message is no change of a key. */
+    const bool has_kind = feed_of(run->world) == NULL;
     return phrase(run,
-                  "{record} %" PRIu32 " %s %s%s",
+                  "{record} %" PRIu32 " %s%s%s%s",
                   record,
-                  key_history_kind(run, record),
+                  has_kind ? key_history_kind(run, record) : "",
+                  has_kind ? " " : "",
                   transcript_line(run->texts, value),
                   is_cut ? "..." : "");
 }
@@ -161,12 +165,18 @@ static const char *effect_text(const struct traced_run *run, const struct key_ef
 {
     const struct journal_entry *entry = trace_entry(run, effect->position);
     const uint32_t issued = issue_of(run, effect->position);
+    /* A worker may write one message to several tables. */
+    const char *place =
+        feed_of(run->world) == NULL
+            ? ""
+            : text_format(run->texts, " in %s", trace_resource(run, entry->resource));
     return text_format(run->texts,
-                       "%" PRIu64 ".%03" PRIu64 " s  %s%s\n",
+                       "%" PRIu64 ".%03" PRIu64 " s  %s%s%s\n",
                        entry->time / NANOS_PER_S,
                        entry->time % NANOS_PER_S / NANOS_PER_MS,
                        effect->record == 0 ? "the key is removed"
                                            : change_text(run, effect->record),
+                       place,
                        issued == NO_POSITION ? ""
                                              : text_format(run->texts,
                                                            ", by request %" PRIu32 " of %s",

@@ -331,6 +331,34 @@ enum status findings_collect(struct check *check,
     return status;
 }
 
+static bool rests_on(const struct report_violation *violation, enum premise premise)
+{
+    const struct report_premises *premises = &violation->summary.premises;
+    bool does = false;
+    for (size_t i = 0; i < premises->count; i++) {
+        does |= strcmp(premises->names[i], premise_name(premise)) == 0;
+    }
+    return does;
+}
+
+/* A wrong value of a message that was handled twice is the worse harm, but the duplicate is what to fix. */
+static void put_duplicate_first(struct report_violation *all, size_t count)
+{
+    size_t value = 0;
+    while (value < count && (all[value].severity != SEVERITY_CORRUPTION ||
+                             !rests_on(&all[value], PREMISE_REDELIVERED))) {
+        value++;
+    }
+    for (size_t i = value; i < count; i++) {
+        if (all[i].severity == SEVERITY_DUPLICATES) {
+            const struct report_violation duplicate = all[i];
+            memmove(&all[value + 1], &all[value], (i - value) * sizeof *all);
+            all[value] = duplicate;
+            return;
+        }
+    }
+}
+
 void findings_finish(struct check *check, const struct summary *summary, struct report_run *run)
 {
     struct generator *generator = check->generator;
@@ -364,6 +392,7 @@ void findings_finish(struct check *check, const struct summary *summary, struct 
     }
     run->file = subject_file_of(generator->session);
     report_findings_sort(all, run->violation_count);
+    put_duplicate_first(all, run->violation_count);
     run->violations = all;
 }
 

@@ -340,11 +340,14 @@ static void add_holder(struct inquiry *inquiry)
     if (holder->text[0] == '\0' || run->world->kind_counts[HOST_CALL] == 0) {
         return;
     }
-    inquiry_say_more(inquiry, text_format(run->texts, "; %s", holder->text));
     /* A compactor's copy has failed and the job has restarted, so the staged row was still to be copied. */
     const bool is_copy_cut_off = inquiry->hold.place == CUSTODY_FAILED &&
                                  inquiry->custody.passed.place == CUSTODY_STAGED &&
                                  inquiry->hold.restored > inquiry->hold.since;
+    /* Whose state had the row says nothing once its request has failed. */
+    if (inquiry->hold.place != CUSTODY_FAILED || is_copy_cut_off) {
+        inquiry_say_more(inquiry, text_format(run->texts, "; %s", holder->text));
+    }
     if (holder->data.size > 0 && (step_is_uncommitted(diagnosis->step) || is_copy_cut_off)) {
         diagnosis->step = STEP_LEFT_IN_STATE;
         diagnosis->circumstances = 0;

@@ -52,9 +52,35 @@ static void correct_duplicate(struct inquiry *inquiry)
     } else if (diagnosis->step == STEP_REPLAYED &&
                review_holds(inquiry, step_types[STEP_REPEATED_FROM_STATE].premises)) {
         diagnosis->step = STEP_REPEATED_FROM_STATE;
+    } else if (diagnosis->step == STEP_REPLAYED &&
+               terms_of(inquiry->run->world)->engine == TERMS_WORKER &&
+               strcmp(diagnosis->triggers, TRIGGER_RESTART) == 0 &&
+               !review_holds(inquiry, NEEDS(RESTARTED))) {
+        /* A worker's source also delivers again without a restart. */
+        diagnosis->triggers =
+            review_holds(inquiry, NEEDS(AFTER_FAILURE)) ? TRIGGER_FAILED_REQUEST : TRIGGER_NONE;
     } else if (diagnosis->step == STEP_RETRIED && inquiry->custody.writes[1] == 0 &&
                diagnosis->request == inquiry_request_of(inquiry, inquiry->custody.copy)) {
         diagnosis->step = STEP_TWICE_IN_REQUEST;
+    }
+}
+
+/* Two results of one message may well disagree, so the value itself is no clue to a mistake. */
+static void correct_value_of_duplicate(struct inquiry *inquiry)
+{
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const struct judge_log *all = &inquiry->run->transcript_or_null->violations;
+    bool is_duplicated = false;
+    for (uint32_t i = 0; i < all->count; i++) {
+        is_duplicated |= all->items[i].finding.class == FINDING_DUPLICATE &&
+                         all->items[i].finding.record == diagnosis->record;
+    }
+    if (is_duplicated && review_holds(inquiry, NEEDS(REDELIVERED))) {
+        diagnosis->premises |= NEEDS(REDELIVERED);
+        diagnosis->remedy = REMEDY_NONE;
+        diagnosis->why_or_null = phrase(
+            inquiry->run,
+            "this {record} was also delivered and stored twice, so fix that duplicate first");
     }
 }
 
@@ -68,6 +94,8 @@ void review_repeats(struct inquiry *inquiry)
     }
     if (diagnosis->class == FINDING_DUPLICATE) {
         correct_duplicate(inquiry);
+    } else if (diagnosis->step == STEP_WRONG_VALUE && feed_of(inquiry->run->world) != NULL) {
+        correct_value_of_duplicate(inquiry);
     } else if (diagnosis->step == STEP_REMOVED && diagnosis->class == FINDING_FINAL_VALUE &&
                premises_check(&subject, NEEDS(OTHER_REQUEST)).refuted != 0) {
         review_decide(inquiry, STEP_REORDERED, diagnosis->position);

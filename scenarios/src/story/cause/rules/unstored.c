@@ -22,16 +22,75 @@ static void correct_unprepared(struct inquiry *inquiry)
     inquiry->diagnosis.step = is_of_writer ? STEP_NO_COMMITTABLE : STEP_UNCOMMITTED;
 }
 
+/* The file that the row's last write finished, or nothing. A resumable upload has its name only in the response. */
+static struct bytes file_of_row(const struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const uint32_t write = inquiry->hold.write;
+    const struct printed_message *response =
+        trace_message(run, write == 0 ? NO_POSITION : inquiry_response(inquiry, write));
+    if (response->meaning != PRINT_FINISHES_FILE) {
+        return (struct bytes){0};
+    }
+    return chain_target_of(response->names[0] != '\0' ? response : trace_message(run, write));
+}
+
+static bool starts_job_with(const struct traced_run *run, uint32_t at, struct bytes file)
+{
+    return trace_entry(run, at)->kind == WIRE_ISSUED && trace_message(run, at)->job != 0 &&
+           !trace_is_read(run, at) &&
+           message_has_name(bytes_of_text(trace_message(run, at)->names), file);
+}
+
+/* The first report that the job of a request has failed, or NO_POSITION. */
+static uint32_t find_failure_of_job(const struct inquiry *inquiry, uint32_t start)
+{
+    const struct traced_run *run = inquiry->run;
+    for (uint32_t at = start; at < inquiry->end; at++) {
+        if (trace_message(run, at)->job == trace_message(run, start)->job &&
+            trace_message(run, at)->meaning == PRINT_FAILS) {
+            return at;
+        }
+    }
+    return NO_POSITION;
+}
+
+/* False unless the last job with the row's file was reported to have failed. */
+static bool correct_failed_load(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct bytes file = file_of_row(inquiry);
+    uint32_t start = NO_POSITION;
+    for (uint32_t at = inquiry->hold.write; file.size > 0 && at < inquiry->end; at++) {
+        start = starts_job_with(run, at, file) ? at : start;
+    }
+    const uint32_t report = find_failure_of_job(inquiry, start);
+    if (report == NO_POSITION) {
+        return false;
+    }
+    inquiry_show(inquiry, start);
+    review_decide(inquiry, STEP_FAILED_JOB_IGNORED, report);
+    inquiry->diagnosis.request = start;
+    inquiry->diagnosis.triggers = triggers_of_response(run, report);
+    inquiry_say(inquiry,
+                phrase(run,
+                       "data loss: {record} %" PRIu32
+                       " was uploaded%s, but its job ended with an error, and was not run again",
+                       inquiry->diagnosis.record,
+                       inquiry->covered));
+    return true;
+}
+
 /* Whether the row's last write finished a file outside the destinations, and nothing named that file again,
  * also by a wildcard. */
 static bool is_in_unused_file(const struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;
     const uint32_t write = inquiry->hold.write;
-    if (trace_message(run, inquiry_response(inquiry, write))->meaning != PRINT_FINISHES_FILE) {
+    const struct bytes file = file_of_row(inquiry);
+    if (file.size == 0) {
         return false;
     }
-    const struct bytes file = chain_target_of(trace_message(run, write));
     for (uint32_t at = write + 1; at < inquiry->end; at++) {
         const struct printed_message *request = trace_message(run, at);
         if (trace_entry(run, at)->kind == WIRE_ISSUED &&
@@ -157,10 +216,71 @@ static void add_refused_write(struct inquiry *inquiry)
     }
 }
 
+static bool has_stored_rows(const struct inquiry *inquiry, uint32_t issued)
+{
+    const uint32_t request = trace_entry(inquiry->run, issued)->request;
+    for (uint32_t at = issued; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        if (entry->kind == WORLD_CREATED && entry->request == request && entry->record != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A job may fail because one with another id has loaded its file before a restore, and the file is gone. */
+static void add_repeated_job(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const uint32_t report = diagnosis_failed_call(run, diagnosis->failure);
+    const uint64_t job = trace_message(run, report)->job;
+    if (job == 0 || !trace_is_error(run, report) || trace_is_injected(run, report)) {
+        return;
+    }
+    uint32_t failed = report;
+    while (failed > 0 && (trace_entry(run, failed)->kind != WIRE_ISSUED ||
+                          trace_message(run, failed)->job != job || trace_is_read(run, failed))) {
+        failed--;
+    }
+    const struct bytes file = chain_target_of(trace_message(run, failed));
+    uint32_t first = NO_POSITION;
+    for (uint32_t at = 0; failed > 0 && at <= failed; at++) {
+        if (!starts_job_with(run, at, file)) {
+            continue;
+        }
+        if (first == NO_POSITION) {
+            first = has_stored_rows(inquiry, at) ? at : NO_POSITION;
+        } else if (trace_entry(run, at)->attempt > trace_entry(run, first)->attempt &&
+                   trace_message(run, at)->job != trace_message(run, first)->job) {
+            diagnosis->request = at;
+            diagnosis->remedy = REMEDY_RESTORED;
+            inquiry_show(inquiry,
+                         inquiry_response(inquiry, first) == NO_POSITION
+                             ? first
+                             : inquiry_response(inquiry, first));
+            inquiry_add_request(inquiry, at);
+            diagnosis->why_or_null = text_format(
+                run->texts,
+                "request %" PRIu32 " had loaded this file before a restore, and request %" PRIu32
+                " repeated that commit under another job id",
+                trace_entry(run, first)->request,
+                trace_entry(run, at)->request);
+            return;
+        }
+    }
+}
+
 void review_unstored(struct inquiry *inquiry)
 {
     const struct diagnosis *diagnosis = &inquiry->diagnosis;
     const bool is_worker = terms_of(inquiry->run->world)->engine == TERMS_WORKER;
+    const bool seems_left_out =
+        diagnosis->step == STEP_COMMIT_SKIPPED || diagnosis->step == STEP_NOT_COMMITTED ||
+        diagnosis->step == STEP_COMMIT_STOPPED || diagnosis->step == STEP_NOT_STORED;
+    if (seems_left_out && diagnosis->class == FINDING_LOSS && correct_failed_load(inquiry)) {
+        return;
+    }
     if (diagnosis->step == STEP_COMMIT_NOT_CALLED && inquiry->custody.committable == 0) {
         correct_unprepared(inquiry);
     } else if (diagnosis->step == STEP_NOT_STORED && inquiry->hold.write != 0 &&
@@ -171,5 +291,6 @@ void review_unstored(struct inquiry *inquiry)
         add_own_delete(inquiry);
     } else if (diagnosis->step == STEP_FAILURE && diagnosis->why_or_null == NULL && !is_worker) {
         add_refused_write(inquiry);
+        add_repeated_job(inquiry);
     }
 }
