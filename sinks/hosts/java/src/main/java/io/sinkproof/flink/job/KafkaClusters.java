@@ -7,13 +7,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Leads each Kafka cluster of a job to its own port of the model; see edge/kafka/clusters.h. Lists
  * of brokers that have one in common name the same cluster.
  */
 public final class KafkaClusters {
-  private static final List<Integer> PORTS = List.of(9092, 19191, 19192, 19193);
+  private static final List<List<String>> ROUTES =
+      Stream.of(9092, 19191, 19192, 19193).map(port -> List.of("localhost:" + port)).toList();
   private static final List<Set<String>> KNOWN = new ArrayList<>();
 
   private KafkaClusters() {}
@@ -31,12 +33,17 @@ public final class KafkaClusters {
     } else {
       KNOWN.get(index).addAll(brokers);
     }
-    return KNOWN.size() <= PORTS.size();
+    return KNOWN.size() <= ROUTES.size();
   }
 
   /** Takes the brokers of any client. Unknown ones are taken for those of the first source. */
   public static synchronized List<String> route(Object brokers) {
-    return List.of("localhost:" + PORTS.get(Math.max(indexOf(brokersOf((List<?>) brokers)), 0)));
+    for (List<String> route : ROUTES) {
+      if (route == brokers) {
+        return route; // One overload of the patched method calls another.
+      }
+    }
+    return ROUTES.get(Math.max(indexOf(brokersOf((List<?>) brokers)), 0));
   }
 
   private static int indexOf(Set<String> brokers) {
