@@ -76,7 +76,7 @@ static void announce_guarantees(const struct learning *learning)
     if (loose != NULL) {
         lines_say("guarantee",
                   text_format(learning->texts,
-                              "at-least-once in %s, where no commit waits for a checkpoint "
+                              "at-least-once in %s, which no exactly-once checkpoint commits "
                               "(--guarantee overrides this)",
                               loose));
     }

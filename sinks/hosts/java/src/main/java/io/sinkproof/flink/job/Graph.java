@@ -165,7 +165,7 @@ final class Graph {
       report.put("unjudged", whyUnjudged());
     }
     report.put("sinks", judged.size());
-    report.put("committing", judged.stream().filter(it -> SinkKind.mayCommit(it.code())).count());
+    report.put("committing", judged.stream().filter(this::commitsExactlyOnce).count());
     report.put("exactly_once", !judged.isEmpty() && judged.stream().allMatch(Graph::isExactlyOnce));
   }
 
@@ -173,7 +173,7 @@ final class Graph {
   Map<String, Object> describe() {
     CheckpointConfig checkpoints = graph.getCheckpointConfig();
     long interval = checkpoints.isCheckpointingEnabled() ? checkpoints.getCheckpointInterval() : 0;
-    List<Node> exact = sinks.stream().filter(it -> SinkKind.mayCommit(it.code())).toList();
+    List<Node> exact = sinks.stream().filter(this::commitsExactlyOnce).toList();
     add("sources", names(sources), false);
     add("sinks", names(sinks), false);
     if (interval == 0) {
@@ -215,6 +215,14 @@ final class Graph {
 
   void add(String label, String text, boolean isCaution) {
     lines.add(Map.of("label", label, "text", text, "caution", isCaution));
+  }
+
+  /** With at-least-once checkpoints, only a sink's own setting promises more. */
+  private boolean commitsExactlyOnce(Node sink) {
+    CheckpointConfig checkpoints = graph.getCheckpointConfig();
+    return checkpoints.isCheckpointingEnabled() && modeOf(checkpoints).equals("AT_LEAST_ONCE")
+        ? isExactlyOnce(sink)
+        : SinkKind.mayCommit(sink.code());
   }
 
   private static String modeOf(CheckpointConfig checkpoints) {
