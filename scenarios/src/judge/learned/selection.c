@@ -39,7 +39,7 @@ static bool is_superseded(const struct subject *subject, struct view view, recor
     const struct held_message *messages = view.run->messages;
     const bool may_be = messages[record].key != 0 && subject->effect->kind->is_versioned;
     bool is = false;
-    for (record_id id = record + 1; may_be && id <= view.run->message_count; id++) {
+    for (record_id id = record + 1; may_be && !is && id <= view.run->message_count; id++) {
         if (messages[id].key != messages[record].key) {
             continue;
         }

@@ -25,6 +25,7 @@ import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
  *       of a ROW. A position with several parts has {transaction} or {commit_time}, then {event}
  *       and {row}; each of them alone orders some neighbouring versions.
  *   <li>times: values with milliseconds, which replace the derived one if each key is sent once
+ *   <li>truncates: whether the service keeps only milliseconds, so a finer column is not compared
  *   <li>derived_with: by option, the value to derive instead if the table has that option
  *   <li>picks: the option that lists the destinations among which the value chooses
  *   <li>matches: the option that has a regular expression in place of that list
@@ -77,7 +78,13 @@ record Metadata(Column column, Rule rule, Map<String, String> options) {
     LogicalType type = Columns.type(column);
     return rule.names().contains("times")
         && type.is(LogicalTypeRoot.TIMESTAMP_WITH_LOCAL_TIME_ZONE)
-        && hasMilliseconds(type);
+        && hasMilliseconds(type)
+        && !(rule.flag("truncates") && LogicalTypeChecks.getPrecision(type) > MILLISECOND_DIGITS);
+  }
+
+  /** Returns whether the rule has times that the column cannot take. */
+  boolean lacksTimes() {
+    return rule.names().contains("times") && !takesTimes();
   }
 
   /** Never returns null. */

@@ -249,7 +249,7 @@ final class Rows {
     Optional<String> stored = metadata.flatMap(Metadata::storedName);
     if (hasEntries(column)) {
       compared.add(name + ":" + ENTRY + "=" + stored.orElseThrow() + ENTRY);
-    } else if (stored.isPresent() && !isDerived(column)) {
+    } else if (stored.isPresent() && !isDerived(column) && !metadata.get().lacksTimes()) {
       compared.add(name + "=" + stored.get());
       metadata.filter(it -> it.rule().flag("filled")).ifPresent(it -> filled.add(name));
     } else if (!column.isPhysical() && columns.namesDestination(column)) {
