@@ -512,6 +512,17 @@ static void parks_other_amount(struct bench *b)
     parks(b);
 }
 
+static void names_period(struct bench *b)
+{
+    const uint64_t period = b->clock / 500000 + (b->fails && b->context != NULL ? 50 : 0);
+    put_row(b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":\"week %" PRIu64 "\"", period % 100));
+}
+
+static void spells_list(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", b->fails ? ",\"<1>\":\"[1,2]\"" : ",\"<1>\":[1,2]");
+}
+
 static void parks_in_folder(struct bench *b)
 {
     put_row(b, b->fails ? "gs://<0>/<2>/{n}" : "gs://<0>/{n}", "");
@@ -833,6 +844,12 @@ static const struct {
      {.handle = parks_other_amount, .flags = {.dead_letters = "two"}},
      BENCH_FAILS,
      "lacks the field cents"},
+    {"names_period", {.handle = names_period}, BENCH_HOLDS, ""},
+    {"names_other_period",
+     {.handle = names_period, .context = ""},
+     BENCH_ASSUMES,
+     "may change one"},
+    {"spells_list", {.handle = spells_list}, BENCH_ASSUMES, "may change one:@encoding"},
     {"parks_in_folder", {.handle = parks_in_folder}, BENCH_ASSUMES, "--dead-letters 'two/*'"},
     {"parks_id", {.handle = parks_id}, BENCH_FAILS, "lacks the field"},
     {"garbles", {.handle = garbles}, BENCH_FAILS, "other fields"},

@@ -159,6 +159,20 @@ static void add_text(struct splitter *splitter, const char *name, struct bytes t
     }
 }
 
+/* A reader can tell an object from a text that spells it, so that is a field too. */
+static void
+add_string(struct splitter *splitter, const char *name, struct bytes text, uint32_t depth)
+{
+    const uint32_t first = field_count(splitter);
+    add_text(splitter, name, text, depth);
+    if (!splitter->keeps_whole && field_count(splitter) > first &&
+        !bytes_equal(BUFFER_AT(&splitter->fields, struct part_field, first)->text, text)) {
+        add_field(splitter,
+                  text_format(splitter->pool, "%s:" PART_ENCODING, name),
+                  BYTES_LITERAL("quoted"));
+    }
+}
+
 /* The place of a message in a batch means nothing, so only other items get their index. */
 static void add_item(
     struct splitter *splitter, const char *array, uint32_t index, struct bytes item, uint32_t depth)
@@ -215,7 +229,7 @@ static void add_json(struct splitter *splitter, const char *name, struct bytes j
             add_item(splitter, name, i, inner, depth + 1);
         }
     } else if (span_is(json, '"')) {
-        add_text(splitter, name, unescaped(splitter->pool, json), depth);
+        add_string(splitter, name, unescaped(splitter->pool, json), depth);
     } else if (json.size > 0 && !span_is(json, 'n')) {
         const uint32_t first = field_count(splitter);
         add_field(splitter, name, shortest(json));
@@ -246,11 +260,13 @@ static void add_row(struct splitter *splitter, struct bytes row)
 /* The body of a message, a task or an object. The fields so far are its envelope. */
 static void add_payload(struct splitter *splitter, const struct opened *opened)
 {
-    if (decompress_is_gzip(opened->stored.body)) {
-        add_field(splitter, "@encoding", BYTES_LITERAL("gzip"));
+    const struct bytes data = decoded(splitter->pool, opened->stored.body);
+    if (data.data != opened->stored.body.data) {
+        add_field(splitter,
+                  PART_ENCODING,
+                  bytes_of_text(decompress_is_gzip(opened->stored.body) ? "gzip" : "base64"));
     }
     splitter->shared_count = field_count(splitter);
-    const struct bytes data = decoded(splitter->pool, opened->stored.body);
     const struct bytes text = words_trim(data);
     const bool is_text = is_plain_text(data);
     struct payload payload = {0};
@@ -411,6 +427,11 @@ bool part_equals(struct part one, struct part other)
               bytes_equal(one.fields[i].text, other.fields[i].text);
     }
     return are;
+}
+
+bool part_is_packaging(const char *field)
+{
+    return strcmp(field, "@attributes.contentType") == 0 || strstr(field, PART_ENCODING) != NULL;
 }
 
 struct part_field part_field_keep(struct text_pool *pool, struct part_field field)

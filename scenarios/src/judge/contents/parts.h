@@ -6,7 +6,8 @@
 #include "scenarios/src/setup/records/payload.h"
 #include "scenarios/src/setup/services/stored.h"
 
-#define PART_NAME STORED_NAME
+#define PART_NAME     STORED_NAME
+#define PART_ENCODING "@encoding" /* of a body, or after the name of a text that has been opened */
 
 struct part_field {
     const char *name; /* "lines[0].sku" */
@@ -61,6 +62,9 @@ bool part_has_field(struct part part, const struct part_field *wanted, uint32_t 
 
 /* Whether both have the same fields and texts, in the same order. */
 bool part_equals(struct part one, struct part other);
+
+/* Whether a field only tells how the data is encoded. */
+bool part_is_packaging(const char *field);
 
 /* A copy that lives in the pool. */
 struct part_field part_field_keep(struct text_pool *pool, struct part_field field);

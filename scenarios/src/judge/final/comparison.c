@@ -257,9 +257,10 @@ static enum answer explain(const struct comparer *comparer, struct difference *d
     if (difference->stored->record == 0) {
         return ask_own_twin(comparer, difference);
     }
-    const enum answer answer = difference->is_finding || kind == DIFFERENCE_DIVERTED
-                                   ? ANSWER_UNEXPLAINED
-                                   : ask_own_twin(comparer, difference);
+    const enum answer answer =
+        difference->is_finding || kind == DIFFERENCE_DIVERTED || kind == DIFFERENCE_UNSTEADY
+            ? ANSWER_UNEXPLAINED
+            : ask_own_twin(comparer, difference);
     return answer == ANSWER_UNEXPLAINED ? ask_slow_twins(comparer, difference) : answer;
 }
 

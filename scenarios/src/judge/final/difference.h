@@ -7,11 +7,12 @@
 enum difference_kind {
     DIFFERENCE_NONE = 0,
     /* Of a row of a message. */
-    DIFFERENCE_VALUE,  /* a field has another value, is NULL, or is new */
-    DIFFERENCE_TYPE,   /* a number has become a text, or the reverse */
-    DIFFERENCE_PAIR,   /* two fields that vary together no longer agree */
-    DIFFERENCE_FORM,   /* a field that varies anyway is NULL, or is unlike all its usual values */
-    DIFFERENCE_SHARED, /* another message has the same random id */
+    DIFFERENCE_VALUE,    /* a field has another value, is NULL, or is new */
+    DIFFERENCE_TYPE,     /* a number has become a text, or the reverse */
+    DIFFERENCE_PAIR,     /* two fields that vary together no longer agree */
+    DIFFERENCE_FORM,     /* a field that varies anyway is NULL, or is unlike all its usual values */
+    DIFFERENCE_UNSTEADY, /* a field that changes only slowly with the clock differs between rows */
+    DIFFERENCE_SHARED,   /* another message has the same random id */
     DIFFERENCE_REFERENCE, /* a generated id leads to no row, or to another one */
     DIFFERENCE_TIMESTAMP, /* of a cell */
     DIFFERENCE_SHARD,     /* it lies in another of the places that such rows go to */

@@ -18,7 +18,7 @@ struct lister {
     const struct account *account;
     const struct reference *reference;
     struct difference **end;
-    struct pool_index *ids; /* the first row that has each random id */
+    struct pool_index *ids; /* the first row that has each random id, and each steady field */
 };
 
 static void add(struct lister *lister, struct difference difference)
@@ -114,6 +114,26 @@ static void compare_derived(struct lister *lister, struct difference difference)
     }
 }
 
+/* Either of the two may be wrong. */
+static void compare_with_first_row(struct lister *lister, struct difference difference)
+{
+    const struct copy *row = difference.stored;
+    const struct account *account = lister->account;
+    const char *key = text_format(&account->run->pool,
+                                  "%" PRIu32 " %" PRIu32 " %s",
+                                  account->run->messages[row->record].sample,
+                                  row->effect_or_null->kind->index,
+                                  difference.field.name);
+    const struct copy **first = pool_index_at(lister->ids, bytes_of_text(key), sizeof(*first));
+    *first = *first == NULL ? row : *first;
+    if ((*first)->effect_or_null == row->effect_or_null &&
+        !part_has_field((*first)->part, part_find_or_null(row->part, difference.field.id, 0), 0)) {
+        add_assumption(lister, difference, DIFFERENCE_UNSTEADY);
+        difference.stored = *first;
+        add_assumption(lister, difference, DIFFERENCE_UNSTEADY);
+    }
+}
+
 static void
 compare_form(struct lister *lister, struct difference difference, const struct field_form *form)
 {
@@ -123,6 +143,8 @@ compare_form(struct lister *lister, struct difference difference, const struct f
         add_assumption(lister, difference, DIFFERENCE_FORM);
     } else if (form->text != FORM_ANY && has_other_type(row->part, &difference.field)) {
         add_assumption(lister, difference, DIFFERENCE_TYPE);
+    } else if (form->is_steady) {
+        compare_with_first_row(lister, difference);
     } else if (form->is_unique && !row->is_shared) {
         struct text_pool *pool = &lister->account->run->pool;
         const char *key = text_format(pool,

@@ -98,6 +98,7 @@ struct verdict_assumption wording_assume(const struct account *account,
     switch (difference->kind) {
     case DIFFERENCE_VALUE:
     case DIFFERENCE_FORM:
+    case DIFFERENCE_UNSTEADY:
     case DIFFERENCE_CONSTANT:
     case DIFFERENCE_UNMARKED:
         if (field[0] == '\0') {
@@ -106,7 +107,8 @@ struct verdict_assumption wording_assume(const struct account *account,
         return assume(pool,
                       text_format(pool, "a fault may change %s in %s", field, output),
                       field,
-                      difference->kind != DIFFERENCE_FORM && difference->is_expected &&
+                      difference->kind != DIFFERENCE_FORM &&
+                          difference->kind != DIFFERENCE_UNSTEADY && difference->is_expected &&
                           difference->field.word == 0);
     case DIFFERENCE_TYPE:
         return assume(pool,
@@ -307,6 +309,7 @@ void wording_report(struct violations to, const struct difference *difference)
     case DIFFERENCE_FOLDER:
     case DIFFERENCE_UNSTORED:
     case DIFFERENCE_SHARED:
+    case DIFFERENCE_UNSTEADY:
     case DIFFERENCE_CONSTANT:
     case DIFFERENCE_TYPE:
     case DIFFERENCE_PAIR:

@@ -247,6 +247,48 @@ static bool may_be_random_id(struct bytes text)
            words_find(text, BYTES_LITERAL(MARKER_PLACE), 0) == text.size;
 }
 
+/* A process may draw a short id of its own at each start. */
+static bool has_id_word(struct bytes text)
+{
+    size_t size = 0;
+    bool has_digit = false;
+    bool has = is_mixed_case_id(text) && text.size >= LONG_TEXT_SIZE;
+    for (size_t at = 0; at < text.size; at++) {
+        size = isalnum(text.data[at]) ? size + 1 : 0;
+        has_digit = size > 0 && (has_digit || isdigit(text.data[at]));
+        has |= has_digit && size > strlen("2027");
+    }
+    return has;
+}
+
+/* How often the value changes from one message to the next, or from `last_or_null` to the first. */
+static uint32_t count_changes(const struct final_state *state,
+                              const struct effect *effect,
+                              uint64_t field_id,
+                              const struct part_field *last_or_null)
+{
+    const struct part_field *last = last_or_null;
+    uint32_t count = 0;
+    for (record_id id = 1; id <= state->run->message_count; id++) {
+        const struct copy *row = final_state_row(state, id, effect);
+        const struct part_field *found =
+            row == NULL ? NULL : part_find_or_null(row->part, field_id, 0);
+        count += found != NULL && last != NULL && !bytes_equal(found->text, last->text);
+        last = found != NULL ? found : last;
+    }
+    return count;
+}
+
+static const struct part_field *
+value_in(const struct final_state *state, const struct effect *effect, uint64_t field_id)
+{
+    const struct copy *row = NULL;
+    for (record_id id = 1; row == NULL && id <= state->run->message_count; id++) {
+        row = final_state_row(state, id, effect);
+    }
+    return row == NULL ? NULL : part_find_or_null(row->part, field_id, 0);
+}
+
 static void see_value(struct field_form *form,
                       const struct copy *row,
                       const struct part_field *field_or_null,
@@ -260,6 +302,9 @@ static void see_value(struct field_form *form,
     }
     const uint8_t first = text == FORM_LONG ? field_or_null->text.data[0] : 0;
     form->first_digit = isdigit(first) && (is_first || first == form->first_digit) ? first : 0;
+    /* A number may be the size of a batch. */
+    form->is_steady &=
+        !has_id_word(field_or_null->text) && !part_number(field_or_null->text, &(int64_t){0});
     form->is_unique &= may_be_random_id(field_or_null->text);
     int64_t seconds = 0;
     form->offsets.is_known &= parse_seconds(field_or_null->text, &seconds);
@@ -308,9 +353,11 @@ void forms_learn(const struct reference *reference,
     effect->area_date = dates;
     effect->forms = text_memory(reference->pool, effect->field_count + 1, sizeof(*effect->forms));
     for (uint32_t i = 0; i < effect->field_count; i++) {
-        effect->forms[i] = (struct field_form){.is_unique = effect->rules[i] == FIELD_MASKED,
-                                               .offsets.is_known = may_be_time,
-                                               .date = dates};
+        effect->forms[i] =
+            (struct field_form){.is_unique = effect->rules[i] == FIELD_MASKED,
+                                .is_steady = may_be_time && effect->rules[i] == FIELD_MASKED,
+                                .offsets.is_known = may_be_time,
+                                .date = dates};
     }
     effect->timestamp_offsets.is_known = may_be_time && effect->kind->column[0] != '\0';
     const uint32_t count = see_state(effect, reference->twin, see_state(effect, trial, 0));
@@ -318,6 +365,13 @@ void forms_learn(const struct reference *reference,
     effect->area_date.is_known &= count > 0;
     for (uint32_t i = 0; i < effect->field_count; i++) {
         const uint64_t id = effect->fields[i].id;
+        /* The twin may pass the end of a year. A date that can be read needs no twin. */
+        effect->forms[i].is_steady =
+            effect->forms[i].is_steady && count >= UNIQUE_ROWS_MIN &&
+            !effect->forms[i].offsets.is_known && !effect->forms[i].date.is_known &&
+            count_changes(trial, effect, id, NULL) == 0 &&
+            count_changes(reference->twin, effect, id, value_in(trial, effect, id)) > 0 &&
+            count_changes(reference->twin, effect, id, NULL) <= 1;
         effect->forms[i].is_unique = effect->forms[i].is_unique && count >= UNIQUE_ROWS_MIN &&
                                      !forms_is_shared(trial, effect, id) &&
                                      !forms_is_shared(reference->twin, effect, id);

@@ -139,7 +139,8 @@ static bool letters_have_effect(const struct letters *letters, const struct effe
         const struct part_field *field = &effect->fields[i];
         const enum field_rule rule = effect->rules[i];
         if (rule == FIELD_COMPARED || (rule == FIELD_CONSTANT && lacks_input)) {
-            has = !survives_printing(field->text) || letters_have(letters, field->text);
+            has = !survives_printing(field->text) || part_is_packaging(field->name) ||
+                  letters_have(letters, field->text);
         } else if (rule == FIELD_DERIVED && field->name[0] != '@') {
             has = letters_have_field(letters, field->name);
         }

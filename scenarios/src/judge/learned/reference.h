@@ -77,6 +77,8 @@ struct field_form {
     enum text_form text;
     uint8_t first_digit; /* that all values of FORM_LONG begin with, or 0 */
     bool is_unique;      /* to each message, as a random id is */
+    bool
+        is_steady; /* a run's rows agree in it, and it is no id, so it may be a date in any format */
     size_t least_size;   /* of such an id */
     uint32_t word_count; /* or 0, if that varies */
     struct time_offsets offsets;

@@ -10,8 +10,6 @@
 #include <inttypes.h>
 
 #define NAMES_SHOWN 24u
-#define UNLISTED_FIELDS                                                                            \
-    "@column @encoding @attributes.contentType" /* they are no news to the user */
 
 struct name_list {
     struct pool_index *known;
@@ -34,6 +32,12 @@ struct summary {
     bool has_selection;
     struct name_list tied;
 };
+
+/* These are compared too, but are no news to the user. */
+static bool is_unlisted(const char *field)
+{
+    return strcmp(field, "@column") == 0 || part_is_packaging(field);
+}
 
 static void add_name(struct text_pool *texts, struct name_list *list, const char *name)
 {
@@ -99,8 +103,7 @@ add_effect(const struct reference *reference, struct summary *summary, const str
              k++) {
             has_compared_word |= field_is_compared(effect->rules[k]);
         }
-        if (field->word != 0 || words_contain(UNLISTED_FIELDS, bytes_of_text(field->name)) ||
-            effect->is_deletion ||
+        if (field->word != 0 || is_unlisted(field->name) || effect->is_deletion ||
             (effect->rules[i] == FIELD_CUMULATIVE &&
              totals_have(reference->totals, kind->family, field->name))) {
             continue;
@@ -169,7 +172,7 @@ static struct summary summary_of(struct text_pool *texts,
                      totals_describe(texts, is_in_sum ? measure->sum_or_null : measure));
         } else if ((measure->kind == MEASURE_VALUES || measure->keeps_growing) &&
                    !totals_have(reference->totals, family, measure->field) &&
-                   !words_contain(PART_NAME " " UNLISTED_FIELDS, bytes_of_text(measure->field))) {
+                   strcmp(measure->field, PART_NAME) != 0 && !is_unlisted(measure->field)) {
             add_name(texts,
                      unmarked_compares(reference, family, measure->field) ? &summary.unmarked
                                                                           : &summary.unjudged,
