@@ -523,6 +523,13 @@ static void spells_list(struct bench *b)
     put_row(b, "gs://<0>/{n}", b->fails ? ",\"<1>\":\"[1,2]\"" : ",\"<1>\":[1,2]");
 }
 
+static void changes_unit_of_time(struct bench *b)
+{
+    put_row(b,
+            "gs://<0>/{n}",
+            text_format(b->pool, ",\"<1>\":%" PRIu64, b->clock / (b->fails ? 1 : 1000)));
+}
+
 static void parks_in_folder(struct bench *b)
 {
     put_row(b, b->fails ? "gs://<0>/<2>/{n}" : "gs://<0>/{n}", "");
@@ -850,6 +857,7 @@ static const struct {
      BENCH_ASSUMES,
      "may change one"},
     {"spells_list", {.handle = spells_list}, BENCH_ASSUMES, "may change one:@encoding"},
+    {"changes_unit_of_time", {.handle = changes_unit_of_time}, BENCH_ASSUMES, "may change one"},
     {"parks_in_folder", {.handle = parks_in_folder}, BENCH_ASSUMES, "--dead-letters 'two/*'"},
     {"parks_id", {.handle = parks_id}, BENCH_FAILS, "lacks the field"},
     {"garbles", {.handle = garbles}, BENCH_FAILS, "other fields"},

@@ -4,6 +4,7 @@
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/setup/workers/markers.h"
 #include "sim/clock.h"
+#include "sinks/base/digest.h"
 #include "sinks/port/bigquery.h"
 
 #include <ctype.h>
@@ -66,6 +67,19 @@ static bool parse_seconds(struct bytes text, int64_t *seconds)
     const bool is_time = times_parse(BIGQUERY_FIELD_TIMESTAMP, text, seconds);
     *seconds /= MICROS_PER_SECOND;
     return is_time;
+}
+
+/* Without the fraction, which some languages leave out if it is zero. */
+static uint64_t format_of(struct bytes time)
+{
+    uint64_t digest = 1;
+    bool is_in_fraction = false;
+    for (size_t at = 0; at < time.size; at++) {
+        const bool is_digit = isdigit(time.data[at]) != 0;
+        is_in_fraction = time.data[at] == '.' || (is_in_fraction && is_digit);
+        digest = is_in_fraction ? digest : digest_fold(digest, is_digit ? '0' : time.data[at]);
+    }
+    return digest;
 }
 
 /* The first eight digits from a year on, whatever stands between them. */
@@ -173,7 +187,8 @@ has_time(const struct field_form *form, const struct holding *holding, struct by
 {
     int64_t seconds = 0;
     if (form->offsets.is_known) {
-        return parse_seconds(text, &seconds) && is_in_time(form->offsets, holding, seconds);
+        return parse_seconds(text, &seconds) && is_in_time(form->offsets, holding, seconds) &&
+               (form->time_format == 0 || form->time_format == format_of(text));
     }
     return has_date(form->date, holding, text) &&
            (form->text != FORM_LONG || form->first_digit == 0 || text.data[0] == form->first_digit);
@@ -309,6 +324,8 @@ static void see_value(struct field_form *form,
     int64_t seconds = 0;
     form->offsets.is_known &= parse_seconds(field_or_null->text, &seconds);
     see_time(&form->offsets, row->holding, seconds, is_first);
+    const uint64_t format = format_of(field_or_null->text);
+    form->time_format = is_first || format == form->time_format ? format : 0;
     see_date(&form->date, row->holding, field_or_null->text, is_first);
     const size_t size = field_or_null->text.size;
     form->least_size = is_first || size < form->least_size ? size : form->least_size;

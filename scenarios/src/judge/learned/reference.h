@@ -82,6 +82,7 @@ struct field_form {
     size_t least_size;   /* of such an id */
     uint32_t word_count; /* or 0, if that varies */
     struct time_offsets offsets;
+    uint64_t time_format;     /* a digest of its unit and punctuation; 0 if they vary */
     struct time_offsets date; /* the first one in its text */
 };
 
