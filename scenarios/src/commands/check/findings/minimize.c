@@ -181,7 +181,7 @@ static void shrink_from_cause(struct search *search)
     struct text_pool texts = {0};
     struct tape tape = search->best->tape;
     reproducer_use(search->reproducer, search->scenario);
-    if (search->culprit.cause_or_null != NULL && tape.count > 1 && !is_late(search) &&
+    if (search->culprit.cause_or_null != NULL && tape.count > 1 &&
         focus_tape(&texts, search->reproducer, &search->culprit, &tape)) {
         (void)fails(search, reproducer_tape_request(&tape));
     }
