@@ -11,7 +11,7 @@
  *
  * differences.h leaves out what the study has shown to be explained. For the rest, this file asks for twins.
  * A difference that remains is a finding if the value is known to follow the input, or a flag forbids it.
- * Otherwise it is an assumption, which the verdict names. */
+ * So is a missing row that the twins show to be owed. Any other is an assumption, which the verdict names. */
 #ifndef SCENARIOS_SRC_JUDGE_FINAL_COMPARISON_H
 #define SCENARIOS_SRC_JUDGE_FINAL_COMPARISON_H
 

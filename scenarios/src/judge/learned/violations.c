@@ -171,6 +171,12 @@ bool violations_report_missing(struct violations to, record_id record)
         report_overwrite(to, own, account_successor(to.account, own));
         return true;
     }
+    const struct copy *last = line->copies;
+    if (last != NULL && last->placement == PLACEMENT_LETTER && last->holding->parts.count == 1 &&
+        account_successor(to.account, last) != NULL) {
+        report_overwrite(to, last, account_successor(to.account, last));
+        return true;
+    }
     const struct copy *other = NULL;
     for (const struct copy *copy = line->copies; copy != NULL && missing != NULL;
          copy = copy->next) {
