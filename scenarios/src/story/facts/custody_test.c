@@ -367,6 +367,11 @@ static const struct example {
      "none",
      "read1 throw stop start unreachable throw stop start throw stop start throw stop start"},
     {STEP_FAILURE, FINDING_JOB_FAILED, "ALREADY_EXISTS", "read1 send1 exists throw stop"},
+    {STEP_FAILURE,
+     FINDING_JOB_FAILED,
+     "NOT_FOUND",
+     "read1 send +job +file store1 ok start1 send +next-job +file absent +next-job throw stop "
+     "+repeated"},
     {STEP_TASK_DIES, FINDING_DEAD_TASK, "ALREADY_EXISTS", "read1 send1 exists throw"},
     {STEP_WAITS_FOR_CHECKPOINT, FINDING_STALLED_READERS, "none", "read1 accept1 end send1 store1"},
     {STEP_KEEPS_THROWING, FINDING_STUCK, "none", "read1 put-threw pre-commit"},
@@ -383,6 +388,7 @@ struct script {
     struct transcript *transcript;
     struct finding finding;
     uint16_t attempt;
+    enum remedy remedy; /* that is expected, if not that of the step */
     bool is_committing;
     bool has_offsets;      /* all are 0 */
     bool is_impossible[2]; /* by whether the job still holds the record */
@@ -471,6 +477,8 @@ static void add_word(struct script *script, struct bytes text)
             words_equal(text, "+job") ? 1 : 2;
     } else if (words_equal(text, "+resumable") || words_equal(text, "+file")) {
         script->transcript->details[script->transcript->count - 1].message.names = "file\n";
+    } else if (words_equal(text, "+repeated")) {
+        script->remedy = REMEDY_RESTORED;
     } else if (words_equal(text, "+poll")) {
         script->transcript->details[script->transcript->count - 1].message.names = "job\n";
     } else if (words_equal(text, "+overtaken")) {
@@ -528,6 +536,7 @@ static bool gives_its_step(const struct example *example, void *arena, void *det
     const struct diagnosis found = diagnose(&run, &script.finding);
     const bool is_right = found.step == example->step &&
                           strcmp(found.triggers, example->triggers) == 0 &&
+                          (script.remedy == REMEDY_OF_STEP || script.remedy == found.remedy) &&
                           !script.is_impossible[found.is_held];
     if (!is_right) {
         print_error("%s: %s[%s]\n", example->journal, step_types[found.step].word, found.triggers);
