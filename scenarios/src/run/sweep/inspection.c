@@ -337,6 +337,16 @@ static bool passes_when_simplest(const struct inspection *failing, const struct 
     return does;
 }
 
+/* Whether the failing run has lines that the last run lacks. A handler that drops a row may also run, without harm,
+ * at the faults that a passing run has kept. */
+static bool has_own_lines(struct session *session, const struct code *ran)
+{
+    const struct code other = code_of_last_run(session);
+    const struct report_source *ranges = NULL;
+    return code_ran_only(
+               &session->texts, ran, (struct code_comparison){.passing = &other}, &ranges) > 0;
+}
+
 /* Node's lines are counted only on request, so its failing run is made once more. The counting stays on. */
 static struct code code_of_node(const struct inspection *inspection, const struct culprit *culprit)
 {
@@ -404,6 +414,10 @@ void inspection_add(struct session *session,
         (compares && has_time) || failing != NULL ? pass_by_removal(&inspection) : NULL;
     const bool has_tried_all = difference == NULL && compares;
     difference = has_tried_all ? pass_by_evidence(&inspection, &faulted) : difference;
+    if (has_tried_all && difference != NULL && reproducer_recorded(reproducer).count > 0 &&
+        !has_own_lines(session, &ran)) {
+        difference = pass_without_faults(&inspection);
+    }
     /* The threads of a crashed sink unwind through handlers that a real crash would not run. */
     const bool has_extra_crash =
         !is_worker && crashes != (difference != NULL ? crashes_of(reproducer) : 0);
