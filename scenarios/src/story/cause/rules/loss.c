@@ -358,14 +358,16 @@ static void add_rebalance(struct inquiry *inquiry)
 {
     const struct custody *row = &inquiry->custody;
     struct diagnosis *diagnosis = &inquiry->diagnosis;
+    bool is_accepted = false; /* then it is not in the batch that Connect drops */
     for (uint32_t at = row->now.handed; at < inquiry->end; at++) {
         const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        is_accepted |= entry->kind == HOST_ACCEPTED && entry->record == diagnosis->record;
         diagnosis->chain.has[at] |=
             at == row->pre_commit || at + 1 == inquiry->end ||
             (entry->kind == HOST_CALL && entry->code >= HOST_CALL_REVOKE &&
              trace_is_same_operator(entry, trace_entry(inquiry->run, row->now.handed)));
     }
-    if (row->batch_dropped != 0 && row->now.place < CUSTODY_VISIBLE) {
+    if (row->batch_dropped != 0 && !is_accepted && row->now.place < CUSTODY_VISIBLE) {
         inquiry_decide(inquiry, STEP_STALE_OFFSET, row->pre_commit);
         diagnosis->chain.has[row->batch_dropped] = true;
         diagnosis->triggers = TRIGGER_NONE;
