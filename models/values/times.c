@@ -81,6 +81,16 @@ bool times_parse(uint32_t type, struct bytes text, int64_t *value)
     return true;
 }
 
+bool times_parse_timestamp(struct bytes text, int64_t *micros)
+{
+    return times_parse(BIGQUERY_FIELD_TIMESTAMP, text, micros);
+}
+
+bool times_parse_date(struct bytes text, int64_t *days)
+{
+    return times_parse(BIGQUERY_FIELD_DATE, text, days);
+}
+
 static void put_part(struct byte_writer *writer, const char *before, int digits, int64_t value)
 {
     char text[32];

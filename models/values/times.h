@@ -7,6 +7,9 @@
 /* Parse a value of one of the first four types: days for a DATE, else microseconds. A time zone is
  * Z, UTC or an offset. */
 bool times_parse(uint32_t type, struct bytes text, int64_t *value);
+/* The same for callers that have no column type. */
+bool times_parse_timestamp(struct bytes text, int64_t *micros);
+bool times_parse_date(struct bytes text, int64_t *days);
 /* Write a DATE, TIME or DATETIME that is in range. */
 void times_print(uint32_t type, int64_t value, struct byte_writer *writer);
 

@@ -5,7 +5,6 @@
 #include "scenarios/src/setup/workers/markers.h"
 #include "sim/clock.h"
 #include "sinks/base/digest.h"
-#include "sinks/port/bigquery.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -64,7 +63,7 @@ static bool parse_seconds(struct bytes text, int64_t *seconds)
         *seconds /= PART_ONE;
         return true;
     }
-    const bool is_time = times_parse(BIGQUERY_FIELD_TIMESTAMP, text, seconds);
+    const bool is_time = times_parse_timestamp(text, seconds);
     *seconds /= MICROS_PER_SECOND;
     return is_time;
 }
@@ -96,7 +95,7 @@ static bool parse_date(struct bytes text, int64_t *seconds)
         }
     }
     int64_t days = 0;
-    const bool is_date = times_parse(BIGQUERY_FIELD_DATE, bytes_of_text(date), &days);
+    const bool is_date = times_parse_date(bytes_of_text(date), &days);
     *seconds = days * SECONDS_PER_DAY;
     return is_date;
 }
