@@ -124,7 +124,7 @@ static void compare_with_first_row(struct lister *lister, struct difference diff
                                   account->run->messages[row->record].sample,
                                   row->effect_or_null->kind->index,
                                   difference.field.name);
-    const struct copy **first = pool_index_at(lister->ids, bytes_of_text(key), sizeof(*first));
+    const struct copy **first = pool_index_at(lister->ids, bytes_of_text(key), sizeof(void *));
     *first = *first == NULL ? row : *first;
     if ((*first)->effect_or_null == row->effect_or_null &&
         !part_has_field((*first)->part, part_find_or_null(row->part, difference.field.id, 0), 0)) {
@@ -152,7 +152,7 @@ compare_form(struct lister *lister, struct difference difference, const struct f
                                       row->effect_or_null->kind->index,
                                       found->name,
                                       text_copy(pool, found->text));
-        const struct copy **first = pool_index_at(lister->ids, bytes_of_text(key), sizeof(*first));
+        const struct copy **first = pool_index_at(lister->ids, bytes_of_text(key), sizeof(void *));
         *first = *first == NULL ? row : *first;
         if ((*first)->record != row->record && (*first)->effect_or_null == row->effect_or_null) {
             add_assumption(lister, difference, DIFFERENCE_SHARED);

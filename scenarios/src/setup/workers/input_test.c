@@ -32,7 +32,7 @@ static struct subject *open_subject(const char *members, bool joins_at_once)
                                    .follows = {0, 1},
                                    .source = FEED_TOPIC,
                                    .input = {.has_joins = true, .joins_at_once = joins_at_once}};
-    for (uint32_t i = 0; i < terms->sample_count; i++) {
+    for (uint32_t i = 0; i < ARRAY_COUNT(samples); i++) {
         terms->samples[i] = bytes_of_text(samples[i]);
         assert_null(sample_times_mark(pool, &terms->input.times, &terms->samples[i]));
         assert_null(worker_envelope_open(pool, &terms->samples[i], &terms->envelopes[i]));

@@ -212,7 +212,8 @@ static bool has_shape(struct bytes text, size_t at, const char *shape)
     bool has = end <= text.size && (at == 0 || !isalnum(text.data[at - 1])) &&
                (end == text.size || !isdigit(text.data[end]));
     for (size_t i = 0; has && shape[i] != '\0'; i++) {
-        has = shape[i] == '9' ? isdigit(text.data[at + i]) != 0 : text.data[at + i] == shape[i];
+        has = shape[i] == '9' ? isdigit(text.data[at + i]) != 0
+                              : text.data[at + i] == (uint8_t)shape[i];
     }
     return has;
 }

@@ -22,7 +22,9 @@ keep_text(struct text_pool *texts, const json_t *json, const char *key, const ch
     if (*kept == NULL && text != NULL) {
         char *copy = text_format(texts, "%s", text);
         for (char *at = copy; *at != '\0'; at++) {
-            *at = (unsigned char)*at < ' ' ? ' ' : *at;
+            if ((unsigned char)*at < ' ') {
+                *at = ' ';
+            }
         }
         *kept = copy;
     }
