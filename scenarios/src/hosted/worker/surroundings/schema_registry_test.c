@@ -26,7 +26,8 @@ ask(struct client *client, const char *method, const char *path, const char *bod
     const struct http_response response = schema_registry_respond(
         &client->registry,
         &client->pool,
-        (struct responder_request){method, "registry", path, bytes_of_text(body), false},
+        (struct responder_request){
+            .method = method, .authority = "registry", .target = path, .body = bytes_of_text(body)},
         &client->pool);
     client->status = response.status;
     return text_copy(&client->pool, response.body);
