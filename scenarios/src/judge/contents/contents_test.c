@@ -32,7 +32,8 @@ static const char *printed(struct text_pool *pool, struct bytes value)
 
 static const char *const values[][2] = {
     {SAMPLE, "id=o-{n} cents=1250 lines[0]=bolt lines[1]=nut |"},
-    {"{\"a\":\"{\\\"b\\\":12.50}\",\"c\":null,\"d\":[[1],[2]]}", "a.b=12.5 d[0][0]=1 d[1][0]=2 |"},
+    {"{\"a\":\"{\\\"b\\\":12.50}\",\"c\":null,\"d\":[[1],[2]]}",
+     "a.b=12.5 a:@encoding=quoted d[0][0]=1 d[1][0]=2 |"},
     {"{\"n\":2,\"all\":[{\"id\":{n}},{\"id\":{n}}]}", "all[].id={n} |all[].id={n} |n=2 |"},
     {"{\"o-{n}\":7}", "*=7 @member=o-{n} |"},
     {"{\"raw\":\"eyJpZCI6MTM1NzAwMDE0OH0=\"}", "raw.id={n} |"},

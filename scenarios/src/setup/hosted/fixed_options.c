@@ -17,7 +17,7 @@ static const struct {
      "owner owner_before"},
     {"bigtable", "tables families", "table_state families marker_family marker_max_age"},
     {"cloudtasks", "queue", "queue_settings"},
-    {"kafka", "compacted", "partitions"},
+    {"kafka", "compacted judges_timestamps", "partitions"},
     {"postgres", "tables", ""},
     {"pubsub", "topic", "topics_exist"},
     {"spanner", "database", "ddl"},

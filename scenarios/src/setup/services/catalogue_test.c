@@ -69,9 +69,10 @@ static void outcomes_are_licensed(void **state)
         assert_null(site->outcomes[0].clause);
         for (uint32_t k = 1; k < site->outcome_count; k++) {
             const struct choice_outcome *outcome = &site->outcomes[k];
-            /* Seeds draw every outcome but a failure on request and a thread order of the checklist. */
+            /* Seeds draw every outcome but a failure on request and two choices of the checklist. */
             assert_int_equal(outcome->weight == 0,
                              strcmp(outcome->name, "table_unavailable") == 0 ||
+                                 strcmp(outcome->name, "slow_75s") == 0 ||
                                  (strcmp(site->name, "host.threads") == 0 &&
                                   strcmp(outcome->name, "delayed") == 0));
             assert_true(outcome->kind < FAULT_KIND_COUNT);
