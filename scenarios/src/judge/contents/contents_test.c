@@ -36,7 +36,7 @@ static const char *const values[][2] = {
      "a.b=12.5 a:@encoding=quoted d[0][0]=1 d[1][0]=2 |"},
     {"{\"n\":2,\"all\":[{\"id\":{n}},{\"id\":{n}}]}", "all[].id={n} |all[].id={n} |n=2 |"},
     {"{\"o-{n}\":7}", "*=7 @member=o-{n} |"},
-    {"{\"raw\":\"eyJpZCI6MTM1NzAwMDE0OH0=\"}", "raw.id={n} |"},
+    {"{\"raw\":\"eyJpZCI6MTM1NzAwMDE0OH0=\"}", "raw.id={n} raw:@encoding=quoted |"},
     {"id,cents\n{n},5\n", "@data=id,cents |@data={n},5 |"},
 };
 
