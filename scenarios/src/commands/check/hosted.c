@@ -163,9 +163,10 @@ const char *hosted_gaps(const struct generator *generator)
         untested_destinations(generator, type),
         type->sql_or_null == NULL ? failure_list_spared(generator->settings.texts, type) : "",
         optional_field_untested(generator),
-        can_pad(generator, type)    ? ""
-        : type->sql_or_null != NULL ? "large rows (--records gives your own)\n"
-                                    : "large rows (no padding field)\n");
+        can_pad(generator, type)        ? ""
+        : hosted_rows_grow_by_key(type) ? "seeds with large rows (--records gives your own)\n"
+        : type->sql_or_null != NULL     ? "large rows (--records gives your own)\n"
+                                        : "large rows (no padding field)\n");
 }
 
 const char *hosted_untested(const struct generator *generator)

@@ -57,6 +57,12 @@ struct bytes hosted_row_default(struct text_pool *pool, const char *key)
             : text_format(pool, "{%s:\"row\",\"" HOSTED_DEFAULT_FIELD "\":\"\"}", name));
 }
 
+bool hosted_rows_grow_by_key(const struct hosted_type *type)
+{
+    return type->padding[0] == '\0' && type->sql_or_null != NULL &&
+           type->sql_or_null->may_have_long_keys && !type->is_upgrade;
+}
+
 bool hosted_rows_are_default(const struct hosted_type *type)
 {
     return !type->has_own_rows && type->row_count == 1 && type->fields_or_null == NULL &&

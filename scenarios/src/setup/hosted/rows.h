@@ -14,6 +14,9 @@
 /* Whether the rows are the default ones, and all their fields are compared. */
 bool hosted_rows_are_default(const struct hosted_type *type);
 
+/* Whether only workload.key_bytes can make its rows large. */
+bool hosted_rows_grow_by_key(const struct hosted_type *type);
+
 /* The sample of a sink that has none. */
 struct bytes hosted_row_default(struct text_pool *pool, const char *key);
 

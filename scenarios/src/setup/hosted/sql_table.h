@@ -71,7 +71,8 @@ struct sql_table {
     const char *without_checkpoints; /* what then becomes of rows; empty for a batch job */
     const struct sql_setting *settings;
     size_t setting_count;
-    bool is_transactional; /* false if its options certainly ask for no transactions */
+    bool is_transactional;   /* false if its options certainly ask for no transactions */
+    bool may_have_long_keys; /* the column that tells rows apart is no key of the destination */
     const struct sql_finding *findings;
     size_t finding_count;
     const struct sql_job *jobs; /* only in an upgrade */

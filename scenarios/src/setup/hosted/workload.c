@@ -129,6 +129,8 @@ static struct bytes generated_row(struct maker *maker, uint32_t index)
     if (declared->route_count > 0) {
         row = hosted_row_set(scratch, row, declared->route_by, routing_value(maker, index, key));
     }
+    row = hosted_row_pad(
+        scratch, row, type->key.name, (size_t)build_number(maker->build, FIELD_WORKLOAD_KEY_BYTES));
     const uint64_t every = build_number(maker->build, FIELD_WORKLOAD_OPTIONAL_EVERY);
     if (every > 0 && (index + 1) % every == 0) {
         row =
@@ -438,6 +440,9 @@ static enum err check_settings(const struct maker *maker)
         {FIELD_WORKLOAD_OPTIONAL_EVERY,
          hosted_rows_are_default(maker->type) && !maker->given.json_rows,
          "only with the default rows"},
+        {FIELD_WORKLOAD_KEY_BYTES,
+         hosted_rows_grow_by_key(maker->type) && !maker->given.json_rows,
+         "only for generated rows of a SQL table whose only text column is no key of the table"},
         {FIELD_WORKLOAD_NEAR_KEYS,
          maker->near.kind == NEAR_NONE ||
              (!maker->given.json_rows &&

@@ -23,6 +23,10 @@
 #define KEPT_ROWS_MAX     130u
 #define KEPT_BYTES_MAX    300000u
 
+#define SIZE_REMEDY                                                                                \
+    "limit the bytes of a request, and leave room for what its encoding adds; if your rows are "   \
+    "smaller, give their largest size with --set "
+
 /* The options of models that limit the size of a write. */
 static const char *const limit_paths[] = {"model.append_bytes_max", "model.max_request_bytes"};
 
@@ -43,6 +47,11 @@ struct search {
     uint32_t largest;   /* the rows of the largest request of the last */
 };
 
+static const char *size_setting_of(const struct hosted_type *type)
+{
+    return hosted_rows_grow_by_key(type) ? "workload.key_bytes" : "workload.padding_bytes";
+}
+
 bool thresholds_are_sought(const struct generator *generator)
 {
     const struct settings *settings = &generator->settings;
@@ -50,7 +59,8 @@ bool thresholds_are_sought(const struct generator *generator)
            engine_descriptor_of(settings->sink)->has_contract &&
            generator->records.file.count == 0 &&
            !settings_at(settings, "workload.records")->pinned &&
-           !settings_at(settings, "workload.padding_bytes")->pinned;
+           !settings_at(settings, "workload.padding_bytes")->pinned &&
+           !settings_at(settings, "workload.key_bytes")->pinned;
 }
 
 /* --- one run ----------------------------------------------------------------------------------- */
@@ -79,10 +89,11 @@ static const char *settings_of(const struct search *search, struct burst burst, 
     return text_format(
         search->texts,
         "workload.sample=1 engine.channel_capacity=%u workload.records=%" PRIu32
-        " engine.burst=%" PRIu32 " workload.padding_bytes=%" PRIu32 "%s",
+        " engine.burst=%" PRIu32 " %s=%" PRIu32 "%s",
         ROWS_MAX,
         burst.rows * bursts,
         burst.rows,
+        size_setting_of(search->type),
         burst.bytes,
         search->type->declared.changelog == CHANGELOG_NONE ? "" : " workload.key_count=20000");
 }
@@ -98,9 +109,9 @@ static void describe(void *context, uint64_t index, struct probe *probe, void *d
     (void)snprintf(probe->forced, sizeof probe->forced, "engine.restart.attempts=1");
     if (search->burst.bytes > 0) {
         probe->remedy_needs_failure = true;
-        probe->remedy_or_null =
-            "limit the bytes of a request, and leave room for what its encoding adds; if your "
-            "rows are smaller, give their largest size with --set workload.padding_bytes=N";
+        probe->remedy_or_null = hosted_rows_grow_by_key(search->type)
+                                    ? SIZE_REMEDY "workload.key_bytes=N"
+                                    : SIZE_REMEDY "workload.padding_bytes=N";
     }
 }
 
@@ -261,7 +272,8 @@ enum status thresholds_find(struct stages *stages, struct kept_inputs *kept)
                             .texts = &generator->session->texts,
                             .type = hosted_type_of(generator->settings.sink)};
     const uint32_t most = find_count(&search, kept);
-    if (most > 1 && (search.type->padding[0] != '\0' || !search.type->has_own_rows)) {
+    if (most > 1 && (search.type->padding[0] != '\0' || !search.type->has_own_rows ||
+                     hosted_rows_grow_by_key(search.type))) {
         find_size(&search, most < BATCH_ROWS_MAX ? most : BATCH_ROWS_MAX, kept);
     }
     if (search.is_cut_short) {

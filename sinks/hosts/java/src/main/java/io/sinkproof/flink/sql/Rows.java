@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
@@ -159,15 +160,25 @@ final class Rows {
       declareRoutes(contract, router.get(), isChangelog);
     }
     columns.written().filter(this::hasEntries).forEach(this::cautionAboutNullEntry);
-    columns
+    longTexts()
+        .filter(it -> !it.equals(key))
+        .findFirst()
+        .ifPresent(column -> contract.padding(column.getName()));
+  }
+
+  /** Returns whether the column that tells rows apart is an ordinary text to the destination. */
+  boolean mayHaveLongKeys() {
+    return longTexts().anyMatch(key::equals) && !columns.isCompoundKey(key) && !columns.isPartitionKey(key);
+  }
+
+  private Stream<Column> longTexts() {
+    return columns
         .inValue()
-        .filter(it -> !wiring.rule().flag("small_rows") && !it.equals(key) && !isConstant(it))
+        .filter(it -> !wiring.rule().flag("small_rows") && !isConstant(it))
         .filter(it -> !version.equals(Optional.of(it.getName())) && Columns.isText(it))
         .filter(it -> LogicalTypeChecks.getLength(Columns.type(it)) == VarCharType.MAX_LENGTH)
         .filter(it -> !columns.primaryKey().contains(it.getName()))
-        .filter(it -> !columns.isMarked(it.getName()) && !columns.namesDestination(it))
-        .findFirst()
-        .ifPresent(column -> contract.padding(column.getName()));
+        .filter(it -> !columns.isMarked(it.getName()) && !columns.namesDestination(it));
   }
 
   private void declareRoutes(Contract contract, Router by, boolean isChangelog) throws Refusal {

@@ -299,6 +299,7 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
     hello.put("sql", sql);
     sql.put("covers", query.covers() + fresh.remark());
     sql.put("transactional", wiring.flags().guarantee() != null || advice.commits());
+    sql.put("long_keys", rows.mayHaveLongKeys());
     sql.put("job_cautions", JobRules.cautions(target, query, advice.commits()));
     sql.put("findings", advice.findings.stream().map(PlanFinding::toMap).toList());
     sql.put("jobs", jobs.stream().map(WholeJob::toMap).toList());
