@@ -124,6 +124,7 @@ static void produce(void *context, record_id id, const struct sink_record *recor
     scratch_reset(&kafka->groups.scratch);
     *kafka_fed_record_at(kafka, partition, log->end_offset - 1) = id;
     partition->end = log->end_offset;
+    kafka_feed_see_arrival(kafka, topic, partition);
 }
 
 /* They keep their order, since all go to the first partition. */

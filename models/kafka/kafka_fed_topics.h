@@ -21,6 +21,7 @@ struct fed_partition {
     uint64_t first_rows_end;       /* likewise; 0: it has none */
     uint64_t released;             /* all below it are */
     struct fed_position passed_on; /* a commit that counts once the relays are empty */
+    struct fed_position committed; /* the last commit, which may lie beyond the end */
     struct fed_position fetched;   /* where the last Fetch ended */
     struct fed_position latest;    /* the last result of asking for the end */
 };
@@ -55,6 +56,11 @@ void kafka_fed_topic_open(struct kafka *kafka,
 
 /* Let the input begin, unless it has. The feed's own source must be open. */
 void kafka_fed_topics_attach(struct kafka *kafka);
+
+/* A record has arrived. A commit beyond the partition's end may cover it already. In kafka_feed.c. */
+void kafka_feed_see_arrival(struct kafka *kafka,
+                            const struct fed_topic *topic,
+                            struct fed_partition *partition);
 
 record_id *
 kafka_fed_record_at(const struct kafka *kafka, struct fed_partition *partition, uint64_t offset);

@@ -147,6 +147,7 @@ void kafka_feed_see_join(struct kafka *kafka)
     struct feed *feed = feed_of(world_of(kafka));
     if (feed != NULL) {
         feed_note_group(feed);
+        kafka->groups.has_newcomers_first = feed_plan(feed)->has_newcomers_first;
     }
 }
 
@@ -300,6 +301,27 @@ bool kafka_feed_may_use(const struct kafka *kafka, struct bytes topic)
                             kafka_fed_topic_or_null(kafka, topic) != NULL);
 }
 
+static void pass_on_commit(struct fed_partition *partition)
+{
+    const struct fed_position until = partition->committed;
+    if (until.offset > partition->passed_on.offset) {
+        partition->passed_on = until;
+        partition->passed_on.offset = until.offset < partition->end ? until.offset : partition->end;
+    }
+}
+
+/* Until the log reaches the committed offset, a consumer that starts there is out of range and may go back. */
+void kafka_feed_see_arrival(struct kafka *kafka,
+                            const struct fed_topic *topic,
+                            struct fed_partition *partition)
+{
+    if (partition->committed.offset > partition->passed_on.offset &&
+        partition->committed.offset <= partition->end) {
+        pass_on_commit(partition);
+        release_passed_on(kafka, topic);
+    }
+}
+
 void kafka_feed_see_commit(struct kafka *kafka,
                            const struct model_request *request,
                            const struct kafka_partition *committed)
@@ -312,9 +334,9 @@ void kafka_feed_see_commit(struct kafka *kafka,
     if (partition == NULL) {
         feed_note_relay(feed_of(world_of(kafka)));
         kafka_relays_see_commit(kafka, committed);
-    } else if (until.offset > partition->passed_on.offset) {
-        partition->passed_on = until;
-        partition->passed_on.offset = until.offset < partition->end ? until.offset : partition->end;
+    } else {
+        partition->committed = until;
+        pass_on_commit(partition);
     }
     for (uint32_t i = 0; i < kafka->feed_or_null->topic_count; i++) {
         release_passed_on(kafka, &kafka->feed_or_null->topics[i]);

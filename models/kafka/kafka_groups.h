@@ -27,6 +27,7 @@ struct kafka_groups {
                     uint64_t request,
                     enum broker_error error,
                     const struct kafka_group_response *response_or_null);
+    bool has_newcomers_first; /* in the order of ids (KP-25) */
     /* private */
     struct arena_array groups; /* by the resource of its name */
     uint32_t member_count;     /* that have ever had an id */

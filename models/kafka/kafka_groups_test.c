@@ -9,6 +9,8 @@
 #include "models/model_testkit.h"
 #include "sinks/base/test.h"
 
+#include <string.h>
+
 #define WAITS UINT32_MAX
 
 /* A consumer's requests have its index plus one as their ticket. */
@@ -168,6 +170,24 @@ static void a_static_member_replaces_its_predecessor(void **state)
     testkit_close(f.kit);
 }
 
+static void a_new_member_may_sort_before_or_after_the_others(void **state)
+{
+    (void)state;
+    for (int is_first = 0; is_first <= 1; is_first++) {
+        struct fixture f;
+        open_fixture(&f);
+        f.groups->has_newcomers_first = is_first != 0;
+        settle_first(&f);
+        assert_int_equal(join(&f, 1), WAITS);
+        assert_int_equal(join(&f, 0), BROKER_NONE);
+        const struct bytes old = f.consumers[0].request.member_id;
+        const struct bytes new = f.consumers[1].request.member_id;
+        assert_int_equal(new.size, old.size);
+        assert_int_equal(memcmp(new.data, old.data, old.size) < 0, is_first);
+        testkit_close(f.kit);
+    }
+}
+
 static void a_failed_commit_may_have_been_stored(void **state)
 {
     (void)state;
@@ -198,4 +218,5 @@ TEST_MAIN(kafka_groups,
           TEST_CLAUSES("KP-15 KP-17", a_rebalance_waits_for_all_and_fences_old_commits),
           TEST_CLAUSES("KP-16", a_member_is_removed_after_its_session_or_the_rebalance_timeout),
           TEST_CLAUSES("KP-18", a_static_member_replaces_its_predecessor),
+          TEST_CLAUSES("KP-25", a_new_member_may_sort_before_or_after_the_others),
           TEST_CLAUSES("KP-19", a_failed_commit_may_have_been_stored))

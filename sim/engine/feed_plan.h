@@ -52,6 +52,7 @@ struct feed_plan {
     uint32_t burst_lack;
     nanos catch_up; /* Kafka: after a restart, each partition is served this much after the last */
     enum feed_late_partition late_partition;
+    bool has_newcomers_first; /* Kafka: the id of a new member sorts before those of the others */
 };
 
 const struct feed_plan *feed_plan(const struct feed *feed);

@@ -227,6 +227,7 @@ class Reader:
 
 FACTS: dict[str, Callable[[Reader], bool]] = {
     "released": lambda run: run.release < run.end,
+    "unread": lambda run: all(each.position > run.release for each in run.deliveries),
     "redelivered": Reader.is_redelivered,
     "read-once": lambda run: not run.is_redelivered(),
     "restarted": Reader.has_restarted,

@@ -260,6 +260,7 @@ static struct named_call find_release(const struct search *search)
                                     trace_entry(run, delivered)->record != record)) {
         delivered++;
     }
+    delivered = delivered < released ? delivered : 0; /* a commit may reach beyond what was read */
     const uint8_t how = trace_entry(run, released)->code;
     const char *call =
         how <= FEED_RESPONDED ? find_last(search, CALL_ROLE_RELEASE, delivered, released) : NULL;

@@ -123,6 +123,7 @@ enum err worker_input_plan(struct build *build, const struct worker_terms *terms
     plan->catch_up = build_number(build, FIELD_WORKLOAD_CATCH_UP);
     plan->late_partition =
         (enum feed_late_partition)build_number(build, FIELD_WORKLOAD_LATE_PARTITION);
+    plan->has_newcomers_first = build_flag(build, FIELD_WORKLOAD_NEWCOMERS_FIRST);
     plan->is_one_sequence = worker_has_shared_keys(terms) || terms->input.times.count > 0 ||
                             plan->habits.others.count > 0 ||
                             plan->late_partition != FEED_PARTITION_BUSY;

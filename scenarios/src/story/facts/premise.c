@@ -284,6 +284,8 @@ static enum answer answer(const struct premise_subject *subject,
     switch (premise) {
     case PREMISE_RELEASED:
         return answer_of(trace_release_of(run, subject->record) < subject->end);
+    case PREMISE_UNREAD:
+        return answer_of(delivery.first == NO_POSITION);
     case PREMISE_REDELIVERED:
         return answer_of(is_redelivered(subject));
     case PREMISE_READ_ONCE:

@@ -446,6 +446,8 @@ is_tried(const struct event *event, const struct small_job *job, const struct po
                (point->moment == POINT_AT_RESTORE || ends_recovery(job, point));
     case EVENTS_SUSPENSIONS:
         return strcmp(event->site, "worker.freeze") == 0;
+    case EVENTS_EARLY_ACKS:
+        return strcmp(event->site, "worker.early_ack") == 0;
     case EVENTS_AT_CHECKPOINTS:
         return event->kind == EVENT_REBALANCE || event->kind == EVENT_PROOF ||
                (event->kind == EVENT_CRASH && point->moment != POINT_AT_END &&
@@ -480,7 +482,7 @@ rank_of_event(const struct event *event, const struct small_job *job, const stru
     if (event->kind == EVENT_PROOF && job->events == EVENTS_ALL) {
         return point->is_after_checkpoint ? RANK_OPENING : RANK_FIRST;
     }
-    if (job->events == EVENTS_SUSPENSIONS) {
+    if (job->events == EVENTS_SUSPENSIONS || job->events == EVENTS_EARLY_ACKS) {
         return RANK_CRASH;
     }
     if (event->kind == EVENT_RARE_CRASH) {

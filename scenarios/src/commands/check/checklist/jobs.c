@@ -285,7 +285,15 @@ list_for_worker(struct generator *generator, const struct worker_terms *terms, s
                 "engine.subtasks=2 workload.splits=2 workload.records=24 engine.burst=2 "
                 "engine.record_interval=15s engine.restart.delay=70s",
                 PRELUDE_CRASH_AFTER_CHECKPOINT,
-                .events = EVENTS_NONE});
+                .events = EVENTS_EARLY_ACKS});
+        /* Now the other instance keeps the last partition. It has one message in hand, of the partition that moves. */
+        add(&lister,
+            (struct small_job){
+                "with an instance that comes back for the first partition",
+                "engine.subtasks=2 workload.splits=2 workload.records=11 engine.burst=1 "
+                "engine.record_interval=15s engine.restart.delay=80s workload.newcomers_first=true",
+                PRELUDE_CRASH_AFTER_CHECKPOINT,
+                .events = EVENTS_EARLY_ACKS});
     }
     if (terms->allows_repeats) {
         add(&lister,

@@ -14,6 +14,7 @@ enum job_events {
     EVENTS_CRASHES_AT_RESTORE, /* and just before the first checkpoint after it completes */
     EVENTS_SUSPENSIONS,        /* of one of two consumers, at a write */
     EVENTS_AT_CHECKPOINTS,     /* a crash around each completion, and rebalances */
+    EVENTS_EARLY_ACKS,         /* the kill that proves one */
 };
 
 struct small_job {

@@ -130,6 +130,7 @@ static void add_input_rules(struct ruleset *rules, const struct worker_terms *te
         add_rule(
             rules, NULL, "workload.gap_every=-*2|1..4 workload.first_position=-*3|5..9|4294967290");
         add_rule(rules, "$bad=message", "workload.empty=-|1/6");
+        add_rule(rules, "engine.subtasks=2", "workload.newcomers_first=-|true");
     }
     ruleset_add(rules,
                 &(struct wiring_rule){

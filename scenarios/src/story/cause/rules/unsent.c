@@ -224,6 +224,24 @@ static void correct_untracked(struct inquiry *inquiry)
     }
 }
 
+static void correct_unread(struct inquiry *inquiry, struct premise_delivery delivery)
+{
+    const struct traced_run *run = inquiry->run;
+    if (delivery.release >= delivery.end || flink_job_exists(run->world) ||
+        trace_entry(run, delivery.release)->code != FEED_COMMITTED) {
+        return;
+    }
+    for (uint32_t at = delivery.release; at-- > 0;) {
+        if (trace_is_call(run, at, "OffsetCommit") &&
+            trace_is_same_operator(trace_entry(run, at), trace_entry(run, delivery.release))) {
+            inquiry_show(inquiry, at);
+            break;
+        }
+    }
+    review_decide(inquiry, STEP_COMMITTED_UNREAD, delivery.release);
+    say(inquiry, "it had not been delivered yet");
+}
+
 void review_unsent(struct inquiry *inquiry)
 {
     const struct diagnosis *diagnosis = &inquiry->diagnosis;
@@ -234,6 +252,7 @@ void review_unsent(struct inquiry *inquiry)
     const struct premise_subject subject = diagnosis_subject(inquiry->run, diagnosis);
     const struct premise_delivery delivery = premise_delivery_of(&subject);
     if (delivery.first == NO_POSITION) {
+        correct_unread(inquiry, delivery);
         return;
     }
     if (step == STEP_NEVER_SENT) {
