@@ -45,11 +45,13 @@ static struct port_list headers_of(struct model_scratch *scratch, struct feed_en
 }
 
 /* The producer has failed once, so a consumer with read_uncommitted gets the record twice (KP-07). */
-static void
-draw_aborted_copy(struct kafka *kafka, struct broker_log *log, struct kafka_stored_batch batch)
+static void draw_aborted_copy(struct kafka *kafka,
+                              struct broker_log *log,
+                              struct kafka_stored_batch batch,
+                              record_id record)
 {
     struct world *world = world_of(kafka);
-    const struct source_step step = {"input", lane_make(LANE_RUN, 0), 0, world_now(world)};
+    const struct source_step step = {"input", lane_make(LANE_RUN, 0), 0, world_now(world), record};
     if (!kafka->feeds_aborts || failure_draw_at_source(world, step) == NULL) {
         return;
     }
@@ -68,8 +70,8 @@ draw_aborted_copy(struct kafka *kafka, struct broker_log *log, struct kafka_stor
 struct arrival {
     struct feed_envelope envelope;
     struct bytes data;
-    nanos time; /* since the start of the run */
-    bool may_be_aborted;
+    nanos time;       /* since the start of the run */
+    record_id record; /* 0 for a first row */
 };
 
 /* The journal gets no entry, because the topic is no destination. */
@@ -85,8 +87,8 @@ static void append(struct kafka *kafka, struct broker_log *log, struct arrival a
     const int64_t timestamp =
         (int64_t)((CLOCK_BASE + arrival.envelope.time_shift + arrival.time) / NANOS_PER_MS);
     struct kafka_stored_batch batch = {.records = {&encoded, 1}, .timestamps = {&timestamp, 1}};
-    if (arrival.may_be_aborted) {
-        draw_aborted_copy(kafka, log, batch);
+    if (arrival.record != 0) {
+        draw_aborted_copy(kafka, log, batch, arrival.record);
     }
     batch.base_offset = log->end_offset++;
     kafka_store(kafka, log, scratch_keep_message(scratch, &kafka_stored_batch_message, &batch));
@@ -120,7 +122,7 @@ static void produce(void *context, record_id id, const struct sink_record *recor
     log->end_offset +=
         gap_every > 0 && partition->record_count > 0 && partition->record_count % gap_every == 0;
     partition->record_count++;
-    append(kafka, log, (struct arrival){envelope, record->value, feed_event_time(feed, id), true});
+    append(kafka, log, (struct arrival){envelope, record->value, feed_event_time(feed, id), id});
     scratch_reset(&kafka->groups.scratch);
     *kafka_fed_record_at(kafka, partition, log->end_offset - 1) = id;
     partition->end = log->end_offset;
@@ -138,7 +140,7 @@ static void add_first_rows(struct kafka *kafka, struct fed_topic *topic, bool pr
             struct broker_log *log = broker_log_of(&kafka->cluster.logs, topic->name, 0);
             append(kafka,
                    log,
-                   (struct arrival){row->envelope, row->data, world_now(world_of(kafka)), false});
+                   (struct arrival){row->envelope, row->data, world_now(world_of(kafka)), 0});
             topic->partitions->first_rows_end = log->end_offset;
             topic->has_first_rows = true;
             topic->first_rows_read_at = TIME_NEVER;

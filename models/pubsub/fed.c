@@ -155,7 +155,7 @@ pubsub_draw_step(struct pubsub *model, const struct backlog *backlog, const char
     struct world *world = model->env.world;
     return failure_draw_at_source(
         world,
-        (struct source_step){name, model->reader.lane, model->reader.attempt, world_now(world)});
+        (struct source_step){name, model->reader.lane, model->reader.attempt, world_now(world), 0});
 }
 
 /* pubsub.proto lets the service wait a bounded time for a message. The wait grows with the silence, so that

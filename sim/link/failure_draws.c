@@ -375,6 +375,7 @@ const struct failure *failure_draw_at_source(struct world *world, struct source_
                                         .code = (uint8_t)kind_of(link, tag),
                                         .lane = step.sender,
                                         .attempt = step.attempt,
+                                        .record = step.copied,
                                         .a = lead});
     link->failures.tag = handled_tag;
     link->failures.owes_note = owes_note;

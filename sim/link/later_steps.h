@@ -16,7 +16,8 @@ struct source_step {
     const char *name; /* static; as in the entries of that table */
     lane sender;
     uint16_t attempt;
-    nanos now; /* of the worker, which may be ahead of the world */
+    nanos now;        /* of the worker, which may be ahead of the world */
+    record_id copied; /* by an aborted transaction, if that is the failure; otherwise 0 */
 };
 
 /* Draw whether it fails, and journal that. A model may call this while it handles a request. */

@@ -58,7 +58,7 @@ draw_step(const struct push_queue *queue, const char *name, struct feed_reader r
     return queue->is_as_in_0_8
                ? NULL
                : failure_draw_at_source(
-                     queue->world, (struct source_step){name, reader.lane, reader.attempt, now});
+                     queue->world, (struct source_step){name, reader.lane, reader.attempt, now, 0});
 }
 
 static bool passes_filter(const char *filter, struct feed_envelope envelope)

@@ -215,6 +215,20 @@ static void diagnose_terminal_failure(struct inquiry *inquiry, uint32_t fault, u
                             count == 1 ? "" : "s"));
 }
 
+static bool ignores_added_partition(const struct inquiry *inquiry)
+{
+    const struct feed *feed = feed_of(inquiry->run->world);
+    const uint32_t count = feed_log(feed)->split_count;
+    bool does = feed_plan(feed)->late_partition == FEED_PARTITION_ADDED && count > 1;
+    bool has_read = false;
+    for (uint32_t at = 0; does && at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        has_read |= entry->kind == HOST_RECORD;
+        does = entry->kind != HOST_RECORD || feed_partition_of(feed, entry->record) != count - 1;
+    }
+    return does && has_read;
+}
+
 static void diagnose_stall(struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;
@@ -258,6 +272,9 @@ static void diagnose_stall(struct inquiry *inquiry)
         inquiry_say(inquiry,
                     "stalled: long after the last fault, the job had not read and stored "
                     "all records and then completed a checkpoint");
+        if (ignores_added_partition(inquiry)) {
+            diagnosis->why_or_null = "a partition was added, and the job read only the others";
+        }
     }
 }
 

@@ -80,6 +80,12 @@ static bool expires_state(const struct premise_subject *subject, uint32_t at)
     return is_job_event(entry_of(subject, at), FLINK_JOB_STATE_EXPIRES);
 }
 
+static bool copies_in_abort(const struct premise_subject *subject, uint32_t at)
+{
+    return subject->record != 0 && is_own(subject, at, HOST_INJECTED) &&
+           feed_of(subject->run->world) != NULL;
+}
+
 static bool calls_commit(const struct premise_subject *subject, uint32_t at)
 {
     const struct journal_entry *entry = entry_of(subject, at);

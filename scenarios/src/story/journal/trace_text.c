@@ -271,6 +271,9 @@ static const char *fault_sentence(const struct traced_run *run, const struct jou
     if (entry->request != 0) {
         text = text_format(run->texts, "%s on request %" PRIu32, text, entry->request);
     }
+    if (failure != NULL && entry->record != 0 && feed_of(run->world) != NULL) {
+        text = phrase(run, "%s, with a copy of {record} %" PRIu32, text, entry->record);
+    }
     char lasting[REPORT_DURATION_SIZE];
     report_duration(entry->a, lasting);
     const bool has_length =

@@ -12,7 +12,7 @@ const struct failure *asker_draw(const struct asker *asker, const char *step)
                : failure_draw_at_source(
                      asker->world_or_null,
                      (struct source_step){
-                         step, asker->reader.lane, asker->reader.attempt, asker->now});
+                         step, asker->reader.lane, asker->reader.attempt, asker->now, 0});
 }
 
 enum declared_fate asker_draw_declared(const struct asker *asker)

@@ -35,8 +35,23 @@ static bool follows_failed_write(const struct inquiry *inquiry, uint32_t from, u
     return false;
 }
 
+/* After a failure or a restart, a consumer that skips aborted transactions may store a record twice too. */
+static bool correct_aborted_input(struct inquiry *inquiry)
+{
+    if (!review_holds(inquiry, step_types[STEP_ABORTED_INPUT].premises) ||
+        review_holds(inquiry, NEEDS(RESTARTED)) || review_holds(inquiry, NEEDS(AFTER_FAILURE))) {
+        return false;
+    }
+    inquiry_say_seen(inquiry);
+    review_decide(inquiry, STEP_ABORTED_INPUT, inquiry->diagnosis.position);
+    return true;
+}
+
 static void correct_duplicate(struct inquiry *inquiry)
 {
+    if (correct_aborted_input(inquiry)) {
+        return;
+    }
     struct diagnosis *diagnosis = &inquiry->diagnosis;
     const uint32_t restore = diagnosis->step == STEP_RETRIED ? find_restore(inquiry) : 0;
     uint32_t failure = 0;
