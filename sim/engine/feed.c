@@ -336,6 +336,7 @@ void feed_release(struct feed *feed,
     row->releaser = is_acknowledged ? reader : (struct feed_reader){0};
     feed->seen.acknowledged += is_acknowledged;
     feed->seen.resumed += how == FEED_RESUMED;
+    feed->seen.reset += how == FEED_RESET_TO_LATEST && !feed->plan.habits.job.is_whole_job;
     feed->bad_held -= feed_is_bad(feed, record) && row->read_by != 0;
     feed->must_count = true;
     feed->job->world->dirty = true;

@@ -76,6 +76,7 @@ struct feed_sightings {
     uint32_t first_release; /* the number of rows that it let go at once, the first time */
     uint32_t acknowledged;  /* rows that it let go by a request or a response */
     uint32_t resumed;       /* rows that it let go by starting beyond them */
+    uint32_t reset;         /* likewise, by starting at the end of their partition */
     uint32_t spares;        /* that were published */
     uint32_t waiting;       /* rows that are neither stored nor released, without the spares */
     uint32_t unreleased;    /* likewise */

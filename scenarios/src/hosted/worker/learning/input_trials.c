@@ -124,7 +124,10 @@ static void announce(const struct learning *learning)
     }
     if (habits->may_keep_offsets) {
         lines_say("offsets",
-                  "it keeps its own, so a row must be stored once a restart begins beyond it");
+                  learning->reading.seen.resumed > 0
+                      ? "it keeps its own, so a row must be stored once a restart begins beyond it"
+                      : "it commits none, and a restart begins at the end of the topic; if it "
+                        "keeps them in files, name their folder with --volume");
     }
     if (habits->needs_backlog) {
         lines_say(

@@ -223,7 +223,7 @@ struct obstacle source_choice_obstacle(const struct learning *learning)
 struct obstacle source_release_obstacle(const struct learning *learning)
 {
     const struct feed_sightings *seen = &learning->reading.seen;
-    if (seen->acknowledged + seen->resumed > 0 || learning->keeps_failing) {
+    if (seen->acknowledged + seen->resumed + seen->reset > 0 || learning->keeps_failing) {
         return (struct obstacle){0};
     }
     if (worker_is_flink_job(&learning->worker->terms)) {
@@ -257,7 +257,8 @@ void source_settle(const struct learning *learning)
     input->habits.names_only_topics = false;
     input->habits.kind = terms->source;
     input->habits.has_relay = reading->seen.has_relayed;
-    input->habits.may_keep_offsets = reading->seen.acknowledged == 0 && reading->seen.resumed > 0;
+    input->habits.may_keep_offsets =
+        reading->seen.acknowledged == 0 && reading->seen.resumed + reading->seen.reset > 0;
     input->habits.releases_all =
         learning->keeps_failing ||
         (reading->outcome.ending == FEED_ALL_RELEASED && !reading->seen.was_restarted);
