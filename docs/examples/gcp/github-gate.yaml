@@ -12,10 +12,10 @@ jobs:
       fail-fast: false
       matrix:
         checks:
-          - bigquery-buffered bigquery-buffered-sql bigquery-sequences
-          - bigquery-default bigquery-sql bigquery-avro bigquery-protobuf
-          - bigquery-loads bigquery-loads-sql
-          - bigtable bigtable-sql bigtable-changes
+          - bigquery-buffered bigquery-buffered-sql bigquery-sequences bigquery-cdc
+          - bigquery-default bigquery-sql bigquery-pooled bigquery-avro bigquery-protobuf
+          - bigquery-loads bigquery-loads-sql bigquery-parquet
+          - bigtable bigtable-sql bigtable-changes bigtable-families
           - pubsub pubsub-sql
           - spanner spanner-sql
           - tasks tasks-sql tasks-metadata

@@ -20,6 +20,14 @@ checks:
   spanner-sql: {target: spanner.sql, table: in_order}
   tasks-sql: {target: tasks.sql, table: named}
 
+  # Options that bring in further calls, whose failures the checklist tries.
+  bigquery-cdc: {target: bigquery-changes.sql, table: numbered, checklist: true}
+  bigquery-parquet: {target: bigquery-options.sql, table: parquet, checklist: true}
+  bigquery-pooled:  # Only without an emulator's address does the connector use its connection pool.
+    {target: bigquery-options.sql, table: timed, checklist: true, tls: true,
+     endpoint-option: [emulator-endpoint=, emulator-rest-endpoint=]}
+  bigtable-families: {target: GcpFamilies, tls: true, checklist: true}
+
   # These differ from the checks above only in how a record is converted, which a few seeds show.
   bigquery-avro: {target: GcpRecords$Avro, seeds: 1-10}
   bigquery-protobuf: {target: GcpRecords$Protobuf, seeds: 1-10}

@@ -1,0 +1,21 @@
+-- Options that bring in further code: partitioned tables, timers, metrics by table, and Parquet.
+CREATE TABLE timed (
+  parcel STRING, note STRING, grams BIGINT, seen TIMESTAMP_LTZ(6), box ROW<width DOUBLE, sent DATE>
+) WITH (
+  'connector' = 'bigquery', 'project' = 'p', 'dataset' = 'd', 'table' = 'parcels', 'sink.location' = 'US',
+  'sink.schema-update.allow-new-fields' = 'true', 'sink.schema-update.allow-field-relaxation' = 'true',
+  'sink.table-create.time-partitioning.type' = 'DAY', 'sink.table-create.clustered-fields' = 'parcel',
+  'sink.default-stream.flush-interval' = '300 ms', 'sink.default-stream.destination-idle-timeout' = '1 s',
+  'sink.default-stream.per-destination-metrics' = 'true'
+);
+
+CREATE TABLE parquet (
+  parcel STRING, note STRING, grams BIGINT, price DECIMAL(12, 2), label BYTES, sent DATE, cutoff TIME,
+  planned TIMESTAMP(6), seen TIMESTAMP_LTZ(6), stops ARRAY<STRING NOT NULL>, box ROW<width DOUBLE>
+) WITH (
+  'connector' = 'bigquery', 'project' = 'p', 'dataset' = 'd', 'table' = 'parcels',
+  'sink.schema-update.allow-new-fields' = 'true', 'sink.schema-update.allow-field-relaxation' = 'true',
+  'sink.write-method' = 'file-loads', 'sink.file-loads.staging-path' = 'gs://depot/staging',
+  'sink.file-loads.staging-format' = 'parquet', 'sink.file-loads.parquet-compression' = 'none',
+  'sink.file-loads.per-destination-metrics' = 'true'
+);
