@@ -355,7 +355,7 @@ static const char *release_sentence(const struct traced_run *run, const struct j
         [FEED_FILTERED] = "filtered out by the subscription",
         [FEED_DEAD_LETTERED] = "moved to the dead-letter topic",
         [FEED_EXHAUSTED] = "deleted after its last attempt",
-        [FEED_SETTLED] = "due, since the job has fallen quiet",
+        [FEED_SETTLED] = "due, since the job has read all input and is idle",
     };
     return text_format(run->texts,
                        "%s is %s",

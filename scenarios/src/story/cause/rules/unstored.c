@@ -271,6 +271,16 @@ static void add_repeated_job(struct inquiry *inquiry)
     }
 }
 
+/* The end of a transaction has no name or offset that could be taken. */
+static void correct_refused_transaction(struct inquiry *inquiry)
+{
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    if (diagnosis->request != NO_POSITION &&
+        trace_is_call(inquiry->run, diagnosis->request, "EndTxn")) {
+        diagnosis->step = STEP_TRANSACTION_REFUSED;
+    }
+}
+
 void review_unstored(struct inquiry *inquiry)
 {
     const struct diagnosis *diagnosis = &inquiry->diagnosis;
@@ -286,6 +296,8 @@ void review_unstored(struct inquiry *inquiry)
     } else if (diagnosis->step == STEP_NOT_STORED && inquiry->hold.write != 0 &&
                inquiry->hold.error == 0 && diagnosis->class == FINDING_LOSS) {
         correct_success(inquiry);
+    } else if (diagnosis->step == STEP_CONFLICT_IGNORED) {
+        correct_refused_transaction(inquiry);
     } else if (diagnosis->step == STEP_KEEPS_THROWING && is_worker &&
                diagnosis->hazard == HAZARD_NONE) {
         add_own_delete(inquiry);
