@@ -17,6 +17,7 @@ struct worker_input {
     bool joins_at_once;        /* it may give up on a row whose partner comes a little later */
     bool topic_may_grow;       /* by a partition */
     bool has_event_time;       /* it is a whole Flink job that makes watermarks */
+    bool has_selection;        /* a result names only some messages, as an alert does */
     nanos state_ttl;           /* the shortest of such a job; 0: its state does not expire */
     uint32_t spare_rows;       /* that fill any one batch */
     nanos first_delivery;      /* in a run without faults */

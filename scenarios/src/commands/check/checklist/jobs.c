@@ -373,6 +373,14 @@ static void list_for_whole_job(struct generator *generator,
         (struct small_job){"with a backlog",
                            worker_rules_rows(texts, terms, 600, 150),
                            .events = EVENTS_AT_CHECKPOINTS});
+    /* A count that a restore resets gives as many results if the rows are one short of a multiple of its limit.
+     * No limit does that for two consecutive numbers of rows. */
+    if (terms->input.has_selection) {
+        add(&lister,
+            (struct small_job){"with one more row",
+                               worker_rules_rows(texts, terms, 16, 3),
+                               .events = EVENTS_AT_CHECKPOINTS});
+    }
     add_downtime(&lister, terms);
     add_growth(&lister, terms);
 }

@@ -131,6 +131,9 @@ struct obstacle reference_runs_make(struct learning *learning)
         terms->reference_or_null = reference;
         terms->requires_order = reference->flags.requires_order;
         terms->requires_latest = reference->flags.requires_latest;
+        for (uint32_t i = 0; i < reference->sample_count; i++) {
+            terms->input.has_selection |= reference->samples[i].has_selection;
+        }
     }
     return (struct obstacle){question.what_or_null, question.remedy, false};
 }
