@@ -218,9 +218,12 @@ bool unmarked_compare(const struct reference *reference,
     if (!have_same_input(state->run, twin->run)) {
         return true;
     }
+    /* Two alerts may be equal in all that is compared. No field is to blame for a missing one. */
+    if (place->has_examples && set_of(all, state).row_count < set_of(all, twin).row_count) {
+        return false;
+    }
     if (are_equal(all, state, twin)) {
-        /* Two alerts may be equal in all that is compared. */
-        return !place->has_examples || set_of(all, state).row_count >= set_of(all, twin).row_count;
+        return true;
     }
     /* The fields may be right one by one, and in the wrong rows. */
     struct projection one = all;
