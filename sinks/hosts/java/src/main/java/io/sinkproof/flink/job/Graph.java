@@ -148,7 +148,7 @@ final class Graph {
   private void describeSinks(Map<String, Object> report) {
     List<Node> judged =
         nodes.stream()
-            .filter(it -> sinks.contains(it) || SinkKind.writesFiles(it.code()) && !isCommitter(it))
+            .filter(it -> sinks.contains(it) || writesFiles(it))
             .filter(it -> !storesNothing(it) && whyUnjudged(it) == null)
             .toList();
     for (Node sink : judged) {
@@ -177,7 +177,9 @@ final class Graph {
     add("sources", names(sources), false);
     add("sinks", names(sinks), false);
     if (interval == 0) {
-      add("checkpoints", Cautions.noCheckpoints(exact.isEmpty() ? null : names(exact)), true);
+      List<Node> waiting =
+          nodes.stream().filter(it -> exact.contains(it) || writesFiles(it)).toList();
+      add("checkpoints", Cautions.noCheckpoints(waiting.isEmpty() ? null : names(waiting)), true);
     } else {
       add("checkpoints", "every %d ms".formatted(interval), false);
       if (!exact.isEmpty() && modeOf(checkpoints).equals("AT_LEAST_ONCE")) {
@@ -257,6 +259,10 @@ final class Graph {
   private boolean isSink(Node it) {
     return Members.field(it.node().getOperatorFactory(), "sink") != null && !isCommitter(it)
         || graph.getSinkIDs().contains(it.node().getId()) && !isCommitter(it);
+  }
+
+  private static boolean writesFiles(Node it) {
+    return SinkKind.writesFiles(it.code()) && !isCommitter(it);
   }
 
   private static boolean storesNothing(Node sink) {
