@@ -364,6 +364,23 @@ static struct holdings *run_with_other_setup_or_null(const struct learning *lear
 
 /* --- the experiments --------------------------------------------------------------------------- */
 
+/* A job's trial run may end within one checkpoint, so half of these messages come after the first. A value that
+ * follows the checkpoint, such as the id of a batch, would otherwise pass for one that follows its message. */
+static struct shape shape_of_unlike(const struct learning *learning)
+{
+    const struct worker_terms *terms = &learning->worker->terms;
+    const nanos interval = terms->input.checkpoint_interval;
+    const uint32_t rows =
+        learning->routes->record_count + terms->sample_count + FURTHER_ROWS + terms->batch_rows;
+    return (struct shape){.rows = rows,
+                          .burst = interval == 0 ? rows : (rows + 1) / 2,
+                          .pace = interval + TRIAL_PACE,
+                          .clock_start = OTHER_TIME,
+                          .has_other_random = true,
+                          .has_gaps = true,
+                          .is_split = true};
+}
+
 /* A few messages come before the end of the year, so that a count for each day or hour begins anew. */
 static struct shape shape_of_twin(const struct learning *learning)
 {
@@ -390,17 +407,13 @@ static struct holdings *run_with_bad(const struct learning *learning, const char
 static struct holdings *run_or_null(void *context, struct variation variation)
 {
     struct learning *learning = context;
-    const struct worker_terms *terms = &learning->worker->terms;
     struct shape shape = shape_of_trial(learning);
     if (variation.kind != EXPERIMENT_UNLIKE && trial_must_stop(learning)) {
         return NULL;
     }
     switch (variation.kind) {
     case EXPERIMENT_UNLIKE:
-        shape.rows += terms->sample_count + FURTHER_ROWS + terms->batch_rows;
-        return run(
-            learning,
-            (struct shape){shape.rows, shape.rows, TRIAL_PACE, OTHER_TIME, true, true, true, NULL});
+        return run(learning, shape_of_unlike(learning));
     case EXPERIMENT_SHIFTED:
         return run(learning,
                    (struct shape){
