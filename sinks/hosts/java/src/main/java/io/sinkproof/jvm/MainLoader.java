@@ -8,7 +8,12 @@ import java.net.URL;
 import java.security.CodeSigner;
 import java.security.CodeSource;
 import java.security.ProtectionDomain;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.Opcodes;
@@ -25,6 +30,7 @@ import org.objectweb.asm.tree.MethodNode;
  */
 public final class MainLoader extends ClassLoader {
   private static final String ENDING = ".class";
+  private static final int CONSTANT_CLASS = 7;
 
   private final String main;
   private final String mainPackage;
@@ -54,6 +60,40 @@ public final class MainLoader extends ClassLoader {
       }
     }
     return fields;
+  }
+
+  /**
+   * Returns whether the main class, or an own class that it leads to, names a class whose internal
+   * name matches. It loads none of them.
+   */
+  public boolean refersTo(String pattern) throws IOException {
+    Set<String> seen = new HashSet<>(Set.of(main));
+    Deque<String> pending = new ArrayDeque<>(seen);
+    while (!pending.isEmpty()) {
+      URL file = ownFile(pending.pop());
+      for (String name : file == null ? List.<String>of() : classesNamedIn(read(file))) {
+        if (name.matches(pattern)) {
+          return true;
+        }
+        if (seen.add(name)) {
+          pending.add(name);
+        }
+      }
+    }
+    return false;
+  }
+
+  private static List<String> classesNamedIn(byte[] bytes) {
+    ClassReader type = new ClassReader(bytes);
+    char[] buffer = new char[type.getMaxStringLength()];
+    List<String> names = new ArrayList<>();
+    for (int i = 1; i < type.getItemCount(); i++) {
+      int at = type.getItem(i); // It is 0 for the second half of a long or a double.
+      if (at > 0 && type.readByte(at - 1) == CONSTANT_CLASS) {
+        names.add(type.readUTF8(at, buffer));
+      }
+    }
+    return names;
   }
 
   @Override

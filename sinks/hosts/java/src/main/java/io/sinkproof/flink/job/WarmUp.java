@@ -1,5 +1,6 @@
 package io.sinkproof.flink.job;
 
+import io.sinkproof.jvm.MainLoader;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -23,6 +24,8 @@ import org.apache.flink.util.Collector;
  * initialization of Flink's classes, which all forks then share, as the jobs of a session do.
  */
 final class WarmUp {
+  private static final String TABLE_ENVIRONMENT = "org/apache/flink/table/api/.*TableEnvironment";
+
   /** Where Flink expects each jar, and where it is kept. */
   private static final Map<Path, Path> UNPACKED = new TreeMap<>();
 
@@ -62,7 +65,9 @@ final class WarmUp {
 
   private WarmUp() {}
 
-  static void run(boolean isSql) throws Exception {
+  /** Takes the job's main class, or "" for a script. */
+  static void run(String main) throws Exception {
+    boolean isSql = main.isEmpty();
     Volume volume = new Volume(Files.createTempDirectory("warm-up"));
     ClassLoader loader = ClassLoader.getSystemClassLoader();
     Cluster cluster = new Cluster(volume, loader);
@@ -86,6 +91,12 @@ final class WarmUp {
     client.getJobExecutionResult().get();
     if (isSql) {
       Query.run();
+    } else if (new MainLoader(loader, main).refersTo(TABLE_ENVIRONMENT)) {
+      try {
+        Query.run();
+      } catch (RuntimeException | LinkageError e) {
+        // Its class path may lack the planner or these connectors, which only costs time.
+      }
     }
     cluster.close();
     keepUnpackedJars();

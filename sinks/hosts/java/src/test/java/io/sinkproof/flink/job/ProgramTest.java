@@ -1,8 +1,10 @@
 package io.sinkproof.flink.job;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.sinkproof.jvm.MainLoader;
 import java.util.Set;
@@ -45,6 +47,14 @@ class ProgramTest {
     assertNull(Job.region);
     assertEquals(
         Set.of("ProgramTest$Job.region"), ((MainLoader) program.loader()).fieldsSetByMain());
+  }
+
+  @Test
+  void theClassesThatMainNamesAreKnownBeforeItRuns() throws Exception {
+    MainLoader loader = (MainLoader) program.loader();
+    assertTrue(loader.refersTo("java/lang/Runnable"));
+    assertTrue(loader.refersTo("org/junit/.*/Assertions"), "through the enclosing class");
+    assertFalse(loader.refersTo("java/sql/Savepoint"));
   }
 
   @Test
