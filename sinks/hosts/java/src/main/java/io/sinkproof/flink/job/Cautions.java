@@ -11,6 +11,12 @@ public final class Cautions {
         .formatted(source, setting);
   }
 
+  static String needsGroupOffsets(String source) {
+    return ("%s cannot start unless its group has committed offsets, so the check gives it some;"
+            + " auto.offset.reset=earliest lets a new group start")
+        .formatted(source);
+  }
+
   /** Takes the name of a sink that commits at checkpoints. */
   public static String modeContradicts(String sink) {
     return ("%s writes exactly once, but the checkpointing mode is AT_LEAST_ONCE, so a restore can"

@@ -193,6 +193,8 @@ final class Graph {
     for (Node source : sources) {
       if (resetOf(source).equals("LATEST")) {
         add("start", Cautions.startsAtLatest(source.name(), "its starting offsets"), true);
+      } else if (resetOf(source).equals("NONE")) {
+        add("start", Cautions.needsGroupOffsets(source.name()), true);
       }
     }
     if (nodes.stream().anyMatch(it -> it.node().getParallelism() > Scaling.PARALLELISM_MAX)) {
