@@ -470,6 +470,7 @@ static void await_turn(void)
 static void block(struct wait wait)
 {
     self->wait = wait;
+    self->delays = 0;
     queues_set_state(self, THREAD_WAITING);
     self->ticket = ++all.last_ticket;
     self->has_timed_out = false;
@@ -626,6 +627,9 @@ void scheduler_yield(bool is_hotspot)
 }
 
 #define POINTS_PER_DELAY 3u
+/* Between two waits of a thread. The harness stretches the sleeps of a silent process, so that a long loop would
+ * take hours and look like a stall. */
+#define DELAYS_MAX 32u
 
 void scheduler_preempt(void)
 {
@@ -635,8 +639,11 @@ void scheduler_preempt(void)
     }
     scheduler_lock();
     self->rank = next_rank(&self->ranks);
-    if (all.order == SHIM_ORDER_DELAYED && self->rank % POINTS_PER_DELAY == 0) {
+    if (all.order == SHIM_ORDER_DELAYED && self->rank % POINTS_PER_DELAY == 0 &&
+        self->delays < DELAYS_MAX) {
+        const uint32_t delays = self->delays + 1;
         scheduler_wait((struct wait){.deadline = all.now + MILLISECOND});
+        self->delays = delays;
         return;
     }
     queues_set_state(self, THREAD_READY);

@@ -102,6 +102,7 @@ struct thread {
     uint64_t ranks;                  /* the sequence of the ranks that it gives out */
     uint32_t spins[SPIN_KIND_COUNT]; /* since it last waited for something in the future */
     uint32_t yields;
+    uint32_t delays;  /* at points of preemption, since it last waited for anything else */
     bool is_leftover; /* it had a deadline when the last seed came */
     bool has_timed_out;
     bool is_stopped;    /* it waits for a debugger */
