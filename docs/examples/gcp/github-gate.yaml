@@ -16,9 +16,9 @@ jobs:
           - bigquery-default bigquery-sql bigquery-pooled bigquery-avro bigquery-protobuf
           - bigquery-loads bigquery-loads-sql bigquery-parquet
           - bigtable bigtable-sql bigtable-changes bigtable-families
-          - pubsub pubsub-sql
+          - pubsub pubsub-sql pubsub-tuned
           - spanner spanner-sql
-          - tasks tasks-sql tasks-metadata
+          - tasks tasks-sql tasks-metadata tasks-channels
     defaults:
       run:
         working-directory: gate

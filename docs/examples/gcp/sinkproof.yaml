@@ -21,12 +21,14 @@ checks:
   tasks-sql: {target: tasks.sql, table: named}
 
   # Options that bring in further calls, whose failures the checklist tries.
-  bigquery-cdc: {target: bigquery-changes.sql, table: numbered, checklist: true}
-  bigquery-parquet: {target: bigquery-options.sql, table: parquet, checklist: true}
+  bigquery-cdc: {target: GcpChanges, checklist: true}
+  bigquery-parquet: {target: options.sql, table: parquet, checklist: true}
   bigquery-pooled:  # Only without an emulator's address does the connector use its connection pool.
-    {target: bigquery-options.sql, table: timed, checklist: true, tls: true,
+    {target: options.sql, table: timed, checklist: true, tls: true,
      endpoint-option: [emulator-endpoint=, emulator-rest-endpoint=]}
   bigtable-families: {target: GcpFamilies, tls: true, checklist: true}
+  pubsub-tuned: {target: options.sql, table: tuned, checklist: true}
+  tasks-channels: {target: options.sql, table: channels, checklist: true}
 
   # These differ from the checks above only in how a record is converted, which a few seeds show.
   bigquery-avro: {target: GcpRecords$Avro, seeds: 1-10}

@@ -1,4 +1,4 @@
--- Options that bring in further code: partitioned tables, timers, metrics by table, and Parquet.
+-- Options that bring in further code: partitions, timers, metrics, Parquet, retries and pools.
 CREATE TABLE timed (
   parcel STRING, note STRING, grams BIGINT, seen TIMESTAMP_LTZ(6), box ROW<width DOUBLE, sent DATE>
 ) WITH (
@@ -18,4 +18,17 @@ CREATE TABLE parquet (
   'sink.write-method' = 'file-loads', 'sink.file-loads.staging-path' = 'gs://depot/staging',
   'sink.file-loads.staging-format' = 'parquet', 'sink.file-loads.parquet-compression' = 'none',
   'sink.file-loads.per-destination-metrics' = 'true'
+);
+
+CREATE TABLE tuned (parcel STRING, note STRING) WITH (
+  'connector' = 'pubsub', 'project' = 'p', 'topic' = 'parcels', 'format' = 'json',
+  'sink.create-disposition' = 'create-if-needed', 'sink.auto-create.message-retention' = '1 d',
+  'sink.retry.total-timeout' = '2 min', 'sink.retry.initial-delay' = '200 ms', 'sink.retry.delay-multiplier' = '2',
+  'sink.retry.max-delay' = '10 s', 'sink.retry.initial-rpc-timeout' = '10 s', 'sink.retry.max-rpc-timeout' = '30 s',
+  'sink.retry.rpc-timeout-multiplier' = '2', 'sink.retry.max-attempts' = '8', 'sink.metrics.per-destination' = 'true'
+);
+
+CREATE TABLE channels (parcel STRING, note STRING) WITH (
+  'connector' = 'cloud-tasks', 'project' = 'p', 'location' = 'l', 'queue' = 'q', 'format' = 'json',
+  'http.url' = 'http://127.0.0.1/scan', 'sink.channel-pool-size' = '2', 'sink.metrics.per-destination' = 'true'
 );
