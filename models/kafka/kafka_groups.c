@@ -332,6 +332,7 @@ identify(struct group *group, const struct kafka_group_request *request, enum br
 static void give_id(struct group *group, struct member *member)
 {
     struct model_scratch *scratch = &group->all->scratch;
+    CLAUSE_APPLIES("KP-25");
     const uint32_t count = ++group->all->member_count;
     const uint32_t number = group->all->has_newcomers_first ? UINT32_MAX - count : count;
     member->id = scratch_keep(scratch, scratch_format(scratch, "member-%" PRIu32, number));

@@ -26,6 +26,7 @@ checks:
   bigquery-pooled:  # Only without an emulator's address does the connector use its connection pool.
     {target: options.sql, table: timed, checklist: true, tls: true,
      endpoint-option: [emulator-endpoint=, emulator-rest-endpoint=]}
+  bigquery-sequences: {target: bigquery-changes.sql, seeds: 1-10, checklist: true}
   bigtable-families: {target: GcpFamilies, tls: true, checklist: true}
   pubsub-tuned: {target: options.sql, table: tuned, checklist: true}
   tasks-channels: {target: options.sql, table: channels, checklist: true}
@@ -33,6 +34,5 @@ checks:
   # These differ from the checks above only in how a record is converted, which a few seeds show.
   bigquery-avro: {target: GcpRecords$Avro, seeds: 1-10}
   bigquery-protobuf: {target: GcpRecords$Protobuf, seeds: 1-10}
-  bigquery-sequences: {target: bigquery-changes.sql, seeds: 1-10}
   bigtable-changes: {target: bigtable-changes.sql, seeds: 1-10}
   tasks-metadata: {target: tasks.sql, seeds: 1-10}

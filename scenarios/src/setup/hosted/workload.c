@@ -67,6 +67,9 @@ static uint32_t shared_key(const struct maker *maker, uint32_t index)
 static uint32_t route_of(const struct maker *maker, uint32_t index, uint32_t key)
 {
     const uint32_t count = maker->declared->route_count;
+    if (maker->near.kind != NEAR_NONE) {
+        return 0; /* keys collide only within one destination */
+    }
     if (maker->declared->changelog != CHANGELOG_NONE) {
         return draw(maker, "route", key, count);
     }

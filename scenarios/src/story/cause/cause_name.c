@@ -413,7 +413,7 @@ static void name_unknown(const struct traced_run *run,
         *word = oracle->name;
         *title =
             oracle == &oracle_dead_letter_complete
-                ? phrase(run, "a {record} that the {sink} gave up is missing from its dead letters")
+                ? phrase(run, "a {record} that belongs in the dead letters is missing from them")
                 : *title;
     } else if (diagnosis->class == FINDING_SETTINGS) {
         *title = phrase(run, "two settings of the {job} contradict each other");

@@ -253,6 +253,7 @@ static const struct example {
      "read2 read1 barrier1 stage stage ack1 complete1 commit commit send2 exists return"},
     {STEP_UNDETERMINED, FINDING_LOSS, "timeout", "read1 accept1 send1 cancel" END},
     {STEP_COMMIT_INCOMPLETE, FINDING_LOSS, "none", STAGED "commit send ok return"},
+    {STEP_UNDETERMINED, FINDING_LOSS, "none", "read2 " STAGED "commit send2 store2 ok return"},
     {STEP_DISCARDED, FINDING_LOSS, "none", STAGED "delete ok start1 commit send denied return"},
     {STEP_DISCARDED_AT_ERROR,
      FINDING_LOSS,

@@ -22,6 +22,42 @@ static void correct_unprepared(struct inquiry *inquiry)
     inquiry->diagnosis.step = is_of_writer ? STEP_NO_COMMITTABLE : STEP_UNCOMMITTED;
 }
 
+/* Whether the commit sent a request for each of its committables. */
+static bool has_served_all(const struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const uint32_t call = inquiry->custody.commit.call;
+    uint32_t committables = 0;
+    uint32_t requests = 0;
+    for (uint32_t at = 0; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (!trace_is_same_operator(entry, trace_entry(run, call))) {
+            continue;
+        }
+        if (entry->kind == HOST_COMMIT_RETURNED && at > call) {
+            break;
+        }
+        if (entry->kind == HOST_COMMIT_RETURNED) {
+            committables = 0;
+        }
+        committables += entry->kind == HOST_COMMIT_REQUEST;
+        requests += at > call && entry->kind == WIRE_ISSUED && !trace_is_read(run, at);
+    }
+    return committables > 0 && requests >= committables;
+}
+
+/* A writer with several streams or files may have made committables only for the others. */
+static void correct_skipped(struct inquiry *inquiry)
+{
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    if (inquiry->hold.place == CUSTODY_STAGED && !inquiry->custody.commit.follows_restore &&
+        has_served_all(inquiry)) {
+        diagnosis->candidates[0] = STEP_NO_COMMITTABLE;
+        diagnosis->candidates[1] = STEP_COMMIT_SKIPPED;
+        diagnose_among(inquiry, 2);
+    }
+}
+
 /* The file that the row's last write finished, or nothing. A resumable upload has its name only in the response. */
 static struct bytes file_of_row(const struct inquiry *inquiry)
 {
@@ -296,6 +332,8 @@ void review_unstored(struct inquiry *inquiry)
     } else if (diagnosis->step == STEP_NOT_STORED && inquiry->hold.write != 0 &&
                inquiry->hold.error == 0 && diagnosis->class == FINDING_LOSS) {
         correct_success(inquiry);
+    } else if (diagnosis->step == STEP_COMMIT_SKIPPED && diagnosis->class == FINDING_LOSS) {
+        correct_skipped(inquiry);
     } else if (diagnosis->step == STEP_CONFLICT_IGNORED) {
         correct_refused_transaction(inquiry);
     } else if (diagnosis->step == STEP_KEEPS_THROWING && is_worker &&
