@@ -30,6 +30,8 @@ const struct terms terms_by_engine[TERMS_ENGINE_COUNT] = {
     [TERMS_FLINK_JOB] =
         {
             .engine = TERMS_FLINK_JOB,
+            .keeps_state = true,
+            .runs_cluster = true,
 #define X(slot, flink, connect, worker, job) .slot = (job),
 #include "sim/engine/terms.def"
 #undef X

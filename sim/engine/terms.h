@@ -18,6 +18,9 @@ enum terms_engine {
 struct terms {
     enum terms_engine engine;
     bool has_committables;
+    /* As in the descriptor of the engine, for code that has only the run. */
+    bool keeps_state;
+    bool runs_cluster;
 #define X(slot, ...) const char *slot;
 #include "sim/engine/terms.def"
 #undef X

@@ -20,7 +20,7 @@ struct reference_flags {
     bool requires_latest;
     bool requires_every_version;
     bool forbids_duplicates;
-    bool is_job;      /* a whole Flink job */
+    bool keeps_state; /* so a result may stand for several messages */
     bool keeps_order; /* the source delivers the messages of a key in their order */
 };
 

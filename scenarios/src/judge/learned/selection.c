@@ -145,7 +145,7 @@ static enum selection selection_of(const struct subject *subject)
     if (is_lacked && follows_own_message(subject, is_declared)) {
         return SELECTION_BY_MESSAGE;
     }
-    return (is_declared && is_lacked) || (flags->is_job && is_lacked_by_most)
+    return (is_declared && is_lacked) || (flags->keeps_state && is_lacked_by_most)
                ? SELECTION_OF_EXAMPLES
                : SELECTION_NONE;
 }

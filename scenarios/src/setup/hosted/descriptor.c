@@ -41,15 +41,31 @@ static const struct engine_descriptor engines[ENGINE_COUNT] = {
                        .has_virtual_time = true,
                        .has_client_faults = true,
                        .lists_unrun_lines = true,
+                       .cells_default = 160,
                        .seeds_default = 40},
-    [ENGINE_REAL_TIME_WORKER] = {"Worker in real time", .fetches_input = true, .seeds_default = 40},
+    [ENGINE_REAL_TIME_WORKER] = {"Worker in real time",
+                                 .fetches_input = true,
+                                 .cells_default = 80,
+                                 .seeds_default = 40},
     [ENGINE_FLINK_JOB] = {"Whole Flink job",
                           .fetches_input = true,
                           .has_virtual_time = true,
                           .has_client_faults = true,
                           .lists_unrun_lines = true,
+                          .keeps_state = true,
+                          .runs_cluster = true,
+                          .has_graph = true,
+                          .has_dear_windows = true,
+                          .cells_default = 120,
                           .seeds_default = 8},
 };
+
+const struct engine_descriptor *engine_descriptor_of_worker(const struct worker_terms *terms)
+{
+    return &engines[terms->input.habits.job.is_whole_job ? ENGINE_FLINK_JOB
+                    : terms->is_in_real_time             ? ENGINE_REAL_TIME_WORKER
+                                                         : ENGINE_WORKER];
+}
 
 const struct engine_descriptor *engine_descriptor_of(const struct sink_type *sink)
 {
@@ -58,11 +74,8 @@ const struct engine_descriptor *engine_descriptor_of(const struct sink_type *sin
     if (type == NULL) {
         return &engines[ENGINE_C];
     }
-    if (worker != NULL && worker_is_flink_job(worker)) {
-        return &engines[ENGINE_FLINK_JOB];
-    }
     if (worker != NULL) {
-        return &engines[worker->is_in_real_time ? ENGINE_REAL_TIME_WORKER : ENGINE_WORKER];
+        return engine_descriptor_of_worker(worker);
     }
     if (type->can->has_group) {
         return &engines[ENGINE_CONNECT];

@@ -29,11 +29,25 @@ struct engine_descriptor {
     bool finds_leaks;
     bool takes_upgrade_flags;
     bool takes_debug_port;
+    /* It keeps what it has read in state that checkpoints save, so a release does not say that a row is stored,
+     * and a result may stand for several rows. */
+    bool keeps_state;
+    /* One process is its whole cluster. So it has no second instance, and meets the faults of a cluster. */
+    bool runs_cluster;
+    bool has_graph; /* which it reports before it reads anything */
+    /* A long delay costs it a checkpoint in each interval, so only --survive measures a window, of downtime. */
+    bool has_dear_windows;
+    uint32_t cells_default; /* of an engine that fetches its input */
     uint32_t seeds_default;
 };
 
+struct worker_terms;
+
 /* Of any sink, also one in C. */
 const struct engine_descriptor *engine_descriptor_of(const struct sink_type *sink);
+
+/* Also while the trial runs are still completing the terms. */
+const struct engine_descriptor *engine_descriptor_of_worker(const struct worker_terms *terms);
 
 /* A worker's words are those of its source. */
 const struct engine_words *engine_words_of_source(enum feed_kind source);

@@ -53,11 +53,6 @@ static inline nanos worker_patience(const struct worker_terms *terms)
                                      : MINUTES(5);
 }
 
-static inline bool worker_is_flink_job(const struct worker_terms *terms)
-{
-    return terms->input.habits.job.is_whole_job;
-}
-
 /* An instance that stands still loses its partitions, and later writes stale rows. That breaks only
  * --require latest. */
 bool worker_may_freeze(const struct worker_terms *terms);

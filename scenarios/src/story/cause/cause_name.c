@@ -5,7 +5,6 @@
 #include "scenarios/src/story/journal/phrase.h"
 #include "scenarios/src/story/journal/stack_trace.h"
 #include "sim/engine/feed.h"
-#include "sim/engine/flink_job.h"
 #include "sim/judge/oracle_ledger.h"
 #include "sim/judge/oracle_set.h"
 #include "sim/model.h"
@@ -268,9 +267,7 @@ static enum severity severity_of(const struct diagnosis *diagnosis)
 static const char *role_of(const struct traced_run *run, uint32_t position)
 {
     if (group_exists(run->world)) {
-        return flink_job_exists(run->world)  ? "job"
-               : feed_of(run->world) != NULL ? "worker"
-                                             : "task";
+        return terms_of(run->world)->writer;
     }
     return position != NO_POSITION && duty_at(run, position) == DUTY_COMMIT ? "committer"
                                                                             : "writer";

@@ -10,6 +10,7 @@
 #include "scenarios/src/story/journal/finding_text.h"
 #include "scenarios/src/story/journal/message_text.h"
 #include "sim/engine/feed.h"
+#include "sim/engine/terms.h"
 #include "sim/judge/oracle_ledger.h"
 #include "sim/link/failure.h"
 #include "sim/reading.h"
@@ -529,7 +530,7 @@ static struct inquiry propose(const struct traced_run *run, const struct finding
     if (feed_of(run->world) != NULL && run->transcript_or_null != NULL) {
         diagnose_worker_fault(&inquiry);
     }
-    if (flink_job_exists(run->world) && run->transcript_or_null != NULL) {
+    if (terms_of(run->world)->keeps_state && run->transcript_or_null != NULL) {
         flink_job_diagnose(&inquiry);
     }
     diagnose_mistaken_identity(&inquiry);

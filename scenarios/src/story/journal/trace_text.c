@@ -9,6 +9,7 @@
 #include "sim/engine/crash.h"
 #include "sim/engine/feed.h"
 #include "sim/engine/flink_job.h"
+#include "sim/engine/terms.h"
 #include "sim/history/journal_text.h"
 #include "sim/link/failure.h"
 #include "sim/link/later_steps.h"
@@ -247,7 +248,7 @@ static const char *fault_sentence(const struct traced_run *run, const struct jou
                    : "injected fault: a call that --setup answers is unavailable (503)";
     }
     const struct failure *failure = failure_met(run->world, entry);
-    if (flink_job_exists(run->world) && entry->code == FAULT_CRASH) {
+    if (terms_of(run->world)->runs_cluster && entry->code == FAULT_CRASH) {
         return entry->b == FLINK_JOB_TASK_FAULT ? "injected fault: an exception in a task"
                                                 : "injected fault: the cluster is killed";
     }

@@ -3,7 +3,7 @@
 
 #include "scenarios/src/story/journal/log_lines.h"
 #include "scenarios/src/story/journal/message_text.h"
-#include "sim/engine/flink_job.h"
+#include "sim/engine/terms.h"
 #include "sinks/base/format.h"
 #include "sinks/port/wellknown.h"
 
@@ -305,8 +305,8 @@ static void observe(struct world_observer *observer,
     kept.status_message = keep_text(transcript, status_message_of(&texts, detail));
     /* The text of a whole job's failure is all that is known of its exception. */
     kept.text = keep_text(transcript,
-                          flink_job_exists(world) ? transcript_long_line(&texts, detail->text)
-                                                  : transcript_line(&texts, detail->text));
+                          terms_of(world)->runs_cluster ? transcript_long_line(&texts, detail->text)
+                                                        : transcript_line(&texts, detail->text));
     const char *sender = sender_of(observer, detail);
     if (sender != NULL) {
         kept.sender_or_null = keep_text(transcript, transcript_line(&texts, bytes_of_text(sender)));

@@ -3,7 +3,7 @@
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/story/cause/title.h"
 #include "scenarios/src/story/journal/phrase.h"
-#include "sim/engine/flink_job.h"
+#include "sim/engine/terms.h"
 
 #define X(constant, text, premises)                                                                \
     _Static_assert((premises) != 0, #constant " must declare what the journal has to show");
@@ -54,7 +54,7 @@ static enum remedy remedy_of_job(enum step_kind step)
 
 static enum remedy remedy_of(const struct traced_run *run, const struct diagnosis *diagnosis)
 {
-    if (flink_job_exists(run->world)) {
+    if (terms_of(run->world)->keeps_state) {
         return remedy_of_job(diagnosis->step);
     }
     const bool is_worker = feed_of(run->world) != NULL;

@@ -636,7 +636,7 @@ void cells_add_of_job(struct cells *cells,
                       const struct small_job *job,
                       const struct sighting *sighting)
 {
-    if (job->is_whole_job) {
+    if (job->runs_cluster) {
         whole_job_add_cells(cells, job, sighting);
         return;
     }
@@ -679,7 +679,7 @@ void cells_add_of_cell(struct cells *cells,
     if (cell->script.aim_count == 0 || cell->is_last) {
         return;
     }
-    if (cell->job->is_whole_job) {
+    if (cell->job->runs_cluster) {
         whole_job_add_cells(cells, cell->job, sighting);
         return;
     }

@@ -87,15 +87,9 @@ struct lister {
     const char *usual;
 };
 
-static bool is_whole_job(const struct generator *generator)
-{
-    const struct worker_terms *terms = worker_terms_of(generator->settings.sink);
-    return terms != NULL && worker_is_flink_job(terms);
-}
-
 static void add(const struct lister *lister, struct small_job job)
 {
-    job.is_whole_job = is_whole_job(lister->generator);
+    job.runs_cluster = engine_descriptor_of(lister->generator->settings.sink)->runs_cluster;
     job.is_of_worker = engine_descriptor_of(lister->generator->settings.sink)->fetches_input;
     job.settings =
         text_format(&lister->generator->session->texts, "%s %s", lister->usual, job.settings);
@@ -389,7 +383,7 @@ void jobs_list(struct generator *generator, struct buffer *jobs)
 {
     struct text_pool *texts = &generator->session->texts;
     const struct sink_type *sink = generator->settings.sink;
-    if (is_whole_job(generator)) {
+    if (engine_descriptor_of(sink)->runs_cluster) {
         list_for_whole_job(generator, worker_terms_of(sink), jobs);
         return;
     }
@@ -490,6 +484,6 @@ struct small_job jobs_of_seed(struct generator *generator, const struct seen_sit
             texts, FAULTS " faults.cap_total=64 faults.caps.refused=12 faults.kinds=%s", list),
         PRELUDE_SEED,
         .is_of_worker = engine_descriptor_of(generator->settings.sink)->fetches_input,
-        .is_whole_job = is_whole_job(generator),
+        .runs_cluster = engine_descriptor_of(generator->settings.sink)->runs_cluster,
         .lead_or_null = site};
 }

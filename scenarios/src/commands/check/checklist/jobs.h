@@ -29,7 +29,7 @@ struct small_job {
     bool has_two_instances;
     bool is_kept; /* its input has reached new code; only one shard knows that */
     bool is_of_worker;
-    bool is_whole_job;       /* of Flink; see whole_job.h */
+    bool runs_cluster;       /* see whole_job.h */
     bool has_downtime;       /* of minutes; its only cell is a crash between two checkpoints */
     bool has_bad_neighbours; /* its first writes fail, although other jobs have the same calls */
     const struct seen_site *lead_or_null; /* for PRELUDE_SEED */

@@ -3,6 +3,7 @@
 #include "scenarios/src/commands/check/checklist/cells.h"
 #include "scenarios/src/commands/check/checklist/whole_job.h"
 #include "scenarios/src/setup/hosted/sites.h"
+#include "sim/engine/terms.h"
 
 #include <string.h>
 
@@ -147,7 +148,7 @@ static void note_point(struct sighting *sighting,
             .is_after_checkpoint = checkpoint_count(world) > 0,
             .is_recovering = checkpoint_count(world) == sighting->checkpoints_at_prelude,
             .job_moment =
-                flink_job_exists(world) ? flink_job_moment(feed_of(world)) : FLINK_JOB_IDLE,
+                terms_of(world)->runs_cluster ? flink_job_moment(feed_of(world)) : FLINK_JOB_IDLE,
         };
     }
     if (offer_or_null != NULL) {
@@ -231,7 +232,7 @@ uint32_t script_choose(void *data, const struct stage_draw *draw)
     }
     const bool is_after_aims = script->aim_count > 0 && sighting->aims_hit == script->aim_count;
     const uint32_t proof = outcome_at(draw, "worker.early_ack", "sigkill");
-    if (flink_job_exists(draw->world_or_null)) {
+    if (terms_of(draw->world_or_null)->runs_cluster) {
         if (whole_job_has_point(sighting, draw->site, offer)) {
             note_point(sighting, draw, offer);
         }

@@ -4,6 +4,7 @@
 #include "scenarios/src/commands/check/checklist/whole_job.h"
 #include "scenarios/src/story/journal/trace_text.h"
 #include "sim/audit.h"
+#include "sim/engine/terms.h"
 #include "sim/judge/oracle_ledger.h"
 #include "sim/outputs.h"
 
@@ -388,7 +389,7 @@ void sighting_observe(void *data, struct reproducer *reproducer)
          site = site->next_or_null) {
         sighting->labels[sighting->label_count++] = site_label_of(site);
     }
-    if (flink_job_exists(history.world)) {
+    if (terms_of(history.world)->runs_cluster) {
         whole_job_observe(sighting, &history.run);
     }
     sighting->has_more_points |= sighting->label_count == CALL_SITES_MAX;

@@ -144,7 +144,7 @@ static void add_input_rules(struct ruleset *rules, const struct worker_terms *te
     if (terms->allows_repeats && allows_duplicates) {
         add_rule(rules, "$plan=requests|backlog", "workload.repeats=-*3|1/3");
     }
-    if (input->runs_alone && !worker_is_flink_job(terms)) {
+    if (input->runs_alone && !engine_descriptor_of_worker(terms)->runs_cluster) {
         ruleset_add(rules,
                     &(struct wiring_rule){
                         .scope = "one-instance",
@@ -195,7 +195,7 @@ void worker_rules_add(struct ruleset *rules)
         rules, NULL, text_format(texts, "budgets.stall=%" PRIu64 "ns", worker_patience(terms)));
     ruleset_add_table(rules, first_rules);
     add_input_rules(rules, terms);
-    if (worker_is_flink_job(terms)) {
+    if (engine_descriptor_of_worker(terms)->keeps_state) {
         add_job_rules(rules, terms);
     }
     if (type->service->rejects_rows) {
@@ -234,7 +234,7 @@ void worker_rules_add(struct ruleset *rules)
 
 const char *worker_rules_gaps(const struct worker_terms *terms)
 {
-    if (worker_is_flink_job(terms)) {
+    if (engine_descriptor_of_worker(terms)->runs_cluster) {
         return terms->input.habits.job.cannot_rescale ? JOB_GAPS
                    "rescaling, since the program gives each operator one subtask\n"
                                                       : JOB_GAPS;
@@ -255,6 +255,7 @@ const char *worker_rules_untested(struct text_pool *texts, const struct worker_t
                        "leaks\n",
                        worker_rules_gaps(terms),
                        terms->requires_order ? "" : "the order of rows (--require order)\n",
-                       worker_is_flink_job(terms) ? "several TaskManagers"
-                                                  : "more than two instances");
+                       engine_descriptor_of_worker(terms)->runs_cluster
+                           ? "several TaskManagers"
+                           : "more than two instances");
 }

@@ -3,12 +3,13 @@
 #define SCENARIOS_SRC_COMMANDS_CHECK_GENERATOR_WORKER_RULES_H
 
 #include "scenarios/src/commands/check/generator/ruleset.h"
+#include "scenarios/src/setup/hosted/descriptor.h"
 #include "scenarios/src/setup/workers/terms.h"
 
 /* Each run starts the program at least once, so there are fewer than for a hosted sink. */
 static inline uint32_t worker_cell_budget(const struct worker_terms *terms)
 {
-    return worker_is_flink_job(terms) ? 120 : terms->is_in_real_time ? 80 : 160;
+    return engine_descriptor_of_worker(terms)->cells_default;
 }
 
 static inline uint32_t worker_quick_cell_budget(const struct worker_terms *terms)

@@ -200,7 +200,7 @@ struct report_scope *scope_of(struct generator *generator,
     scope->guarantee = settings_at(&generator->settings, "guarantee")->initial.text;
     scope->is_of_worker = engine_descriptor_of(generator->settings.sink)->fetches_input;
     const struct worker_terms *terms = worker_terms_of(generator->settings.sink);
-    scope->is_of_job = terms != NULL && worker_is_flink_job(terms);
+    scope->is_of_job = engine_descriptor_of(generator->settings.sink)->runs_cluster;
     if (terms != NULL && terms->mixed_guarantee_or_null != NULL) {
         scope->guarantee = terms->mixed_guarantee_or_null;
     }

@@ -4,6 +4,7 @@
 #include "scenarios/src/commands/check/stages/probe_file.h"
 #include "scenarios/src/commands/check/stages/stage.h"
 #include "scenarios/src/commands/check/windows/words.h"
+#include "scenarios/src/setup/hosted/descriptor.h"
 #include "scenarios/src/setup/hosted/type.h"
 #include "scenarios/src/setup/workers/terms.h"
 
@@ -51,20 +52,21 @@ static bool is_pinned(const struct settings *settings, const char *path_or_null)
     return index != SETTING_NONE && settings->items[index].pinned;
 }
 
-static bool is_whole_job(const struct generator *generator)
+static const struct engine_descriptor *engine_of(const struct generator *generator)
 {
-    const struct worker_terms *terms = worker_terms_of(generator->simplest->config.job.sink);
-    return terms != NULL && worker_is_flink_job(terms);
+    return engine_descriptor_of(generator->simplest->config.job.sink);
 }
 
 const char *window_job_obstacle(const struct generator *generator)
 {
     const struct job_config *config = &generator->simplest->config.job;
     const struct hosted_type *type = hosted_type_of(config->sink);
-    if (is_whole_job(generator) && !generator->session->options->given[OPTION_SURVIVE]) {
+    if (engine_of(generator)->has_dear_windows &&
+        !generator->session->options->given[OPTION_SURVIVE]) {
         return "that of a whole job is measured only by check --survive";
     }
-    if (is_whole_job(generator) && worker_terms_of(config->sink)->input.checkpoint_interval == 0) {
+    if (engine_of(generator)->keeps_state &&
+        worker_terms_of(config->sink)->input.checkpoint_interval == 0) {
         return "the job takes no checkpoints";
     }
     if (config->facts.batch || !config->checkpointing) {
@@ -76,9 +78,8 @@ const char *window_job_obstacle(const struct generator *generator)
 
 bool window_job_lacks(const struct window_job *job, enum delay_kind kind)
 {
-    if (is_whole_job(job->generator)) {
-        return kind !=
-               DELAY_DOWNTIME; /* a job that is up would take each checkpoint of a long delay */
+    if (engine_of(job->generator)->has_dear_windows) {
+        return kind != DELAY_DOWNTIME;
     }
     return job->generator->simplest->config.job.is_worker &&
            (kind == DELAY_SLOW_CHECKPOINT || kind == DELAY_RESTART_LOOP);
@@ -151,7 +152,7 @@ void window_job_init(struct window_job *job, struct stages *stages)
         .settings = settings_of(generator, timeout),
         .oracles = oracles_of(&generator->session->texts, config),
     };
-    if (is_whole_job(generator)) {
+    if (engine_of(generator)->keeps_state) {
         job->interval = worker_terms_of(config->job.sink)->input.checkpoint_interval;
         job->has_checkpoints = true;
     }

@@ -5,6 +5,7 @@
 #include "scenarios/src/hosted/worker/learning/samples.h"
 #include "scenarios/src/hosted/worker/learning/source_lines.h"
 #include "scenarios/src/judge/learned/reference.h"
+#include "scenarios/src/setup/hosted/descriptor.h"
 #include "scenarios/src/setup/workers/markers.h"
 
 #include <inttypes.h>
@@ -83,7 +84,7 @@ void adoption_announce(const struct learning *learning)
                       "at a time; only stalls are judged until that is fixed");
         return;
     }
-    lines_say(worker_is_flink_job(&worker->terms) ? "records" : "messages",
+    lines_say(engine_descriptor_of_worker(&worker->terms)->keeps_state ? "records" : "messages",
               learning->stored_count == 0
                   ? "none is stored with its unique number, so only the totals are judged"
                   : text_format(

@@ -5,6 +5,7 @@
 #include "scenarios/src/hosted/worker/learning/lines.h"
 #include "scenarios/src/hosted/worker/learning/trial.h"
 #include "scenarios/src/run/sweep/reproducer.h"
+#include "scenarios/src/setup/hosted/descriptor.h"
 
 #include <inttypes.h>
 
@@ -60,7 +61,7 @@ static void measure_batch(const struct learning *learning)
     struct worker_input *input = &terms->input;
     const uint32_t rows = input->spare_rows;
     input->spare_rows = TRIAL_ROWS_MAX;
-    input->habits.holds_rows = worker_is_flink_job(terms); /* otherwise a job gets no spare rows */
+    input->habits.holds_rows = engine_descriptor_of_worker(terms)->keeps_state;
     const struct observation run = observe(learning, "\"spare_rows\":true");
     input->habits.holds_rows = run.seen.spares > 0 &&
                                run.seen.waiting + run.seen.job.unstored == 0 &&

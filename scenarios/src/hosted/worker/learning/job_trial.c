@@ -2,6 +2,7 @@
 
 #include "scenarios/src/hosted/worker/learning/job_inputs.h"
 #include "scenarios/src/hosted/worker/learning/lines.h"
+#include "scenarios/src/setup/hosted/descriptor.h"
 
 #include <string.h>
 
@@ -9,9 +10,9 @@
 #define LONG_PATIENCE   MINUTES(65) /* for windows of an hour in processing time */
 #define SETTLING_MARGIN SECONDS(2)
 
-static bool is_job(const struct learning *learning)
+static bool has_graph(const struct learning *learning)
 {
-    return worker_is_flink_job(&learning->worker->terms);
+    return engine_descriptor_of_worker(&learning->worker->terms)->has_graph;
 }
 
 static void adopt_graph(struct learning *learning)
@@ -32,14 +33,14 @@ static void adopt_graph(struct learning *learning)
 void job_trial_begin(const struct learning *learning)
 {
     learning->worker->graph.operators.is_settled = false;
-    if (is_job(learning) && !learning->worker->terms.input.habits.job.is_known) {
+    if (has_graph(learning) && !learning->worker->terms.input.habits.job.is_known) {
         learning->worker->terms.input.patience = FIRST_PATIENCE;
     }
 }
 
 void job_trial_see_commits(struct learning *learning, const struct world *world)
 {
-    if (is_job(learning)) {
+    if (has_graph(learning)) {
         job_guarantees_observe(
             &learning->guarantees, learning->texts, world, learning->worker->holdings_or_null);
     }
@@ -85,7 +86,7 @@ static void announce_guarantees(const struct learning *learning)
 bool job_trial_observe(struct learning *learning)
 {
     struct worker *worker = learning->worker;
-    if (!is_job(learning)) {
+    if (!has_graph(learning)) {
         return false;
     }
     if (!worker->graph.is_adopted && worker->graph.count > 0) {
@@ -125,7 +126,7 @@ void job_trial_settle(struct learning *learning)
     }
     struct worker_input *input = &learning->worker->terms.input;
     const struct flink_job_sightings *seen = &learning->reading.seen.job;
-    if (is_job(learning) && learning->reading.outcome.ending == FEED_ALL_RELEASED) {
+    if (has_graph(learning) && learning->reading.outcome.ending == FEED_ALL_RELEASED) {
         input->habits.job.is_known = true;
         input->habits.job.cannot_rescale = !seen->can_rescale;
         input->habits.job.needs_drain = seen->needed_drain;

@@ -4,6 +4,7 @@
 #include "scenarios/src/hosted/worker/learning/laboratory.h"
 #include "scenarios/src/hosted/worker/runs.h"
 #include "scenarios/src/judge/judge.h"
+#include "scenarios/src/setup/hosted/descriptor.h"
 #include "scenarios/src/setup/workers/markers.h"
 
 static const char *read_flags(const struct learning *learning, struct reference_flags *flags)
@@ -105,7 +106,7 @@ struct obstacle reference_runs_make(struct learning *learning)
             job_guarantees_list(&learning->guarantees, learning->texts, false, false);
     }
     reference->has_offsets = terms->source == FEED_TOPIC;
-    reference->flags.is_job = worker_is_flink_job(terms);
+    reference->flags.keeps_state = engine_descriptor_of_worker(terms)->keeps_state;
     reference->flags.keeps_order = keeps_order(learning);
     for (uint32_t i = 0; i < terms->sample_count; i++) {
         reference->samples[i].envelope = laboratory_envelope(learning->texts, &terms->envelopes[i]);

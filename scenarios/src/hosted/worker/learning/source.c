@@ -3,6 +3,7 @@
 #include "models/kafka/kafka_reads.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/hosted/worker/learning/control_streams.h"
+#include "scenarios/src/setup/hosted/descriptor.h"
 
 static bool is_fed(const struct feed_habits *habits, struct bytes source)
 {
@@ -226,7 +227,7 @@ struct obstacle source_release_obstacle(const struct learning *learning)
     if (seen->acknowledged + seen->resumed + seen->reset > 0 || learning->keeps_failing) {
         return (struct obstacle){0};
     }
-    if (worker_is_flink_job(&learning->worker->terms)) {
+    if (engine_descriptor_of_worker(&learning->worker->terms)->keeps_state) {
         return (struct obstacle){"it kept restarting, or completed no checkpoint",
                                  "remove the cause that its output shows",
                                  false};
@@ -266,6 +267,6 @@ void source_settle(const struct learning *learning)
     input->spare_rows = learning->routes->record_count;
     input->first_delivery = reading->seen.first_delivery;
     input->time_per_row = reading->seen.time_per_row;
-    input->runs_alone = worker_is_flink_job(terms) ||
+    input->runs_alone = engine_descriptor_of_worker(terms)->runs_cluster ||
                         (terms->source == FEED_TOPIC && !reading->seen.has_joined_group);
 }

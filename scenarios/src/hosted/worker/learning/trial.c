@@ -11,6 +11,7 @@
 #include "scenarios/src/hosted/worker/runs.h"
 #include "scenarios/src/judge/contents/reading.h"
 #include "scenarios/src/run/sweep/reproducer.h"
+#include "scenarios/src/setup/hosted/descriptor.h"
 
 #include <inttypes.h>
 
@@ -218,7 +219,8 @@ bool trial_passes_one_at_a_time(struct learning *learning)
 {
     const struct worker_terms *terms = &learning->worker->terms;
     if (!learning->keeps_failing || learning->routes->read_count < 2 ||
-        worker_is_flink_job(terms) || terms->is_in_real_time || trial_must_stop(learning)) {
+        engine_descriptor_of_worker(terms)->keeps_state || terms->is_in_real_time ||
+        trial_must_stop(learning)) {
         return false;
     }
     const uint32_t rows = terms->sample_count + 2;

@@ -2,7 +2,7 @@
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/story/cause/review.h"
 #include "scenarios/src/story/journal/asides.h"
-#include "sim/engine/flink_job.h"
+#include "sim/engine/terms.h"
 #include "sim/link/failure.h"
 
 #include <inttypes.h>
@@ -227,7 +227,7 @@ static void correct_untracked(struct inquiry *inquiry)
 static void correct_unread(struct inquiry *inquiry, struct premise_delivery delivery)
 {
     const struct traced_run *run = inquiry->run;
-    if (delivery.release >= delivery.end || flink_job_exists(run->world) ||
+    if (delivery.release >= delivery.end || terms_of(run->world)->keeps_state ||
         trace_entry(run, delivery.release)->code != FEED_COMMITTED) {
         return;
     }
@@ -261,7 +261,7 @@ void review_unsent(struct inquiry *inquiry)
         correct_untracked(inquiry);
     } else if (step == STEP_JOB_DROPPED) {
         correct_dropped_by_job(inquiry, delivery);
-    } else if (delivery.release < delivery.end && !flink_job_exists(inquiry->run->world)) {
+    } else if (delivery.release < delivery.end && !terms_of(inquiry->run->world)->keeps_state) {
         const struct failures failures = failures_in(inquiry, delivery);
         const bool is_unsent = step == STEP_NOT_CONNECTED || step == STEP_UNSENT_AFTER_ERROR ||
                                step == STEP_ACKNOWLEDGED_UNSENT || step == STEP_ACKNOWLEDGED_EARLY;

@@ -168,7 +168,9 @@ final class Rows {
 
   /** Returns whether the column that tells rows apart is an ordinary text to the destination. */
   boolean mayHaveLongKeys() {
-    return longTexts().anyMatch(key::equals) && !columns.isCompoundKey(key) && !columns.isPartitionKey(key);
+    return longTexts().anyMatch(key::equals)
+        && !columns.isCompoundKey(key)
+        && !columns.isPartitionKey(key);
   }
 
   private Stream<Column> longTexts() {
