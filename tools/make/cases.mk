@@ -60,10 +60,6 @@ $(CASE_GROUPS): $(filter-out java-host,$(CASES_BUILT))
 quick: release build/linters/pytest-installed determinism-quick
 	$(call run_cases,--tier ci --group controls --group built-in)
 
-.PHONY: worker-bench
-worker-bench: build/sinkproof shim ## CPU time of a worker's first finding and of a pass, and its repeatability
-	tools/interop/clients/python tools/bench/workers $(PARTS)
-
 KNOWN_BUG_STEPS += known-bug-cases
 known-bug-cases: $(CASES_BUILT)
 	@$(uncached)

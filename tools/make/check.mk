@@ -1,21 +1,15 @@
-# Targets that run and measure `sinkproof check`.
+# Targets that run `sinkproof check`.
 
-# ONLY is a regular expression for mutants (FOLDER/NAME), sinks and source files.
+# ONLY is a regular expression for sinks.
 ONLY ?=
-PARTS ?= mutants coverage mutations
-SCORE_FLAGS ?=
 CHECK_FLAGS ?=
 
-.PHONY: check-sinks check-score
+.PHONY: check-sinks
 check-sinks: build/sinkproof ## `check` passes each built-in sink and fails wrong-*; CHECK_FLAGS='--seeds 1-1000000'
 	@status=0; for sink in $$($< list sinks | cut -d ' ' -f 1 | grep -E '$(ONLY)'); do \
 	    $< check $$sink --out build/check-failures $(CHECK_FLAGS); \
 	    case $$?:$$sink in 1:wrong-*) ;; *:wrong-* | [!0]*) status=1 ;; esac; \
 	done; exit $$status
-
-check-score: build/sinkproof ## bugs that `check` finds, and its coverage; ONLY=bigtable PARTS=mutants
-	GCC='$(GCC)' LIBRARIES='$(LDFLAGS) $(LIBRARIES)' CHECK_FLAGS='$(CHECK_FLAGS)' \
-	    tools/bench/check-score $(PARTS) --only '$(ONLY)' $(SCORE_FLAGS)
 
 SETTINGS_FLAGS ?= --count 130
 CI_STEPS += check-settings

@@ -30,12 +30,9 @@ with_real_connect = rm -rf build/connect/$1 && \
     tools/interop/offline build/interop/librdkafka/bin/python -B tools/interop/connect/$1.py build/connect/$1 $3
 
 INTEROP_STEPS += connect-conformance
-.PHONY: connect-conformance connect-bench known-bug-connect
+.PHONY: connect-conformance known-bug-connect
 connect-conformance: $(REAL_CONNECT) ## a task gets the same calls from the host as from a real worker; CONNECT_SCHEDULES=12
 	$(call with_real_connect,compare,tools/interop/connect/Recorder.java,$(CONNECT_SCHEDULES))
-
-connect-bench: $(REAL_CONNECT) $(CONNECT_BUILT) ## runs per CPU second of a connector, beside a warm worker and broker
-	$(call with_real_connect,bench,$(dir $(CONNECT_EXAMPLE))src/main/java/example/*.java,$(CONNECT_EXAMPLE))
 
 KNOWN_BUG_STEPS += known-bug-connect
 known-bug-connect: $(REAL_CONNECT) ## two bugs of Kafka Connect's worker, on a real one

@@ -3,7 +3,6 @@
 EMULATED := $(patsubst tools/interop/emulators/%_calls.py,emulator-%,\
     $(wildcard tools/interop/emulators/*_calls.py))
 SEQUENCES ?= 100
-BENCH_FLAGS ?=
 
 .PHONY: emulators $(EMULATED)
 emulators: $(EMULATED) ## models and Google's emulators store the same; one: emulator-SERVICE
@@ -11,9 +10,3 @@ $(EMULATED): emulator-%: build/sinkproof
 	tools/interop/clients/python -c ''
 	tools/interop/offline tools/interop/clients/python tools/interop/emulators/compare.py $* \
 	    --seeds $(SEQUENCES)
-
-.PHONY: serve-bench
-serve-bench: build/sinkproof ## speed and memory of `serve` beside Google's emulators
-	tools/interop/clients/python -c ''
-	tools/interop/offline tools/interop/clients/python tools/interop/emulators/benchmark.py \
-	    $(BENCH_FLAGS)

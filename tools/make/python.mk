@@ -31,7 +31,3 @@ PYTHON_WITH_CLIENTS := SINKPROOF_PYTHON=$(PYTHON_VENV)/bin/python \
 python-clients: release
 	tools/setup packages iproute2
 	tools/interop/clients/python -c ''
-
-.PHONY: bug-pairs
-bug-pairs: release shim ## an accepted bug does not hide a second one
-	tools/interop/offline tools/bench/bug-pairs

@@ -12,11 +12,6 @@ mariadb-quick: python-clients shim build/linters/pytest-installed ## a check on 
 	tools/setup packages mariadb-server-core
 	$(SERVER_TESTS) tools/interop/servers/test_life_cycle.py -k mysql
 
-.PHONY: server-bench
-server-bench: python-clients shim ## the cost of a run on a real PostgreSQL, beside the model
-	tools/setup packages postgresql
-	$(PYTHON_WITH_CLIENTS) tools/interop/offline python3 -B tools/interop/servers/bench.py
-
 .PHONY: database-bench
 database-bench: python-clients shim ## the cost of a worker's check on a real PostgreSQL, and how often its failures repeat
 	tools/setup packages mariadb-server-core postgresql redis-server

@@ -19,10 +19,6 @@ sql-unit: build/java/tests.ok $(firstword $(SQL_PATHS)) build/java/flink-2.2.0.c
 	    -c io.sinkproof.flink.sql.RowsTest -c io.sinkproof.flink.sql.PlanRulesTest \
 	    --details summary --disable-banner --disable-ansi-colors --fail-if-no-tests
 
-.PHONY: sql-bench
-sql-bench: release build/kafka/classpath $(firstword $(SQL_PATHS)) ## the cost of a run from SQL, beside the same sink from Java
-	tools/interop/offline tools/bench/java-bench @build/kafka/classpath @$(firstword $(SQL_PATHS))
-
 .PHONY: sql-template
 CHECK_STEPS += sql-template
 sql-template: build/sinkproof shim java-host ## a new SQL project passes its check

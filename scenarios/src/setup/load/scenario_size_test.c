@@ -1,4 +1,4 @@
-/* Large scenarios run with default budgets, and limits are named. `make scaling` has the full sizes.
+/* Large scenarios run with default budgets, and limits are named.
  * link: product
  */
 #include "scenarios/src/base/text.h"
