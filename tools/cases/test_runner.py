@@ -227,6 +227,11 @@ def test_only_a_long_plain_pass_is_shortened(load, keys, is_short):
     assert ("--quick" in shortened(case).steps[0].command.flags) == is_short
 
 
+def test_a_short_budget_does_not_run_all_cells(load):
+    [case] = load('[case.a]\nsubject = "sink.py"\nflags = "--all-cells --tls"\n').cases
+    assert shortened(case).steps[0].command.flags == "--tls --quick"
+
+
 def test_a_row_can_give_its_own_short_budget(load):
     own, whole = load(
         f'{FAILS}flags = "--tls"\nshort = {{ seeds = "3", flags = "--quick" }}\n'

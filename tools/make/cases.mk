@@ -32,9 +32,9 @@ cases-test-debug: export SINKPROOF := build/debug/sinkproof
 cases-test-debug: build/debug/sinkproof shim java-host build/linters/pytest-installed
 	$(call run_cases,--tier test)
 
-cases: $(CASES_BUILT) ## the whole table of cases; it resumes. ONLY=REGEX CASE_FLAGS='--jobs 4'
+cases: $(CASES_BUILT) ## every case, with short budgets unless SEEDS is set; it resumes. ONLY=REGEX CASE_FLAGS='--processes 4'
 	@$(uncached)
-	$(call run_cases,$(CASE_SEEDS:%=--seeds %))
+	$(call run_cases,$(or $(CASE_SEEDS:%=--seeds %),--short))
 
 cases-release: $(CASES_BUILT) $(CASES_SHARED) cases-runner ## the test and ci tiers, and the cases of tools/cases/release.txt with short budgets
 	$(call run_cases,--release --short --processes $$(nproc))

@@ -5,7 +5,7 @@ from dataclasses import replace
 from .table import Case, Step
 
 FEW_SEEDS = 40
-OWN_BUDGET = {"--seeds", "--quick", "--shard", "--for", "--baseline", "--all-cells"}
+OWN_BUDGET = {"--seeds", "--quick", "--shard", "--for", "--baseline"}
 
 
 def with_first_step(case: Case, step: Step) -> Case:
@@ -44,7 +44,8 @@ def shortened(case: Case) -> Case:
     is_hosted = command.worker or command.needs or ".py" in command.subject
     is_particular = expected.json or expected.output or expected.written or words & OWN_BUDGET
     if must_hold(case) and is_long and is_hosted and not (is_particular or case.labels.guard):
-        return with_budget(case, "", "--quick")
+        flags = f"{command.flags.replace('--all-cells', '')} --quick".strip()
+        return with_first_step(case, replace(case.steps[0], command=replace(command, flags=flags)))
     return case
 
 
