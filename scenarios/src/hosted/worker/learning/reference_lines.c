@@ -205,7 +205,7 @@ static void print_destination(const struct learning *learning,
     }
     if (summary->has_selection) {
         lines_say("selected",
-                  "only some messages have a row here, so a run without faults tells what is owed");
+                  "only some messages have a row here, so a run without faults tells which ones");
     }
     if (summary->has_deletions) {
         lines_say("deletes", "what --setup has here for a message must be gone after it");
