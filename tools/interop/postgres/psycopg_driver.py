@@ -49,11 +49,19 @@ def execute(cursor: Any, mode: str, sql: str, fields: list[str]) -> str:
     return f"{cursor.statusmessage} {columns} {cursor.fetchall()}"
 
 
+def first_error(error: psycopg.Error) -> psycopg.Error:
+    """If the results of a pipeline arrive apart, psycopg raises a later one over the first."""
+    earlier = error.__context__
+    if isinstance(error, psycopg.errors.PipelineAborted) and isinstance(earlier, psycopg.Error):
+        return first_error(earlier)
+    return error
+
+
 def run(connection: Any, sql: str, mode: str = "one", fields: list[str] | None = None) -> str:
     try:
         result = execute(connection.cursor(), mode, sql, fields or [])
     except psycopg.Error as error:
-        result = f"ERROR {error.sqlstate or error}"
+        result = f"ERROR {first_error(error).sqlstate or error}"
     return f"{result} {connection.info.transaction_status.name}"
 
 

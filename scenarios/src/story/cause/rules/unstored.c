@@ -5,10 +5,13 @@
 #include <inttypes.h>
 #include <string.h>
 
+/* The engine addresses notifications to a committer even if the job has only other operators. */
 static bool has_committer(const struct inquiry *inquiry)
 {
     for (uint32_t at = 0; at < inquiry->end; at++) {
-        if (lane_kind_of(trace_entry(inquiry->run, at)->lane) == LANE_COMMITTER) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        if (lane_kind_of(entry->lane) == LANE_COMMITTER && entry->kind != HOST_NOTICE &&
+            entry->kind != HOST_NOTICE_LOST) {
             return true;
         }
     }
