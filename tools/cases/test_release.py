@@ -40,7 +40,6 @@ def test_the_list_covers_everything():
 def test_each_topic_gets_its_cheapest_case_however_dear(small):
     seconds = {case.id: 500 for case in small.cases} | {"t/cheap": 20, "t/short": 1}
     assert release.choose(small, seconds) == {
-        "t/short": [],
         "t/cheap": ["diagnosis not-flushed"],
         "t/alone": ["diagnosis never-sent"],
         "t/guard": ["guard t/guard"],

@@ -11,7 +11,6 @@ HEADER = """\
 # The cases that `make release-check` runs beside the test and ci tiers, and what each one is for.
 # `make release-cases` writes this file, and test_release.py checks that it covers everything.
 """
-SHORT_SECONDS = 5
 UNKNOWN_SECONDS = 60
 
 
@@ -29,7 +28,7 @@ def uncovered(whole: Table, ids: set[str]) -> set[str]:
 
 
 def choose(whole: Table, seconds: Mapping[str, float]) -> dict[str, list[str]]:
-    """The cheapest case for each topic, and all short ones, with the topics that each adds.
+    """The cheapest case for each topic, with the topics that each adds.
 
     A case that needs jars from outside the tree comes last, since it may not run.
     """
@@ -45,7 +44,7 @@ def choose(whole: Table, seconds: Mapping[str, float]) -> dict[str, list[str]]:
             continue
         added = topics.topics_of(whole, case) & missing
         missing -= added
-        if added or cost(case)[1] <= SHORT_SECONDS:
+        if added:
             chosen[case.id] = sorted(added)
     return chosen
 
@@ -55,7 +54,7 @@ def main() -> None:
     seconds = results.published_seconds()
     chosen = choose(whole, seconds)
     lines = [
-        f"{name}  {'; '.join(added).replace(f'guard {name}', 'guard') or 'short'}\n"
+        f"{name}  {'; '.join(added).replace(f'guard {name}', 'guard')}\n"
         for name, added in sorted(chosen.items())
     ]
     LIST.write_text(HEADER + "".join(lines))

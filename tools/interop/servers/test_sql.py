@@ -107,8 +107,11 @@ def test_a_lock_that_is_never_released_is_found(source: str, tmp_path: Path) -> 
         "            self.send()\n"
     )
     outcome = check(tmp_path, with_counter(source, leak), "--seeds", "1")
-    assert outcome.status == 1 and "liveness" in outcome.text, outcome.text
-    assert "no result yet" in outcome.text or "Lock wait timeout" in outcome.text, outcome.text
+    if source == POSTGRES:
+        assert outcome.status == 1 and "liveness" in outcome.text, outcome.text
+        assert "no result yet" in outcome.text, outcome.text
+    else:  # MariaDB ends the wait with an error, so the sink already fails its trial run.
+        assert outcome.status == 2 and "Lock wait timeout" in outcome.text, outcome.text
 
 
 @each_server
@@ -138,7 +141,8 @@ def test_postgres_sees_at_once_that_a_large_table_loses_a_row(tmp_path: Path) ->
     )
     flags = ["--set", "workload.records=100", "--set", "batch_size=1", "--seeds", "1"]
     outcome = check(tmp_path, POSTGRES.replace(commit, delete + commit), *flags)
-    assert outcome.status == 1 and "which destroyed the record" in outcome.text, outcome.text
+    words = " ".join(outcome.text.split())
+    assert outcome.status == 1 and "which destroyed the record" in words, outcome.text
 
 
 @pytest.mark.parametrize("flags", [[], ["--server", "private"]], ids=["model", "server"])
