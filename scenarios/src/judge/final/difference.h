@@ -42,9 +42,10 @@ struct difference {
     struct part expected; /* the row without faults; it has no fields if there is none */
     /* Its text is the expected value; for a word, one of the words that the stored field must have. */
     struct part_field field;
-    bool is_expected; /* false if the field is NULL without faults */
-    bool is_finding;  /* otherwise the user may have meant it, and it is an assumption */
-    bool needs_twin;  /* the message comes too late for the twin that all runs share */
+    bool is_expected;   /* false if the field is NULL without faults */
+    bool is_finding;    /* otherwise the user may have meant it, and it is an assumption */
+    bool has_same_rows; /* of DIFFERENCE_UNMARKED: only the number of equal rows differs */
+    bool needs_twin;    /* the message comes too late for the twin that all runs share */
 };
 
 #endif

@@ -7,6 +7,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#define ROWS_FOR_EACH "the number of rows for each "
+
 static const char *printable(struct text_pool *pool, const char *text)
 {
     return words_printable(pool, bytes_of_text(text));
@@ -105,7 +107,11 @@ struct verdict_assumption wording_assume(const struct account *account,
             return assume_fewer(pool, output);
         }
         return assume(pool,
-                      text_format(pool, "a fault may change %s in %s", field, output),
+                      text_format(pool,
+                                  "a fault may change %s%s in %s",
+                                  difference->has_same_rows ? ROWS_FOR_EACH : "",
+                                  field,
+                                  output),
                       field,
                       difference->kind != DIFFERENCE_FORM &&
                           difference->kind != DIFFERENCE_UNSTEADY && difference->is_expected &&
@@ -301,7 +307,8 @@ void wording_report(struct violations to, const struct difference *difference)
                                           .position = POSITION_END,
                                           .subject_kind = SUBJECT_EFFECT,
                                           .subject = AUDIT_FLAW_WRONG_TOTAL},
-                       "%s in %s has other values than without faults",
+                       "%s%s in %s has other values than without faults",
+                       difference->has_same_rows ? ROWS_FOR_EACH : "",
                        field[0] == '\0' ? "the number of rows" : field,
                        output);
         return;

@@ -233,6 +233,9 @@ bool unmarked_compare(const struct reference *reference,
     }
     difference->field = (struct part_field){.name = one.first->name, .id = one.first->id};
     difference->is_expected = true;
+    struct projection distinct = all;
+    distinct.counts_copies = false;
+    difference->has_same_rows = are_equal(distinct, state, twin);
     return false;
 }
 
