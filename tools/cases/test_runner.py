@@ -219,7 +219,7 @@ def test_a_damaged_file_loads_or_is_named(load):
         ('tier = "ci"', False),
         ("status = 1", False),
         ('output = ["1000 runs"]', False),
-        ('flags = "--all-cells"', False),
+        ('flags = "--for 10s"', False),
     ],
 )
 def test_only_a_long_plain_pass_is_shortened(load, keys, is_short):
