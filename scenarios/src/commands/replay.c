@@ -2,10 +2,11 @@
 #include "reports/failure.h"
 #include "reports/text.h"
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/commands/check/findings/saved.h"
 #include "scenarios/src/commands/plots/recovery_plots.h"
 #include "scenarios/src/commands/replay_inspect.h"
 #include "scenarios/src/hosted/worker/flags.h"
-#include "scenarios/src/hosted/worker/recording.h"
+#include "scenarios/src/hosted/worker/history.h"
 #include "scenarios/src/hosted/worker/worker.h"
 #include "scenarios/src/run/command.h"
 #include "scenarios/src/run/session.h"
@@ -496,13 +497,36 @@ static void print_stored(struct bytes text)
     text_pool_fini(&texts);
 }
 
-/* False unless a worker's history has a recording that another release made. */
+/* A history without a recording has no responses, and its finding is in the saved failure. */
+static bool show_requests(const struct options *options, struct bytes history)
+{
+    struct text_pool texts = {0};
+    const struct recording recording = worker_history_recover(&texts, history);
+    if (recording.release.size > 0) {
+        const char *cause = saved_cause(&texts, options->arguments[0]);
+        print_stored(recording.trace);
+        print_stored(bytes_of_text(text_format(&texts,
+                                               "%s: violation\n  finding: %s",
+                                               options->sink,
+                                               cause[0] != '\0' ? cause : "not saved")));
+        (void)fputs("  these are the requests of the run as they were recorded, by sinkproof ",
+                    stdout);
+        print_stored(recording.release);
+    }
+    text_pool_fini(&texts);
+    return recording.release.size > 0;
+}
+
+/* False unless a worker's history is of another release. */
 static bool show_recording(const struct options *options)
 {
     struct bytes history =
         options->worker_or_null != NULL ? options->worker_or_null->history : (struct bytes){0};
     const struct recording recording = recording_take(&history);
-    if (recording.release.size == 0 || words_equal(recording.release, SINKPROOF_VERSION)) {
+    if (recording.release.size == 0) {
+        return show_requests(options, history);
+    }
+    if (words_equal(recording.release, SINKPROOF_VERSION)) {
         return false;
     }
     if (option_is_given(options, OPTION_TRACE) || options->only != NULL) {

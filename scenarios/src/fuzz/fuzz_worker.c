@@ -18,6 +18,9 @@ static void replay(struct text_pool *pool, struct bytes items)
     buffer_append(&history.written, items);
     const struct bytes file = worker_history_seal(&history, pool);
     worker_history_fini(&history);
+    uint8_t *earlier = (uint8_t *)text_copy(pool, file);
+    earlier[strlen("sinkproof worker history ")] = '2';
+    (void)worker_history_recover(pool, (struct bytes){earlier, file.size});
     CHECK(worker_history_open(&history, file));
     (void)worker_history_command(&history, pool, (const char *const[]){NULL});
     for (struct input input = {0}; worker_history_next_input(&history, &input);) {

@@ -41,16 +41,14 @@ static void vary_setup(struct reference *reference, struct study *study)
 
 static void vary_input(struct reference *reference, struct study *study)
 {
-    const bool is_of_use = reference->is_as_in_0_8 || fields_may_follow_more(reference);
-    struct holdings *run = is_of_use ? study_once(study, EXPERIMENT_VARIANTS) : NULL;
+    struct holdings *run =
+        fields_may_follow_more(reference) ? study_once(study, EXPERIMENT_VARIANTS) : NULL;
     if (run != NULL) {
         fields_see_variants(reference, run, EXPERIMENT_VARIANTS);
     }
-    if (!reference->is_as_in_0_8) {
-        vary_setup(reference, study);
-        fields_see_samples(reference);
-        entities_compare_fields(reference);
-    }
+    vary_setup(reference, study);
+    fields_see_samples(reference);
+    entities_compare_fields(reference);
 }
 
 static bool is_compared(const struct reference *reference, const char *name)
@@ -169,7 +167,7 @@ learn_final_state(struct reference *reference, struct holdings *trial, struct st
 {
     const struct final_state *state = final_state_read(reference, trial);
     twin_keep(reference, state, study);
-    if (reference->twin->unmarked != NULL && !reference->is_as_in_0_8) {
+    if (reference->twin->unmarked != NULL) {
         struct holdings *variants = study_once(study, EXPERIMENT_VARIANTS);
         links_learn(
             reference, state, variants == NULL ? NULL : final_state_read(reference, variants));
@@ -189,7 +187,7 @@ struct judge_question judge_learn(struct reference *reference,
     /* A real clock must not pass into a new minute only in a run that varies something else. */
     if (laboratory->has_real_clock) {
         (void)study_once(&study, EXPERIMENT_VARIANTS);
-        for (uint32_t i = 0; i < VARIANT_OF_FIRST_VALUE && !reference->is_as_in_0_8; i++) {
+        for (uint32_t i = 0; i < VARIANT_OF_FIRST_VALUE; i++) {
             (void)study_run(&study, (struct variation){EXPERIMENT_SETUP, i});
         }
     }
@@ -198,10 +196,8 @@ struct judge_question judge_learn(struct reference *reference,
     survey_make(&survey, reference, &study);
     inference_find_effects(reference, &survey);
     vary_input(reference, &study);
-    if (!reference->is_as_in_0_8) {
-        twin_learn(reference, trial, &study);
-        ties_learn(reference, &survey);
-    }
+    twin_learn(reference, trial, &study);
+    ties_learn(reference, &survey);
     totals_learn(reference, &survey, &study);
     counters_learn(reference, &survey, &study);
     selection_learn(reference, &survey, &study);
@@ -218,15 +214,13 @@ void judge_learn_letters(struct reference *reference, const struct laboratory *l
 {
     static const enum experiment_kind kinds[] = {EXPERIMENT_REJECTED, EXPERIMENT_MALFORMED};
     struct study study = {.laboratory = laboratory};
-    const bool is_of_use = !reference->is_as_in_0_8 && areas_may_hide_letters(reference);
+    const bool is_of_use = areas_may_hide_letters(reference);
     for (size_t i = 0; is_of_use && i < ARRAY_COUNT(kinds); i++) {
         struct holdings *run = study_once(&study, kinds[i]);
         if (run != NULL) {
             areas_see_bad_messages(reference, run);
         }
     }
-    if (!reference->is_as_in_0_8) {
-        letters_learn_inputs(reference, &study);
-    }
+    letters_learn_inputs(reference, &study);
     study_fini(&study);
 }

@@ -1,30 +1,36 @@
 #include "scenarios/src/hosted/worker/history.h"
 
 #include "scenarios/src/base/words.h"
-#include "scenarios/src/hosted/worker/recording.h"
 #include "sinks/base/digest.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 #define MAGIC         "sinkproof worker history 3\n"
-#define MAGIC_OF_0_8  "sinkproof worker history 2\n"
-#define MAGIC_OF_0_7  "sinkproof worker history 1\n"
 #define CHECKSUM_SIZE 4u
 #define ITEM_SIZE_MAX 11u
+#define LINE_SIZE_MAX 100u
+
+/* Skip the first line of a file that has the same items, but no recording. Returns its release, or NULL. */
+static const char *skip_earlier_magic(struct bytes *content)
+{
+    if (words_skip(content, "sinkproof worker history 1\n")) {
+        return "0.7";
+    }
+    return words_skip(content, "sinkproof worker history 2\n") ? "0.8" : NULL;
+}
 
 bool worker_history_open(struct worker_history *history, struct bytes content)
 {
     (void)recording_take(&content);
-    const bool is_of_0_7 = words_skip(&content, MAGIC_OF_0_7);
-    const bool is_of_0_8 = is_of_0_7 || words_skip(&content, MAGIC_OF_0_8);
-    if ((!is_of_0_8 && !words_skip(&content, MAGIC)) || content.size < CHECKSUM_SIZE) {
+    const bool has_magic = words_skip(&content, MAGIC) || skip_earlier_magic(&content) != NULL;
+    if (!has_magic || content.size < CHECKSUM_SIZE) {
         return false;
     }
     struct byte_reader whole;
     byte_reader_init(&whole, content);
     const struct bytes items = byte_reader_bytes(&whole, content.size - CHECKSUM_SIZE);
-    *history = (struct worker_history){
-        .mode = WORKER_HISTORY_REPLAYS, .is_of_0_7 = is_of_0_7, .is_of_0_8 = is_of_0_8};
+    *history = (struct worker_history){.mode = WORKER_HISTORY_REPLAYS};
     byte_reader_init(&history->reader, items);
     return byte_reader_u32_le(&whole) == digest_checksum(items);
 }
@@ -145,4 +151,76 @@ bool worker_history_next_input(struct worker_history *history, struct input *inp
     *input = (struct input){.kind = (uint8_t)kind};
     pass_fields(history, input);
     return worker_history_fits(history);
+}
+
+/* Long lines are broken between two characters, since a reader of recordings would cut them off. */
+static void add_lines(struct buffer *trace, const char *title, struct bytes text)
+{
+    buffer_append(trace, bytes_of_text(title));
+    size_t column = 0;
+    for (size_t i = 0; i < text.size; i++) {
+        const bool is_break = text.data[i] == '\n' || text.data[i] == '\r';
+        const bool continues_character =
+            (text.data[i] & 0xc0) == 0x80 && column < LINE_SIZE_MAX + 3;
+        if (!is_break && (column == 0 || (column >= LINE_SIZE_MAX && !continues_character))) {
+            buffer_append(trace, BYTES_LITERAL("\n    "));
+            column = 0;
+        }
+        buffer_append(trace, (struct bytes){&text.data[i], is_break ? 0 : 1});
+        column = is_break ? 0 : column + 1;
+    }
+    buffer_append(trace, BYTES_LITERAL("\n"));
+}
+
+static void add_input(struct buffer *trace, struct text_pool *pool, const struct input *input)
+{
+    static const char *const words[INPUT_KIND_COUNT] = {[INPUT_OPEN] = "gRPC call",
+                                                        [INPUT_MESSAGE] = "gRPC message",
+                                                        [INPUT_HALF_CLOSE] = "end of its messages",
+                                                        [INPUT_CANCEL] = "cancelled",
+                                                        [INPUT_HTTP] = "HTTP request",
+                                                        [INPUT_REFUSED] = "refused",
+                                                        [INPUT_END] = "end",
+                                                        [INPUT_KAFKA] = "Kafka request"};
+    CHECK(words[input->kind] != NULL);
+    add_lines(trace,
+              text_format(pool, "  call %" PRIu64 ": %s", input->call, words[input->kind]),
+              input->data);
+}
+
+struct recording worker_history_recover(struct text_pool *pool, struct bytes content)
+{
+    struct worker_history history = {0};
+    const bool is_intact = worker_history_open(&history, content);
+    const char *release = skip_earlier_magic(&content);
+    if (!is_intact || release == NULL) {
+        return (struct recording){0};
+    }
+    struct recording recording = {.release = bytes_of_text(release)};
+    struct buffer trace = {0};
+    (void)worker_history_command(&history, pool, (const char *const[]){NULL});
+    while (worker_history_fits(&history) && history.reader.offset < history.reader.size) {
+        struct byte_reader ahead = history.reader;
+        const enum worker_sight sight = byte_reader_u8(&ahead);
+        struct input input = {0};
+        if (sight == SIGHT_INPUT) {
+            if (worker_history_next_input(&history, &input)) {
+                add_input(&trace, pool, &input);
+            }
+        } else if (sight == SIGHT_OUTPUT) {
+            const char *text = worker_history_text(&history, sight, pool, NULL);
+            if (text != NULL && text[0] != '\0') {
+                add_lines(&trace, "  output", bytes_of_text(text));
+            }
+        } else {
+            (void)worker_history_number(&history, sight, 0);
+        }
+        if (sight == SIGHT_DIGEST) { /* it ends a run, and the failing run is the last */
+            recording.trace =
+                (struct bytes){(const uint8_t *)text_copy(pool, buffer_bytes(&trace)), trace.size};
+            trace.size = 0;
+        }
+    }
+    buffer_fini(&trace);
+    return worker_history_fits(&history) ? recording : (struct recording){0};
 }

@@ -10,6 +10,7 @@
 #include "scenarios/src/base/buffer.h"
 #include "scenarios/src/base/text.h"
 #include "scenarios/src/edge/input.h"
+#include "scenarios/src/hosted/worker/recording.h"
 
 #define WORKER_HISTORY_ENDING "history"
 #define WORKER_HISTORY_MISFIT                                                                      \
@@ -37,8 +38,6 @@ enum worker_sight {
 /* Zeroed, it is off, and every observation passes unchanged. */
 struct worker_history {
     enum worker_history_mode mode; /* may be set to RECORDS before the first observation */
-    bool is_of_0_7;                /* read: it has only the trial runs that that release made */
-    bool is_of_0_8;                /* read: it is of that release or an earlier one */
     /* private */
     struct buffer written;
     struct byte_reader reader;
@@ -47,6 +46,9 @@ struct worker_history {
 
 /* Begin to replay the content of a file, which is borrowed. False if it is no history, or is damaged. */
 bool worker_history_open(struct worker_history *history, struct bytes content);
+/* The release, and as `trace` the requests and the output of the last run, of a file from before histories had
+ * a recording. It has no findings. The release is empty for any other file. */
+struct recording worker_history_recover(struct text_pool *pool, struct bytes content);
 /* The content of its file. */
 struct bytes worker_history_seal(const struct worker_history *history, struct text_pool *pool);
 void worker_history_fini(struct worker_history *history);

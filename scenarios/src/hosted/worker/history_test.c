@@ -79,6 +79,36 @@ static void a_cut_or_damaged_file_is_refused(void **state)
     text_pool_fini(&pool);
 }
 
+static void a_file_without_a_recording_gives_the_requests_of_its_last_run(void **state)
+{
+    (void)state;
+    struct text_pool pool = {0};
+    struct worker_history history = {.mode = WORKER_HISTORY_RECORDS};
+    (void)worker_history_command(&history, &pool, (const char *const[]){"node", NULL});
+    for (uint64_t call = 1; call <= 2; call++) {
+        struct input input = {.kind = INPUT_HTTP, .call = call, .data = BYTES_LITERAL("GET\n/a\n")};
+        (void)worker_history_number(&history, SIGHT_COMMAND, 7); /* the digest of a sample */
+        worker_history_keep_input(&history, &input);
+        assert_false(worker_history_next_input(&history, &input));
+        (void)worker_history_text(&history, SIGHT_OUTPUT, &pool, "done");
+        (void)worker_history_number(&history, SIGHT_DIGEST, call);
+    }
+    const struct bytes file = worker_history_seal(&history, &pool);
+    assert_int_equal(worker_history_recover(&pool, file).release.size, 0);
+    uint8_t *earlier = (uint8_t *)text_copy(&pool, file);
+    earlier[strlen("sinkproof worker history ")] = '2';
+    const struct recording recording =
+        worker_history_recover(&pool, (struct bytes){earlier, file.size});
+    assert_string_equal(text_copy(&pool, recording.release), "0.8");
+    assert_string_equal(text_copy(&pool, recording.trace),
+                        "  call 2: HTTP request\n    GET\n    /a\n  output\n    done\n");
+    assert_int_equal(
+        worker_history_recover(&pool, (struct bytes){earlier, file.size - 1}).release.size, 0);
+    worker_history_fini(&history);
+    text_pool_fini(&pool);
+}
+
 TEST_MAIN(worker_history,
+          TEST(a_file_without_a_recording_gives_the_requests_of_its_last_run),
           TEST(the_last_run_can_be_replayed_again_and_again),
           TEST(a_cut_or_damaged_file_is_refused))

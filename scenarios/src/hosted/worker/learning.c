@@ -50,7 +50,7 @@ static void try_samples(struct learning *learning)
     if (control_streams_find(learning)) {
         try_anew(learning);
     }
-    if (!learning->worker->history.is_of_0_8 && followers_find(learning)) {
+    if (followers_find(learning)) {
         trial_learn(learning);
         keep_lack(learning);
     }
@@ -59,9 +59,6 @@ static void try_samples(struct learning *learning)
 static const char *settle(struct learning *learning)
 {
     source_settle(learning);
-    if (learning->worker->history.is_of_0_7) {
-        return NULL;
-    }
     const struct obstacle obstacle = reference_runs_make(learning);
     return obstacle.what_or_null == NULL ? NULL : refusal_explain(learning, obstacle);
 }
@@ -149,12 +146,11 @@ enum status worker_learn(struct worker *worker, const struct worker_flags *flags
 {
     struct learning learning = {.worker = worker, .flags = flags, .texts = &worker->hosted->texts};
     worker->resources.is_learning = true;
-    worker->terms.is_as_in_0_8 = worker->history.is_of_0_8;
     worker->terms.has_no_retries = worker->surroundings.pushed.is_sent_once;
     interrupt_catch(); /* so that a trial which is cut short still shows its output */
     const char *problem = databases_open(worker, flags);
     problem = problem != NULL ? problem : samples_read(&learning);
-    if (problem == NULL && !worker->history.is_of_0_7) {
+    if (problem == NULL) {
         sample_keys_multiply(&learning);
         problem = source_declare(&learning);
     }
@@ -184,10 +180,8 @@ enum status worker_learn(struct worker *worker, const struct worker_flags *flags
     database_needs_announce(&learning);
     job_trial_announce(&learning);
     declarations_announce(&learning);
-    if (!worker->history.is_of_0_7) {
-        input_trials_run(&learning);
-        reference_runs_find_letters(&learning);
-    }
+    input_trials_run(&learning);
+    reference_runs_find_letters(&learning);
     job_inputs_judge_settings(&learning);
     return STATUS_OK;
 }

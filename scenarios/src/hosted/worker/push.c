@@ -91,7 +91,6 @@ struct push *push_create(const struct worker_command *command,
                           .is_function = surroundings->pushed.is_event ||
                                          surroundings->pushed.function.is_described ||
                                          engine_variable("FUNCTION_TARGET")[0] != '\0'};
-    surroundings->is_as_in_0_8 = history->is_of_0_8;
     for (const char *const *word = command->words; *word != NULL; word++) {
         push->is_function |= strstr(*word, "functions-framework") != NULL ||
                              strstr(*word, "functions_framework") != NULL ||
@@ -134,8 +133,6 @@ void push_begin_run(struct push *push, struct world *world)
                             .event = {.type = push->surroundings->event_or_null,
                                       .project = push->surroundings->project,
                                       .is_protobuf = push->surroundings->has_message_schema},
-                            .is_as_in_0_8 = push->history->is_of_0_8,
-                            .is_as_in_0_7 = push->history->is_of_0_7,
                             .is_in_real_time = push->history->mode != WORKER_HISTORY_OFF};
     push->has_timed_out = false;
     push->has_missed_deadline = false;
@@ -257,9 +254,6 @@ void push_drop(struct push *push, const struct sink_env *env)
         }
     }
     *receiver = (struct receiver){0};
-    if (push->queue.is_as_in_0_7) {
-        settle_dropped(push, env, world_now(push->world));
-    }
 }
 
 bool push_exchange(struct push *push, const struct sink_env *env)
@@ -325,7 +319,7 @@ static bool
 follow_redirect(struct push *push, const struct receiver *receiver, struct push_request *request)
 {
     if (request->status / 100 != 3 || !push->settings->is_queue ||
-        push->settings->queue.is_for_app_engine || push->queue.is_as_in_0_8) {
+        push->settings->queue.is_for_app_engine) {
         return false;
     }
     const bool is_followed = worker_history_is_live(push->history) &&
@@ -339,8 +333,7 @@ follow_redirect(struct push *push, const struct receiver *receiver, struct push_
 static void take_retry_after(struct push *push, const struct delivery *delivery)
 {
     const struct push_request *request = &delivery->request;
-    if ((request->status == 429 || request->status == 503) && push->settings->is_queue &&
-        !push->queue.is_as_in_0_8) {
+    if ((request->status == 429 || request->status == 503) && push->settings->is_queue) {
         const uint64_t seconds = worker_history_number(
             push->history, SIGHT_PUSH, push_request_retry_after(buffer_bytes(&request->received)));
         push_queue_ask_pause(&push->queue, delivery->message, nanos_mul(NANOS_PER_S, seconds));
@@ -394,7 +387,7 @@ send_first(struct push *push, const struct sink_env *env, struct delivery *deliv
         return;
     }
     delivery->message = message->number;
-    delivery->deadline = now + push_queue_deadline(&push->queue, message);
+    delivery->deadline = now + described_deadline(push->settings);
     receiver->open_count++;
     push_queue_take(&push->queue, feed_reader_of(env), now);
 }

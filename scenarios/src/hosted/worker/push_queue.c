@@ -47,18 +47,15 @@ static void enqueue(struct push_queue *queue, struct push_message *message)
 
 static bool draw(const struct push_queue *queue, enum hosted_site site)
 {
-    return !queue->is_as_in_0_7 &&
-           fault_pick(
+    return fault_pick(
                queue->world->fault, &hosted_sites[site], lane_make(LANE_RUN, 0), CHOICE_ALL) != 0;
 }
 
 static const struct failure *
 draw_step(const struct push_queue *queue, const char *name, struct feed_reader reader, nanos now)
 {
-    return queue->is_as_in_0_8
-               ? NULL
-               : failure_draw_at_source(
-                     queue->world, (struct source_step){name, reader.lane, reader.attempt, now, 0});
+    return failure_draw_at_source(queue->world,
+                                  (struct source_step){name, reader.lane, reader.attempt, now, 0});
 }
 
 static bool passes_filter(const char *filter, struct feed_envelope envelope)
@@ -186,13 +183,6 @@ void push_queue_take(struct push_queue *queue, struct feed_reader reader, nanos 
     dequeue_first(queue);
 }
 
-nanos push_queue_deadline(const struct push_queue *queue, const struct push_message *message)
-{
-    static const struct pubsub_retry doubling = {SECONDS(30), SECONDS(600), 0};
-    return queue->is_as_in_0_7 ? pubsub_retry_backoff(doubling, message->failure_count + 1)
-                               : described_deadline(queue->settings);
-}
-
 bool push_queue_is_success(const struct push_queue *queue, uint32_t status)
 {
     return queue->settings->is_queue
@@ -224,9 +214,8 @@ static nanos backoff_of(const struct push_queue *queue, const struct push_messag
                           ? cloudtasks_retry_backoff(settings->queue.retry, failures)
                           : pubsub_retry_backoff(settings->subscription.retry, failures);
     const nanos backoff = own > least ? own : least;
-    return queue->is_in_real_time && !queue->is_as_in_0_7 && backoff > BACKOFF_MAX_REAL_TIME
-               ? BACKOFF_MAX_REAL_TIME
-               : backoff;
+    return queue->is_in_real_time && backoff > BACKOFF_MAX_REAL_TIME ? BACKOFF_MAX_REAL_TIME
+                                                                     : backoff;
 }
 
 static void retry(struct push_queue *queue, struct push_message *message, nanos now)
@@ -239,7 +228,7 @@ static void retry(struct push_queue *queue, struct push_message *message, nanos 
     message->due = now + backoff_of(queue, message);
     message->asked_pause = 0;
     enqueue(queue, message);
-    if (message->failures_since_fault < RETRIES_AWAITED && !queue->is_as_in_0_7) {
+    if (message->failures_since_fault < RETRIES_AWAITED) {
         feed_expect_redelivery(feed_of(queue->world), message->due);
     }
 }

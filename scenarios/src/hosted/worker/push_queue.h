@@ -49,8 +49,6 @@ struct push_queue {
     struct push_event_input
         event; /* what all messages share; without a type, they are no such events */
     bool is_in_real_time;
-    bool is_as_in_0_8;         /* it draws nothing from the catalogue */
-    bool is_as_in_0_7;         /* it draws nothing, and the run does not wait for it */
     struct feed_reader reader; /* in whose name a filtered message is released */
     /* read */
     uint32_t dead_letter_count;
@@ -78,7 +76,6 @@ bool push_queue_draw_refusal(struct push_queue *queue, struct feed_reader reader
 /* That message was sent. */
 void push_queue_take(struct push_queue *queue, struct feed_reader reader, nanos now);
 
-nanos push_queue_deadline(const struct push_queue *queue, const struct push_message *message);
 bool push_queue_is_success(const struct push_queue *queue, uint32_t status);
 
 /* The handler has asked for a pause before the next attempt. */

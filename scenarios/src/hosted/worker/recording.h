@@ -2,7 +2,7 @@
  * release shows these instead of running its own models, which may answer differently by then.
  *
  * Each of its three parts has its size before it. The size and checksum of all that follow, and then
- * a mark. Histories up to 0.8.0 have no recording. */
+ * a mark. For a history without one, see worker_history_recover(). */
 #ifndef SCENARIOS_SRC_HOSTED_WORKER_RECORDING_H
 #define SCENARIOS_SRC_HOSTED_WORKER_RECORDING_H
 

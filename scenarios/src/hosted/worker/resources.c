@@ -45,7 +45,7 @@ static void learn_queried_table(struct resources *resources, const struct world 
     const struct bytes missing = bigquery_missing_table(model_of(world, bigquery_model.service));
     const char *name = missing.size == 0 ? resources_queried_table(resources)
                                          : text_copy(&resources->surroundings->run.texts, missing);
-    if (name == NULL || !resources->is_learning || resources->surroundings->is_as_in_0_7) {
+    if (name == NULL || !resources->is_learning) {
         return;
     }
     surroundings_miss(resources->surroundings, SETUP_SCHEMA, name);
@@ -170,9 +170,7 @@ static void create_subscription(struct need *need, const char *name, struct desc
         .ack_deadline_seconds = (int32_t)(source.deadline / NANOS_PER_S),
         .enable_message_ordering = source.subscription.is_ordered,
         .message_retention_duration =
-            source.retention == 0 || need->resources->surroundings->is_as_in_0_8
-                ? NULL
-                : duration_of(need, source.retention),
+            source.retention == 0 ? NULL : duration_of(need, source.retention),
         .filter = bytes_of_text(source.subscription.filter),
         .dead_letter_policy = retry.attempts_max == 0 ? NULL : &letters,
         .enable_exactly_once_delivery = source.subscription.is_exactly_once,
@@ -323,14 +321,8 @@ static void note_refused_sql(const struct need *need, const char *problem)
 static void create_starting_state(struct need *need)
 {
     struct surroundings *surroundings = need->resources->surroundings;
-    if (surroundings->is_as_in_0_8) {
-        pubsub_model_answer_as_in_0_8(model_of(need->world, &pubsub_service));
-    }
     if (surroundings->setup.kafka.is_transactional) {
         kafka_feed_allow_aborts(model_of(need->world, &kafka_service));
-    }
-    if (surroundings->is_as_in_0_7) {
-        pubsub_model_answer_as_in_0_7(model_of(need->world, &pubsub_service));
     }
     const struct starting_problem problem =
         starting_state_create(&surroundings->setup, need->world, &surroundings->run.texts);
@@ -394,8 +386,7 @@ void resources_provide(struct resources *resources,
     struct need need = {resources, world, served_services[target->service], request, {0}};
     const char *name = target->destination;
     resources_start(resources, world);
-    if (resources->is_learning && !resources->surroundings->is_as_in_0_7 &&
-        is_method(&need, "GetObject ReadObject")) {
+    if (resources->is_learning && is_method(&need, "GetObject ReadObject")) {
         look_for_object(&need);
     }
     if (need.service == &served_bigquery) {

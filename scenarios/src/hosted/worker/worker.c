@@ -185,8 +185,6 @@ static const char *prepare(struct worker *worker, const struct worker_flags *fla
         .is_flink_job = flags->job_or_null != NULL,
     };
     worker->graph.texts = pool;
-    worker->surroundings.is_as_in_0_7 = worker->history.is_of_0_7;
-    worker->terms.is_as_in_0_7 = worker->history.is_of_0_7;
     worker->push = push_create(&worker->command, &worker->surroundings, &worker->history);
     hosted->launch.has_coverage = !flags->avoids_probes;
     problem = take_volumes(worker, flags);

@@ -364,7 +364,7 @@ static const struct holding *apply(struct holdings *holdings,
     }
     const struct holding *old = remove_version(place, site, change);
     const bool deletes_given = old != NULL && old->request == 0 && old->removed_by != 0 &&
-                               old->replaced_by_or_null == NULL && !holdings->is_as_in_0_8;
+                               old->replaced_by_or_null == NULL;
     if (change->is_removal && !deletes_given) {
         return NULL;
     }

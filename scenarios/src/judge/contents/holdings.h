@@ -72,7 +72,6 @@ struct holdings {
     const struct holding *woken_or_null;
     nanos
         clock_start; /* set before the first change: the run's clock begins so long after CLOCK_BASE */
-    bool is_as_in_0_8; /* set before the first change: deletions are no holdings */
     /* private */
     struct holding *last_or_null;
     struct pool_index *places;

@@ -50,21 +50,12 @@ static void add_rows(const struct source_log *log, struct payload payload, struc
     }
 }
 
-struct model_content worker_reading_content(struct world *world,
-                                            const struct opened *value,
-                                            uint64_t digest,
-                                            bool is_as_in_0_8)
+struct model_content
+worker_reading_content(struct world *world, const struct opened *value, uint64_t digest)
 {
     const struct source_log *log = world->reading_or_null->rules->context;
     struct buffer found = {0};
-    if (is_as_in_0_8) { /* the digests in its histories depend on this first attempt */
-        struct text_pool scratch = {0};
-        add_rows(log, payload_read(&scratch, value->value, &(struct payload_hints){0}), &found);
-        text_pool_fini(&scratch);
-    }
-    if (found.size == 0) {
-        add_rows(log, value->payload, &found);
-    }
+    add_rows(log, value->payload, &found);
     if (found.size == 0) {
         add_records(log, value->value, &found);
     }

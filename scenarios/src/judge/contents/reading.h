@@ -11,9 +11,7 @@ MUST_USE enum err
 worker_reading_attach(struct build *build, const struct hosted_type *type, struct hosted_field key);
 
 /* The messages whose markers a value has. */
-struct model_content worker_reading_content(struct world *world,
-                                            const struct opened *value,
-                                            uint64_t digest,
-                                            bool is_as_in_0_8);
+struct model_content
+worker_reading_content(struct world *world, const struct opened *value, uint64_t digest);
 
 #endif

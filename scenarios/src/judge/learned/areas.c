@@ -2,7 +2,6 @@
 
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/judge/contents/names.h"
-#include "scenarios/src/judge/learned/as_in_0_8.h"
 #include "scenarios/src/judge/learned/survey.h"
 
 #include <ctype.h>
@@ -375,11 +374,6 @@ static enum placement place(const struct reference *reference, uint32_t sample, 
 void areas_place(const struct reference *reference, uint32_t sample, struct copy *copy)
 {
     copy->effect_or_null = reference_match(reference, sample, copy);
-    if (reference->is_as_in_0_8) {
-        copy->placement =
-            as_in_0_8_is_letter(reference, copy) ? PLACEMENT_LETTER : PLACEMENT_ORDINARY;
-        return;
-    }
     copy->placement = place(reference, sample, copy);
     copy->effect_or_null = copy->placement == PLACEMENT_LETTER ? NULL : copy->effect_or_null;
     CHECK(copy->placement != PLACEMENT_MISROUTED || copy->effect_or_null != NULL);

@@ -136,8 +136,7 @@ content_of(struct audit *audit, uint32_t service, struct bytes value, uint64_t d
         return (struct model_content){.digest = digest};
     }
     const struct opened *opened = holdings_open(auditor->run, form, value);
-    const struct model_content content =
-        worker_reading_content(auditor->world, opened, digest, auditor->run->is_as_in_0_8);
+    const struct model_content content = worker_reading_content(auditor->world, opened, digest);
     holdings_name_value(auditor->run, opened, content.digest);
     return content;
 }
@@ -275,7 +274,6 @@ struct holdings *auditor_attach(struct world *world,
         .is_marked = text_memory(&run->pool, (size_t)log->record_count + 1, sizeof(bool)),
     };
     run->clock_start = feed_plan(feed_of(world))->clock_start;
-    run->is_as_in_0_8 = terms->is_as_in_0_8;
     for (record_id id = 1; id <= log->record_count; id++) {
         const struct source_record *record = &log->records[id - 1];
         struct held_message *message = &run->messages[id];

@@ -96,7 +96,7 @@ void counters_learn(struct reference *reference, const struct survey *survey, st
 {
     struct lessons lessons = {reference, survey, study, {{0}}};
     for (struct measure *measure = reference->totals->measures;
-         measure != NULL && reference->flags.forbids_duplicates && !reference->is_as_in_0_8;
+         measure != NULL && reference->flags.forbids_duplicates;
          measure = measure->next) {
         if (measure->is_total) {
             measure->may_count_attempts = may_count_attempts(&lessons, measure);

@@ -342,7 +342,7 @@ static void settle_sample(const struct reference *reference, struct reference_sa
         effect->is_in_both_runs =
             effect->evidence->seen[SURVEY_TRIAL] > 0 && effect->evidence->seen[SURVEY_UNLIKE] > 0;
         effect->is_stage = effect->evidence->is_read_by_job && effect->role != EFFECT_OWED;
-        effect->kind->may_be_summary |= effect->role == EFFECT_OWED && !reference->is_as_in_0_8 &&
+        effect->kind->may_be_summary |= effect->role == EFFECT_OWED &&
                                         effect->evidence->absent > 0 && has_varying_number(effect);
         effect->kind->is_versioned |=
             effect->role == EFFECT_OWED && effect->evidence->superseded > 0;

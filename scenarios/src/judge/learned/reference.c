@@ -3,7 +3,6 @@
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/judge/contents/names.h"
 #include "scenarios/src/judge/final/state.h"
-#include "scenarios/src/judge/learned/as_in_0_8.h"
 #include "scenarios/src/judge/learned/entities.h"
 #include "scenarios/src/setup/workers/markers.h"
 #include "sinks/base/digest.h"
@@ -21,8 +20,7 @@ const char *reference_short_name(const char *output)
 
 bool reference_is_for_letters(const struct reference *reference, const char *output)
 {
-    return names_list_resource(reference->flags.dead_letters, output) ||
-           (reference->is_as_in_0_8 && as_in_0_8_is_for_letters(output));
+    return names_list_resource(reference->flags.dead_letters, output);
 }
 
 /* How well a field tells whom its part is about; 0: not at all. A batch may be named after one message. */
@@ -98,10 +96,8 @@ struct copy *reference_copies(const struct reference *reference,
     if (owners.size == 0 && holding->written_with != 0 && holding->parts.count == 1) {
         add_owner(&owners, (struct owner){holding->written_with, ""});
     }
-    const bool is_apart =
-        holding->is_deletion || (reference->is_as_in_0_8 && as_in_0_8_is_among_letters(holding));
     const uint64_t where = digest_fold(digest_bytes(bytes_of_text(holding->column)),
-                                       2u * holding->is_hidden + is_apart);
+                                       2u * holding->is_hidden + holding->is_deletion);
     struct copy *list = NULL;
     for (uint32_t i = BUFFER_COUNT(&owners, struct owner); i-- > 0;) {
         const struct owner *owner = BUFFER_AT(&owners, struct owner, i);
@@ -144,8 +140,7 @@ const struct reference_output *reference_family(const struct reference *referenc
                 mask = names_widen(&scratch, mask, other->name);
             }
         }
-        if (reference->is_as_in_0_8 ||
-            names_fit(mask, holding->output, reference->has_real_clock)) {
+        if (names_fit(mask, holding->output, reference->has_real_clock)) {
             family = first->family;
         }
     }

@@ -197,8 +197,7 @@ struct reference {
     struct reference_flags flags;
     struct reference_sample samples[WORKER_SAMPLES_MAX];
     uint32_t sample_count;
-    bool has_offsets;  /* its source */
-    bool is_as_in_0_8; /* see as_in_0_8.h */
+    bool has_offsets; /* its source */
     bool has_real_clock;
     const struct final_state *twin; /* that all runs share; reference_fini destroys it */
     struct unmarked_place *unmarked_places;

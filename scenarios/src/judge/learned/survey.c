@@ -216,7 +216,7 @@ void survey_make(struct survey *survey, struct reference *reference, struct stud
         survey->copies[i] = survey_copies(reference, survey->runs[i]);
     }
     survey->run_count = SURVEY_PAIR;
-    const uint64_t samples = reference->is_as_in_0_8 ? 0 : samples_without_trace(survey, reference);
+    const uint64_t samples = samples_without_trace(survey, reference);
     struct holdings *alone =
         samples == 0 ? NULL : study_run(study, (struct variation){EXPERIMENT_ALONE, samples});
     if (alone != NULL) {

@@ -2,7 +2,6 @@
 
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/judge/contents/names.h"
-#include "scenarios/src/judge/learned/as_in_0_8.h"
 #include "scenarios/src/setup/workers/markers.h"
 #include "sinks/base/digest.h"
 
@@ -84,8 +83,7 @@ bool totals_have_sum(const struct totals *totals,
 static bool is_exempt(const struct reference *reference, const struct measure *measure)
 {
     return names_list_resource(reference->flags.ignore, measure->family->name) ||
-           names_list_field(reference->flags.ignore, measure->field) ||
-           (reference->is_as_in_0_8 && as_in_0_8_is_bookkeeping(reference, measure));
+           names_list_field(reference->flags.ignore, measure->field);
 }
 
 static struct measure *measure_in_group(struct tally *tally,
@@ -246,7 +244,7 @@ add_peaks(struct tally *tally, const struct reference_output *family, const stru
 /* What becomes of it is an effect of that message. */
 static bool is_given_for_message(const struct tally *tally, const struct holding *holding)
 {
-    if (holding->request != 0 || tally->reference->is_as_in_0_8) {
+    if (holding->request != 0) {
         return false;
     }
     struct buffer records = holding_records(tally->run, holding);
@@ -525,9 +523,6 @@ static void finish(struct reference *reference, const struct survey *survey)
         }
         measure->is_total &= measure->kind != MEASURE_PEAK || has_one_sign(reference, measure);
         measure->is_bookkeeping |= !measure->is_total && is_offset(reference, survey, measure);
-        if (reference->is_as_in_0_8) {
-            as_in_0_8_settle(reference, measure);
-        }
         for (uint32_t i = 0; measure->is_total && i < reference->sample_count; i++) {
             reference->samples[i].is_counted |= measure->weights[i] != 0;
         }

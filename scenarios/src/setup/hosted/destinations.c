@@ -3,7 +3,6 @@
 #include "models/failures/catalogue.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/setup/records/letters.h"
-#include "scenarios/src/setup/workers/terms.h"
 #include "sim/outputs.h"
 #include "sim/reading.h"
 #include "sinks/base/digest.h"
@@ -250,9 +249,7 @@ enum err hosted_destinations_attach(struct build *build,
         .may_retry = may_stop && declared->policy == POLICY_UNDECLARED,
     };
     build->config->outputs_or_null = outputs;
-    const struct worker_terms *terms = worker_terms_of(&type->sink);
-    build->config->link.failures.catalogue_or_null =
-        terms != NULL && terms->is_as_in_0_8 ? &failure_catalogue_of_0_8 : &failure_catalogue;
+    build->config->link.failures.catalogue_or_null = &failure_catalogue;
     build->config->link.failures.may_blame_rows = hosted_keeps_rejected_rows(type);
     build->config->facts.has_real_client = true;
     build->config->facts.destinations = names;

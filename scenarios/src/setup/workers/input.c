@@ -114,7 +114,7 @@ enum err worker_input_plan(struct build *build, const struct worker_terms *terms
     const nanos grace = terms->is_in_real_time ? GRACE_IN_REAL_TIME : GRACE;
     *plan = (struct feed_plan){
         .habits = terms->input.habits,
-        .linger = terms->is_as_in_0_7 ? 0 : grace,
+        .linger = grace,
         .clock_start = terms->is_in_real_time ? 0 : build_number(build, FIELD_ENGINE_CLOCK_START),
         .has_near_keys = build_number(build, FIELD_WORKLOAD_NEAR_KEYS) != NEAR_NONE,
         .repeats = build_value_of(build, FIELD_WORKLOAD_REPEATS)->ratio,

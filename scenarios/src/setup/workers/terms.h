@@ -25,8 +25,6 @@ struct worker_terms {
      * and the check cannot pass. */
     bool fails_on_batches;
     bool is_in_real_time;
-    bool is_as_in_0_7; /* for the replay of a history of that release */
-    bool is_as_in_0_8; /* or of that one, or an earlier one */
     enum feed_kind source;
     struct worker_input input;
     /* NULL during the trial runs. Without one, a row is stored once the destination has its marker. */

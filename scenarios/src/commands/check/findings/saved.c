@@ -158,6 +158,14 @@ json_t *saved_load(const char *path)
     return json;
 }
 
+const char *saved_cause(struct text_pool *texts, const char *path)
+{
+    json_t *scenario = saved_load(path);
+    const char *cause = about(texts, scenario, ABOUT_CAUSE);
+    json_decref(scenario);
+    return cause;
+}
+
 bool saved_is_damaged(struct text_pool *texts, const char *path)
 {
     struct bytes content = {0};

@@ -44,6 +44,9 @@ void saved_stamp(struct generator *generator,
 /* NULL if the file cannot be read or parsed. The caller owns the result. */
 json_t *saved_load(const char *path);
 
+/* The id of the finding that a file was saved for; empty if it names none. */
+const char *saved_cause(struct text_pool *texts, const char *path);
+
 /* Whether a file that saved_load() cannot parse was a saved failure, by its name or what is left of it. */
 bool saved_is_damaged(struct text_pool *texts, const char *path);
 

@@ -54,8 +54,7 @@ void reference_runs_begin(struct learning *learning)
     struct worker_terms *terms = &learning->worker->terms;
     struct text_pool *texts = learning->texts;
     struct reference *reference = learning->reference = text_memory(texts, 1, sizeof(*reference));
-    *reference = (struct reference){
-        .pool = texts, .sample_count = terms->sample_count, .is_as_in_0_8 = terms->is_as_in_0_8};
+    *reference = (struct reference){.pool = texts, .sample_count = terms->sample_count};
     memset(terms->follows, 0, sizeof(terms->follows));
     for (uint32_t i = 0; i < terms->sample_count; i++) {
         const struct bytes sample =

@@ -19,8 +19,6 @@ struct surroundings {
     struct schema_registry registry; /* as each run finds it */
     struct id_tokens tokens;
     char unjudged_services[80]; /* of operations.h that it has used, separated by commas */
-    bool is_as_in_0_7;          /* a history of that release is replayed */
-    bool is_as_in_0_8;          /* or of an earlier one */
     /* Of the last run. */
     struct {
         struct text_pool texts;
