@@ -6,19 +6,6 @@
 #define TRIALS        16u
 #define DEPTH_DEFAULT 2u
 
-bool policy_is_pct(const struct scenario *scenario, uint64_t seed)
-{
-    switch ((enum policy_kind)scenario->policy.kind) {
-    case POLICY_SEEDS:
-        return false;
-    case POLICY_PCT:
-        return true;
-    case POLICY_MIXED:
-        return seed % 2 == 0;
-    }
-    UNREACHABLE();
-}
-
 enum status policy_prepare(const struct options *options, struct scenario *scenario)
 {
     struct scenario_policy *policy = &scenario->policy;

@@ -14,9 +14,6 @@
  * or STATUS_INTERNAL with a line on standard error. */
 MUST_USE enum status policy_prepare(const struct options *options, struct scenario *scenario);
 
-/* Whether a seed draws order by priorities. */
-bool policy_is_pct(const struct scenario *scenario, uint64_t seed);
-
 /* Fill the record of a sweep: how many runs by each, and what that is worth. */
 void policy_report(const struct scenario_policy *policy,
                    const struct summary *summary,

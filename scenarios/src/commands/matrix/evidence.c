@@ -113,7 +113,8 @@ static void draw_fails(struct looking *looking, struct explaining *explaining)
         .choices = lines,
         .choice_count = (uint32_t)report->choice_count,
     };
-    swimlane_make(looking->texts, looking->reproducer, &options, &looking->evidence->fails);
+    const struct traced_run run = reproducer_traced(looking->reproducer, looking->texts);
+    swimlane_make(&run, &options, &looking->evidence->fails);
     looking->evidence->has_fails = true;
 }
 
@@ -133,7 +134,8 @@ static void draw_passes(struct looking *looking,
         .choices = lines,
         .choice_count = line_count,
     };
-    swimlane_make(looking->texts, reproducer, &options, &looking->evidence->passes);
+    const struct traced_run run = reproducer_traced(reproducer, looking->texts);
+    swimlane_make(&run, &options, &looking->evidence->passes);
     looking->evidence->has_passes = true;
 }
 

@@ -163,7 +163,8 @@ static const char *const *parting_lines(struct explaining *explaining, uint32_t 
     const uint32_t end = reproducer_world(explaining->reproducer)->journal->count;
     *count = 0;
     for (uint32_t i = from; i < end && *count < PARTING_LINES; i++) {
-        lines[(*count)++] = words_of_entry(explaining->texts, explaining->reproducer, i);
+        const struct traced_run run = reproducer_traced(explaining->reproducer, explaining->texts);
+        lines[(*count)++] = words_of_entry(&run, i);
     }
     return lines;
 }
@@ -308,7 +309,8 @@ static void report_choice(struct explaining *explaining, uint32_t at, struct rep
     uint64_t event = 0;
     const uint32_t line = line_of_draw(&explaining->timeline, choice->position, &event);
     (void)explaining_keep(explaining, &explaining->tape);
-    const struct choice_words words = words_of_choice(texts, explaining->reproducer, choice, line);
+    const struct traced_run run = reproducer_traced(explaining->reproducer, texts);
+    const struct choice_words words = words_of_choice(&run, choice, line);
     *report = (struct report_choice){
         .line = words_of_line(texts, choice),
         .when = words.when,
@@ -371,7 +373,8 @@ static void report_decision(struct explaining *explaining)
         line_of_draw(&explaining->timeline, decision->draw, &report->decisive_event);
     (void)explaining_keep(explaining, &explaining->tape);
     report->decisive_position = line;
-    report->decisive = words_of_entry(texts, explaining->reproducer, line);
+    const struct traced_run run = reproducer_traced(explaining->reproducer, texts);
+    report->decisive = words_of_entry(&run, line);
     report->last_chance = last_chance_words(explaining);
 }
 
@@ -394,11 +397,9 @@ void explaining_run(struct explaining *explaining)
     report_decision(explaining);
     report_twin(explaining);
     (void)explaining_keep(explaining, tape);
-    report->story_count = words_of_subject(explaining->texts,
-                                           explaining->reproducer,
-                                           &explaining->culprit,
-                                           report->decided_position,
-                                           &report->story);
+    const struct traced_run run = reproducer_traced(explaining->reproducer, explaining->texts);
+    report->story_count =
+        words_of_subject(&run, &explaining->culprit, report->decided_position, &report->story);
     explaining->runs += explaining->timeline.runs;
     report->runs = explaining->runs;
 }

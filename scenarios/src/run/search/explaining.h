@@ -5,8 +5,8 @@
 
 #include "reports/records.h"
 #include "scenarios/src/base/progress.h"
+#include "scenarios/src/run/search/timeline.h"
 #include "scenarios/src/run/sweep/reproducer.h"
-#include "scenarios/src/story/journal/timeline.h"
 #include "sim/search/explain.h"
 
 struct explaining {

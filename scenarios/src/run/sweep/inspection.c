@@ -188,7 +188,8 @@ struct report_timeline *inspection_draw_pass(struct text_pool *texts,
         .ending = "the run ends without a violation",
         .decisive = UINT32_MAX,
     };
-    swimlane_make(texts, reproducer, &options, timeline);
+    const struct traced_run run = reproducer_traced(reproducer, texts);
+    swimlane_make(&run, &options, timeline);
     return timeline;
 }
 
@@ -211,7 +212,7 @@ static struct report_timeline *draw_failure(const struct inspection *inspection,
         .decisive = diagnosis->position,
         .chain_or_null = &diagnosis->chain,
     };
-    swimlane_make(texts, inspection->reproducer, &options, timeline);
+    swimlane_make(&run, &options, timeline);
     return timeline;
 }
 

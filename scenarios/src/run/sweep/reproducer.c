@@ -4,9 +4,7 @@
 #include "scenarios/src/base/status.h"
 #include "scenarios/src/base/watchdog.h"
 #include "scenarios/src/base/workers.h"
-#include "scenarios/src/run/policy.h"
 #include "scenarios/src/run/sweep/run_log.h"
-#include "scenarios/src/run/sweep/summary.h"
 #include "scenarios/src/setup/hosted/type.h"
 #include "scenarios/src/setup/services/catalogue.h"
 #include "scenarios/src/setup/workers/terms.h"
@@ -142,6 +140,20 @@ static uint32_t count_needed(const struct tape *tape_or_null)
         count++;
     }
     return count;
+}
+
+/* Whether a seed draws order by priorities. */
+static bool policy_is_pct(const struct scenario *scenario, uint64_t seed)
+{
+    switch ((enum policy_kind)scenario->policy.kind) {
+    case POLICY_SEEDS:
+        return false;
+    case POLICY_PCT:
+        return true;
+    case POLICY_MIXED:
+        return seed % 2 == 0;
+    }
+    UNREACHABLE();
 }
 
 static void run_once(struct reproducer *reproducer,

@@ -6,6 +6,7 @@
 #include "scenarios/src/base/text.h"
 #include "scenarios/src/setup/load/scenario.h"
 #include "scenarios/src/story/cause/cause.h"
+#include "scenarios/src/story/cause/culprit.h"
 #include "scenarios/src/story/journal/transcript.h"
 #include "sim/search/pct.h"
 #include "sim/tape/tape.h"
@@ -95,18 +96,6 @@ struct traced_run reproducer_traced(const struct reproducer *reproducer, struct 
 void reproducer_describe(const struct reproducer *reproducer,
                          uint32_t position,
                          struct byte_writer *writer);
-
-#define CULPRIT_ANY_RECORD UINT64_C(0) /* no record has this number */
-
-/* What a run is to break again while its tape is changed. */
-struct culprit {
-    uint8_t oracle; /* index into oracle_types, or SUMMARY_ORACLE_CRASH */
-    uint8_t subject_kind;
-    uint64_t subject; /* must be the same for records; what else a name stands for changes with the
-                         attempt that made it */
-    const char *cause_or_null; /* its id; any subject will then do */
-    uint64_t trigger_digest;   /* of that cause; 0: any triggers */
-};
 
 /* The culprit of a finding. */
 struct culprit culprit_of_finding(const struct result_finding *found);

@@ -11,13 +11,9 @@
 #include "scenarios/src/run/sweep/behaviour.h"
 #include "scenarios/src/setup/load/scenario.h"
 #include "scenarios/src/story/cause/cause.h"
+#include "scenarios/src/story/cause/culprit.h"
 
-/* The oracles that no judge calls: a worker that died, and one that stood still. Their bits lie
- * above those of oracle_types. */
-#define SUMMARY_ORACLE_CRASH 62
-#define SUMMARY_ORACLE_HANG  63
-#define SUMMARY_ORACLE_COUNT 64
-#define SUMMARY_ORACLES_ALL  UINT64_MAX
+#define SUMMARY_ORACLES_ALL UINT64_MAX
 
 #define SUMMARY_FINDING_MAX 64
 #define SUMMARY_MARK_MAX    128

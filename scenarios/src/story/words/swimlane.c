@@ -25,7 +25,7 @@ struct shown {
 
 struct maker {
     struct text_pool *texts;
-    struct reproducer *reproducer;
+    const struct traced_run *run;
     const struct journal *journal;
     const struct swimlane_options *options;
     struct swimlane_columns columns;
@@ -63,14 +63,14 @@ static bool is_of_subject(const struct maker *maker, uint32_t position)
 static void find_chain(struct maker *maker)
 {
     const struct culprit *culprit = maker->options->culprit;
-    const struct traced_run run = reproducer_traced(maker->reproducer, maker->texts);
+    const struct traced_run *run = maker->run;
     if (maker->options->chain_or_null != NULL) {
         maker->chain = *maker->options->chain_or_null;
     } else {
         maker->chain =
-            chain_of_record(&run, chain_subject(&run, culprit->subject_kind, culprit->subject));
-        chain_add_calls(&run, &maker->chain);
-        worker_steps_add(&run, maker->chain.record, &maker->chain);
+            chain_of_record(run, chain_subject(run, culprit->subject_kind, culprit->subject));
+        chain_add_calls(run, &maker->chain);
+        worker_steps_add(run, maker->chain.record, &maker->chain);
     }
     for (uint32_t i = 0; i < maker->journal->count; i++) {
         const uint32_t request = journal_at(maker->journal, i)->request;
@@ -82,21 +82,21 @@ static void find_chain(struct maker *maker)
  * no subject that requests are for, the first few that change something. */
 static void follow_requests(struct maker *maker)
 {
-    const struct tape recorded = reproducer_recorded(maker->reproducer);
+    const struct tape recorded = maker->run->world->choice->recorded;
     const bool is_about_record = maker->options->culprit->subject_kind == SUBJECT_RECORD ||
                                  maker->options->culprit->subject_kind == SUBJECT_IDENTITY;
     maker->is_focused |= maker->options->chain_or_null != NULL && recorded.count > CHOICES_SHOWN;
     maker->is_followed = text_memory(maker->texts, (size_t)maker->request_count + 1, sizeof(bool));
     maker->writes = text_memory(maker->texts, (size_t)maker->request_count + 1, sizeof(bool));
-    const struct traced_run run = reproducer_traced(maker->reproducer, maker->texts);
+    const struct traced_run *run = maker->run;
     maker->is_sender = text_memory(maker->texts, (size_t)maker->journal->count + 1, sizeof(bool));
     uint32_t early = is_about_record || maker->is_focused ? 0 : REQUESTS_SHOWN;
     for (uint32_t i = 0; i < maker->journal->count; i++) {
         const struct journal_entry *entry = journal_at(maker->journal, i);
         const bool is_named = is_of_subject(maker, i) && entry->request != 0;
-        const bool is_early = early > 0 && entry->kind == WIRE_ISSUED && !trace_is_read(&run, i);
+        const bool is_early = early > 0 && entry->kind == WIRE_ISSUED && !trace_is_read(run, i);
         early -= is_early ? 1 : 0;
-        const uint32_t call = is_early ? chain_call_before(&run, i) : NO_POSITION;
+        const uint32_t call = is_early ? chain_call_before(run, i) : NO_POSITION;
         maker->is_sender[call == NO_POSITION ? maker->journal->count : call] = true;
         if (is_named && entry->record != 0) {
             maker->writes[entry->request] = true;
@@ -154,8 +154,7 @@ static bool is_of_others(const struct maker *maker, const struct journal_entry *
 {
     return is_world(entry->kind) && entry->record != 0 && entry->request != 0 &&
            (maker->writes[entry->request] || maker->is_focused ||
-            (maker->chain.record == 0 &&
-             reproducer_world(maker->reproducer)->kind_counts[HOST_CALL] > 0)) &&
+            (maker->chain.record == 0 && maker->run->world->kind_counts[HOST_CALL] > 0)) &&
            entry->record != maker->chain.record;
 }
 
@@ -443,7 +442,7 @@ static void make_row(struct maker *maker, uint32_t at)
                                  entry->checkpoint == shown->checkpoint_from + 1 ? "and" : "to",
                                  entry->checkpoint);
     } else {
-        row->words = swimlane_words(maker->texts, maker->reproducer, shown->position);
+        row->words = swimlane_words(maker->run, shown->position);
     }
     if (row->is_decisive) {
         row->words = text_format(maker->texts, "%s (decisive)", row->words);
@@ -499,15 +498,15 @@ static void make_ending(struct maker *maker)
     }
 }
 
-void swimlane_make(struct text_pool *texts,
-                   struct reproducer *reproducer,
+void swimlane_make(const struct traced_run *run,
                    const struct swimlane_options *options,
                    struct report_timeline *timeline)
 {
+    struct text_pool *texts = run->texts;
     struct maker maker = {
         .texts = texts,
-        .reproducer = reproducer,
-        .journal = reproducer_world(reproducer)->journal,
+        .run = run,
+        .journal = run->world->journal,
         .options = options,
         .timeline = timeline,
     };
@@ -526,7 +525,7 @@ void swimlane_make(struct text_pool *texts,
     if (maker.shown_count > ROWS_MAX) {
         shorten(&maker);
     }
-    swimlane_columns_init(&maker.columns, reproducer_traced(reproducer, texts), maker.shown_count);
+    swimlane_columns_init(&maker.columns, *run, maker.shown_count);
     for (uint32_t i = 0; i < maker.shown_count; i++) {
         swimlane_columns_add(&maker.columns, maker.shown[i].position);
     }

@@ -1,9 +1,9 @@
-/* Swim lanes from the journal of the run that a reproducer holds, which must have kept its trace. */
+/* Swim lanes from the journal of a run, which must have kept its trace. */
 #ifndef SCENARIOS_SRC_STORY_WORDS_SWIMLANE_H
 #define SCENARIOS_SRC_STORY_WORDS_SWIMLANE_H
 
 #include "reports/timeline.h"
-#include "scenarios/src/run/sweep/reproducer.h"
+#include "scenarios/src/story/cause/culprit.h"
 #include "scenarios/src/story/facts/chain.h"
 
 struct swimlane_options {
@@ -17,8 +17,7 @@ struct swimlane_options {
     const struct chain *chain_or_null; /* to follow, instead of that of the culprit's record */
 };
 
-void swimlane_make(struct text_pool *texts,
-                   struct reproducer *reproducer,
+void swimlane_make(const struct traced_run *run,
                    const struct swimlane_options *options,
                    struct report_timeline *timeline);
 

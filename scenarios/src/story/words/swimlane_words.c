@@ -1,6 +1,7 @@
 #include "scenarios/src/story/words/swimlane_words.h"
 
 #include "reports/timeline.h"
+#include "scenarios/src/setup/services/catalogue.h"
 #include "scenarios/src/story/journal/phrase.h"
 #include "scenarios/src/story/journal/trace_text.h"
 #include "scenarios/src/story/words/operator_label.h"
@@ -202,33 +203,29 @@ static const char *fault_words(struct text_pool *texts, const struct journal_ent
                          : text_format(texts, "injected: %s, for %s", name, lasting);
 }
 
-const char *
-swimlane_words(struct text_pool *texts, struct reproducer *reproducer, uint32_t position)
+const char *swimlane_words(const struct traced_run *run, uint32_t position)
 {
-    const struct journal_entry *entry = journal_at(reproducer_world(reproducer)->journal, position);
+    const struct journal_entry *entry = journal_at(run->world->journal, position);
     switch (entry->kind) {
     case HOST_JOB_STARTED:
     case HOST_REGION_STARTED:
-        return start_words(texts, entry);
+        return start_words(run->texts, entry);
     case HOST_INJECTED:
-        if (feed_of(reproducer_world(reproducer)) != NULL) {
+        if (feed_of(run->world) != NULL) {
             break; /* the trace names a worker's signals and held writes */
         }
         return crash_is_of_other_task(entry) ? "injected: another task fails"
-                                             : fault_words(texts, entry);
+                                             : fault_words(run->texts, entry);
     case HOST_RECORD:
-        return text_format(texts,
-                           "reads %s %" PRIu32,
-                           terms_of(reproducer_world(reproducer))->record,
-                           entry->record);
+        return text_format(
+            run->texts, "reads %s %" PRIu32, terms_of(run->world)->record, entry->record);
     case HOST_CHECKPOINT_TRIGGERED:
-        return text_format(texts, "checkpoint %" PRIu32 " begins", entry->checkpoint);
+        return text_format(run->texts, "checkpoint %" PRIu32 " begins", entry->checkpoint);
     case HOST_CHECKPOINT_COMPLETED:
-        return text_format(texts, "checkpoint %" PRIu32 " is complete", entry->checkpoint);
+        return text_format(run->texts, "checkpoint %" PRIu32 " is complete", entry->checkpoint);
     default:
         break;
     }
-    const struct traced_run run = reproducer_traced(reproducer, texts);
-    return entry->kind == HOST_HALF_FAILED ? outline_failure(&run, position)
-                                           : trace_sentence(&run, position);
+    return entry->kind == HOST_HALF_FAILED ? outline_failure(run, position)
+                                           : trace_sentence(run, position);
 }

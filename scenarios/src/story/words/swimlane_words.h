@@ -2,7 +2,8 @@
 #ifndef SCENARIOS_SRC_STORY_WORDS_SWIMLANE_WORDS_H
 #define SCENARIOS_SRC_STORY_WORDS_SWIMLANE_WORDS_H
 
-#include "scenarios/src/run/sweep/reproducer.h"
+#include "scenarios/src/story/journal/transcript.h"
+#include "sim/model.h"
 
 #define SWIMLANE_NO_COLUMN UINT32_MAX
 
@@ -31,7 +32,6 @@ uint32_t swimlane_service_column(const struct swimlane_columns *columns, uint32_
 const char *swimlane_service_name(struct text_pool *texts, const struct model_type *type);
 
 /* What a line of the journal tells. */
-const char *
-swimlane_words(struct text_pool *texts, struct reproducer *reproducer, uint32_t position);
+const char *swimlane_words(const struct traced_run *run, uint32_t position);
 
 #endif

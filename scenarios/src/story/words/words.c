@@ -10,19 +10,10 @@
 
 #define SUBJECT_LINES 32u
 
-static const struct journal *journal_of(const struct reproducer *reproducer)
+const char *words_of_entry(const struct traced_run *run, uint32_t position)
 {
-    const struct world *world = reproducer_world(reproducer);
-    CHECK(world != NULL);
-    return world->journal;
-}
-
-const char *
-words_of_entry(struct text_pool *texts, struct reproducer *reproducer, uint32_t position)
-{
-    const struct traced_run run = reproducer_traced(reproducer, texts);
-    return position < journal_of(reproducer)->count
-               ? text_format(texts, "#%" PRIu32 " %s", position, trace_line(&run, position))
+    return position < run->world->journal->count
+               ? text_format(run->texts, "#%" PRIu32 " %s", position, trace_line(run, position))
                : "";
 }
 
@@ -68,45 +59,42 @@ static struct phase phase_at(const struct journal *journal, uint32_t position)
     return phase;
 }
 
-static const char *
-words_of_time(struct text_pool *texts, const struct reproducer *reproducer, uint32_t position)
+static const char *words_of_time(const struct traced_run *run, uint32_t position)
 {
-    const struct journal *journal = journal_of(reproducer);
+    const struct journal *journal = run->world->journal;
     const struct phase phase = phase_at(journal, position);
     const uint32_t at = position < journal->count ? position : journal->count - 1;
     const nanos time = journal->count == 0 ? 0 : journal_at(journal, at)->time;
-    const char *clock = text_format(texts,
+    const char *clock = text_format(run->texts,
                                     "at %" PRIu64 ".%03" PRIu64 " s",
                                     time / NANOS_PER_S,
                                     time % NANOS_PER_S / NANOS_PER_MS);
-    if (group_exists(reproducer_world(reproducer))) {
+    if (group_exists(run->world)) {
         return clock;
     }
     if (phase.under_way != 0) {
         return text_format(
-            texts, "%s, before checkpoint %" PRIu32 " completed", clock, phase.under_way);
+            run->texts, "%s, before checkpoint %" PRIu32 " completed", clock, phase.under_way);
     }
     return phase.completed != 0
-               ? text_format(texts, "%s, after checkpoint %" PRIu32, clock, phase.completed)
-               : text_format(texts, "%s, before the first checkpoint", clock);
+               ? text_format(run->texts, "%s, after checkpoint %" PRIu32, clock, phase.completed)
+               : text_format(run->texts, "%s, before the first checkpoint", clock);
 }
 
 /* --- what -------------------------------------------------------------------------------------- */
 
 /* "request 17 of committer0 (CreateTask queue=q records=[8])" */
-static const char *
-words_of_request(struct text_pool *texts, const struct reproducer *reproducer, uint32_t request)
+static const char *words_of_request(const struct traced_run *run, uint32_t request)
 {
-    const struct traced_run run = reproducer_traced(reproducer, texts);
-    const uint32_t issued = trace_find(&run, WIRE_ISSUED, request, journal_of(reproducer)->count);
+    const uint32_t issued = trace_find(run, WIRE_ISSUED, request, run->world->journal->count);
     if (issued == NO_POSITION) {
         return NULL;
     }
-    return text_format(texts,
+    return text_format(run->texts,
                        "request %" PRIu32 " of %s (%s)",
                        request,
-                       phrase_lane(&run, trace_entry(&run, issued)->lane),
-                       trace_call(&run, issued));
+                       phrase_lane(run, trace_entry(run, issued)->lane),
+                       trace_call(run, issued));
 }
 
 /* The line that says a fault was injected, among those of one instant from a position on;
@@ -146,46 +134,42 @@ static const char *words_of_victims(const struct traced_run *run, uint32_t injec
                        lasting % NANOS_PER_S / NANOS_PER_MS);
 }
 
-struct choice_words words_of_choice(struct text_pool *texts,
-                                    const struct reproducer *reproducer,
-                                    const struct tape_entry *choice,
-                                    uint32_t line)
+struct choice_words
+words_of_choice(const struct traced_run *run, const struct tape_entry *choice, uint32_t line)
 {
-    const struct journal *journal = journal_of(reproducer);
+    const struct journal *journal = run->world->journal;
     const struct choice_site *site = choice_site_by_key(catalogue_registry(), choice->key);
     CHECK(site != NULL);
     const char *sentence = catalogue_outcome_words(site, choice->value);
-    const char *request = choice->span_kind == SPAN_REQUEST
-                              ? words_of_request(texts, reproducer, choice->span)
-                              : NULL;
+    const char *request =
+        choice->span_kind == SPAN_REQUEST ? words_of_request(run, choice->span) : NULL;
     const uint32_t injected = injected_at(journal, line, site->outcomes[choice->value].kind);
-    const struct traced_run run = reproducer_traced(reproducer, texts);
     if (injected != UINT32_MAX && request == NULL) {
         return (struct choice_words){
-            .when = words_of_time(texts, reproducer, injected),
-            .what = text_format(texts, "%s (%s)", sentence, words_of_victims(&run, injected)),
+            .when = words_of_time(run, injected),
+            .what = text_format(run->texts, "%s (%s)", sentence, words_of_victims(run, injected)),
         };
     }
     return (struct choice_words){
-        .when = words_of_time(texts, reproducer, line),
-        .what = text_format(
-            texts, "%s: %s", request != NULL ? request : phrase_lane(&run, choice->lane), sentence),
+        .when = words_of_time(run, line),
+        .what = text_format(run->texts,
+                            "%s: %s",
+                            request != NULL ? request : phrase_lane(run, choice->lane),
+                            sentence),
     };
 }
 
 /* --- whose ------------------------------------------------------------------------------------- */
 
-size_t words_of_subject(struct text_pool *texts,
-                        struct reproducer *reproducer,
+size_t words_of_subject(const struct traced_run *run,
                         const struct culprit *culprit,
                         uint32_t last,
                         const char *const **lines)
 {
-    const struct journal *journal = journal_of(reproducer);
-    const char **list = text_memory(texts, SUBJECT_LINES, sizeof *list);
-    const struct traced_run run = reproducer_traced(reproducer, texts);
+    const struct journal *journal = run->world->journal;
+    const char **list = text_memory(run->texts, SUBJECT_LINES, sizeof *list);
     const struct chain chain =
-        chain_of_record(&run, chain_subject(&run, culprit->subject_kind, culprit->subject));
+        chain_of_record(run, chain_subject(run, culprit->subject_kind, culprit->subject));
     nanos before = 0;
     size_t count = 0;
     *lines = list;
@@ -193,17 +177,17 @@ size_t words_of_subject(struct text_pool *texts,
     for (uint32_t i = 0; i < journal->count && i <= last; i++) {
         const struct journal_entry *entry = journal_at(journal, i);
         /* The explanation must fit a screen; a response repeats its request. */
-        if (story_is_step(&run, &chain, i) && entry->kind != WIRE_ISSUED &&
+        if (story_is_step(run, &chain, i) && entry->kind != WIRE_ISSUED &&
             entry->kind != WORLD_VISIBLE) {
             if (count == SUBJECT_LINES) {
                 count--;
                 memmove(list, list + 1, count * sizeof *list);
             }
-            list[count++] = text_format(texts,
+            list[count++] = text_format(run->texts,
                                         "+%" PRIu64 ".%03" PRIu64 " s  %s",
                                         (entry->time - before) / NANOS_PER_S,
                                         (entry->time - before) % NANOS_PER_S / NANOS_PER_MS,
-                                        words_of_entry(texts, reproducer, i));
+                                        words_of_entry(run, i));
             before = entry->time;
         }
     }

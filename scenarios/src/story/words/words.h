@@ -1,13 +1,14 @@
 /* A run in words: what its choices did to whom and when, and what became of a subject. All of it is
- * read from the journal of the run that the reproducer holds, which must have kept its trace. */
+ * read from the journal of the run, which must have kept its trace. */
 #ifndef SCENARIOS_SRC_STORY_WORDS_WORDS_H
 #define SCENARIOS_SRC_STORY_WORDS_WORDS_H
 
-#include "scenarios/src/run/sweep/reproducer.h"
+#include "scenarios/src/story/cause/culprit.h"
+#include "scenarios/src/story/journal/transcript.h"
+#include "sim/tape/tape.h"
 
 /* A line of the journal as "#12 3.000000000 s  writer0: ..."; empty when there is none. */
-const char *
-words_of_entry(struct text_pool *texts, struct reproducer *reproducer, uint32_t position);
+const char *words_of_entry(const struct traced_run *run, uint32_t position);
 
 /* A choice as a line of a tape. */
 const char *words_of_line(struct text_pool *texts, const struct tape_entry *choice);
@@ -19,15 +20,12 @@ struct choice_words {
     const char *when;
     const char *what;
 };
-struct choice_words words_of_choice(struct text_pool *texts,
-                                    const struct reproducer *reproducer,
-                                    const struct tape_entry *choice,
-                                    uint32_t line);
+struct choice_words
+words_of_choice(const struct traced_run *run, const struct tape_entry *choice, uint32_t line);
 
 /* The lines about a subject up to a position: what the service did with its record, and what the sink
  * knew of it; each with the time since the one before. */
-size_t words_of_subject(struct text_pool *texts,
-                        struct reproducer *reproducer,
+size_t words_of_subject(const struct traced_run *run,
                         const struct culprit *culprit,
                         uint32_t last,
                         const char *const **lines);

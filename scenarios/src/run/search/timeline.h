@@ -1,7 +1,7 @@
 /* Which event of a run made a draw or wrote a line of the journal. Found by runs that stop before an
  * event: halving needs about ten of them for each answer. */
-#ifndef SCENARIOS_SRC_STORY_JOURNAL_TIMELINE_H
-#define SCENARIOS_SRC_STORY_JOURNAL_TIMELINE_H
+#ifndef SCENARIOS_SRC_RUN_SEARCH_TIMELINE_H
+#define SCENARIOS_SRC_RUN_SEARCH_TIMELINE_H
 
 #include "scenarios/src/run/sweep/reproducer.h"
 

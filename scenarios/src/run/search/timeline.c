@@ -1,4 +1,4 @@
-#include "scenarios/src/story/journal/timeline.h"
+#include "scenarios/src/run/search/timeline.h"
 
 struct timeline_point timeline_before(struct timeline *timeline, uint64_t event)
 {
