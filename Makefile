@@ -661,9 +661,11 @@ man: build/sinkproof ## write docs/reference.md and the generated parts of docs/
 clean: ## remove build/
 	rm -rf build
 
-help: ## this list; ALL=1 also describes each step
-	@FIRST='run test release-check soak cases release java-host install wheel deb clean' ALL='$(ALL)' tools/make/help \
+help: ## this list
+	@FIRST='run test release-check soak cases release install wheel clean help' ALL='$(ALL)' tools/make/help \
 	    'test $(TEST_STEPS)' '.ci/run $(ALL_CI_STEPS)' 'release-check $(RELEASE_STEPS)' 'soak $(LONG_STEPS)'
+ifneq ($(ALL),)
 	@printf '\nNames for parts of the gates; "make -n NAME" lists the steps:\n  %s\n' '$(ALIASES)'
 	@printf '\nSelections of "make cases"; SEEDS=1-5000 or SEEDS=default sets their budget:\n'
 	@echo $(CASE_GROUPS) | fold -s -w 98 | sed 's/^/  /; s/ $$//'
+endif

@@ -10,7 +10,7 @@ _sinkproof_words()
 {
     local program=$1 current=$2 previous=$3 command=${COMP_WORDS[1]} help
     if [ "$COMP_CWORD" -eq 1 ] || [ "$command" = help ]; then
-        "$program" help | awk '/^  [^ ]/ { print $1 }'
+        "$program" help all | awk '/^  [^ ]/ { print $1 }'
         return
     fi
     help=$("$program" help "$command" 2>/dev/null)

@@ -23,6 +23,14 @@ static void the_short_help_fits_a_screen_and_each_kind_has_its_own(void **state)
     workshop_says(*state, "= --flink\n");
 }
 
+static void the_overview_has_the_everyday_commands_and_points_to_the_rest(void **state)
+{
+    workshop_must(*state, "$SINKPROOF help | awk '/^  [^ ]/ { print $1 }' | xargs echo =", 0);
+    workshop_says(*state, "= init check show accept replay new-sink help\n");
+    workshop_must(*state, "$SINKPROOF help | grep '^sinkproof help all '", 0);
+    workshop_must(*state, "$SINKPROOF help all | grep '^  serve '", 0);
+}
+
 static void each_flag_is_in_the_help_of_a_command(void **state)
 {
     workshop_must(*state,
@@ -31,7 +39,7 @@ static void each_flag_is_in_the_help_of_a_command(void **state)
                   0);
     workshop_must(
         *state,
-        "for name in $($SINKPROOF help | awk '/^  [a-z]/ && $1 != \"help\" { print $1 }');"
+        "for name in $($SINKPROOF help all | awk '/^  [a-z]/ && $1 != \"help\" { print $1 }');"
         " do $SINKPROOF help $name; done | awk '/^  -/ { print $1 }' | sort -u | diff all -",
         0);
 }
@@ -40,7 +48,7 @@ static void no_description_speaks_of_another_command(void **state)
 {
     workshop_must(
         *state,
-        "for name in $($SINKPROOF help | awk '/^  [a-z]/ && $1 != \"help\" { print $1 }');"
+        "for name in $($SINKPROOF help all | awk '/^  [a-z]/ && $1 != \"help\" { print $1 }');"
         " do $SINKPROOF help $name || exit; done | tr -s ' \\n' ' ' >help",
         0);
     workshop_must(*state, "grep -oiE 'for (check|serve|matrix|gate|rejudge|timing)\\b.' help", 1);
@@ -68,6 +76,7 @@ static void completion_follows_the_help(void **state)
 TEST_MAIN(help,
           WORKSHOP_TEST(check_starts_with_examples_and_groups_every_flag),
           WORKSHOP_TEST(the_short_help_fits_a_screen_and_each_kind_has_its_own),
+          WORKSHOP_TEST(the_overview_has_the_everyday_commands_and_points_to_the_rest),
           WORKSHOP_TEST(each_flag_is_in_the_help_of_a_command),
           WORKSHOP_TEST(no_description_speaks_of_another_command),
           WORKSHOP_TEST(completion_follows_the_help))

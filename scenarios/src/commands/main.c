@@ -168,17 +168,7 @@ static const struct command *find_command(const char *name)
 }
 
 /* The overview leads with these. The other commands are for scenarios and sinks in C. */
-static const char *const everyday[] = {"init",
-                                       "check",
-                                       "show",
-                                       "accept",
-                                       "new-sink",
-                                       "replay",
-                                       "timing",
-                                       "merge",
-                                       "serve",
-                                       "judge",
-                                       "list"};
+static const char *const everyday[] = {"init", "check", "show", "accept", "replay", "new-sink"};
 
 static bool is_everyday(const struct command *command)
 {
@@ -195,7 +185,21 @@ static void print_entry(FILE *file, const char *name, const char *sentence)
     (void)fprintf(file, "  %-15s  %s\n", name, sentence);
 }
 
-static void print_overview(FILE *file)
+static void print_advanced(FILE *file)
+{
+    (void)fputs("\nfurther commands:\n", file);
+    for (size_t i = 0; i < ARRAY_COUNT(commands); i++) {
+        if (commands[i].sentence != NULL && !is_everyday(&commands[i])) {
+            print_entry(file, commands[i].name, commands[i].sentence);
+        }
+    }
+    print_entry(file, "--version", "version and digest of the clauses");
+    print_entry(file, "--print-jar", "the library for a project in Java");
+    print_entry(file, "--print-python-package", "the same for Python, for pip");
+    print_entry(file, "--print-include", "the folder to compile a sink of your own with: cc -I");
+}
+
+static void print_overview(FILE *file, bool shows_all)
 {
     (void)fputs("usage: sinkproof init && sinkproof check\n"
                 "       sinkproof check JOB.sql|CLASS|CONNECTOR.json|FILE.py [OPTION...]\n"
@@ -211,16 +215,11 @@ static void print_overview(FILE *file)
         file,
         "help",
         "this text, that of a command, or that for a worker, sql, flink, connect or python");
-    print_entry(file, "--version", "version and digest of the clauses");
-    print_entry(file, "--print-jar", "the library for a project in Java");
-    print_entry(file, "--print-python-package", "the same for Python, for pip");
-    (void)fputs("\nadvanced, for scenarios, claims and sinks in C:\n", file);
-    for (size_t i = 0; i < ARRAY_COUNT(commands); i++) {
-        if (commands[i].sentence != NULL && !is_everyday(&commands[i])) {
-            print_entry(file, commands[i].name, commands[i].sentence);
-        }
+    if (shows_all) {
+        print_advanced(file);
+    } else {
+        (void)fputs("\nsinkproof help all also lists the advanced commands.\n", file);
     }
-    print_entry(file, "--print-include", "the folder to compile a sink of your own with: cc -I");
     (void)fputs("\nexit status: 0 as expected; 1 a violation, or too little tested for a verdict;\n"
                 "2 usage or bad input; 3 nondeterminism; 4 a limit or an internal error\n",
                 file);
@@ -273,8 +272,8 @@ static enum status unknown_command(const char *name)
 
 static enum status help(const char *name_or_null)
 {
-    if (name_or_null == NULL) {
-        print_overview(stdout);
+    if (name_or_null == NULL || strcmp(name_or_null, "all") == 0) {
+        print_overview(stdout, name_or_null != NULL);
         return STATUS_OK;
     }
     if (help_print_kind(stdout, find_command("check"), name_or_null)) {
@@ -414,7 +413,7 @@ static enum status run_line(const struct command_line *line)
 static enum status dispatch(size_t count, const char **words, const char *program)
 {
     if (count == 0) {
-        print_overview(stderr);
+        print_overview(stderr, false);
         return STATUS_USAGE;
     }
     if (strcmp(words[0], "--version") == 0) {

@@ -26,7 +26,7 @@ static void no_banned_phrase_is_printed(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
-                  "(cd \"$ROOT\" && $SINKPROOF help && $SINKPROOF schema && $SINKPROOF list && "
+                  "(cd \"$ROOT\" && $SINKPROOF help all && $SINKPROOF schema && $SINKPROOF list && "
                   "$SINKPROOF gate published && for what in scenarios sinks models oracles claims "
                   "sites marks fields; do $SINKPROOF list $what || exit; done) >all.txt",
                   0);
