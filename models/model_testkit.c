@@ -231,7 +231,9 @@ void testkit_run_for(struct testkit *kit, nanos length)
 void testkit_heal(struct testkit *kit)
 {
     fault_heal(&kit->fault);
-    kit->type->heal(kit->state);
+    if (kit->type->heal != NULL) {
+        kit->type->heal(kit->state);
+    }
 }
 
 uint32_t testkit_pending(const struct testkit *kit)

@@ -72,12 +72,6 @@ static void print_failure_line(void *context, enum failure_part part, const char
     (void)fprintf(page->file, "%s\n", line + indent + word);
 }
 
-void report_text_violation(FILE *file, const struct report_run *run, size_t index)
-{
-    struct page page = {.file = file};
-    failure_lines(&run->violations[index], &page, print_failure_line);
-}
-
 /* Names behind each other, in lines of LINE_COLUMNS. */
 static void print_names(FILE *file, const char *indent, const char *const *names, size_t count)
 {

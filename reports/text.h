@@ -34,8 +34,6 @@ void report_text_check(FILE *file, const struct report_run *run, struct report_v
 void report_text_explored(FILE *file,
                           const struct report_explored *explored,
                           enum report_style style);
-/* A violation in at most REPORT_FAILURE_LINES lines. */
-void report_text_violation(FILE *file, const struct report_run *run, size_t index);
 void report_text_claims(FILE *file, const struct report_claim *claims, size_t count);
 /* The kill matrix: mutants down, the oracles that killed any of them across. */
 void report_text_mutants(FILE *file, const struct report_mutant *mutants, size_t count);

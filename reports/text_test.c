@@ -108,15 +108,20 @@ static void marks_that_were_never_reached_are_told(void **state)
     assert_null(strstr(text, "coverage:"));
 }
 
+static void put_line(void *file, enum failure_part part, const char *line)
+{
+    (void)part;
+    (void)fprintf(file, "%s\n", line);
+}
+
 /* Goal: a failure takes at most 12 lines with its verdict, however many choices it has. */
 static void a_failure_has_at_most_twelve_lines(void **state)
 {
     (void)state;
     char text[TEXT_SIZE];
     FILE *file = tmpfile();
-    const struct report_run run = run_with(&violation, 1);
     assert_non_null(file);
-    report_text_violation(file, &run, 0);
+    failure_lines(&violation, file, put_line);
     read_text(file, text);
     assert_true(count_lines(text) + 1 <= REPORT_FAILURE_LINES);
     assert_non_null(strstr(text, "exactly-once-write"));

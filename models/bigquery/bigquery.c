@@ -417,24 +417,17 @@ static const char *const connection_names[] = {
     "any", "both_go_on", "older_ends", "newer_ends", NULL};
 
 static const struct sink_option options[] = {
-#define OPTION(constant, key, type, fallback, text, min, max, names, sentence)                     \
-    [constant] = {key, type, false, fallback, text, min, max, names, sentence},
+#include "models/as_rows.def"
 #include "models/bigquery/options.def"
-#undef OPTION
 };
 
 static const struct clause clauses[] = {
-#define CLAUSE(id, class, sentence, source, not_modelled)                                          \
-    {id, class, sentence, source, not_modelled},
 #include "models/bigquery/clauses.def"
 #include "models/rpc_clauses.def"
-#undef CLAUSE
 };
 
 static const struct mark marks[] = {
-#define MARK(id, name, sentence, unit_test) {MARK_##id, name, sentence, unit_test},
 #include "models/bigquery/marks.def"
-#undef MARK
 };
 
 _Static_assert(MARK_BIGQUERY_END <= MARK_BIGQUERY_FIRST + MARK_MODEL_ROOM, "marks have room");

@@ -19,20 +19,14 @@ enum bigquery_mark {
 };
 
 /* The sites, and per site its outcomes. */
-#define OUTCOME(constant, name, weight, kind, clause) constant
-#define FATE_SITE(constant, id, key, name, sentence, ...)
-#define SITE(constant, id, key, name, sentence, ...) enum id##_outcome{__VA_ARGS__};
+#include "models/as_end.def"
+#include "models/as_outcome_constants.def"
 #include "models/bigquery/sites.def"
-#undef SITE
-#undef FATE_SITE
-#undef OUTCOME
 
 enum bigquery_site {
-#define SITE(constant, id, key, name, sentence, ...) constant,
-#define FATE_SITE                                    SITE
+#include "models/as_end.def"
+#include "models/as_site_constants.def"
 #include "models/bigquery/sites.def"
-#undef SITE
-#undef FATE_SITE
     SITE_COUNT,
 };
 

@@ -151,17 +151,13 @@ static const struct fate_menu fates[] = {
 };
 
 static const struct clause clauses[] = {
-#define CLAUSE(id, class, sentence, source, not_modelled)                                          \
-    {id, class, sentence, source, not_modelled},
+#include "models/as_rows.def"
 #include "models/bigtable/clauses.def"
 #include "models/rpc_clauses.def"
-#undef CLAUSE
 };
 
 static const struct mark marks[] = {
-#define MARK(id, name, sentence, unit_test) {MARK_##id, name, sentence, unit_test},
 #include "models/bigtable/marks.def"
-#undef MARK
 };
 
 static const char *const readers[] = {"reader", "secondary", NULL};

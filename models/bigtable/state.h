@@ -19,15 +19,11 @@ enum bt_mark {
 
 /* clang-format off */
 enum bt_site {
-#define FATE_SITE(constant, ...) constant,
-#define SITE(constant, ...) constant,
+#include "models/as_site_constants.def"
 #include "models/bigtable/sites.def"
-#include "models/as_end.def"
 };
 
-#define OUTCOME(constant, name, weight, kind, clause) constant
-#define FATE_SITE(...)
-#define SITE(constant, id, key, name, sentence, ...) enum bt_##id { __VA_ARGS__ };
+#include "models/as_outcome_constants.def"
 #include "models/bigtable/sites.def"
 #include "models/as_end.def"
 /* clang-format on */

@@ -139,7 +139,7 @@ prepare_all(struct bt_call *call, struct port_list entries, struct slot *slots)
     return reach == REJECTION_REQUEST ? first : BT_OK;
 }
 
-static struct bt_error injected_error(enum bt_entries fault, uint32_t turn, bool is_middle)
+static struct bt_error injected_error(enum entries_outcome fault, uint32_t turn, bool is_middle)
 {
     if ((fault == ENTRIES_ALTERNATE_FAIL && turn % 2 == 0) ||
         (fault == ENTRIES_ONE_FAILS && is_middle)) {
@@ -155,9 +155,10 @@ static struct bt_error injected_error(enum bt_entries fault, uint32_t turn, bool
 }
 
 /* The link does not know of a fault within a batch, so it is journalled here. */
-static enum bt_entries draw_fault(struct bt_call *call)
+static enum entries_outcome draw_fault(struct bt_call *call)
 {
-    const enum bt_entries fault = (enum bt_entries)bt_draw(call->state, SITE_ENTRIES, CHOICE_ALL);
+    const enum entries_outcome fault =
+        (enum entries_outcome)bt_draw(call->state, SITE_ENTRIES, CHOICE_ALL);
     if (fault != ENTRIES_APPLIED) {
         const uint8_t kind = bigtable_model.sites[SITE_ENTRIES].outcomes[fault].kind;
         const bool times_out = fault == ENTRIES_ONE_AMBIGUOUS || fault == ENTRIES_ONE_EXPIRES;
@@ -205,7 +206,7 @@ static void apply_all(struct bt_call *call, struct port_list entries, struct slo
 {
     const uint32_t count = entries.count;
     const uint32_t order = count > 1 ? bt_draw(call->state, SITE_ORDER, CHOICE_ALL) : ORDER_AS_SENT;
-    const enum bt_entries fault = draw_fault(call);
+    const enum entries_outcome fault = draw_fault(call);
     draw_entry_error(call, &slots[count / 2]);
     draw_entry_errors(call, slots, count);
     const uint32_t shift = order == ORDER_ROTATED ? count / 2 : 0;

@@ -101,7 +101,7 @@ static void shorten_ttl(struct cloudtasks *state, struct queue *queue)
 /* What is done at the start is done to every queue. */
 void cloudtasks_admin_at_start(struct cloudtasks *state,
                                struct queue *queue,
-                               enum cloudtasks_admin what)
+                               enum admin_outcome what)
 {
     if (!queue->exists) {
         return;
@@ -125,11 +125,11 @@ void cloudtasks_admin_init(struct cloudtasks *state)
     }
     state->admin = (uint8_t)cloudtasks_draw(state, SITE_ADMIN, wanted);
     for (uint32_t i = 0; i < state->queue_count; i++) {
-        cloudtasks_admin_at_start(state, state->queues[i], (enum cloudtasks_admin)state->admin);
+        cloudtasks_admin_at_start(state, state->queues[i], (enum admin_outcome)state->admin);
     }
 }
 
-static uint64_t admin_creation(enum cloudtasks_admin what)
+static uint64_t admin_creation(enum admin_outcome what)
 {
     const uint32_t first = ADMIN_BIT(ADMIN_PAUSE_LATER) | ADMIN_BIT(ADMIN_PURGE_FIRST) |
                            ADMIN_BIT(ADMIN_RECREATE_FIRST) | ADMIN_BIT(ADMIN_SHORTEN_FIRST) |
@@ -151,7 +151,7 @@ static void meet(struct cloudtasks *state)
 
 void cloudtasks_admin_created(struct cloudtasks *state, struct queue *queue)
 {
-    const enum cloudtasks_admin what = (enum cloudtasks_admin)state->admin;
+    const enum admin_outcome what = (enum admin_outcome)state->admin;
     if (LIKELY(what == ADMIN_NONE) || state->created != admin_creation(what)) {
         return;
     }

@@ -560,25 +560,18 @@ static const char *const cause_names[] = {
 };
 
 static const struct sink_option options[] = {
-#define OPTION(constant, key, type, fallback, text, min, max, names, sentence)                     \
-    [constant] = {key, type, false, fallback, text, min, max, names, sentence},
+#include "models/as_rows.def"
 #include "models/cloudtasks/options.def"
-#undef OPTION
 };
 
 static const struct clause clauses[] = {
-#define CLAUSE(id, class, sentence, source, not_modelled)                                          \
-    {id, class, sentence, source, not_modelled},
 #include "models/cloudtasks/clauses.def"
 #include "models/rpc_clauses.def"
-#undef CLAUSE
 };
 
-#define MARK(id, name, sentence, unit_test) {MARK_##id, name, sentence, unit_test},
 static const struct mark marks[] = {
 #include "models/cloudtasks/marks.def"
 };
-#undef MARK
 
 _Static_assert(MARK_CLOUDTASKS_END <= MARK_CLOUDTASKS_FIRST + MARK_MODEL_ROOM, "marks have room");
 

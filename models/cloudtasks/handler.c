@@ -239,7 +239,7 @@ static void throttle(struct cloudtasks *state, struct queue *queue)
 static void attempt_first(struct cloudtasks *state, struct task *task)
 {
     const nanos latency = cloudtasks_queue_option(task->queue, OPTION_HANDLER_LATENCY);
-    switch ((enum cloudtasks_dispatch)task->plan) {
+    switch ((enum dispatch_outcome)task->plan) {
     case DISPATCH_ONCE:
     case DISPATCH_TWICE:
     case DISPATCH_LATE:

@@ -99,7 +99,7 @@ draw(struct cloudtasks *state, const struct queue *queue, bool is_first, struct 
     if (is_young(state, LIST_ITEM(list_last(&queue->tasks), struct task, link))) {
         wanted |= LIST_BIT(LIST_LAGS);
     }
-    switch ((enum cloudtasks_list)cloudtasks_draw(state, SITE_LIST, wanted)) {
+    switch ((enum list_outcome)cloudtasks_draw(state, SITE_LIST, wanted)) {
     case LIST_AS_MADE:
         return;
     case LIST_NEWEST_FIRST:

@@ -301,7 +301,7 @@ void cloudtasks_queue_provide(struct cloudtasks *state, struct queue *queue)
     queue->exists = start != START_MISSING;
     queue->paused = start == START_PAUSED;
     queue->disabled = start == START_DISABLED;
-    cloudtasks_admin_at_start(state, queue, (enum cloudtasks_admin)state->admin);
+    cloudtasks_admin_at_start(state, queue, (enum admin_outcome)state->admin);
 }
 
 /* Whether a shorter ttl is that of names, too, that are remembered already is open. */

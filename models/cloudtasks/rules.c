@@ -107,7 +107,7 @@ take_sequence(struct cloudtasks *state, struct queue *queue, struct bytes name, 
     if (!follows) {
         return PORT_OK;
     }
-    switch ((enum cloudtasks_sequence)cloudtasks_draw(state, SITE_SEQUENCE, CHOICE_ALL)) {
+    switch ((enum sequence_outcome)cloudtasks_draw(state, SITE_SEQUENCE, CHOICE_ALL)) {
     case SEQUENCE_AS_USUAL:
         return PORT_OK;
     case SEQUENCE_SLOW:

@@ -17,11 +17,9 @@
 
 /* clang-format off */
 enum cloudtasks_site {
-#define SITE(constant, id, key, name, sentence, ...) constant,
-#define FATE_SITE SITE
+#include "models/as_site_constants.def"
 #include "models/cloudtasks/sites.def"
-#undef SITE
-#undef FATE_SITE
+#include "models/as_end.def"
 };
 
 enum cloudtasks_mark {
@@ -33,13 +31,9 @@ enum cloudtasks_mark {
     MARK_CLOUDTASKS_END,
 };
 
-#define OUTCOME(constant, name, weight, kind, clause) constant
-#define SITE(constant, id, key, name, sentence, ...) enum cloudtasks_##id { __VA_ARGS__ };
-#define FATE_SITE(constant, id, key, name, sentence, ...)
+#include "models/as_outcome_constants.def"
 #include "models/cloudtasks/sites.def"
-#undef OUTCOME
-#undef SITE
-#undef FATE_SITE
+#include "models/as_end.def"
 
 enum cloudtasks_option {
 #define OPTION(constant, key, type, fallback, text, min, max, names, sentence) constant,
@@ -126,8 +120,8 @@ struct task {
     uint32_t generation;  /* tasks that ever had the name */
     uint32_t incarnation; /* of the queue that the latest of them was made in */
     uint8_t state;        /* enum task_state */
-    uint8_t plan;         /* enum cloudtasks_dispatch, drawn at the first dispatch */
-    uint8_t release;      /* 1 + enum cloudtasks_release or _retention, 0 not drawn */
+    uint8_t plan;         /* enum dispatch_outcome, drawn at the first dispatch */
+    uint8_t release;      /* 1 + enum release_outcome or _retention, 0 not drawn */
     bool late;            /* the dispatch was put off already */
     bool last;            /* RUNNING: the attempt failed, and was the last */
     bool was_delivered;   /* a handler has done its work */
@@ -251,7 +245,7 @@ struct cloudtasks {
     uint64_t created;          /* tasks ever */
     uint64_t assigned;         /* names ever made for unnamed tasks */
     uint32_t busy;             /* task timers and purges that are pending */
-    uint8_t admin;             /* enum cloudtasks_admin that still waits for its creation */
+    uint8_t admin;             /* enum admin_outcome that still waits for its creation */
     uint8_t tombstone_reading; /* 1 + reading of the run, 0 not settled yet */
     uint8_t task_size_reading;
     uint8_t queue_reuse_reading;
@@ -571,7 +565,7 @@ void cloudtasks_queue_event(struct cloudtasks *state,
 void cloudtasks_admin_init(struct cloudtasks *state);
 void cloudtasks_admin_at_start(struct cloudtasks *state,
                                struct queue *queue,
-                               enum cloudtasks_admin what);
+                               enum admin_outcome what);
 
 /* Put a new queue into the state of those that exist at the start. */
 void cloudtasks_queue_provide(struct cloudtasks *state, struct queue *queue);

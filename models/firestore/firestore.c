@@ -186,11 +186,10 @@ static const struct fate_menu fates[] = {
 };
 
 static const struct clause clauses[] = {
-#define CLAUSE(...) {__VA_ARGS__},
+#include "models/as_rows.def"
 #include "models/firestore/clauses.def"
 /* Then those of every service. */
 #include "models/rpc_clauses.def"
-#undef CLAUSE
 };
 
 static const char *const readers[] = {"database", NULL};

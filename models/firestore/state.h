@@ -17,14 +17,10 @@
 /* The order matters. */
 /* clang-format off */
 enum firestore_site {
-#define SITE(constant, ...) constant,
-#define FATE_SITE SITE
+#include "models/as_site_constants.def"
 #include "models/firestore/sites.def"
-#include "models/as_end.def"
 };
-#define OUTCOME(constant, ...) constant
-#define SITE(constant, id, key, name, sentence, ...) enum { __VA_ARGS__ };
-#define FATE_SITE(...)
+#include "models/as_outcome_constants.def"
 #include "models/firestore/sites.def"
 #include "models/as_end.def"
 /* clang-format on */

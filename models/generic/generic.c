@@ -72,27 +72,6 @@ model_handle(void *memory, const struct model_request *request, struct model_rep
     model_reply(replies, PORT_OK, &state->answer);
 }
 
-static void model_event(void *memory, uint8_t what, uint64_t a, uint64_t b)
-{
-    (void)memory;
-    (void)what;
-    (void)a;
-    (void)b;
-    UNREACHABLE(); /* it schedules none */
-}
-
-static void model_heal(void *memory)
-{
-    (void)memory; /* nothing is injected beyond single calls */
-}
-
-static uint64_t model_identity(const struct port_method *method, const void *payload)
-{
-    (void)method;
-    (void)payload;
-    return 0;
-}
-
 static uint64_t model_digest(const void *memory)
 {
     const struct generic *state = memory;
@@ -104,11 +83,9 @@ static const struct fate_menu fates[] = {
 };
 
 static const struct clause clauses[] = {
-#define CLAUSE(id, class, sentence, source, not_modelled)                                          \
-    {id, class, sentence, source, not_modelled},
+#include "models/as_rows.def"
 #include "models/generic/clauses.def"
 #include "models/rpc_clauses.def"
-#undef CLAUSE
 };
 
 static const char *const reader_names[] = {"reader", NULL};
@@ -129,8 +106,5 @@ const struct model_type generic_model = {
     .state_size = sizeof(struct generic),
     .init = model_init,
     .handle = model_handle,
-    .event = model_event,
-    .heal = model_heal,
-    .identity = model_identity,
     .digest = model_digest,
 };

@@ -100,8 +100,6 @@ static void digest_covers_what_was_stored(void **state)
     (void)put(a, "two", "");
     (void)put(b, "three", "");
     assert_true(generic_model.digest(a->state) != generic_model.digest(b->state));
-    assert_int_equal(generic_model.identity(&generic_put_method, NULL), 0);
-    expect_check_failure(generic_model.event(a->state, 1, 0, 0));
     testkit_close(a);
     testkit_close(b);
 }

@@ -29,9 +29,7 @@ enum keyed_site {
 };
 
 /* clang-format off */
-#define OUTCOME(constant, name, weight, kind, clause) constant
-#define FATE_SITE(constant, id, key, name, sentence, ...)
-#define SITE(constant, id, key, name, sentence, ...) enum keyed_##id { __VA_ARGS__ };
+#include "models/as_outcome_constants.def"
 #include "models/generic/keyed_sites.def"
 #include "models/as_end.def"
 /* clang-format on */
@@ -191,7 +189,7 @@ static bool is_valid(const struct keyed_entry *entry)
     return entry->value.size > 0;
 }
 
-static enum keyed_batch draw(struct keyed *state, uint32_t count)
+static enum batch_outcome draw(struct keyed *state, uint32_t count)
 {
     uint32_t wanted = 1;
     if (count > 1) {
@@ -199,14 +197,14 @@ static enum keyed_batch draw(struct keyed *state, uint32_t count)
                   1u << BATCH_ANSWER_CUT;
         wanted |= state->order == BATCH_ANY_ORDER ? 1u << BATCH_REVERSED : 0;
     }
-    return (enum keyed_batch)fault_pick(state->env.world->fault,
-                                        &keyed_model_sites[SITE_BATCH],
-                                        state->env.world->nodes[state->env.node].lane,
-                                        wanted);
+    return (enum batch_outcome)fault_pick(state->env.world->fault,
+                                          &keyed_model_sites[SITE_BATCH],
+                                          state->env.world->nodes[state->env.node].lane,
+                                          wanted);
 }
 
 /* The entry that is refused for no fault of its own; none is count. */
-static uint32_t refused_by(enum keyed_batch outcome, uint32_t count)
+static uint32_t refused_by(enum batch_outcome outcome, uint32_t count)
 {
     if (outcome == BATCH_FIRST_REFUSED) {
         return 0;
@@ -221,7 +219,7 @@ static void decide(struct batch *batch, uint32_t index, enum port_code code)
 }
 
 /* Let the entries take effect that come to their turn. */
-static void apply(struct keyed *state, struct batch *batch, enum keyed_batch outcome)
+static void apply(struct keyed *state, struct batch *batch, enum batch_outcome outcome)
 {
     const uint32_t count = batch->append->entries.count;
     const uint32_t refused = refused_by(outcome, count);
@@ -286,7 +284,7 @@ model_handle(void *memory, const struct model_request *request, struct model_rep
     struct arena *arena = state->env.world->arena;
     batch.verdicts = arena_take_zeroed(arena, count * sizeof(batch.verdicts[0]));
     batch.has_verdict = arena_take_zeroed(arena, count);
-    const enum keyed_batch outcome = draw(state, count);
+    const enum batch_outcome outcome = draw(state, count);
     if (outcome != BATCH_WHOLE && outcome != BATCH_REVERSED) {
         model_note_partial_fault(&state->env,
                                  request,
@@ -298,28 +296,6 @@ model_handle(void *memory, const struct model_request *request, struct model_rep
 }
 
 /* --- the model --------------------------------------------------------------------------------- */
-
-static void model_event(void *memory, uint8_t what, uint64_t a, uint64_t b)
-{
-    (void)memory;
-    (void)what;
-    (void)a;
-    (void)b;
-    UNREACHABLE(); /* it schedules none */
-}
-
-static void model_heal(void *memory)
-{
-    (void)memory; /* nothing is injected beyond single calls */
-}
-
-/* A batch is of many entries: none of its requests names one identity. */
-static uint64_t model_identity(const struct port_method *method, const void *payload)
-{
-    (void)method;
-    (void)payload;
-    return 0;
-}
 
 static uint64_t model_digest(const void *memory)
 {
@@ -352,17 +328,13 @@ static const struct sink_option options[] = {
 };
 
 static const struct clause clauses[] = {
-#define CLAUSE(id, class, sentence, source, not_modelled)                                          \
-    {id, class, sentence, source, not_modelled},
+#include "models/as_rows.def"
 #include "models/generic/keyed_clauses.def"
 #include "models/rpc_clauses.def"
-#undef CLAUSE
 };
 
 static const struct mark marks[] = {
-#define MARK(id, name, sentence, unit_test) {MARK_##id, name, sentence, unit_test},
 #include "models/generic/keyed_marks.def"
-#undef MARK
 };
 
 _Static_assert(MARK_KEYED_END <= MARK_KEYED_FIRST + MARK_MODEL_ROOM, "marks have room");
@@ -389,8 +361,5 @@ const struct model_type keyed_model = {
     .state_size = sizeof(struct keyed),
     .init = model_init,
     .handle = model_handle,
-    .event = model_event,
-    .heal = model_heal,
-    .identity = model_identity,
     .digest = model_digest,
 };

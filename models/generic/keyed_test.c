@@ -249,8 +249,6 @@ static void digest_covers_what_was_stored(void **state)
     (void)append(a, &three[1], 1);
     (void)append(b, other, 1);
     assert_true(keyed_model.digest(a->state) != keyed_model.digest(b->state));
-    assert_int_equal(keyed_model.identity(&keyed_append_method, NULL), 0);
-    expect_check_failure(keyed_model.event(a->state, 1, 0, 0));
     testkit_close(a);
     testkit_close(b);
 }

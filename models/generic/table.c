@@ -365,19 +365,6 @@ model_handle(void *memory, const struct model_request *request, struct model_rep
     }
 }
 
-static void model_heal(void *memory)
-{
-    (void)memory; /* nothing is injected beyond single calls */
-}
-
-/* A commit is of many rows: none of its requests names one identity. */
-static uint64_t model_identity(const struct port_method *method, const void *payload)
-{
-    (void)method;
-    (void)payload;
-    return 0;
-}
-
 static uint64_t model_digest(const void *memory)
 {
     const struct table *state = memory;
@@ -428,17 +415,13 @@ static const struct sink_timing timings[] = {
 };
 
 static const struct clause clauses[] = {
-#define CLAUSE(id, class, sentence, source, not_modelled)                                          \
-    {id, class, sentence, source, not_modelled},
+#include "models/as_rows.def"
 #include "models/generic/table_clauses.def"
 #include "models/rpc_clauses.def"
-#undef CLAUSE
 };
 
 static const struct mark marks[] = {
-#define MARK(id, name, sentence, unit_test) {MARK_##id, name, sentence, unit_test},
 #include "models/generic/table_marks.def"
-#undef MARK
 };
 
 _Static_assert(MARK_TABLE_END <= MARK_TABLE_FIRST + MARK_MODEL_ROOM, "marks have room");
@@ -468,7 +451,5 @@ const struct model_type table_model = {
     .init = model_init,
     .handle = model_handle,
     .event = model_event,
-    .heal = model_heal,
-    .identity = model_identity,
     .digest = model_digest,
 };

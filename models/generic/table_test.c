@@ -325,7 +325,6 @@ static void digest_covers_what_was_done(void **state)
     assert_true(table_model.digest(a->state) != table_model.digest(b->state));
     (void)commit(b, "a", 2, true, false);
     assert_true(table_model.digest(a->state) != table_model.digest(b->state));
-    assert_int_equal(table_model.identity(&table_commit_method, NULL), 0);
     expect_check_failure(table_model.event(a->state, 9, 0, 0));
     testkit_close(a);
     testkit_close(b);

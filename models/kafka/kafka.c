@@ -19,17 +19,12 @@
 
 /* The constants of the sites and of their outcomes, then the tables. The order matters. */
 /* clang-format off */
-#define SITE(constant, ...) constant,
-#define FATE_SITE SITE
 enum {
+#include "models/as_site_constants.def"
 #include "models/kafka/kafka_sites.def"
 };
-#include "models/as_end.def"
-#define OUTCOME(constant, name, weight, kind, clause) constant
-#define FATE_SITE(...)
-#define SITE(constant, id, key, name, sentence, ...) enum { __VA_ARGS__ };
+#include "models/as_outcome_constants.def"
 #include "models/kafka/kafka_sites.def"
-#include "models/as_end.def"
 #include "models/as_outcomes.def"
 #include "models/kafka/kafka_sites.def"
 #include "models/as_fates.def"
@@ -738,10 +733,8 @@ static const struct fate_menu fates[] = {
 };
 
 static const struct clause clauses[] = {
-#define CLAUSE(id, class, sentence, source, not_modelled)                                          \
-    {id, class, sentence, source, not_modelled},
+#include "models/as_rows.def"
 #include "models/kafka/kafka_clauses.def"
-#undef CLAUSE
 };
 
 const struct model_type kafka_model = {

@@ -23,17 +23,12 @@
 
 /* The constants of the sites and of their outcomes, then the tables. The order matters. */
 /* clang-format off */
-#define SITE(constant, ...) constant,
-#define FATE_SITE SITE
 enum {
+#include "models/as_site_constants.def"
 #include "models/postgres/sites.def"
 };
-#include "models/as_end.def"
-#define OUTCOME(constant, name, weight, kind, clause) constant
-#define FATE_SITE(...)
-#define SITE(constant, id, key, name, sentence, ...) enum { __VA_ARGS__ };
+#include "models/as_outcome_constants.def"
 #include "models/postgres/sites.def"
-#include "models/as_end.def"
 #include "models/as_outcomes.def"
 #include "models/postgres/sites.def"
 #include "models/as_fates.def"
@@ -534,13 +529,6 @@ static void model_init(void *state, const struct model_env *env)
     create_tables(model, env->world->arena, env->options[PG_OPTION_DDL].text);
 }
 
-static uint64_t model_identity(const struct port_method *method, const void *payload)
-{
-    (void)method;
-    (void)payload;
-    return 0;
-}
-
 /* Each connection has a server process of its own. */
 static bool orders_connections(void *state)
 {
@@ -584,10 +572,8 @@ static const struct fate_menu fates[] = {
     {&postgres_round_trip_method, &sites[SITE_QUERY], query_fates}};
 
 static const struct clause clauses[] = {
-#define CLAUSE(id, class, sentence, source, not_modelled)                                          \
-    {id, class, sentence, source, not_modelled},
+#include "models/as_rows.def"
 #include "models/postgres/clauses.def"
-#undef CLAUSE
 };
 
 const struct model_type postgres_model = {
@@ -606,8 +592,6 @@ const struct model_type postgres_model = {
     .state_size = sizeof(struct postgres),
     .init = model_init,
     .handle = model_handle,
-    .heal = target_no_heal,
-    .identity = model_identity,
     .orders_connections = orders_connections,
     .digest = target_digest,
     .name_request = name_request,

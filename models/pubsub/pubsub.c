@@ -197,22 +197,17 @@ static const struct fate_menu dead_letter_menu = {
 static const char *const consumer_names[] = {"none", "plain", "message_id", "event_id", NULL};
 
 static const struct sink_option options[] = {
-#define OPTION(constant, key, type, ...) {key, type, false, __VA_ARGS__},
+#include "models/as_rows.def"
 #include "models/pubsub/options.def"
-#undef OPTION
 };
 
 static const struct clause clauses[] = {
-#define CLAUSE(...) {__VA_ARGS__},
 #include "models/pubsub/clauses.def"
 #include "models/rpc_clauses.def"
-#undef CLAUSE
 };
 
 static const struct mark marks[] = {
-#define MARK(id, ...) {MARK_##id, __VA_ARGS__},
 #include "models/pubsub/marks.def"
-#undef MARK
 };
 
 static const struct sink_timing timings[] = {

@@ -26,15 +26,11 @@ enum pubsub_model_option {
 
 /* clang-format off */
 enum pubsub_site {
-#define SITE(constant, ...) constant,
-#define FATE_SITE SITE
+#include "models/as_site_constants.def"
 #include "models/pubsub/sites.def"
-#include "models/as_end.def"
 };
 
-#define OUTCOME(constant, ...) constant
-#define FATE_SITE(...)
-#define SITE(constant, id, key, name, sentence, ...) enum pubsub_##id { __VA_ARGS__ };
+#include "models/as_outcome_constants.def"
 #include "models/pubsub/sites.def"
 #include "models/as_end.def"
 /* clang-format on */

@@ -206,23 +206,18 @@ static const struct fate_menu fates[] = {
 static const char *const other_writer_names[] = {"none", "adds_children", "deletes_rows", NULL};
 
 static const struct sink_option options[] = {
-#define OPTION(constant, key, type, ...) {key, type, false, __VA_ARGS__},
+#include "models/as_rows.def"
 #include "models/spanner/options.def"
-#undef OPTION
 };
 
 static const struct clause clauses[] = {
-#define CLAUSE(...) {__VA_ARGS__},
 #include "models/spanner/clauses.def"
 /* Then those of every service. */
 #include "models/rpc_clauses.def"
-#undef CLAUSE
 };
 
 static const struct mark marks[] = {
-#define MARK(id, ...) {MARK_##id, __VA_ARGS__},
 #include "models/spanner/marks.def"
-#undef MARK
 };
 
 static const struct sink_timing timings[] = {

@@ -27,15 +27,11 @@ enum spanner_model_option {
 
 /* clang-format off */
 enum spanner_site {
-#define SITE(constant, ...) constant,
-#define FATE_SITE SITE
+#include "models/as_site_constants.def"
 #include "models/spanner/sites.def"
-#include "models/as_end.def"
 };
 
-#define OUTCOME(constant, ...) constant
-#define FATE_SITE(...)
-#define SITE(constant, id, key, name, sentence, ...) enum spanner_##id { __VA_ARGS__ };
+#include "models/as_outcome_constants.def"
 #include "models/spanner/sites.def"
 #include "models/as_end.def"
 /* clang-format on */
@@ -178,7 +174,7 @@ struct spanner {
     struct tree transactions;
     uint64_t last_id;              /* of sessions, transactions, operations and row versions */
     int64_t last_commit;           /* microseconds since 1970 */
-    uint32_t idle_reading;         /* enum spanner_idle + 1; 0 before it is drawn */
+    uint32_t idle_reading;         /* enum idle_outcome + 1; 0 before it is drawn */
     struct list expiring;          /* ledger rows, oldest first */
     struct table *outbox;          /* that the relay is about to read, or NULL */
     struct rpc_status setup_error; /* of option ddl */

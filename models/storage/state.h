@@ -2,27 +2,20 @@
 #ifndef MODELS_STORAGE_STATE_H
 #define MODELS_STORAGE_STATE_H
 
+#include "models/as_end.def"
+#include "models/as_outcome_constants.def"
 #include "models/scratch.h"
 #include "models/storage/content.h"
+#include "models/storage/sites.def"
 #include "models/storage/storage.h"
 #include "models/two_phase/file_rows.h"
 #include "models/values/md5.h"
 #include "sinks/port/storage.h"
 
-#define OUTCOME(constant, name, weight, kind, clause) constant
-#define FATE_SITE(constant, id, key, name, sentence, ...)
-#define SITE(constant, id, key, name, sentence, ...) enum id##_outcome{__VA_ARGS__};
-#include "models/storage/sites.def"
-#undef SITE
-#undef FATE_SITE
-#undef OUTCOME
-
 enum storage_site {
-#define SITE(constant, id, key, name, sentence, ...) constant,
-#define FATE_SITE                                    SITE
+#include "models/as_end.def"
+#include "models/as_site_constants.def"
 #include "models/storage/sites.def"
-#undef SITE
-#undef FATE_SITE
     SITE_COUNT,
 };
 

@@ -863,21 +863,6 @@ model_handle(void *memory, const struct model_request *request, struct model_rep
     UNREACHABLE();
 }
 
-/* Nothing is scheduled: an object is found to be too old when it is asked for. */
-static void model_event(void *memory, uint8_t what, uint64_t a, uint64_t b)
-{
-    (void)memory;
-    (void)what;
-    (void)a;
-    (void)b;
-    UNREACHABLE();
-}
-
-static void model_heal(void *memory)
-{
-    (void)memory; /* nothing is injected beyond single calls */
-}
-
 /* What lies where is in the digest as it changes; times are those of the changes. */
 static uint64_t model_digest(const void *memory)
 {
@@ -899,24 +884,17 @@ static const struct fate_menu fates[] = {
 };
 
 static const struct sink_option options[] = {
-#define OPTION(constant, key, type, fallback, text, min, max, names, sentence)                     \
-    [constant] = {key, type, false, fallback, text, min, max, names, sentence},
+#include "models/as_rows.def"
 #include "models/storage/options.def"
-#undef OPTION
 };
 
 static const struct clause clauses[] = {
-#define CLAUSE(id, class, sentence, source, not_modelled)                                          \
-    {id, class, sentence, source, not_modelled},
 #include "models/rpc_clauses.def"
 #include "models/storage/clauses.def"
-#undef CLAUSE
 };
 
 static const struct mark marks[] = {
-#define MARK(id, name, sentence, unit_test) {MARK_##id, name, sentence, unit_test},
 #include "models/storage/marks.def"
-#undef MARK
 };
 
 _Static_assert(MARK_STORAGE_END <= MARK_STORAGE_FIRST + MARK_MODEL_ROOM, "marks have room");
@@ -924,6 +902,7 @@ _Static_assert(MARK_STORAGE_END <= MARK_STORAGE_FIRST + MARK_MODEL_ROOM, "marks 
 static const char *const reader_names[] = {"objects", NULL};
 static const char *const cause_names[] = {"deleted", "lifecycle", NULL};
 
+/* It schedules nothing: an object is found to be too old when it is asked for. */
 const struct model_type storage_model = {
     .name = "storage",
     .sentence = "objects in buckets, which appear whole, and uploads that are not finished",
@@ -943,7 +922,5 @@ const struct model_type storage_model = {
     .state_size = sizeof(struct storage),
     .init = model_init,
     .handle = model_handle,
-    .event = model_event,
-    .heal = model_heal,
     .digest = model_digest,
 };

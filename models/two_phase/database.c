@@ -31,17 +31,12 @@ enum database_mark {
 
 /* The constants of the sites and of their outcomes, then the tables. The order matters. */
 /* clang-format off */
-#define SITE(constant, ...) constant,
-#define FATE_SITE SITE
 enum {
+#include "models/as_site_constants.def"
 #include "models/two_phase/database_sites.def"
 };
-#include "models/as_end.def"
-#define OUTCOME(constant, name, weight, kind, clause) constant
-#define FATE_SITE(...)
-#define SITE(constant, id, key, name, sentence, ...) enum { __VA_ARGS__ };
+#include "models/as_outcome_constants.def"
 #include "models/two_phase/database_sites.def"
-#include "models/as_end.def"
 #include "models/as_outcomes.def"
 #include "models/two_phase/database_sites.def"
 #include "models/as_fates.def"
@@ -488,16 +483,12 @@ static const struct fate_menu fates[] = {
 };
 
 static const struct clause clauses[] = {
-#define CLAUSE(id, class, sentence, source, not_modelled)                                          \
-    {id, class, sentence, source, not_modelled},
+#include "models/as_rows.def"
 #include "models/two_phase/database_clauses.def"
-#undef CLAUSE
 };
 
 static const struct mark marks[] = {
-#define MARK(id, name, sentence) {MARK_##id, name, sentence, NULL},
 #include "models/two_phase/database_marks.def"
-#undef MARK
 };
 
 const struct model_type database_model = {
@@ -517,10 +508,8 @@ const struct model_type database_model = {
     .state_size = sizeof(struct database),
     .init = model_init,
     .handle = model_handle,
-    .heal = target_no_heal,
     .identity = model_identity,
     .digest = target_digest,
     .options = options,
     .option_count = ARRAY_COUNT(options),
-    .event = target_no_event,
 };

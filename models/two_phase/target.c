@@ -103,21 +103,6 @@ void target_fail(struct model_replies *replies,
     replies->items[replies->count - 1].status.causes[0].reason = reason;
 }
 
-void target_no_event(void *state, uint8_t what, uint64_t a, uint64_t b)
-{
-    (void)state;
-    (void)what;
-    (void)a;
-    (void)b;
-    UNREACHABLE();
-}
-
-/* No fault of these models lasts: a delayed marker arrives by itself. */
-void target_no_heal(void *state)
-{
-    (void)state;
-}
-
 uint64_t target_digest(const void *state)
 {
     const struct target *target = state;

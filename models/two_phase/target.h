@@ -84,8 +84,6 @@ void target_fail(struct model_replies *replies,
                  const char *name);
 
 /* Members of struct model_type. */
-void target_no_event(void *state, uint8_t what, uint64_t a, uint64_t b);
-void target_no_heal(void *state);
 uint64_t target_digest(const void *state);
 
 #endif

@@ -97,14 +97,6 @@ enum err digest_set_add(struct digest_set *set, uint64_t digest, uint8_t tag, bo
     return ERR_OK;
 }
 
-bool digest_set_has(const struct digest_set *set, uint64_t digest)
-{
-    if (digest == 0) {
-        return set->has_zero;
-    }
-    return set->capacity != 0 && set->digests[probe(set->digests, set->capacity, digest)] == digest;
-}
-
 void digest_set_prefetch(const struct digest_set *set, uint64_t digest)
 {
     if (set->capacity != 0) {
@@ -113,11 +105,6 @@ void digest_set_prefetch(const struct digest_set *set, uint64_t digest)
 }
 
 /* --- encoded ------------------------------------------------------------------------------------- */
-
-size_t digest_set_encoded_size(const struct digest_set *set)
-{
-    return sizeof(uint64_t) + (size_t)set->count * ENTRY_SIZE;
-}
 
 void digest_set_encode(const struct digest_set *set, struct byte_writer *writer)
 {

@@ -33,13 +33,10 @@ void digest_set_fini(struct digest_set *set);
  * ERR_LIMIT (no memory; the set is unchanged). Amortised O(1). */
 MUST_USE enum err digest_set_add(struct digest_set *set, uint64_t digest, uint8_t tag, bool *added);
 
-bool digest_set_has(const struct digest_set *set, uint64_t digest);
-
 /* Bring a place into the caches that digest_set_add will look at soon. */
 void digest_set_prefetch(const struct digest_set *set, uint64_t digest);
 
-/* Bytes of the encoded form, and that form, in no order that means anything. */
-size_t digest_set_encoded_size(const struct digest_set *set);
+/* The encoded form, in no order that means anything. */
 void digest_set_encode(const struct digest_set *set, struct byte_writer *writer);
 
 /* Add all digests of an encoded set. ERR_OK, ERR_TRUNCATED, ERR_INVALID (a digest twice), ERR_LIMIT;

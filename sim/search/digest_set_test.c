@@ -38,12 +38,10 @@ static void each_digest_is_new_once(void **state)
     digest_set_init(&set, &allocator);
     uint64_t tags = 0;
     for (uint32_t i = 0; i < MANY; i++) {
-        assert_false(digest_set_has(&set, digest_number(i)));
         assert_true(add(&set, digest_number(i), (uint8_t)i));
         tags += (uint8_t)i;
     }
     for (uint32_t i = 0; i < MANY; i++) {
-        assert_true(digest_set_has(&set, digest_number(i)));
         assert_false(add(&set, digest_number(i), 77));
     }
     assert_int_equal(set.count, MANY);
@@ -91,8 +89,7 @@ static void without_memory_the_set_stays_as_it_is(void **state)
         refused++;
         memory.fail_at = 0;
         assert_int_equal(set.count, number - 1);
-        assert_true(digest_set_has(&set, number - 1));
-        assert_false(digest_set_has(&set, number));
+        assert_false(add(&set, number - 1, 0));
     }
     assert_int_equal(refused, 2);
     digest_set_fini(&set);
@@ -101,7 +98,7 @@ static void without_memory_the_set_stays_as_it_is(void **state)
 
 static struct bytes encode(const struct digest_set *set)
 {
-    const size_t size = digest_set_encoded_size(set);
+    const size_t size = sizeof(uint64_t) + (size_t)set->count * (sizeof(uint64_t) + 1);
     uint8_t *data = malloc(size);
     assert_non_null(data);
     struct byte_writer writer;

@@ -221,52 +221,7 @@ bool frontier_advance(struct frontier *frontier)
     return true;
 }
 
-enum err frontier_run(struct frontier *frontier,
-                      uint64_t made_max,
-                      void (*on_found)(void *, const struct space_found *),
-                      void *context)
-{
-    const struct space *space = &frontier->options.space;
-    struct space_found found;
-    do {
-        struct frontier_place place = {0};
-        const uint64_t things = frontier_things(frontier);
-        while (frontier->done < things) {
-            if (made_max != 0 && frontier->made >= made_max) {
-                return ERR_OK;
-            }
-            frontier_locate(frontier, frontier->done, &place);
-            if (frontier->level == 0) {
-                space->root(space->context, &found);
-            } else {
-                space->visit(space->context, frontier->level, place.node, place.child, &found);
-            }
-            const enum err error = frontier_take(frontier, &found);
-            if (error != ERR_OK) {
-                return error;
-            }
-            if (on_found != NULL) {
-                on_found(context, &found);
-            }
-        }
-    } while (frontier_advance(frontier));
-    return ERR_OK;
-}
-
 /* --- encoded ------------------------------------------------------------------------------------- */
-
-#define NUMBERS_SIZE ((size_t)8 * (8 + FRONTIER_LEVELS_KEPT))
-
-static size_t nodes_encoded_size(const struct frontier_nodes *nodes)
-{
-    return 16 + (size_t)nodes->count * (nodes->size + 8);
-}
-
-size_t frontier_encoded_size(const struct frontier *frontier)
-{
-    return NUMBERS_SIZE + nodes_encoded_size(&frontier->now) + nodes_encoded_size(&frontier->next) +
-           digest_set_encoded_size(&frontier->seen);
-}
 
 static void nodes_encode(const struct frontier_nodes *nodes, struct byte_writer *writer)
 {

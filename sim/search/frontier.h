@@ -30,7 +30,7 @@ struct frontier_nodes {
 
 struct frontier_options {
     struct allocator allocator;
-    struct space space;   /* its functions are not called but by frontier_run */
+    struct space space;   /* the frontier calls none of its functions */
     uint32_t level_bound; /* the last level that is made */
     uint32_t shard_index; /* from 1 */
     uint32_t shard_count; /* 1: not split */
@@ -78,17 +78,9 @@ MUST_USE enum err frontier_take(struct frontier *frontier, const struct space_fo
 /* Go on to the next level when this one is done; false when there is none. */
 bool frontier_advance(struct frontier *frontier);
 
-/* Make everything from here on, in this process, until things were made in all (0: no limit).
- * on_found may be NULL. */
-MUST_USE enum err frontier_run(struct frontier *frontier,
-                               uint64_t made_max,
-                               void (*on_found)(void *, const struct space_found *),
-                               void *context);
-
 /* The frontier as bytes, and back into one that was prepared with the same options. decode: ERR_OK,
  * ERR_TRUNCATED, ERR_CORRUPT (numbers that no frontier has), ERR_CONFLICT (of other options),
  * ERR_LIMIT. */
-size_t frontier_encoded_size(const struct frontier *frontier);
 void frontier_encode(const struct frontier *frontier, struct byte_writer *writer);
 MUST_USE enum err frontier_decode(struct frontier *frontier, struct byte_reader *reader);
 

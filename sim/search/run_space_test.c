@@ -6,6 +6,7 @@
 
 #include "sim/engine/toy_testkit.h"
 #include "sim/search/frontier.h"
+#include "sim/search/frontier_testkit.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 

@@ -21,16 +21,34 @@ size_t json_string_end(struct bytes text, size_t quote)
     return text.size;
 }
 
-/* The index of the comma or brace that ends a member's value. */
-static size_t value_end(struct bytes object, size_t at)
+size_t json_value_end(struct bytes text, size_t at)
 {
-    for (size_t depth = 0; depth > 0 || (object.data[at] != ',' && object.data[at] != '}');) {
-        const uint8_t byte = object.data[at];
+    for (size_t depth = 0; at < text.size;) {
+        const uint8_t byte = text.data[at];
+        const bool closes = byte == '}' || byte == ']';
+        if (depth == 0 && (closes || byte == ',')) {
+            break;
+        }
         depth += byte == '{' || byte == '[' ? 1 : 0;
-        depth -= byte == '}' || byte == ']' ? 1 : 0;
-        at = byte == '"' ? json_string_end(object, at) : at + 1;
+        at = byte == '"' ? json_string_end(text, at) : at + 1;
+        if (closes && --depth == 0) {
+            break;
+        }
     }
     return at;
+}
+
+struct bytes json_compact(struct bytes text, uint8_t *room)
+{
+    size_t size = 0;
+    for (size_t at = 0, end = 0; at < text.size; at = end) {
+        end = text.data[at] == '"' ? json_string_end(text, at) : at + 1;
+        if (text.data[at] > ' ') {
+            memcpy(room + size, text.data + at, end - at);
+            size += end - at;
+        }
+    }
+    return (struct bytes){room, size};
 }
 
 static bool spells(struct bytes quoted, struct bytes name)
@@ -48,7 +66,7 @@ static struct bytes member_of(struct bytes value, struct bytes name)
 {
     for (size_t at = 1; at + 1 < value.size && value.data[0] == '{';) {
         const size_t colon = json_string_end(value, at);
-        const size_t end = value_end(value, colon + 1);
+        const size_t end = json_value_end(value, colon + 1);
         if (spells((struct bytes){value.data + at, colon - at}, name)) {
             return (struct bytes){value.data + colon + 1, end - colon - 1};
         }

@@ -9,6 +9,12 @@
 /* The index after the string that opens at quote; text.size if it never closes. */
 size_t json_string_end(struct bytes text, size_t quote);
 
+/* The index after the value that starts at `at`, which need not be valid; text.size if it never closes. */
+size_t json_value_end(struct bytes text, size_t at);
+
+/* Copy valid JSON without its white space to room, which holds text.size bytes. */
+struct bytes json_compact(struct bytes text, uint8_t *room);
+
 /* The text of a row's field, or empty. "a.b" is the field of that name, or else b inside a. */
 struct bytes json_row_field(struct bytes row, const char *path);
 

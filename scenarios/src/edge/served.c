@@ -124,27 +124,16 @@ service_encode(struct text_pool *scratch, const struct port_message *message, co
     return byte_writer_view(&writer);
 }
 
-static struct bytes without_blanks(struct text_pool *scratch, struct bytes json)
-{
-    struct byte_writer writer;
-    byte_writer_init(&writer, text_memory(scratch, json.size, 1), json.size);
-    for (size_t at = 0, end = 0; at < json.size; at = end) {
-        end = json.data[at] == '"' ? json_string_end(json, at) : at + 1;
-        if (json.data[at] > ' ') {
-            byte_writer_bytes(&writer, (struct bytes){json.data + at, end - at});
-        }
-    }
-    return byte_writer_view(&writer);
-}
-
 /* The field is cut out of the text, because a parsed number may have been rounded. */
 struct stored_field
 service_json_field(struct text_pool *scratch, struct bytes json, const char *field)
 {
     const struct bytes object = span_parse(json);
-    return (struct stored_field){
-        .data = span_is(object, '{') ? json_row_field(without_blanks(scratch, object), field)
-                                     : ((struct bytes){0})};
+    if (!span_is(object, '{')) {
+        return (struct stored_field){0};
+    }
+    const struct bytes row = json_compact(object, text_memory(scratch, object.size, 1));
+    return (struct stored_field){.data = json_row_field(row, field)};
 }
 
 struct bytes

@@ -68,7 +68,8 @@ int main(int argc, char **argv)
     struct record_file file;
     struct user_table table = {0};
     struct source_log log;
-    if (argc != 3 || schema_file_read(&reader, argv[1], &table.schema) != ERR_OK ||
+    if (argc != 3 ||
+        schema_file_load(&reader, argv[1], (struct bytes){0}, &table.schema, NULL) != ERR_OK ||
         user_table_read(&reader, &table, &options, &file, &log) != ERR_OK) {
         (void)fprintf(stderr, "%s\n", fault.message);
         return 2;

@@ -55,8 +55,4 @@ void w1_run_many(const struct w1_sweep *sweep, struct arena *arena, struct w1_re
  * pseudo-random later time, steps times. Resets the arena. Returns a checksum over what came out. */
 uint64_t w1_pop_push(struct arena *arena, uint32_t pending, uint64_t steps);
 
-/* The same with a deadline beside each event, far away, that is cancelled and set again with it:
- * half of what is pending are deadlines, and none of them is ever reached. pending is at least 2. */
-uint64_t w1_pop_push_deadlines(struct arena *arena, uint32_t pending, uint64_t steps);
-
 #endif

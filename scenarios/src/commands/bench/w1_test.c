@@ -144,15 +144,13 @@ static void another_seed_is_another_run(void **state)
     assert_true(first.digest_xor != second.digest_xor);
 }
 
-/* Cancelled deadlines do not disturb the order of the rest. */
-static void deadlines_beside_it_leave_pop_push_alone(void **state)
+static void pop_push_repeats_its_checksum(void **state)
 {
     struct fixture *fixture = *state;
     static const uint32_t counts[] = {1, 30, 4000};
     for (size_t i = 0; i < ARRAY_COUNT(counts); i++) {
         const uint64_t bare = w1_pop_push(&fixture->arena, counts[i], 50000);
         assert_true(bare == w1_pop_push(&fixture->arena, counts[i], 50000));
-        assert_true(bare == w1_pop_push_deadlines(&fixture->arena, 2 * counts[i], 50000));
     }
 }
 
@@ -167,6 +165,6 @@ TEST_MAIN(w1,
           W1_TEST(many_runs_of_w1_l_give_the_reference_results),
           W1_TEST(a_sweep_is_the_sum_of_its_runs),
           W1_TEST(another_seed_is_another_run),
-          cmocka_unit_test_setup_teardown(deadlines_beside_it_leave_pop_push_alone,
+          cmocka_unit_test_setup_teardown(pop_push_repeats_its_checksum,
                                           set_up_pop_push,
                                           tear_down))

@@ -5,6 +5,7 @@
 #include "scenarios/src/commands/bench/x1.h"
 
 #include "sim/search/frontier.h"
+#include "sim/search/frontier_testkit.h"
 #include "sinks/base/test.h"
 
 #include <stdlib.h>

@@ -250,14 +250,3 @@ void timing_constraints_of(const struct scenario *scenario, struct timing_constr
     }
     sort_by_margin(constraints);
 }
-
-const struct timing_constraint *timing_constraint_find(const struct timing_constraints *constraints,
-                                                       const char *name)
-{
-    for (uint32_t i = 0; i < constraints->count; i++) {
-        if (strcmp(constraints->items[i].timing->name, name) == 0) {
-            return &constraints->items[i];
-        }
-    }
-    return NULL;
-}

@@ -47,10 +47,6 @@ struct timing_constraints {
 /* List the constraints that apply. The scenario is borrowed. Nothing is run. */
 void timing_constraints_of(const struct scenario *scenario, struct timing_constraints *constraints);
 
-/* The one of a name, or NULL. */
-const struct timing_constraint *timing_constraint_find(const struct timing_constraints *constraints,
-                                                       const char *name);
-
 /* "crash". */
 const char *timing_shape_name(uint32_t shape);
 

@@ -5,6 +5,7 @@
  */
 #include "scenarios/src/commands/timing/probe.h"
 
+#include "scenarios/src/commands/timing/constraint_testkit.h"
 #include "scenarios/src/setup/services/catalogue.h"
 #include "sinks/base/test.h"
 
@@ -57,7 +58,6 @@ static struct probed probe_at(const struct boundary *boundary, nanos number)
     timing_constraints_of(scenario, &constraints);
     const struct timing_constraint *found =
         timing_constraint_find(&constraints, boundary->constraint);
-    assert_non_null(found);
     if (timing_probe(&texts, &source, found, RUNS_MAX, &shown, &fault) != ERR_OK) {
         fail_msg("%s", fault.message);
     }

@@ -1,11 +1,11 @@
 #include "scenarios/src/setup/flink/config_file.h"
 
-#include <yaml.h>
+#include "scenarios/src/base/words.h"
+#include "scenarios/src/setup/workers/declared/document.h"
 
 #include <string.h>
 
-/* Aliases can make a small file cyclic or huge once expanded. */
-#define DEPTH_MAX     32u
+/* Entries are found by a linear search, and each holds the keys of the mappings around it. */
 #define KEY_COUNT_MAX 20000u
 #define KEY_SIZE_MAX  1024u
 
@@ -20,16 +20,10 @@ struct embedded {
 struct entries {
     struct text_pool *texts;
     const struct flink_entry *last;
+    size_t key_count;
     bool is_manifest;                /* the documents so far are Kubernetes resources */
     bool has_job;                    /* and one of them is a Flink job */
     const struct embedded *embedded; /* the last */
-};
-
-/* A mapping that is being flattened. */
-struct frame {
-    const char *prefix; /* empty, or ends with a dot */
-    const yaml_node_t *mapping;
-    size_t step;
 };
 
 const struct flink_entry *
@@ -67,82 +61,29 @@ static void add(struct entries *entries, const char *key, const char *value_or_n
     entries->last = flink_entry_add(entries->texts, entries->last, entry);
 }
 
-static bool is_text(const yaml_node_t *node)
-{
-    return node->type == YAML_SCALAR_NODE &&
-           strlen((const char *)node->data.scalar.value) == node->data.scalar.length;
-}
-
-static bool is_word(const yaml_node_t *node, const char *word)
-{
-    return is_text(node) && strcmp((const char *)node->data.scalar.value, word) == 0;
-}
-
-static void
-add_node(struct entries *entries, const char *key, const yaml_node_t *value, size_t line)
-{
-    if (!is_text(value)) {
-        add(entries, key, NULL, line);
-    } else if (!is_word(value, "") && !is_word(value, "~") && !is_word(value, "null")) {
-        add(entries, key, text_format(entries->texts, "%s", value->data.scalar.value), line);
-    }
-}
-
-/* The next pair of a mapping, or NULL. Merge keys come first, so that its own keys override them. */
-static const yaml_node_pair_t *next_pair(yaml_document_t *document, struct frame *frame)
-{
-    const yaml_node_pair_t *pairs = frame->mapping->data.mapping.pairs.start;
-    const size_t count = (size_t)(frame->mapping->data.mapping.pairs.top - pairs);
-    while (frame->step < 2 * count) {
-        const bool wants_merge = frame->step < count;
-        const yaml_node_pair_t *pair = &pairs[wants_merge ? frame->step : frame->step - count];
-        frame->step++;
-        if (is_word(yaml_document_get_node(document, pair->key), "<<") == wants_merge) {
-            return pair;
-        }
-    }
-    return NULL;
-}
-
+/* NOLINTNEXTLINE(misc-no-recursion): a document's depth is bounded */
 static const char *
-flatten(struct entries *entries, yaml_document_t *document, const yaml_node_t *root)
+flatten(struct entries *entries, const struct document_node *mapping, const char *prefix)
 {
-    struct text_pool *texts = entries->texts;
-    struct frame stack[DEPTH_MAX] = {{.prefix = "", .mapping = root}};
-    size_t key_count = 0;
-    for (size_t depth = 1; depth > 0;) {
-        struct frame *frame = &stack[depth - 1];
-        const yaml_node_pair_t *pair = next_pair(document, frame);
-        if (pair == NULL) {
-            depth--;
-            continue;
-        }
-        const yaml_node_t *name = yaml_document_get_node(document, pair->key);
-        const yaml_node_t *value = yaml_document_get_node(document, pair->value);
-        const size_t line = name->start_mark.line + 1;
-        if (!is_text(name) || strlen(frame->prefix) + name->data.scalar.length > KEY_SIZE_MAX) {
-            return text_format(
-                texts, "line %zu: a key must be text of at most %u bytes", line, KEY_SIZE_MAX);
-        }
-        if (++key_count > KEY_COUNT_MAX || depth == DEPTH_MAX) {
-            return text_format(texts,
-                               "line %zu: more than %u keys or %u levels",
-                               line,
-                               KEY_COUNT_MAX,
-                               DEPTH_MAX - 1);
-        }
-        const char *key = text_format(texts, "%s%s", frame->prefix, name->data.scalar.value);
-        if (value->type == YAML_MAPPING_NODE) {
-            const char *prefix =
-                is_word(name, "<<") ? frame->prefix : text_format(texts, "%s.", key);
-            stack[depth++] = (struct frame){.prefix = prefix, .mapping = value};
-        } else if (is_word(name, "<<")) {
-            return text_format(texts, "line %zu: << must name one mapping", line);
-        } else {
-            add_node(entries, key, value, line);
+    const char *problem = NULL;
+    for (const struct document_node *at = mapping->first; at != NULL && problem == NULL;
+         at = at->next) {
+        const char *key = text_format(entries->texts, "%s%s", prefix, at->key);
+        if (++entries->key_count > KEY_COUNT_MAX || strlen(key) > KEY_SIZE_MAX) {
+            problem = text_format(entries->texts,
+                                  "line %zu: more than %u keys, or a key of more than %u bytes",
+                                  at->line,
+                                  KEY_COUNT_MAX,
+                                  KEY_SIZE_MAX);
+        } else if (at->kind == DOCUMENT_MAPPING) {
+            problem = flatten(entries, at, text_format(entries->texts, "%s.", key));
+        } else if (at->kind == DOCUMENT_LIST) {
+            add(entries, key, NULL, at->line);
+        } else if (at->text[0] != '\0' && !words_contain("~ null", bytes_of_text(at->text))) {
+            add(entries, key, at->text, at->line);
         }
     }
-    return NULL;
+    return problem;
 }
 
 static const struct flink_entry *find(const struct flink_entry *entry, const char *key)
@@ -191,76 +132,66 @@ static bool mentions_flink(const char *text)
            strstr(text, "runtime-mode") != NULL;
 }
 
-static const yaml_node_t *
-member(yaml_document_t *document, const yaml_node_t *node, const char *key)
+/* A node of any kind may be asked, since the file may be anything. */
+static const struct document_node *member(const struct document_node *node, const char *key)
 {
-    if (node->type != YAML_MAPPING_NODE) {
-        return NULL;
+    const struct document_node *at = node->kind == DOCUMENT_MAPPING ? node->first : NULL;
+    while (at != NULL && strcmp(at->key, key) != 0) {
+        at = at->next;
     }
-    for (const yaml_node_pair_t *pair = node->data.mapping.pairs.start;
-         pair < node->data.mapping.pairs.top;
-         pair++) {
-        if (is_word(yaml_document_get_node(document, pair->key), key)) {
-            return yaml_document_get_node(document, pair->value);
-        }
-    }
-    return NULL;
+    return at;
 }
 
 static void embed(struct entries *entries,
-                  const yaml_node_t *node_or_null,
+                  const struct document_node *node_or_null,
                   const char *prefix,
                   bool allow_legacy)
 {
-    const yaml_node_t *node = node_or_null;
-    if (node == NULL || !is_text(node) ||
-        strncmp((const char *)node->data.scalar.value, prefix, strlen(prefix)) != 0) {
-        return;
+    const struct document_node *node = node_or_null;
+    if (node != NULL && (node->kind == DOCUMENT_SCALAR || node->kind == DOCUMENT_NULL) &&
+        strncmp(node->text, prefix, strlen(prefix)) == 0) {
+        struct embedded *embedded = text_memory(entries->texts, 1, sizeof *embedded);
+        *embedded = (struct embedded){.previous = entries->embedded,
+                                      .text = node->text + strlen(prefix),
+                                      .lines_before = node->text_line - 1,
+                                      .allow_legacy = allow_legacy};
+        entries->embedded = embedded;
     }
-    struct embedded *embedded = text_memory(entries->texts, 1, sizeof *embedded);
-    const bool is_block = node->data.scalar.style == YAML_LITERAL_SCALAR_STYLE;
-    *embedded = (struct embedded){
-        .previous = entries->embedded,
-        .text = text_format(entries->texts, "%s", node->data.scalar.value + strlen(prefix)),
-        .lines_before = node->start_mark.line + (is_block ? 1 : 0),
-        .allow_legacy = allow_legacy};
-    entries->embedded = embedded;
 }
 
 /* The files of a ConfigMap, and the variable that Flink's image adds to its configuration, in each
  * form that Compose and Kubernetes have for one. */
-static void find_embedded(struct entries *entries, yaml_document_t *document)
+/* NOLINTNEXTLINE(misc-no-recursion): a document's depth is bounded */
+static void find_embedded(struct entries *entries, const struct document_node *node)
 {
-    for (const yaml_node_t *node = document->nodes.start; node < document->nodes.top; node++) {
-        const yaml_node_t *name = member(document, node, "name");
-        const yaml_node_t *file = member(document, node, "config.yaml");
-        if (name != NULL && is_word(name, "FLINK_PROPERTIES")) {
-            embed(entries, member(document, node, "value"), "", true);
-        }
-        /* Many programs have a file of this name. */
-        if (file != NULL && is_text(file) &&
-            mentions_flink((const char *)file->data.scalar.value)) {
-            embed(entries, file, "", false);
-        }
-        embed(entries, member(document, node, "flink-conf.yaml"), "", true);
-        embed(entries, member(document, node, "FLINK_PROPERTIES"), "", true);
-        embed(entries, node, "FLINK_PROPERTIES=", true);
+    const struct document_node *name = member(node, "name");
+    const struct document_node *file = member(node, "config.yaml");
+    if (name != NULL && strcmp(name->text, "FLINK_PROPERTIES") == 0) {
+        embed(entries, member(node, "value"), "", true);
+    }
+    if (file != NULL && mentions_flink(file->text)) { /* many programs have a file of this name */
+        embed(entries, file, "", false);
+    }
+    embed(entries, member(node, "flink-conf.yaml"), "", true);
+    embed(entries, member(node, "FLINK_PROPERTIES"), "", true);
+    embed(entries, node, "FLINK_PROPERTIES=", true);
+    for (const struct document_node *child = node->first; child != NULL; child = child->next) {
+        find_embedded(entries, child);
     }
 }
 
-static const char *
-take_document(struct entries *entries, yaml_document_t *document, const yaml_node_t *root)
+static const char *take_document(struct entries *entries, const struct document_node *root)
 {
     struct entries own = {.texts = entries->texts};
-    const bool is_mapping = root->type == YAML_MAPPING_NODE;
-    const bool is_compose = member(document, root, "services") != NULL;
-    if (is_compose || member(document, root, "apiVersion") != NULL) {
-        find_embedded(entries, document);
+    const bool is_mapping = root->kind == DOCUMENT_MAPPING;
+    const bool is_compose = member(root, "services") != NULL;
+    if (is_compose || member(root, "apiVersion") != NULL) {
+        find_embedded(entries, root);
     }
     if (is_compose && entries->embedded != NULL) {
         return NULL;
     }
-    const char *problem = is_mapping ? flatten(&own, document, root) : NULL;
+    const char *problem = is_mapping ? flatten(&own, root, "") : NULL;
     if (problem != NULL) {
         return problem;
     }
@@ -274,46 +205,18 @@ take_document(struct entries *entries, yaml_document_t *document, const yaml_nod
         entries->last = own.last;
         return NULL;
     }
-    return text_format(entries->texts,
-                       "line %zu: expected one document of \"key: value\" settings",
-                       root->start_mark.line + 1);
+    return text_format(
+        entries->texts, "line %zu: expected one document of \"key: value\" settings", root->line);
 }
 
-static const char *parse_document(struct entries *entries, yaml_parser_t *parser, bool *ended)
+static const char *parse_yaml(struct entries *entries, struct bytes text)
 {
-    yaml_document_t document;
-    if (yaml_parser_load(parser, &document) == 0) {
-        const char *cause = parser->problem != NULL ? parser->problem : "out of memory";
-        return parser->error == YAML_READER_ERROR
-                   ? text_format(entries->texts, "byte %zu: %s", parser->problem_offset + 1, cause)
-                   : text_format(entries->texts,
-                                 "line %zu, column %zu: %s",
-                                 parser->problem_mark.line + 1,
-                                 parser->problem_mark.column + 1,
-                                 cause);
+    struct document document = {.texts = entries->texts, .path = "", .is_foreign = true};
+    const struct document_node *root = document_parse_yaml(&document, text)->first;
+    const char *problem = document.problem_or_null;
+    for (; root != NULL && problem == NULL; root = root->next) {
+        problem = take_document(entries, root);
     }
-    const yaml_node_t *root = yaml_document_get_root_node(&document);
-    const char *problem = NULL;
-    *ended = root == NULL;
-    if (root != NULL && !is_word(root, "")) {
-        problem = take_document(entries, &document, root);
-    }
-    yaml_document_delete(&document);
-    return problem;
-}
-
-static const char *parse_yaml(struct entries *entries, const char *text, size_t size)
-{
-    yaml_parser_t parser;
-    if (yaml_parser_initialize(&parser) == 0) {
-        return "out of memory";
-    }
-    yaml_parser_set_input_string(&parser, (const unsigned char *)text, size);
-    const char *problem = NULL;
-    for (bool ended = false; !ended && problem == NULL;) {
-        problem = parse_document(entries, &parser, &ended);
-    }
-    yaml_parser_delete(&parser);
     return problem == NULL && entries->is_manifest && !entries->has_job && entries->embedded == NULL
                ? "none of its Kubernetes resources is a FlinkDeployment or FlinkSessionJob, or has "
                  "Flink's config.yaml, flink-conf.yaml or FLINK_PROPERTIES"
@@ -351,7 +254,7 @@ static bool parse_legacy(struct entries *entries, char *text)
 static const char *parse_text(struct entries *entries, struct bytes text, bool allow_legacy)
 {
     char *copy = text_copy(entries->texts, text);
-    const char *problem = parse_yaml(entries, copy, text.size);
+    const char *problem = parse_yaml(entries, text);
     if (problem != NULL && allow_legacy && strlen(copy) == text.size) {
         entries->last = NULL;
         problem = parse_legacy(entries, copy) ? NULL : problem;

@@ -47,9 +47,10 @@ static void settings_become_fields_or_a_cause(void **state)
         {"execution.checkpointing.interval: \"1\\e\"", "\"1\\u001B\"; allowed: a duration"},
         {"execution.checkpointing.unaligned: maybe", "allowed: true or false"},
         {"restart-strategy: sometimes", "allowed: fixed-delay"},
-        {"a: &a {b: *a}", "levels"},
+        {"a: &a {b: *a}", "the alias has no anchor"},
+        {"a: &a {default: !!int 2}\nparallelism: {<<: [*a]}", "\"subtasks\":2"},
         {"a: 1\n---\nb: 2", "line 3: expected one document"},
-        {"a: b: c\nparallelism.default: 2", "line 1, column 5"},
+        {"a: b: c\nparallelism.default: 2", "line 1: column 5"},
         {"", "no parallelism"},
         {"{apiVersion: v1, kind: Secret, parallelism.default: 9}\n---\n{apiVersion: a, kind: "
          "FlinkDeployment, spec: {job: {parallelism: 3}, flinkConfiguration: {parallelism.default: "
@@ -66,7 +67,7 @@ static void settings_become_fields_or_a_cause(void **state)
         expect_result(cases[i][0], false, cases[i][1]);
     }
     expect_result("---\na: b: c\n parallelism.default: 2 # two", true, "\"subtasks\":2");
-    expect_result("a: b: c\nparallelism:\n  default: 2", true, "line 1, column 5");
+    expect_result("a: b: c\nparallelism:\n  default: 2", true, "line 1: column 5");
 }
 
 static void settings_are_found_in_deployments_and_scripts(void **state)

@@ -165,15 +165,7 @@ hosted_row_take_sample(struct text_pool *pool, const char *text, const char *key
     if (!span_is(json, '{')) {
         return "it is not a JSON object";
     }
-    struct byte_writer writer;
-    byte_writer_init(&writer, text_memory(pool, json.size + 1, 1), json.size);
-    for (size_t at = 0, end = 0; at < json.size; at = end) {
-        end = json.data[at] == '"' ? json_string_end(json, at) : at + 1;
-        if (json.data[at] > ' ') {
-            byte_writer_bytes(&writer, (struct bytes){json.data + at, end - at});
-        }
-    }
-    *row = byte_writer_view(&writer);
+    *row = json_compact(json, text_memory(pool, json.size + 1, 1));
     const struct bytes value = only_item(json_row_field(*row, key));
     return hosted_value_is_key(value) || (value.size > 0 && kind_of(value) == COLUMN_BOOL)
                ? NULL

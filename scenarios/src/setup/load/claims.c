@@ -530,26 +530,6 @@ enum err claims_create(struct bytes json,
     return create(json, name, &source, set, fault);
 }
 
-static enum err load(const char *path,
-                     const struct claim_source *source,
-                     struct claim_set **set,
-                     struct scenario_fault *fault)
-{
-    struct reader reader = {.name = path, .fault = fault};
-    struct text_file text;
-    enum err err = text_file_read(path, CLAIMS_FILE_MAX, &text);
-    err = err == ERR_OK ? create(text_file_bytes(&text), path, source, set, fault)
-                        : reader_say(&reader, err, "", "%s", text.problem);
-    text_file_fini(&text);
-    return err;
-}
-
-enum err claims_load(const char *path, struct claim_set **set, struct scenario_fault *fault)
-{
-    const struct claim_source source = {0};
-    return load(path, &source, set, fault);
-}
-
 enum err claims_load_own(const char *path,
                          const struct sink_type *sink_or_null,
                          struct claim_set **set,
@@ -561,7 +541,13 @@ enum err claims_load_own(const char *path,
         .folder = slash == NULL ? BYTES_LITERAL("./")
                                 : (struct bytes){(const uint8_t *)path, (size_t)(slash - path) + 1},
     };
-    return load(path, &source, set, fault);
+    struct reader reader = {.name = path, .fault = fault};
+    struct text_file text;
+    enum err err = text_file_read(path, CLAIMS_FILE_MAX, &text);
+    err = err == ERR_OK ? create(text_file_bytes(&text), path, &source, set, fault)
+                        : reader_say(&reader, err, "", "%s", text.problem);
+    text_file_fini(&text);
+    return err;
 }
 
 void claims_destroy(struct claim_set *set)

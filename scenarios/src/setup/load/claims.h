@@ -83,12 +83,8 @@ MUST_USE enum err claims_create(struct bytes json,
                                 struct claim_set **set,
                                 struct scenario_fault *fault);
 
-/* Read them from a file. Also ERR_NOT_FOUND, ERR_SYSTEM. */
-MUST_USE enum err
-claims_load(const char *path, struct claim_set **set, struct scenario_fault *fault);
-
-/* The same for a user's own file: its claims may be about a sink that was brought, and its scenarios
- * are looked for in its folder before anywhere else. */
+/* The same for a file: its claims may be about a sink that was brought, and its scenarios are looked
+ * for in its folder before anywhere else. Also ERR_NOT_FOUND, ERR_SYSTEM. */
 MUST_USE enum err claims_load_own(const char *path,
                                   const struct sink_type *sink_or_null,
                                   struct claim_set **set,

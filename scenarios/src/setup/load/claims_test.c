@@ -19,7 +19,7 @@ static struct claim_set *load(const char *path)
 {
     struct claim_set *set = NULL;
     struct scenario_fault fault;
-    if (claims_load(path, &set, &fault) != ERR_OK) {
+    if (claims_load_own(path, NULL, &set, &fault) != ERR_OK) {
         fail_msg("%s", fault.message);
     }
     return set;
@@ -312,7 +312,7 @@ static void bad_claims_are_one_line(void **state)
     }
     struct claim_set *set = NULL;
     struct scenario_fault fault;
-    assert_int_equal(claims_load("no/such.json", &set, &fault), ERR_NOT_FOUND);
+    assert_int_equal(claims_load_own("no/such.json", NULL, &set, &fault), ERR_NOT_FOUND);
 }
 
 #define EVERY_BYTE_UP_TO 4096u

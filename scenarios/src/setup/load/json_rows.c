@@ -18,7 +18,7 @@ struct cursor {
     size_t at;
     uint32_t line;
     uint32_t column;
-    struct byte_writer kept; /* the text of all rows */
+    uint8_t *room; /* for the text of the rows to come, which is no longer than the file's rest */
     struct json_rows *rows;
 };
 
@@ -81,20 +81,6 @@ static enum err parse_object(struct cursor *cursor, json_t **object, struct byte
     return ERR_OK;
 }
 
-static struct bytes keep_compact(struct byte_writer *kept, struct bytes text)
-{
-    const size_t start = kept->size;
-    for (size_t at = 0; at < text.size;) {
-        const size_t end = text.data[at] == '"' ? json_string_end(text, at) : at + 1;
-        if (!json_is_blank(text.data[at])) {
-            byte_writer_bytes(kept, (struct bytes){text.data + at, end - at});
-        }
-        at = end;
-    }
-    CHECK(!kept->overflowed);
-    return (struct bytes){kept->data + start, kept->size - start};
-}
-
 enum err json_rows_add(struct reader *reader, struct json_rows *rows, struct json_row row)
 {
     if (rows->count == JSON_ROWS_MAX) {
@@ -122,7 +108,8 @@ static enum err read_row(struct cursor *cursor)
     if (err != ERR_OK) {
         return err;
     }
-    const struct json_row row = {keep_compact(&cursor->kept, text), cursor->line};
+    const struct json_row row = {json_compact(text, cursor->room), cursor->line};
+    cursor->room += row.text.size;
     advance(cursor, text.size);
     return json_rows_add(cursor->reader, cursor->rows, row);
 }
@@ -233,9 +220,12 @@ enum err json_rows_split(struct reader *reader, struct text_file *text, struct j
     if (kept == NULL) {
         return reader_out_of_memory(reader);
     }
-    struct cursor cursor = {
-        .reader = reader, .text = text_file_bytes(text), .line = 1, .column = 1, .rows = rows};
-    byte_writer_init(&cursor.kept, kept, text->size);
+    struct cursor cursor = {.reader = reader,
+                            .text = text_file_bytes(text),
+                            .line = 1,
+                            .column = 1,
+                            .room = kept,
+                            .rows = rows};
     const enum err err = peek(&cursor) == '{' ? read_objects(&cursor) : read_sequence(&cursor);
     return err != ERR_OK || rows->count > 0
                ? err

@@ -252,12 +252,9 @@ static enum err convert_yaml(struct reader *reader, struct text_file *text)
     *BUFFER_ADD(&json, char) = '\0';
     text_file_fini(text);
     *text = (struct text_file){.data = json.data, .size = json.size - 1};
-    /* Without a path, a problem begins with ":LINE" or with ": ". */
     const char *problem = document.problem_or_null;
-    const enum err err = problem == NULL ? ERR_OK
-                         : problem[1] == ' '
-                             ? reader_say(reader, ERR_INVALID, "", "%s", problem + 2)
-                             : reader_say(reader, ERR_INVALID, "", "line %s", problem + 1);
+    const enum err err =
+        problem == NULL ? ERR_OK : reader_say(reader, ERR_INVALID, "", "%s", problem);
     text_pool_fini(&texts);
     return err;
 }

@@ -208,6 +208,26 @@ extract_id(void *user, const struct sink_record *record, struct bytes *key)
     return record->key.size == 0 ? SINK_USER_NONE : SINK_USER_OK;
 }
 
+void wiring_serialize_plain(const struct wiring_input *input,
+                            const struct source_record *source,
+                            struct byte_writer *writer)
+{
+    (void)input;
+    byte_writer_bytes(writer, source->record.value);
+}
+
+struct bytes wiring_destinations_plain(const struct wiring_input *input)
+{
+    (void)input;
+    return BYTES_LITERAL("out");
+}
+
+void wiring_windows_plain(const struct wiring_input *input, struct wiring_windows *windows)
+{
+    (void)input;
+    *windows = (struct wiring_windows){.request_timeout = SECONDS(60), .residence = MINUTES(10)};
+}
+
 enum wiring_version wiring_version_of(const struct wiring_input *input,
                                       const struct sink_record *record)
 {

@@ -138,6 +138,13 @@ struct wiring {
                      struct byte_writer *writer);
 };
 
+/* The parts of a service to which no sink in C writes. A payload is its record's value. */
+void wiring_serialize_plain(const struct wiring_input *input,
+                            const struct source_record *source,
+                            struct byte_writer *writer);
+struct bytes wiring_destinations_plain(const struct wiring_input *input);
+void wiring_windows_plain(const struct wiring_input *input, struct wiring_windows *windows);
+
 /* Which version a record's payload is of. */
 enum wiring_version wiring_version_of(const struct wiring_input *input,
                                       const struct sink_record *record);

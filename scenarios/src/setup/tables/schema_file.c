@@ -224,10 +224,3 @@ enum err schema_file_load(struct reader *reader,
     json_decref(root);
     return err;
 }
-
-enum err schema_file_read(struct reader *reader,
-                          const char *path,
-                          const struct bigquery_table_schema **schema)
-{
-    return schema_file_load(reader, path, (struct bytes){0}, schema, NULL);
-}

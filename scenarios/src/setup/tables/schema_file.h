@@ -6,11 +6,14 @@
 #include "scenarios/src/setup/load/scenario_reader.h"
 #include "sinks/port/bigquery_columns.h"
 
-/* The result is valid and lives in the reader's memory. Messages name file, column and cause.
- * ERR_OK, ERR_NOT_FOUND, ERR_SYSTEM, ERR_INVALID, ERR_TRUNCATED, ERR_LIMIT. */
-MUST_USE enum err schema_file_read(struct reader *reader,
+/* Read the file or, if it is not empty, `content` under the file's name. If text_or_null is given, it gets
+ * the schema as compact JSON. The result is valid and lives in the reader's memory. Messages name file,
+ * column and cause. ERR_OK, ERR_NOT_FOUND, ERR_SYSTEM, ERR_INVALID, ERR_TRUNCATED, ERR_LIMIT. */
+MUST_USE enum err schema_file_load(struct reader *reader,
                                    const char *path,
-                                   const struct bigquery_table_schema **schema);
+                                   struct bytes content,
+                                   const struct bigquery_table_schema **schema,
+                                   struct bytes *text_or_null);
 
 /* The same for parsed JSON. */
 MUST_USE enum err schema_file_convert(struct reader *reader,
@@ -19,13 +22,5 @@ MUST_USE enum err schema_file_convert(struct reader *reader,
 
 /* Make an error about a column the reader's message. Returns ERR_INVALID. */
 MUST_USE enum err schema_file_refuse(struct reader *reader, const struct field_error *error);
-
-/* The same for a file or, if it is not empty, for `content` under the file's name. If text_or_null is
- * given, it gets the schema as compact JSON in the reader's memory. */
-MUST_USE enum err schema_file_load(struct reader *reader,
-                                   const char *path,
-                                   struct bytes content,
-                                   const struct bigquery_table_schema **schema,
-                                   struct bytes *text_or_null);
 
 #endif

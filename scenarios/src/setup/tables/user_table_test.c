@@ -128,8 +128,10 @@ static void a_wrong_value_is_reported_with_its_field(void **state)
     struct user_table table = {0};
     struct record_file file;
     struct source_log log;
-    assert_int_equal(schema_file_read(&reader, "docs/examples/bigquery/schema.json", &table.schema),
-                     ERR_OK);
+    assert_int_equal(
+        schema_file_load(
+            &reader, "docs/examples/bigquery/schema.json", (struct bytes){0}, &table.schema, NULL),
+        ERR_OK);
     assert_int_equal(user_table_read(&reader, &table, &options, &file, &log), ERR_OK);
     char text[200] = "";
     struct byte_writer writer;

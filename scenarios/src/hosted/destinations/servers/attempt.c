@@ -9,17 +9,12 @@
 
 /* The constants of the sites and of their outcomes, then the tables. The order matters. */
 /* clang-format off */
-#define SITE(constant, ...) constant,
-#define FATE_SITE SITE
 enum {
+#include "models/as_site_constants.def"
 #include "scenarios/src/hosted/destinations/servers/sites.def"
 };
-#include "models/as_end.def"
-#define OUTCOME(constant, name, weight, kind, clause) constant
-#define FATE_SITE(...)
-#define SITE(constant, id, key, name, sentence, ...) enum { __VA_ARGS__ };
+#include "models/as_outcome_constants.def"
 #include "scenarios/src/hosted/destinations/servers/sites.def"
-#include "models/as_end.def"
 #include "models/as_outcomes.def"
 #include "scenarios/src/hosted/destinations/servers/sites.def"
 #include "models/as_fates.def"

@@ -789,13 +789,6 @@ static void model_init(void *state, const struct model_env *env)
     ((struct state *)state)->target.env = *env;
 }
 
-static uint64_t model_identity(const struct port_method *method, const void *payload)
-{
-    (void)method;
-    (void)payload;
-    return 0;
-}
-
 static bool orders_connections(void *state)
 {
     (void)state;
@@ -855,8 +848,6 @@ const struct model_type relay_model = {
     .state_size = sizeof(struct state),
     .init = model_init,
     .handle = model_handle,
-    .heal = target_no_heal,
-    .identity = model_identity,
     .orders_connections = orders_connections,
     .digest = target_digest,
     .digest_request = digest_request,

@@ -113,26 +113,6 @@ static enum print_meaning meaning_of(const struct port_message *message, const v
                : PRINT_PLAIN;
 }
 
-static void serialize(const struct wiring_input *input,
-                      const struct source_record *source,
-                      struct byte_writer *writer)
-{
-    (void)input;
-    byte_writer_bytes(writer, source->record.value);
-}
-
-static struct bytes destinations(const struct wiring_input *input)
-{
-    (void)input;
-    return BYTES_LITERAL("out");
-}
-
-static void windows_of(const struct wiring_input *input, struct wiring_windows *windows)
-{
-    (void)input;
-    *windows = (struct wiring_windows){.request_timeout = SECONDS(60), .residence = MINUTES(10)};
-}
-
 static const struct print_label labels[] = {
     {"database", NULL},
     {"create_time", NULL},
@@ -149,7 +129,7 @@ static const struct wiring_print print = {
 const struct wiring wiring_firestore = {
     .service = &firestore_service,
     .print = &print,
-    .serialize = serialize,
-    .destinations = destinations,
-    .windows = windows_of,
+    .serialize = wiring_serialize_plain,
+    .destinations = wiring_destinations_plain,
+    .windows = wiring_windows_plain,
 };

@@ -122,26 +122,6 @@ print_effect(const struct journal_entry *entry, const char *resource, struct byt
     }
 }
 
-static void serialize(const struct wiring_input *input,
-                      const struct source_record *source,
-                      struct byte_writer *writer)
-{
-    (void)input;
-    byte_writer_bytes(writer, source->record.value);
-}
-
-static struct bytes destinations(const struct wiring_input *input)
-{
-    (void)input;
-    return BYTES_LITERAL("out");
-}
-
-static void windows_of(const struct wiring_input *input, struct wiring_windows *windows)
-{
-    (void)input;
-    *windows = (struct wiring_windows){.request_timeout = SECONDS(60), .residence = MINUTES(10)};
-}
-
 static const struct wiring_print print = {.records = "rows",
                                           .effect = print_effect,
                                           .summary = summarize,
@@ -152,7 +132,7 @@ static const struct wiring_print print = {.records = "rows",
 const struct wiring wiring_postgres = {
     .service = &postgres_service,
     .print = &print,
-    .serialize = serialize,
-    .destinations = destinations,
-    .windows = windows_of,
+    .serialize = wiring_serialize_plain,
+    .destinations = wiring_destinations_plain,
+    .windows = wiring_windows_plain,
 };

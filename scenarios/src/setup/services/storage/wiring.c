@@ -3,24 +3,10 @@
 
 #include "sinks/port/storage.h"
 
-static void serialize(const struct wiring_input *input,
-                      const struct source_record *source,
-                      struct byte_writer *writer)
-{
-    (void)input;
-    byte_writer_bytes(writer, source->record.value);
-}
-
 static struct bytes destinations(const struct wiring_input *input)
 {
     (void)input;
     return BYTES_LITERAL("gs://out");
-}
-
-static void windows_of(const struct wiring_input *input, struct wiring_windows *windows)
-{
-    (void)input;
-    *windows = (struct wiring_windows){.request_timeout = SECONDS(60), .residence = MINUTES(10)};
 }
 
 static const struct print_label labels[] = {
@@ -51,7 +37,7 @@ static const struct wiring_print print = {
 const struct wiring wiring_storage = {
     .service = &storage_service,
     .print = &print,
-    .serialize = serialize,
+    .serialize = wiring_serialize_plain,
     .destinations = destinations,
-    .windows = windows_of,
+    .windows = wiring_windows_plain,
 };

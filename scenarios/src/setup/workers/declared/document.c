@@ -37,8 +37,9 @@ struct anchor {
 const char *document_place(const struct document *document, const struct document_node *node)
 {
     return text_format(document->texts,
-                       "%s:%zu%s%s",
+                       "%s%s%zu%s%s",
                        document->path,
+                       document->path[0] == '\0' ? "line " : ":",
                        node->line,
                        node->key[0] == '\0' ? "" : ": ",
                        words_printable(document->texts, bytes_of_text(node->key)));
@@ -47,11 +48,9 @@ const char *document_place(const struct document *document, const struct documen
 void document_refuse(struct document *document, const struct document_node *node, const char *why)
 {
     if (document->problem_or_null == NULL) {
+        const char *place = node == NULL ? document->path : document_place(document, node);
         document->problem_or_null =
-            text_format(document->texts,
-                        "%s: %s",
-                        node == NULL ? document->path : document_place(document, node),
-                        why);
+            text_format(document->texts, "%s%s%s", place, place[0] == '\0' ? "" : ": ", why);
     }
 }
 
@@ -109,7 +108,7 @@ static struct document_node *parse_member(struct parsing *parsing, json_t *keys,
     name->key = name->text;
     if (name->kind != DOCUMENT_SCALAR) {
         document_refuse(parsing->document, name, "a key must be text");
-    } else if (json_object_get(keys, name->text) != NULL) {
+    } else if (json_object_get(keys, name->text) != NULL && !parsing->document->is_foreign) {
         document_refuse(parsing->document, name, "the key appears twice");
     }
     (void)json_object_set_new(keys, name->text, json_true());
@@ -181,12 +180,14 @@ static void parse_scalar(struct parsing *parsing, struct document_node *node)
     const yaml_event_t *event = &parsing->event;
     const struct bytes text = {event->data.scalar.value, event->data.scalar.length};
     node->is_quoted = event->data.scalar.style != YAML_PLAIN_SCALAR_STYLE;
+    node->text_line = node->line + (event->data.scalar.style == YAML_LITERAL_SCALAR_STYLE ? 1 : 0);
     if (node->is_quoted || (text.size > 0 && !words_contain("~ null Null NULL", text))) {
         node->kind = DOCUMENT_SCALAR;
         node->text = text_copy(parsing->document->texts, text);
         parsing->weight += text.size;
     }
-    if (memchr(text.data, 0, text.size) != NULL || event->data.scalar.tag != NULL) {
+    if (memchr(text.data, 0, text.size) != NULL ||
+        (event->data.scalar.tag != NULL && !parsing->document->is_foreign)) {
         document_refuse(parsing->document, node, "tags and NUL characters are not supported");
     }
 }
@@ -244,8 +245,16 @@ static struct document_node *parse_node(struct parsing *parsing, const char *key
     return node;
 }
 
-static void parse_yaml(struct document *document, struct bytes text, struct document_node *all)
+static struct document_node *empty_list(struct document *document)
 {
+    struct document_node *all = text_memory(document->texts, 1, sizeof(*all));
+    *all = (struct document_node){.kind = DOCUMENT_LIST, .line = 1, .key = "", .text = ""};
+    return all;
+}
+
+const struct document_node *document_parse_yaml(struct document *document, struct bytes text)
+{
+    struct document_node *all = empty_list(document);
     const struct document_node **last = &all->first;
     struct parsing parsing = {.document = document, .text = text, .anchor_indexes = json_object()};
     const int is_ready = yaml_parser_initialize(&parsing.parser);
@@ -266,12 +275,12 @@ static void parse_yaml(struct document *document, struct bytes text, struct docu
     yaml_parser_delete(&parsing.parser);
     json_decref(parsing.anchor_indexes);
     buffer_fini(&parsing.anchors);
+    return all;
 }
 
 const struct document_node *document_parse(struct document *document, struct bytes text)
 {
-    struct document_node *all = text_memory(document->texts, 1, sizeof(*all));
-    *all = (struct document_node){.kind = DOCUMENT_LIST, .line = 1, .key = "", .text = ""};
+    struct document_node *all = empty_list(document);
     if (document->problem_or_null != NULL) {
         return all;
     }
@@ -285,12 +294,12 @@ const struct document_node *document_parse(struct document *document, struct byt
         document->problem_or_null = not_json;
         return all;
     }
-    parse_yaml(document, text, all);
+    const struct document_node *yaml = document_parse_yaml(document, text);
     if (not_json != NULL && document->problem_or_null != NULL &&
         !document_is_named_yaml(document->path)) {
         document->problem_or_null = not_json;
     }
-    return all;
+    return yaml;
 }
 
 struct bytes document_text(struct document *document)

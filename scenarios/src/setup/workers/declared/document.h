@@ -17,7 +17,8 @@ enum document_kind {
 
 struct document_node {
     enum document_kind kind;
-    size_t line;
+    size_t line;      /* of a member, that of its key */
+    size_t text_line; /* in YAML, where a scalar's text begins */
     const char *key;  /* in a list, that of the list */
     const char *text; /* empty unless it is a scalar */
     bool is_quoted;
@@ -31,6 +32,7 @@ struct verdict_assumption;
 struct document {
     struct text_pool *texts;
     const char *path;
+    bool is_foreign; /* the file is for another program, which may allow tags and repeated keys */
     const char *problem_or_null;            /* read; it begins with the path */
     struct verdict_assumption *assumptions; /* read: about settings that a reader did not apply */
 };
@@ -38,6 +40,8 @@ struct document {
 /* Returns the list of the documents in a text, or in the file at the path, without empty ones. */
 const struct document_node *document_parse(struct document *document, struct bytes text);
 const struct document_node *document_read(struct document *document);
+/* The same for a text that can only be YAML. If the path is empty, a place is "line LINE". */
+const struct document_node *document_parse_yaml(struct document *document, struct bytes text);
 /* The only document in a text; NULL after a problem. */
 const struct document_node *document_parse_one(struct document *document, struct bytes text);
 /* The decoded text of the file at the path; empty after a problem. */

@@ -61,15 +61,8 @@ struct bytes document_plain_json(struct text_pool *texts, struct bytes text)
 /* Take the text up to the bracket that closes the first one, or else all of it. */
 static struct bytes take_value(struct bytes *rest)
 {
-    size_t at = 0;
-    for (size_t depth = 0; at < rest->size && (at == 0 || depth > 0);) {
-        const uint8_t byte = rest->data[at];
-        depth += byte == '{' || byte == '[' ? 1 : 0;
-        depth -= depth > 0 && (byte == '}' || byte == ']') ? 1 : 0;
-        at = byte == '"' ? json_string_end(*rest, at) : at + 1;
-    }
     const bool is_bracketed = span_is(*rest, '{') || span_is(*rest, '[');
-    const struct bytes value = {rest->data, is_bracketed ? at : rest->size};
+    const struct bytes value = {rest->data, is_bracketed ? json_value_end(*rest, 0) : rest->size};
     *rest = words_trim((struct bytes){rest->data + value.size, rest->size - value.size});
     return value;
 }
