@@ -564,14 +564,14 @@ WITH_CI_STEPS :=
 # These need only the unoptimised build. CI runs each STEP in place of STEP-debug.
 TEST_STEPS := patches unit-core regress-debug
 CI_STEPS := symbols mutants-sample format-check unit-commands determinism-quick interop-quick gates-test \
-    matrix old-plugins
+    matrix
 RELEASE_STEPS := unit-core unit-commands shim-test java-test sql-unit python-host regress cases-release \
     dist clean-root,ROUTES=wheel
 # The lists below are parts of soak.
 KNOWN_BUG_STEPS :=
 CHECK_STEPS := format-check patches headers fences symbols ports scenario-schema unit-quick \
     unit-asan html-check reports marks mutants regress \
-    controls all-scenarios report-check check-sinks old-plugins interop-quick x1 determinism fuzz-smoke corpus lint tidy cppcheck coverage
+    controls all-scenarios report-check check-sinks interop-quick x1 determinism fuzz-smoke corpus lint tidy cppcheck coverage
 
 # Targets of one topic each: comparisons with real services, packages, scores. They may add steps.
 include $(wildcard tools/make/*.mk)

@@ -47,18 +47,13 @@ cases-runner: release build/linters/pytest-installed ## the runner of cases, and
 	    tools/cases/test_remedy_pairs.py tools/cases/test_premises.py
 
 # The groups that the manual or another target names. CASE_FLAGS='--group NAME' selects any other.
-CASE_GROUPS := controls connect-bugs sql-test kafka-sink flink-35749 flink-37622 document-sinks compat-flink \
+CASE_GROUPS := controls connect-bugs sql-test kafka-sink flink-35749 flink-37622 document-sinks compat \
     $(addprefix known-bug-,files iceberg jdbc upgrade guarantee)
 
 .PHONY: $(CASE_GROUPS) known-bug-cases
 $(filter-out controls,$(CASE_GROUPS)): java-host
 $(CASE_GROUPS): $(filter-out java-host,$(CASES_BUILT))
 	$(call run_cases,--group $@ $(CASE_SEEDS:%=--seeds %))
-
-# An older name for these cases and one step of CI.
-.PHONY: quick
-quick: release build/linters/pytest-installed determinism-quick
-	$(call run_cases,--tier ci --group controls --group built-in)
 
 KNOWN_BUG_STEPS += known-bug-cases
 known-bug-cases: $(CASES_BUILT)

@@ -31,9 +31,6 @@ install_tree = umask 022 && mkdir -p "$(ROOT)/$2" && cp --parents --no-preserve=
 
 # Python imports the host straight from this wheel, and pip installs it.
 WHEEL = build/hosts/sinkproof-$(VERSION)-py3-none-any.whl
-# Users of 0.3.0 name their wheel by its path, or as the only one in its folder. So today's code is also
-# installed there, under that version.
-WHEEL_0_3 := build/hosts/sinkproof-0.3.0-py3-none-any.whl
 FLIT_PYTHON ?= /usr/bin/python3
 build/hosts/sinkproof-%-py3-none-any.whl: sinks/hosts/python/pyproject.toml \
     $(shell find sinks/hosts/python/sinkproof -name '*.py') | build/hosts/.
@@ -46,10 +43,10 @@ build/hosts/sinkproof-%-py3-none-any.whl: sinks/hosts/python/pyproject.toml \
 JAVA ?= 1
 INSTALLED_JAVA = $(if $(filter 0,$(JAVA)),,$(JAVA_HOST))
 
-install: $(BINARY) $(ARCHIVES) $$(SHIM) $$(WHEEL) $(WHEEL_0_3) $$(INSTALLED_JAVA) ## under PREFIX=/usr/local: binary, hosts, docs, scenarios, what plugins need
+install: $(BINARY) $(ARCHIVES) $$(SHIM) $$(WHEEL) $$(INSTALLED_JAVA) ## under PREFIX=/usr/local: binary, hosts, docs, scenarios, what plugins need
 	rm -f "$(ROOT)"/lib/sinkproof/python/*.whl
 	install -D -m 644 -t "$(ROOT)/lib/sinkproof/python" $(WHEEL)
-	install -D -m 644 -t "$(ROOT)/lib/sinkproof" $(SHIM) $(SERVER_CLOCK) $(WHEEL_0_3) $(INSTALLED_JAVA) $(INSTALLED_JAVA:.jar=.pom)
+	install -D -m 644 -t "$(ROOT)/lib/sinkproof" $(SHIM) $(SERVER_CLOCK) $(INSTALLED_JAVA) $(INSTALLED_JAVA:.jar=.pom)
 	install -D -m 644 -t "$(ROOT)/lib/sinkproof" sinks/hosts/node/worker.cjs
 	install -D -m 755 $(BINARY) "$(ROOT)/bin/sinkproof"
 	install -D -m 644 docs/sinkproof.1 "$(ROOT)/share/man/man1/sinkproof.1"

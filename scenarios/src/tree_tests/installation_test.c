@@ -77,13 +77,10 @@ static void a_python_sink_runs_from_the_installed_files(void **state)
         "    def create_writer(self, context): return Writer()\n");
     workshop_must(workshop, INSTALLED "sinkproof check sink.py --jobs 1", 1);
     workshop_says(workshop, "data loss");
-    workshop_must(
-        workshop,
-        INSTALLED
-        "sinkproof new-sink --language python py && ! grep -r \"$PWD\" py && "
-        "test -f \"$(sinkproof --print-python-package)\" && " /* and for projects of 0.3.0: */
-        "test prefix/lib/sinkproof/*.whl = prefix/lib/sinkproof/sinkproof-0.3.0-py3-none-any.whl",
-        0);
+    workshop_must(workshop,
+                  INSTALLED "sinkproof new-sink --language python py && ! grep -r \"$PWD\" py && "
+                            "test -f \"$(sinkproof --print-python-package)\"",
+                  0);
     assert_int_equal(workshop_close(state), 0);
 }
 

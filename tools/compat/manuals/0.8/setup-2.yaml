@@ -1,4 +1,0 @@
-postgres:
-  sql: {file: schema.sql}   # CREATE and INSERT statements
-  host: db.internal         # needed only in real time, or with another port
-  port: 6432
