@@ -163,7 +163,7 @@ cflags = $(LANGUAGE) $(WARNINGS) $(WARNINGS_$(call family,$1)) \
     $(if $(filter 1,$(or $(WERROR),$(WERROR_$(call family,$1)))),-Werror) -DCHECK_SLOW_ON=$(word 2,$(VARIANT_$1)) \
     $(call options,$1) $(CFLAGS)
 ldflags = $(call options,$1) -Wl,--as-needed $(LDFLAGS)
-LIBRARIES := -ljansson -lsodium -lyaml -lz -lzstd -ldl
+LIBRARIES := -ljansson -lsodium -lyaml -lz -lzstd -llz4 -lmd -lexpat -lbson-1.0 -lm -ldl
 LIBRARIES += $(if $(filter 0,$(SERVER)),,-lnghttp2)
 TEST_LIBRARIES := -lcmocka -lavro $(LIBRARIES)
 # Unit tests and mutants link hundreds of times, and gold takes half as long.

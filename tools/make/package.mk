@@ -8,7 +8,11 @@ VERSION = $(shell sed -n 's/.*SINKPROOF_VERSION "\(.*\)"/\1/p' scenarios/src/bas
 ARCHIVES := build/libsinkproof.a build/libsinkproof-fuzz.a
 build/libsinkproof.a: $(call objects,release,$(filter sinks/%,$(PRODUCT)))
 build/libsinkproof-fuzz.a: $(call objects,release,$(TAPE_FUZZER) $(MUTATOR) \
-    $(filter-out $(WITH_SERVER),$(FUZZ_PARTS)) $(filter %/no_server,$(MODULES)))
+    $(filter-out $(WITH_SERVER),$(FUZZ_PARTS)) $(filter %/no_server,$(MODULES))) \
+    build/release/fuzzer-libraries.o
+# A plugin's Makefile does not name these libraries either, so the archive has a copy of each.
+build/release/fuzzer-libraries.o: build/release/flags
+	$(quiet)$(GCC) -r -nostdlib -Wl,--whole-archive,-Bstatic -llz4 -lmd -lbson-static-1.0 -o $@
 $(ARCHIVES): build/release/product
 	$(say) AR $@
 	$(quiet)rm -f $@ && ar qcsD $@ $(filter %.o,$^)

@@ -13,7 +13,8 @@ from hatchling.metadata.core import load_toml
 from hatchling.metadata.plugin.interface import MetadataHookInterface
 
 HEADERS = """jansson.h sodium.h xxhash.h yaml.h zlib.h zstd.h nghttp2/nghttp2.h microhttpd.h
-    gnutls/gnutls.h""".split()
+    gnutls/gnutls.h lz4frame.h md5.h expat.h libbson-1.0/bson/bson.h postgresql/libpq-fe.h
+    mariadb/mysql.h""".split()
 # These only work under the system's own prefix.
 LEFT_OUT = ["lib/pkgconfig", "share/doc"]
 

@@ -1,24 +1,18 @@
-/* Encoding detection and conversion to UTF-8. iconv is not used because the static cross builds
- * cannot load its conversion modules. */
 #include "scenarios/src/base/text_file.h"
 
 #include "scenarios/src/base/decompress.h"
+#include "scenarios/src/base/text.h"
 #include "sinks/base/units.h"
 
 #include <errno.h>
+#include <iconv.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#define BYTE_ORDER_MARK 0xfeffu
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
 #define DOS_END_OF_FILE 0x1au
-#define INVALID         UINT32_MAX
-
-struct encoding {
-    uint32_t unit_size; /* 1, 2 or 4 bytes */
-    bool big_endian;
-};
 
 static enum err refuse(struct text_file *text, enum err err, const char *format, ...)
     PRINTF_LIKE(3, 4);
@@ -31,6 +25,11 @@ static enum err refuse(struct text_file *text, enum err err, const char *format,
     va_end(arguments);
     text_file_fini(text);
     return err;
+}
+
+static bool starts_with(struct bytes text, struct bytes start)
+{
+    return text.size >= start.size && memcmp(text.data, start.data, start.size) == 0;
 }
 
 /* The name of a format that data is often exported in, or NULL. */
@@ -47,113 +46,58 @@ static const char *binary_format(struct bytes raw)
         {"Obj\x01", "Avro"},
     };
     for (size_t i = 0; i < ARRAY_COUNT(formats); i++) {
-        const size_t size = strlen(formats[i].magic);
-        if (raw.size >= size && memcmp(raw.data, formats[i].magic, size) == 0) {
+        if (starts_with(raw, bytes_of_text(formats[i].magic))) {
             return formats[i].name;
         }
     }
     return NULL;
 }
 
-static uint32_t next_unit(struct bytes *rest, struct encoding encoding)
+static const char *encoding_of(struct bytes raw)
 {
-    if (rest->size < encoding.unit_size) {
-        return INVALID;
-    }
-    uint32_t unit = 0;
-    for (uint32_t i = 0; i < encoding.unit_size; i++) {
-        unit = unit << 8 | rest->data[encoding.big_endian ? i : encoding.unit_size - 1 - i];
-    }
-    rest->data += encoding.unit_size;
-    rest->size -= encoding.unit_size;
-    return unit;
+    /* The first mark begins with the third. */
+    return starts_with(raw, BYTES_LITERAL("\xff\xfe\0\0"))   ? "UTF-32LE"
+           : starts_with(raw, BYTES_LITERAL("\0\0\xfe\xff")) ? "UTF-32BE"
+           : starts_with(raw, BYTES_LITERAL("\xff\xfe"))     ? "UTF-16LE"
+           : starts_with(raw, BYTES_LITERAL("\xfe\xff"))     ? "UTF-16BE"
+                                                             : "UTF-8";
 }
 
-/* All our formats start with an ASCII character, so the zero bytes around it identify an encoding
- * that has no byte-order mark. */
-static struct encoding detect(struct bytes raw)
+/* Make the line endings LF, in place. `is_whole` is false if an invalid character follows the text. */
+static enum err tidy(const char *encoding, bool is_whole, struct text_file *text)
 {
-    static const struct encoding wide[] = {{4, false}, {4, true}, {2, false}, {2, true}};
-    for (size_t i = 0; i < ARRAY_COUNT(wide); i++) {
-        struct bytes rest = raw;
-        const uint32_t first = next_unit(&rest, wide[i]);
-        if (first == BYTE_ORDER_MARK || (first > 0 && first < 0x80)) {
-            return wide[i];
-        }
-    }
-    return (struct encoding){1, false};
-}
-
-static uint32_t next_utf8(struct bytes *rest)
-{
-    uint32_t code = rest->data[0];
-    size_t size = 1;
-    if (code >= 0x80) {
-        size = code >= 0xf0 ? 4 : code >= 0xe0 ? 3 : 2;
-        if (size > rest->size || !bytes_is_utf8((struct bytes){rest->data, size})) {
-            return INVALID;
-        }
-        code &= 0x7fu >> size;
-        for (size_t i = 1; i < size; i++) {
-            code = code << 6 | (rest->data[i] & 0x3fu);
-        }
-    }
-    rest->data += size;
-    rest->size -= size;
-    return code;
-}
-
-static uint32_t next_wide(struct bytes *rest, struct encoding encoding)
-{
-    const uint32_t unit = next_unit(rest, encoding);
-    if (encoding.unit_size == 2 && unit >= 0xd800 && unit < 0xdc00) {
-        const uint32_t low = next_unit(rest, encoding);
-        return low >= 0xdc00 && low < 0xe000 ? 0x10000 + ((unit - 0xd800) << 10) + (low - 0xdc00)
-                                             : INVALID;
-    }
-    return unit > 0x10ffff || (unit >= 0xd800 && unit < 0xe000) ? INVALID : unit;
-}
-
-static void append_utf8(struct text_file *text, uint32_t code)
-{
-    static const uint8_t lead[] = {0x00, 0xc0, 0xe0, 0xf0};
-    uint32_t more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-    text->data[text->size++] = (uint8_t)(lead[more] | code >> (6 * more));
-    while (more > 0) {
-        more--;
-        text->data[text->size++] = (uint8_t)(0x80 | (code >> (6 * more) & 0x3f));
-    }
-}
-
-static enum err convert(struct bytes rest, struct encoding encoding, struct text_file *text)
-{
+    struct bytes rest = text_file_bytes(text);
     size_t line = 1;
     size_t column = 1;
-    uint32_t previous = 0;
-    while (rest.size > 0) {
-        const uint32_t code =
-            encoding.unit_size == 1 ? next_utf8(&rest) : next_wide(&rest, encoding);
-        if (code == INVALID || code == 0) {
-            return refuse(text,
-                          ERR_INVALID,
-                          "line %zu, column %zu: %s UTF-%u text; allowed: UTF-8, UTF-16 or UTF-32 "
-                          "(save the file as UTF-8)",
-                          line,
-                          column,
-                          code == 0 ? "a NUL character in" : "not valid",
-                          (unsigned)(8 * encoding.unit_size));
+    text->size = 0;
+    while (rest.size > 0 && rest.data[0] != '\0') {
+        const uint8_t byte = rest.data[0];
+        size_t size = 1;
+        if (column == 1 && starts_with(rest, BYTES_LITERAL(BYTE_ORDER_MARK))) {
+            size = strlen(BYTE_ORDER_MARK); /* concatenated files have one in later lines too */
+        } else if (byte == '\r' || byte == '\n') {
+            size = starts_with(rest, BYTES_LITERAL("\r\n")) ? 2 : 1;
+            text->data[text->size++] = '\n';
+            line++;
+            column = 1;
+        } else if (byte >= 0xf4 && !bytes_is_utf8((struct bytes){rest.data, 4})) {
+            break; /* glibc passes codes beyond Unicode's last */
+        } else if (byte != DOS_END_OF_FILE || rest.size > 1) {
+            text->data[text->size++] = byte;
+            column += (byte & 0xc0) != 0x80;
         }
-        /* Concatenated files have a byte-order mark at the start of later lines too. */
-        const bool is_dropped = (code == BYTE_ORDER_MARK && column == 1) ||
-                                (code == '\n' && previous == '\r') ||
-                                (code == DOS_END_OF_FILE && rest.size == 0);
-        previous = code;
-        if (!is_dropped) {
-            const bool ends_line = code == '\r' || code == '\n';
-            append_utf8(text, ends_line ? '\n' : code);
-            line += ends_line ? 1 : 0;
-            column = ends_line ? 1 : column + 1;
-        }
+        rest = (struct bytes){rest.data + size, rest.size - size};
+    }
+    if (rest.size > 0 || !is_whole) {
+        return refuse(
+            text,
+            ERR_INVALID,
+            "line %zu, column %zu: %s %s text; allowed: UTF-8, or UTF-16 or UTF-32 with a "
+            "byte order mark (save the file as UTF-8)",
+            line,
+            column,
+            rest.size > 0 && rest.data[0] == '\0' ? "a NUL character in" : "not valid",
+            encoding);
     }
     text->data[text->size] = '\0';
     return ERR_OK;
@@ -169,13 +113,25 @@ enum err text_file_decode(struct bytes raw, struct text_file *text)
                       "is in %s format; allowed: text, or text compressed once with gzip",
                       format);
     }
-    const struct encoding encoding = detect(raw);
-    /* Only UTF-16 can grow: two bytes become up to three. */
-    text->data = malloc(raw.size + (encoding.unit_size == 2 ? raw.size / 2 : 0) + 1);
-    if (text->data == NULL) {
-        return refuse(text, ERR_LIMIT, "out of memory");
+    const char *encoding = encoding_of(raw);
+    iconv_t converter = iconv_open("UTF-8", encoding);
+    if ((intptr_t)converter == -1) {
+        return refuse(
+            text, ERR_INVALID, "this system cannot decode %s; save the file as UTF-8", encoding);
     }
-    return convert(raw, encoding, text);
+    /* Only UTF-16 can grow: two bytes become up to three. */
+    const size_t capacity = raw.size + raw.size / 2;
+    text->data = memory_take(capacity + 1);
+    union {
+        const uint8_t *constant;
+        char *unchanged; /* POSIX declares the input without const */
+    } from = {raw.data};
+    char *to = (char *)text->data;
+    size_t room = capacity;
+    const bool is_whole = iconv(converter, &from.unchanged, &raw.size, &to, &room) != (size_t)-1;
+    (void)iconv_close(converter);
+    text->size = capacity - room;
+    return tidy(encoding, is_whole, text);
 }
 
 static enum err refuse_for_errno(struct text_file *text)

@@ -12,8 +12,8 @@ struct text_file {
     char problem[160]; /* after an error: the place and cause, without the file name */
 };
 
-/* Decode UTF-8, UTF-16 or UTF-32, with or without a byte-order mark. Legacy code pages are refused
- * because nothing in a file says which one it uses. ERR_OK, ERR_INVALID, ERR_LIMIT. */
+/* Decode UTF-8, or the UTF-16 or UTF-32 that a byte order mark names. Other encodings are refused,
+ * because nothing in a file says which one it uses. ERR_OK, ERR_INVALID. */
 MUST_USE enum err text_file_decode(struct bytes raw, struct text_file *text);
 
 /* Read and decode a file, a pipe or "-" (standard input) of at most size_max bytes, after gzip.

@@ -14,8 +14,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     for (const char *const *words = shell_next(&shell); words != NULL; words = shell_next(&shell)) {
         CHECK(words[0] != NULL);
     }
-    const struct bytes xml = xml_without_comments(&texts, bytes_of_text(text));
-    CHECK(xml_at(xml, "project/build").size <= size);
+    const char *problem = NULL;
+    const struct xml *xml = xml_parse(&texts, bytes_of_text(text), &problem);
+    CHECK((xml == NULL) == (problem != NULL));
+    for (const struct xml *at = xml; at != NULL; at = xml_next_in(xml, at)) {
+        CHECK(at == xml || xml_at(at->parent, at->name) != NULL);
+    }
     text_pool_fini(&texts);
     return 0;
 }

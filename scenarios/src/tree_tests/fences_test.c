@@ -53,6 +53,7 @@ static const struct permission library_permissions[] = {
     {"models/formats/codec.c", "zlib.h"},
     {"models/formats/codec.c", "zstd.h"},
     {"models/formats/codec.c", "zstd_errors.h"},
+    {"models/values/md5.c", "md5.h"},
     {"models/bigquery/avro_test.c", "zstd.h"},
     {"scenarios/src/edge/net/", "nghttp2/"},
     {"scenarios/src/edge/net/", "microhttpd.h"},

@@ -59,6 +59,15 @@ def test_nothing_is_left_after_a_check(name: str, tmp_path: Path, scratch: Path)
 
 
 @each_server
+def test_the_users_settings_for_clients_are_ignored(name: str, tmp_path: Path) -> None:
+    """Each would fail sinkproof's own login. The sink's client does without them."""
+    (tmp_path / ".my.cnf").write_text("[client]\ninit-command=nonsense\n")
+    source = SINKS[name] + "\nimport os\nos.environ.pop('PGSERVICE', None)\n"
+    outcome = check(tmp_path, source, "--seeds", "1", PGSERVICE="absent", MYSQL_HOME=str(tmp_path))
+    assert outcome.status == 0, outcome.text
+
+
+@each_server
 @pytest.mark.parametrize("number", [signal.SIGKILL, signal.SIGTERM])
 def test_nothing_is_left_after_a_signal(
     name: str, number: int, tmp_path: Path, scratch: Path

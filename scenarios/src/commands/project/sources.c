@@ -95,6 +95,14 @@ struct source project_source_in(struct project *project, const char *folder, con
     return project_source(project, path_join(project->texts, folder, name));
 }
 
+void project_note_problem(struct project *project, const char *problem)
+{
+    if (strstr(project->problems, problem) == NULL) {
+        project->problems =
+            text_format(project->texts, "%s  Not read: %s\n", project->problems, problem);
+    }
+}
+
 bool project_has(struct project *project, const char *folder, const char *names)
 {
     bool has = false;

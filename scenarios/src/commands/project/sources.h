@@ -34,6 +34,9 @@ void project_fini(struct project *project);
 struct source project_source(struct project *project, const char *path);
 struct source project_source_in(struct project *project, const char *folder, const char *name);
 
+/* Add a line to `problems`, once. */
+void project_note_problem(struct project *project, const char *problem);
+
 /* Whether a folder has one of these files, whose names are separated by spaces. */
 bool project_has(struct project *project, const char *folder, const char *names);
 

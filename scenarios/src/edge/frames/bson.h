@@ -1,65 +1,39 @@
-/* BSON documents (https://bsonspec.org/spec.html). Any bytes are safe: what is malformed is empty. */
+/* BSON documents as bytes, read with libbson. Any bytes are safe: what is malformed is empty. */
 #ifndef SCENARIOS_SRC_EDGE_FRAMES_BSON_H
 #define SCENARIOS_SRC_EDGE_FRAMES_BSON_H
 
 #include "scenarios/src/edge/frames/protocol.h"
 
-#include <jansson.h>
-
-enum bson_type {
-    BSON_MISSING = 0,
-    BSON_DOUBLE = 1,
-    BSON_STRING = 2,
-    BSON_DOCUMENT = 3,
-    BSON_ARRAY = 4,
-    BSON_BINARY = 5,
-    BSON_OBJECT_ID = 7,
-    BSON_BOOL = 8,
-    BSON_DATE = 9,
-    BSON_NULL = 10,
-    BSON_INT32 = 16,
-    BSON_TIMESTAMP = 17,
-    BSON_INT64 = 18,
-    BSON_DECIMAL = 19,
-};
-
-struct bson_element {
-    uint8_t type;
-    struct bytes name;
-    struct bytes value; /* as it is encoded */
-};
+#include <libbson-1.0/bson/bson.h>
 
 /* The document at the start of some bytes. */
 struct bytes bson_document(struct bytes start);
 
-/* Take the next element. `rest` starts as bson_elements of a document. */
-struct bytes bson_elements(struct bytes document);
-bool bson_next(struct bytes *rest, struct bson_element *element);
-struct bson_element bson_member(struct bytes document, const char *name);
+/* The place before its first element, for bson_iter_next. */
+void bson_elements(struct bytes document, bson_iter_t *place);
 
-/* Of a number or a boolean; else 0. */
-int64_t bson_integer(struct bson_element element);
-/* Of a string; else empty. */
-struct bytes bson_text(struct bson_element element);
+/* The bytes of a document, array, string, binary value or ObjectId; else empty. */
+struct bytes bson_content(const bson_iter_t *element);
 
-/* Add an element to those of a document, and make the document of them. That frees the buffer. */
-void bson_add(struct buffer *elements, struct bson_element element);
-void bson_add_integer(struct buffer *elements, const char *name, int64_t value);
-struct bytes bson_finish(struct text_pool *pool, struct buffer *elements);
+/* These take a path such as "cursor.firstBatch.0". What is missing is empty, or 0. */
+bool bson_has(struct bytes document, const char *path);
+struct bytes bson_member(struct bytes document, const char *path);
+int64_t bson_integer(struct bytes document, const char *path); /* of a number or a boolean */
 
-struct bytes bson_of_json(struct text_pool *pool, json_t *object);
+/* A copy in the pool. It destroys the document. */
+struct bytes bson_keep(struct text_pool *pool, bson_t *document);
 
 /* Dates are in RFC 3339, binary values in base64, and an ObjectId in hexadecimal. */
-struct bytes bson_as_json(struct text_pool *pool, struct bytes document);
+struct bytes bson_plain_json(struct text_pool *pool, struct bytes document);
 
-/* Sees each scalar but strings, and returns what stands for it. */
+/* Sees each date and ObjectId, and may put another in its place. */
 struct bson_editor {
     void *context;
-    struct bson_element (*edit)(void *context, struct bson_element scalar);
+    void (*edit)(void *context, bson_value_t *value);
 };
 
 /* The same, but a date is only its text, and does not also match a number. */
 struct bytes
-bson_as_edited_json(struct text_pool *pool, struct bytes document, struct bson_editor editor);
+bson_edited_json(struct text_pool *pool, struct bytes document, struct bson_editor editor);
 
 #endif

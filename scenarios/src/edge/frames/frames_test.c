@@ -10,7 +10,6 @@
 #include "scenarios/src/edge/frames/http.h"
 #include "scenarios/src/edge/frames/mongodb.h"
 #include "scenarios/src/edge/frames/mysql.h"
-#include "scenarios/src/edge/frames/postgres.h"
 #include "scenarios/src/edge/frames/sql_settings.h"
 #include "sinks/base/test.h"
 
@@ -163,10 +162,8 @@ static void opensearch_errors_take_the_places_of_their_items(void **state)
 
 static struct bytes mongodb_of(struct text_pool *pool, const char *text)
 {
-    json_t *json = json_loads(text, 0, NULL);
-    const struct bytes message = mongodb_message(pool, bson_of_json(pool, json));
-    json_decref(json);
-    return message;
+    return mongodb_message(pool,
+                           bson_keep(pool, bson_new_from_json((const uint8_t *)text, -1, NULL)));
 }
 
 /* The second of three inserts is throttled, and the server refuses the last that it gets. */
@@ -187,7 +184,7 @@ static struct bytes mongodb_errors(struct text_pool *pool, bool is_ordered)
     const struct bytes response = mongodb_of(
         pool, text_format(pool, "{\"ok\":1,\"writeErrors\":[{\"index\":%u}]}", (unsigned)sent - 1));
     const struct bytes mended = protocol_mongodb.with_item_errors(pool, request, list, response);
-    return span_member(bson_as_json(pool, mongodb_body(mended)), "writeErrors");
+    return span_member(bson_plain_json(pool, mongodb_body(mended)), "writeErrors");
 }
 
 static void mongodb_errors_have_the_indexes_of_the_client(void **state)
@@ -206,17 +203,13 @@ static void bson_dates_and_decimals_become_json(void **state)
 {
     (void)state;
     struct text_pool pool = {0};
-    struct buffer elements = {0};
-    bson_add(&elements,
-             (struct bson_element){
-                 BSON_DATE, BYTES_LITERAL("t"), BYTES_LITERAL("\xff\xff\xff\xff\xff\xff\xff\xff")});
-    bson_add(&elements,
-             (struct bson_element){BSON_DECIMAL,
-                                   BYTES_LITERAL("d"),
-                                   BYTES_LITERAL("\xe2\x04\0\0\0\0\0\0\0\0\0\0\0\0\x3c\xb0")});
-    assert_bytes_equal(
-        bson_as_json(&pool, bson_finish(&pool, &elements)),
-        BYTES_LITERAL("{\"t\":{\"@any\":[\"1969-12-31T23:59:59.999Z\",-1]},\"d\":-1250e-2}"));
+    const struct bytes message = mongodb_of(
+        &pool,
+        "{\"t\":{\"$date\":{\"$numberLong\":\"-1\"}},\"d\":{\"$numberDecimal\":\"-12.50\"},"
+        "\"n\":{\"$numberDecimal\":\"NaN\"},\"a\":[true,null,0.1,4294967296]}");
+    assert_bytes_equal(bson_plain_json(&pool, mongodb_body(message)),
+                       BYTES_LITERAL("{\"t\":{\"@any\":[\"1969-12-31T23:59:59.999Z\",-1]},\"d\":-"
+                                     "12.50,\"n\":\"NaN\",\"a\":[true,null,0.1,4294967296]}"));
     text_pool_fini(&pool);
 }
 

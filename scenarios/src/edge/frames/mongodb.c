@@ -93,11 +93,22 @@ static struct bytes reply_to(struct text_pool *pool, struct bytes request, struc
     return message_of(pool, 1, number_at(request, 4), body, (struct bytes){0});
 }
 
-static struct bson_element command_of(struct bytes request)
+/* A command's first element. */
+struct command {
+    struct bytes name;
+    struct bytes collection; /* empty if it names none */
+};
+
+static struct command command_of(struct bytes request)
 {
-    struct bytes rest = bson_elements(mongodb_body(request));
-    struct bson_element first;
-    return bson_next(&rest, &first) ? first : ((struct bson_element){0});
+    bson_iter_t first;
+    bson_elements(mongodb_body(request), &first);
+    if (!bson_iter_next(&first)) {
+        return (struct command){0};
+    }
+    return (struct command){bytes_of_text(bson_iter_key(&first)),
+                            BSON_ITER_HOLDS_UTF8(&first) ? bson_content(&first)
+                                                         : ((struct bytes){0})};
 }
 
 /* --- framing ----------------------------------------------------------------------------------- */
@@ -167,11 +178,9 @@ static enum frame frame_response(struct dialogue *dialogue, struct bytes input)
     const enum frame frame = frame_message(&dialogue->framer, input);
     const struct bytes reply = mongodb_body((struct bytes){input.data, dialogue->framer.at});
     const struct bytes error =
-        bson_integer(bson_member(reply, "ok")) == 0
-            ? reply
-            : bson_member(bson_member(reply, "writeErrors").value, "0").value;
+        bson_integer(reply, "ok") == 0 ? reply : bson_member(reply, "writeErrors.0");
     if (frame == FRAME_WHOLE && error.size > 0) {
-        const int64_t code = bson_integer(bson_member(error, "code"));
+        const int64_t code = bson_integer(error, "code");
         char name[sizeof("error -9223372036854775808")];
         (void)snprintf(name, sizeof(name), "error %d", (int)(code % 1000000));
         exchange_fail(&dialogue->exchange,
@@ -180,7 +189,7 @@ static enum frame frame_response(struct dialogue *dialogue, struct bytes input)
                           ? PORT_UNAVAILABLE
                           : PORT_INVALID_ARGUMENT,
                       name,
-                      bson_text(bson_member(error, "errmsg")));
+                      bson_member(error, "errmsg"));
     }
     return frame;
 }
@@ -189,32 +198,23 @@ static enum frame frame_response(struct dialogue *dialogue, struct bytes input)
  * one, it polls on its own clock. */
 static void screen(const struct dialogue *dialogue, uint8_t *response, size_t size)
 {
-    const struct bson_element version =
-        bson_member(mongodb_body((struct bytes){response, size}), "topologyVersion");
-    if (dialogue->exchange.command != 0 && version.type != BSON_MISSING) {
-        response[version.name.data - response] = '_';
+    bson_iter_t version;
+    bson_elements(mongodb_body((struct bytes){response, size}), &version);
+    if (dialogue->exchange.command != 0 && bson_iter_find(&version, "topologyVersion")) {
+        response[(const uint8_t *)bson_iter_key(&version) - response] = '_';
     }
 }
 
 static void describe(struct bytes request, uint64_t sequence, struct byte_writer *writer)
 {
     (void)sequence;
-    const struct bson_element command = command_of(request);
+    const struct command command = command_of(request);
     words_print_start(command.name, writer);
-    byte_writer_text(writer, command.type == BSON_STRING ? " " : "");
-    words_print_start(bson_text(command), writer);
+    byte_writer_text(writer, command.collection.size > 0 ? " " : "");
+    words_print_start(command.collection, writer);
 }
 
 /* --- faults ------------------------------------------------------------------------------------ */
-
-static struct bytes
-error_of(struct text_pool *pool, const char *key, int64_t value, int code, const char *why)
-{
-    json_t *json = json_pack("{s:I,s:i,s:s}", key, (json_int_t)value, "code", code, "errmsg", why);
-    const struct bytes error = bson_of_json(pool, json);
-    json_decref(json);
-    return error;
-}
 
 /* The name of the list of a bulk write; NULL for another command. */
 static const char *list_name_of(struct bytes request)
@@ -230,10 +230,11 @@ static const char *list_name_of(struct bytes request)
 static struct item item_of(struct text_pool *pool, struct bytes request, struct bytes document)
 {
     const struct bytes name = command_of(request).name;
-    const struct bytes update = bson_member(document, "u").value;
-    const struct bytes set = bson_member(update, "$set").value;
+    const struct bytes update = bson_member(document, "u");
+    const struct bytes set = bson_member(update, "$set");
     const struct bytes row = words_equal(name, "insert") ? document : set.size > 0 ? set : update;
-    return (struct item){.row = row.size == 0 ? row : bson_as_json(pool, row), .source = document};
+    return (struct item){.row = row.size == 0 ? row : bson_plain_json(pool, row),
+                         .source = document};
 }
 
 static struct item_list items_of(struct text_pool *pool, struct bytes request)
@@ -250,14 +251,14 @@ static struct item_list items_of(struct text_pool *pool, struct bytes request)
          sequence = frame_from(sequence, next.size)) {
         *BUFFER_ADD(&items, struct item) = item_of(pool, request, next);
     }
-    struct bytes array = bson_elements(bson_member(body, name).value);
-    for (struct bson_element element; bson_next(&array, &element);) {
-        *BUFFER_ADD(&items, struct item) = item_of(pool, request, element.value);
+    bson_iter_t element;
+    for (bson_elements(bson_member(body, name), &element); bson_iter_next(&element);) {
+        *BUFFER_ADD(&items, struct item) = item_of(pool, request, bson_content(&element));
     }
     const struct item_list list = frame_keep_items(pool, &items);
-    const char *collection = text_copy(pool, bson_text(command_of(request)));
-    const struct bytes destination = bytes_of_text(text_format(
-        pool, "%s.%s", text_copy(pool, bson_text(bson_member(body, "$db"))), collection));
+    const char *collection = text_copy(pool, command_of(request).collection);
+    const struct bytes destination = bytes_of_text(
+        text_format(pool, "%s.%s", text_copy(pool, bson_member(body, "$db")), collection));
     for (uint32_t i = 0; i < list.count; i++) {
         list.items[i].destination = destination;
     }
@@ -266,17 +267,17 @@ static struct item_list items_of(struct text_pool *pool, struct bytes request)
 
 static bool is_ordered(struct bytes request)
 {
-    const struct bson_element ordered = bson_member(mongodb_body(request), "ordered");
-    return ordered.type == BSON_MISSING || bson_integer(ordered) != 0;
+    const struct bytes body = mongodb_body(request);
+    return !bson_has(body, "ordered") || bson_integer(body, "ordered") != 0;
 }
 
 /* The elements of a document, but for those whose names are in a list. */
-static void copy_others(struct buffer *elements, struct bytes document, const char *names)
+static void copy_others(bson_t *copy, struct bytes document, const char *names)
 {
-    struct bytes rest = bson_elements(document);
-    for (struct bson_element element; bson_next(&rest, &element);) {
-        if (!words_contain(names, element.name)) {
-            bson_add(elements, element);
+    bson_iter_t element;
+    for (bson_elements(document, &element); bson_iter_next(&element);) {
+        if (!words_contain(names, bytes_of_text(bson_iter_key(&element)))) {
+            (void)bson_append_iter(copy, NULL, 0, &element);
         }
     }
 }
@@ -296,9 +297,9 @@ without_items(struct text_pool *pool, struct bytes request, struct item_list lis
             sent_count++;
         }
     }
-    struct buffer elements = {0};
-    copy_others(&elements, mongodb_body(request), name);
-    const struct bytes body = bson_finish(pool, &elements);
+    bson_t others = BSON_INITIALIZER;
+    copy_others(&others, mongodb_body(request), name);
+    const struct bytes body = bson_keep(pool, &others);
     const struct bytes documents = frame_keep(pool, &sequence);
     return sent_count == 0 ? ((struct bytes){0})
                            : message_of(pool, number_at(request, 4), 0, body, documents);
@@ -306,41 +307,44 @@ without_items(struct text_pool *pool, struct bytes request, struct item_list lis
 
 /* An array of results by item, such as "writeErrors", while its indexes are made the client's. */
 struct results {
-    struct bytes rest; /* the server's */
-    struct buffer elements;
+    bson_iter_t place; /* in the server's */
+    bson_t array;
     uint32_t count;
 };
 
-static void add_result(struct text_pool *pool, struct results *results, struct bytes document)
+/* Takes over the result. */
+static void add_result(struct text_pool *pool, struct results *results, bson_t *result)
 {
-    const struct bytes name = bytes_of_text(text_format(pool, "%u", (unsigned)results->count++));
-    bson_add(&results->elements, (struct bson_element){BSON_DOCUMENT, name, document});
+    const char *name = text_format(pool, "%u", (unsigned)results->count++);
+    (void)BSON_APPEND_DOCUMENT(&results->array, name, result);
+    bson_destroy(result);
 }
 
 static void
 move_result(struct text_pool *pool, struct results *results, uint32_t sent_index, uint32_t index)
 {
-    struct bytes rest = results->rest;
-    struct bson_element next;
-    if (bson_next(&rest, &next) && bson_integer(bson_member(next.value, "index")) == sent_index) {
-        struct buffer elements = {0};
-        bson_add_integer(&elements, "index", index);
-        copy_others(&elements, next.value, "index");
-        add_result(pool, results, bson_finish(pool, &elements));
-        results->rest = rest;
+    bson_iter_t next = results->place;
+    if (bson_iter_next(&next) && bson_integer(bson_content(&next), "index") == sent_index) {
+        bson_t *result = BCON_NEW("index", BCON_INT32((int32_t)index));
+        copy_others(result, bson_content(&next), "index");
+        add_result(pool, results, result);
+        results->place = next;
     }
 }
 
-static void add_results(struct text_pool *pool,
-                        struct buffer *elements,
-                        const char *name,
-                        struct results *results)
+static void add_results(bson_t *reply, const char *name, struct results *results)
 {
     if (results->count > 0) {
-        bson_add(elements,
-                 (struct bson_element){
-                     BSON_ARRAY, bytes_of_text(name), bson_finish(pool, &results->elements)});
+        (void)BSON_APPEND_ARRAY(reply, name, &results->array);
     }
+    bson_destroy(&results->array);
+}
+
+/* In place of the server's reply to a write. */
+static void add_success(bson_t *reply, uint32_t count)
+{
+    BCON_APPEND(
+        reply, "n", BCON_INT32((int32_t)count), "nModified", BCON_INT32(0), "ok", BCON_INT32(1));
 }
 
 static struct bytes with_item_errors(struct text_pool *pool,
@@ -349,38 +353,38 @@ static struct bytes with_item_errors(struct text_pool *pool,
                                      struct bytes response)
 {
     const struct bytes reply = mongodb_body(response);
-    if (response.size > 0 && bson_integer(bson_member(reply, "ok")) == 0) {
+    if (response.size > 0 && bson_integer(reply, "ok") == 0) {
         return response;
     }
-    struct results errors = {.rest = bson_elements(bson_member(reply, "writeErrors").value)};
-    struct results upserts = {.rest = bson_elements(bson_member(reply, "upserted").value)};
+    struct results errors = {.array = BSON_INITIALIZER};
+    struct results upserts = {.array = BSON_INITIALIZER};
+    bson_elements(bson_member(reply, "writeErrors"), &errors.place);
+    bson_elements(bson_member(reply, "upserted"), &upserts.place);
     const bool stops = is_ordered(request);
     for (uint32_t i = 0, sent = 0; i < list.count && !(stops && errors.count > 0); i++) {
         if (list.items[i].fate == ITEM_SENT) {
             move_result(pool, &errors, sent, i);
             move_result(pool, &upserts, sent++, i);
-        } else if (list.items[i].fate == ITEM_FAILED) {
-            add_result(
-                pool,
-                &errors,
-                error_of(
-                    pool, "index", i, list.failure_or_null->number, list.failure_or_null->message));
-        } else {
-            add_result(pool,
-                       &errors,
-                       error_of(pool, "index", i, ERROR_VALIDATION, "Document failed validation"));
+            continue;
         }
+        const struct failure *failure =
+            list.items[i].fate == ITEM_FAILED ? list.failure_or_null : NULL;
+        bson_t *error = BCON_NEW("index", BCON_INT32((int32_t)i));
+        (void)BSON_APPEND_INT32(
+            error, "code", failure != NULL ? (int32_t)failure->number : ERROR_VALIDATION);
+        BCON_APPEND(error,
+                    "errmsg",
+                    BCON_UTF8(failure != NULL ? failure->message : "Document failed validation"));
+        add_result(pool, &errors, error);
     }
-    struct buffer elements = {0};
-    copy_others(&elements, reply, "writeErrors upserted");
+    bson_t changed = BSON_INITIALIZER;
+    copy_others(&changed, reply, "writeErrors upserted");
     if (response.size == 0) {
-        bson_add_integer(&elements, "n", 0);
-        bson_add_integer(&elements, "nModified", 0);
-        bson_add_integer(&elements, "ok", 1);
+        add_success(&changed, 0);
     }
-    add_results(pool, &elements, "upserted", &upserts);
-    add_results(pool, &elements, "writeErrors", &errors);
-    return reply_to(pool, request, bson_finish(pool, &elements));
+    add_results(&changed, "upserted", &upserts);
+    add_results(&changed, "writeErrors", &errors);
+    return reply_to(pool, request, bson_keep(pool, &changed));
 }
 
 /* A write concern fails after the write, whose result stands beside the error. */
@@ -391,30 +395,24 @@ static struct bytes fail(struct text_pool *pool,
                          struct bytes response)
 {
     (void)dialogue;
-    const bool is_concern = failure->shape == SHAPE_RESPONSE;
-    json_t *json = json_pack("{s:i,s:s,s:s}",
-                             "code",
-                             (int)failure->number,
+    bson_t *error = BCON_NEW("code",
+                             BCON_INT32((int32_t)failure->number),
                              "codeName",
-                             failure->word,
+                             BCON_UTF8(failure->word),
                              "errmsg",
-                             failure->word);
-    const struct bytes error = bson_of_json(pool, json);
-    json_decref(json);
-    struct buffer elements = {0};
-    copy_others(&elements, is_concern ? mongodb_body(response) : error, "");
-    if (!is_concern) {
-        bson_add_integer(&elements, "ok", 0);
-        return reply_to(pool, request, bson_finish(pool, &elements));
+                             BCON_UTF8(failure->word));
+    if (failure->shape != SHAPE_RESPONSE) {
+        (void)BSON_APPEND_INT32(error, "ok", 0);
+        return reply_to(pool, request, bson_keep(pool, error));
     }
+    bson_t reply = BSON_INITIALIZER;
+    copy_others(&reply, mongodb_body(response), "");
     if (response.size == 0) {
-        bson_add_integer(&elements, "n", items_of(pool, request).count);
-        bson_add_integer(&elements, "nModified", 0);
-        bson_add_integer(&elements, "ok", 1);
+        add_success(&reply, items_of(pool, request).count);
     }
-    bson_add(&elements,
-             (struct bson_element){BSON_DOCUMENT, BYTES_LITERAL("writeConcernError"), error});
-    return reply_to(pool, request, bson_finish(pool, &elements));
+    (void)BSON_APPEND_DOCUMENT(&reply, "writeConcernError", error);
+    bson_destroy(error);
+    return reply_to(pool, request, bson_keep(pool, &reply));
 }
 
 const struct protocol protocol_mongodb = {

@@ -13,6 +13,10 @@
 #include <stdio.h>
 
 enum {
+    MYSQL_WITH_DATABASE = 1 << 3,
+};
+
+enum {
     COMMAND_QUIT = 0x01,
     COMMAND_FIELD_LIST = 0x04,
     COMMAND_PING = 0x0e,
@@ -74,7 +78,8 @@ enum phase {
 
 /* --- packets ----------------------------------------------------------------------------------- */
 
-uint64_t mysql_read_fixed(struct byte_reader *reader, size_t size)
+/* A little-endian integer of this many bytes. */
+static uint64_t read_fixed(struct byte_reader *reader, size_t size)
 {
     uint64_t value = 0;
     for (size_t i = 0; i < size; i++) {
@@ -83,27 +88,25 @@ uint64_t mysql_read_fixed(struct byte_reader *reader, size_t size)
     return value;
 }
 
-uint64_t mysql_read_length(struct byte_reader *reader)
+/* An integer that has its own length. */
+static uint64_t read_length(struct byte_reader *reader)
 {
     const uint8_t first = byte_reader_u8(reader);
-    return first < 0xfc ? first
-                        : mysql_read_fixed(reader,
-                                           first == 0xfc   ? 2
-                                           : first == 0xfd ? 3
-                                                           : 8);
+    return first < 0xfc ? first : read_fixed(reader, first == 0xfc ? 2 : first == 0xfd ? 3 : 8);
 }
 
-struct bytes mysql_read_text(struct byte_reader *reader)
+static struct bytes read_text(struct byte_reader *reader)
 {
-    const uint64_t size = mysql_read_length(reader);
+    const uint64_t size = read_length(reader);
     return byte_reader_bytes(reader, size > SIZE_MAX ? SIZE_MAX : (size_t)size);
 }
 
-bool mysql_take_packet(struct bytes *rest, struct bytes *payload)
+/* Take the payload of one packet off the front. False if it is not all there. */
+static bool take_packet(struct bytes *rest, struct bytes *payload)
 {
     struct byte_reader reader;
     byte_reader_init(&reader, *rest);
-    const size_t size = (size_t)mysql_read_fixed(&reader, MYSQL_HEADER_SIZE) & MYSQL_PACKET_MAX;
+    const size_t size = (size_t)read_fixed(&reader, MYSQL_HEADER_SIZE) & MYSQL_PACKET_MAX;
     *payload = byte_reader_bytes(&reader, size);
     *rest = reader.failed ? *rest : frame_from(*rest, reader.offset);
     return !reader.failed;
@@ -121,11 +124,12 @@ void mysql_add_packets(struct buffer *packets, uint8_t sequence, struct bytes pa
     }
 }
 
-uint32_t mysql_error_of(struct bytes payload, struct bytes *message)
+/* The number and the message of an error's payload. */
+static uint32_t error_of(struct bytes payload, struct bytes *message)
 {
     struct byte_reader reader;
     byte_reader_init(&reader, frame_from(payload, 1));
-    const uint32_t number = (uint32_t)mysql_read_fixed(&reader, 2);
+    const uint32_t number = (uint32_t)read_fixed(&reader, 2);
     *message = frame_from(payload, byte_reader_u8(&reader) == '#' ? sizeof("\xff..#STATE") - 1 : 3);
     return number;
 }
@@ -134,9 +138,9 @@ uint32_t mysql_error_of(struct bytes payload, struct bytes *message)
 static bool scan_packets(struct framer *framer, struct bytes input, struct bytes *first)
 {
     struct bytes rest = frame_from(input, framer->at);
-    bool is_whole = mysql_take_packet(&rest, first);
+    bool is_whole = take_packet(&rest, first);
     for (struct bytes last = *first; is_whole && last.size == MYSQL_PACKET_MAX;) {
-        is_whole = mysql_take_packet(&rest, &last);
+        is_whole = take_packet(&rest, &last);
     }
     framer->at = is_whole ? input.size - rest.size : framer->at;
     return is_whole;
@@ -150,7 +154,7 @@ static int first_byte(struct bytes payload)
 static struct bytes payload_of(struct bytes packets)
 {
     struct bytes payload = {0};
-    return mysql_take_packet(&packets, &payload) ? payload : ((struct bytes){0});
+    return take_packet(&packets, &payload) ? payload : ((struct bytes){0});
 }
 
 /* -1 for a packet of a login or of a file. */
@@ -176,7 +180,7 @@ static size_t slot_of(struct bytes payload)
 {
     struct byte_reader reader;
     byte_reader_init(&reader, frame_from(payload, 1));
-    return (size_t)(mysql_read_fixed(&reader, 4) % DIALOGUE_STATEMENTS);
+    return (size_t)(read_fixed(&reader, 4) % DIALOGUE_STATEMENTS);
 }
 
 static void see_query(struct dialogue *dialogue, struct bytes text)
@@ -269,7 +273,7 @@ static void expect(struct dialogue *dialogue, struct bytes request)
     if (dialogue->capabilities == 0) {
         struct byte_reader reader;
         byte_reader_init(&reader, payload_of(request));
-        dialogue->capabilities = (uint32_t)mysql_read_fixed(&reader, 4);
+        dialogue->capabilities = (uint32_t)read_fixed(&reader, 4);
     }
     dialogue->framer.phase = (uint8_t)first_phase(dialogue, request);
 }
@@ -305,11 +309,11 @@ static struct login login_of(const struct dialogue *dialogue, struct bytes paylo
     }
     struct byte_reader reader;
     byte_reader_init(&reader, payload);
-    const uint32_t capabilities = (uint32_t)mysql_read_fixed(&reader, 4);
+    const uint32_t capabilities = (uint32_t)read_fixed(&reader, 4);
     (void)byte_reader_bytes(&reader, LOGIN_FIXED_SIZE - 4);
     (void)postgres_read_string(&reader);
     if ((capabilities & LONG_AUTH_DATA) != 0) {
-        (void)mysql_read_text(&reader);
+        (void)read_text(&reader);
     } else {
         (void)byte_reader_bytes(&reader, byte_reader_u8(&reader));
     }
@@ -362,7 +366,7 @@ static struct bytes redirect(struct text_pool *pool,
 static void see_error(struct exchange *exchange, struct bytes payload)
 {
     struct bytes message = {0};
-    const uint32_t number = mysql_error_of(payload, &message);
+    const uint32_t number = error_of(payload, &message);
     char name[sizeof("error 4294967295")];
     (void)snprintf(name, sizeof(name), "error %u", (unsigned)number);
     const bool is_aborted = number == ERROR_DEADLOCK || number == ERROR_LOCK_TIMEOUT ||
@@ -386,9 +390,9 @@ static uint32_t see_status(struct dialogue *dialogue, struct bytes payload)
     struct byte_reader reader;
     byte_reader_init(&reader, frame_from(payload, is_eof ? 3 : 1));
     for (int i = 0; i < 2 && !is_eof; i++) {
-        (void)mysql_read_length(&reader);
+        (void)read_length(&reader);
     }
-    const uint32_t status = (uint32_t)mysql_read_fixed(&reader, 2);
+    const uint32_t status = (uint32_t)read_fixed(&reader, 2);
     dialogue->is_in_transaction = (status & STATUS_IN_TRANSACTION) != 0;
     dialogue->exchange.may_publish |= !dialogue->is_in_transaction ||
                                       dialogue->exchange.kind != REQUEST_WRITE ||
@@ -407,7 +411,7 @@ static enum phase see_prepared(struct dialogue *dialogue, struct bytes payload)
     struct byte_reader reader;
     byte_reader_init(&reader, frame_from(payload, 5));
     for (int i = 0; i < 2; i++) { /* columns and parameters */
-        const uint64_t count = mysql_read_fixed(&reader, 2);
+        const uint64_t count = read_fixed(&reader, 2);
         dialogue->framer.left +=
             count + (count > 0 && (dialogue->capabilities & DEPRECATE_EOF) == 0);
         last->parameter_count = (uint16_t)count;
@@ -427,7 +431,7 @@ static enum phase see_result(struct dialogue *dialogue, struct bytes payload)
     }
     struct byte_reader reader;
     byte_reader_init(&reader, payload);
-    dialogue->framer.left = mysql_read_length(&reader);
+    dialogue->framer.left = read_length(&reader);
     return PHASE_COLUMNS;
 }
 
@@ -436,7 +440,7 @@ static enum phase see_greeting(struct dialogue *dialogue, struct bytes payload)
     struct byte_reader reader;
     byte_reader_init(&reader, frame_from(payload, 1));
     (void)postgres_read_string(&reader);
-    dialogue->session = mysql_read_fixed(&reader, 4);
+    dialogue->session = read_fixed(&reader, 4);
     return PHASE_DONE;
 }
 
@@ -623,8 +627,7 @@ static struct bytes time_out(struct text_pool *pool, struct bytes response, bool
 {
     struct bytes message = {0};
     const struct bytes payload = payload_of(response);
-    if (first_byte(payload) != MYSQL_ERROR ||
-        mysql_error_of(payload, &message) != ERROR_INTERRUPTED) {
+    if (first_byte(payload) != MYSQL_ERROR || error_of(payload, &message) != ERROR_INTERRUPTED) {
         return response;
     }
     const struct failure *lock = failure_named("mysql", "lock_timeout");

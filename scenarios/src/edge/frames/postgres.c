@@ -1,10 +1,11 @@
 /* A request is the messages up to one after which the client may wait. Its response ends with
  * ReadyForQuery, with the start of a COPY, or after a Flush with the result of each step.
  * https://www.postgresql.org/docs/15/protocol-flow.html */
-#include "scenarios/src/edge/frames/postgres.h"
+#include "sinks/port/postgres.h"
 
 #include "models/failures/catalogue.h"
 #include "scenarios/src/base/words.h"
+#include "scenarios/src/edge/frames/protocol.h"
 #include "scenarios/src/edge/frames/sql_settings.h"
 #include "sinks/base/digest.h"
 
@@ -26,7 +27,8 @@ static bool take(struct bytes *rest, struct postgres_message *message)
     return postgres_take_message(rest, false, message) == ERR_OK;
 }
 
-void postgres_add_message(struct buffer *messages, uint8_t kind, struct bytes body)
+/* Kind 0 is the first message of a connection. */
+static void add_message(struct buffer *messages, uint8_t kind, struct bytes body)
 {
     uint8_t head[1 + sizeof(uint32_t)];
     struct byte_writer writer;
@@ -37,7 +39,8 @@ void postgres_add_message(struct buffer *messages, uint8_t kind, struct bytes bo
     buffer_append(messages, body);
 }
 
-struct bytes postgres_error_field(struct bytes body, uint8_t name)
+/* Of the body of an ErrorResponse: 'C' is the SQLSTATE and 'M' the message. Empty if it is missing. */
+static struct bytes error_field(struct bytes body, uint8_t name)
 {
     struct byte_reader reader;
     byte_reader_init(&reader, body);
@@ -218,7 +221,7 @@ static struct bytes with_login(struct text_pool *pool, struct bytes body, const 
     }
     buffer_append(&changed, BYTES_LITERAL("\0"));
     struct buffer message = {0};
-    postgres_add_message(&message, 0, buffer_bytes(&changed));
+    add_message(&message, 0, buffer_bytes(&changed));
     buffer_fini(&changed);
     return frame_keep(pool, &message);
 }
@@ -248,7 +251,7 @@ static struct bytes redirect(struct text_pool *pool,
     }
     struct buffer flushed = {0};
     buffer_append(&flushed, request);
-    postgres_add_message(&flushed, 'H', (struct bytes){0});
+    add_message(&flushed, 'H', (struct bytes){0});
     return frame_keep(pool, &flushed);
 }
 
@@ -269,7 +272,7 @@ static void see_error(struct exchange *exchange, struct bytes body)
                  {"57014", PORT_ABORTED},
                  {"57", PORT_UNAVAILABLE},
                  {"", PORT_INVALID_ARGUMENT}};
-    const struct bytes state = postgres_error_field(body, 'C');
+    const struct bytes state = error_field(body, 'C');
     char name[sizeof("00000")] = "";
     if (state.size == sizeof(name) - 1) {
         memcpy(name, state.data, state.size);
@@ -278,7 +281,7 @@ static void see_error(struct exchange *exchange, struct bytes body)
     while (strncmp(name, codes[i].prefix, strlen(codes[i].prefix)) != 0) {
         i++;
     }
-    exchange_fail(exchange, codes[i].code, name, postgres_error_field(body, 'M'));
+    exchange_fail(exchange, codes[i].code, name, error_field(body, 'M'));
 }
 
 /* True if it ends the response. */
@@ -396,7 +399,7 @@ static struct injection stand_in(struct text_pool *pool,
     struct buffer changed = {0};
     buffer_append(&changed, (struct bytes){request.data, at});
     if (victim.kind == 'E' && !is_commit) {
-        postgres_add_message(&changed, 'E', BYTES_LITERAL(MISSING_NAME "\0\0\0\0\0"));
+        add_message(&changed, 'E', BYTES_LITERAL(MISSING_NAME "\0\0\0\0\0"));
         buffer_append(&changed, after);
     } else {
         struct bytes earlier = {victim.body.data, 0};
@@ -407,8 +410,7 @@ static struct injection stand_in(struct text_pool *pool,
                                        "%s%sEXECUTE " MISSING_NAME,
                                        text_copy(pool, earlier),
                                        is_commit ? "ROLLBACK;" : "");
-        postgres_add_message(
-            &changed, 'Q', (struct bytes){(const uint8_t *)text, strlen(text) + 1});
+        add_message(&changed, 'Q', (struct bytes){(const uint8_t *)text, strlen(text) + 1});
     }
     return (struct injection){.request = frame_keep(pool, &changed)};
 }
@@ -424,7 +426,7 @@ static void add_error(struct buffer *messages, const struct failure *failure)
         buffer_append(&body, bytes_of_text(fields[i][1]));
         buffer_append(&body, BYTES_LITERAL("\0"));
     }
-    postgres_add_message(messages, 'E', buffer_bytes(&body));
+    add_message(messages, 'E', buffer_bytes(&body));
     buffer_fini(&body);
 }
 
@@ -441,7 +443,7 @@ static struct bytes with_error(struct text_pool *pool,
             mended.size = kept;
             add_error(&mended, failure);
         } else {
-            postgres_add_message(&mended, message.kind, message.body);
+            add_message(&mended, message.kind, message.body);
         }
         kept = message.kind == 'C' && words_skip(&message.body, "ROLLBACK") ? kept : mended.size;
     }

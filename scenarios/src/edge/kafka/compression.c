@@ -1,19 +1,15 @@
-/* Kafka's framing of Snappy blocks, and LZ4 by its descriptions:
- * https://github.com/lz4/lz4/blob/dev/doc/lz4_Block_format.md and lz4_Frame_format.md
- * LZ4's own checksums are skipped: the CRC of the batch covers the same bytes. */
+/* Kafka's framing of Snappy blocks, and its other codecs. */
 #include "scenarios/src/edge/kafka/compression.h"
 
 #include "scenarios/src/base/decompress.h"
+
+#include <lz4frame.h>
 
 /* Java's clients frame their snappy blocks; librdkafka sends one bare block. */
 #define XERIAL_MAGIC       "\x82SNAPPY\0"
 #define XERIAL_HEADER_SIZE 16u
 
-#define LZ4_MAGIC            UINT32_C(0x184d2204)
-#define LZ4_HAS_BLOCK_SUMS   0x10u
-#define LZ4_HAS_CONTENT_SIZE 0x08u
-#define LZ4_HAS_CONTENT_SUM  0x04u
-#define LZ4_STORED           UINT32_C(0x80000000)
+#define LZ4_STEP_SIZE ((size_t)64 << 10)
 
 struct output {
     struct buffer *plain;
@@ -26,42 +22,6 @@ static void fail_if(struct output *output, bool condition, enum err err)
     if (condition && output->err == ERR_OK) {
         output->err = err;
     }
-}
-
-static bool has_room(struct output *output, uint64_t size)
-{
-    fail_if(output, size > output->size_max - output->plain->size, ERR_LIMIT);
-    return output->err == ERR_OK;
-}
-
-static void copy_literal(struct output *output, struct byte_reader *input, uint64_t size)
-{
-    fail_if(output, size > byte_reader_left(input), ERR_CORRUPT);
-    if (has_room(output, size)) {
-        buffer_append(output->plain, byte_reader_bytes(input, (size_t)size));
-    }
-}
-
-/* A match may overlap its own output. */
-static void copy_match(struct output *output, uint64_t distance, uint64_t size)
-{
-    fail_if(output, distance == 0 || distance > output->plain->size, ERR_CORRUPT);
-    if (has_room(output, size)) {
-        uint8_t *to = buffer_extend(output->plain, (size_t)size);
-        const uint8_t *from = to - distance;
-        for (size_t i = 0; i < size; i++) {
-            to[i] = from[i];
-        }
-    }
-}
-
-static uint64_t read_little_endian(struct byte_reader *input, uint32_t size)
-{
-    uint64_t value = 0;
-    for (uint32_t i = 0; i < size; i++) {
-        value |= (uint64_t)byte_reader_u8(input) << 8 * i;
-    }
-    return value;
 }
 
 static void read_with(enum codec codec, struct output *output, struct bytes compressed)
@@ -86,49 +46,25 @@ static void read_snappy(struct output *output, struct bytes compressed)
     }
 }
 
-static uint64_t read_lz4_length(struct byte_reader *input, uint32_t nibble)
+/* One frame. LZ4F_decompress returns 0 at its end. */
+static void read_lz4(struct output *output, struct bytes rest)
 {
-    uint64_t length = nibble;
-    for (uint8_t more = nibble == 15 ? 255 : 0; more == 255; length += more) {
-        more = byte_reader_u8(input);
-    }
-    return length;
-}
-
-static void read_lz4_block(struct output *output, struct bytes block)
-{
-    struct byte_reader input;
-    byte_reader_init(&input, block);
-    while (byte_reader_left(&input) > 0 && output->err == ERR_OK) {
-        const uint32_t token = byte_reader_u8(&input);
-        copy_literal(output, &input, read_lz4_length(&input, token >> 4));
-        if (byte_reader_left(&input) > 0) {
-            const uint64_t distance = read_little_endian(&input, 2);
-            copy_match(output, distance, 4 + read_lz4_length(&input, token & 15));
-        }
-    }
-    fail_if(output, input.failed, ERR_CORRUPT);
-}
-
-static void read_lz4(struct output *output, struct bytes compressed)
-{
-    struct byte_reader input;
-    byte_reader_init(&input, compressed);
-    fail_if(output, byte_reader_u32_le(&input) != LZ4_MAGIC, ERR_CORRUPT);
-    const uint32_t flags = byte_reader_u8(&input);
-    fail_if(output, (flags & 0xc3) != 0x40, ERR_CORRUPT); /* version 1, without a dictionary */
-    (void)byte_reader_bytes(&input, (flags & LZ4_HAS_CONTENT_SIZE) != 0 ? 10 : 2);
-    for (uint32_t size = byte_reader_u32_le(&input); size != 0 && output->err == ERR_OK;
-         size = byte_reader_u32_le(&input)) {
-        if ((size & LZ4_STORED) != 0) {
-            copy_literal(output, &input, size - LZ4_STORED);
-        } else {
-            read_lz4_block(output, byte_reader_bytes(&input, size));
-        }
-        (void)byte_reader_bytes(&input, (flags & LZ4_HAS_BLOCK_SUMS) != 0 ? 4 : 0);
-    }
-    (void)byte_reader_bytes(&input, (flags & LZ4_HAS_CONTENT_SUM) != 0 ? 4 : 0);
-    fail_if(output, input.failed || byte_reader_left(&input) > 0, ERR_CORRUPT);
+    LZ4F_dctx *context = NULL;
+    size_t result = LZ4F_createDecompressionContext(&context, LZ4F_VERSION);
+    CHECK(!LZ4F_isError(result));
+    do {
+        size_t read = rest.size;
+        size_t written = LZ4_STEP_SIZE;
+        void *room = buffer_extend(output->plain, LZ4_STEP_SIZE);
+        result = LZ4F_decompress(context, room, &written, rest.data, &read, NULL);
+        output->plain->size -= LZ4_STEP_SIZE - written;
+        rest = (struct bytes){rest.data + read, rest.size - read};
+        fail_if(output, LZ4F_isError(result) || read + written == 0, ERR_CORRUPT);
+        fail_if(output, output->plain->size > output->size_max, ERR_LIMIT);
+    } while (result != 0 && output->err == ERR_OK);
+    fail_if(output, rest.size > 0, ERR_CORRUPT);
+    output->plain->size = output->err == ERR_OK ? output->plain->size : 0;
+    (void)LZ4F_freeDecompressionContext(context);
 }
 
 enum err kafka_decompress(enum kafka_compression compression,
@@ -139,12 +75,14 @@ enum err kafka_decompress(enum kafka_compression compression,
     CHECK(compression > KAFKA_UNCOMPRESSED && compression <= KAFKA_ZSTD);
     CHECK(plain->size == 0);
     struct output output = {plain, size_max, ERR_OK};
+    if (compressed.size == 0) {
+        return ERR_CORRUPT;
+    }
     if (compression == KAFKA_SNAPPY) {
         read_snappy(&output, compressed);
     } else if (compression == KAFKA_LZ4) {
         read_lz4(&output, compressed);
     } else {
-        fail_if(&output, compressed.size == 0, ERR_CORRUPT);
         read_with(compression == KAFKA_GZIP ? CODEC_GZIP : CODEC_ZSTANDARD, &output, compressed);
     }
     return output.err;

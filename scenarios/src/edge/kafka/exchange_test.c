@@ -181,7 +181,7 @@ static void decompression_stays_within_its_input_and_its_limit(void **state)
     (void)state;
     const struct bytes snappy = BYTES_LITERAL("\x08\x04xy\x09\x02");
     const struct bytes lz4 =
-        BYTES_LITERAL("\x04\x22\x4d\x18\x60\x40\x82\x06\0\0\0\x22xy\x02\0\0\0\0\0\0");
+        BYTES_LITERAL("\x04\x22\x4d\x18\x60\x40\x82\x09\0\0\0\x80xyxyxyxy\0\0\0\0");
     expect_plain(KAFKA_SNAPPY, snappy, 8, ERR_OK);
     expect_plain(KAFKA_SNAPPY, snappy, 7, ERR_LIMIT);
     expect_plain(KAFKA_SNAPPY, BYTES_LITERAL("\x08\x04xy\x09\x03"), 8, ERR_CORRUPT);

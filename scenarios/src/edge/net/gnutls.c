@@ -10,7 +10,7 @@
 
 bool gnutls_load(struct gnutls *gnutls)
 {
-    void *library = library_open(GNUTLS_LIBRARY, "gnutls_init");
+    void *library = library_open(GNUTLS_LIBRARY);
     bool is_loaded = library != NULL;
 #define X(result, name, ...)                                                                       \
     is_loaded = is_loaded && library_find(library, "gnutls_" #name, &gnutls->name);

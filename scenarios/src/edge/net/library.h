@@ -1,4 +1,5 @@
-/* For libraries that are loaded on demand. */
+/* For libraries that are loaded on demand. A header names each as NAME_LIBRARY, which the wheel's
+ * script looks for. */
 #ifndef SCENARIOS_SRC_EDGE_NET_LIBRARY_H
 #define SCENARIOS_SRC_EDGE_NET_LIBRARY_H
 
@@ -6,12 +7,16 @@
 #include <stdbool.h>
 #include <string.h>
 
-/* The wheel links the program with renamed copies of the libraries, so a symbol may be there already.
- * NULL if the library cannot be loaded. */
-static inline void *library_open(const char *file, const char *symbol)
+/* For a list of functions, each as X(result, name, parameters...): a member of a struct, and a check of
+ * its type against the library's header. */
+#define LIBRARY_MEMBER(result, name, ...)                                                          \
+    result (*name)(__VA_ARGS__); /* NOLINT(bugprone-macro-parentheses): a declaration */           \
+    _Static_assert(_Generic(&(name), result(*)(__VA_ARGS__) : 1, default : 0), #name);
+
+/* NULL if the library cannot be loaded. It stays loaded until the process ends. */
+static inline void *library_open(const char *file)
 {
-    void *program = dlopen(NULL, RTLD_NOW);
-    return program != NULL && dlsym(program, symbol) != NULL ? program : dlopen(file, RTLD_NOW);
+    return dlopen(file, RTLD_NOW);
 }
 
 /* ISO C has no cast from an object pointer to a function pointer. */

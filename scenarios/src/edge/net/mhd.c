@@ -10,7 +10,7 @@
 
 bool mhd_load(struct mhd *mhd)
 {
-    void *library = library_open(MHD_LIBRARY, "MHD_start_daemon");
+    void *library = library_open(MHD_LIBRARY);
     bool is_loaded = library != NULL;
 #define X(result, name, ...)                                                                       \
     is_loaded = is_loaded && library_find(library, "MHD_" #name, &mhd->name);

@@ -81,12 +81,14 @@ static struct bytes encode(struct text_pool *texts, uint64_t *seed, const char *
 {
     static const char *const encodings[] = {
         "UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"};
-    char *from = text_format(texts, "%s%s", pick(seed, 2) == 0 ? "\xef\xbb\xbf" : "", text);
+    const size_t encoding = pick(seed, ARRAY_COUNT(encodings));
+    const bool has_mark = encoding > 0 || pick(seed, 2) == 0;
+    char *from = text_format(texts, "%s%s", has_mark ? "\xef\xbb\xbf" : "", text);
     size_t size = strlen(from);
     size_t room = 4 * size;
     char *start = text_memory(texts, room, 1);
     char *to = start;
-    iconv_t converter = iconv_open(encodings[pick(seed, ARRAY_COUNT(encodings))], "UTF-8");
+    iconv_t converter = iconv_open(encodings[encoding], "UTF-8");
     assert_int_equal(iconv(converter, &from, &size, &to, &room), 0);
     assert_int_equal(iconv_close(converter), 0);
     return (struct bytes){(const uint8_t *)start, (size_t)(to - start)};
@@ -212,6 +214,7 @@ static void a_bad_or_ambiguous_file_gets_its_place_and_cause(void **state)
     static const char *const cases[][3] = {
         {"{}\r\n{\"a\":\"caf\xe9\"}", NULL, "line 2, column 10: not valid UTF-8"},
         {"\xff\xfe\x01\xd8\x01\x01", NULL, "not valid UTF-16"},
+        {"{\"\xc3\xa9\xf4\x90\x80\x80\":1}", NULL, "line 1, column 4: not valid UTF-8"},
         {"\x1f\x8b\x08", NULL, "gzip"},
         {"Orders\nid,name\n1,a\n", NULL, "line 2 has 2 cells, but the header in line 1 has 1"},
         {"Orders,\nid,name\n1,a\n", NULL, "line 2: column 2 has no name in line 1"},

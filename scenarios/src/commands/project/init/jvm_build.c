@@ -15,32 +15,48 @@
 
 struct pom {
     struct text_pool *texts;
-    struct bytes projects[PARENTS_MAX]; /* its own, and then those of its parents in the project */
+    const struct xml
+        *projects[PARENTS_MAX]; /* its own, and then those of its parents in the project */
     size_t count;
 };
+
+/* NULL if there is none. */
+static const struct xml *read_pom(struct project *project, const char *module)
+{
+    const struct source source = project_source_in(project, module, "pom.xml");
+    const char *problem = NULL;
+    const struct xml *top = xml_parse(project->texts, bytes_of_text(source.text), &problem);
+    if (top == NULL && source.text[0] != '\0') {
+        project_note_problem(project, text_format(project->texts, "%s: %s", source.path, problem));
+    }
+    return xml_at(top, "project");
+}
 
 static struct pom pom_of(struct project *project, const char *module)
 {
     struct pom pom = {.texts = project->texts};
     for (bool has_parent = true; has_parent && pom.count < PARENTS_MAX;) {
-        const struct source source = project_source_in(project, module, "pom.xml");
-        const struct bytes own =
-            xml_at(xml_without_comments(pom.texts, bytes_of_text(source.text)), "project");
-        if (own.size == 0 && pom.count > 0) {
+        const struct xml *own = read_pom(project, module);
+        if (own == NULL && pom.count > 0) {
             break;
         }
         pom.projects[pom.count++] = own;
-        has_parent = module[0] != '\0' && xml_at(own, "parent").size > 0;
+        has_parent = module[0] != '\0' && xml_at(own, "parent") != NULL;
         module = project_module(project, path_join(pom.texts, module, "../"), "pom.xml");
     }
     return pom;
+}
+
+static struct bytes text_at(const struct xml *element, const char *path)
+{
+    return bytes_of_text(xml_text_at(element, path));
 }
 
 static struct bytes inherited(const struct pom *pom, const char *path)
 {
     struct bytes found = {0};
     for (size_t i = 0; i < pom->count && found.size == 0; i++) {
-        found = xml_at(pom->projects[i], path);
+        found = text_at(pom->projects[i], path);
     }
     return found;
 }
@@ -61,10 +77,10 @@ static struct bytes property_of(const struct pom *pom, struct bytes name)
         return given.size > 0 ? given : BYTES_LITERAL("${artifactId}-${version}");
     }
     const char *key = text_copy(pom->texts, name);
-    const struct bytes value = xml_at(pom->projects[0], key);
+    const struct bytes value = text_at(pom->projects[0], key);
     const char *of_parent =
         words_equal(name, "name") ? "artifactId" : text_format(pom->texts, "parent/%s", key);
-    return value.size > 0 ? value : xml_at(pom->projects[0], of_parent);
+    return value.size > 0 ? value : text_at(pom->projects[0], of_parent);
 }
 
 /* With the values of ${NAME}; NULL if nothing is left. */
@@ -82,28 +98,49 @@ static const char *resolved(const struct pom *pom, struct bytes value)
 }
 
 /* The first element of this name, at any depth. */
-static const char *setting_in(const struct pom *pom, struct bytes content, const char *name)
+static const char *setting_in(const struct pom *pom, const struct xml *content, const char *name)
 {
-    const struct source source = {pom->texts, "", text_copy(pom->texts, content)};
-    const char *value = source_find(&source, text_format(pom->texts, "<%s>([^<]*)<", name));
-    return value == NULL ? NULL : resolved(pom, words_trim(bytes_of_text(value)));
+    for (const struct xml *at = content; at != NULL; at = xml_next_in(content, at)) {
+        if (strcmp(at->name, name) == 0) {
+            return resolved(pom, bytes_of_text(at->text));
+        }
+    }
+    return NULL;
 }
 
-static struct bytes plugin_of(const struct pom *pom, const char *artifact)
+/* Whether a name or a text in it contains one of these parts, which are separated by bars. */
+static bool mentions(const struct pom *pom, const struct xml *content, const char *parts)
+{
+    bool does = false;
+    for (const struct xml *at = content; at != NULL && !does; at = xml_next_in(content, at)) {
+        does = source_mentions(&(struct source){pom->texts, "", at->name}, parts) ||
+               source_mentions(&(struct source){pom->texts, "", at->text}, parts);
+    }
+    return does;
+}
+
+static const struct xml *first_child(const struct xml *element, const char *path)
+{
+    element = xml_at(element, path);
+    return element != NULL ? element->first : NULL;
+}
+
+static const struct xml *plugin_of(const struct pom *pom, const char *artifact)
 {
     for (size_t i = 0; i < pom->count; i++) {
-        struct bytes rest = xml_at(pom->projects[i], "build/plugins");
-        struct bytes name = {0};
-        for (struct bytes plugin = {0}; xml_take(&rest, &name, &plugin);) {
-            if (words_equal(xml_at(plugin, "artifactId"), artifact)) {
+        for (const struct xml *plugin = first_child(pom->projects[i], "build/plugins");
+             plugin != NULL;
+             plugin = plugin->next) {
+            if (strcmp(xml_text_at(plugin, "artifactId"), artifact) == 0) {
                 return plugin;
             }
         }
     }
-    return (struct bytes){0};
+    return NULL;
 }
 
-static const char *first_setting(const struct pom *pom, struct bytes content, const char *names)
+static const char *
+first_setting(const struct pom *pom, const struct xml *content, const char *names)
 {
     const char *value = NULL;
     for (struct bytes rest = bytes_of_text(names); rest.size > 0 && value == NULL;) {
@@ -121,30 +158,28 @@ static bool is_set(const char *value_or_null, const char *value)
 static void read_packaging(const struct pom *pom, const char *name, struct jvm_build *build)
 {
     struct text_pool *texts = pom->texts;
-    const struct bytes boot = plugin_of(pom, "spring-boot-maven-plugin");
-    const struct bytes shade = plugin_of(pom, "maven-shade-plugin");
-    const struct bytes assembly = plugin_of(pom, "maven-assembly-plugin");
-    const struct bytes plugin = boot.size > 0 ? boot : shade.size > 0 ? shade : assembly;
-    const struct source settings = {texts, "", text_copy(texts, plugin)};
+    const struct xml *boot = plugin_of(pom, "spring-boot-maven-plugin");
+    const struct xml *shade = plugin_of(pom, "maven-shade-plugin");
+    const struct xml *assembly = plugin_of(pom, "maven-assembly-plugin");
+    const struct xml *plugin = boot != NULL ? boot : shade != NULL ? shade : assembly;
     const char *own_name = setting_in(pom, plugin, "finalName");
     const char *classifier = first_setting(pom, plugin, "classifier shadedClassifierName");
     const bool names_main = first_setting(pom, plugin, "mainClass Main-Class") != NULL;
-    if (boot.size > 0) {
-        const char *parent =
-            text_copy(texts, xml_at(pom->projects[pom->count - 1], "parent/artifactId"));
+    if (boot != NULL) {
+        const char *parent = xml_text_at(pom->projects[pom->count - 1], "parent/artifactId");
         build->jar_runs = true;
-        if (strstr(parent, "spring-boot") == NULL && !source_mentions(&settings, "repackage")) {
+        if (strstr(parent, "spring-boot") == NULL && !mentions(pom, plugin, "repackage")) {
             build->jar_command = "mvn package spring-boot:repackage -DskipTests";
         }
-    } else if (shade.size > 0) {
+    } else if (shade != NULL) {
         const bool is_attached = is_set(setting_in(pom, shade, "shadedArtifactAttached"), "true");
         build->jar_runs = names_main;
         classifier = !is_attached || own_name != NULL ? NULL
                      : classifier != NULL             ? classifier
                                                       : "shaded";
-    } else if (source_mentions(&settings, "jar-with-dependencies")) {
+    } else if (mentions(pom, plugin, "jar-with-dependencies")) {
         const bool is_plain = is_set(setting_in(pom, assembly, "appendAssemblyId"), "false");
-        build->jar_runs = names_main && source_mentions(&settings, "single");
+        build->jar_runs = names_main && mentions(pom, plugin, "single");
         classifier = is_plain ? NULL : "jar-with-dependencies";
     }
     const char *file = setting_in(pom, shade, "outputFile");
@@ -159,13 +194,13 @@ static void read_packaging(const struct pom *pom, const char *name, struct jvm_b
 static const char *flink_of(const struct pom *pom)
 {
     const char *version = resolved(pom, inherited(pom, "properties/flink.version"));
-    struct bytes rest = xml_at(pom->projects[0], "dependencies");
-    struct bytes name = {0};
-    for (struct bytes dependency = {0}; version == NULL && xml_take(&rest, &name, &dependency);) {
-        struct bytes artifact = xml_at(dependency, "artifactId");
+    for (const struct xml *dependency = first_child(pom->projects[0], "dependencies");
+         version == NULL && dependency != NULL;
+         dependency = dependency->next) {
+        struct bytes artifact = text_at(dependency, "artifactId");
         if (words_skip(&artifact, "flink-streaming-java") ||
             words_skip(&artifact, "flink-clients")) {
-            version = resolved(pom, xml_at(dependency, "version"));
+            version = resolved(pom, text_at(dependency, "version"));
         }
     }
     return version;
@@ -174,12 +209,11 @@ static const char *flink_of(const struct pom *pom)
 static struct jvm_build read_maven(struct project *project, const char *module)
 {
     const struct pom pom = pom_of(project, module);
-    const struct source all = {pom.texts, "", text_copy(pom.texts, pom.projects[0])};
     const char *name = resolved(&pom, BYTES_LITERAL("${build.finalName}"));
     struct jvm_build build = {
         .manifest = path_join(pom.texts, module, "pom.xml"),
-        .finds_beans = source_mentions(&all, BEANS),
-        .is_quarkus = plugin_of(&pom, "quarkus-maven-plugin").size > 0,
+        .finds_beans = mentions(&pom, pom.projects[0], BEANS),
+        .is_quarkus = plugin_of(&pom, "quarkus-maven-plugin") != NULL,
         .main_class_or_null = first_setting(
             &pom, pom.projects[0], "Main-Verticle mainClass Main-Class start-class exec.mainClass"),
         .class_path = "target/classes:target/dependency/*",

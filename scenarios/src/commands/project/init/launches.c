@@ -129,9 +129,8 @@ static const struct document_node *document_at(struct project *project, const ch
     struct document file = {.texts = project->texts, .path = path};
     const struct document_node *all =
         document_parse(&file, bytes_of_text(project_source(project, path).text));
-    if (file.problem_or_null != NULL && strstr(project->problems, file.problem_or_null) == NULL) {
-        project->problems = text_format(
-            project->texts, "%s  Not read: %s\n", project->problems, file.problem_or_null);
+    if (file.problem_or_null != NULL) {
+        project_note_problem(project, file.problem_or_null);
     }
     return file.problem_or_null == NULL ? all->first : NULL;
 }

@@ -83,16 +83,18 @@ static void an_element_is_found_only_at_its_path(void **state)
 {
     (void)state;
     struct text_pool texts = {0};
-    const struct bytes xml = xml_without_comments(
-        &texts,
-        BYTES_LITERAL(
-            "<?xml?><a x='1'><b><c>1</c></b><e/><![CDATA[<c>]]><!--<c>2</c>--><c> 3\n</c></a>"));
-    assert_true(words_equal(xml_at(xml, "a/c"), "3"));
-    assert_true(words_equal(xml_at(xml, "a/b/c"), "1"));
-    assert_int_equal(xml_at(xml, "c").size, 0);
-    for (size_t size = 0; size < xml.size; size++) {
-        assert_int_equal(xml_at((struct bytes){xml.data, size}, "a/c").size, 0);
+    const struct bytes text = BYTES_LITERAL("<?xml version='1.0' encoding='ISO-8859-1'?><a "
+                                            "x='1'><b><c>1&amp;&oslash;\xc3\xa9</c></b><e/>"
+                                            "<![CDATA[<c>]]><!--<c>2</c>--><c> 3\n</c></a>");
+    const char *problem = NULL;
+    const struct xml *xml = xml_parse(&texts, text, &problem);
+    assert_string_equal(xml_text_at(xml, "a/c"), "3");
+    assert_string_equal(xml_text_at(xml, "a/b/c"), "1&\xc3\xa9");
+    assert_null(xml_at(xml, "c"));
+    for (size_t size = 0; size < text.size; size++) {
+        assert_null(xml_parse(&texts, (struct bytes){text.data, size}, &problem));
     }
+    assert_string_equal(problem, "line 2: unclosed token");
     text_pool_fini(&texts);
 }
 

@@ -3,68 +3,92 @@
 #include "scenarios/src/base/buffer.h"
 #include "scenarios/src/base/words.h"
 
-#include <string.h>
+#include <expat.h>
 
-static struct bytes part_of(struct bytes text, size_t from, size_t to)
+struct parsing {
+    struct text_pool *texts;
+    struct xml *open;
+    struct xml *last_closed;
+    struct buffer text; /* since the last tag */
+};
+
+static void start_element(void *context, const char *name, const char **attributes)
 {
-    to = to < text.size ? to : text.size;
-    return from >= to ? (struct bytes){0} : (struct bytes){text.data + from, to - from};
+    (void)attributes;
+    struct parsing *parsing = context;
+    struct xml *element = text_memory(parsing->texts, 1, sizeof(*element));
+    *element =
+        (struct xml){text_copy(parsing->texts, bytes_of_text(name)), "", parsing->open, NULL, NULL};
+    *(parsing->open->first == NULL ? &parsing->open->first : &parsing->last_closed->next) = element;
+    parsing->open = element;
+    parsing->text.size = 0;
 }
 
-struct bytes xml_without_comments(struct text_pool *texts, struct bytes text)
+static void end_element(void *context, const char *name)
 {
-    struct buffer kept = {0};
-    for (size_t at = 0; at < text.size;) {
-        const size_t start = words_find(text, BYTES_LITERAL("<!--"), at);
-        buffer_append(&kept, part_of(text, at, start));
-        at = words_find(text, BYTES_LITERAL("-->"), start) + strlen("-->");
+    (void)name;
+    struct parsing *parsing = context;
+    parsing->open->text = text_copy(parsing->texts, words_trim(buffer_bytes(&parsing->text)));
+    parsing->last_closed = parsing->open;
+    parsing->open = parsing->open->parent;
+    parsing->text.size = 0;
+}
+
+static void add_text(void *context, const char *text, int size)
+{
+    struct parsing *parsing = context;
+    buffer_append(&parsing->text, (struct bytes){(const uint8_t *)text, (size_t)size});
+}
+
+const struct xml *xml_parse(struct text_pool *texts, struct bytes text, const char **problem)
+{
+    struct xml *top = text_memory(texts, 1, sizeof(*top));
+    *top = (struct xml){.name = "", .text = ""};
+    struct parsing parsing = {.texts = texts, .open = top};
+    XML_Parser parser = XML_ParserCreate("UTF-8"); /* it is decoded, whatever it declares */
+    CHECK(parser != NULL);
+    /* Maven also takes HTML's entities, such as &oslash;. This makes expat skip them; it reads no DTD. */
+    (void)XML_UseForeignDTD(parser, XML_TRUE);
+    XML_SetUserData(parser, &parsing);
+    XML_SetElementHandler(parser, start_element, end_element);
+    XML_SetCharacterDataHandler(parser, add_text);
+    if (XML_Parse(parser, (const char *)text.data, (int)text.size, XML_TRUE) != XML_STATUS_OK) {
+        *problem = text_format(texts,
+                               "line %lu: %s",
+                               (unsigned long)XML_GetCurrentLineNumber(parser),
+                               XML_ErrorString(XML_GetErrorCode(parser)));
+        top = NULL;
     }
-    const char *copy = text_copy(texts, buffer_bytes(&kept));
-    buffer_fini(&kept);
-    return bytes_of_text(copy);
+    XML_ParserFree(parser);
+    buffer_fini(&parsing.text);
+    return top;
 }
 
-bool xml_take(struct bytes *rest, struct bytes *name, struct bytes *content)
+const struct xml *xml_at(const struct xml *element, const char *path)
 {
-    size_t depth = 0;
-    size_t start = 0;
-    for (size_t at = words_find(*rest, BYTES_LITERAL("<"), 0); at < rest->size;) {
-        struct bytes from_here = part_of(*rest, at, rest->size);
-        const size_t end =
-            words_find(*rest, bytes_of_text(words_skip(&from_here, "<![CDATA[") ? "]]>" : ">"), at);
-        const struct bytes tag = part_of(*rest, at + 1, end);
-        if (end == rest->size || tag.size == 0 || (tag.data[0] == '/' && depth == 0)) {
-            return false;
-        }
-        const bool is_element = tag.data[0] != '?' && tag.data[0] != '!';
-        if (is_element && tag.data[0] != '/' && depth++ == 0) {
-            *name = (struct bytes){tag.data, 0};
-            while (name->size < tag.size && strchr(" \t\n/", tag.data[name->size]) == NULL) {
-                name->size++;
-            }
-            start = end + 1;
-        }
-        if (is_element && (tag.data[0] == '/' || tag.data[tag.size - 1] == '/') && --depth == 0) {
-            *content = part_of(*rest, start, at);
-            *rest = part_of(*rest, end + 1, rest->size);
-            return true;
-        }
-        at = words_find(*rest, BYTES_LITERAL("<"), end);
-    }
-    return false;
-}
-
-struct bytes xml_at(struct bytes content, const char *path)
-{
-    for (struct bytes steps = bytes_of_text(path); steps.size > 0;) {
+    for (struct bytes steps = bytes_of_text(path); element != NULL && steps.size > 0;) {
         const struct bytes step = words_split(&steps, '/');
-        struct bytes rest = content;
-        struct bytes name = {0};
-        do {
-            if (!xml_take(&rest, &name, &content)) {
-                return (struct bytes){0};
-            }
-        } while (!bytes_equal(name, step));
+        element = element->first;
+        while (element != NULL && !words_equal(step, element->name)) {
+            element = element->next;
+        }
     }
-    return words_trim(content);
+    return element;
+}
+
+const char *xml_text_at(const struct xml *element, const char *path)
+{
+    element = xml_at(element, path);
+    return element != NULL ? element->text : "";
+}
+
+const struct xml *xml_next_in(const struct xml *top, const struct xml *at)
+{
+    if (at->first != NULL) {
+        return at->first;
+    }
+    while (at != top && at->next == NULL) {
+        at = at->parent;
+    }
+    return at == top ? NULL : at->next;
 }

@@ -1,16 +1,26 @@
-/* Finds elements in XML such as a pom.xml. An element stands for its content, and a missing one is empty. */
+/* The elements of XML such as a pom.xml, without their attributes. Each function takes NULL for a missing
+ * element. */
 #ifndef SCENARIOS_SRC_COMMANDS_PROJECT_INIT_XML_H
 #define SCENARIOS_SRC_COMMANDS_PROJECT_INIT_XML_H
 
 #include "scenarios/src/base/text.h"
 
-/* The other functions need a text without comments. */
-struct bytes xml_without_comments(struct text_pool *texts, struct bytes text);
+struct xml {
+    const char *name;
+    const char *text; /* its own, without the white space around it */
+    struct xml *parent;
+    struct xml *first; /* of its children */
+    struct xml *next;
+};
 
-/* Takes the next child element off *rest. False if there is none that is closed. */
-bool xml_take(struct bytes *rest, struct bytes *name, struct bytes *content);
+/* A nameless element around the document's. NULL for malformed text; *problem then has place and cause. */
+const struct xml *xml_parse(struct text_pool *texts, struct bytes text, const char **problem);
 
-/* The first element at a path such as "build/finalName", without the white space around it. */
-struct bytes xml_at(struct bytes content, const char *path);
+/* The first element at a path such as "build/finalName", or NULL; and its text, or an empty one. */
+const struct xml *xml_at(const struct xml *element, const char *path);
+const char *xml_text_at(const struct xml *element, const char *path);
+
+/* The element after `at` among all that `top` contains, at any depth; NULL after the last. */
+const struct xml *xml_next_in(const struct xml *top, const struct xml *at);
 
 #endif

@@ -1,6 +1,5 @@
 /* MariaDB, for the service `mysql`. It runs without system tables and accounts, on a Unix socket. */
 #include "scenarios/src/base/words.h"
-#include "scenarios/src/edge/frames/mysql.h"
 #include "scenarios/src/hosted/destinations/servers/mariadb_tables.h"
 #include "scenarios/src/hosted/destinations/servers/mysql_client.h"
 
@@ -63,7 +62,7 @@ static const char *const *start_words(struct server_pool *server, struct text_po
 
 static bool log_in(struct server_pool *server)
 {
-    if (!mysql_log_in(server, &server->admin)) {
+    if (!mysql_log_in(server)) {
         return false;
     }
     mysql_run(server, "SET time_zone = '+00:00', lock_wait_timeout = 0");
@@ -132,7 +131,7 @@ static void await_end(struct server_pool *server, uint64_t session, bool kills)
 {
     struct text_pool pool = {0};
     if (kills) { /* it may have ended by itself */
-        (void)mysql_try(server, &server->admin, text_format(&pool, "KILL %" PRIu64, session));
+        (void)mysql_try(server, text_format(&pool, "KILL %" PRIu64, session));
     }
     for (int round = 0; find_session(server, session) != 0; round++) {
         if (round > SERVER_PATIENCE_MS) {
@@ -218,7 +217,7 @@ static void clear(struct server_pool *server, struct text_pool *pool)
     for (uint32_t i = 0; i < BUFFER_COUNT(&names, struct bytes); i++) {
         const char *statement = text_format(
             pool, "XA ROLLBACK %s", (const char *)BUFFER_AT(&names, struct bytes, i)->data);
-        const uint32_t error = mysql_try(server, &server->admin, statement);
+        const uint32_t error = mysql_try(server, statement);
         if (error != 0 && error != ERROR_ROLLED_BACK) {
             mysql_fail(server, statement);
         }
@@ -268,31 +267,28 @@ static void run_schema(struct server_pool *server,
                        struct server_script script,
                        nanos wall)
 {
-    struct channel channel = {0};
-    if (!mysql_log_in(server, &channel)) {
-        server_fail(server, "%s does not accept connections", server->kind->name);
-    }
+    struct mysql_result own = mysql_select(server, pool, "SELECT CONNECTION_ID()");
+    const uint64_t session = mysql_next_row(&own) ? mysql_number(own.cells[0]) : 0;
     const char *database = server_quote(pool, bytes_of_text(server->database), '`');
-    const char *statements = text_format(pool,
-                                         "USE %s; SET timestamp = %" PRIu64 "; %s",
-                                         database,
-                                         wall / NANOS_PER_S,
-                                         text_copy(pool, script.text));
-    uint32_t error = mysql_try(server, &channel, statements);
+    const char *statements =
+        text_format(pool,
+                    "USE %s; SET timestamp = %" PRIu64 ", lock_wait_timeout = DEFAULT; %s",
+                    database,
+                    wall / NANOS_PER_S,
+                    text_copy(pool, script.text));
+    uint32_t error = mysql_try(server, statements);
     if (error == ERROR_DATABASE_EXISTS && !server->is_external) { /* it creates the worker's own */
-        (void)mysql_try(server, &channel, text_format(pool, "DROP DATABASE %s", database));
-        error = mysql_try(server, &channel, text_copy(pool, script.text));
+        (void)mysql_try(server, text_format(pool, "DROP DATABASE %s", database));
+        error = mysql_try(server, text_copy(pool, script.text));
     }
     if (error != 0) {
         server->is_users_problem = true;
-        server_fail(server,
-                    "%s refuses %s: %s",
-                    server->kind->name,
-                    script.name,
-                    mysql_error(pool, &channel));
+        mysql_fail(server, script.name);
     }
-    end_session(server, &channel);
-    channel_close(&channel);
+    if (!server_has_failed(server) && !log_in(server)) {
+        server_fail(server, "%s does not accept connections", server->kind->name);
+    }
+    await_end(server, session, false);
 }
 
 /* Hexadecimal literals need no escapes. CHECK cannot name an AUTO_INCREMENT column. */
@@ -319,7 +315,7 @@ static void reject_rows(struct server_pool *server,
                                     index,
                                     column,
                                     keys);
-    const uint32_t error = mysql_try(server, &server->admin, check);
+    const uint32_t error = mysql_try(server, check);
     if (error == ERROR_CHECK_NOT_ALLOWED) {
         mysql_run(server,
                   text_format(pool,
@@ -367,7 +363,6 @@ static void reset(struct server_pool *server, const struct server_contents *cont
     for (uint32_t i = 0; contents->expects_destinations && contents->destinations[i] != NULL; i++) {
         const char *name = contents->destinations[i];
         if (mysql_try(server,
-                      &server->admin,
                       text_format(
                           &pool, "SELECT 1 FROM %s LIMIT 0", table_of(server, &pool, name))) != 0) {
             server->is_users_problem = true;
@@ -388,14 +383,12 @@ static enum server_reading read_rows(struct server_pool *server,
 {
     (void)cursor;
     const char *table = table_of(server, pool, destination);
-    uint32_t error =
-        mysql_try(server, &server->admin, text_format(pool, "SELECT * FROM %s", table));
-    struct mysql_result result = mysql_result_of(pool, &server->admin);
+    uint32_t error = mysql_try(server, text_format(pool, "SELECT * FROM %s", table));
+    struct mysql_result result = mysql_result_of(pool, server);
     const char *exact = mysql_exact_columns(pool, &result);
     if (exact != NULL) {
-        error =
-            mysql_try(server, &server->admin, text_format(pool, "SELECT %s FROM %s", exact, table));
-        result = mysql_result_like(pool, &server->admin, &result);
+        error = mysql_try(server, text_format(pool, "SELECT %s FROM %s", exact, table));
+        result = mysql_result_like(pool, server, &result);
     }
     if (error != 0 && error != MYSQL_NO_TABLE && error != MYSQL_NO_DATABASE &&
         error != MYSQL_LOCK_TIMEOUT) {
@@ -425,6 +418,7 @@ const struct server_kind server_mariadb = {
     .create_words_or_null = create_words,
     .start_words = start_words,
     .log_in = log_in,
+    .log_out_or_null = mysql_log_out,
     .reset = reset,
     .read = read_rows,
     .list_prepared = list_prepared,

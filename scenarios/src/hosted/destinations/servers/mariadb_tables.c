@@ -45,14 +45,13 @@ static bool scan_table(struct server_pool *server, struct mirror *mirror, const 
 {
     struct text_pool pool = {0};
     const uint32_t number = mirror_table(mirror, table->name);
-    const uint32_t error =
-        mysql_try(server, &server->admin, text_format(&pool, "SELECT * FROM %s", table->quoted));
+    const uint32_t error = mysql_try(server, text_format(&pool, "SELECT * FROM %s", table->quoted));
     if (error == MYSQL_LOCK_TIMEOUT) {
         mirror_skip_table(mirror, number);
     } else if (error != 0 && error != MYSQL_NO_TABLE) {
         mysql_fail(server, "reading the worker's tables");
     }
-    struct mysql_result result = mysql_result_of(&pool, &server->admin);
+    struct mysql_result result = mysql_result_of(&pool, server);
     result.is_plain = true;
     while (mysql_next_row(&result)) {
         struct mirror_row row = {.table = number, .json = mysql_row_as_json(&pool, &result)};
@@ -81,10 +80,9 @@ static bool add_triggers(struct server_pool *server, const struct table *table, 
 {
     static const char *const events[] = {"INSERT", "UPDATE"};
     struct text_pool pool = {0};
-    bool is_done = mysql_try(server,
-                             &server->admin,
-                             text_format(&pool, "SELECT * FROM %s LIMIT 0", table->quoted)) == 0;
-    const struct mysql_result result = mysql_result_of(&pool, &server->admin);
+    bool is_done =
+        mysql_try(server, text_format(&pool, "SELECT * FROM %s LIMIT 0", table->quoted)) == 0;
+    const struct mysql_result result = mysql_result_of(&pool, server);
     const char *cells = "' '";
     for (uint32_t i = 0; i < result.column_count; i++) {
         cells = text_format(&pool,
@@ -106,7 +104,7 @@ static bool add_triggers(struct server_pool *server, const struct table *table, 
             table->quoted,
             cells,
             pattern);
-        is_done = mysql_try(server, &server->admin, statement) == 0;
+        is_done = mysql_try(server, statement) == 0;
     }
     text_pool_fini(&pool);
     return is_done;

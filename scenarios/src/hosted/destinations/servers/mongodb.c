@@ -8,13 +8,14 @@
 #include "scenarios/src/hosted/destinations/servers/server.h"
 #include "sinks/base/format.h"
 
+#include <jansson.h>
+
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #define SYSTEM_DATABASES "admin config local"
 #define PASSWORD         "sinkproof"
-#define BINARY_HEAD_SIZE 5u
 #define BATCH_MAX        1000000000
 
 static const char *const *start_words(struct server_pool *server, struct text_pool *pool)
@@ -32,23 +33,37 @@ static const char *const *start_words(struct server_pool *server, struct text_po
     return server_words(pool, words);
 }
 
-/* Takes over the command. The reply lasts until the next one; after a failure it is empty. */
-static struct bytes run(struct server_pool *server, const char *database, json_t *command)
+/* From JSON with single quotes. */
+static bson_t *command_of(const char *text)
 {
     struct text_pool pool = {0};
-    const char *name = json_object_iter_key(json_object_iter(command));
-    (void)json_object_set_new(command, "$db", json_string(database));
-    const struct bytes reply =
-        mongodb_body(server_ask(server, mongodb_message(&pool, bson_of_json(&pool, command))));
+    char *json = text_format(&pool, "%s", text);
+    for (char *quote = json; (quote = strchr(quote, '\'')) != NULL;) {
+        *quote = '"';
+    }
+    bson_t *command = bson_new_from_json((const uint8_t *)json, -1, NULL);
+    CHECK(command != NULL);
+    text_pool_fini(&pool);
+    return command;
+}
+
+/* Takes over the command. The reply lasts until the next one; after a failure it is empty. */
+static struct bytes run(struct server_pool *server, const char *database, bson_t *command)
+{
+    struct text_pool pool = {0};
+    (void)BSON_APPEND_UTF8(command, "$db", database);
+    const struct bytes body = bson_keep(&pool, command);
+    const struct bytes reply = mongodb_body(server_ask(server, mongodb_message(&pool, body)));
+    bson_iter_t first;
+    bson_elements(body, &first);
     if (server->admin.dialogue.exchange.error != PORT_OK) {
-        const struct bytes why = bson_text(bson_member(reply, "errmsg"));
+        const struct bytes why = bson_member(reply, "errmsg");
         server_fail(server,
                     "MongoDB refuses %s: %s",
-                    name == NULL ? "an empty command" : name,
+                    bson_iter_next(&first) ? bson_iter_key(&first) : "a command",
                     why.size > 0 ? words_printable(&pool, why)
                                  : server->admin.dialogue.exchange.result);
     }
-    json_decref(command);
     text_pool_fini(&pool);
     return server_has_failed(server) ? ((struct bytes){0}) : reply;
 }
@@ -58,11 +73,11 @@ static bool log_in(struct server_pool *server)
     if (!channel_open(&server->admin, &protocol_mongodb, server->address)) {
         return false;
     }
-    const struct bytes info = run(server, "admin", json_pack("{s:i}", "buildInfo", 1));
+    const struct bytes info = run(server, "admin", command_of("{'buildInfo':1}"));
     (void)snprintf(server->version,
                    sizeof(server->version),
                    "MongoDB %.*s",
-                   FORMAT_BYTES(bson_text(bson_member(info, "version"))));
+                   FORMAT_BYTES(bson_member(info, "version")));
     return true;
 }
 
@@ -78,7 +93,15 @@ static void run_schema(struct server_pool *server, const char *database, struct 
                     commands == NULL ? error.text : "it is an object");
     }
     for (size_t i = 0; i < json_array_size(commands); i++) {
-        (void)run(server, database, json_deep_copy(json_array_get(commands, i)));
+        char *text = json_dumps(json_array_get(commands, i), JSON_ENCODE_ANY);
+        bson_error_t why;
+        bson_t *command = bson_new_from_json((const uint8_t *)text, -1, &why);
+        free(text);
+        if (command == NULL) {
+            server_fail(server, "command %zu of the schema: %s", i + 1, why.message);
+        } else {
+            (void)run(server, database, command);
+        }
     }
     server->is_users_problem &= server_has_failed(server);
     json_decref(commands);
@@ -93,9 +116,9 @@ static int compare_names(const void *left, const void *right)
 static struct buffer names_of(struct text_pool *pool, struct bytes array, const char *others)
 {
     struct buffer names = {0};
-    struct bytes rest = bson_elements(array);
-    for (struct bson_element element; bson_next(&rest, &element);) {
-        const struct bytes name = bson_text(bson_member(element.value, "name"));
+    bson_iter_t element;
+    for (bson_elements(array, &element); bson_iter_next(&element);) {
+        const struct bytes name = bson_member(bson_content(&element), "name");
         if (!words_contain(others, name)) {
             *BUFFER_ADD(&names, const char *) = text_copy(pool, name);
         }
@@ -109,8 +132,8 @@ static struct buffer names_of(struct text_pool *pool, struct bytes array, const 
 static struct buffer list_databases(struct server_pool *server, struct text_pool *pool)
 {
     const struct bytes reply =
-        run(server, "admin", json_pack("{s:i,s:b}", "listDatabases", 1, "nameOnly", true));
-    return names_of(pool, bson_member(reply, "databases").value, SYSTEM_DATABASES);
+        run(server, "admin", command_of("{'listDatabases':1,'nameOnly':true}"));
+    return names_of(pool, bson_member(reply, "databases"), SYSTEM_DATABASES);
 }
 
 static void reset(struct server_pool *server, const struct server_contents *contents)
@@ -118,17 +141,14 @@ static void reset(struct server_pool *server, const struct server_contents *cont
     struct text_pool pool = {0};
     struct buffer names = list_databases(server, &pool);
     for (uint32_t i = 0; i < BUFFER_COUNT(&names, const char *); i++) {
-        (void)run(
-            server, *BUFFER_AT(&names, const char *, i), json_pack("{s:i}", "dropDatabase", 1));
+        (void)run(server, *BUFFER_AT(&names, const char *, i), command_of("{'dropDatabase':1}"));
     }
     buffer_fini(&names);
     if (server->has_login ||
         server->is_taken_over) { /* a known user would log in with fewer requests */
-        (void)run(
-            server,
-            "admin",
-            json_pack(
-                "{s:s,s:[{s:{},s:i}]}", "delete", "system.users", "deletes", "q", "limit", 0));
+        (void)run(server,
+                  "admin",
+                  command_of("{'delete':'system.users','deletes':[{'q':{},'limit':0}]}"));
     }
     if (contents->expects_destinations && contents->schema.size > 0) {
         struct bytes first = bytes_of_text(contents->destinations[0]);
@@ -148,17 +168,19 @@ static enum server_reading read_rows(struct server_pool *server,
     struct bytes name = bytes_of_text(destination);
     const char *database = text_copy(pool, words_split(&name, '.'));
     const char *collection = text_copy(pool, name);
-    json_t *command = json_pack("{s:s,s:i}", "find", collection, "batchSize", BATCH_MAX);
+    bson_t *command = BCON_NEW("find", BCON_UTF8(collection), "batchSize", BCON_INT32(BATCH_MAX));
     for (const char *batch = "firstBatch"; command != NULL; batch = "nextBatch") {
-        const struct bytes found = bson_member(run(server, database, command), "cursor").value;
-        struct bytes rest = bson_elements(bson_member(found, batch).value);
-        for (struct bson_element element; bson_next(&rest, &element);) {
+        const struct bytes found = bson_member(run(server, database, command), "cursor");
+        bson_iter_t element;
+        for (bson_elements(bson_member(found, batch), &element); bson_iter_next(&element);) {
             *BUFFER_ADD(rows, struct bytes) =
-                values == NULL ? bson_as_json(pool, element.value)
-                               : mongodb_values_json(values, pool, element.value);
+                values == NULL ? bson_plain_json(pool, bson_content(&element))
+                               : mongodb_values_json(values, pool, bson_content(&element));
         }
-        const json_int_t id = bson_integer(bson_member(found, "id"));
-        command = id == 0 ? NULL : json_pack("{s:I,s:s}", "getMore", id, "collection", collection);
+        const int64_t id = bson_integer(found, "id");
+        command = id == 0
+                      ? NULL
+                      : BCON_NEW("getMore", BCON_INT64(id), "collection", BCON_UTF8(collection));
     }
     return server_has_failed(server) ? SERVER_READ_NOTHING : SERVER_READ_ALL;
 }
@@ -167,17 +189,17 @@ static enum server_reading read_rows(struct server_pool *server,
  * password, so it cannot take just any. */
 static void create_user(struct server_pool *server, struct text_pool *pool, struct bytes command)
 {
-    struct bytes payload = frame_from(bson_member(command, "payload").value, BINARY_HEAD_SIZE);
-    if (bson_member(command, "saslStart").type == BSON_MISSING || !words_skip(&payload, "n,,n=")) {
+    struct bytes payload = bson_member(command, "payload");
+    if (!bson_has(command, "saslStart") || !words_skip(&payload, "n,,n=")) {
         return;
     }
     const char *user = words_printable(pool, words_split(&payload, ','));
-    const char *database = words_printable(pool, bson_text(bson_member(command, "$db")));
-    const struct bytes known = run(server, database, json_pack("{s:s}", "usersInfo", user));
-    if (bson_member(bson_member(known, "users").value, "0").type == BSON_MISSING) {
+    const char *database = words_printable(pool, bson_member(command, "$db"));
+    const struct bytes known = run(server, database, BCON_NEW("usersInfo", BCON_UTF8(user)));
+    if (!bson_has(known, "users.0")) {
         (void)run(server,
                   database,
-                  json_pack("{s:s,s:s,s:[]}", "createUser", user, "pwd", PASSWORD, "roles"));
+                  BCON_NEW("createUser", BCON_UTF8(user), "pwd", PASSWORD, "roles", "[", "]"));
         server->has_login = true;
     }
 }
@@ -193,10 +215,9 @@ static struct bytes see_request(struct server_pool *server,
     create_user(server, pool, mongodb_body(request));
     struct server_tables *tables = &server->tables;
     if (tables->values_or_null == NULL) {
-        const struct bytes hello = run(server, "admin", json_pack("{s:i}", "isMaster", 1));
-        tables->values_or_null = mongodb_values_create(
-            &tables->texts,
-            bson_member(bson_member(hello, "topologyVersion").value, "processId").value);
+        const struct bytes hello = run(server, "admin", command_of("{'isMaster':1}"));
+        tables->values_or_null =
+            mongodb_values_create(&tables->texts, bson_member(hello, "topologyVersion.processId"));
     }
     mongodb_values_see_request(tables->values_or_null, request, wall);
     return (struct bytes){0};
@@ -232,19 +253,11 @@ static enum server_scan scan(struct server_pool *server, struct mirror *mirror, 
     mirror_begin_scan(mirror);
     for (uint32_t i = 0; i < BUFFER_COUNT(&databases, const char *); i++) {
         const char *database = *BUFFER_AT(&databases, const char *, i);
-        const struct bytes reply = run(server,
-                                       database,
-                                       json_pack("{s:i,s:b,s:{s:{s:s}}}",
-                                                 "listCollections",
-                                                 1,
-                                                 "nameOnly",
-                                                 true,
-                                                 "filter",
-                                                 "type",
-                                                 "$ne",
-                                                 "view"));
-        struct buffer names = names_of(
-            &pool, bson_member(bson_member(reply, "cursor").value, "firstBatch").value, "");
+        const struct bytes reply = run(
+            server,
+            database,
+            command_of("{'listCollections':1,'nameOnly':true,'filter':{'type':{'$ne':'view'}}}"));
+        struct buffer names = names_of(&pool, bson_member(reply, "cursor.firstBatch"), "");
         for (uint32_t k = 0; k < BUFFER_COUNT(&names, const char *); k++) {
             const char *name = *BUFFER_AT(&names, const char *, k);
             if (strncmp(name, "system.", strlen("system.")) != 0) {

@@ -21,11 +21,6 @@ struct mongodb_values {
     uint64_t document; /* a digest of the _id of the one that is being read */
 };
 
-struct stand_in {
-    uint8_t data[ID_SIZE];
-    bool is_made;
-};
-
 static int64_t real_time_ms(void)
 {
     struct timespec now = {0};
@@ -53,36 +48,45 @@ void mongodb_values_see_request(struct mongodb_values *values, struct bytes requ
 }
 
 /* Whether two documents get the same date is a matter of real time, so each has its own stand-ins. */
-static struct bson_element edit(void *context, struct bson_element scalar)
+static void edit(void *context, bson_value_t *value)
 {
     struct mongodb_values *values = context;
-    const bool is_id = scalar.type == BSON_OBJECT_ID && scalar.value.size == ID_SIZE &&
-                       memcmp(scalar.value.data + PROCESS_AT, values->process, PROCESS_SIZE) == 0;
-    const bool is_date = scalar.type == BSON_DATE && values->clock_read_from_ms != 0 &&
-                         bson_integer(scalar) >= values->clock_read_from_ms &&
-                         bson_integer(scalar) <= real_time_ms();
-    if (!is_id && !is_date) {
-        return scalar;
+    const bool is_id = value->value_type == BSON_TYPE_OID;
+    const bool is_servers =
+        is_id ? memcmp(value->value.v_oid.bytes + PROCESS_AT, values->process, PROCESS_SIZE) == 0
+              : values->clock_read_from_ms != 0 &&
+                    value->value.v_datetime >= values->clock_read_from_ms &&
+                    value->value.v_datetime <= real_time_ms();
+    if (!is_servers) {
+        return;
     }
-    const uint64_t key[] = {digest_bytes(scalar.value), is_id ? 0 : values->document};
-    struct stand_in *stand_in = pool_index_at(
+    const uint64_t key[] = {is_id ? digest_bytes((struct bytes){value->value.v_oid.bytes, ID_SIZE})
+                                  : (uint64_t)value->value.v_datetime,
+                            is_id ? 0 : values->document};
+    bson_value_t *stand_in = pool_index_at(
         values->stand_ins, (struct bytes){(const uint8_t *)key, sizeof(key)}, sizeof(*stand_in));
-    struct byte_writer writer;
-    byte_writer_init(&writer, stand_in->data, sizeof(stand_in->data));
-    if (!stand_in->is_made && is_id) {
+    if (stand_in->value_type == BSON_TYPE_EOD && is_id) {
+        struct byte_writer writer;
+        byte_writer_init(&writer, stand_in->value.v_oid.bytes, ID_SIZE);
         byte_writer_u32_be(&writer, (uint32_t)(values->wall / NANOS_PER_S));
         byte_writer_u64_be(&writer, ++values->id_count);
-    } else if (!stand_in->is_made) {
-        byte_writer_u64_le(&writer, values->wall / NANOS_PER_MS);
+    } else if (stand_in->value_type == BSON_TYPE_EOD) {
+        stand_in->value.v_datetime = (int64_t)(values->wall / NANOS_PER_MS);
     }
-    stand_in->is_made = true;
-    scalar.value.data = stand_in->data;
-    return scalar;
+    stand_in->value_type = value->value_type;
+    *value = *stand_in;
 }
 
+/* A stored document begins with its _id. */
 struct bytes
 mongodb_values_json(struct mongodb_values *values, struct text_pool *pool, struct bytes document)
 {
-    values->document = digest_bytes(bson_member(document, "_id").value);
-    return bson_as_edited_json(pool, document, (struct bson_editor){values, edit});
+    bson_iter_t first;
+    bson_elements(document, &first);
+    bson_t id = BSON_INITIALIZER;
+    if (bson_iter_next(&first)) {
+        (void)bson_append_iter(&id, NULL, 0, &first);
+    }
+    values->document = digest_bytes(bson_keep(pool, &id));
+    return bson_edited_json(pool, document, (struct bson_editor){values, edit});
 }

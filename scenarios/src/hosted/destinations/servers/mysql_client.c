@@ -3,171 +3,232 @@
 #include "models/values/json_span.h"
 #include "scenarios/src/base/values.h"
 #include "scenarios/src/base/words.h"
-#include "scenarios/src/edge/frames/mysql.h"
+#include "scenarios/src/edge/net/library.h"
 #include "sinks/base/base64.h"
 #include "sinks/base/format.h"
-#include "sinks/port/postgres.h"
 
+#include <fcntl.h>
+#include <mariadb/errmsg.h>
+#include <mariadb/mysql.h>
+#include <mariadb/mysql/plugin_auth.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
-#define COLUMNS_MAX      4096u
 #define BINARY_COLLATION 63u
-#define UTF8MB4          45u
-#define PRIMARY_KEY_FLAG 2u
 #define DATE_SIZE        10u
 #define FLOAT_DIGITS_MAX 9
 
-enum {
-    TYPE_TINY = 1,
-    TYPE_FLOAT = 4,
-    TYPE_DOUBLE = 5,
-    TYPE_TIMESTAMP = 7,
-    TYPE_LONGLONG = 8,
-    TYPE_INT24 = 9,
-    TYPE_DATE = 10,
-    TYPE_TIME = 11,
-    TYPE_DATETIME = 12,
-    TYPE_YEAR = 13,
-    TYPE_BIT = 16,
-    TYPE_JSON = 245,
-    TYPE_DECIMAL = 246,
+#define FUNCTIONS(X)                                                                               \
+    X(MYSQL *, mysql_init, MYSQL *)                                                                \
+    X(int, mysql_options, MYSQL *, enum mysql_option, const void *)                                \
+    X(struct st_mysql_client_plugin *,                                                             \
+      mysql_client_register_plugin,                                                                \
+      MYSQL *,                                                                                     \
+      struct st_mysql_client_plugin *)                                                             \
+    X(MYSQL *,                                                                                     \
+      mysql_real_connect,                                                                          \
+      MYSQL *,                                                                                     \
+      const char *,                                                                                \
+      const char *,                                                                                \
+      const char *,                                                                                \
+      const char *,                                                                                \
+      unsigned,                                                                                    \
+      const char *,                                                                                \
+      unsigned long)                                                                               \
+    X(char *, mysql_get_server_info, MYSQL *)                                                      \
+    X(my_socket, mysql_get_socket, MYSQL *)                                                        \
+    X(void, mysql_close, MYSQL *)                                                                  \
+    X(int, mysql_query, MYSQL *, const char *)                                                     \
+    X(MYSQL_RES *, mysql_store_result, MYSQL *)                                                    \
+    X(int, mysql_next_result, MYSQL *)                                                             \
+    X(unsigned, mysql_errno, MYSQL *)                                                              \
+    X(const char *, mysql_error, MYSQL *)                                                          \
+    X(unsigned, mysql_num_fields, MYSQL_RES *)                                                     \
+    X(MYSQL_FIELD *, mysql_fetch_fields, MYSQL_RES *)                                              \
+    X(MYSQL_ROW, mysql_fetch_row, MYSQL_RES *)                                                     \
+    X(unsigned long *, mysql_fetch_lengths, MYSQL_RES *)                                           \
+    X(void, mysql_free_result, MYSQL_RES *)
+
+struct mysql_client {
+    FUNCTIONS(LIBRARY_MEMBER)
+    MYSQL *connection;
+    pid_t opener;
+    MYSQL_RES *result_or_null;
 };
 
 struct mysql_column {
     struct bytes name;
-    uint8_t type;
+    enum enum_field_types type;
     bool is_binary;
     bool is_key;
     bool is_plain; /* as in its result */
 };
 
-/* --- requests ---------------------------------------------------------------------------------- */
+/* --- sessions ---------------------------------------------------------------------------------- */
 
-static void ask(struct channel *channel, uint8_t sequence, struct bytes payload)
+static bool load(struct mysql_client *client)
 {
-    struct buffer packets = {0};
-    mysql_add_packets(&packets, sequence, payload);
-    if (channel->state == CHANNEL_IDLE) {
-        channel->dialogue.exchange = (struct exchange){0};
-        channel_send(channel, buffer_bytes(&packets));
-        channel_wait(channel, SERVER_PATIENCE_MS);
+    void *library = library_open(MARIADB_CLIENT_LIBRARY);
+#define FIND(result, name, ...) &&library_find(library, #name, &client->name)
+    return library != NULL FUNCTIONS(FIND);
+#undef FIND
+}
+
+void mysql_log_out(struct server_pool *server)
+{
+    struct mysql_client *client = server->client_or_null;
+    if (client != NULL) {
+        server_disown_socket(client->mysql_get_socket(client->connection), client->opener);
+        client->mysql_free_result(client->result_or_null);
+        client->mysql_close(client->connection);
+        free(client);
     }
-    buffer_fini(&packets);
+    server->client_or_null = NULL;
 }
 
-static struct bytes first_payload(const struct channel *channel)
+static int send_empty_password(MYSQL_PLUGIN_VIO *stream, MYSQL *connection)
 {
-    struct bytes rest = channel_response(channel);
-    struct bytes payload = {0};
-    return mysql_take_packet(&rest, &payload) ? payload : ((struct bytes){0});
+    (void)connection;
+    unsigned char *nonce = NULL;
+    return stream->read_packet(stream, &nonce) < 0 || stream->write_packet(stream, NULL, 0) != 0
+               ? CR_ERROR
+               : CR_OK;
 }
 
-/* MariaDB puts a release of MySQL before its own. */
-static void keep_version(struct server_pool *server, struct bytes greeting)
+/* libmariadb has MySQL's default method only as a separate file, which the wheel does not bring. It
+ * keeps the first plugin of a name. */
+static void register_method(const struct mysql_client *client)
 {
-    struct byte_reader reader;
-    byte_reader_init(&reader, frame_from(greeting, 1));
-    struct bytes version = postgres_read_string(&reader);
-    const bool is_mariadb = frame_find(version, "MariaDB") < version.size;
-    (void)words_skip(&version, "5.7.9-");
-    version = words_split(&version, '-');
+    /* The type and numbers of client_plugin.h, which includes a header that is not installed. */
+    static const struct {
+        MYSQL_CLIENT_PLUGIN_HEADER
+        int (*authenticate_user)(MYSQL_PLUGIN_VIO *, MYSQL *);
+    } method = {.type = 2,
+                .interface_version = 0x0100,
+                .name = "caching_sha2_password",
+                .authenticate_user = send_empty_password};
+    const union {
+        const void *constant;
+        struct st_mysql_client_plugin *unchanged;
+    } plugin = {&method};
+    (void)client->mysql_client_register_plugin(client->connection, plugin.unchanged);
+}
+
+/* libmariadb reads option files only if it is told to. It may ignore SIGPIPE, which the user's programs
+ * would inherit. */
+static bool connect_to(const struct server_pool *server, struct mysql_client *client)
+{
+    struct sigaction on_pipe;
+    (void)sigaction(SIGPIPE, NULL, &on_pipe);
+    char **environment = server_hide_environment();
+    MYSQL *connection = client->connection = client->mysql_init(NULL);
+    CHECK(connection != NULL);
+    register_method(client);
+    const unsigned seconds = SERVER_PATIENCE_MS / 1000;
+    (void)client->mysql_options(connection, MYSQL_OPT_CONNECT_TIMEOUT, &seconds);
+    (void)client->mysql_options(connection, MYSQL_OPT_READ_TIMEOUT, &seconds);
+    (void)client->mysql_options(connection, MYSQL_OPT_LOCAL_INFILE, &(unsigned){false});
+    (void)client->mysql_options(connection, MYSQL_SET_CHARSET_NAME, "utf8mb4");
+    const struct server_address address = server->address;
+    const char *host = address.is_ipv6 ? "::1" : "127.0.0.1";
+    const bool is_connected = client->mysql_real_connect(connection,
+                                                         address.path_or_null != NULL ? NULL : host,
+                                                         server->user,
+                                                         "",
+                                                         NULL,
+                                                         address.port,
+                                                         address.path_or_null,
+                                                         CLIENT_MULTI_STATEMENTS) != NULL;
+    server_restore_environment(environment);
+    (void)sigaction(SIGPIPE, &on_pipe, NULL);
+    return is_connected;
+}
+
+/* The library's own errors, as opposed to the server's. */
+static bool is_about_connection(uint32_t error)
+{
+    return (error >= CR_MIN_ERROR && error <= CR_MAX_ERROR) ||
+           (error >= CER_MIN_ERROR && error <= CER_MAX_ERROR);
+}
+
+bool mysql_log_in(struct server_pool *server)
+{
+    mysql_log_out(server);
+    struct mysql_client loaded = {.opener = getpid()};
+    if (!load(&loaded)) {
+        server_fail(server,
+                    MARIADB_CLIENT_LIBRARY " cannot be loaded; on Debian or Ubuntu, `apt-get "
+                                           "install libmariadb3` installs it");
+        return false;
+    }
+    struct mysql_client *client = memory_take(sizeof(*client));
+    *client = loaded;
+    server->client_or_null = client;
+    if (!connect_to(server, client)) {
+        if (!is_about_connection(client->mysql_errno(client->connection))) {
+            struct text_pool pool = {0};
+            mysql_fail(server, text_format(&pool, "the user %s without a password", server->user));
+            text_pool_fini(&pool);
+        }
+        return false;
+    }
+    (void)fcntl(client->mysql_get_socket(client->connection), F_SETFD, FD_CLOEXEC);
+    const char *version = client->mysql_get_server_info(client->connection);
     (void)snprintf(server->version,
                    sizeof(server->version),
                    "%s %.*s",
-                   is_mariadb ? "MariaDB" : "MySQL",
-                   FORMAT_BYTES(version));
+                   strstr(version, "MariaDB") != NULL ? "MariaDB" : "MySQL",
+                   (int)strcspn(version, "-"),
+                   version);
+    return true;
 }
 
-bool mysql_log_in(struct server_pool *server, struct channel *channel)
-{
-    if (!channel_open(channel, &protocol_mysql, server->address)) {
-        return false;
-    }
-    channel_send(channel, (struct bytes){0});
-    channel_wait(channel, SERVER_PATIENCE_MS);
-    if (channel->state != CHANNEL_IDLE) {
-        return false;
-    }
-    keep_version(server, first_payload(channel));
-    uint8_t fixed[32] = {0};
-    struct byte_writer writer;
-    byte_writer_init(&writer, fixed, sizeof(fixed));
-    byte_writer_u32_le(&writer,
-                       1 | MYSQL_PROTOCOL_41 | MYSQL_TRANSACTIONS | MYSQL_SECURE_CONNECTION |
-                           MYSQL_MULTI_STATEMENTS | MYSQL_MULTI_RESULTS | MYSQL_PLUGIN_AUTH);
-    byte_writer_u32_le(&writer, (uint32_t)FRAME_RESPONSE_MAX);
-    byte_writer_u8(&writer, UTF8MB4);
-    struct buffer login = {0};
-    buffer_append(&login, (struct bytes){fixed, sizeof(fixed)});
-    buffer_append(&login, bytes_of_text(server->user));
-    buffer_append(&login, BYTES_LITERAL("\0\0mysql_native_password\0"));
-    ask(channel, 1, buffer_bytes(&login));
-    buffer_fini(&login);
-    const struct bytes reply = first_payload(channel);
-    if (reply.size > 0 && reply.data[0] == MYSQL_END) {
-        ask(channel, 3, BYTES_LITERAL("")); /* the empty password, for another plugin */
-    }
-    const struct bytes verdict = first_payload(channel);
-    if (channel->state == CHANNEL_IDLE && (verdict.size == 0 || verdict.data[0] != MYSQL_OK)) {
-        server_fail(
-            server, "%s refuses the user %s without a password", server->version, server->user);
-    }
-    return channel->state == CHANNEL_IDLE;
-}
+/* --- requests ---------------------------------------------------------------------------------- */
 
-/* An error is the last packet of its response. */
-static struct bytes error_payload(const struct channel *channel)
-{
-    struct bytes rest = channel_response(channel);
-    struct bytes last = {0};
-    for (struct bytes payload = {0};
-         channel->dialogue.exchange.error != PORT_OK && mysql_take_packet(&rest, &payload);) {
-        last = payload;
-    }
-    return last;
-}
-
-uint32_t mysql_try(struct server_pool *server, struct channel *channel, const char *statements)
+uint32_t mysql_try(struct server_pool *server, const char *statements)
 {
     if (server_has_failed(server)) {
-        channel_close(channel);
         return 0;
     }
-    struct buffer payload = {0};
-    *BUFFER_ADD(&payload, uint8_t) = MYSQL_COMMAND_QUERY;
-    buffer_append(&payload, bytes_of_text(statements));
-    ask(channel, 0, buffer_bytes(&payload));
-    buffer_fini(&payload);
-    if (channel->state != CHANNEL_IDLE) {
-        server_fail(server, "%s did not respond to sinkproof's own statement", server->kind->name);
-        channel_close(channel);
+    struct mysql_client *client = server->client_or_null;
+    MYSQL *connection = client->connection;
+    client->mysql_free_result(client->result_or_null);
+    client->result_or_null = NULL;
+    if (client->mysql_query(connection, statements) == 0) {
+        client->result_or_null = client->mysql_store_result(connection);
+        while (client->mysql_errno(connection) == 0 && client->mysql_next_result(connection) == 0) {
+            client->mysql_free_result(client->mysql_store_result(connection));
+        }
     }
-    struct bytes message = {0};
-    return mysql_error_of(error_payload(channel), &message);
-}
-
-const char *mysql_error(struct text_pool *pool, const struct channel *channel)
-{
-    struct bytes message = {0};
-    const uint32_t number = mysql_error_of(error_payload(channel), &message);
-    return text_format(pool, "%s (error %u)", words_printable(pool, message), (unsigned)number);
+    const uint32_t error = client->mysql_errno(connection);
+    if (is_about_connection(error)) {
+        server_fail(server,
+                    "%s did not respond to sinkproof's own statement: %s",
+                    server->kind->name,
+                    client->mysql_error(connection));
+        return 0;
+    }
+    return error;
 }
 
 void mysql_fail(struct server_pool *server, const char *what)
 {
+    const struct mysql_client *client = server->client_or_null;
     struct text_pool pool = {0};
     server_fail(server,
-                "%s refuses %.100s: %s",
+                "%s refuses %.100s: %s (error %u)",
                 server->kind->name,
                 what,
-                mysql_error(&pool, &server->admin));
+                words_printable(&pool, bytes_of_text(client->mysql_error(client->connection))),
+                client->mysql_errno(client->connection));
     text_pool_fini(&pool);
 }
 
 void mysql_run(struct server_pool *server, const char *statements)
 {
-    if (mysql_try(server, &server->admin, statements) != 0) {
+    if (mysql_try(server, statements) != 0) {
         mysql_fail(server, statements);
     }
 }
@@ -176,7 +237,7 @@ struct mysql_result
 mysql_select(struct server_pool *server, struct text_pool *pool, const char *query)
 {
     mysql_run(server, query);
-    return mysql_result_of(pool, &server->admin);
+    return mysql_result_of(pool, server);
 }
 
 bool mysql_is_system_database(struct bytes name)
@@ -196,70 +257,37 @@ void mysql_list_databases(struct server_pool *server, struct text_pool *pool, st
 
 /* --- results ----------------------------------------------------------------------------------- */
 
-static struct mysql_column read_column(struct text_pool *pool, struct bytes payload)
+struct mysql_result mysql_result_of(struct text_pool *pool, const struct server_pool *server)
 {
-    struct byte_reader reader;
-    byte_reader_init(&reader, payload);
-    for (int i = 0; i < 4; i++) { /* the catalog, the database, and the table's two names */
-        (void)mysql_read_text(&reader);
-    }
-    const struct bytes name = mysql_read_text(&reader);
-    struct mysql_column column = {.name = bytes_of_text(text_copy(pool, name))};
-    (void)mysql_read_text(&reader);
-    (void)mysql_read_length(&reader);
-    column.is_binary = mysql_read_fixed(&reader, 2) == BINARY_COLLATION;
-    (void)mysql_read_fixed(&reader, 4);
-    column.type = byte_reader_u8(&reader);
-    column.is_key = (mysql_read_fixed(&reader, 2) & PRIMARY_KEY_FLAG) != 0;
-    return column;
-}
-
-struct mysql_result mysql_result_of(struct text_pool *pool, const struct channel *channel)
-{
-    struct mysql_result result = {.rest = channel_response(channel), .pool = pool};
-    struct bytes payload = {0};
-    struct byte_reader reader;
-    byte_reader_init(&reader,
-                     mysql_take_packet(&result.rest, &payload) ? payload : ((struct bytes){0}));
-    const uint64_t count = mysql_read_length(&reader);
-    if (channel->dialogue.exchange.error != PORT_OK || count == 0 || count > COLUMNS_MAX) {
+    const struct mysql_client *client = server->client_or_null;
+    if (server_has_failed(server) || client->result_or_null == NULL) {
         return (struct mysql_result){0};
     }
-    result.column_count = (uint32_t)count;
+    struct mysql_result result = {.column_count = client->mysql_num_fields(client->result_or_null),
+                                  .client_or_null = client};
     result.columns = text_memory(pool, result.column_count, sizeof(*result.columns));
     result.cells = text_memory(pool, result.column_count, sizeof(*result.cells));
-    for (uint32_t i = 0; i < count && mysql_take_packet(&result.rest, &payload); i++) {
-        result.columns[i] = read_column(pool, payload);
+    const MYSQL_FIELD *fields = client->mysql_fetch_fields(client->result_or_null);
+    for (uint32_t i = 0; i < result.column_count; i++) {
+        result.columns[i] = (struct mysql_column){
+            .name = bytes_of_text(text_copy(pool, bytes_of_text(fields[i].name))),
+            .type = fields[i].type,
+            .is_binary = fields[i].charsetnr == BINARY_COLLATION,
+            .is_key = (fields[i].flags & PRI_KEY_FLAG) != 0};
     }
-    (void)mysql_take_packet(&result.rest, &payload); /* the end of the columns */
     return result;
 }
 
 bool mysql_next_row(struct mysql_result *result)
 {
-    struct bytes payload = {0};
-    if (!mysql_take_packet(&result->rest, &payload) || payload.size == 0 ||
-        (payload.data[0] == MYSQL_END && payload.size < MYSQL_PACKET_MAX)) {
+    const struct mysql_client *client = result->client_or_null;
+    MYSQL_ROW row = client == NULL ? NULL : client->mysql_fetch_row(client->result_or_null);
+    if (row == NULL) {
         return false;
     }
-    if (payload.size == MYSQL_PACKET_MAX) {
-        struct buffer joined = {0};
-        buffer_append(&joined, payload);
-        while (payload.size == MYSQL_PACKET_MAX && mysql_take_packet(&result->rest, &payload)) {
-            buffer_append(&joined, payload);
-        }
-        payload = frame_keep(result->pool, &joined);
-    }
-    struct byte_reader reader;
-    byte_reader_init(&reader, payload);
+    const unsigned long *sizes = client->mysql_fetch_lengths(client->result_or_null);
     for (uint32_t i = 0; i < result->column_count; i++) {
-        if (reader.offset < payload.size && payload.data[reader.offset] == MYSQL_NULL) {
-            (void)byte_reader_u8(&reader);
-            result->cells[i] = (struct bytes){0};
-        } else {
-            const struct bytes cell = mysql_read_text(&reader);
-            result->cells[i] = cell.size == 0 ? BYTES_LITERAL("") : cell;
-        }
+        result->cells[i] = (struct bytes){(const uint8_t *)row[i], sizes[i]};
     }
     return true;
 }
@@ -277,25 +305,25 @@ const char *mysql_exact_columns(struct text_pool *pool, const struct mysql_resul
 {
     bool has_float = false;
     for (uint32_t i = 0; i < result->column_count; i++) {
-        has_float |= result->columns[i].type == TYPE_FLOAT;
+        has_float |= result->columns[i].type == MYSQL_TYPE_FLOAT;
     }
     const char *list = NULL;
     for (uint32_t i = 0; has_float && i < result->column_count; i++) {
-        list =
-            text_format(pool,
-                        result->columns[i].type == TYPE_FLOAT ? "%s%sCAST(%s AS DOUBLE)" : "%s%s%s",
-                        i == 0 ? "" : list,
-                        i == 0 ? "" : ",",
-                        server_quote(pool, result->columns[i].name, '`'));
+        list = text_format(pool,
+                           result->columns[i].type == MYSQL_TYPE_FLOAT ? "%s%sCAST(%s AS DOUBLE)"
+                                                                       : "%s%s%s",
+                           i == 0 ? "" : list,
+                           i == 0 ? "" : ",",
+                           server_quote(pool, result->columns[i].name, '`'));
     }
     return list;
 }
 
 struct mysql_result mysql_result_like(struct text_pool *pool,
-                                      const struct channel *channel,
+                                      const struct server_pool *server,
                                       const struct mysql_result *first)
 {
-    struct mysql_result result = mysql_result_of(pool, channel);
+    struct mysql_result result = mysql_result_of(pool, server);
     result.columns = result.column_count == first->column_count ? first->columns : result.columns;
     return result;
 }
@@ -354,7 +382,7 @@ write_integer(const struct mysql_column *column, struct bytes cell, struct byte_
         cell = frame_from(cell, 1);
     }
     const bool may_be_boolean =
-        !column->is_plain && (column->type == TYPE_TINY || column->type == TYPE_BIT);
+        !column->is_plain && (column->type == MYSQL_TYPE_TINY || column->type == MYSQL_TYPE_BIT);
     if (may_be_boolean && (words_equal(cell, "0") || words_equal(cell, "1"))) {
         byte_writer_text(writer,
                          cell.data[0] == '1' ? VALUES_ANY "[1,true]}" : VALUES_ANY "[0,false]}");
@@ -368,27 +396,30 @@ static void write_cell(struct text_pool *pool,
                        struct bytes cell,
                        struct byte_writer *writer)
 {
-    const uint8_t type = column->type;
+    const enum enum_field_types type = column->type;
     if (cell.data == NULL) {
         byte_writer_text(writer, "null");
-    } else if (type == TYPE_FLOAT) {
+    } else if (type == MYSQL_TYPE_FLOAT) {
         write_float(pool, cell, writer);
-    } else if (type <= TYPE_DOUBLE || type == TYPE_LONGLONG || type == TYPE_INT24 ||
-               type == TYPE_YEAR || type == TYPE_DECIMAL) {
+    } else if (type <= MYSQL_TYPE_DOUBLE || type == MYSQL_TYPE_LONGLONG ||
+               type == MYSQL_TYPE_INT24 || type == MYSQL_TYPE_YEAR ||
+               type == MYSQL_TYPE_NEWDECIMAL) {
         write_integer(column, cell, writer);
-    } else if (type == TYPE_BIT) {
+    } else if (type == MYSQL_TYPE_BIT) {
         unsigned long long bits = 0;
         for (size_t i = 0; i < cell.size; i++) {
             bits = bits << 8 | cell.data[i];
         }
         write_integer(column, bytes_of_text(text_format(pool, "%llu", bits)), writer);
-    } else if ((type == TYPE_DATETIME || type == TYPE_TIMESTAMP) && cell.size > DATE_SIZE) {
+    } else if ((type == MYSQL_TYPE_DATETIME || type == MYSQL_TYPE_TIMESTAMP) &&
+               cell.size > DATE_SIZE) {
         format_append(writer,
                       "\"%.10sT%.*s%s\"",
                       (const char *)cell.data,
                       FORMAT_BYTES(frame_from(cell, DATE_SIZE + 1)),
-                      type == TYPE_TIMESTAMP ? "Z" : "");
-    } else if (column->is_binary && type != TYPE_DATE && type != TYPE_TIME && type != TYPE_JSON) {
+                      type == MYSQL_TYPE_TIMESTAMP ? "Z" : "");
+    } else if (column->is_binary && type != MYSQL_TYPE_DATE && type != MYSQL_TYPE_TIME &&
+               type != MYSQL_TYPE_JSON) {
         span_quote(base64_encode(cell, text_memory(pool, base64_size(cell.size) + 1, 1)), writer);
     } else {
         span_quote(cell, writer);
@@ -401,7 +432,8 @@ write_row(struct text_pool *pool, const struct mysql_result *result, struct byte
     for (uint32_t i = 0; i < result->column_count; i++) {
         struct mysql_column column = result->columns[i];
         column.is_plain = result->is_plain;
-        column.type = column.is_plain && column.type == TYPE_FLOAT ? TYPE_DOUBLE : column.type;
+        column.type =
+            column.is_plain && column.type == MYSQL_TYPE_FLOAT ? MYSQL_TYPE_DOUBLE : column.type;
         byte_writer_u8(writer, i == 0 ? '{' : ',');
         span_quote(column.name, writer);
         byte_writer_u8(writer, ':');

@@ -1,8 +1,11 @@
-/* sinkproof's own client of MySQL's text protocol, with which it resets and reads a server. */
+/* sinkproof's own session, with which it resets and reads a MySQL or MariaDB server. libmariadb is loaded
+ * on demand, since it brings OpenSSL. */
 #ifndef SCENARIOS_SRC_HOSTED_DESTINATIONS_SERVERS_MYSQL_CLIENT_H
 #define SCENARIOS_SRC_HOSTED_DESTINATIONS_SERVERS_MYSQL_CLIENT_H
 
 #include "scenarios/src/hosted/destinations/servers/server.h"
+
+#define MARIADB_CLIENT_LIBRARY "libmariadb.so.3"
 
 enum {
     MYSQL_NO_DATABASE = 1049,
@@ -10,9 +13,10 @@ enum {
     MYSQL_LOCK_TIMEOUT = 1205,
 };
 
+struct mysql_client;
 struct mysql_column;
 
-/* It points into a channel's response. Zeroed, it has no rows. */
+/* The first result of the last request, which lasts until the next one. Zeroed, it has no rows. */
 struct mysql_result {
     /* read */
     uint32_t column_count;
@@ -21,18 +25,17 @@ struct mysql_result {
     bool is_plain; /* each value has one form in JSON, and not all that may have been written */
     /* private */
     struct mysql_column *columns;
-    struct bytes rest;
-    struct text_pool *pool;
+    const struct mysql_client *client_or_null;
 };
 
-/* Open the channel, and set the server's version. False, without a problem, if nothing listens. */
-MUST_USE bool mysql_log_in(struct server_pool *server, struct channel *channel);
+/* Replace the session, and set the version. False, without a problem, if nothing listens. */
+MUST_USE bool mysql_log_in(struct server_pool *server);
+void mysql_log_out(struct server_pool *server);
 
 /* Run statements. Returns the number of the error, or 0; also 0 after the server has failed. */
-uint32_t mysql_try(struct server_pool *server, struct channel *channel, const char *statements);
-const char *mysql_error(struct text_pool *pool, const struct channel *channel);
+uint32_t mysql_try(struct server_pool *server, const char *statements);
 
-/* On server.admin, where an error is a failure. `what` is what was refused. */
+/* Here an error is a failure. `what` is what was refused. */
 void mysql_run(struct server_pool *server, const char *statements);
 struct mysql_result
 mysql_select(struct server_pool *server, struct text_pool *pool, const char *query);
@@ -43,7 +46,7 @@ bool mysql_is_system_database(struct bytes name);
 /* Add the name of each database that is not the system's, as a `const char *`. */
 void mysql_list_databases(struct server_pool *server, struct text_pool *pool, struct buffer *names);
 
-struct mysql_result mysql_result_of(struct text_pool *pool, const struct channel *channel);
+struct mysql_result mysql_result_of(struct text_pool *pool, const struct server_pool *server);
 bool mysql_next_row(struct mysql_result *result);
 uint64_t mysql_number(struct bytes cell);
 
@@ -51,7 +54,7 @@ uint64_t mysql_number(struct bytes cell);
  * selects it whole; else NULL. mysql_result_like reads that, with the types of the first result. */
 const char *mysql_exact_columns(struct text_pool *pool, const struct mysql_result *result);
 struct mysql_result mysql_result_like(struct text_pool *pool,
-                                      const struct channel *channel,
+                                      const struct server_pool *server,
                                       const struct mysql_result *first);
 
 struct bytes mysql_column_name(const struct mysql_result *result, uint32_t index);

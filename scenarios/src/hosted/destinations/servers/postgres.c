@@ -75,33 +75,28 @@ static const char *const *start_words(struct server_pool *server, struct text_po
     return server_words(pool, words);
 }
 
+static bool has_row(struct server_pool *server, const char *query)
+{
+    struct postgres_rows rows = postgres_run(server, query);
+    return postgres_next(&rows);
+}
+
 /* The database is created by the first reset. */
 static bool log_in(struct server_pool *server)
 {
-    if (!postgres_log_in(server, "postgres")) {
-        return false;
-    }
-    struct bytes response =
-        postgres_run(server, "SELECT FROM pg_database WHERE datname = '" SERVER_DATABASE "'");
-    struct bytes row = {0};
-    return !postgres_next(&response, 'D', &row) || postgres_log_in(server, server->database);
+    return postgres_log_in(server, "postgres") &&
+           (!has_row(server, "SELECT FROM pg_database WHERE datname = '" SERVER_DATABASE "'") ||
+            postgres_log_in(server, server->database));
 }
 
 /* --- sessions ------------------------------------------------------------------------------------ */
-
-static bool has_row(struct server_pool *server, const char *query)
-{
-    struct bytes response = postgres_run(server, query);
-    struct bytes row = {0};
-    return postgres_next(&response, 'D', &row);
-}
 
 /* A wait that leads back to the session is a deadlock, which the server is about to end. It looks for one
  * once its clock has passed deadlock_timeout. */
 static bool is_blocked(struct server_pool *server, uint64_t session)
 {
     struct text_pool pool = {0};
-    struct bytes response =
+    struct postgres_rows rows =
         postgres_run(server,
                      text_format(&pool,
                                  "WITH RECURSIVE b(pid) AS (SELECT unnest(pg_blocking_pids(%" PRIu64
@@ -110,9 +105,7 @@ static bool is_blocked(struct server_pool *server, uint64_t session)
                                  session,
                                  session));
     text_pool_fini(&pool);
-    struct bytes row = {0};
-    const struct bytes waits =
-        postgres_next(&response, 'D', &row) ? postgres_cell(row, 0) : ((struct bytes){0});
+    const struct bytes waits = postgres_next(&rows) ? postgres_cell(&rows, 0) : ((struct bytes){0});
     if (waits.size > 0) {
         server_clock_advance(server, MS(2));
     }
@@ -141,10 +134,10 @@ static void end_session(struct server_pool *server, struct channel *channel)
     channel_drain(channel, SERVER_PATIENCE_MS);
 }
 
-static void add_cells(struct text_pool *pool, struct bytes response, struct buffer *cells)
+static void add_cells(struct text_pool *pool, struct postgres_rows rows, struct buffer *cells)
 {
-    for (struct bytes row = {0}; postgres_next(&response, 'D', &row);) {
-        *BUFFER_ADD(cells, struct bytes) = bytes_of_text(text_copy(pool, postgres_cell(row, 0)));
+    while (postgres_next(&rows)) {
+        *BUFFER_ADD(cells, struct bytes) = bytes_of_text(text_copy(pool, postgres_cell(&rows, 0)));
     }
 }
 
@@ -186,26 +179,15 @@ static void end_others(struct server_pool *server, struct text_pool *pool)
 
 static void switch_to(struct server_pool *server, const char *database)
 {
-    channel_drain(&server->admin, SERVER_PATIENCE_MS);
     if (!server_has_failed(server) && !postgres_log_in(server, database)) {
         server_fail(server, "PostgreSQL does not accept connections");
     }
 }
 
-/* The first cell of a query's result, in the pool; empty if it has no row. */
-static struct bytes
-first_cell(struct server_pool *server, struct text_pool *pool, const char *query)
-{
-    struct bytes response = postgres_run(server, query);
-    struct bytes row = {0};
-    return bytes_of_text(
-        postgres_next(&response, 'D', &row) ? text_copy(pool, postgres_cell(row, 0)) : "");
-}
-
 static void
 refuse_any(struct server_pool *server, struct text_pool *pool, const char *what, const char *query)
 {
-    const struct bytes name = first_cell(server, pool, query);
+    const struct bytes name = bytes_of_text(postgres_first_cell(server, pool, query));
     if (name.size > 0) {
         server_refuse(server, what, name);
     }
@@ -304,12 +286,11 @@ static const char *without_commands(struct text_pool *pool, struct bytes schema)
 }
 
 /* A script may name its owners and its database without creating them. False for any other error. */
-static bool
-create_missing(struct server_pool *server, struct text_pool *pool, struct bytes response)
+static bool create_missing(struct server_pool *server, struct text_pool *pool)
 {
-    struct bytes message = postgres_error(response, 'M');
+    struct bytes message = postgres_error(server, 'M');
     const struct bytes what = words_split(&message, ' ');
-    if (server->is_external || !words_contain("42704 3D000", postgres_error(response, 'C')) ||
+    if (server->is_external || !words_contain("42704 3D000", postgres_error(server, 'C')) ||
         !words_contain("role database", what) || !words_skip(&message, "\"")) {
         return false;
     }
@@ -322,36 +303,27 @@ create_missing(struct server_pool *server, struct text_pool *pool, struct bytes 
     return true;
 }
 
-/* The response with the error; empty if there is none. */
-static struct bytes
-run_schema(struct server_pool *server, struct text_pool *pool, struct bytes schema)
+/* False after an error, which is then the session's last. */
+static bool run_schema(struct server_pool *server, struct text_pool *pool, struct bytes schema)
 {
     const char *statements = without_commands(pool, schema);
-    struct bytes response = postgres_try(server, statements);
-    for (uint32_t i = 0; i < MISSING_ROLES_MAX && create_missing(server, pool, response); i++) {
-        response = postgres_try(server, statements);
+    for (uint32_t i = 0; !postgres_try(server, statements); i++) {
+        if (i == MISSING_ROLES_MAX || !create_missing(server, pool)) {
+            return false;
+        }
     }
-    if (server->admin.dialogue.is_copying) {
-        server->is_users_problem = true;
-        server_fail(server, "the schema has COPY data; dump it with --schema-only or --inserts");
-    }
-    const bool has_error = postgres_error(response, 'C').size > 0;
-    response =
-        (struct bytes){(const uint8_t *)text_copy(pool, response), has_error ? response.size : 0};
     (void)postgres_run(server, "ROLLBACK");
     (void)postgres_run(server,
                        "RESET SESSION AUTHORIZATION; RESET ALL; SELECT pg_advisory_unlock_all()");
-    return response;
+    return true;
 }
 
 /* With the line of the schema, where the server gives a position. That counts characters. */
-static void refuse_schema(struct server_pool *server,
-                          struct text_pool *pool,
-                          struct server_script script,
-                          struct bytes error)
+static void
+refuse_schema(struct server_pool *server, struct text_pool *pool, struct server_script script)
 {
     const struct bytes schema = script.text;
-    unsigned long left = strtoul(text_copy(pool, postgres_error(error, 'P')), NULL, 10);
+    unsigned long left = strtoul(text_copy(pool, postgres_error(server, 'P')), NULL, 10);
     unsigned line = left == 0 ? 0 : 1;
     for (size_t i = 0; i < schema.size && left > 1; i++) {
         left -= (schema.data[i] & 0xc0) != 0x80;
@@ -359,23 +331,23 @@ static void refuse_schema(struct server_pool *server,
     }
     server->is_users_problem = true;
     postgres_fail(server,
-                  line == 0 ? script.name : text_format(pool, "line %u of %s", line, script.name),
-                  error);
+                  line == 0 ? script.name : text_format(pool, "line %u of %s", line, script.name));
 }
 
-/* Returns the response with the first error, and sets the script that has it. */
-static struct bytes run_scripts(struct server_pool *server,
-                                struct text_pool *pool,
-                                const struct server_contents *contents,
-                                struct server_script *last)
+/* Returns the first script that has an error; its name is NULL if none has. */
+static struct server_script run_scripts(struct server_pool *server,
+                                        struct text_pool *pool,
+                                        const struct server_contents *contents)
 {
-    *last = (struct server_script){"the schema", contents->schema};
-    struct bytes error = run_schema(server, pool, last->text);
-    for (uint32_t i = 0; i < contents->script_count && error.size == 0; i++) {
-        *last = contents->scripts[i];
-        error = run_schema(server, pool, last->text);
+    for (uint32_t i = 0; i <= contents->script_count; i++) {
+        const struct server_script script =
+            i == 0 ? (struct server_script){"the schema", contents->schema}
+                   : contents->scripts[i - 1];
+        if (!run_schema(server, pool, script.text)) {
+            return script;
+        }
     }
-    return error;
+    return (struct server_script){0};
 }
 
 /* The sink creates this table, so an event trigger adds the constraint once the key's column exists. */
@@ -418,15 +390,12 @@ static void reject_rows(struct server_pool *server,
                     table,
                     server_quote(pool, bytes_of_text(contents->key_column), '"'),
                     (const char *)frame_keep(pool, &keys).data);
-    const struct bytes response =
-        postgres_try(server,
-                     contents->expects_destinations
-                         ? statement
-                         : when_created(pool, table, contents->key_column, statement));
-    if (postgres_error(response, 'C').size > 0) {
+    if (!postgres_try(server,
+                      contents->expects_destinations
+                          ? statement
+                          : when_created(pool, table, contents->key_column, statement))) {
         postgres_fail(server,
-                      "a constraint that rejects rows (see --set workload.poison.service=0)",
-                      response);
+                      "a constraint that rejects rows (see --set workload.poison.service=0)");
     }
 }
 
@@ -439,21 +408,20 @@ static void reset(struct server_pool *server, const struct server_contents *cont
     if (is_new) {
         create_database(server, &pool);
     }
-    struct server_script last = {0};
-    struct bytes error = run_scripts(server, &pool, contents, &last);
-    if (error.size > 0 && !is_new) { /* it may create a role, or something else outside schemas */
+    struct server_script refused = run_scripts(server, &pool, contents);
+    /* It may create a role, or something else outside schemas. */
+    if (refused.name != NULL && !is_new) {
+        switch_to(server, server->database);
         create_database(server, &pool);
-        error = run_scripts(server, &pool, contents, &last);
+        refused = run_scripts(server, &pool, contents);
     }
-    if (error.size > 0) {
-        refuse_schema(server, &pool, last, error);
+    if (refused.name != NULL && !server_has_failed(server)) {
+        refuse_schema(server, &pool, refused);
     }
     for (const char *const *name = contents->destinations; *name != NULL; name++) {
         const char *table = server_table(&pool, *name, '"');
         if (contents->expects_destinations &&
-            postgres_error(
-                postgres_try(server, text_format(&pool, "SELECT FROM %s LIMIT 0", table)), 'C')
-                    .size > 0) {
+            !postgres_try(server, text_format(&pool, "SELECT FROM %s LIMIT 0", table))) {
             server->is_users_problem = true;
             server_fail(server, "the schema creates no table \"%s\"", *name);
         }
@@ -464,14 +432,10 @@ static void reset(struct server_pool *server, const struct server_contents *cont
     text_pool_fini(&pool);
 }
 
-static void add_rows(struct text_pool *pool,
-                     struct bytes description,
-                     struct bytes response,
-                     struct buffer *rows)
+static void add_rows(struct text_pool *pool, struct postgres_rows found, struct buffer *rows)
 {
-    for (struct bytes row = {0}; postgres_next(&response, 'D', &row);) {
-        *BUFFER_ADD(rows, struct bytes) =
-            postgres_plain_row(pool, description, postgres_cell(row, 0));
+    while (postgres_next(&found)) {
+        *BUFFER_ADD(rows, struct bytes) = postgres_plain_row(pool, &found);
     }
 }
 
@@ -503,7 +467,7 @@ static bool read_new_rows(struct server_pool *server,
                   "ANY(ARRAY(SELECT pg_snapshot_xip('%s')::xid))",
                   cursor->snapshot,
                   cursor->snapshot);
-    struct bytes response = postgres_try(
+    (void)postgres_try(
         server,
         text_format(
             pool,
@@ -514,25 +478,23 @@ static bool read_new_rows(struct server_pool *server,
             table,
             table,
             filter));
-    struct bytes description = {0};
-    struct bytes total = {0};
-    if (server->admin.dialogue.exchange.error != PORT_OK ||
-        !postgres_next(&response, 'T', &description) || !postgres_next(&response, 'D', &total)) {
+    struct postgres_rows found = postgres_rows_of(server);
+    if (!postgres_next(&found)) {
         return false;
     }
     uint64_t checksum = is_first ? 0 : cursor->checksum;
-    for (struct bytes rest = response, row = {0}; postgres_next(&rest, 'D', &row);) {
-        checksum += number_of(postgres_cell(row, 1));
+    for (struct postgres_rows rest = found; postgres_next(&rest);) {
+        checksum += number_of(postgres_cell(&rest, 1));
     }
-    const struct bytes snapshot = postgres_cell(total, 1);
-    if (checksum != number_of(postgres_cell(total, 0)) ||
-        snapshot.size >= sizeof(cursor->snapshot) ||
-        (!is_first && cursor->layout != digest_bytes(description))) {
+    const struct bytes snapshot = postgres_cell(&found, 1);
+    const uint64_t layout = postgres_columns_digest(&found);
+    if (checksum != number_of(postgres_cell(&found, 0)) ||
+        snapshot.size >= sizeof(cursor->snapshot) || (!is_first && cursor->layout != layout)) {
         return false;
     }
-    add_rows(pool, description, response, rows);
+    add_rows(pool, found, rows);
     cursor->checksum = checksum;
-    cursor->layout = digest_bytes(description);
+    cursor->layout = layout;
     (void)snprintf(cursor->snapshot, sizeof(cursor->snapshot), "%s", text_copy(pool, snapshot));
     return true;
 }
@@ -560,23 +522,18 @@ static enum server_reading read_rows(struct server_pool *server,
                              ? cursor->miss_count
                              : (cursor->miss_count + 1) % (8 * CURSOR_MISSES_MAX);
     cursor->snapshot[0] = '\0';
-    struct bytes response =
-        postgres_try(server,
-                     text_format(pool,
-                                 "LOCK %s IN ACCESS SHARE MODE NOWAIT; SELECT * FROM %s LIMIT 0; "
-                                 "SELECT to_json(t.*) FROM %s t",
-                                 table,
-                                 table,
-                                 table));
-    const struct bytes state = server->admin.dialogue.exchange.error == PORT_OK
-                                   ? ((struct bytes){0})
-                                   : postgres_error(response, 'C');
+    (void)postgres_try(server,
+                       text_format(pool,
+                                   "LOCK %s IN ACCESS SHARE MODE NOWAIT; SELECT * FROM %s LIMIT 0; "
+                                   "SELECT to_json(t.*) FROM %s t",
+                                   table,
+                                   table,
+                                   table));
+    const struct bytes state = postgres_error(server, 'C');
     if (state.size > 0 && !words_contain("42P01 3F000 55P03", state)) { /* missing, or locked */
-        postgres_fail(server, "reading the destination", response);
+        postgres_fail(server, "reading the destination");
     }
-    struct bytes description = {0};
-    (void)postgres_next(&response, 'T', &description);
-    add_rows(pool, description, response, rows);
+    add_rows(pool, postgres_rows_of(server), rows);
     cursor->row_count = BUFFER_COUNT(rows, struct bytes);
     return words_equal(state, "55P03") || server_has_failed(server) ? SERVER_READ_NOTHING
                                                                     : SERVER_READ_ALL;
@@ -599,6 +556,7 @@ const struct server_kind server_postgres = {
     .create_words_or_null = create_words,
     .start_words = start_words,
     .log_in = log_in,
+    .log_out_or_null = postgres_log_out,
     .reset = reset,
     .read = read_rows,
     .list_prepared = list_prepared,

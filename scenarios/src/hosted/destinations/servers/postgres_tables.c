@@ -30,8 +30,16 @@ struct table {
     uint32_t number; /* in the mirror, during a scan */
 };
 
-/* The cells: the name, the quoted name, ONLY unless it has partitions, the key, the columns with `bytea` in
- * base64, those that can be inserted, and whether another session keeps readers out. */
+enum table_cell {
+    TABLE_NAME = 0,
+    TABLE_QUOTED,
+    TABLE_ONLY, /* "ONLY", or rows of inheriting tables would count twice; empty with partitions */
+    TABLE_KEY,
+    TABLE_READ,      /* the columns, with `bytea` in base64 */
+    TABLE_STORED,    /* those that can be inserted */
+    TABLE_IS_LOCKED, /* another session keeps readers out */
+};
+
 static const char tables_query[] =
     "SELECT CASE nspname WHEN 'public' THEN relname::text ELSE nspname || '.' || relname END, "
     "format('%I.%I', nspname, relname), CASE relkind WHEN 'r' THEN 'ONLY' END, "
@@ -59,23 +67,17 @@ static struct table *table_at(const struct server_pool *server, uint32_t index)
     return BUFFER_AT(&server->tables.list, struct table, index);
 }
 
-static const char *cell_of(struct text_pool *pool, struct bytes row, uint32_t index)
+static const char *cell_of(struct text_pool *pool, const struct postgres_rows *row, int index)
 {
     return text_copy(pool, postgres_cell(row, index));
 }
 
-static const char *first_cell(struct server_pool *server, struct text_pool *pool, const char *query)
-{
-    struct bytes response = postgres_run(server, query);
-    struct bytes row = {0};
-    return postgres_next(&response, 'D', &row) ? cell_of(pool, row, 0) : "";
-}
-
 /* --- scans --------------------------------------------------------------------------------------- */
 
-static const char *select_of(struct text_pool *pool, uint32_t index, struct bytes row)
+static const char *
+select_of(struct text_pool *pool, uint32_t index, const struct postgres_rows *row)
 {
-    const char *key = cell_of(pool, row, 3);
+    const char *key = cell_of(pool, row, TABLE_KEY);
     return text_format(pool,
                        " UNION ALL SELECT %" PRIu32 ", %s, t.tableoid::text || t.ctid, CASE WHEN "
                        "$1 IS NULL OR age(t.xmin) <= age(pg_snapshot_xmin($1)::xid) THEN (SELECT "
@@ -83,9 +85,9 @@ static const char *select_of(struct text_pool *pool, uint32_t index, struct byte
                        "%s %s t",
                        index,
                        key[0] != '\0' ? key : "t.tableoid::text || t.ctid",
-                       cell_of(pool, row, 4),
-                       cell_of(pool, row, 2),
-                       cell_of(pool, row, 1));
+                       cell_of(pool, row, TABLE_READ),
+                       cell_of(pool, row, TABLE_ONLY),
+                       cell_of(pool, row, TABLE_QUOTED));
 }
 
 /* The first row of a scan has its snapshot and the layout. There is none if nothing was committed. */
@@ -94,25 +96,27 @@ static void list_tables(struct server_pool *server)
     server_forget_tables(server);
     struct server_tables *tables = &server->tables;
     struct text_pool *pool = &tables->texts;
-    (void)snprintf(
-        tables->layout, sizeof(tables->layout), "%s", first_cell(server, pool, "SELECT " LAYOUT));
+    (void)snprintf(tables->layout,
+                   sizeof(tables->layout),
+                   "%s",
+                   postgres_first_cell(server, pool, "SELECT " LAYOUT));
     struct buffer selects = {0};
     const char *readable = "pg_class";
-    struct bytes response = postgres_run(server, tables_query);
-    for (struct bytes row = {0}; postgres_next(&response, 'D', &row);) {
-        const struct table table = {.name = bytes_of_text(cell_of(pool, row, 0)),
-                                    .quoted = cell_of(pool, row, 1),
-                                    .stored_columns = cell_of(pool, row, 5),
-                                    .has_primary_key = postgres_cell(row, 3).size > 0,
-                                    .is_locked = words_equal(postgres_cell(row, 6), "t")};
+    for (struct postgres_rows row = postgres_run(server, tables_query); postgres_next(&row);) {
+        const struct table table = {.name = bytes_of_text(cell_of(pool, &row, TABLE_NAME)),
+                                    .quoted = cell_of(pool, &row, TABLE_QUOTED),
+                                    .stored_columns = cell_of(pool, &row, TABLE_STORED),
+                                    .has_primary_key = postgres_cell(&row, TABLE_KEY).size > 0,
+                                    .is_locked =
+                                        words_equal(postgres_cell(&row, TABLE_IS_LOCKED), "t")};
         if (!table.is_locked) {
-            buffer_append(&selects, bytes_of_text(select_of(pool, table_count(server), row)));
+            buffer_append(&selects, bytes_of_text(select_of(pool, table_count(server), &row)));
             readable = text_format(pool, "%s,%s", readable, table.quoted);
         }
         *BUFFER_ADD(&tables->list, struct table) = table;
     }
     tables->query = text_format(pool, "LOCK %s IN ACCESS SHARE MODE NOWAIT", readable);
-    const struct bytes prepared = postgres_try(
+    tables->is_listed = postgres_try(
         server,
         text_format(
             pool,
@@ -122,12 +126,11 @@ static void list_tables(struct server_pool *server)
             "pg_current_snapshot()::text",
             tables->query,
             (const char *)frame_keep(pool, &selects).data));
-    tables->is_listed = postgres_error(prepared, 'C').size == 0;
     tables->snapshot[0] = '\0';
 }
 
 /* False if a row needs its JSON after all. */
-static bool see_rows(struct server_pool *server, struct mirror *mirror, struct bytes response)
+static bool see_rows(struct server_pool *server, struct mirror *mirror, struct postgres_rows row)
 {
     mirror_begin_scan(mirror);
     for (uint32_t i = 0; i < table_count(server); i++) {
@@ -138,16 +141,16 @@ static bool see_rows(struct server_pool *server, struct mirror *mirror, struct b
         }
     }
     bool is_whole = true;
-    for (struct bytes row = {0}; is_whole && postgres_next(&response, 'D', &row);) {
+    while (is_whole && postgres_next(&row)) {
         uint64_t index = 0;
-        is_whole = frame_number(postgres_cell(row, 0), 10, &index);
+        is_whole = frame_number(postgres_cell(&row, 0), 10, &index);
         const struct table *table = table_at(server, narrow_u32(index));
         is_whole &= mirror_see(mirror,
                                (struct mirror_row){.table = table->number,
-                                                   .key = postgres_cell(row, 1),
+                                                   .key = postgres_cell(&row, 1),
                                                    .has_primary_key = table->has_primary_key,
-                                                   .version = digest_bytes(postgres_cell(row, 2)),
-                                                   .json = postgres_cell(row, 3)});
+                                                   .version = digest_bytes(postgres_cell(&row, 2)),
+                                                   .json = postgres_cell(&row, 3)});
     }
     return is_whole;
 }
@@ -161,18 +164,18 @@ static bool has_locked_table(const struct server_pool *server)
     return has;
 }
 
-static struct bytes run_scan(struct server_pool *server)
+static bool run_scan(struct server_pool *server)
 {
     struct text_pool pool = {0};
     const char *snapshot = server->tables.snapshot;
-    const struct bytes response = postgres_try(
+    const bool is_read = postgres_try(
         server,
         text_format(&pool,
                     "%s; EXECUTE scan(%s)",
                     server->tables.query,
                     snapshot[0] == '\0' ? "NULL" : text_format(&pool, "'%s'", snapshot)));
     text_pool_fini(&pool);
-    return response;
+    return is_read;
 }
 
 /* An error means that a table has been dropped, changed or locked since it was listed. */
@@ -186,15 +189,14 @@ enum server_scan postgres_scan(struct server_pool *server, struct mirror *mirror
         if (!tables->is_listed || has_locked_table(server)) {
             list_tables(server);
         }
-        struct bytes response = tables->is_listed ? run_scan(server) : ((struct bytes){0});
-        struct bytes head = {0};
-        const bool is_read = server->admin.dialogue.exchange.error == PORT_OK;
-        if (is_read && !postgres_next(&response, 'D', &head)) {
+        const bool is_read = tables->is_listed && run_scan(server);
+        struct postgres_rows head = postgres_rows_of(server);
+        if (is_read && !postgres_next(&head)) {
             return SERVER_SCANNED_NOTHING;
         }
-        if (is_read && words_equal(postgres_cell(head, 2), tables->layout) &&
-            see_rows(server, mirror, response)) {
-            const struct bytes snapshot = postgres_cell(head, 1);
+        if (is_read && words_equal(postgres_cell(&head, 2), tables->layout) &&
+            see_rows(server, mirror, head)) {
+            const struct bytes snapshot = postgres_cell(&head, 1);
             (void)snprintf(tables->snapshot,
                            sizeof(tables->snapshot),
                            "%.*s",
@@ -204,7 +206,7 @@ enum server_scan postgres_scan(struct server_pool *server, struct mirror *mirror
         }
         tables->is_listed = false;
     }
-    postgres_fail(server, "reading the worker's tables", channel_response(&server->admin));
+    postgres_fail(server, "reading the worker's tables");
     return SERVER_SCANNED_NOTHING;
 }
 
@@ -240,9 +242,9 @@ void postgres_keep_start(struct server_pool *server)
     struct buffer rewind = {0};
     for (uint32_t i = 0; i < table_count(server); i++) {
         const struct table *table = table_at(server, i);
-        if (first_cell(server,
-                       pool,
-                       text_format(pool, "SELECT 1 FROM %s LIMIT 1", table->quoted))[0] == '\0') {
+        if (postgres_first_cell(
+                server, pool, text_format(pool, "SELECT 1 FROM %s LIMIT 1", table->quoted))[0] ==
+            '\0') {
             continue;
         }
         const char *copy = text_format(pool, "pg_temp.sinkproof_start_%" PRIu32, i);
@@ -260,26 +262,26 @@ void postgres_keep_start(struct server_pool *server)
         tables->starts_with_rows = true;
     }
     struct buffer states = {0};
-    struct bytes response = postgres_run(
+    struct postgres_rows row = postgres_run(
         server,
         "SELECT format('SELECT format(''SELECT setval(%s, %%s, %%L);'', last_value, is_called) "
         "FROM %s;', c.oid, c.oid::regclass) FROM pg_class c WHERE relkind = 'S' "
         "AND " OWN_RELATIONS);
-    for (struct bytes row = {0}; postgres_next(&response, 'D', &row);) {
-        buffer_append(&states, postgres_cell(row, 0));
+    while (postgres_next(&row)) {
+        buffer_append(&states, postgres_cell(&row, 0));
     }
-    response = postgres_run(server, (const char *)frame_keep(pool, &states).data);
-    for (struct bytes row = {0}; postgres_next(&response, 'D', &row);) {
-        buffer_append(&rewind, postgres_cell(row, 0));
+    row = postgres_run(server, (const char *)frame_keep(pool, &states).data);
+    while (postgres_next(&row)) {
+        buffer_append(&rewind, postgres_cell(&row, 0));
     }
     const char *statements = (const char *)frame_keep(pool, &rewind).data;
-    const bool is_plain =
-        first_cell(server,
-                   pool,
-                   "SELECT 1 FROM pg_class c WHERE " OWN_RELATIONS " AND (relkind = 'm' OR "
-                   "(relkind = 'r' AND relhassubclass))")[0] == '\0';
+    const bool is_plain = postgres_first_cell(server,
+                                              pool,
+                                              "SELECT 1 FROM pg_class c WHERE " OWN_RELATIONS
+                                              " AND (relkind = 'm' OR "
+                                              "(relkind = 'r' AND relhassubclass))")[0] == '\0';
     tables->rewind_or_null = is_plain ? statements : NULL;
-    tables->start_catalog = first_cell(server, pool, catalog_query);
+    tables->start_catalog = postgres_first_cell(server, pool, catalog_query);
 }
 
 /* Truncated tables lay their rows out as new ones do, so a query without an order repeats. */
@@ -287,20 +289,21 @@ bool postgres_rewind(struct server_pool *server)
 {
     struct server_tables *tables = &server->tables;
     struct text_pool pool = {0};
-    bool is_same = tables->rewind_or_null != NULL &&
-                   strcmp(first_cell(server, &pool, catalog_query), tables->start_catalog) == 0;
+    bool is_same =
+        tables->rewind_or_null != NULL &&
+        strcmp(postgres_first_cell(server, &pool, catalog_query), tables->start_catalog) == 0;
     if (is_same) {
-        const char *truncate =
-            first_cell(server,
-                       &pool,
-                       "SELECT 'TRUNCATE ' || string_agg(c.oid::regclass::text, ',') || ' "
-                       "CASCADE;' FROM pg_class c WHERE " OWN_RELATIONS " AND relkind = 'r' AND "
-                       "pg_relation_size(c.oid) > 0 AND " NOT_OF_EXTENSION);
+        const char *truncate = postgres_first_cell(
+            server,
+            &pool,
+            "SELECT 'TRUNCATE ' || string_agg(c.oid::regclass::text, ',') || ' "
+            "CASCADE;' FROM pg_class c WHERE " OWN_RELATIONS " AND relkind = 'r' AND "
+            "pg_relation_size(c.oid) > 0 AND " NOT_OF_EXTENSION);
         const char *all = text_format(&pool,
                                       "SET LOCAL session_replication_role = replica;%s%s",
                                       truncate,
                                       tables->rewind_or_null);
-        is_same = postgres_error(postgres_try(server, all), 'C').size == 0;
+        is_same = postgres_try(server, all);
     }
     text_pool_fini(&pool);
     return is_same;
@@ -330,7 +333,7 @@ bool postgres_reject_texts(struct server_pool *server, struct bytes name, struct
             table->quoted,
             table->quoted,
             server_any_of(&pool, texts));
-        is_done = postgres_error(postgres_try(server, statements), 'C').size == 0;
+        is_done = postgres_try(server, statements);
     }
     text_pool_fini(&pool);
     return is_done;

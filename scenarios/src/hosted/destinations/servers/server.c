@@ -1,4 +1,4 @@
-#define _DEFAULT_SOURCE /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming): flock */
+#define _GNU_SOURCE /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming): flock, environ */
 #include "scenarios/src/hosted/destinations/servers/server.h"
 
 #include "scenarios/src/base/files.h"
@@ -172,6 +172,29 @@ struct bytes server_ask(struct server_pool *server, struct bytes request)
     return server_has_failed(server) ? ((struct bytes){0}) : channel_response(admin);
 }
 
+char **server_hide_environment(void)
+{
+    char **environment = environ;
+    environ = NULL;
+    return environment;
+}
+
+void server_restore_environment(char **environment)
+{
+    CHECK(environ == NULL);
+    environ = environment;
+}
+
+void server_disown_socket(int socket, pid_t opener)
+{
+    const int nothing =
+        socket < 0 || opener == getpid() ? -1 : open("/dev/null", O_RDWR | O_CLOEXEC);
+    if (nothing >= 0) {
+        (void)dup2(nothing, socket);
+        (void)close(nothing);
+    }
+}
+
 void server_forget_tables(struct server_pool *server)
 {
     struct server_tables *tables = &server->tables;
@@ -291,6 +314,9 @@ void server_pool_close(struct server_pool *server)
     }
     server_release(server);
     channel_close(&server->admin);
+    if (server->client_or_null != NULL) {
+        server->kind->log_out_or_null(server);
+    }
     server_clock_close(server);
     forget_start(server);
     keeper_close(&server->keeper);

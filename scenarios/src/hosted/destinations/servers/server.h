@@ -93,8 +93,10 @@ struct server_kind {
     /* Commands, NULL last. The first, which may be NULL, fills a new folder. */
     const char *const *(*create_words_or_null)(struct server_pool *server, struct text_pool *pool);
     const char *const *(*start_words)(struct server_pool *server, struct text_pool *pool);
-    /* Open server.admin and set the version. False, without a problem, if the server is not ready. */
+    /* Open sinkproof's own session and set the version. False, without a problem, if the server is not
+     * ready. */
     bool (*log_in)(struct server_pool *server);
+    void (*log_out_or_null)(struct server_pool *server); /* frees client_or_null */
     /* End other sessions, remove all data, and create the contents. */
     void (*reset)(struct server_pool *server, const struct server_contents *contents);
     /* Add each row as a struct bytes with a JSON object. A missing destination has none. */
@@ -168,7 +170,8 @@ struct server_pool {
     bool is_taken_over;    /* another process has used it since this one's last run */
     uint32_t reset_count;  /* since it was started, by all processes */
     /* the kind's */
-    struct channel admin;
+    struct channel admin; /* sinkproof's own session, for a kind without a client library */
+    void *client_or_null; /* that session, for a kind with one */
     struct server_tables tables;
     bool has_login; /* of a worker: MariaDB has seen one, or MongoDB has made a user for one */
     const struct server_contents *contents; /* of the last reset, while its caller keeps them */
@@ -220,6 +223,15 @@ void server_print_log(const struct server_pool *server);
 
 /* Make a request on server.admin. Empty after a failure. The response lasts until the next one. */
 struct bytes server_ask(struct server_pool *server, struct bytes request);
+
+/* Client libraries take hosts, passwords and settings from the environment. The user's are meant for
+ * other servers, so a login runs between these two calls. */
+char **server_hide_environment(void);
+void server_restore_environment(char **environment);
+
+/* Call this before a client library closes a socket that the process `opener` has opened. In a fork of
+ * that process, the library's goodbye would end the session for both. */
+void server_disown_socket(int socket, pid_t opener);
 
 void server_forget_tables(struct server_pool *server);
 

@@ -7,10 +7,6 @@ import io.sinkproof.jvm.Refusal;
 import io.sinkproof.jvm.UserFiles;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +27,6 @@ import org.yaml.snakeyaml.nodes.Tag;
 /** Reads the settings of a connector or a worker: JSON, properties, or YAML, also Strimzi's. */
 final class ConfigFile {
   private static final Pattern NAME = Pattern.compile("(?i).*\\.(json|properties|ya?ml)");
-  private static final String BYTE_ORDER_MARK = "\uFEFF";
   private static final int MEBIBYTES_MAX = 1;
 
   /** Kubernetes turns YAML into JSON, which has no dates, so a connector gets what was typed. */
@@ -111,23 +106,11 @@ final class ConfigFile {
   }
 
   private static String read(String file) throws Refusal {
-    byte[] bytes;
     try {
-      bytes = UserFiles.read(Path.of(file), MEBIBYTES_MAX);
+      return UserFiles.decode(file + ": ", UserFiles.read(Path.of(file), MEBIBYTES_MAX));
     } catch (IOException e) {
       String why = e instanceof NoSuchFileException ? "it does not exist" : e.getMessage();
       throw new Refusal(file + ": cannot be read: " + why);
-    }
-    boolean isUtf16 = bytes.length >= 2 && (bytes[0] & 0xff) + (bytes[1] & 0xff) == 0xff + 0xfe;
-    Charset charset = isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
-    try {
-      String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
-    } catch (CharacterCodingException e) {
-      if (file.endsWith(".properties")) {
-        return new String(bytes, StandardCharsets.ISO_8859_1);
-      }
-      throw new Refusal(file + ": it is not UTF-8");
     }
   }
 

@@ -4,10 +4,6 @@ import io.sinkproof.jvm.Refusal;
 import io.sinkproof.jvm.UserFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -60,42 +56,12 @@ record Source(String name, String text) {
     }
   }
 
-  /** Takes UTF-8, UTF-16 and UTF-32. Nothing in a file says which legacy code page it uses. */
   static Source decode(String name, byte[] bytes) throws Refusal {
-    Charset charset = charsetOf(bytes);
-    CharBuffer chars = CharBuffer.allocate(bytes.length);
-    boolean isWhole = !charset.newDecoder().decode(ByteBuffer.wrap(bytes), chars, true).isError();
-    String text = chars.flip().toString().replaceFirst("^\uFEFF+", "").replaceAll("\r+\n|\r", "\n");
-    Source source = new Source(name, text.replaceFirst("[\u001a\0]+$", ""));
-    if (!isWhole) {
-      throw new Refusal(
-          "%sline %d: the file is not valid %s; save it as UTF-8"
-              .formatted(source.prefix(), text.split("\n", -1).length, charset));
-    }
-    return source;
+    return new Source(name, UserFiles.decode(new Source(name, "").prefix(), bytes));
   }
 
   /** Returns what a message about this file starts with. */
   String prefix() {
     return name.isEmpty() ? "" : name + ": ";
-  }
-
-  /** Without a byte order mark, the zeros around the first character tell, as it is ASCII. */
-  private static Charset charsetOf(byte[] bytes) {
-    if (bytes.length < Integer.BYTES) {
-      return StandardCharsets.UTF_8;
-    }
-    int start = ByteBuffer.wrap(bytes).getInt();
-    if (start >>> 16 == 0) {
-      return Charset.forName("UTF-32BE");
-    }
-    if ((start & 0xffff) == 0) {
-      return Charset.forName("UTF-32LE");
-    }
-    if (start >>> 16 == 0xfeff || bytes[0] == 0) {
-      return StandardCharsets.UTF_16BE;
-    }
-    boolean isLittleEndian = start >>> 16 == 0xfffe || bytes[1] == 0;
-    return isLittleEndian ? StandardCharsets.UTF_16LE : StandardCharsets.UTF_8;
   }
 }

@@ -61,9 +61,16 @@ class ScriptTest {
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
   void everyEncodingGivesTheSameText(String charset) throws Refusal {
     String text = JOB + "-- \u00e9\n";
-    for (String saved : List.of(text, "\uFEFF" + text.replace("\n", "\r\n"))) {
+    for (String saved : List.of("\uFEFF" + text, "\uFEFF" + text.replace("\n", "\r\n"))) {
       assertEquals(text, Source.decode("", saved.getBytes(Charset.forName(charset))).text());
     }
+  }
+
+  @Test
+  void aWideEncodingNeedsItsByteOrderMark() {
+    byte[] saved = JOB.getBytes(StandardCharsets.UTF_16LE);
+    String message = assertThrows(Refusal.class, () -> Source.decode("", saved)).getMessage();
+    assertTrue(message.startsWith("line 1: the file is not valid UTF-8"), message);
   }
 
   @Test
