@@ -120,7 +120,6 @@ static void begin(void *context, struct world *world)
     if (hosted->type.sink.committer_kind != SINK_COMMITTER_NONE) {
         pressure_aim_at_commits(&hosted->run.pressure, world);
     }
-    hosted->run.refused_connections = hosted->child.tree.idle.refused_connections;
     hosted->sample->event_count = 0;
     hosted->first_error->exception[0] = '\0';
     hosted->shared.run = (struct process_run){0};
@@ -183,7 +182,13 @@ static void excuse_harness(struct hosted *hosted, struct result *result)
 {
     const bool has_old_client = uses_earlier_endpoint(hosted);
     const char *excuse = refusals_excuse(hosted, result->end == RUN_END_STUCK, has_old_client);
-    excuse = excuse != NULL ? excuse : real_server_excuse(hosted);
+    const char *refused = guest_take_refusal(&hosted->child, &hosted->run.texts);
+    if (refused != NULL) {
+        const char *note = text_format(
+            &hosted->run.texts, "sinkproof refused %s; a sink may use only its endpoint", refused);
+        hosted_note(hosted, note);
+        excuse = excuse != NULL ? excuse : note;
+    }
     if (hosted->leaks->is_found) {
         if (result->finding_count == 0) {
             outcome_make_limit(
@@ -250,9 +255,6 @@ static void finish(void *context, struct result *result)
         outcome_make_limit(result, cut_off != NULL ? cut_off : hosted->board->failure);
     }
     hosted->is_spoiled = hosted_has_failed(hosted);
-    if (hosted->child.tree.idle.refused_connections != hosted->run.refused_connections) {
-        hosted_note(hosted, "a connection to an address other than loopback was refused");
-    }
     const char *wear =
         hosted->is_spoiled ? NULL : wear_of(hosted, is_clean && !result->is_worth_repeating);
     hosted->is_worn = wear != NULL;

@@ -4,6 +4,7 @@
 #include "sinks/hosts/shim/family.h"
 #include "sinks/hosts/shim/polling.h"
 #include "sinks/hosts/shim/scheduler.h"
+#include "sinks/hosts/shim/socket_address.h"
 
 #include <errno.h>
 #include <netinet/in.h>
@@ -81,13 +82,7 @@ static void time_out_blocking(int fd)
 /* The parent listens only on IPv4. Libraries also connect datagram sockets, to sort addresses. */
 static uint16_t tcp_port_of(int fd, const struct sockaddr *given, socklen_t size)
 {
-    union {
-        struct sockaddr any;
-        struct sockaddr_in ipv4;
-        struct sockaddr_in6 ipv6;
-    } address;
-    memset(&address, 0, sizeof address);
-    memcpy(&address, given, size < sizeof address ? size : sizeof address);
+    const union socket_address address = socket_address_copy(given, size);
     int type = 0;
     getsockopt(fd, SOL_SOCKET, SO_TYPE, &type, &(socklen_t){sizeof type});
     if (type == SOCK_STREAM && address.any.sa_family == AF_INET) {

@@ -318,7 +318,6 @@ static void await_end(pid_t id)
 static void add_counts(struct shim_idle *sum, const struct shim_idle *part)
 {
     sum->forced_switches += part->forced_switches;
-    sum->refused_connections += part->refused_connections;
     sum->stuck_children += part->stuck_children;
 }
 

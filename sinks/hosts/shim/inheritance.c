@@ -36,9 +36,20 @@ char *inheritance_take(const char *prefix)
     return NULL;
 }
 
-void inheritance_start(void)
+/* The entry with the setting's name, or else the NULL at the end. */
+static char **place_of(char **environment, const char *setting)
 {
-    const char *preload = inheritance_take("LD_PRELOAD=");
+    const size_t size = strcspn(setting, "=") + 1;
+    while (*environment != NULL && strncmp(*environment, setting, size) != 0) {
+        environment++;
+    }
+    return environment;
+}
+
+void inheritance_start(bool stays_preloaded)
+{
+    const char *preload =
+        stays_preloaded ? *place_of(environ, "LD_PRELOAD=") : inheritance_take("LD_PRELOAD=");
     const char *list = inheritance_take(SHIM_KEPT_VARIABLE "=");
     kept.preload = preload == NULL ? NULL : strdup(preload);
     kept.list = list == NULL ? NULL : strdup(list);
@@ -49,16 +60,6 @@ void inheritance_start(void)
         kept.lines[kept.count] = line;
         kept.count += line[0] != '\0' && strchr(line + 1, '=') != NULL;
     }
-}
-
-/* The entry with the setting's name, or else the NULL at the end. */
-static char **place_of(char **environment, const char *setting)
-{
-    const size_t size = strcspn(setting, "=") + 1;
-    while (*environment != NULL && strncmp(*environment, setting, size) != 0) {
-        environment++;
-    }
-    return environment;
 }
 
 static void put(char **environment, char *setting_or_null)

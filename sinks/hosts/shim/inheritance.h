@@ -2,13 +2,14 @@
 #ifndef SINKS_HOSTS_SHIM_INHERITANCE_H
 #define SINKS_HOSTS_SHIM_INHERITANCE_H
 
-#include <stddef.h>
+#include <stdbool.h>
 
 /* Take a variable out of this process's environment. Returns its NAME=VALUE, or NULL. */
 char *inheritance_take(const char *prefix);
 
-/* Take and remember what each program must get. */
-void inheritance_start(void);
+/* Take and remember what each program must get. If `stays_preloaded`, the programs that the C library
+ * starts by itself, as in `system`, load the shim too. */
+void inheritance_start(bool stays_preloaded);
 
 /* The given environment with the shim, with what SHIM_KEPT_VARIABLE lists, and with `added`, which ends
  * with NULL. It is one block from malloc, or NULL. */

@@ -4,13 +4,15 @@
 #ifndef SINKS_HOSTS_SHIM_PORTS_H
 #define SINKS_HOSTS_SHIM_PORTS_H
 
-#include "sinks/hosts/shim/remote_hosts.h"
+#include "sinks/hosts/shim/socket_address.h"
+
+#include <stdbool.h>
 
 void ports_start(void);
 bool ports_are_mapped(void);
 
 /* The address to send to for a local one: the given one, `real`, or NULL with errno set. */
 const struct sockaddr *
-ports_route(int fd, const struct sockaddr *address, socklen_t *size, union remote_address *real);
+ports_route(int fd, const struct sockaddr *address, socklen_t *size, union socket_address *real);
 
 #endif

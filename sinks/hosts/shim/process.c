@@ -1,11 +1,13 @@
 /* The shim survives an exec, because `java` and `python3` are often scripts that start the real
- * program. The child processes of a whole program get it too, but not those of a host, nor those of
- * `popen`, whose caller waits in real time. */
+ * program. The child processes of a whole program share its clock, except those of `popen`, whose caller
+ * waits in real time. In those of a host or a server, the shim only guards. */
 #include "sinks/hosts/shim/process.h"
 
 #include "sinks/hosts/shim/family.h"
 #include "sinks/hosts/shim/inheritance.h"
 #include "sinks/hosts/shim/interpreter.h"
+#include "sinks/hosts/shim/isolation.h"
+#include "sinks/hosts/shim/opened.h"
 #include "sinks/hosts/shim/ports.h"
 #include "sinks/hosts/shim/program_kind.h"
 #include "sinks/hosts/shim/randomness.h"
@@ -88,10 +90,14 @@ __attribute__((constructor)) static void start(void)
 {
     calls_resolve();
     const char *fd_setting = inheritance_take(SHIM_FD_VARIABLE "=");
+    if (fd_setting == NULL && getenv(SHIM_OPENED_VARIABLE) == NULL) {
+        return;
+    }
+    isolation_start();
+    inheritance_start(opened_setting() != NULL && getenv(SHIM_BREACH_VARIABLE) == NULL);
     if (fd_setting == NULL) {
         return;
     }
-    inheritance_start();
     writes_start();
     ports_start();
     const int parent = (int)strtol(strchr(fd_setting, '=') + 1, NULL, 10);
@@ -148,6 +154,12 @@ static bool bequeath(char *const *environment, bool is_same_process, struct inhe
     return heir->environment != NULL;
 }
 
+/* For a program that runs in real time. Returns a block from malloc, or NULL. */
+static char **bequeath_guard(char *const *environment)
+{
+    return inheritance_make(environment, (char *[]){opened_setting(), isolation_setting(), NULL});
+}
+
 static int open_program(const char *name, bool searches)
 {
     if (!searches || strchr(name, '/') != NULL) {
@@ -172,7 +184,7 @@ static int open_program(const char *name, bool searches)
  * the dynamic loader, which are static, to learn about libraries. */
 __attribute__((noinline)) static bool may_execute(const char *name, bool searches)
 {
-    if (!ports_are_mapped() || strcmp(basename(name), "ldconfig") == 0 ||
+    if (!isolation_rests_on_shim() || strcmp(basename(name), "ldconfig") == 0 ||
         strncmp(basename(name), "ld-linux", strlen("ld-linux")) == 0) {
         return true;
     }
@@ -183,8 +195,7 @@ __attribute__((noinline)) static bool may_execute(const char *name, bool searche
     if (size <= 0 || !program_kind_is_foreign(program_kind_read(start, (size_t)size))) {
         return true;
     }
-    writes_record_breach(SHIM_BREACH_PROGRAM, name);
-    errno = EPERM;
+    isolation_refuse_program(name);
     return false;
 }
 
@@ -205,10 +216,18 @@ execute(execve_function *real, const char *path, char *const *arguments, char *c
 {
     /* The child of a vfork shares this memory, so only its process id tells it apart. */
     const bool is_same_process = real_pid() == process.id;
-    if (!scheduler_is_active() || (!is_same_process && !family_exists())) {
-        return real(path, arguments, environment);
-    }
     if (!may_execute(path, real == REAL(execvpe))) {
+        return -1;
+    }
+    if (!scheduler_is_active() || (!is_same_process && !family_exists())) {
+        if (opened_setting() == NULL) {
+            return real(path, arguments, environment);
+        }
+        char **guarded = bequeath_guard(environment);
+        if (guarded != NULL) {
+            real(path, arguments, guarded);
+        }
+        free(guarded);
         return -1;
     }
     struct inheritance heir = {.parent = is_same_process ? process.parent : socket_after_vfork()};
@@ -235,11 +254,19 @@ static int spawn(posix_spawn_function *real,
                  char *const *arguments,
                  char *const *environment)
 {
-    if (!family_exists()) {
-        return real(id_or_null, path, actions, attributes, arguments, environment);
-    }
     if (!may_execute(path, real == REAL(posix_spawnp))) {
         return errno;
+    }
+    if (!family_exists()) {
+        if (opened_setting() == NULL) {
+            return real(id_or_null, path, actions, attributes, arguments, environment);
+        }
+        char **guarded = bequeath_guard(environment);
+        const int error = guarded == NULL
+                              ? ENOMEM
+                              : real(id_or_null, path, actions, attributes, arguments, guarded);
+        free(guarded);
+        return error;
     }
     struct inheritance heir = {.parent = family_reserve()};
     if (!bequeath(environment, false, &heir)) {

@@ -1,6 +1,7 @@
 #include "sinks/hosts/shim/reach.h"
 
 #include "sinks/hosts/shim/google_hosts.h"
+#include "sinks/hosts/shim/socket_address.h"
 
 #include <arpa/inet.h>
 #include <limits.h>
@@ -26,15 +27,9 @@ static bool is_local_ipv6(const struct in6_addr *address)
 }
 
 struct reach_decision
-reach_of_address(struct reach_rules rules, const struct sockaddr *given, socklen_t size)
+reach_of_address(bool routes_google_port, const struct sockaddr *given, socklen_t size)
 {
-    union {
-        struct sockaddr any;
-        struct sockaddr_in ipv4;
-        struct sockaddr_in6 ipv6;
-    } address;
-    memset(&address, 0, sizeof address);
-    memcpy(&address, given, size < sizeof address ? size : sizeof address);
+    const union socket_address address = socket_address_copy(given, size);
     const sa_family_t family = address.any.sa_family;
     struct reach_decision decision = {.host = "another address family"};
     bool is_local = family == AF_UNIX || family == AF_NETLINK;
@@ -53,10 +48,8 @@ reach_of_address(struct reach_rules rules, const struct sockaddr *given, socklen
         decision.reach = REACH_RESOLVER;
     } else if (!is_local) {
         decision.reach = REACH_OUTSIDE;
-    } else if (port == GOOGLE_PORT && rules.routes_google_port) {
+    } else if (port == GOOGLE_PORT && routes_google_port) {
         decision.reach = REACH_UNROUTED;
-    } else if (port != 0 && port == rules.server_port) {
-        decision.reach = REACH_SERVER_PORT;
     }
     return decision;
 }

@@ -1,5 +1,5 @@
-/* Decides which addresses and names a sink under test may use. It sends nothing, so that a test can
- * ask it about any address. */
+/* Decides which addresses and names are local. It sends nothing, so that a test can ask it about any
+ * address. */
 #ifndef SINKS_HOSTS_SHIM_REACH_H
 #define SINKS_HOSTS_SHIM_REACH_H
 
@@ -10,15 +10,9 @@
 
 enum reach {
     REACH_ALLOWED = 0,
-    REACH_OUTSIDE,     /* neither loopback nor a Unix socket */
-    REACH_RESOLVER,    /* even one on loopback would forward the query */
-    REACH_UNROUTED,    /* Google's port, which the host should have replaced with an operator's */
-    REACH_SERVER_PORT, /* a real server, bypassing its relay */
-};
-
-struct reach_rules {
-    bool routes_google_port;
-    uint16_t server_port; /* 0: none */
+    REACH_OUTSIDE,  /* neither loopback nor a Unix socket */
+    REACH_RESOLVER, /* even one on loopback would forward the query */
+    REACH_UNROUTED, /* Google's port, which the host should have replaced with an operator's */
 };
 
 struct reach_decision {
@@ -27,7 +21,7 @@ struct reach_decision {
 };
 
 struct reach_decision
-reach_of_address(struct reach_rules rules, const struct sockaddr *given, socklen_t size);
+reach_of_address(bool routes_google_port, const struct sockaddr *given, socklen_t size);
 
 /* Say whether a name stands for loopback. No other name is looked up. */
 bool reach_is_own_name(const char *name, bool serves_google_names);

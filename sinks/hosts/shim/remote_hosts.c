@@ -2,13 +2,15 @@
 
 #include "sinks/hosts/shim/calls.h"
 #include "sinks/hosts/shim/google_hosts.h"
+#include "sinks/hosts/shim/isolation.h"
 #include "sinks/hosts/shim/metadata_hosts.h"
+#include "sinks/hosts/shim/opened.h"
 #include "sinks/hosts/shim/reach.h"
-#include "sinks/hosts/shim/scheduler.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,8 +19,7 @@ enum {
     HOSTS_MAX = 64,
     KAFKA_PORT = 9092,
     KAFKA_PORT_LAST = 9099,
-    HTTP_PORT = 80,
-    METADATA_PORT = 1 /* where sinkproof's variables point the metadata server */
+    HTTP_PORT = 80
 };
 
 static struct {
@@ -26,15 +27,9 @@ static struct {
     char address[INET_ADDRSTRLEN];
 } hosts[HOSTS_MAX];
 
-/* NULL unless this is a worker. */
-static const char *record_path(void)
-{
-    return scheduler_is_active() ? getenv(SHIM_UNREACHED_VARIABLE) : NULL;
-}
-
 const char *remote_hosts_resolve(const char *name)
 {
-    if (record_path() == NULL || name[0] == '\0' || strlen(name) >= sizeof hosts[0].name) {
+    if (!isolation_is_worker() || name[0] == '\0' || strlen(name) >= sizeof hosts[0].name) {
         return NULL;
     }
     for (int i = 0; i < HOSTS_MAX; i++) {
@@ -62,26 +57,17 @@ static const char *name_at(const char *address)
 
 /* Returns the port, or 0 if this is no worker or no Internet address. */
 static uint16_t
-read_address(const struct sockaddr *address, socklen_t size, union remote_address *copy)
+read_address(const struct sockaddr *address, socklen_t size, union socket_address *copy)
 {
     memset(copy, 0, sizeof *copy);
-    if (address != NULL && record_path() != NULL) {
-        memcpy(copy, address, size < sizeof *copy ? size : sizeof *copy);
+    if (address != NULL && isolation_is_worker()) {
+        *copy = socket_address_copy(address, size);
     }
     const sa_family_t family = copy->any.sa_family;
     return family == AF_INET || family == AF_INET6 ? ntohs(copy->ipv4.sin_port) : 0;
 }
 
-static void record(const char *host, uint16_t port)
-{
-    const int file = REAL(open)(record_path(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-    if (file >= 0) {
-        dprintf(file, "%s:%u\n", host, port);
-        REAL(close)(file);
-    }
-}
-
-static const struct sockaddr *on_loopback(union remote_address *own, uint16_t port)
+static const struct sockaddr *on_loopback(union socket_address *own, uint16_t port)
 {
     own->ipv4.sin_port = htons(port);
     if (own->any.sa_family == AF_INET) {
@@ -99,7 +85,7 @@ static bool is_database(uint16_t port)
 }
 
 const struct sockaddr *
-remote_hosts_route(const struct sockaddr *address, socklen_t size, union remote_address *broker)
+remote_hosts_route(const struct sockaddr *address, socklen_t size, union socket_address *broker)
 {
     const uint16_t port = read_address(address, size, broker);
     if (port == 0) {
@@ -108,29 +94,88 @@ remote_hosts_route(const struct sockaddr *address, socklen_t size, union remote_
     if (is_database(port) || (port % 10000 >= KAFKA_PORT && port % 10000 <= KAFKA_PORT_LAST)) {
         return on_loopback(broker, is_database(port) ? port : KAFKA_PORT);
     }
-    const struct reach_decision decision = reach_of_address((struct reach_rules){0}, address, size);
+    const struct reach_decision decision = reach_of_address(false, address, size);
     const char *name = name_at(decision.host);
     /* The stand-in does not listen at port 80, which the worker may need. */
     if (port == HTTP_PORT && name != NULL && hosts_contain(METADATA_HOSTS, name, strlen(name))) {
         return on_loopback(broker, METADATA_PORT);
     }
     if (name != NULL || decision.reach == REACH_OUTSIDE) {
-        record(name != NULL ? name : decision.host, port);
+        isolation_note_unreached("%s:%u", name != NULL ? name : decision.host, port);
     }
     errno = ENETUNREACH;
     return name != NULL ? NULL : address;
+}
+
+/* The first match counts: the Cloud SQL Auth Proxy puts PostgreSQL's socket into a folder that has the
+ * name of MySQL's. */
+static uint16_t database_port_of(const char *path)
+{
+    static const struct {
+        const char *pattern;
+        uint16_t port;
+    } sockets[] = {
+        {"*/.s.PGSQL.*", 5432},
+        {"*/cloudsql/*:*:*", 3306},
+        {"*mysql*.sock", 3306},
+        {"*mariadb*.sock", 3306},
+        {"*mongodb*.sock", 27017},
+        {"*redis*.sock", 6379},
+        {"*valkey*.sock", 6379},
+    };
+    for (size_t i = 0; i < sizeof sockets / sizeof *sockets; i++) {
+        if (fnmatch(sockets[i].pattern, path, 0) == 0) {
+            return sockets[i].port;
+        }
+    }
+    return 0;
+}
+
+/* The descriptor keeps its number, its flags and its timeouts. */
+static bool become_tcp(int fd)
+{
+    static const int timeouts[] = {SO_RCVTIMEO, SO_SNDTIMEO};
+    const int tcp = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    for (size_t i = 0; i < sizeof timeouts / sizeof *timeouts; i++) {
+        struct timeval timeout = {0};
+        getsockopt(fd, SOL_SOCKET, timeouts[i], &timeout, &(socklen_t){sizeof timeout});
+        setsockopt(tcp, SOL_SOCKET, timeouts[i], &timeout, sizeof timeout);
+    }
+    const int flags = (fcntl(fd, F_GETFD) & FD_CLOEXEC) != 0 ? O_CLOEXEC : 0;
+    const bool has_become = fcntl(tcp, F_SETFL, fcntl(fd, F_GETFL)) == 0 &&
+                            REAL(syscall)(SYS_dup3, tcp, fd, flags) == fd;
+    REAL(close)(tcp);
+    return has_become;
+}
+
+bool remote_hosts_route_socket(int fd,
+                               const struct sockaddr *address,
+                               socklen_t size,
+                               union socket_address *relay)
+{
+    if (address == NULL || address->sa_family != AF_UNIX || !isolation_is_worker()) {
+        return false;
+    }
+    const union socket_address given = socket_address_copy(address, size);
+    const uint16_t port = database_port_of(given.local.sun_path);
+    if (port == 0 || !socket_is_stream(fd) || opened_contains(true, address, size)) {
+        return false;
+    }
+    relay->ipv4 = (struct sockaddr_in){.sin_family = AF_INET};
+    on_loopback(relay, port);
+    return become_tcp(fd);
 }
 
 /* On loopback, the refusal has arrived by the time that `connect` says "in progress". */
 void remote_hosts_note_failure(int fd, const struct sockaddr *address, socklen_t size)
 {
     const int error = errno;
-    union remote_address copy;
+    union socket_address copy;
     const uint16_t port = read_address(address, size, &copy);
     if (port > METADATA_PORT &&
         (error == ECONNREFUSED ||
          (error == EINPROGRESS && REAL(poll)(&(struct pollfd){.fd = fd}, 1, 0) > 0))) {
-        record("localhost", port);
+        isolation_note_unreached("localhost:%u", port);
     }
     errno = error;
 }

@@ -5,21 +5,23 @@
 #ifndef SINKS_HOSTS_SHIM_REMOTE_HOSTS_H
 #define SINKS_HOSTS_SHIM_REMOTE_HOSTS_H
 
-#include <netinet/in.h>
-#include <stdbool.h>
+#include "sinks/hosts/shim/socket_address.h"
 
-union remote_address {
-    struct sockaddr any;
-    struct sockaddr_in ipv4;
-    struct sockaddr_in6 ipv6;
-};
+#include <stdbool.h>
 
 /* The IPv4 address for a name, as text. NULL if this is no worker, or if it has used too many names. */
 const char *remote_hosts_resolve(const char *name);
 
 /* Return the address to connect to: the given one, `broker`, or NULL with errno set. */
 const struct sockaddr *
-remote_hosts_route(const struct sockaddr *address, socklen_t size, union remote_address *broker);
+remote_hosts_route(const struct sockaddr *address, socklen_t size, union socket_address *broker);
+
+/* If the address is a database's usual Unix socket, make `fd` a TCP socket and set `relay` to that
+ * database's port. Otherwise return false. */
+bool remote_hosts_route_socket(int fd,
+                               const struct sockaddr *address,
+                               socklen_t size,
+                               union socket_address *relay);
 
 /* After `connect` has returned -1, record the target if nothing listens there. Preserves errno. */
 void remote_hosts_note_failure(int fd, const struct sockaddr *address, socklen_t size);

@@ -57,7 +57,6 @@ static struct {
     uint32_t stopped_count; /* by a debugger; the turn does not pass meanwhile */
     uint64_t last_ticket;
     uint64_t last_serial;
-    _Atomic uint16_t refused_port;
     _Atomic uint32_t order; /* enum shim_order */
     uint64_t ranks;         /* the sequence for threads that a deadline or descriptor wakes */
 
@@ -68,7 +67,6 @@ static struct {
     int64_t runtime_timers_at; /* real time */
     uint32_t forced_switches;
     uint64_t leftover_wakeups;
-    atomic_uint refusals;
 } all = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
 /* A thread that waits for this object continues as soon as the runtime's threads have blocked. */
@@ -126,7 +124,6 @@ static void set_time(struct shim_time time)
     all.now = time.monotonic;
     all.wall_offset = time.wall_offset;
     all.order = time.order;
-    all.refused_port = time.refused_port;
     all.ranks = time.shuffle;
     if (time.seed != 0) {
         randomness_seed(time.seed);
@@ -379,7 +376,6 @@ static void report_idle(int64_t next_deadline)
     struct shim_idle idle = {.next_deadline = next_deadline,
                              .thread_count = all.thread_count,
                              .forced_switches = all.forced_switches,
-                             .refused_connections = all.refusals,
                              .stuck_children = all.stuck_children,
                              .leftover_wakeups = all.leftover_wakeups};
     if (next_deadline == SHIM_AT_START || !family_run_members(all.time, &idle)) {
@@ -797,16 +793,6 @@ void scheduler_expect_child(void)
     scheduler_lock();
     all.child_patience_ms = CHILD_PATIENCE_MS;
     scheduler_unlock();
-}
-
-uint16_t scheduler_refused_port(void)
-{
-    return all.refused_port;
-}
-
-uint32_t scheduler_count_refusal(void)
-{
-    return ++all.refusals;
 }
 
 int scheduler_parent_to_ask(void)

@@ -176,11 +176,6 @@ void scheduler_expect_signal(void);
 
 /* Note that the process may be about to start another. It is not idle while that one works. */
 void scheduler_expect_child(void);
-/* Count a refused connection. Returns the count so far. */
-uint32_t scheduler_count_refusal(void);
-
-uint16_t scheduler_refused_port(void);
-
 /* The socket to the parent if that wants a shim_dial, and otherwise -1. */
 int scheduler_parent_to_ask(void);
 bool scheduler_must_greet(void);

@@ -1,8 +1,8 @@
 /* The ways to start a program in which the C library would call its own execve, and so leave the shim behind. */
 #include "sinks/hosts/shim/calls.h"
 #include "sinks/hosts/shim/family.h"
+#include "sinks/hosts/shim/isolation.h"
 #include "sinks/hosts/shim/ports.h"
-#include "sinks/hosts/shim/writes.h"
 
 #include <errno.h>
 #include <stdarg.h>
@@ -77,7 +77,6 @@ FILE *shim_popen(const char *command, const char *mode)
     if (!ports_are_mapped()) {
         return REAL(popen)(command, mode);
     }
-    writes_record_breach(SHIM_BREACH_PROGRAM, command);
-    errno = EPERM;
+    isolation_refuse_program(command);
     return NULL;
 }

@@ -392,10 +392,6 @@ static void child_tcp_calls_block_in_virtual_time(void)
     EXPECT_AFTER(0, (pass_large(fds[0], fds[1]), true));
 }
 
-enum {
-    REFUSALS = 5
-};
-
 /* Each call asks the guard. The target is this test's own socket on the resolver's port, which the
  * guard refuses, and the empty name, for which the C library sends no query. */
 static void child_refused_calls_send_nothing_and_are_recorded(void)
@@ -579,7 +575,6 @@ static void child_program_scripts_share_the_clock(void)
 struct test {
     const char *name;
     void (*child)(void);
-    uint32_t refusals;
     int status;
     enum shim_order order;
 };
@@ -587,28 +582,28 @@ struct test {
 #define TEST(name) #name, child_##name
 
 static struct test tests[] = {
-    {TEST(sleeps_take_virtual_time), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(timed_waits_end_at_their_deadline), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(polls_end_at_an_event_or_their_timeout), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(a_timerfd_counts_virtual_periods), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(c11_threads_wait_in_virtual_time), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(threads_run_one_at_a_time_in_order), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(the_parent_sets_the_order_of_threads), 0, 0, SHIM_ORDER_LAST_READY},
-    {TEST(the_parent_sets_the_order_of_threads), 0, 0, SHIM_ORDER_YOUNGEST},
-    {TEST(many_waiters_wake_by_object_deadline_and_age), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(busy_waits_end), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(a_full_pipe_or_socket_blocks_its_writer), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(tcp_calls_block_in_virtual_time), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(refused_calls_send_nothing_and_are_recorded), REFUSALS, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(random_bytes_restart_from_the_seed), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(a_grandchild_runs_in_real_time), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(the_shim_survives_a_wrapper_script), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(program_signals_interrupt_waits), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(program_gets_its_alarm_and_the_parents_signal), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(program_idle_polls_get_longer_until_another_wait), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(program_forks_share_the_clock), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(program_scripts_share_the_clock), 0, 0, SHIM_ORDER_FIRST_READY},
-    {TEST(the_process_ends_with_its_parent), 0, EXIT_FAILURE, SHIM_ORDER_FIRST_READY},
+    {TEST(sleeps_take_virtual_time), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(timed_waits_end_at_their_deadline), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(polls_end_at_an_event_or_their_timeout), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(a_timerfd_counts_virtual_periods), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(c11_threads_wait_in_virtual_time), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(threads_run_one_at_a_time_in_order), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(the_parent_sets_the_order_of_threads), 0, SHIM_ORDER_LAST_READY},
+    {TEST(the_parent_sets_the_order_of_threads), 0, SHIM_ORDER_YOUNGEST},
+    {TEST(many_waiters_wake_by_object_deadline_and_age), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(busy_waits_end), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(a_full_pipe_or_socket_blocks_its_writer), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(tcp_calls_block_in_virtual_time), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(refused_calls_send_nothing_and_are_recorded), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(random_bytes_restart_from_the_seed), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(a_grandchild_runs_in_real_time), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(the_shim_survives_a_wrapper_script), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(program_signals_interrupt_waits), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(program_gets_its_alarm_and_the_parents_signal), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(program_idle_polls_get_longer_until_another_wait), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(program_forks_share_the_clock), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(program_scripts_share_the_clock), 0, SHIM_ORDER_FIRST_READY},
+    {TEST(the_process_ends_with_its_parent), EXIT_FAILURE, SHIM_ORDER_FIRST_READY},
 };
 
 enum {
@@ -656,7 +651,6 @@ static void run(void **state)
     assert_int_equal(waitpid(child, &status, 0), child);
     assert_true(WIFEXITED(status));
     assert_int_equal(WEXITSTATUS(status), test->status);
-    assert_int_equal(idle.refused_connections, test->refusals);
     assert_int_equal(idle.stuck_children, 0);
     assert_int_equal(idle.forced_switches, 0);
 }
@@ -668,25 +662,26 @@ static void only_loopback_is_reachable(void **state)
     static const struct {
         const char *host;
         const char *port;
-        struct reach_rules rules;
+        bool routes_google_port;
         enum reach reach;
     } cases[] = {
-        {"127.0.0.1", "80", {0}, REACH_ALLOWED},
-        {"127.0.0.53", "443", {0}, REACH_ALLOWED},
-        {"0.0.0.0", "80", {0}, REACH_ALLOWED},
-        {"::1", "80", {true, 5432}, REACH_ALLOWED},
-        {"::ffff:127.0.0.1", "80", {0}, REACH_ALLOWED},
-        {"192.0.2.1", "80", {0}, REACH_OUTSIDE},
-        {"192.0.2.1", "443", {true, 443}, REACH_OUTSIDE},
-        {"2001:db8::1", "80", {0}, REACH_OUTSIDE},
-        {"::ffff:192.0.2.1", "80", {0}, REACH_OUTSIDE},
-        {"127.0.0.53", "53", {0}, REACH_RESOLVER},
-        {"127.0.0.1", "443", {true, 0}, REACH_UNROUTED},
-        {"127.0.0.1", "5432", {false, 5432}, REACH_SERVER_PORT},
+        {"127.0.0.1", "80", false, REACH_ALLOWED},
+        {"127.0.0.53", "443", false, REACH_ALLOWED},
+        {"0.0.0.0", "80", false, REACH_ALLOWED},
+        {"::1", "80", true, REACH_ALLOWED},
+        {"::ffff:127.0.0.1", "80", false, REACH_ALLOWED},
+        {"192.0.2.1", "80", false, REACH_OUTSIDE},
+        {"192.0.2.1", "443", true, REACH_OUTSIDE},
+        {"2001:db8::1", "80", false, REACH_OUTSIDE},
+        {"::ffff:192.0.2.1", "80", false, REACH_OUTSIDE},
+        {"127.0.0.53", "53", false, REACH_RESOLVER},
+        {"127.0.0.1", "443", true, REACH_UNROUTED},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        const struct reach_decision decision = reach_of_address(
-            cases[i].rules, address_of(cases[i].host, cases[i].port), sizeof(struct sockaddr_in6));
+        const struct reach_decision decision =
+            reach_of_address(cases[i].routes_google_port,
+                             address_of(cases[i].host, cases[i].port),
+                             sizeof(struct sockaddr_in6));
         assert_int_equal(decision.reach, cases[i].reach);
         assert_string_equal(decision.host, cases[i].host);
     }

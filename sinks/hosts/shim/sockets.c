@@ -4,8 +4,8 @@
 #include "sinks/hosts/shim/clocks.h"
 #include "sinks/hosts/shim/dialing.h"
 #include "sinks/hosts/shim/isolation.h"
+#include "sinks/hosts/shim/opened.h"
 #include "sinks/hosts/shim/polling.h"
-#include "sinks/hosts/shim/ports.h"
 #include "sinks/hosts/shim/remote_hosts.h"
 #include "sinks/hosts/shim/scheduler.h"
 #include "sinks/hosts/shim/signals.h"
@@ -145,20 +145,37 @@ ssize_t shim___recv_chk(int fd, void *data, size_t capacity, size_t data_size, i
     return shim___recvfrom_chk(fd, data, capacity, data_size, flags, NULL, NULL);
 }
 
+static ssize_t size_of(const struct msghdr *message)
+{
+    size_t size = 0;
+    for (size_t i = 0; i < message->msg_iovlen; i++) {
+        size += message->msg_iov[i].iov_len;
+    }
+    return (ssize_t)size;
+}
+
 ssize_t shim_sendmsg(int fd, const struct msghdr *message, int flags)
 {
     if (!isolation_allows(message->msg_name, message->msg_namelen)) {
         return -1;
     }
     struct msghdr copy = *message;
-    union remote_address real;
+    union socket_address real;
     if (copy.msg_name != NULL) {
-        copy.msg_name = without_const(ports_route(fd, copy.msg_name, &copy.msg_namelen, &real));
+        copy.msg_name = without_const(isolation_route(fd, copy.msg_name, &copy.msg_namelen, &real));
         if (copy.msg_name == NULL) {
             return -1;
         }
+        if (copy.msg_name == &real && real.ipv4.sin_port == 0) {
+            return size_of(message);
+        }
     }
-    return self != NULL ? transfer_all(fd, POLLOUT, &copy, flags) : REAL(sendmsg)(fd, &copy, flags);
+    const ssize_t size =
+        self != NULL ? transfer_all(fd, POLLOUT, &copy, flags) : REAL(sendmsg)(fd, &copy, flags);
+    if (copy.msg_name != NULL) {
+        opened_note(fd); /* the kernel may have bound it just now, and a reply must reach it */
+    }
+    return size;
 }
 
 ssize_t shim_sendto(int fd,
@@ -182,15 +199,10 @@ ssize_t shim_send(int fd, const void *data, size_t size, int flags)
 
 int shim_sendmmsg(int fd, struct mmsghdr *messages, unsigned count, int flags)
 {
-    if (ports_are_mapped() && count > 0) { /* the caller must expect that only some are sent */
+    if (isolation_is_on() && count > 0) { /* the caller must expect that only some are sent */
         const ssize_t size = shim_sendmsg(fd, &messages->msg_hdr, flags);
         messages->msg_len = (unsigned)size;
         return size < 0 ? -1 : 1;
-    }
-    for (unsigned i = 0; i < count; i++) {
-        if (!isolation_allows(messages[i].msg_hdr.msg_name, messages[i].msg_hdr.msg_namelen)) {
-            return -1;
-        }
     }
     return REAL(sendmmsg)(fd, messages, count, flags);
 }
@@ -233,22 +245,27 @@ static int connect_if_allowed(int fd, const struct sockaddr *address, socklen_t 
             return -1;
         }
     }
-    union remote_address mapped;
+    union socket_address mapped;
     socklen_t real_size = size;
-    const struct sockaddr *real = ports_route(fd, address, &real_size, &mapped);
+    const struct sockaddr *real = isolation_route(fd, address, &real_size, &mapped);
     const int result = real == NULL ? -1
                        : self != NULL && polling_is_blocking(fd)
                            ? connect_blocking(fd, real, real_size)
                            : REAL(connect)(fd, real, real_size);
     if (result != 0) {
         remote_hosts_note_failure(fd, address, size);
+    } else {
+        opened_note(fd);
     }
     return result;
 }
 
 int shim_connect(int fd, const struct sockaddr *address, socklen_t size)
 {
-    union remote_address broker;
+    union socket_address broker;
+    if (remote_hosts_route_socket(fd, address, size, &broker)) {
+        return connect_if_allowed(fd, &broker.any, sizeof broker.ipv4);
+    }
     const struct sockaddr *target = remote_hosts_route(address, size, &broker);
     if (target == NULL) {
         return -1;

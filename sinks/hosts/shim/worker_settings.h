@@ -1,8 +1,16 @@
-/* The variables with which sinkproof tells the shim how to guard a worker. */
+/* The variables with which sinkproof tells the shim how to guard a process. */
 #ifndef SINKS_HOSTS_SHIM_WORKER_SETTINGS_H
 #define SINKS_HOSTS_SHIM_WORKER_SETTINGS_H
 
-/* The file that gets the first thing that the shim has refused, so that the run can have no verdict: an
+/* The folder with an empty file for each socket that the process may reach; see opened.h. Without a clock,
+ * the shim does nothing but guard. The name of a port's file has "tcp" or "udp", a host and the port. */
+#define SHIM_OPENED_VARIABLE "SINKPROOF_OPENED"
+#define SHIM_OPENED_PORT     "%s-%s-%u"
+
+/* The file that gets a line for each thing that was not reached, such as HOST:PORT or unix:PATH. */
+#define SHIM_UNREACHED_VARIABLE "SINKPROOF_UNREACHED"
+
+/* Set for a worker: the file that gets the first thing that the shim has refused, so that the run can have no verdict: an
  * enum shim_breach as one byte, and a path. */
 #define SHIM_BREACH_VARIABLE "SINKPROOF_BREACH"
 

@@ -87,11 +87,6 @@ static bool is_private(int folder, const char *path, char real[PATH_MAX])
     return is || is_within(real, "/proc") || is_within(real, "/sys");
 }
 
-bool writes_is_own(const char *path)
-{
-    return is_private(AT_FDCWD, path, (char[PATH_MAX]){0});
-}
-
 static bool is_project_tool(void)
 {
     char name[20] = " ";

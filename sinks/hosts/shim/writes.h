@@ -14,9 +14,6 @@ void writes_start(void);
 /* The path to open with these flags; or NULL, with errno set. */
 const char *writes_path_to_open(int folder, const char *path, int flags);
 
-/* Whether an existing file lies where the worker may write. */
-bool writes_is_own(const char *path);
-
 /* For sinkproof/worker/lines.py: when the C library opens `path` as a stream to read, open `other`. */
 EXPORTED void sinkproof_shim_replace_stream(const char *path, const char *other);
 

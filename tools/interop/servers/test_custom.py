@@ -65,7 +65,7 @@ def test_an_advertised_address_is_out_of_reach(tmp_path: Path) -> None:
         tmp_path, "self.connection = http.client.HTTPConnection(context.endpoint,", discover
     )
     outcome = check(tmp_path, source, "--seeds", "1")
-    assert outcome.status == 4 and "another address than its endpoint" in outcome.text, outcome.text
+    assert outcome.status == 4 and "refused a connection to localhost" in outcome.text, outcome.text
 
 
 @pytest.mark.parametrize(

@@ -175,7 +175,6 @@ struct hosted {
         const char *cut_off_or_null; /* why this run was given up, although others go on */
         const char
             *test_error_or_null; /* what a method of the test threw; this run has no verdict */
-        uint32_t refused_connections;
         const char *tolerated_or_null; /* the last refusal that an operator got over */
         const char
             *fatal_refusal_or_null; /* the one before the last restart that the sink caused */

@@ -1,7 +1,10 @@
 #include "scenarios/src/hosted/child/guest.h"
 
+#include "scenarios/src/base/files.h"
+#include "scenarios/src/base/words.h"
 #include "scenarios/src/hosted/driver/log.h"
 #include "scenarios/src/hosted/driver/subprocess.h"
+#include "sinks/hosts/shim/worker_settings.h"
 
 #include <fcntl.h>
 #include <inttypes.h>
@@ -38,6 +41,40 @@ words_of(struct text_pool *texts, const struct guest *child, const struct launch
     words[0] = launch->words[0];
     words[1] = text_format(texts, "%s%s", flag, child->folder.path);
     return words;
+}
+
+/* The children of one launch share it. It is outside their temporary folders, which they may empty. */
+static const char *opened_folder(struct text_pool *texts, const struct guest *child)
+{
+    return text_format(texts, "%s/../opened", child->folder.path);
+}
+
+static const char *refusals_file(struct text_pool *texts, const struct guest *child)
+{
+    return text_format(texts, "%s/.sinkproof-refused", child->folder.path);
+}
+
+uint16_t guest_admit(const struct guest *child, uint16_t port)
+{
+    struct text_pool texts = {0};
+    const char *entry = text_format(
+        &texts, "%s/" SHIM_OPENED_PORT, opened_folder(&texts, child), "tcp", "127.0.0.1", port);
+    if (child->folder.path[0] != '\0') {
+        (void)close(open(entry, O_RDONLY | O_CREAT | O_CLOEXEC, S_IRUSR));
+    }
+    text_pool_fini(&texts);
+    return port;
+}
+
+const char *guest_take_refusal(const struct guest *child, struct text_pool *pool)
+{
+    const char *path = refusals_file(pool, child);
+    struct bytes lines = {0};
+    if (!file_exists(path) || file_read(pool, path, &lines) != ERR_OK) {
+        return NULL;
+    }
+    (void)unlink(path);
+    return words_printable(pool, words_split(&lines, '\n'));
 }
 
 bool guest_is_own(const struct guest *child)
@@ -132,6 +169,11 @@ const char *guest_spawn(struct guest *child, const struct launch *launch)
     environment_apply_all(&environment, launch->variables);
     environment_apply(&environment, "LD_PRELOAD");
     environment_set(&environment, "TMPDIR", child->folder.path);
+    const char *opened = opened_folder(&environment.texts, child);
+    (void)mkdir(opened, S_IRWXU);
+    environment_set(&environment, SHIM_OPENED_VARIABLE, opened);
+    environment_set(
+        &environment, SHIM_UNREACHED_VARIABLE, refusals_file(&environment.texts, child));
     const struct process_launch start = {.words = words_of(&environment.texts, child, launch),
                                          .environment = &environment,
                                          .shim_or_null = launch->shim,

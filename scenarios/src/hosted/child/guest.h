@@ -86,4 +86,11 @@ void guest_clear_log(struct guest *child);
 /* Its resident bytes, or 0 if they cannot be read. */
 uint64_t guest_memory(const struct guest *child);
 
+/* Let it reach a port of sinkproof on loopback. Returns the port. */
+uint16_t guest_admit(const struct guest *child, uint16_t port);
+
+/* The first thing that the shim has refused since the last call, such as "a connection to localhost:6379";
+ * or NULL. */
+const char *guest_take_refusal(const struct guest *child, struct text_pool *pool);
+
 #endif

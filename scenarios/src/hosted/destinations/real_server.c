@@ -149,22 +149,12 @@ void real_server_begin_run(struct hosted *hosted)
     real->relay.key_column =
         hosted_key(&hosted->type, world->outputs_or_null->key_field).stored_name;
     relay_begin(&real->relay, world);
-    hosted->child.time.refused_port = real->server.address.port;
     world->reading_or_null->conclude_or_null = conclude;
     world->reading_or_null->conclude_context = &real->relay;
     hosted_note(hosted, text_format(&hosted->scratch, "the server was %s", real->server.version));
     if (real->server.is_external) {
         hosted_note(hosted, "the server at --server was not killed, and its own timers were on");
     }
-}
-
-const char *real_server_excuse(const struct hosted *hosted)
-{
-    return hosted->server_or_null != NULL &&
-                   hosted->child.tree.idle.refused_connections != hosted->run.refused_connections
-               ? "the sink connected to another address than its endpoint: does its client "
-                 "discover nodes?"
-               : NULL;
 }
 
 uint32_t real_server_progress(const struct hosted *hosted)

@@ -25,9 +25,6 @@ void real_server_begin_run(struct hosted *hosted);
 /* Report a failure of the server, once. True if it has failed: the run then has no verdict. */
 bool real_server_has_failed(struct hosted *hosted);
 
-/* Why a job that did not finish may not be the sink's fault; or NULL. */
-const char *real_server_excuse(const struct hosted *hosted);
-
 /* The commits of this run, as the number of checkpoints that may take as much processor time. Each
  * commit can make sinkproof read the whole destination again. */
 uint32_t real_server_progress(const struct hosted *hosted);

@@ -88,7 +88,7 @@ call(struct hosted *hosted, struct text_pool *pool, struct watched *watched, boo
     json_t *command = json_pack("{s:s,s:s,s:s,s:s,s:O}",
         "op", method,
         "seed", text_format(pool, "%" PRIu64, time->seed),
-        "endpoint", text_format(pool, "127.0.0.1:%u", endpoint_port(companion->endpoint_or_null)),
+        "endpoint", text_format(pool, "127.0.0.1:%u", guest_admit(&companion->child, endpoint_port(companion->endpoint_or_null))),
         "destination", watched->view.destination,
         "options", reader->options_or_null);
     /* clang-format on */

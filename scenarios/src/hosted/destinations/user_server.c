@@ -147,7 +147,9 @@ call(struct user_server *user, struct text_pool *pool, const char *method, json_
                      1 |
                  1;
     const char *endpoint =
-        text_format(pool, "127.0.0.1:%u", endpoint_port(companion->endpoint_or_null));
+        text_format(pool,
+                    "127.0.0.1:%u",
+                    guest_admit(&companion->child, endpoint_port(companion->endpoint_or_null)));
     (void)json_object_update_new(command,
                                  json_pack("{s:s,s:s,s:s}",
                                            "op",

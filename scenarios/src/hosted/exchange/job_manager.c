@@ -33,7 +33,7 @@ int job_manager_open_endpoint(struct hosted *hosted)
     abandon_endpoint(hosted);
     const struct hosted_operator *op = life_cycle_create(hosted, OPERATOR_JOB_MANAGER);
     hosted->shared.run.job_manager = op == NULL ? 0 : op->number;
-    return op == NULL ? 0 : (int)endpoint_port(op->endpoint);
+    return op == NULL ? 0 : (int)guest_admit(&op->hosted->child, endpoint_port(op->endpoint));
 }
 
 bool job_manager_loses_event(const struct hosted_operator *op)

@@ -101,8 +101,6 @@ static void use(struct hosted *hosted, bool old)
                                    hosted->threads_at_start,
                                    hosted->memory_at_start};
     sides->is_on_old = old;
-    hosted->run.refused_connections +=
-        next.child.tree.idle.refused_connections - hosted->child.tree.idle.refused_connections;
     hosted->name = next.name;
     hosted->child = next.child;
     hosted->shared = next.shared;

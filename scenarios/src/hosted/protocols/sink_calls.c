@@ -57,7 +57,7 @@ static void open_operator(struct hosted_operator *op, const struct sink_event *e
         "parallelism", op->run.role == OPERATOR_WRITER || op->hosted->type.sink.committer_kind != SINK_COMMITTER_GLOBAL ? (int)env->parallelism : 1,
         "attempt", (int)env->attempt - 1,
         "job_id", text_format(scratch, "%016" PRIx64 "%016" PRIx64, job, digest_mix(job)),
-        "endpoint", text_format(scratch, "127.0.0.1:%u", endpoint_port(op->endpoint)),
+        "endpoint", text_format(scratch, "127.0.0.1:%u", guest_admit(&op->hosted->child, endpoint_port(op->endpoint))),
         "batch", env->job->batch,
         "options", options_of(&op->hosted->type.sink, env->options),
         "restored", restored == 0 ? json_null() : json_integer((json_int_t)restored),

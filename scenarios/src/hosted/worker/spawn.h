@@ -25,6 +25,7 @@ struct spawn {
     struct temporary_folder temporary;   /* inside that one */
     struct temporary_folder checkpoints; /* likewise, of a Flink job */
     const char *breach;
+    const char *opened;
     nanos foreign_used;     /* processor time */
     uint32_t foreign_ticks; /* since that has last grown */
 };

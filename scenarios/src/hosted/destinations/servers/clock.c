@@ -44,23 +44,13 @@ void server_clock_open(struct server_pool *server)
     server_clock_set(server, CLOCK_BASE, 0);
 }
 
-const char *const *server_clock_words(struct server_pool *server, const char *const *words)
+const char *server_clock_preload(struct server_pool *server)
 {
-    struct text_pool *texts = &server->lease_texts;
-    const char *link = text_format(texts, "%s/" LIBRARY_LINK, server->folder);
+    const char *link = text_format(&server->lease_texts, "%s/" LIBRARY_LINK, server->folder);
     (void)unlink(link);
-    if (server->clock_or_null == NULL || symlink(server->clock_library_or_null, link) != 0) {
-        return words;
-    }
-    struct buffer all = {0};
-    *BUFFER_ADD(&all, const char *) = "/usr/bin/env";
-    *BUFFER_ADD(&all, const char *) = "LD_PRELOAD=./" LIBRARY_LINK;
-    do {
-        *BUFFER_ADD(&all, const char *) = *words;
-    } while (*words++ != NULL);
-    words = server_words(texts, BUFFER_AT(&all, const char *, 0));
-    buffer_fini(&all);
-    return words;
+    return server->clock_or_null == NULL || symlink(server->clock_library_or_null, link) != 0
+               ? ""
+               : "./" LIBRARY_LINK;
 }
 
 void server_clock_set(struct server_pool *server, nanos wall, uint64_t seed)

@@ -9,8 +9,8 @@
 void server_clock_open(struct server_pool *server);
 void server_clock_close(struct server_pool *server);
 
-/* The command that starts a server with this clock. */
-const char *const *server_clock_words(struct server_pool *server, const char *const *words);
+/* The entry of LD_PRELOAD that gives the server this clock; it may be empty. */
+const char *server_clock_preload(struct server_pool *server);
 
 /* The clock stands still until it is set or advanced. */
 void server_clock_set(struct server_pool *server, nanos wall, uint64_t seed);

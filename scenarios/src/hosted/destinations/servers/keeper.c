@@ -261,7 +261,8 @@ NORETURN static void keep(struct keeper *keeper, struct keeper_options options)
 static int make_folder(struct temporary_folder *folder)
 {
     const int error = temporary_folder_make(folder, NULL);
-    if (error != 0 || strlen(folder->path) <= FOLDER_SIZE_MAX) {
+    const bool suits_preload = strpbrk(folder->path, " :") == NULL; /* LD_PRELOAD splits at these */
+    if (error != 0 || (strlen(folder->path) <= FOLDER_SIZE_MAX && suits_preload)) {
         return error;
     }
     temporary_folder_remove(folder);

@@ -5,6 +5,7 @@
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/hosted/child/program.h"
 #include "scenarios/src/hosted/destinations/servers/clock.h"
+#include "scenarios/src/hosted/destinations/servers/guard.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -396,12 +397,13 @@ static void start(struct server_pool *server)
     }
     if (!server_has_failed(server)) {
         const char *const *words = server->kind->start_words(server, &server->lease_texts);
-        run(server, server_clock_words(server, words));
+        run(server, server_guard_words(server, words));
     }
     log_in(server);
     if (!keeper_is_running(&server->keeper, server->slot)) { /* something else has its port */
         server_fail(server, "%s has ended", server->kind->name);
     }
+    server_guard_confirm(server);
     slot->is_ready = !server_has_failed(server);
 }
 

@@ -7,6 +7,7 @@
 #include "scenarios/src/hosted/child/engine.h"
 #include "scenarios/src/hosted/worker/files/copy.h"
 #include "scenarios/src/hosted/worker/files/mounts.h"
+#include "scenarios/src/hosted/worker/files/sockets.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -289,6 +290,20 @@ static const char *link_volumes(const struct private_files *files, struct text_p
     return NULL;
 }
 
+static const char *protect_machine(const struct private_files *files, struct text_pool *texts)
+{
+    const char **views = text_memory(texts, files->view_count + 1, sizeof(*views));
+    for (uint32_t i = 0; i < files->view_count; i++) {
+        views[i] = files->views[i].folder;
+    }
+    const char *shared = files->settings.shared;
+    const char *empty = text_format(texts, "%s/empty", files->settings.layers);
+    /* An overlay refuses layers of which one lies in the other, so this has a file system of its own. */
+    const char *failed = mounts_renew_memory(empty) ? mounts_protect(texts, shared) : empty;
+    return failed != NULL ? failed
+                          : sockets_hide(texts, (struct socket_hiding){shared, empty, views});
+}
+
 static const char *
 renew(const struct private_files *files, struct text_pool *texts, bool is_new_run)
 {
@@ -310,8 +325,7 @@ renew(const struct private_files *files, struct text_pool *texts, bool is_new_ru
             mounts_detach(files->views[i].folder);
         }
     }
-    const char *failed =
-        mounts && !states->are_made ? mounts_protect(texts, files->settings.shared) : NULL;
+    const char *failed = mounts && !states->are_made ? protect_machine(files, texts) : NULL;
     for (uint32_t i = 0; failed == NULL && i < files->view_count; i++) {
         failed = is_stale[i] ? make_view(files, texts, i) : NULL;
     }

@@ -112,6 +112,10 @@ struct obstacle refusal_obstacle(const struct learning *learning)
                                  remedy_of_outputs(learning),
                                  false};
     }
+    /* The exits may follow from a connection that sinkproof has refused, and are then not its bug. */
+    if (learning->keeps_failing && learning->worker->seen.unreached_or_null != NULL) {
+        return (struct obstacle){"it failed at every start", "remove the cause of its exit", false};
+    }
     /* A sample that it never came to would be taken for filtered. */
     if (learning->keeps_failing && !stores_each_sample(learning)) {
         return (struct obstacle){

@@ -236,7 +236,8 @@ const char *surroundings_lack(struct surroundings *surroundings)
 static const char *lines_for_host(struct text_pool *texts, const char *address)
 {
     struct url url;
-    if (!url_parse(texts, text_format(texts, "http://%s", address), &url)) {
+    if (strncmp(address, "unix:", strlen("unix:")) == 0 ||
+        !url_parse(texts, text_format(texts, "http://%s", address), &url)) {
         return "";
     }
     if (url.port == SETUP_POSTGRES_PORT) {
