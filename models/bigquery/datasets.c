@@ -250,8 +250,7 @@ void bigquery_patch_dataset(struct bigquery *state,
     if (dataset == NULL) {
         return;
     }
-    const int64_t least_ms =
-        bigquery_option(state, OPTION_AS_IN_0_8) != 0 ? 0 : (int64_t)(HOURS(1) / NANOS_PER_MS);
+    const int64_t least_ms = (int64_t)(HOURS(1) / NANOS_PER_MS);
     if (given == NULL || (given->default_table_expiration_ms != 0 &&
                           given->default_table_expiration_ms < least_ms)) {
         bigquery_refuse(state, request, PORT_INVALID_ARGUMENT, BIGQUERY_REASON_INVALID, replies);

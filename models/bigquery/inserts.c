@@ -147,7 +147,7 @@ static bool parse_rows(const struct insertion *insertion)
                                 .now = state->converter.now,
                                 .ignores_unknown = insertion->insert->ignore_unknown_values,
                                 .takes_json_as_text = true,
-                                .takes_auto_time = bigquery_option(state, OPTION_AS_IN_0_8) == 0};
+                                .takes_auto_time = true};
     CLAUSE_APPLIES("BQI-12");
     /* The columns that are known so far are the first ones of the table. */
     CLAUSE_APPLIES("BQI-10");

@@ -119,12 +119,9 @@ struct binding *loading_bind(struct loading *loading, struct port_list columns)
                                               loading->load->source_format == BIGQUERY_PARQUET},
                         &error);
     if (binding == NULL) {
-        /* A job's error is part of a response, which an old history must get again. */
         (void)loading_fail(loading,
                            "Provided Schema does not match the file: ",
-                           bigquery_option(loading->state, OPTION_AS_IN_0_3) != 0
-                               ? BYTES_LITERAL("a field has changed type or mode")
-                               : bigquery_error_text(loading->state, &error));
+                           bigquery_error_text(loading->state, &error));
     }
     return binding;
 }

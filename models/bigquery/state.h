@@ -347,7 +347,7 @@ static inline uint64_t bigquery_option(const struct bigquery *state, enum bigque
 /* Whether rows have partitions and a streaming buffer, and statements can read them. */
 static inline bool bigquery_follows_rows(const struct bigquery *state)
 {
-    return state->env.world->served && bigquery_option(state, OPTION_AS_IN_0_6) == 0;
+    return state->env.world->served;
 }
 
 /* A sink may answer a table that is not found yet, or a conflict, with a restart. Neither comes out of

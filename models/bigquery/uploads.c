@@ -61,8 +61,7 @@ static bool take_chunk(struct bigquery *state,
         bigquery_explain(replies, CONTENT_TOO_LARGE, (struct bytes){0});
         return false;
     }
-    if (!chunk->is_last && chunk->data.size > 0 && chunk->data.size < CHUNK_UNIT &&
-        bigquery_option(state, OPTION_AS_IN_0_3) == 0) {
+    if (!chunk->is_last && chunk->data.size > 0 && chunk->data.size < CHUNK_UNIT) {
         CLAUSE_APPLIES("BQJ-46");
         bigquery_refuse(state, request, PORT_INVALID_ARGUMENT, BIGQUERY_REASON_INVALID, replies);
         bigquery_explain(

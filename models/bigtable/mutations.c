@@ -149,11 +149,10 @@ static struct bt_error resolve_delete(const struct bt_call *call,
     const int64_t start =
         source->time_range != NULL ? source->time_range->start_timestamp_micros : 0;
     const int64_t end = source->time_range != NULL ? source->time_range->end_timestamp_micros : 0;
-    const bool is_strict = !bt_option(call->state, BT_OPTION_AS_IN_0_2);
-    if (start < 0 || (end != 0 && (end < start || (is_strict && end == start)))) {
+    if (start < 0 || (end != 0 && end <= start)) {
         return BT_INVALID("Invalid timestamp range");
     }
-    if (is_strict && !call->table->has_micros && (start % 1000 != 0 || end % 1000 != 0)) {
+    if (!call->table->has_micros && (start % 1000 != 0 || end % 1000 != 0)) {
         CLAUSE_APPLIES("BT-34");
         return BT_INVALID(GRANULARITY_MISMATCH);
     }

@@ -81,7 +81,5 @@ const struct sink_option bt_options[BT_OPTION_COUNT] = {
         .sentence = "A variation of the mutations that the serializer writes."},
     [BT_OPTION_FAMILIES] = {.key = "families", TEXT(""),
         .sentence = "More column families for the destination tables, separated by spaces; an aggregate is NAME:sum, :min, :max or :hll."},
-    [BT_OPTION_AS_IN_0_2] = {.key = "as_in_0_2", .type = SINK_OPTION_BOOL, .max = 1,
-        .sentence = "Answer as sinkproof 0.2 did; set when a history of that release is replayed."},
 };
 /* clang-format on */

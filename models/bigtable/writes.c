@@ -125,8 +125,7 @@ prepare_all(struct bt_call *call, struct port_list entries, struct slot *slots)
     }
     CLAUSE_APPLIES("BT-36");
     uint32_t reach = bt_draw(call->state, SITE_REJECTION, CHOICE_ALL);
-    if (reach == REJECTION_REQUEST && first.code == PORT_NOT_FOUND &&
-        !bt_option(call->state, BT_OPTION_AS_IN_0_2)) {
+    if (reach == REJECTION_REQUEST && first.code == PORT_NOT_FOUND) {
         CLAUSE_APPLIES("BT-33");
         reach = REJECTION_ALL_ENTRIES;
     }
@@ -227,7 +226,7 @@ static void apply_all(struct bt_call *call, struct port_list entries, struct slo
         }
         slot->status = (struct rpc_status){.code = (int32_t)error.code,
                                            .message = bytes_of_text(error.message)};
-        if (error.code == PORT_RESOURCE_EXHAUSTED && !bt_option(call->state, BT_OPTION_AS_IN_0_2)) {
+        if (error.code == PORT_RESOURCE_EXHAUSTED) {
             slot->status.details = details_retry_info(&call->state->scratch, BIGTABLE_RETRY_DELAY);
         }
         slot->result = (struct bigtable_entry_result){index, &slot->status};

@@ -64,11 +64,7 @@ static const char reads[] =
     "GetDocument BatchGetDocuments ListDocuments ListCollectionIds RunQuery RunAggregationQuery "
     "connect session read GET HEAD";
 
-#define LATER_TABLE_COUNT 4u /* the last ones */
-
 const struct failure_catalogue failure_catalogue = {tables, ARRAY_COUNT(tables), reads};
-const struct failure_catalogue failure_catalogue_of_0_8 = {
-    tables, ARRAY_COUNT(tables) - LATER_TABLE_COUNT, reads};
 
 const struct failure *failure_named(const char *destination_or_null, const char *name)
 {

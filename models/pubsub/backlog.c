@@ -229,7 +229,7 @@ nanos backlog_next_expiry(const struct backlog *backlog)
  * waiting. */
 static bool is_hopeless(const struct pubsub *model, const struct backlog *backlog)
 {
-    bool is = model->serves_worker && !pubsub_is_as_in_0_8(model);
+    bool is = model->serves_worker;
     for (const struct entry *entry = tree_from(&backlog->entries, (struct bytes){0});
          is && entry != NULL;
          entry = tree_after(&backlog->entries, entry->by_id.key)) {

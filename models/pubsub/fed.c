@@ -37,9 +37,8 @@ publish(struct pubsub *model, struct feed_envelope envelope, struct bytes data, 
 {
     struct subscription *subscription = subscription_for(model, envelope);
     const nanos now = world_now(model->env.world);
-    const bool is_tidy = pubsub_is_as_in_0_8(model);
     const nanos exact = clock_true_wall(now) + envelope.time_shift;
-    const nanos wall = is_tidy ? exact : pubsub_publish_time(model->last_publish_time, exact);
+    const nanos wall = pubsub_publish_time(model->last_publish_time, exact);
     model->last_publish_time = wall;
     const struct proto_timestamp time = {(int64_t)(wall / NANOS_PER_S),
                                          (int32_t)(wall % NANOS_PER_S)};
@@ -48,8 +47,7 @@ publish(struct pubsub *model, struct feed_envelope envelope, struct bytes data, 
     const struct pubsub_message message = {
         .data = data,
         .attributes = attributes_of(model, envelope),
-        .message_id = scratch_format(
-            &model->scratch, "%" PRIu64, (is_tidy ? 0 : PUBSUB_FIRST_ID) + model->last_id),
+        .message_id = scratch_format(&model->scratch, "%" PRIu64, PUBSUB_FIRST_ID + model->last_id),
         .publish_time = &time,
         .ordering_key = model->serves_worker ? envelope.ordering_key : (struct bytes){0},
     };
@@ -122,16 +120,6 @@ void pubsub_feed_subscription(struct pubsub *model, struct subscription *subscri
     pubsub_feed_attach(model);
 }
 
-void pubsub_model_answer_as_in_0_7(const struct service *service)
-{
-    ((struct pubsub *)service->state)->is_as_in_0_7 = true;
-}
-
-void pubsub_model_answer_as_in_0_8(const struct service *service)
-{
-    ((struct pubsub *)service->state)->is_as_in_0_8 = true;
-}
-
 struct pubsub_worker_counts pubsub_model_worker_counts(const struct service *service)
 {
     const struct pubsub *model = service->state;
@@ -149,7 +137,7 @@ pubsub_draw_step(struct pubsub *model, const struct backlog *backlog, const char
     for (uint32_t i = 0; i < FEED_OTHERS_MAX; i++) {
         is_fed |= model->other_fed[i] != NULL && backlog == &model->other_fed[i]->backlog;
     }
-    if (!is_fed || pubsub_is_as_in_0_8(model)) {
+    if (!is_fed) {
         return NULL;
     }
     struct world *world = model->env.world;

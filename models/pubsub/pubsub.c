@@ -151,7 +151,7 @@ static void handle(void *state, const struct model_request *request, struct mode
     struct pubsub *model = state;
     scratch_reset(&model->scratch);
     model->digest = digest_fold(model->digest, request->request);
-    model->serves_worker |= !model->is_as_in_0_7 && feed_of(model->env.world) != NULL;
+    model->serves_worker |= feed_of(model->env.world) != NULL;
     model->reader = (struct feed_reader){request->sender, request->attempt};
     handlers[request->method->id](model, request, replies);
     pubsub_streams_wake(model, world_now(model->env.world));

@@ -27,12 +27,6 @@ void pubsub_model_relay(const struct service *service,
 /* How long a message is held back when later ones overtake it. */
 #define PUBSUB_OVERTAKEN_BY SECONDS(2)
 
-/* Treat a worker like any other client, as release 0.7 did, so that its histories can be replayed. */
-void pubsub_model_answer_as_in_0_7(const struct service *service);
-
-/* Likewise for 0.8, which had short ids, and fewer failures of acknowledgements. */
-void pubsub_model_answer_as_in_0_8(const struct service *service);
-
 struct pubsub_worker_counts {
     uint32_t late_acks; /* messages that were acknowledged after their deadline */
     uint32_t dead_letters;

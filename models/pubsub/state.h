@@ -116,11 +116,8 @@ struct pubsub {
     nanos poll_at;
     struct list streams; /* of StreamingPull */
     nanos push_at;
-    /* Only a worker meets dead letters, backoff, forgotten acknowledgements and flow control by stream.
-     * The stored histories of other clients must keep their responses. */
+    /* Only a worker meets dead letters, backoff, forgotten acknowledgements and flow control by stream. */
     bool serves_worker;
-    bool is_as_in_0_7;
-    bool is_as_in_0_8;
     nanos last_publish_time; /* of a worker's input */
     struct pubsub_worker_counts counts;
     struct subscription *fed_or_null;                /* that a worker reads */
@@ -136,11 +133,6 @@ struct pubsub {
 static inline uint64_t pubsub_option(const struct pubsub *model, enum pubsub_model_option option)
 {
     return model->env.options[option].number;
-}
-
-static inline bool pubsub_is_as_in_0_8(const struct pubsub *model)
-{
-    return model->is_as_in_0_8 || pubsub_option(model, OPTION_AS_IN_0_8) != 0;
 }
 
 typedef void pubsub_handler(struct pubsub *model,

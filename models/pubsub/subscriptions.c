@@ -324,9 +324,8 @@ static uint32_t *final_attempt_of(struct pubsub *model, struct backlog *backlog,
 static bool
 repeats_ack(struct pubsub *model, struct backlog *backlog, uint32_t id, uint32_t attempt)
 {
-    return backlog_is_acknowledged(backlog, id) &&
-           (pubsub_is_as_in_0_8(model) || (id <= model->last_id && attempt != 0 &&
-                                           *final_attempt_of(model, backlog, id) == attempt));
+    return backlog_is_acknowledged(backlog, id) && id <= model->last_id && attempt != 0 &&
+           *final_attempt_of(model, backlog, id) == attempt;
 }
 
 struct failed_ack_ids pubsub_settle(struct pubsub *model,

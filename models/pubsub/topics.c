@@ -116,7 +116,7 @@ static bool is_reserved(struct bytes key)
 }
 
 /* Why a message is invalid, or NULL. */
-static const char *message_error(const struct pubsub *model, const struct pubsub_message *message)
+static const char *message_error(const struct pubsub_message *message)
 {
     if (message->data.size == 0 && message->attributes.count == 0) {
         CLAUSE_APPLIES("PS-03");
@@ -134,7 +134,7 @@ static const char *message_error(const struct pubsub *model, const struct pubsub
             !bytes_is_utf8(entry->key)) {
             return "an attribute key is not a string of 1 to 256 bytes";
         }
-        if (is_reserved(entry->key) && !pubsub_option(model, OPTION_AS_IN_0_2)) {
+        if (is_reserved(entry->key)) {
             CLAUSE_APPLIES("PS-23");
             return "Attribute keys must be non-empty and must not begin with 'goog' "
                    "(case-insensitive).";
@@ -172,15 +172,14 @@ static bool is_within_limits(const struct pubsub *model,
     return value <= limit;
 }
 
-static const char *request_error(const struct pubsub *model,
-                                 const struct pubsub_publish_request *publish)
+static const char *request_error(const struct pubsub_publish_request *publish)
 {
     if (publish->messages.count == 0) {
         return "the request has no messages";
     }
     const char *error = NULL;
     for (uint32_t i = 0; error == NULL && i < publish->messages.count; i++) {
-        error = message_error(model, publish->messages.items[i]);
+        error = message_error(publish->messages.items[i]);
     }
     return error;
 }
@@ -218,7 +217,7 @@ static bool validate(struct pubsub *model,
     if (!is_within_limits(model, publish, replies)) {
         return false;
     }
-    const char *error = request_error(model, publish);
+    const char *error = request_error(publish);
     error = error != NULL ? error : rejection(model, publish);
     if (error != NULL) {
         CLAUSE_APPLIES("PS-27");

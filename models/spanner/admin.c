@@ -60,7 +60,7 @@ bool sp_handle_list_instance_configs(struct spanner *model, const void *payload)
     items[0] = config;
     struct spanner_list_instance_configs_response *response =
         scratch_take(&model->scratch, sizeof(*response));
-    response->instance_configs = (struct port_list){items, !sp_option(model, OPTION_AS_IN_0_2)};
+    response->instance_configs = (struct port_list){items, 1};
     model->response = response;
     return true;
 }
@@ -193,9 +193,8 @@ bool sp_handle_create_database(struct spanner *model, const void *payload)
         return SP_FAIL(
             model, PORT_INVALID_ARGUMENT, "create_statement must be CREATE DATABASE name");
     }
-    if (!sp_option(model, OPTION_AS_IN_0_2) &&
-        (!is_id(id, "_-") || id.size < 2 || id.size > DATABASE_ID_MAX ||
-         id.data[id.size - 1] == '_' || id.data[id.size - 1] == '-')) {
+    if (!is_id(id, "_-") || id.size < 2 || id.size > DATABASE_ID_MAX ||
+        id.data[id.size - 1] == '_' || id.data[id.size - 1] == '-') {
         return SP_FAIL(model,
                        PORT_INVALID_ARGUMENT,
                        "A database name must match [a-z][a-z0-9_-]{0,28}[a-z0-9]: %.*s",
@@ -252,7 +251,7 @@ bool sp_handle_update_database_ddl(struct spanner *model, const void *payload)
     if (database == NULL) {
         return false;
     }
-    const bool is_named = request->operation_id.size > 0 && !sp_option(model, OPTION_AS_IN_0_2);
+    const bool is_named = request->operation_id.size > 0;
     const struct bytes name = is_named ? claim_operation(model, request) : (struct bytes){0};
     if (is_named && name.size == 0) {
         return false;
@@ -437,8 +436,7 @@ bool sp_handle_batch_create_sessions(struct spanner *model, const void *payload)
     if (request->session_count <= 0) {
         return SP_FAIL(model, PORT_INVALID_ARGUMENT, "session_count must be positive");
     }
-    if (!sp_option(model, OPTION_AS_IN_0_2) && request->session_template != NULL &&
-        request->session_template->multiplexed) {
+    if (request->session_template != NULL && request->session_template->multiplexed) {
         return SP_FAIL(
             model, PORT_INVALID_ARGUMENT, "Multiplexed sessions cannot be created in a batch.");
     }

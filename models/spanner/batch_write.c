@@ -10,9 +10,6 @@ static struct port_list mutations_at(struct port_list groups, uint32_t index)
 static void report(struct spanner *model, struct port_i32s indexes, bool committed)
 {
     static const struct rpc_status ok = {0};
-    if (sp_option(model, OPTION_AS_IN_0_2)) {
-        model->error.details.count = 0;
-    }
     const struct spanner_batch_write_response response = {
         .indexes = indexes,
         .status = committed ? &ok : &model->error,

@@ -322,7 +322,7 @@ bool sql_run_dml(struct sql_parser *parser,
     const bool has_run = run(parser, transaction, &dml);
     const bool succeeded = has_run && sp_check_changes(model, NULL);
     model->is_in_dml = false;
-    if (!succeeded && (has_run || dml.breaks_constraint) && !sp_option(model, OPTION_AS_IN_0_3)) {
+    if (!succeeded && (has_run || dml.breaks_constraint)) {
         CLAUSE_APPLIES("SP-43");
         sp_invalidate(model, transaction);
     }

@@ -50,12 +50,11 @@ static void flush(struct result_stream *stream, bool is_chunked)
 /* A string that is too long for one message is cut between characters. An array is never cut. */
 static void put_value(struct result_stream *stream, const struct spanner_value *value)
 {
-    const size_t size_max = sp_option(stream->model, OPTION_AS_IN_0_2) ? SIZE_MAX : MESSAGE_BYTES;
     if (stream->size > 0 &&
-        stream->size + port_encoded_size(&spanner_value_message, value) > size_max) {
+        stream->size + port_encoded_size(&spanner_value_message, value) > MESSAGE_BYTES) {
         flush(stream, false);
     }
-    while (value->string_value.size > size_max) {
+    while (value->string_value.size > MESSAGE_BYTES) {
         const struct bytes text = value->string_value;
         size_t cut = MESSAGE_BYTES;
         while ((text.data[cut] & 0xc0) == 0x80) {

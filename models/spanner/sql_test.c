@@ -233,18 +233,16 @@ static void a_broken_constraint_ends_the_transaction(void **state)
         {"INSERT c (k) VALUES (3)", "FAILED_PRECONDITION"},
         {"DELETE t WHERE k = 2", "FAILED_PRECONDITION"},
     };
-    for (size_t i = 0; i < 2 * ARRAY_COUNT(cases); i++) {
-        const bool is_old = i % 2 == 1;
-        const char *error = cases[i / 2][1];
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        const char *error = cases[i][1];
         struct client a = start();
-        testkit_option(a.kit, "as_in_0_3", is_old);
         begin(&a);
         GIVES(&a, "INSERT t (k) VALUES (1), (2)", "2:");
         GIVES(&a, "INSERT g (k) VALUES (2)", "1:");
-        GIVES(&a, cases[i / 2][0], error);
-        GIVES(&a, "INSERT t (k) VALUES (4)", is_old ? "1:" : error);
-        assert_string_equal(port_code_name(commit(&a)), is_old ? "OK" : error);
-        GIVES(&a, "SELECT k FROM t", is_old ? "1 2 4" : "");
+        GIVES(&a, cases[i][0], error);
+        GIVES(&a, "INSERT t (k) VALUES (4)", error);
+        assert_string_equal(port_code_name(commit(&a)), error);
+        GIVES(&a, "SELECT k FROM t", "");
         testkit_close(a.kit);
     }
 }

@@ -280,14 +280,12 @@ static bool check_commit(struct spanner *model,
     }
     const uint8_t faults = model->env.world->fault->fired_total;
     const bool has_all_tokens = model->env.world->fault->profile == PROFILE_ADVERSARY &&
-                                !sp_option(model, OPTION_AS_IN_0_2) &&
                                 faults == transaction->faults_before && faults != UINT8_MAX;
     const struct spanner_multiplexed_session_precommit_token *token = request->precommit_token;
     const bool is_valid = token != NULL &&
                           bytes_equal(token->precommit_token, transaction->node.key) &&
                           (token->seq_num == transaction->tokens || !has_all_tokens);
-    return is_valid || transaction->tokens == 0 ||
-           (token == NULL && !has_all_tokens && !sp_option(model, OPTION_AS_IN_0_2)) ||
+    return is_valid || transaction->tokens == 0 || (token == NULL && !has_all_tokens) ||
            SP_FAIL(model,
                    PORT_FAILED_PRECONDITION,
                    "The commit needs the transaction's precommit token with the highest sequence "
@@ -311,8 +309,8 @@ static bool commit(struct spanner *model,
     if (outcome == ATTEMPT_ABORTED) {
         return false;
     }
-    const bool lacks_token = !sp_option(model, OPTION_AS_IN_0_2) && request->has_transaction_id &&
-                             transaction->session->multiplexed && request->precommit_token == NULL;
+    const bool lacks_token = request->has_transaction_id && transaction->session->multiplexed &&
+                             request->precommit_token == NULL;
     if (lacks_token) {
         CLAUSE_APPLIES("SP-34");
     }
@@ -346,7 +344,7 @@ bool sp_handle_commit(struct spanner *model, const void *payload)
         return false;
     }
     const struct proto_duration *delay = request->max_commit_delay;
-    if (delay != NULL && !sp_option(model, OPTION_AS_IN_0_2) &&
+    if (delay != NULL &&
         (delay->seconds != 0 || delay->nanos < 0 || (nanos)delay->nanos > COMMIT_DELAY_MAX)) {
         return SP_FAIL(model, PORT_INVALID_ARGUMENT, "max_commit_delay must be 0 to 500 ms.");
     }

@@ -286,8 +286,7 @@ static bool convert_text(struct spanner *model, uint8_t type, struct bytes *text
         return convert_uuid(model, text);
     case SPANNER_JSON:
         CLAUSE_APPLIES("SP-36");
-        return sp_option(model, OPTION_AS_IN_0_2) ? span_parse(*text).size > 0
-                                                  : is_storable_json(*text);
+        return is_storable_json(*text);
     case SPANNER_FLOAT32:
     case SPANNER_FLOAT64:
         return bytes_equal(*text, BYTES_LITERAL("NaN")) ||

@@ -12,7 +12,7 @@ struct old_row {
 
 static bool keeps_versions(const struct spanner *model)
 {
-    return model->env.world->served && !sp_option(model, OPTION_AS_IN_0_2);
+    return model->env.world->served;
 }
 
 void sp_retire_row(struct spanner *model, struct table *table, struct row *row)

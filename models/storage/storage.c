@@ -254,11 +254,6 @@ storage_describe(struct storage *state, uint32_t resource, const struct object *
                       MS(1)
                 : 0,
     };
-    if (option(state, OPTION_AS_IN_0_4) != 0) {
-        described->attributes = (struct bytes){0};
-        described->md5_hash = (struct bytes){0};
-        described->component_count = 0;
-    }
     return described;
 }
 
@@ -356,14 +351,11 @@ static bool is_intact(struct storage *state,
                       struct model_replies *replies)
 {
     const struct storage_write_object_request *write = request->payload;
-    const bool is_as_in_0_4 = option(state, OPTION_AS_IN_0_4) != 0;
-    const bool checks_spec = spec->has_crc32c && (!is_as_in_0_4 || write->upload_id.size == 0);
     const bool has_other_crc32c = (write->has_crc32c && write->crc32c != crc32c_of(content)) ||
-                                  (checks_spec && spec->crc32c != crc32c_of(content));
+                                  (spec->has_crc32c && spec->crc32c != crc32c_of(content));
     const bool has_other_size = spec->has_object_size && spec->object_size != (int64_t)content.size;
-    if (has_other_crc32c ||
-        (!is_as_in_0_4 && (has_other_size || has_other_md5(content, write->md5_hash) ||
-                           has_other_md5(content, spec->md5_hash)))) {
+    if (has_other_crc32c || has_other_size || has_other_md5(content, write->md5_hash) ||
+        has_other_md5(content, spec->md5_hash)) {
         CLAUSE_APPLIES("GCS-16");
         storage_refuse(state, request, PORT_INVALID_ARGUMENT, replies);
         return false;

@@ -2,13 +2,11 @@
 
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/edge/failures.h"
-#include "scenarios/src/edge/frames/messages.h"
 #include "scenarios/src/edge/kafka/exchange.h"
 #include "scenarios/src/edge/statements.h"
 #include "scenarios/src/edge/unmodelled.h"
 #include "scenarios/src/edge/wording.h"
 #include "sim/link/silence.h"
-#include "sinks/base/digest.h"
 #include "sinks/port/bigquery.h"
 #include "sinks/port/kafka.h"
 
@@ -128,29 +126,30 @@ static const char *intern(struct calls *calls, struct bytes name)
 
 /* --- responses --------------------------------------------------------------------------------- */
 
-static void fold_response(
+static void see_response(
     struct calls *calls, const struct call *call, uint32_t code, struct bytes data, bool is_error)
 {
     /* Only what models answer counts: `judge` may be given other expectations than the server had. */
-    if (call->route.method != NULL) {
-        const bool varies =
-            call->route.method == &relay_round_trip_method || (is_error && !calls->digests_wording);
-        const uint64_t content = varies ? 0 : digest_bytes(data);
-        const uint64_t digest = digest_fold(digest_fold(call->id, code), content);
-        calls->response_digest = digest_fold(calls->response_digest, digest);
-        calls->error_count += is_error;
+    if (call->route.method == NULL) {
+        return;
+    }
+    calls->error_count += is_error;
+    if (calls->driver->responded != NULL) {
+        const struct call_response response = {
+            call->id, call->route.method, call->route.service, code, is_error, data};
+        calls->driver->responded(calls->context, &response);
     }
 }
 
 static void end_call(
     struct calls *calls, struct call *call, uint32_t code, struct bytes text, struct bytes details)
 {
-    fold_response(calls,
-                  call,
-                  code,
-                  details.size > 0 && !call->is_rest ? details : text,
-                  call->is_rest ? code >= service_http_status(PORT_INVALID_ARGUMENT)
-                                : code != PORT_OK);
+    see_response(calls,
+                 call,
+                 code,
+                 text,
+                 call->is_rest ? code >= service_http_status(PORT_INVALID_ARGUMENT)
+                               : code != PORT_OK);
     if (call->instead_or_null != NULL) {
         const struct http_response response =
             failure_rest_response(calls->scratch, call->instead_or_null, call->resource);
@@ -199,7 +198,7 @@ status_of(struct calls *calls, const struct call *call, const struct port_status
     const uint16_t code = port_status_first(status);
     struct rpc_status result = detail == NULL ? ((struct rpc_status){0}) : *detail;
     result.code = code == PORT_CODE_NONE ? PORT_UNKNOWN : code;
-    if (result.message.size == 0 && !calls->digests_wording) {
+    if (result.message.size == 0) {
         result.message = wording_of_error(
             calls->scratch, call->route.method, (uint32_t)result.code, call->resource);
     }
@@ -237,7 +236,7 @@ static void send_message(struct calls *calls,
     } else if (payload_or_null != NULL) {
         encoded = service_encode(calls->scratch, call->route.method->response, payload_or_null);
     }
-    fold_response(calls, call, PORT_CODE_NONE, encoded, status->code != PORT_OK);
+    see_response(calls, call, PORT_CODE_NONE, encoded, status->code != PORT_OK);
     if (call->peer_or_null != NULL) {
         call->peer_or_null->message(call->peer_or_null, encoded);
     }
@@ -561,14 +560,12 @@ is_offered(const struct calls *calls, const struct port_method *method_or_null, 
 /* False if no service has the route. */
 static bool take_rest(struct calls *calls, struct call *call, const struct http_request *request)
 {
-    struct http_request dated = *request;
-    dated.is_of_0_7 = calls->kafka_offer != KAFKA_OFFER_ALL;
     for (uint32_t i = 0; i < calls->services.count; i++) {
         if (calls->services.items[i]->rest_request == NULL) {
             continue;
         }
         const struct rest_call rest =
-            calls->services.items[i]->rest_request(calls->scratch, &dated);
+            calls->services.items[i]->rest_request(calls->scratch, request);
         if (!is_offered(calls, rest.method, true)) {
             continue;
         }
@@ -630,8 +627,7 @@ static uint32_t kafka_index(struct served_table services)
 static void take_kafka(struct calls *calls, struct call *call, const struct input *input)
 {
     const struct kafka_listener listener = {input->number, calls->kafka_clusters_or_null};
-    const struct kafka_step step =
-        kafka_exchange_start(calls->scratch, input->data, listener, calls->kafka_offer);
+    const struct kafka_step step = kafka_exchange_start(calls->scratch, input->data, listener);
     if (step.action != KAFKA_CALL) {
         end_kafka(calls, call, &step);
         return;

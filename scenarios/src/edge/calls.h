@@ -25,6 +25,16 @@ struct call_target {
     bool has_deadline; /* of the client's own */
 };
 
+/* A message of a response, or its end, as a model gave it. */
+struct call_response {
+    uint64_t call; /* the id of its inputs */
+    const struct port_method *method;
+    uint32_t service;
+    uint32_t code; /* gRPC's or HTTP's; PORT_CODE_NONE for a message */
+    bool is_error;
+    struct bytes data; /* borrowed */
+};
+
 /* Who owns the link. No function may call back into the struct calls. */
 struct calls_driver {
     /* The envelope is borrowed. `target` is NULL where a stream is opened or half-closed. The number
@@ -40,6 +50,8 @@ struct calls_driver {
     json_t *(*control)(void *context, const struct http_request *request, const char **problem);
     /* Whether a method that has a route is served. NULL: all are. */
     bool (*offers)(void *context, const struct port_method *method, bool is_rest);
+    /* Sees what the models respond. May be NULL. */
+    void (*responded)(void *context, const struct call_response *response);
 };
 
 struct calls {
@@ -49,13 +61,10 @@ struct calls {
     void *context;
     struct text_pool *scratch; /* the owner empties it between inputs */
     nanos timeout_default;     /* of a call that has none */
-    bool digests_wording;      /* as 0.2.0 did; otherwise only the code of an error counts */
-    enum kafka_offer kafka_offer;
     struct kafka_clusters *kafka_clusters_or_null;
     bool allows_silence; /* the owner makes the calls of sim/link/silence.h */
     /* read */
-    uint64_t response_digest;
-    uint32_t error_count; /* of the responses in that digest; wraps around */
+    uint32_t error_count; /* of the models' responses; wraps around */
     bool is_over_limit;   /* the allocator refused */
     /* private */
     struct map handles; /* by the id of the call */

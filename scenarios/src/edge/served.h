@@ -33,7 +33,6 @@ struct http_request {
     struct bytes if_match;
     struct bytes headers; /* read them with service_http_header */
     struct bytes body;
-    bool is_of_0_7; /* from a history of that release or an earlier one */
 };
 
 struct http_response {
@@ -99,9 +98,6 @@ struct served_service {
      * by default. A client may give up after any other. */
     uint32_t retried_codes;
     /* The following may be NULL. */
-    /* Further options of the model, as JSON, under which it answers as it did in 0.2.0. They apply
-     * to the histories of that release. */
-    const char *options_of_0_2;
     service_creator *create;
     /* For --create MODEL=STATEMENTS: run them on the model's state. Returns the error, or nothing. */
     struct bytes (*create_by_statements)(void *state, struct bytes statements);

@@ -132,6 +132,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const enum err err = history_replay(&reader, backend);
     const uint64_t replayed = outcome_of(backend);
     CHECK(err == ERR_OK);
+    CHECK(!reader.has_differed);
     CHECK(replayed == served);
     (void)fclose(reader.file);
     buffer_fini(&reader.data);

@@ -111,7 +111,7 @@ static void create_world(struct backend *backend)
     journal_init(&backend->journal, arena);
     trace_init(&backend->trace, arena, TRACE_RING_COUNT);
     fault_init(&backend->fault, &settings->menu, &backend->choice, settings->profile);
-    backend->fault.offers_all = !settings->is_of_0_2;
+    backend->fault.offers_all = !settings->redraws_faults;
     world_init(world,
                arena,
                &backend->choice,
@@ -253,14 +253,16 @@ static void reset(struct backend *backend)
     calls_end_all(&backend->calls, "sinkproof was reset");
     json_t *json = json_incref(backend->next_json_or_null);
     json_t *first_json = json_incref(backend->first_json);
-    const uint64_t digest = backend->calls.response_digest;
+    const uint64_t digest = backend->response_digest;
     struct served_decoder *decoder = backend->decoder_or_null;
+    struct served_responses *responses = backend->responses_or_null;
     struct server_pool *server_or_null = backend->relay.server;
     finish(backend);
     backend->is_over_limit = start(backend, json, "body") != NULL;
     backend->first_json = first_json;
     backend->decoder_or_null = decoder;
-    backend->calls.response_digest = digest;
+    backend->responses_or_null = responses;
+    backend->response_digest = digest;
     if (!backend->is_over_limit) {
         relayed_begin(backend, server_or_null);
         backend_note(backend, "only what came after the last reset was judged");

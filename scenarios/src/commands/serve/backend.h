@@ -34,8 +34,15 @@ enum client_end {
     CLIENT_END_COUNT,
 };
 
+struct served_responses {
+    struct buffer items; /* struct call_response */
+    struct text_pool texts;
+};
+
 struct backend {
-    struct served_decoder *decoder_or_null; /* set before the first input */
+    struct served_decoder *decoder_or_null;     /* set before the first input */
+    struct served_responses *responses_or_null; /* set between inputs: gets a copy of each */
+    const char *doubt_or_null; /* set by a replay: why the stored data may not be the run's */
     /* read */
     struct served_settings *settings;
     struct world world;
@@ -44,6 +51,7 @@ struct backend {
     struct map notes; /* text to count: unimplemented and refused requests */
     uint32_t request_count;
     struct calls calls;
+    uint64_t response_digest;
     bool expects_faults;      /* a run without any does not count */
     uint32_t services_called; /* a bit for each index */
     bool has_seen_write;
@@ -127,6 +135,7 @@ record_id identify_value(void *context, struct bytes value, uint64_t digest);
 bool identify_rejects(void *context, struct bytes resource, struct bytes value);
 void relayed_see_input(struct backend *backend, const struct input *input);
 void traffic_init(struct backend *backend);
+uint64_t traffic_fold_response(uint64_t digest, const struct call_response *response);
 choice_policy traffic_pick;
 /* Land the late writes that waited for an entry of the journal from this position on. */
 void traffic_see_effects(struct backend *backend, uint32_t position);

@@ -3,6 +3,7 @@
  *
  * link: product
  */
+#include "scenarios/src/base/words.h"
 #include "scenarios/src/commands/serve/history.h"
 #include "scenarios/src/commands/serve/verdict.h"
 #include "sinks/base/test.h"
@@ -330,9 +331,61 @@ static void a_cut_history_is_inconclusive_and_a_damaged_one_refused(void **state
         assert_int_not_equal(replay(&client, client.recorded_size, &verdict), ERR_OK);
         client.recorded[at] ^= 1;
     }
-    history_write(client.history, &(struct input){0}, client.backend->calls.response_digest + 1);
+    stop(&client);
+}
+
+/* Records a run under a fault, but leaves the fault out of the history. To the replay that is a
+ * model which has been corrected since. */
+static struct served_verdict
+replay_without(struct client *client, const char *fault, char version, const char *ids)
+{
+    start(client, "faults", "none", EXPECTED);
+    assert_null(fault_plan_script(&client->backend->plan, &client->texts, bytes_of_text(fault)));
+    (void)call(client,
+               &cloudtasks_get_queue_method,
+               &(struct cloudtasks_get_queue_request){.name = BYTES_LITERAL(QUEUE)});
+    deliver(client, ids);
+    feed(client, INPUT_END, (struct bytes){0});
+    assert_int_equal(fflush(client->history), 0);
+    client->recorded[strlen("sinkproof history ")] = version;
+    struct served_verdict verdict;
+    assert_int_equal(replay(client, client->recorded_size, &verdict), ERR_OK);
+    return verdict;
+}
+
+static void another_response_is_noted_unless_other_rows_may_be_stored(void **state)
+{
+    (void)state;
+    for (char version = '2'; version <= '3'; version++) {
+        struct client client;
+        struct served_verdict verdict =
+            replay_without(&client, "GetQueue=refused_unavailable", version, "ab");
+        assert_int_equal(verdict.verdict, REPORT_NO_VIOLATION);
+        assert_string_equal(
+            verdict.notes.items[0],
+            "a response to GetQueue differs from the one that the client got, which had status 14");
+        stop(&client);
+        /* Unguarded, the replay would hide the loss in the first run, and blame the retry in the second. */
+        for (uint32_t retries = 0; retries < 2; retries++) {
+            verdict = replay_without(
+                &client, "CreateTask=refused_unavailable", version, retries ? "aab" : "ab");
+            assert_int_equal(verdict.verdict, REPORT_INCONCLUSIVE);
+            assert_non_null(strstr(verdict.message, "the number of stored rows may differ"));
+            stop(&client);
+        }
+    }
+}
+
+static void a_history_holds_the_responses(void **state)
+{
+    (void)state;
+    struct client client;
+    start(&client, "faults", "none", EXPECTED);
+    assert_int_equal(create_task(&client, QUEUE "-missing", "", 'a'), PORT_NOT_FOUND);
     assert_int_equal(fflush(client.history), 0);
-    assert_int_equal(replay(&client, client.recorded_size, &verdict), ERR_CONFLICT);
+    const struct bytes recorded = {(const uint8_t *)client.recorded, client.recorded_size};
+    assert_true(words_find(recorded, bytes_of_text(client.text), 1) < recorded.size);
+    assert_non_null(strstr(client.text, "queue"));
     stop(&client);
 }
 
@@ -342,4 +395,6 @@ TEST_MAIN(backend,
           TEST(the_control_endpoint_supplies_faults_time_and_evidence),
           TEST(a_bad_control_request_spoils_the_pass),
           TEST(other_destinations_do_not_move_seeded_faults),
-          TEST(a_cut_history_is_inconclusive_and_a_damaged_one_refused))
+          TEST(a_cut_history_is_inconclusive_and_a_damaged_one_refused),
+          TEST(another_response_is_noted_unless_other_rows_may_be_stored),
+          TEST(a_history_holds_the_responses))

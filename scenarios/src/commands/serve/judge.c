@@ -13,9 +13,9 @@ static enum status explain(const char *path, const struct history_reader *reader
     (void)fprintf(stderr, "sinkproof judge: %s: ", path);
     if (err == ERR_CONFLICT) {
         (void)fprintf(stderr,
-                      "before byte %" PRIu64 " the responses differ from the recorded ones; use "
-                      "the version of sinkproof that wrote the history, with the same "
-                      "--rejected-rows and --decode\n",
+                      "before byte %" PRIu64
+                      " the server's responses or numbers of rows differ from "
+                      "the recorded ones; use the same server, --rejected-rows and --decode\n",
                       reader->offset);
         return STATUS_NONDETERMINISM;
     }

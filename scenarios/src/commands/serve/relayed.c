@@ -68,8 +68,8 @@ void relayed_see_input(struct backend *backend, const struct input *input)
     }
     backend->records.has_rejected |= world->outputs_seen.rejections > 0;
     /* A server's responses differ between runs, so a replay is compared by what it stores. */
-    backend->calls.response_digest =
-        digest_fold(digest_fold(backend->calls.response_digest, world->kind_counts[WORLD_CREATED]),
+    backend->response_digest =
+        digest_fold(digest_fold(backend->response_digest, world->kind_counts[WORLD_CREATED]),
                     world->kind_counts[WORLD_REMOVED]);
 }
 

@@ -129,9 +129,9 @@ bool served_settings_declare(json_t *json, const char *list_or_null)
     return is_valid;
 }
 
-void served_settings_mark_replay(json_t *json, bool is_of_0_2)
+void served_settings_mark_replay(json_t *json, bool lacks_faults)
 {
-    put_text(json, "history", is_of_0_2 ? "1" : "2");
+    put_text(json, "history", lacks_faults ? "seed" : "faults");
 }
 
 void served_settings_stamp(json_t *json, const uint64_t *seed_or_null, nanos epoch)
@@ -139,8 +139,6 @@ void served_settings_stamp(json_t *json, const uint64_t *seed_or_null, nanos epo
     if (seed_or_null != NULL) {
         (void)json_object_set_new(json, "seed", json_sprintf("%" PRIu64, *seed_or_null));
     }
-    /* Of the models' behaviour: 0.3.0 wrote none, 0.4.0 wrote 1, and 0.5.0 and 0.6.0 wrote 2. */
-    put_text(json, "revision", "5");
     (void)json_object_set_new(json, "epoch", json_sprintf("%" PRIu64, epoch));
 }
 
@@ -262,14 +260,6 @@ static void override_options(json_t *defaults, json_t *given)
     (void)json_object_update(defaults, given);
 }
 
-/* Whether a history of 0.4.0 or earlier is replayed. */
-static bool is_of_0_4(const struct served_settings *settings)
-{
-    const char *revision = text_of(settings->json, "revision");
-    return text_of(settings->json, "history") != NULL &&
-           (revision == NULL || strcmp(revision, "1") == 0);
-}
-
 /* With a real server, --create has one item: its schema. NULL if there is none. */
 static const char *server_schema(const json_t *json)
 {
@@ -284,23 +274,7 @@ read_model(struct reader *reader, json_t *models, uint32_t index, struct served_
     const struct option_table table = {model->name, model->options, model->option_count};
     json_t *options = json_loads(served_services[index]->default_options, 0, NULL);
     char path[READER_PATH_SIZE] = "";
-    if (settings->is_of_0_2 && served_services[index]->options_of_0_2 != NULL) {
-        (void)json_object_update_new(options,
-                                     json_loads(served_services[index]->options_of_0_2, 0, NULL));
-    }
     for (uint32_t i = 0; i < model->option_count; i++) {
-        if (strcmp(model->options[i].key, "as_in_0_3") == 0 && settings->is_of_0_3) {
-            (void)json_object_set_new(options, "as_in_0_3", json_true());
-        }
-        if (strcmp(model->options[i].key, "as_in_0_6") == 0 && settings->is_of_0_6) {
-            (void)json_object_set_new(options, "as_in_0_6", json_true());
-        }
-        if (strcmp(model->options[i].key, "as_in_0_8") == 0 && settings->is_of_0_8) {
-            (void)json_object_set_new(options, "as_in_0_8", json_true());
-        }
-        if (strcmp(model->options[i].key, "as_in_0_4") == 0 && is_of_0_4(settings)) {
-            (void)json_object_set_new(options, "as_in_0_4", json_true());
-        }
         if (strcmp(model->options[i].key, "compacted") == 0 &&
             text_of(settings->json, "changelog") != NULL) {
             (void)json_object_set_new(options, "compacted", json_true());
@@ -383,7 +357,7 @@ read_scenario(struct reader *reader, struct fields *fields, struct served_settin
             reader, ERR_INVALID, "sink.type", (const char *)type.data, "see sinkproof list sinks");
     }
     /* A real client should meet what was measured on the real service. */
-    settings->profile = fields->values[FIELD_PROFILE].given || settings->is_of_0_2
+    settings->profile = fields->values[FIELD_PROFILE].given
                             ? (enum profile)field_number(fields, FIELD_PROFILE)
                             : PROFILE_OBSERVED;
     err = read_menu(reader, fields, settings);
@@ -399,12 +373,7 @@ enum err served_settings_init(struct served_settings *settings,
         .json = json, .epoch = CLOCK_BASE, .guarantee = SINK_AT_LEAST_ONCE};
     const char *history = text_of(json, "history");
     settings->is_replay = history != NULL;
-    settings->is_of_0_2 = history != NULL && strcmp(history, "1") == 0;
-    const char *revision = text_of(json, "revision");
-    settings->is_of_0_3 = history != NULL && revision == NULL;
-    settings->is_of_0_6 = history != NULL && (revision == NULL || strcmp(revision, "3") < 0);
-    settings->is_of_0_7 = history != NULL && (revision == NULL || strcmp(revision, "4") < 0);
-    settings->is_of_0_8 = history != NULL && (revision == NULL || strcmp(revision, "5") < 0);
+    settings->redraws_faults = history != NULL && strcmp(history, "seed") == 0;
     settings->destination_or_null = text_of(json, "destination");
     struct reader reader = {.name = name, .fault = fault, .memory = &settings->memory};
     if (!json_is_object(json_object_get(json, "scenario"))) {

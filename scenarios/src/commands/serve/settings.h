@@ -23,12 +23,8 @@ struct served_settings {
     bool compares_all; /* then the first of `compared` is that word */
     bool allows_unjudged;
     bool has_virtual_time;
-    bool is_replay; /* of a history, which holds the faults that its seed chose */
-    bool is_of_0_2; /* the history was written by 0.2.0 */
-    bool is_of_0_3; /* by 0.3.0 or earlier */
-    bool is_of_0_6; /* by 0.6.0 or earlier */
-    bool is_of_0_7; /* likewise */
-    bool is_of_0_8;
+    bool is_replay;      /* of a history, which holds the faults that its seed chose */
+    bool redraws_faults; /* unless it holds only the seed */
     enum sink_guarantee guarantee;
     enum profile profile;
     struct fault_menu menu;
@@ -46,7 +42,7 @@ void served_settings_override(json_t *json, const struct options *options);
 MUST_USE bool served_settings_declare(json_t *json, const char *list_or_null);
 
 /* Say that the object comes from a history. */
-void served_settings_mark_replay(json_t *json, bool is_of_0_2);
+void served_settings_mark_replay(json_t *json, bool lacks_faults);
 
 /* Set the seed and the wall time at which the run starts. */
 void served_settings_stamp(json_t *json, const uint64_t *seed_or_null, nanos epoch);

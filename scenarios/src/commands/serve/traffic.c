@@ -3,6 +3,7 @@
 #include "models/failures/catalogue.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/commands/serve/backend.h"
+#include "scenarios/src/edge/frames/messages.h"
 #include "sinks/port/fields.h"
 
 #define SENDER             1u /* a socket names no subtask, so all clients are one sender */
@@ -182,34 +183,25 @@ static json_t *control_call(void *context, const struct http_request *request, c
     return control_handle(context, request, problem);
 }
 
-/* In a history of 0.2.0, a call that was refused then must have no effect now. */
-static bool offers_method(void *context, const struct port_method *method, bool is_rest)
+uint64_t traffic_fold_response(uint64_t digest, const struct call_response *response)
 {
-    static const char rest_of_0_2[] = "InsertDataset GetDataset InsertTable GetTable PatchTable "
-                                      "DeleteTable ListTableData Query Publish";
-    static const char grpc_of_0_2[] =
-        "AppendRows CreateWriteStream GetWriteStream FlushRows FinalizeWriteStream "
-        "BatchCommitWriteStreams MutateRow MutateRows CheckAndMutateRow ReadModifyWriteRow "
-        "ReadRows "
-        "SampleRowKeys PingAndWarm CreateTable GetTable ListTables DeleteTable "
-        "ModifyColumnFamilies "
-        "GetAppProfile CreateAppProfile CreateTask GetTask DeleteTask ListTasks RunTask "
-        "CreateQueue "
-        "GetQueue DeleteQueue PauseQueue ResumeQueue PurgeQueue Publish CreateTopic GetTopic "
-        "DeleteTopic CreateSubscription GetSubscription DeleteSubscription Pull Acknowledge "
-        "ModifyAckDeadline BatchWrite Commit BeginTransaction Rollback Read StreamingRead "
-        "ExecuteSql "
-        "ExecuteStreamingSql CreateSession BatchCreateSessions GetSession DeleteSession "
-        "CreateDatabase UpdateDatabaseDdl GetDatabase DropDatabase CreateInstance "
-        "ListInstanceConfigs";
-    const struct backend *backend = context;
-    if (backend->settings->is_of_0_3 &&
-        words_contain("ComposeObject RewriteObject CancelResumableWrite",
-                      bytes_of_text(method->name))) {
-        return false;
+    /* The wording of an error may be corrected, and a server's responses differ between runs. */
+    const bool varies = response->is_error || response->method == &relay_round_trip_method;
+    return digest_fold(digest,
+                       digest_fold(digest_fold(response->call, response->code),
+                                   varies ? 0 : digest_bytes(response->data)));
+}
+
+static void see_response(void *context, const struct call_response *response)
+{
+    struct backend *backend = context;
+    struct served_responses *kept = backend->responses_or_null;
+    backend->response_digest = traffic_fold_response(backend->response_digest, response);
+    if (kept != NULL) {
+        struct call_response *copy = BUFFER_ADD(&kept->items, struct call_response);
+        *copy = *response;
+        copy->data.data = (const uint8_t *)text_copy(&kept->texts, response->data);
     }
-    return !backend->settings->is_of_0_2 ||
-           words_contain(is_rest ? rest_of_0_2 : grpc_of_0_2, bytes_of_text(method->name));
 }
 
 void traffic_init(struct backend *backend)
@@ -218,30 +210,22 @@ void traffic_init(struct backend *backend)
                                                .cancel = cancel_call,
                                                .note = note_call,
                                                .control = control_call,
-                                               .offers = offers_method};
-    const bool is_of_0_2 = backend->settings->is_of_0_2;
-    const struct failure_catalogue *catalogue =
-        backend->settings->is_of_0_8 ? &failure_catalogue_of_0_8 : &failure_catalogue;
+                                               .responded = see_response};
+    const bool redraws = backend->settings->redraws_faults;
     const struct link_options options = {
         .latency_least = 1,
         .delay_unit = MS(10),
         .deadline_default = MS(100),
         .resets_lost_calls = true,
-        .late_effect_max = is_of_0_2 ? SECONDS(1) : LATE_WRITE_DELAY_MAX,
-        .failures = {.catalogue_or_null = is_of_0_2 ? NULL : catalogue, .is_drawn = true},
-        .choose_or_null = is_of_0_2 ? NULL : choose_fate,
+        .late_effect_max = redraws ? SECONDS(1) : LATE_WRITE_DELAY_MAX,
+        .failures = {.catalogue_or_null = redraws ? NULL : &failure_catalogue, .is_drawn = true},
+        .choose_or_null = redraws ? NULL : choose_fate,
     };
-    backend->calls =
-        (struct calls){.services = SERVED_TABLE,
-                       .driver = &driver,
-                       .context = backend,
-                       .scratch = &backend->scratch,
-                       .timeout_default = SECONDS(30),
-                       .digests_wording = is_of_0_2,
-                       .kafka_offer = backend->settings->is_of_0_3   ? KAFKA_OFFER_OF_0_3
-                                      : backend->settings->is_of_0_6 ? KAFKA_OFFER_OF_0_6
-                                      : backend->settings->is_of_0_7 ? KAFKA_OFFER_OF_0_7
-                                                                     : KAFKA_OFFER_ALL};
+    backend->calls = (struct calls){.services = SERVED_TABLE,
+                                    .driver = &driver,
+                                    .context = backend,
+                                    .scratch = &backend->scratch,
+                                    .timeout_default = SECONDS(30)};
     calls_init(&backend->calls, &backend->allocator);
     backend->client_node = world_add_node(&backend->world, lane_make(LANE_TASK, 0));
     (void)link_create(&backend->world, &options, answer_call, backend);

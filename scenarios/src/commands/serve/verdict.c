@@ -456,7 +456,7 @@ verdict_judge(const struct backend *backend, const char *unfinished_or_null, str
     struct served_verdict verdict = {
         .verdict = REPORT_INCONCLUSIVE,
         .seed = settings->seed,
-        .digest = backend->calls.response_digest,
+        .digest = backend->response_digest,
         .requests = backend->request_count,
         .guarantee = settings->guarantee,
         .profile = settings->profile,
@@ -481,6 +481,8 @@ verdict_judge(const struct backend *backend, const char *unfinished_or_null, str
         verdict.message = text_format(pool,
                                       "the server's memory is used up: --max-memory is %zu (MiB)",
                                       settings->memory_max >> 20);
+    } else if (backend->doubt_or_null != NULL) {
+        verdict.message = text_format(pool, "%s", backend->doubt_or_null);
     } else {
         judge(&effects, judgement, unfinished_or_null, pool, &verdict);
     }

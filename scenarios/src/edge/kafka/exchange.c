@@ -9,8 +9,6 @@ struct api {
     int16_t key;
     int16_t oldest;
     int16_t newest;
-    int16_t newest_in_0_7;
-    int16_t newest_in_0_3;
     int16_t flexible_since;
     const struct port_method *method_or_null; /* NULL: no model is asked */
     const void *(*read)(struct kafka_request *request);
@@ -22,22 +20,6 @@ static const struct api apis[] = {
 #include "scenarios/src/edge/kafka/apis.def"
 #undef KAFKA_API
 };
-
-int16_t kafka_newest_version(int16_t key, enum kafka_offer offer)
-{
-    for (const struct api *api = apis; api < apis + ARRAY_COUNT(apis); api++) {
-        const int16_t versions[] = {
-            [KAFKA_OFFER_ALL] = api->newest,
-            [KAFKA_OFFER_OF_0_7] = api->newest_in_0_7,
-            [KAFKA_OFFER_OF_0_6] = (int16_t)(api->newest_in_0_3 < 0 ? -1 : api->newest_in_0_7),
-            [KAFKA_OFFER_OF_0_3] = api->newest_in_0_3,
-        };
-        if (api->key == key) {
-            return versions[offer];
-        }
-    }
-    return -1;
-}
 
 /* Does not move after read_header. */
 struct exchange {
@@ -138,22 +120,19 @@ fail_each(struct text_pool *scratch, struct port_list partitions, int32_t error)
 
 struct kafka_step kafka_exchange_start(struct text_pool *scratch,
                                        struct bytes request,
-                                       struct kafka_listener listener,
-                                       enum kafka_offer offer)
+                                       struct kafka_listener listener)
 {
     struct exchange exchange;
     read_header(&exchange, scratch, request);
     exchange.request.listener = listener;
     const struct api *api = exchange.api_or_null;
-    const int16_t newest = kafka_newest_version(exchange.key, offer);
-    if (api == NULL || newest < 0) {
+    if (api == NULL) {
         return refuse_unserved(&exchange, "");
     }
     /* kafka-python before 2.1 sends Metadata 0 whatever is offered. */
-    const bool takes_any =
-        offer <= KAFKA_OFFER_OF_0_7 && api->method_or_null == &kafka_metadata_method;
+    const bool takes_any = api->method_or_null == &kafka_metadata_method;
     if (exchange.request.version < (takes_any ? 0 : api->oldest) ||
-        exchange.request.version > newest) {
+        exchange.request.version > api->newest) {
         if (!is_api_versions(api)) {
             return refuse_unserved(
                 &exchange,
@@ -163,9 +142,7 @@ struct kafka_step kafka_exchange_start(struct text_pool *scratch,
                             api->newest));
         }
         exchange.request.version = 0;
-        return respond(
-            &exchange,
-            (struct kafka_response){.error = BROKER_UNSUPPORTED_VERSION, .offer = offer});
+        return respond(&exchange, (struct kafka_response){.error = BROKER_UNSUPPORTED_VERSION});
     }
     const void *payload = read_body(&exchange);
     if (exchange.memory.is_over_limit) {
@@ -179,17 +156,11 @@ struct kafka_step kafka_exchange_start(struct text_pool *scratch,
     if (exchange.request.reader.bytes.failed) {
         return refuse(&exchange, "the request is malformed");
     }
-    if (offer == KAFKA_OFFER_OF_0_7 && api->method_or_null == &kafka_create_topics_method) {
-        const struct port_list all =
-            fail_each(scratch, exchange.request.partitions, BROKER_TOPIC_ALREADY_EXISTS);
-        return respond(&exchange, (struct kafka_response){.results = all});
-    }
     if (api->method_or_null == NULL) {
         return respond(&exchange,
                        (struct kafka_response){.listener = listener,
                                                .keys = exchange.request.keys,
-                                               .sasl = exchange.request.sasl,
-                                               .offer = offer});
+                                               .sasl = exchange.request.sasl});
     }
     return (struct kafka_step){.action = KAFKA_CALL,
                                .method = api->method_or_null,

@@ -7,14 +7,6 @@
 #include "scenarios/src/edge/kafka/clusters.h"
 #include "sinks/port/port.h"
 
-/* The replay of a history offers only the APIs and versions of the release that recorded it. */
-enum kafka_offer {
-    KAFKA_OFFER_ALL = 0,
-    KAFKA_OFFER_OF_0_7,
-    KAFKA_OFFER_OF_0_6,
-    KAFKA_OFFER_OF_0_3,
-};
-
 enum kafka_action {
     KAFKA_CLOSE = 0, /* the connection */
     KAFKA_RESPOND,   /* with nothing, if the client asked for no acknowledgement */
@@ -33,8 +25,7 @@ struct kafka_step {
 
 struct kafka_step kafka_exchange_start(struct text_pool *scratch,
                                        struct bytes request,
-                                       struct kafka_listener listener,
-                                       enum kafka_offer offer);
+                                       struct kafka_listener listener);
 
 /* Takes the same request and listener again. Never says KAFKA_CALL. */
 struct kafka_step kafka_exchange_finish(struct text_pool *scratch,

@@ -49,8 +49,7 @@ static void for_each_request(request_check *check, void *context)
 /* The value of record N is "N " repeated. */
 static void count_records(struct text_pool *scratch, struct bytes request, void *count)
 {
-    const struct kafka_step step =
-        kafka_exchange_start(scratch, request, LISTENER, KAFKA_OFFER_ALL);
+    const struct kafka_step step = kafka_exchange_start(scratch, request, LISTENER);
     assert_int_not_equal(step.action, KAFKA_CLOSE);
     const struct kafka_produce_request *produce = step.payload;
     for (uint32_t i = 0; step.method == &kafka_produce_method && i < produce->batches.count; i++) {
@@ -81,11 +80,10 @@ static void what_real_clients_send_is_read(void **state)
 
 static void cut_and_damage(struct text_pool *scratch, struct bytes request, void *random)
 {
-    const struct kafka_step whole =
-        kafka_exchange_start(scratch, request, LISTENER, KAFKA_OFFER_ALL);
+    const struct kafka_step whole = kafka_exchange_start(scratch, request, LISTENER);
     for (size_t size = 0; size < request.size && whole.method != NULL; size++) {
-        const struct kafka_step step = kafka_exchange_start(
-            scratch, (struct bytes){request.data, size}, LISTENER, KAFKA_OFFER_ALL);
+        const struct kafka_step step =
+            kafka_exchange_start(scratch, (struct bytes){request.data, size}, LISTENER);
         assert_int_equal(step.action, KAFKA_CLOSE);
         assert_non_null(step.problem_or_null);
     }
@@ -96,9 +94,8 @@ static void cut_and_damage(struct text_pool *scratch, struct bytes request, void
         uint8_t *copy = (uint8_t *)text_copy(scratch, request);
         /* The batch ends the request, but for at most three bytes of tagged fields. */
         copy[request.size - 4 - draw % (batch->wire_bytes - 24)] ^= (uint8_t)(1 << (draw >> 61));
-        produce = kafka_exchange_start(
-                      scratch, (struct bytes){copy, request.size}, LISTENER, KAFKA_OFFER_ALL)
-                      .payload;
+        produce =
+            kafka_exchange_start(scratch, (struct bytes){copy, request.size}, LISTENER).payload;
         assert_non_null(produce);
         assert_int_equal(((const struct kafka_batch *)produce->batches.items[0])->error,
                          BROKER_CORRUPT_MESSAGE);
@@ -217,7 +214,7 @@ static void failures_are_told_in_the_terms_of_the_version(void **state)
                        BYTES_LITERAL("\0\0\0\x07\0\0\0\0\0\x35"));
     assert_int_equal(fail_with(&scratch, END_TXN("\x01"), PORT_UNAVAILABLE, 0).action, KAFKA_CLOSE);
     assert_string_equal(
-        kafka_exchange_start(&scratch, END_TXN("\x05"), LISTENER, KAFKA_OFFER_ALL).problem_or_null,
+        kafka_exchange_start(&scratch, END_TXN("\x05"), LISTENER).problem_or_null,
         "UNIMPLEMENTED: version 5 of Kafka's EndTxn (it has versions 0 to 3; set the client's "
         "protocol version)");
     text_pool_fini(&scratch);
@@ -228,7 +225,7 @@ static void the_coordinator_is_at_the_address_that_was_asked(void **state)
     (void)state;
     struct text_pool scratch = {0};
     const struct bytes find = BYTES_LITERAL("\0\x0a\0\0\0\0\0\x07\xff\xff\0\x01g");
-    assert_bytes_equal(kafka_exchange_start(&scratch, find, LISTENER, KAFKA_OFFER_ALL).response,
+    assert_bytes_equal(kafka_exchange_start(&scratch, find, LISTENER).response,
                        BYTES_LITERAL("\0\0\0\x07\0\0\0\0\0\x01\0\x09"
                                      "127.0.0.1\0\0\x23\x84"));
     text_pool_fini(&scratch);
@@ -245,14 +242,14 @@ static void too_many_topics_are_refused_by_name(void **state)
         kafka_write_string(&request, BYTES_LITERAL("t"));
     }
     const struct kafka_step step =
-        kafka_exchange_start(&scratch, buffer_bytes(&request.bytes), LISTENER, KAFKA_OFFER_ALL);
+        kafka_exchange_start(&scratch, buffer_bytes(&request.bytes), LISTENER);
     assert_non_null(strstr(step.problem_or_null, "limit of 10000 topics"));
     buffer_fini(&request.bytes);
     text_pool_fini(&scratch);
 }
 
 /* The bytes follow Kafka's message schemas. Correlation id 7, no client id. */
-static void flexible_versions_are_served_except_to_old_histories(void **state)
+static void flexible_versions_are_served(void **state)
 {
     (void)state;
 #define BROKER                                                                                     \
@@ -262,14 +259,12 @@ static void flexible_versions_are_served_except_to_old_histories(void **state)
     struct text_pool scratch = {0};
     const struct bytes find = BYTES_LITERAL("\0\x0a\0\x04\0\0\0\x07\xff\xff\0"
                                             "\x01\x02\x02t\0");
-    assert_bytes_equal(kafka_exchange_start(&scratch, find, LISTENER, KAFKA_OFFER_ALL).response,
+    assert_bytes_equal(kafka_exchange_start(&scratch, find, LISTENER).response,
                        BYTES_LITERAL("\0\0\0\x07\0"
                                      "\0\0\0\0\x02\x02t" BROKER "\0\0\0\0\0"));
     const struct bytes metadata = BYTES_LITERAL("\0\x03\0\x09\0\0\0\x07\xff\xff\0"
                                                 "\x02\x02t\0\x01\0\0\0");
-    assert_int_equal(kafka_exchange_start(&scratch, metadata, LISTENER, KAFKA_OFFER_OF_0_3).action,
-                     KAFKA_CLOSE);
-    assert_bytes_equal(kafka_exchange_start(&scratch, metadata, LISTENER, KAFKA_OFFER_ALL).topic,
+    assert_bytes_equal(kafka_exchange_start(&scratch, metadata, LISTENER).topic,
                        BYTES_LITERAL("t"));
     const void *topic = &(struct kafka_topic){.name = BYTES_LITERAL("t"), .partitions = 1};
     const struct port_answer answer = {.payload = &(struct kafka_metadata_response){{&topic, 1}}};
@@ -283,33 +278,30 @@ static void flexible_versions_are_served_except_to_old_histories(void **state)
     text_pool_fini(&scratch);
 }
 
-static void a_group_request_is_read_whole_and_not_for_old_histories(void **state)
+static void a_group_request_is_read_whole(void **state)
 {
     (void)state;
     struct text_pool scratch = {0};
     const struct bytes join = BYTES_LITERAL("\0\13\0\5\0\0\0\1\0\0" /* JoinGroup 5 */
                                             "\0\1g\0\0\47\20\0\0\165\60\0\1m\0\3pod\0\1t"
                                             "\0\0\0\1\0\5range\0\0\0\2xy");
-    const struct kafka_step step = kafka_exchange_start(&scratch, join, LISTENER, KAFKA_OFFER_ALL);
+    const struct kafka_step step = kafka_exchange_start(&scratch, join, LISTENER);
     const struct kafka_group_request *request = step.payload;
     assert_ptr_equal(step.method, &kafka_join_method);
     assert_int_equal(request->session_timeout_ms, 10000);
     assert_int_equal(request->rebalance_timeout_ms, 30000);
     assert_bytes_equal(request->instance_id, BYTES_LITERAL("pod"));
     assert_int_equal(request->entries.count, 1);
-    assert_int_equal(kafka_exchange_start(&scratch, join, LISTENER, KAFKA_OFFER_OF_0_6).action,
-                     KAFKA_CLOSE);
     for (size_t size = 0; size < join.size; size++) {
         const struct bytes cut = {join.data, size};
-        assert_int_equal(kafka_exchange_start(&scratch, cut, LISTENER, KAFKA_OFFER_ALL).action,
-                         KAFKA_CLOSE);
+        assert_int_equal(kafka_exchange_start(&scratch, cut, LISTENER).action, KAFKA_CLOSE);
     }
     text_pool_fini(&scratch);
 }
 
 TEST_MAIN(kafka_exchange,
-          TEST(a_group_request_is_read_whole_and_not_for_old_histories),
-          TEST(flexible_versions_are_served_except_to_old_histories),
+          TEST(a_group_request_is_read_whole),
+          TEST(flexible_versions_are_served),
           TEST(what_real_clients_send_is_read),
           TEST(a_cut_request_is_refused_and_a_damaged_batch_is_corrupt),
           TEST(a_written_batch_reads_back_the_same),

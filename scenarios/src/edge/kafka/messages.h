@@ -30,11 +30,7 @@ struct kafka_response {
     struct port_list results;    /* struct kafka_result: the payload's, or each with the error */
     struct port_texts keys;      /* the request's, like the next */
     struct bytes sasl;
-    enum kafka_offer offer;
 };
-
-/* The newest version of an API in an offer, or -1 if the offer lacks it. */
-int16_t kafka_newest_version(int16_t key, enum kafka_offer offer);
 
 /* Each reader returns the model's request, which is of no use if the reader has failed. */
 #define KAFKA_API(name, ...)                                                                       \

@@ -250,22 +250,18 @@ void kafka_write_find_coordinator(struct kafka_response *response)
  * compresses only for a broker that does. It treats SaslHandshake likewise. */
 void kafka_write_api_versions(struct kafka_response *response)
 {
-    static const int16_t apis[][2] = {
-#define KAFKA_API(name, key, oldest, ...) {key, (key) == 0 || (key) == 17 ? 0 : (oldest)},
+    static const int16_t apis[][3] = {
+#define KAFKA_API(name, key, oldest, newest, ...)                                                  \
+    {key, (key) == 0 || (key) == 17 ? 0 : (oldest), newest},
 #include "scenarios/src/edge/kafka/apis.def"
 #undef KAFKA_API
     };
     put(response, response->error, 2);
-    size_t count = 0;
-    while (count < ARRAY_COUNT(apis) &&
-           kafka_newest_version(apis[count][0], response->offer) >= 0) {
-        count++;
-    }
-    kafka_write_count(&response->writer, count);
-    for (size_t i = 0; i < count; i++) {
+    kafka_write_count(&response->writer, ARRAY_COUNT(apis));
+    for (size_t i = 0; i < ARRAY_COUNT(apis); i++) {
         put(response, apis[i][0], 2);
         put(response, apis[i][1], 2);
-        put(response, kafka_newest_version(apis[i][0], response->offer), 2);
+        put(response, apis[i][2], 2);
         kafka_write_tags(&response->writer);
     }
     put_throttle_since(response, 1);

@@ -67,11 +67,7 @@ static void read_plain(struct reading *reading)
 
 static void read_dataset(struct reading *reading)
 {
-    static const char *const unknown_to_0_7[] = {"labels", "description", "friendlyName"};
-    json_t *dataset = put_json(reading, "dataset", reading->request->body);
-    for (size_t i = 0; reading->request->is_of_0_7 && i < ARRAY_COUNT(unknown_to_0_7); i++) {
-        (void)json_object_del(dataset, unknown_to_0_7[i]);
-    }
+    (void)put_json(reading, "dataset", reading->request->body);
     read_plain(reading);
 }
 
@@ -406,8 +402,7 @@ static const struct rest_route upload_route = {
 
 static bool takes(struct reading *reading, const struct rest_route *route, struct bytes path)
 {
-    if ((reading->request->is_of_0_7 && route->method == &bigquery_patch_dataset_method) ||
-        !words_contain(route->verbs, reading->request->verb) ||
+    if (!words_contain(route->verbs, reading->request->verb) ||
         !http_match(reading->scratch, route->path, path, reading->members)) {
         return false;
     }

@@ -112,18 +112,7 @@ static void an_ambiguous_error_in_a_response_also_comes_without_effect(void **st
     for_each_entry(check_other_effect);
 }
 
-static void older_histories_lack_exactly_the_later_tables(void **state)
-{
-    (void)state;
-    for (uint32_t i = 0; i < failure_catalogue.count; i++) {
-        const char *name = failure_catalogue.tables[i].name;
-        const bool is_later = strstr(name, "_settling") != NULL || strcmp(name, "firestore") == 0;
-        assert_int_equal(i >= failure_catalogue_of_0_8.count, is_later);
-    }
-}
-
 TEST_MAIN(failures,
-          TEST(older_histories_lack_exactly_the_later_tables),
           TEST(a_name_means_one_sourced_entry_at_a_destination),
           TEST(an_entry_at_a_site_is_a_documented_outcome_there),
           TEST(an_ambiguous_error_in_a_response_also_comes_without_effect),

@@ -383,21 +383,6 @@ static void a_silent_stream_is_reset_after_half_a_minute(void **state)
     stop(&client);
 }
 
-static void a_history_of_0_2_gets_only_the_calls_of_that_release(void **state)
-{
-    (void)state;
-    for (uint32_t is_old = 0; is_old < 2; is_old++) {
-        struct client client;
-        start(&client, "history", is_old ? "1" : "2", 1);
-        assert_int_equal(post(&client,
-                              "/bigquery/v2/projects/p/datasets/d/tables/t/insertAll",
-                              "{\"rows\": [{\"json\": {}}]}"),
-                         is_old ? 501 : 404);
-        assert_int_equal(publish(&client, 0), 200);
-        stop(&client);
-    }
-}
-
 static void every_kind_of_destination_can_be_declared(void **state)
 {
     (void)state;
@@ -454,5 +439,4 @@ TEST_MAIN(faults,
           TEST(a_reset_starts_afresh_with_other_settings),
           TEST(a_script_that_cannot_fire_is_refused_or_explained),
           TEST(a_silent_stream_is_reset_after_half_a_minute),
-          TEST(a_history_of_0_2_gets_only_the_calls_of_that_release),
           TEST(every_kind_of_destination_can_be_declared))

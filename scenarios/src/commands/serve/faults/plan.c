@@ -469,7 +469,7 @@ uint32_t fault_plan_pick(struct fault_plan *plan,
                          const struct choice_site *site,
                          uint32_t mask)
 {
-    if (plan->settings->is_of_0_2) {
+    if (plan->settings->redraws_faults) {
         return seeds_0_2_pick(plan, request, number, site, mask);
     }
     struct fault_draw draw = {.point = site->name,

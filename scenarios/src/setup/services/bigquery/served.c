@@ -209,7 +209,6 @@ const struct served_service served_bigquery = {
     .record_key = service_json_key,
     .record_field = row_field,
     .updates = UPDATES_ROWS,
-    .options_of_0_2 = "{\"flush_finalized\": \"any\", \"table_details\": false}",
     .add_details = add_storage_error,
     .rest_request = bigquery_rest_request,
     .rest_reply = bigquery_rest_reply,

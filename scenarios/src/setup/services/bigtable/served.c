@@ -114,6 +114,5 @@ const struct served_service served_bigtable = {
     .record_field = record_field,
     .updates = UPDATES_FIELDS,
     .retried_codes = PORT_CODE_BIT(PORT_DEADLINE_EXCEEDED),
-    .options_of_0_2 = "{\"as_in_0_2\": true}",
     .add_details = add_details,
 };

@@ -65,7 +65,6 @@ const struct served_service served_pubsub = {
                      PORT_CODE_BIT(PORT_DEADLINE_EXCEEDED) | PORT_CODE_BIT(PORT_INTERNAL) |
                      PORT_CODE_BIT(PORT_RESOURCE_EXHAUSTED) |
                      PORT_CODE_BIT(PORT_UNKNOWN), /* PS-21 */
-    .options_of_0_2 = "{\"as_in_0_2\": true}",
     .rest_request = pubsub_rest_request,
     .rest_response = pubsub_rest_response,
 };

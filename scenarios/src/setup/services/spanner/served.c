@@ -157,7 +157,6 @@ const struct served_service served_spanner = {
     .record_field = record_field,
     .updates = UPDATES_FIELDS,
     .retried_codes = PORT_CODE_BIT(PORT_ABORTED),
-    .options_of_0_2 = "{\"sessions_deleted\": false, \"as_in_0_2\": true}",
     .table_of = table_of,
     .request_note = request_note,
     .add_details = add_details,
