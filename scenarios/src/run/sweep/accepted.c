@@ -22,12 +22,32 @@ uint32_t accepted_find(const struct accepted *accepted, const char *cause)
 }
 
 /* A loss without triggers also stands for each ignored error that a report lists under its id. */
-static bool covers(const struct accepted_entry *entry, struct cause_key finding)
+static bool covers_as_written(const struct accepted_entry *entry, struct cause_key finding)
 {
     struct bytes id = bytes_of_text(finding.id);
     const bool is_known_loss = words_skip(&id, "loss/") && !words_skip(&id, "undetermined");
     return cause_covers((struct cause_key){entry->cause, entry->triggers}, finding) ||
            (entry->triggers[0] == '\0' && is_known_loss && cause_includes(entry->cause, finding));
+}
+
+static bool covers(const struct accepted_entry *entry, struct cause_key finding)
+{
+    return covers_as_written(entry, finding) ||
+           successors_heir_or_null(entry->successors, finding) != NULL;
+}
+
+void accepted_add_triggers(struct triggers *triggers,
+                           const struct accepted_entry *entry,
+                           struct cause_key finding)
+{
+    if (covers_as_written(entry, finding)) {
+        cause_add_triggers(triggers, entry->cause, finding);
+        return;
+    }
+    const struct successor *heir = successors_heir_or_null(entry->successors, finding);
+    CHECK(heir != NULL);
+    triggers_add(triggers,
+                 heir->former_trigger[0] != '\0' ? heir->former_trigger : finding.triggers);
 }
 
 uint32_t accepted_match(const struct accepted *accepted, struct cause_key finding, nanos delay)
@@ -113,13 +133,13 @@ void accepted_offer(struct text_pool *texts,
                                                : "after a longer delay or with other triggers");
             break;
         }
-        if (!is_narrow && cause_was_named(finding.id, entry->cause) &&
+        if (successors_include(entry->successors, finding.id) &&
             (outcomes_or_null == NULL || outcomes_or_null[i].runs == 0)) {
-            violation->replaces_or_null =
-                text_format(texts,
-                            "line %" PRIu32 " (%s), if that is what 0.5.0 called this bug,",
-                            entry->line,
-                            entry->cause);
+            violation->replaces_or_null = text_format(
+                texts,
+                "line %" PRIu32 " (%s), if that is what an earlier release called this bug,",
+                entry->line,
+                entry->cause);
         }
     }
     violation->accept_or_null = accepted_widen(texts, violation->accept_or_null, finding.triggers);
@@ -228,6 +248,7 @@ add_entry(struct text_pool *texts, struct bytes line, uint32_t number, struct ac
     }
     entry.cause = cause;
     entry.reason = text_copy(texts, reason);
+    entry.successors = successors_of(texts, (struct cause_key){cause, entry.triggers});
     accepted->entries[accepted->count++] = entry;
     return NULL;
 }

@@ -8,6 +8,7 @@
 #include "reports/records.h"
 #include "scenarios/src/base/status.h"
 #include "scenarios/src/base/text.h"
+#include "scenarios/src/run/sweep/renamed_ids.h"
 #include "scenarios/src/story/cause/cause.h"
 
 #define ACCEPTED_MAX 100u
@@ -26,6 +27,7 @@ struct accepted {
         uint32_t line;
         const char *triggers; /* empty: any */
         nanos window;         /* 0: it needs no delay */
+        struct successors successors;
     } entries[ACCEPTED_MAX];
 };
 
@@ -44,14 +46,19 @@ uint32_t accepted_find(const struct accepted *accepted, const char *cause);
  * accepted->count. */
 uint32_t accepted_match(const struct accepted *accepted, struct cause_key finding, nanos delay);
 
+/* Add the triggers that an entry needs in order to cover a finding which it matches. */
+void accepted_add_triggers(struct triggers *triggers,
+                           const struct accepted_entry *entry,
+                           struct cause_key finding);
+
 /* A line that has triggers, with the length of a window in place of any that it had. */
 const char *accepted_with_window(struct text_pool *texts, const char *line, const char *length);
 
 /* A line with more triggers. */
 const char *accepted_widen(struct text_pool *texts, const char *line, const char *triggers);
 
-/* Put a finding's triggers into the line that it offers. If an entry accepts it with other triggers, or under
- * a wrong id of 0.5.0, offer to replace that. `outcomes` has an item for each entry, or is NULL. */
+/* Put a finding's triggers into the line that it offers. If an entry accepts it with other triggers, or may
+ * have its former id, offer to replace that. `outcomes` has an item for each entry, or is NULL. */
 void accepted_offer(struct text_pool *texts,
                     const struct accepted *accepted,
                     const struct report_accepted *outcomes_or_null,

@@ -8,7 +8,6 @@
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 
-#include <stdio.h>
 #include <string.h>
 
 static void a_bad_line_is_named_and_nothing_is_accepted(void **state)
@@ -250,25 +249,85 @@ static void a_hazard_of_a_library_ends_no_search_and_hides_no_bug(void **state)
     text_pool_fini(&texts);
 }
 
-static void a_corrected_id_still_matches_its_former_line(void **state)
+/* Each row has a line, a finding, its triggers, and whether the line accepts it. */
+static void a_line_accepts_only_what_was_split_off_its_id(void **state)
 {
+    static const char *const cases[][4] = {
+        {"loss/acknowledged-before-stored", "loss/left-by-rewind", "failed-request", "yes"},
+        {"loss/acknowledged-before-stored[none]", "loss/worker/not-connected", "timeout", "yes"},
+        {"loss/acknowledged-before-stored[restart]", "loss/left-by-rewind", "failed-request", "no"},
+        {"loss/acknowledged-before-stored", "loss/Put/transient-error-ignored", "timeout", "no"},
+        {"loss/acknowledged-before-stored[none,after=1h]", "loss/left-by-rewind", "none", "no"},
+        {"loss/Put/not-stored[none]", "loss/Put/staged-not-used", "none", "yes"},
+        {"loss/Put/not-stored[none]", "loss/Add/staged-not-used", "none", "no"},
+        {"loss/Put/not-stored[rejected]", "loss/Put/staged-not-used", "none", "no"},
+        {"duplicates/Put/replayed[restart]", "duplicates/Put/replayed", "failed-request", "yes"},
+        {"duplicates/Put/replayed[restart]", "duplicates/Put/replayed", "none", "no"},
+        {"duplicates/Put/replayed[restart]", "duplicates/Put/retried", "failed-request", "no"},
+        {"duplicates/Put/replayed[rescale]", "duplicates/Put/replayed", "failed-request", "no"},
+        {"stall/task-dies", "stall/Put/task-dies", "timeout", "no"},
+    };
+    struct text_pool texts = {0};
+    struct accepted accepted;
+    (void)state;
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        const char *line = text_format(&texts, "%s why", cases[i][0]);
+        assert_null(accepted_parse(&texts, bytes_of_text(line), &accepted));
+        assert_string_equal(match(&accepted, cases[i][1], cases[i][2]) == 0 ? "yes" : "no",
+                            cases[i][3]);
+    }
+    text_pool_fini(&texts);
+}
+
+/* The report offers a narrower line with the triggers that were seen, and that must still accept the finding. */
+static void a_split_id_counts_with_its_former_trigger(void **state)
+{
+    const struct cause cause = {.id = "loss/worker/not-connected", .triggers = {"timeout"}};
     struct text_pool texts = {0};
     struct accepted accepted = {0};
-    struct cause cause = {.id = "loss/WriteObject/partly-stored", .triggers = {"http_401"}};
     (void)state;
-    assert_null(accepted_parse(
-        &texts, BYTES_LITERAL("loss/DeleteObject/partly-stored[NOT_FOUND] why"), &accepted));
-    assert_int_equal(summary_of(&texts, &accepted, &cause)->finding_count, 1);
-    (void)snprintf(
-        cause.formers[1].id, sizeof cause.formers[1].id, "%s", accepted.entries[0].cause);
-    (void)snprintf(cause.formers[1].triggers, sizeof cause.formers[1].triggers, "NOT_FOUND");
-    assert_int_equal(summary_of(&texts, &accepted, &cause)->finding_count, 0);
+    assert_null(
+        accepted_parse(&texts, BYTES_LITERAL("loss/acknowledged-before-stored why"), &accepted));
+    assert_string_equal(summary_of(&texts, &accepted, &cause)->accepted[0].triggers.text, "none");
+    text_pool_fini(&texts);
+}
+
+/* Each row has a line, a finding, and whether the report offers to replace the line. */
+static void a_line_with_a_former_id_is_offered_for_replacement(void **state)
+{
+    static const char *const cases[][3] = {
+        {"loss/Write/not-stored", "loss/commit/not-called", "yes"},
+        {"loss/Write/not-stored[none]", "loss/commit/not-called", "no"},
+        {"corruption/put/older-change-kept", "loss/dead-letter-complete", "yes"},
+        {"stall/task/hangs", "stall/preCommit/never-commits", "yes"},
+        {"stall/Writer.new/IOException", "stall/Writer.flush/IOException", "yes"},
+        {"stall/Writer.flush/Error", "stall/Writer.flush/IOException", "no"},
+        {"stall/Writer.close/hangs", "stall/Writer.flush/hangs", "no"},
+        {"duplicates/Write/replayed", "loss/commit/not-called", "no"},
+        {"loss/Delete/partly-stored[NOT_FOUND]", "loss/Write/partly-stored", "yes"},
+        {"stall/task-dies[none]", "stall/Put/task-dies", "yes"},
+    };
+    struct text_pool texts = {0};
+    struct accepted accepted;
+    (void)state;
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        struct report_violation violation = {.cause_or_null = cases[i][1],
+                                             .triggers_or_null = "none",
+                                             .accept_or_null = cases[i][1]};
+        const char *line = text_format(&texts, "%s why", cases[i][0]);
+        assert_null(accepted_parse(&texts, bytes_of_text(line), &accepted));
+        assert_int_equal(match(&accepted, cases[i][1], "none"), 1);
+        accepted_offer(&texts, &accepted, NULL, &violation);
+        assert_string_equal(violation.replaces_or_null != NULL ? "yes" : "no", cases[i][2]);
+    }
     text_pool_fini(&texts);
 }
 
 TEST_MAIN(accepted,
           TEST(a_hazard_of_a_library_ends_no_search_and_hides_no_bug),
-          TEST(a_corrected_id_still_matches_its_former_line),
+          TEST(a_line_accepts_only_what_was_split_off_its_id),
+          TEST(a_split_id_counts_with_its_former_trigger),
+          TEST(a_line_with_a_former_id_is_offered_for_replacement),
           TEST(a_space_before_the_triggers_changes_nothing),
           TEST(a_window_covers_only_longer_delays),
           TEST(an_entry_covers_only_its_triggers),

@@ -7,6 +7,7 @@
 #include "scenarios/src/run/json_input.h"
 #include "scenarios/src/run/sweep/baseline_reactions.h"
 #include "scenarios/src/run/sweep/inputs.h"
+#include "scenarios/src/run/sweep/renamed_ids.h"
 #include "scenarios/src/run/sweep/reproducer.h"
 #include "scenarios/src/run/sweep/run_records.h"
 #include "scenarios/src/run/sweep/summary.h"
@@ -25,6 +26,7 @@ struct old_run {
     const char *expected;
     const char *verdict;
     struct report_violation *violations;
+    struct successors *successors; /* of each violation */
     size_t violation_count;
     const char *inputs_or_null; /* without it, nothing below is known */
     const char *seeds;
@@ -44,6 +46,13 @@ struct baseline {
 };
 
 /* --- reading ----------------------------------------------------------------------------------- */
+
+static struct cause_key key_of(const struct report_violation *violation)
+{
+    return (struct cause_key){violation->cause_or_null == NULL ? "" : violation->cause_or_null,
+                              violation->triggers_or_null == NULL ? ""
+                                                                  : violation->triggers_or_null};
+}
 
 static void
 read_violation(struct json_input *input, json_t *json, struct report_violation *violation)
@@ -69,8 +78,10 @@ static void read_run(struct json_input *input, json_t *json, struct old_run *run
     run->verdict = json_input_text(input, json, "verdict");
     run->violation_count = json_array_size(list);
     run->violations = text_memory(input->texts, run->violation_count + 1, sizeof *run->violations);
+    run->successors = text_memory(input->texts, run->violation_count + 1, sizeof *run->successors);
     for (size_t i = 0; i < run->violation_count && !input->failed; i++) {
         read_violation(input, json_array_get(list, i), &run->violations[i]);
+        run->successors[i] = successors_of(input->texts, key_of(&run->violations[i]));
     }
 }
 
@@ -208,13 +219,6 @@ static bool lacks_causes(const struct old_run *old)
         }
     }
     return false;
-}
-
-static struct cause_key key_of(const struct report_violation *violation)
-{
-    return (struct cause_key){violation->cause_or_null == NULL ? "" : violation->cause_or_null,
-                              violation->triggers_or_null == NULL ? ""
-                                                                  : violation->triggers_or_null};
 }
 
 /* Findings with ids are also compared by their triggers. */
@@ -474,19 +478,16 @@ static void follow_violations(struct baseline *baseline,
         for (size_t k = 0; k < run->violation_count; k++) {
             const char *id = key_of(&run->violations[k]).id;
             failure->is_there |= cause_includes(id, key_of(violation));
-            successor =
-                violation->triggers_or_null == NULL && cause_was_named(id, key_of(violation).id)
-                    ? id
-                    : successor;
+            successor = successors_include(old->successors[i], id) ? id : successor;
         }
         if (is_accepted_now(run, violation)) {
             failure->is_there = true;
             failure->why = "found again, and accepted";
         } else if (!failure->is_there && successor != NULL) {
-            failure->why =
-                text_format(&baseline->session->texts,
-                            "0.5.0 may have given this id to %s; if so, write the baseline again",
-                            successor);
+            failure->why = text_format(
+                &baseline->session->texts,
+                "an earlier release may have given this id to %s; if so, write the baseline again",
+                successor);
         } else if (!failure->is_there && scenario == NULL) {
             failure->why = "no seed found it";
         } else if (!failure->is_there) {

@@ -158,21 +158,6 @@ static void join_accepted(struct summary_accepted *accepted, const struct summar
     triggers_add(&accepted->triggers, later->triggers.text);
 }
 
-/* The key by which an entry accepts a cause, if any does. */
-static struct cause_key
-key_of(const struct cause *cause, const struct accepted *accepted, nanos delay)
-{
-    const struct cause_key key = {cause->id, cause->triggers.text};
-    for (size_t i = 0; i < CAUSE_FORMERS; i++) {
-        const struct cause_key former = {cause->formers[i].id, cause->formers[i].triggers};
-        if (former.id[0] != '\0' && accepted_match(accepted, key, delay) == accepted->count &&
-            accepted_match(accepted, former, delay) < accepted->count) {
-            return former;
-        }
-    }
-    return key;
-}
-
 /* A run that has only waived stalls does not count as violating. */
 static void take_back_violation(struct summary *summary, const struct causes *causes)
 {
@@ -197,7 +182,7 @@ uint64_t summary_add_causes(struct summary *summary,
     uint32_t waived = 0;
     uint32_t entries[CAUSES_MAX];
     for (uint32_t i = 0; i < causes->count; i++) {
-        const struct cause_key key = key_of(&causes->list[i], accepted, causes->delay);
+        const struct cause_key key = {causes->list[i].id, causes->list[i].triggers.text};
         const enum hazard hazard = causes->list[i].hazard;
         const uint32_t entry = entries[i] = accepted_match(accepted, key, causes->delay);
         bool is_counted = false; /* this run, with other triggers */
@@ -208,7 +193,7 @@ uint64_t summary_add_causes(struct summary *summary,
         if (entry < accepted->count) {
             struct summary_accepted seen = {
                 .runs = is_counted ? 0 : 1, .first_seed = seed, .delay_min = causes->delay};
-            cause_add_triggers(&seen.triggers, accepted->entries[entry].cause, key);
+            accepted_add_triggers(&seen.triggers, &accepted->entries[entry], key);
             join_accepted(&summary->accepted[entry], &seen);
         } else if (accepted->waives_library_stalls && hazard_types[hazard].is_mere_stall) {
             summary->waived_runs[hazard] += is_counted ? 0 : 1;

@@ -36,7 +36,6 @@ struct printed_message {
     uint32_t record_count;
     uint64_t offset; /* the field labelled "offset", or 0 */
     bool has_offset;
-    bool has_only_numbers; /* its records were recognised only by markers in binary form */
     enum print_meaning meaning;
     uint64_t job;       /* a digest of the id of the job that it starts or reports on, or 0 */
     int64_t generation; /* of the file that it finishes, or 0 */

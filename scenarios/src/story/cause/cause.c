@@ -248,16 +248,6 @@ static void add_violation(const struct traced_run *whole,
     cause_name(&run, &diagnosis, &cause);
     cause.trigger_digest = digest_bytes(bytes_of_text(cause.triggers.text)) | 1;
     narrow_restart(&run, &diagnosis, &cause);
-    if (diagnosis.unreviewed_or_null != NULL) {
-        struct cause before = {.violation = violation};
-        triggers_add(&before.triggers, diagnosis.unreviewed_or_null->triggers);
-        narrow_restart(&run, diagnosis.unreviewed_or_null, &before);
-        (void)snprintf(cause.formers[1].triggers,
-                       CAUSE_ID_SIZE,
-                       "%.*s",
-                       CAUSE_ID_SIZE - 1,
-                       before.triggers.text);
-    }
     add(causes, &cause);
     text_pool_fini(&texts);
 }

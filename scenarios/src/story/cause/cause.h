@@ -2,8 +2,8 @@
  *
  * An id is HARM/CALL/STEP, such as "loss/flush/not-flushed", or for a failed job the sink's innermost
  * method and the exception's type. It holds no seed, record number, time, line or message text, so it
- * is the same in another run, after shrinking and after a rebuild. Users commit ids: changing how one
- * is made breaks their files. */
+ * is the same in another run, after shrinking and after a rebuild. Users commit ids, so a change
+ * of one needs a row in the table of renamed_ids.c. */
 #ifndef SCENARIOS_SRC_STORY_CAUSE_CAUSE_H
 #define SCENARIOS_SRC_STORY_CAUSE_CAUSE_H
 
@@ -15,8 +15,6 @@
 #define CAUSE_ID_SIZE    96 /* of [A-Za-z0-9._/-] */
 #define CAUSE_TITLE_SIZE 192
 #define CAUSES_MAX       32 /* of one run */
-
-#define CAUSE_FORMERS 2
 
 /* The steps that may have lost the rows follow it, each after a slash. */
 #define CAUSE_UNDETERMINED "loss/undetermined"
@@ -45,11 +43,6 @@ struct cause {
     char title[CAUSE_TITLE_SIZE]; /* one line, equally true of every run with this id */
     enum severity severity;
     enum hazard hazard;
-    /* What 0.8.0 and 0.9.0 called it, so that accept files keep matching. Both are empty if that is the same. */
-    struct cause_former {
-        char id[CAUSE_ID_SIZE];
-        char triggers[CAUSE_ID_SIZE];
-    } formers[CAUSE_FORMERS];
     uint64_t oracles;                /* bit per index into oracle_types: all that it broke */
     struct result_finding violation; /* the first with this cause: give it to diagnose */
 };
@@ -65,7 +58,7 @@ struct causes {
  * first. Takes nothing from run->texts. */
 void causes_find(const struct traced_run *run, const struct result *result, struct causes *causes);
 
-/* What a user accepts. An entry of 0.5.0 has no triggers, and stands for all. */
+/* What a user accepts. Without triggers, it stands for all. */
 struct cause_key {
     const char *id;
     const char *triggers;
@@ -86,9 +79,6 @@ bool cause_includes(const char *id, struct cause_key other);
 
 /* Add the triggers that a finding needs in order to cover another. */
 void cause_add_triggers(struct triggers *triggers, const char *id, struct cause_key other);
-
-/* Whether 0.5.0 could give the old id, wrongly, to what has this id. */
-bool cause_was_named(const char *id, const char *old_id);
 
 /* The first cause with an id, or NULL. */
 const struct cause *causes_get(const struct causes *causes, const char *id);

@@ -9,7 +9,6 @@
 #include "sim/judge/oracle_set.h"
 #include "sim/model.h"
 
-#include <fnmatch.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -167,48 +166,6 @@ void cause_add_triggers(struct triggers *triggers, const char *id, struct cause_
     if (!cause_covers((struct cause_key){id, no_such_trigger}, other)) {
         triggers_add(triggers, other.triggers);
     }
-}
-
-bool cause_was_named(const char *id, const char *old_id)
-{
-    static const struct {
-        const char *now;
-        const char *before;
-    } changes[] = {
-        {"loss/*error-ignored*", "loss/*/not-flushed*"}, /* after an HTTP/1 timeout */
-        {"loss/restore/not-restored", "loss/*error-ignored"},
-        {"loss/restore/not-restored", "loss/flush/not-flushed"},
-        {"loss/restore/not-restored", "loss/write/never-sent"},
-        {"loss/commit/not-committed*", "loss/commit/stopped-at-error"},
-        {"loss/*/never-sent", "loss/*/not-flushed*"}, /* with a warning in the log */
-        {"loss/*/never-sent", "loss/flush/no-committable*"},
-        {"loss/InsertJob/not-stored", "loss/[DG]*/not-stored"}, /* after a failed job */
-        {"loss/InsertJob/not-stored", "loss/*/discarded*"},
-        {"loss/InsertJob/not-stored", "loss/commit/incomplete"},
-        {"loss/WriteObject/overwritten", "loss/*/not-stored"}, /* in a staging bucket */
-        {"loss/WriteObject/overwritten", "loss/*/discarded"},
-        {"loss/DeleteObjects/discarded*", "loss/DeleteObjects/not-stored"},
-        {"loss/InsertAll/not-stored", "loss/PatchTable/*"},
-        {"loss/commit/skipped*", "loss/commit/stopped-at-error"},
-        {"loss/commit/skipped*", "loss/commit/not-committed*"},
-        {"loss/*/not-stored", "loss/flush/open-transaction"}, /* under autocommit */
-        {"loss/*/commit-error-ignored", "loss/flush/open-transaction"},
-        {"corruption/*/delete-not-applied", "loss/flush/open-transaction"},
-        {"loss/commit/not-called*", "loss/*/not-stored"},      /* without a committer */
-        {"loss/preCommit/offset-of-refused-batch", "*/put/*"}, /* of a delete */
-        {"loss/dead-letter-complete", "*/put/*"},              /* of a changelog */
-        {"loss/dead-letter-complete", "loss/*error-ignored*"},
-        {"stall/preCommit/never-commits", "stall/*hangs"},
-        {"stall/*/keeps-throwing", "stall/*hangs"},
-        {CAUSE_UNDETERMINED "*", "loss/*"},
-    };
-    /* An exception in a constant was named after the method that loaded its class. */
-    bool was = strcmp(id, old_id) != 0 && fnmatch("stall/*/[A-Z]*", id, 0) == 0 &&
-               bytes_equal(last_word(bytes_of_text(id)), last_word(bytes_of_text(old_id)));
-    for (size_t i = 0; i < ARRAY_COUNT(changes); i++) {
-        was |= fnmatch(changes[i].now, id, 0) == 0 && fnmatch(changes[i].before, old_id, 0) == 0;
-    }
-    return was;
 }
 
 const char *severity_name(enum severity severity)
@@ -433,8 +390,9 @@ static void keep_id(const char *text, char id[CAUSE_ID_SIZE])
     id[size] = '\0';
 }
 
-static void
-name(const struct traced_run *run, const struct diagnosis *diagnosis, struct cause *cause)
+void cause_name(const struct traced_run *run,
+                const struct diagnosis *diagnosis,
+                struct cause *cause)
 {
     const char *word = step_types[diagnosis->step].word;
     const char *title = title_of(run, diagnosis);
@@ -471,36 +429,4 @@ name(const struct traced_run *run, const struct diagnosis *diagnosis, struct cau
             cause->id);
     cause->hazard = diagnosis->hazard;
     (void)snprintf(cause->title, sizeof cause->title, "%s", title);
-}
-
-static void name_former(const struct traced_run *run,
-                        const struct diagnosis *before,
-                        const struct cause *cause,
-                        struct cause_former *former)
-{
-    struct cause named = *cause;
-    name(run, before, &named);
-    memcpy(former->id, named.id, sizeof former->id);
-    (void)snprintf(former->triggers, sizeof former->triggers, "%s", before->triggers);
-}
-
-void cause_name(const struct traced_run *run,
-                const struct diagnosis *diagnosis,
-                struct cause *cause)
-{
-    const struct diagnosis *proposed =
-        diagnosis->unreviewed_or_null != NULL ? diagnosis->unreviewed_or_null : diagnosis;
-    const struct diagnosis_key *key = &proposed->former;
-    if (key->triggers_or_null != NULL) {
-        struct diagnosis before = *proposed;
-        before.step = key->step;
-        before.request = key->request;
-        before.triggers = key->triggers_or_null;
-        memcpy(before.candidates, key->candidates, sizeof before.candidates);
-        name_former(run, &before, cause, &cause->formers[0]);
-    }
-    if (proposed != diagnosis) {
-        name_former(run, proposed, cause, &cause->formers[1]);
-    }
-    name(run, diagnosis, cause);
 }

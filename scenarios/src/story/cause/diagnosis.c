@@ -544,18 +544,7 @@ static struct inquiry propose(const struct traced_run *run, const struct finding
 static struct inquiry inquire(const struct traced_run *run, const struct finding *finding)
 {
     struct inquiry inquiry = propose(run, finding);
-    struct diagnosis *diagnosis = &inquiry.diagnosis;
-    const struct traced_run as_before = {
-        run->texts, run->world, transcript_without_numbers(run->texts, run->transcript_or_null)};
-    struct diagnosis *before = text_memory(run->texts, 1, sizeof *before);
-    *before = as_before.transcript_or_null == run->transcript_or_null
-                  ? *diagnosis
-                  : propose(&as_before, finding).diagnosis;
     review_diagnosis(&inquiry);
-    if (diagnosis->step != before->step || diagnosis->request != before->request ||
-        strcmp(diagnosis->triggers, before->triggers) != 0) {
-        diagnosis->unreviewed_or_null = before;
-    }
     return inquiry;
 }
 

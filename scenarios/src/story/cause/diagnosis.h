@@ -8,14 +8,6 @@
 #include "scenarios/src/story/facts/chain.h"
 #include "scenarios/src/story/facts/step.h"
 
-/* What an id and its triggers are made of. */
-struct diagnosis_key {
-    enum step_kind step;
-    enum step_kind candidates[4];
-    uint32_t request;
-    const char *triggers_or_null;
-};
-
 #define MESSAGE_PARTS_MAX 12u
 
 /* A message may quote what a short report shows anyway. */
@@ -56,9 +48,6 @@ struct diagnosis {
     const char *logged_or_null; /* a warning of the sink while it handled the record */
     struct bytes logged_trace;  /* the stack trace of that, if a worker printed one */
     enum hazard hazard;
-    struct diagnosis_key former; /* as 0.8.0 saw it; without triggers if that is the same */
-    /* As 0.9.0 saw it, if the review has changed its step, request or triggers. */
-    const struct diagnosis *unreviewed_or_null;
     premise_set premises;     /* of its step, which hold */
     uint32_t end;             /* the entries count up to the one at which the oracle decided */
     const char *chain_of;     /* which of these, in words; empty: of its one record */

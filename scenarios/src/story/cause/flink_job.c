@@ -83,7 +83,6 @@ static bool takes_checkpoints(const struct inquiry *inquiry)
 static void decide(struct inquiry *inquiry, enum step_kind step, uint32_t position)
 {
     inquiry_decide(inquiry, step, position);
-    inquiry->diagnosis.former = (struct diagnosis_key){0};
     inquiry->diagnosis.chain.has[position] = true;
     inquiry->diagnosis.why_or_null = NULL;
     inquiry->diagnosis.hazard = HAZARD_NONE;

@@ -77,17 +77,6 @@ void inquiry_decide(struct inquiry *inquiry, enum step_kind step, uint32_t posit
     inquiry->diagnosis.request = inquiry_request_of(inquiry, position);
 }
 
-void inquiry_keep_former(struct inquiry *inquiry)
-{
-    struct diagnosis *diagnosis = &inquiry->diagnosis;
-    if (diagnosis->former.triggers_or_null == NULL) {
-        diagnosis->former = (struct diagnosis_key){.step = diagnosis->step,
-                                                   .request = diagnosis->request,
-                                                   .triggers_or_null = diagnosis->triggers};
-        memcpy(diagnosis->former.candidates, diagnosis->candidates, sizeof diagnosis->candidates);
-    }
-}
-
 bool inquiry_is_faulted(const struct traced_run *run, uint32_t at)
 {
     const struct journal_entry *entry = trace_entry(run, at);

@@ -47,9 +47,6 @@ void inquiry_quote_step(struct inquiry *inquiry, uint32_t position);
 /* Settle the deciding step. The request behind it is that of the entry. */
 void inquiry_decide(struct inquiry *inquiry, enum step_kind step, uint32_t position);
 
-/* Call before a step, request or trigger is corrected that users may have accepted as it was. */
-void inquiry_keep_former(struct inquiry *inquiry);
-
 /* Make an entry, with its request, one of the steps that every report shows. */
 void inquiry_show(struct inquiry *inquiry, uint32_t position);
 

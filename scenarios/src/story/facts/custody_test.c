@@ -609,18 +609,6 @@ static void every_kind_of_step_has_a_journal(void **state)
     }
 }
 
-static void a_corrected_id_names_its_old_one(void **state)
-{
-    (void)state;
-    assert_true(cause_was_named("loss/commit/not-called", "loss/Write/not-stored"));
-    assert_true(cause_was_named("loss/dead-letter-complete", "corruption/put/older-change-kept"));
-    assert_true(cause_was_named("stall/preCommit/never-commits", "stall/task/hangs"));
-    assert_true(cause_was_named("stall/Writer.flush/IOException", "stall/Writer.new/IOException"));
-    assert_false(cause_was_named("stall/Writer.flush/IOException", "stall/Writer.flush/Error"));
-    assert_false(cause_was_named("stall/Writer.flush/hangs", "stall/Writer.close/hangs"));
-    assert_false(cause_was_named("loss/commit/not-called", "duplicates/Write/replayed"));
-}
-
 static void an_ignored_error_stands_for_an_ignored_connection(void **state)
 {
     const struct cause_key unsent = {"loss/worker/not-connected", "timeout"};
@@ -635,6 +623,5 @@ static void an_ignored_error_stands_for_an_ignored_connection(void **state)
 
 TEST_MAIN(custody,
           TEST(an_ignored_error_stands_for_an_ignored_connection),
-          TEST(a_corrected_id_names_its_old_one),
           TEST(each_journal_gives_its_step_and_triggers),
           TEST(every_kind_of_step_has_a_journal))

@@ -163,7 +163,6 @@ static bool add_records(struct printer *printer, struct bytes value)
     }
     if (printer->result.record_count == 0 && printer->context->print->has_sessions) {
         record_search_numbers(printer->context->log, value, printer, add_record);
-        printer->result.has_only_numbers = printer->result.record_count > 0;
     }
     return printer->result.record_count > before || printer->has_repeated_key;
 }

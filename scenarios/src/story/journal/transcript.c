@@ -391,23 +391,3 @@ const struct transcript_detail *transcript_at(const struct transcript *transcrip
                ? &transcript_or_null->details[low - 1]
                : &none;
 }
-
-const struct transcript *transcript_without_numbers(struct text_pool *texts,
-                                                    const struct transcript *transcript_or_null)
-{
-    struct transcript *copy = NULL;
-    if (transcript_or_null == NULL || transcript_or_null->log->plan_or_null == NULL) {
-        return transcript_or_null;
-    }
-    transcript_catch_up(transcript_or_null);
-    const size_t size = sizeof *copy + transcript_or_null->count * sizeof copy->details[0];
-    for (uint32_t i = 0; i < transcript_or_null->count; i++) {
-        if (transcript_or_null->details[i].message.has_only_numbers) {
-            copy =
-                copy != NULL ? copy : memcpy(text_memory(texts, size, 1), transcript_or_null, size);
-            copy->backlog_or_null = NULL;
-            copy->details[i].message.record_count = 0;
-        }
-    }
-    return copy != NULL ? copy : transcript_or_null;
-}

@@ -106,11 +106,6 @@ const char *transcript_line(struct text_pool *texts, struct bytes text);
 /* The same for the line of an exception, whose cause may be at its end, with a much higher bound. */
 const char *transcript_long_line(struct text_pool *texts, struct bytes text);
 
-/* The transcript as 0.9.0 had it, which did not recognise markers in binary form. It is a copy only if that
- * makes a difference. */
-const struct transcript *transcript_without_numbers(struct text_pool *texts,
-                                                    const struct transcript *transcript_or_null);
-
 /* A run that is over, to be put into words. */
 struct traced_run {
     struct text_pool *texts; /* owns all that is made from it */

@@ -48,9 +48,6 @@ static bool diagnose_replaced_file(struct inquiry *inquiry)
             generation_of(inquiry, at) > generation_of(inquiry, write) &&
             trace_find(run, WORLD_CREATED, trace_entry(run, write)->request, inquiry->end) ==
                 NO_POSITION) {
-            if (at < write || blames_failed_request(diagnosis->step)) {
-                inquiry_keep_former(inquiry);
-            }
             inquiry_decide(inquiry, STEP_OVERWRITTEN, inquiry_response(inquiry, at));
             inquiry_add_request(inquiry, at);
             diagnosis->triggers = TRIGGER_NONE;

@@ -193,7 +193,6 @@ static const char *blame_retried(struct inquiry *inquiry, struct bytes exception
     if (!is_injected && !is_slow) {
         return NULL;
     }
-    inquiry_keep_former(inquiry);
     diagnosis->request = is_injected ? failed : slow;
     diagnosis->why_or_null = NULL;
     diagnosis->triggers =

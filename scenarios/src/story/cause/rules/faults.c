@@ -234,7 +234,6 @@ static void blame_connection(struct inquiry *inquiry,
                              uint32_t position,
                              const char *triggers)
 {
-    inquiry_keep_former(inquiry);
     inquiry_decide(inquiry, STEP_NOT_CONNECTED, position);
     inquiry_show(inquiry, position);
     inquiry_show(inquiry, handling.released);
@@ -252,7 +251,6 @@ static void explain_unanswered(struct inquiry *inquiry, struct handling handling
     const uint32_t write = inquiry->hold.write;
     const struct log_error error = find_timeout(inquiry, handling, write);
     if (error.line_or_null != NULL) {
-        inquiry_keep_former(inquiry);
         inquiry_decide(inquiry, STEP_TRANSIENT_ERROR_IGNORED, write);
         inquiry_show(inquiry, write);
         inquiry_show(inquiry, handling.released);
@@ -302,9 +300,6 @@ static void explain_unsent(struct inquiry *inquiry, struct handling handling)
     } else if (lookup != 0 && !is_proven) {
         inquiry_show(inquiry, lookup);
     } else if (failure != 0) {
-        if (lookup != 0) {
-            inquiry_keep_former(inquiry);
-        }
         inquiry_show(inquiry, handling.released);
         inquiry_decide(inquiry, STEP_UNSENT_AFTER_ERROR, failure);
         inquiry_show(inquiry, failure);
@@ -322,7 +317,6 @@ static void explain_part(struct inquiry *inquiry, struct handling handling)
     const uint32_t failure = find_failure(inquiry, handling);
     const bool is_blamed = diagnosis->step == STEP_PART_IGNORED;
     if (failure != 0 && failure != diagnosis->position) {
-        inquiry_keep_former(inquiry);
         inquiry_decide(inquiry, STEP_PART_IGNORED, failure);
         inquiry_show(inquiry, failure);
         diagnosis->triggers = triggers_of_response(run, failure);
@@ -333,7 +327,6 @@ static void explain_part(struct inquiry *inquiry, struct handling handling)
     } else if (failure == 0 && is_blamed && !inquiry_is_faulted(run, diagnosis->position) &&
                trace_entry(run, diagnosis->position)->code == PORT_NOT_FOUND &&
                !diagnosis->chain.carries[trace_entry(run, diagnosis->position)->request]) {
-        inquiry_keep_former(inquiry);
         inquiry_decide(inquiry, STEP_PARTLY_STORED, handling.released);
         diagnosis->triggers = TRIGGER_NONE;
         diagnosis->why_or_null = NULL;
@@ -357,7 +350,6 @@ static void explain_early_call(struct inquiry *inquiry, struct handling handling
                    : call;
     }
     if (call != NULL) {
-        inquiry_keep_former(inquiry);
         inquiry_decide(inquiry, STEP_ACKNOWLEDGED_EARLY, handling.released);
         diagnosis->triggers = TRIGGER_FAILED_REQUEST;
         diagnosis->why_or_null = "the worker acknowledged it before the write had a response; the "
@@ -435,7 +427,6 @@ static void explain_short_total(struct inquiry *inquiry)
             continue;
         }
         if (shown++ == 0) {
-            inquiry_keep_former(inquiry);
             diagnosis->chain = chain_of_record(run, 0);
             inquiry_decide(inquiry, STEP_SHORT_TOTAL, failure);
             diagnosis->triggers = TRIGGER_FAILED_REQUEST;

@@ -180,7 +180,6 @@ void diagnose_by_place(struct inquiry *inquiry)
         say_staged(inquiry);
         if (is_in_pending_stream(inquiry)) {
             add_error(inquiry, hold->since);
-            inquiry_keep_former(inquiry);
             inquiry->diagnosis.step = STEP_COMMIT_NOT_CALLED;
         }
         if (inquiry->diagnosis.step != STEP_COMMIT_NOT_CALLED) {

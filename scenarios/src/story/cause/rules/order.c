@@ -201,7 +201,6 @@ static void diagnose_shadowed(struct inquiry *inquiry)
         const struct journal_entry *entry = trace_entry(run, at);
         if ((entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED) &&
             entry->record == inquiry->diagnosis.record && entry->code == EFFECT_SHADOWED) {
-            inquiry_keep_former(inquiry);
             inquiry_decide(inquiry, STEP_OLDER_TIMESTAMP, at);
             inquiry->diagnosis.why_or_null =
                 "the destination already had a cell with a later timestamp";
