@@ -4,11 +4,9 @@
 #include "scenarios/src/story/cause/harm.h"
 #include "scenarios/src/story/cause/inquiry.h"
 #include "scenarios/src/story/cause/precedents.h"
-#include "scenarios/src/story/cause/review.h"
 #include "scenarios/src/story/cause/rules/stall.h"
 #include "scenarios/src/story/facts/worker_steps.h"
 #include "scenarios/src/story/journal/finding_text.h"
-#include "scenarios/src/story/journal/message_text.h"
 #include "sim/engine/feed.h"
 #include "sim/engine/terms.h"
 #include "sim/judge/oracle_ledger.h"
@@ -19,171 +17,6 @@
 #include <string.h>
 
 #define SIDE_REQUESTS_MAX 3u
-
-/* --- duplicates -------------------------------------------------------------------------------- */
-
-/* A commit that is repeated unchanged already keeps its name, so it needs another remedy. */
-static const char *compare_commits(struct inquiry *inquiry, uint32_t first, uint32_t second)
-{
-    const struct journal_entry *one = trace_entry(inquiry->run, first);
-    const struct journal_entry *other = trace_entry(inquiry->run, second);
-    if (one->value == other->value) {
-        inquiry->diagnosis.remedy = REMEDY_REJECT_SAME_REQUEST;
-        return phrase(inquiry->run, "after a {restore}");
-    }
-    return one->identity != 0 && other->identity != 0 && one->identity != other->identity
-               ? phrase(inquiry->run, "after a {restore}, with another name or marker")
-               : phrase(inquiry->run, "after a {restore}");
-}
-
-/* Whether a worker got the record twice in one instant, as two copies of a push or task. */
-static bool was_delivered_twice_at_once(const struct inquiry *inquiry)
-{
-    nanos last = TIME_NEVER;
-    for (uint32_t at = 0; feed_of(inquiry->run->world) != NULL && at < inquiry->end; at++) {
-        const struct journal_entry *entry = trace_entry(inquiry->run, at);
-        if (entry->kind == HOST_RECORD && entry->record == inquiry->diagnosis.record) {
-            if (entry->time == last) {
-                return true;
-            }
-            last = entry->time;
-        }
-    }
-    return false;
-}
-
-/* How a second request came to repeat the first. */
-static const char *decide_repeat(struct inquiry *inquiry, uint32_t first, uint32_t second)
-{
-    const struct traced_run *run = inquiry->run;
-    struct diagnosis *diagnosis = &inquiry->diagnosis;
-    const struct journal_entry *again = trace_entry(run, second);
-    /* Two commits may have stored what the requests wrote. The one between them then counts. */
-    uint32_t response = inquiry_response(inquiry, first);
-    const uint32_t effects[] = {inquiry->custody.copy, diagnosis->position};
-    for (size_t i = 0; i < ARRAY_COUNT(effects); i++) {
-        const uint32_t commit = inquiry_request_of(inquiry, effects[i]);
-        response = first < commit && commit < second ? inquiry_response(inquiry, commit) : response;
-    }
-    diagnosis->request = second;
-    diagnosis->triggers = TRIGGER_RESTART;
-    if (diagnosis->handed > first && diagnosis->handed < second) {
-        diagnosis->step = STEP_REPLAYED;
-        if (trace_is_same_operator(trace_entry(run, first), again) && feed_of(run->world) != NULL) {
-            return phrase(run, "after the {worker} had got it again");
-        }
-        return text_format(run->texts,
-                           "after attempt %u read it again",
-                           (unsigned)trace_entry(run, diagnosis->handed)->attempt);
-    }
-    if (was_delivered_twice_at_once(inquiry)) {
-        diagnosis->step = STEP_REPLAYED;
-        diagnosis->triggers = TRIGGER_NONE;
-        diagnosis->remedy = REMEDY_CLAIM_IN_TRANSACTION;
-        return "while two deliveries of it were handled at once";
-    }
-    if (trace_entry(run, first)->attempt != again->attempt) {
-        /* A replaced writer has its own copy of the record, and a replaced committer shares one. */
-        const uint32_t staged = inquiry->custody.committable;
-        const bool is_of_writer =
-            lane_kind_of(again->lane) == LANE_WRITER && (staged == 0 || staged > first);
-        diagnosis->step = is_of_writer && diagnosis->chain.carries[again->request] ? STEP_REPLAYED
-                          : trace_is_zombie(run, first) || trace_is_zombie(run, second)
-                              ? STEP_ZOMBIE
-                              : STEP_RESTORED;
-        diagnosis->triggers = diagnosis->step == STEP_ZOMBIE ? TRIGGER_ZOMBIE : TRIGGER_RESTART;
-        return diagnosis->step == STEP_RESTORED ? compare_commits(inquiry, first, second)
-                                                : phrase(inquiry->run, "after a {restore}");
-    }
-    const bool has_succeeded =
-        response < second && strcmp(triggers_of_response(run, response), TRIGGER_NONE) == 0;
-    diagnosis->triggers = has_succeeded ? TRIGGER_NONE : TRIGGER_FAILED_REQUEST;
-    return response < second ? text_format(run->texts,
-                                           "after the first returned %s",
-                                           port_code_name(trace_entry(run, response)->code))
-                             : "before the first had a response";
-}
-
-/* Whether two requests both commit what one write has buffered. A commit of a table's files names no
- * file, but those of two attempts that both follow the last write can hardly be of different ones. */
-static bool are_commits_of(const struct traced_run *run, uint32_t write, uint32_t a, uint32_t b)
-{
-    const struct bytes target = chain_target_of(trace_message(run, write));
-    if (a == b || a == NO_POSITION || b == NO_POSITION || write >= a || write >= b) {
-        return false;
-    }
-    const char *names = trace_message(run, a)->names;
-    const char *other_names = trace_message(run, b)->names;
-    const bool names_target = message_has_name(bytes_of_text(names), target);
-    if (names_target != message_has_name(bytes_of_text(other_names), target)) {
-        return false;
-    }
-    if (!names_target) {
-        return trace_entry(run, a)->attempt != trace_entry(run, b)->attempt;
-    }
-    /* Two flushes of one stream, up to different offsets, commit different writes. */
-    return strlen(names) > target.size + 1 || strcmp(names, other_names) != 0 ||
-           trace_entry(run, a)->value == trace_entry(run, b)->value;
-}
-
-/* Whether a commit stored the record, and the job was then restored to a point before it. The oracle of
- * early visibility misses that for a record which an unaligned barrier had overtaken. A plain transaction
- * of a database is left out, since it is not meant to wait for a checkpoint. */
-static bool is_commit_before_replay(const struct inquiry *inquiry, uint32_t effect)
-{
-    const struct port_method *method =
-        trace_message(inquiry->run, inquiry_request_of(inquiry, effect))->method;
-    return effect < inquiry->diagnosis.handed &&
-           !inquiry->diagnosis.chain.carries[trace_entry(inquiry->run, effect)->request] &&
-           (inquiry->custody.has_commits ||
-            (method != NULL && !message_print_of(method->service)->has_sessions));
-}
-
-static void diagnose_duplicate(struct inquiry *inquiry)
-{
-    const struct traced_run *run = inquiry->run;
-    const struct custody *row = &inquiry->custody;
-    struct diagnosis *diagnosis = &inquiry->diagnosis;
-    uint32_t first = inquiry_request_of(inquiry, row->copy);
-    uint32_t second = inquiry_request_of(inquiry, diagnosis->position);
-    const bool was_stored = first != NO_POSITION;
-    inquiry_decide(inquiry, was_stored ? STEP_RETRIED : STEP_REPEATED_COMMIT, diagnosis->position);
-    /* A commit only shows what was buffered: two writes before it are the cause, if there are two. */
-    if (!diagnosis->chain.carries[trace_entry(run, diagnosis->position)->request] &&
-        row->writes[1] != 0 && !are_commits_of(run, row->writes[0], first, second)) {
-        first = row->writes[1];
-        second = row->writes[0];
-    }
-    if (first == NO_POSITION || second == NO_POSITION || first == second) {
-        if (first == second && was_stored) {
-            diagnosis->why_or_null = phrase(
-                run, "one request stored both copies; check whether it has the {record} twice");
-        }
-        return;
-    }
-    const uint32_t early = first < second ? first : second;
-    const uint32_t late = first < second ? second : first;
-    const char *why = decide_repeat(inquiry, early, late);
-    if (!was_stored) {
-        inquiry_decide(inquiry, STEP_REPEATED_COMMIT, diagnosis->position);
-    } else if (diagnosis->step == STEP_REPLAYED && is_commit_before_replay(inquiry, row->copy)) {
-        inquiry_decide(inquiry, STEP_EARLY, row->copy);
-        diagnosis->triggers = TRIGGER_NONE;
-    }
-    if (trace_release_of(run, diagnosis->record) < diagnosis->handed) {
-        diagnose_ignored_offset(inquiry, diagnosis->handed);
-    }
-    inquiry_say_more(
-        inquiry, text_format(run->texts, "; request %" PRIu32, trace_entry(run, late)->request));
-    inquiry_quote(
-        inquiry, MESSAGE_CALL, late, text_format(run->texts, " (%s)", trace_call(run, late)));
-    inquiry_say_more(
-        inquiry,
-        text_format(
-            run->texts, " followed request %" PRIu32 " %s", trace_entry(run, early)->request, why));
-}
-
-/* --- any finding ------------------------------------------------------------------------------- */
 
 /* Leaked threads have names. A leaked connection has none but that of the call that used it. */
 static void diagnose_leak(struct inquiry *inquiry)
@@ -485,13 +318,13 @@ static void add_failure_before_giving_up(struct inquiry *inquiry)
     }
 }
 
-/* What the rules propose. */
-static struct inquiry propose(const struct traced_run *run, const struct finding *finding)
+static struct inquiry apply_rules(const struct traced_run *run, const struct finding *finding)
 {
     const record_id record = finding->record != 0
                                  ? finding->record
                                  : chain_subject(run, finding->subject_kind, finding->subject);
     const uint32_t count = run->world->journal->count;
+    const uint32_t end = finding->position < count ? finding->position + 1 : count;
     struct inquiry inquiry = {
         .run = run,
         .diagnosis = {.class = (enum finding_class)finding->class,
@@ -499,9 +332,10 @@ static struct inquiry propose(const struct traced_run *run, const struct finding
                       .request = NO_POSITION,
                       .triggers = TRIGGER_NONE,
                       .record = record,
+                      .end = end,
                       .chain = chain_to_reader(run, record, finding->reader_class),
                       .chain_of = ""},
-        .end = finding->position < count ? finding->position + 1 : count,
+        .end = end,
         .reader_class = finding->reader_class,
         .covered = "",
     };
@@ -512,11 +346,12 @@ static struct inquiry propose(const struct traced_run *run, const struct finding
             inquiry.diagnosis.chain.has[at] ? at : inquiry.diagnosis.position;
     }
     if (record != 0 && count > 0) {
-        const uint32_t end =
+        const uint32_t until =
             finding->class == FINDING_DUPLICATE && inquiry.diagnosis.position < count
                 ? inquiry.diagnosis.position + 1
                 : inquiry.end;
-        inquiry.custody = custody_follow(run, &inquiry.diagnosis.chain, finding->reader_class, end);
+        inquiry.custody =
+            custody_follow(run, &inquiry.diagnosis.chain, finding->reader_class, until);
         inquiry.hold = inquiry.custody.now;
     }
     inquiry.diagnosis.handed = inquiry.hold.handed == 0 ? NO_POSITION : inquiry.hold.handed;
@@ -537,14 +372,73 @@ static struct inquiry propose(const struct traced_run *run, const struct finding
     diagnose_odd_record(&inquiry);
     add_local_failure(&inquiry);
     add_failure_before_giving_up(&inquiry);
-    inquiry.diagnosis.end = finding->position < count ? finding->position + 1 : count;
     return inquiry;
+}
+
+/* A suspended process writes long after it has read, which no step of its records shows. */
+static void show_suspension(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const uint32_t request = feed_of(run->world) == NULL ? NO_POSITION : inquiry->diagnosis.request;
+    for (uint32_t at = 0; request != NO_POSITION && at < inquiry->diagnosis.position; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind == HOST_INJECTED && entry->code == FAULT_LATENCY && entry->request == 0 &&
+            entry->b == FEED_SIGSTOP && entry->lane == trace_entry(run, request)->lane) {
+            inquiry_show(inquiry, at);
+            inquiry_show(inquiry, request);
+            if (inquiry->diagnosis.why_or_null == NULL && at < request &&
+                entry->attempt == trace_entry(run, request)->attempt) {
+                inquiry->diagnosis.why_or_null =
+                    text_format(run->texts,
+                                "%s had been suspended, and sent request %" PRIu32 " afterwards",
+                                trace_lane(run, request),
+                                trace_entry(run, request)->request);
+            }
+        }
+    }
+}
+
+/* The id of a loss keeps the proposed step, so that a run which does show it stands for this one too. */
+static void withdraw(struct inquiry *inquiry, premise_set refuted)
+{
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const enum step_kind proposed = diagnosis->step;
+    const uint32_t release = trace_release_of(inquiry->run, diagnosis->record);
+    inquiry_show(inquiry, diagnosis->position);
+    inquiry_settle(inquiry,
+                   proposed <= STEP_SOURCE_GONE ? STEP_UNDETERMINED : STEP_UNEXPLAINED,
+                   release < diagnosis->end ? release : diagnosis->position);
+    diagnosis->request = NO_POSITION;
+    diagnosis->candidates[0] = diagnosis->step == STEP_UNDETERMINED ? proposed : STEP_UNKNOWN;
+    diagnosis->hazard = HAZARD_NONE;
+    inquiry_say_seen(inquiry);
+    diagnosis->why_or_null = text_format(inquiry->run->texts,
+                                         "the steps below suggest no certain cause, because %s",
+                                         premises_denial(inquiry->run, refuted));
+}
+
+/* A step is named only if the journal shows what its title states. */
+static void check_premises(struct inquiry *inquiry)
+{
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const struct premise_subject subject = diagnosis_subject(inquiry->run, diagnosis);
+    const struct premise_results found =
+        premises_check(&subject, step_types[diagnosis->step].premises);
+    if (step_types[diagnosis->step].premises != 0 && !premises_support(found)) {
+        withdraw(inquiry, found.refuted);
+    } else {
+        diagnosis->premises |= found.holding;
+    }
 }
 
 static struct inquiry inquire(const struct traced_run *run, const struct finding *finding)
 {
-    struct inquiry inquiry = propose(run, finding);
-    review_diagnosis(&inquiry);
+    struct inquiry inquiry = apply_rules(run, finding);
+    if (run->transcript_or_null != NULL &&
+        inquiry.diagnosis.position < run->world->journal->count) {
+        show_suspension(&inquiry);
+        check_premises(&inquiry);
+    }
     return inquiry;
 }
 

@@ -137,6 +137,22 @@ needs_earlier_rows(const struct inquiry *inquiry, struct recovery recovery, uint
     return does;
 }
 
+/* A batch ends at the first statement that fails, which need not be that of the lost record. */
+static void decide_dropped(struct inquiry *inquiry, uint32_t read, uint32_t lookup)
+{
+    const struct failures failures = inquiry_failures(inquiry);
+    inquiry_show_failures(inquiry, failures);
+    if (lookup == 0 && failures.count > 0 &&
+        inquiry_holds_at(
+            inquiry, step_types[STEP_JOB_DROPPED_AFTER_ERROR].premises, failures.first)) {
+        decide(inquiry, STEP_JOB_DROPPED_AFTER_ERROR, failures.first);
+        inquiry_show(inquiry, failures.first);
+        inquiry->diagnosis.triggers = TRIGGER_FAILED_REQUEST;
+    } else {
+        decide(inquiry, STEP_JOB_DROPPED, lookup != 0 ? lookup : read);
+    }
+}
+
 static void diagnose_missing_record(struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;
@@ -169,9 +185,11 @@ static void diagnose_missing_record(struct inquiry *inquiry)
         decide(inquiry, STEP_JOB_ROWS_FORGOTTEN, earlier.restore);
         diagnosis->triggers = TRIGGER_RESTART;
     } else if (recovery.restore == 0) {
-        decide(inquiry,
-               is_partial ? STEP_PARTLY_STORED : STEP_JOB_DROPPED,
-               lookup != 0 ? lookup : read);
+        if (is_partial) {
+            decide(inquiry, STEP_PARTLY_STORED, lookup != 0 ? lookup : read);
+        } else {
+            decide_dropped(inquiry, read, lookup);
+        }
         diagnosis->triggers = lookup != 0 ? TRIGGER_FAILED_REQUEST : diagnosis->triggers;
     } else {
         /* A checkpoint can complete before the source has found its partitions. */
@@ -330,8 +348,7 @@ void flink_job_diagnose(struct inquiry *inquiry)
     } else if (first.restore != 0) {
         show_recovery(inquiry, first);
     }
-    if (step == STEP_SHORT_TOTAL || step == STEP_WRONG_TOTAL || step == STEP_WRONG_VALUE ||
-        step == STEP_PART_IGNORED) {
+    if (step == STEP_SHORT_TOTAL || step == STEP_WRONG_TOTAL || step == STEP_PART_IGNORED) {
         diagnosis->why_or_null = NULL;
     }
     /* Only an ordered failure rules out that a failed write is the cause. */

@@ -1,7 +1,10 @@
 #include "scenarios/src/story/cause/inquiry.h"
 
+#include "scenarios/src/base/words.h"
 #include "scenarios/src/story/journal/finding_text.h"
+#include "sim/link/failure.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 uint32_t inquiry_response(const struct inquiry *inquiry, uint32_t issued)
@@ -77,6 +80,31 @@ void inquiry_decide(struct inquiry *inquiry, enum step_kind step, uint32_t posit
     inquiry->diagnosis.request = inquiry_request_of(inquiry, position);
 }
 
+void inquiry_settle(struct inquiry *inquiry, enum step_kind step, uint32_t position)
+{
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    inquiry_decide(inquiry, step, position);
+    inquiry_show(inquiry, position);
+    memset(diagnosis->candidates, 0, sizeof diagnosis->candidates);
+    diagnosis->why_or_null = NULL;
+    diagnosis->remedy = REMEDY_OF_STEP;
+    diagnosis->circumstances = 0;
+}
+
+bool inquiry_holds(const struct inquiry *inquiry, premise_set premises)
+{
+    const struct premise_subject subject = diagnosis_subject(inquiry->run, &inquiry->diagnosis);
+    return premises_check(&subject, premises).holding == premises;
+}
+
+bool inquiry_holds_at(const struct inquiry *inquiry, premise_set premises, uint32_t position)
+{
+    struct premise_subject subject = diagnosis_subject(inquiry->run, &inquiry->diagnosis);
+    subject.position = position;
+    subject.request = inquiry_request_of(inquiry, position);
+    return premises_check(&subject, premises).holding == premises;
+}
+
 bool inquiry_is_faulted(const struct traced_run *run, uint32_t at)
 {
     const struct journal_entry *entry = trace_entry(run, at);
@@ -96,4 +124,85 @@ void inquiry_show(struct inquiry *inquiry, uint32_t position)
     inquiry_add_request(inquiry, inquiry_request_of(inquiry, position));
     diagnosis->chain.has[position] = true;
     diagnosis->explains_or_null[position] = true;
+}
+
+static bool is_failure(const struct inquiry *inquiry, uint32_t at)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct failure *failure = failure_met(run->world, trace_entry(run, at));
+    if (failure != NULL && failure_precedes_request(failure)) {
+        return true;
+    }
+    const struct port_method *method =
+        inquiry_is_faulted(run, at) ? trace_message(run, inquiry_request_of(inquiry, at))->method
+                                    : NULL;
+    return method != NULL &&
+           !words_contain(FEED_READING_CALLS " " FEED_RELEASING_CALLS " Metadata FindCoordinator",
+                          bytes_of_text(method->name));
+}
+
+struct failures inquiry_failures(const struct inquiry *inquiry)
+{
+    const struct premise_delivery delivery = inquiry_delivery(inquiry);
+    const struct traced_run *run = inquiry->run;
+    struct failures found = {0};
+    for (uint32_t at = delivery.release; at-- > delivery.first;) {
+        if (trace_is_same_operator(trace_entry(run, at), trace_entry(run, delivery.first)) &&
+            is_failure(inquiry, at)) {
+            if (found.count < FAILURES_SHOWN) {
+                found.last[found.count] = at;
+            }
+            found.first = at;
+            found.count++;
+        }
+    }
+    return found;
+}
+
+void inquiry_show_failures(struct inquiry *inquiry, struct failures failures)
+{
+    for (uint32_t i = 0; i < failures.count && i < FAILURES_SHOWN; i++) {
+        inquiry_show(inquiry, failures.last[i]);
+    }
+}
+
+uint32_t inquiry_failed_write(const struct inquiry *inquiry, uint32_t from)
+{
+    for (uint32_t at = inquiry->diagnosis.request; at != NO_POSITION && at-- > from;) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        if ((entry->kind == WIRE_CANCELLED || trace_is_error(inquiry->run, at)) &&
+            inquiry->diagnosis.chain.carries[entry->request]) {
+            return at;
+        }
+    }
+    return 0;
+}
+
+struct premise_delivery inquiry_delivery(const struct inquiry *inquiry)
+{
+    const struct premise_subject subject = diagnosis_subject(inquiry->run, &inquiry->diagnosis);
+    return premise_delivery_of(&subject);
+}
+
+bool inquiry_refutes(const struct inquiry *inquiry, premise_set premises)
+{
+    const struct premise_subject subject = diagnosis_subject(inquiry->run, &inquiry->diagnosis);
+    return premises_check(&subject, premises).refuted != 0;
+}
+
+void inquiry_say_released(struct inquiry *inquiry, const char *but)
+{
+    inquiry_say(inquiry,
+                phrase(inquiry->run,
+                       "data loss: {record} %" PRIu32 " was {released}, but %s",
+                       inquiry->diagnosis.record,
+                       but));
+}
+
+void inquiry_add_logged(struct inquiry *inquiry, struct log_error error)
+{
+    if (error.line_or_null != NULL) {
+        inquiry->diagnosis.logged_or_null = error.line_or_null;
+        inquiry->diagnosis.logged_trace = error.trace;
+    }
 }

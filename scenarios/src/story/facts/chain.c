@@ -560,3 +560,10 @@ uint32_t chain_open_call(const struct traced_run *run, uint32_t end)
     }
     return first;
 }
+
+bool chain_starts_job_with(const struct traced_run *run, uint32_t at, struct bytes file)
+{
+    return trace_entry(run, at)->kind == WIRE_ISSUED && trace_message(run, at)->job != 0 &&
+           !trace_is_read(run, at) &&
+           message_has_name(bytes_of_text(trace_message(run, at)->names), file);
+}

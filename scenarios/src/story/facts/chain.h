@@ -53,4 +53,7 @@ uint32_t chain_index_in(const struct traced_run *run,
 /* The first text field of a request: the stream, file or transaction that it writes to. */
 struct bytes chain_target_of(const struct printed_message *request);
 
+/* Whether an entry is a request that starts a job which reads a file. */
+bool chain_starts_job_with(const struct traced_run *run, uint32_t at, struct bytes file);
+
 #endif

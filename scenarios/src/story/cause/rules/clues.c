@@ -1,195 +1,11 @@
-/* Clues to a loss that the row's custody does not have: a staged file that is replaced, the later
- * failure of a job, the sink's log, and an odd record. */
+/* Clues to a loss that the row's custody does not have: the sink's log, an odd record, and equal or nearly equal records. */
 #include "scenarios/src/setup/hosted/odd_records.h"
 #include "scenarios/src/story/cause/inquiry.h"
 #include "scenarios/src/story/journal/log_lines.h"
 #include "sim/engine/feed_plan.h"
-#include "sinks/port/bigquery.h"
 
 #include <inttypes.h>
 #include <string.h>
-
-/* --- a staged file that is replaced ------------------------------------------------------------ */
-
-static bool finishes_file(const struct inquiry *inquiry, uint32_t issued)
-{
-    return trace_message(inquiry->run, inquiry_response(inquiry, issued))->meaning ==
-           PRINT_FINISHES_FILE;
-}
-
-/* Uploads that are in flight together take effect in any order, which only their generations show. */
-static int64_t generation_of(const struct inquiry *inquiry, uint32_t issued)
-{
-    return trace_message(inquiry->run, inquiry_response(inquiry, issued))->generation;
-}
-
-/* A failed request about a file cannot lose a row that the file no longer has. */
-static bool blames_failed_request(enum step_kind step)
-{
-    return step == STEP_ERROR_IGNORED || step == STEP_TRANSIENT_ERROR_IGNORED ||
-           step == STEP_CONFLICT_IGNORED || step == STEP_COMMIT_ERROR_IGNORED ||
-           step == STEP_DISCARDED_AT_ERROR || step == STEP_DISCARDED_AT_CONFLICT;
-}
-
-/* The journal has no effects of a staging bucket, so only the requests show that two uploads had one name. */
-static bool diagnose_replaced_file(struct inquiry *inquiry)
-{
-    const struct traced_run *run = inquiry->run;
-    struct diagnosis *diagnosis = &inquiry->diagnosis;
-    const uint32_t write = inquiry->hold.write;
-    const uint32_t end = write != 0 && finishes_file(inquiry, write) ? diagnosis->position : 0;
-    for (uint32_t at = 0; at < end; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        const struct printed_message *upload = trace_message(run, at);
-        if (entry->kind == WIRE_ISSUED && upload->record_count > 0 &&
-            !diagnosis->chain.carries[entry->request] &&
-            strcmp(upload->names, trace_message(run, write)->names) == 0 &&
-            finishes_file(inquiry, at) &&
-            generation_of(inquiry, at) > generation_of(inquiry, write) &&
-            trace_find(run, WORLD_CREATED, trace_entry(run, write)->request, inquiry->end) ==
-                NO_POSITION) {
-            inquiry_decide(inquiry, STEP_OVERWRITTEN, inquiry_response(inquiry, at));
-            inquiry_add_request(inquiry, at);
-            diagnosis->triggers = TRIGGER_NONE;
-            diagnosis->why_or_null = NULL;
-            inquiry_say(inquiry,
-                        phrase(run,
-                               "data loss: {record} %" PRIu32 " was staged%s, but request %" PRIu32
-                               " replaced its file with other {records}",
-                               diagnosis->record,
-                               inquiry->covered,
-                               entry->request));
-            return true;
-        }
-    }
-    return false;
-}
-
-/* --- a job that failed ------------------------------------------------------------------------- */
-
-/* Where the row's last job was started, up to the deciding step; or NO_POSITION. */
-static uint32_t find_job_start(const struct inquiry *inquiry)
-{
-    const struct traced_run *run = inquiry->run;
-    for (uint32_t at = inquiry->diagnosis.position + 1; at-- > inquiry->hold.write;) {
-        if (inquiry->diagnosis.chain.has[at] && trace_message(run, at)->job != 0 &&
-            !trace_is_read(run, at)) {
-            return inquiry_request_of(inquiry, at);
-        }
-    }
-    return NO_POSITION;
-}
-
-/* A job also fails because an earlier one has not made its source. Returns the report of the row's last job
- * before `end` whose failure was injected, or else `end`. */
-static uint32_t find_injected_failure(const struct inquiry *inquiry, uint32_t end)
-{
-    const struct traced_run *run = inquiry->run;
-    for (uint32_t at = end; at-- > inquiry->hold.write;) {
-        if (inquiry->diagnosis.chain.has[at] && trace_message(run, at)->job != 0 &&
-            trace_message(run, at)->meaning == PRINT_FAILS &&
-            triggers_failure_or_null(run, at) != NULL) {
-            return at;
-        }
-    }
-    return end;
-}
-
-/* Whether the sink never asked about a job that had not written anything when the row was missed. Only
- * jobs.query can say that its job is done, so for it the job must be seen to write later. */
-static bool is_not_awaited(const struct inquiry *inquiry, uint32_t start)
-{
-    const struct traced_run *run = inquiry->run;
-    const uint32_t request = trace_entry(run, start)->request;
-    const uint64_t job = trace_job_of(run, request);
-    for (uint32_t at = inquiry->hold.write; at < run->world->journal->count; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if (entry->request == request && entry->kind >= WORLD_CREATED &&
-            entry->kind <= WORLD_REMOVED) {
-            return at >= inquiry->end;
-        }
-        if (at < inquiry->end && entry->request != request && trace_message(run, at)->job == job) {
-            return false;
-        }
-    }
-    return trace_message(run, start)->method != &bigquery_query_method;
-}
-
-/* The job at `start` is only the latest try if the sink has already heard that another one failed. */
-static void blame_unfinished_job(struct inquiry *inquiry, uint32_t start)
-{
-    const struct traced_run *run = inquiry->run;
-    inquiry->diagnosis.step = STEP_JOB_NOT_AWAITED;
-    for (uint32_t at = start; at-- > inquiry->hold.handed;) {
-        if (inquiry->diagnosis.chain.has[at] && trace_message(run, at)->job != 0 &&
-            trace_message(run, at)->meaning == PRINT_FAILS) {
-            inquiry->diagnosis.step = STEP_JOB_KEEPS_FAILING;
-            inquiry->diagnosis.why_or_null =
-                phrase(run,
-                       "the {sink} ran the job again after each failure, such as %s",
-                       trace_sentence(run, at));
-            return;
-        }
-    }
-}
-
-/* A sink that never hears of the failure has not waited for the job, which is another mistake. */
-void diagnose_load(struct inquiry *inquiry)
-{
-    const struct traced_run *run = inquiry->run;
-    struct diagnosis *diagnosis = &inquiry->diagnosis;
-    const bool is_discarded = diagnosis->step == STEP_DISCARDED;
-    /* A job that has failed has not created the table that later requests look for. */
-    const bool is_sequel = diagnosis->step == STEP_ERROR_IGNORED &&
-                           trace_entry(run, diagnosis->position)->code == PORT_NOT_FOUND &&
-                           !trace_is_injected(run, diagnosis->position);
-    const bool is_candidate = is_discarded || is_sequel || diagnosis->step == STEP_NOT_STORED ||
-                              diagnosis->step == STEP_COMMIT_INCOMPLETE;
-    if (inquiry->custody.was_visible || ((is_candidate || blames_failed_request(diagnosis->step)) &&
-                                         diagnose_replaced_file(inquiry))) {
-        return;
-    }
-    const uint32_t start = is_candidate ? find_job_start(inquiry) : NO_POSITION;
-    if (start == NO_POSITION) {
-        return;
-    }
-    const uint64_t job = trace_job_of(run, trace_entry(run, start)->request);
-    const uint32_t end = is_discarded ? diagnosis->position : inquiry->end;
-    uint32_t report = start;
-    while (report < end &&
-           (trace_message(run, report)->job != job || !trace_is_error(run, report))) {
-        report++;
-    }
-    if (report >= end) {
-        if (diagnosis->step == STEP_NOT_STORED && is_not_awaited(inquiry, start)) {
-            blame_unfinished_job(inquiry, start);
-        }
-        return;
-    }
-    if (is_sequel && triggers_failure_or_null(run, report) == NULL) {
-        report = find_injected_failure(inquiry, report);
-    }
-    diagnosis->explains_or_null =
-        text_memory(run->texts, (size_t)run->world->journal->count + 1, sizeof(bool));
-    diagnosis->explains_or_null[diagnosis->position] = is_discarded;
-    const uint32_t receipt = inquiry_response(inquiry, start);
-    diagnosis->explains_or_null[receipt == NO_POSITION ? start : receipt] = true;
-    inquiry_say(inquiry,
-                phrase(run,
-                       "data loss: {record} %" PRIu32
-                       " was sent%s, but its job ended with an error, and %s",
-                       diagnosis->record,
-                       inquiry->covered,
-                       is_discarded ? "then its file or table was deleted" : "was not run again"));
-    inquiry_quote_step(inquiry, report);
-    inquiry_decide(inquiry, STEP_FAILED_JOB_IGNORED, report);
-    inquiry_add_request(inquiry, diagnosis->request);
-    diagnosis->request = start;
-    diagnosis->triggers = triggers_of_response(run, report);
-    diagnosis->why_or_null = NULL;
-}
-
-/* --- a warning --------------------------------------------------------------------------------- */
 
 /* Where the call that was given the row ends, or hears a response that a warning may then be about. */
 static uint32_t end_of_write(const struct inquiry *inquiry)
@@ -350,4 +166,53 @@ void diagnose_mistaken_identity(struct inquiry *inquiry)
                strcmp(method->name, "CheckAndMutateRow") == 0) {
         diagnosis->remedy = REMEDY_OWN_MARKER;
     }
+}
+
+/* Effects cannot tell equal records apart, so they are counted. If fewer are stored than were read,
+ * the first ones are taken to be stored, and the chain follows the next. False if none is stored. */
+bool diagnose_equal_loss(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const record_id record = inquiry->diagnosis.chain.record;
+    if (run->transcript_or_null == NULL || !run->transcript_or_null->log->equal_payloads) {
+        return false;
+    }
+    bool *is_read = text_memory(
+        run->texts, (size_t)run->transcript_or_null->log->record_count + 1, sizeof(bool));
+    uint32_t stored = 0;
+    for (uint32_t at = 0; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        const bool is_effect =
+            inquiry->reader_class == 0
+                ? entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED
+                : entry->kind == WORLD_VISIBLE && entry->code == inquiry->reader_class;
+        stored += is_effect && chain_are_equal(run, entry->record, record) ? 1 : 0;
+    }
+    uint32_t read = 0;
+    uint32_t unmatched = NO_POSITION;
+    for (uint32_t at = 0; at < inquiry->end && stored > 0; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind == HOST_RECORD && chain_are_equal(run, entry->record, record)) {
+            inquiry->diagnosis.chain.has[at] = true;
+            read += is_read[entry->record] ? 0 : 1;
+            unmatched = read == stored + 1 && !is_read[entry->record] ? at : unmatched;
+            is_read[entry->record] = true;
+        }
+    }
+    if (unmatched != NO_POSITION) {
+        const record_id lost = trace_entry(run, unmatched)->record;
+        inquiry->diagnosis.position = unmatched;
+        inquiry->diagnosis.record = lost;
+        inquiry->diagnosis.chain_of = phrase(run, "the equal {records}");
+        inquiry_say(inquiry,
+                    phrase(run,
+                           "data loss: %" PRIu32
+                           " {records} with the same value were read, but only %" PRIu32
+                           " reached the destination; in the order of reading, {record} %" PRIu32
+                           " is the first without a write",
+                           read,
+                           stored,
+                           lost));
+    }
+    return stored > 0;
 }

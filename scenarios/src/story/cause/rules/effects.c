@@ -155,6 +155,8 @@ bool diagnose_effects(struct inquiry *inquiry, const struct finding *finding)
         diagnosis->remedy = REMEDY_DISTINCT_KEYS;
     } else if (finding->subject == AUDIT_FLAW_WRONG_VALUE) {
         diagnosis->remedy = REMEDY_UNCHANGED_MESSAGE;
+    } else if (diagnosis->class == FINDING_DUPLICATE) {
+        (void)diagnose_aborted_input(inquiry);
     }
     diagnosis->chain.has[diagnosis->position] = true;
     return true;

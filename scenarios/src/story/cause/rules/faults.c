@@ -3,6 +3,7 @@
  * what the service answers by its own rules, it also answers in the run without faults. */
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/story/cause/inquiry.h"
+#include "scenarios/src/story/cause/rules/stall.h"
 #include "scenarios/src/story/journal/asides.h"
 #include "scenarios/src/story/journal/message_text.h"
 #include "sim/engine/feed.h"
@@ -10,7 +11,6 @@
 #include "sim/link/later_steps.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 #define LOST_WRITES_SHOWN 3u
 #define RELEASES_SEARCHED 1000u
@@ -52,14 +52,6 @@ static struct log_error reaction_to(const struct traced_run *run, uint32_t failu
         start--;
     }
     return asides_last_error(run, (struct aside_range){start, end, failure});
-}
-
-static void add_logged(struct inquiry *inquiry, struct log_error error)
-{
-    if (error.line_or_null != NULL) {
-        inquiry->diagnosis.logged_or_null = error.line_or_null;
-        inquiry->diagnosis.logged_trace = error.trace;
-    }
 }
 
 /* Whether the request took effect all the same, or an equal one succeeded. */
@@ -159,8 +151,6 @@ static uint32_t find_rebalance(const struct inquiry *inquiry, struct handling ha
     return 0;
 }
 
-/* --- losses ------------------------------------------------------------------------------------ */
-
 /* Whether the worker's own code let the message go, and only after a position. A client may commit offsets by
  * itself, or send an acknowledgement well after the call that asked for it. */
 static bool
@@ -238,11 +228,7 @@ static void blame_connection(struct inquiry *inquiry,
     inquiry_show(inquiry, position);
     inquiry_show(inquiry, handling.released);
     inquiry->diagnosis.triggers = triggers;
-    inquiry_say(inquiry,
-                phrase(inquiry->run,
-                       "data loss: {record} %" PRIu32
-                       " was {released}, but its write had failed before it was sent",
-                       inquiry->diagnosis.record));
+    inquiry_say_released(inquiry, "its write had failed before it was sent");
 }
 
 /* The message was let go while its request had no response. */
@@ -254,14 +240,34 @@ static void explain_unanswered(struct inquiry *inquiry, struct handling handling
         inquiry_decide(inquiry, STEP_TRANSIENT_ERROR_IGNORED, write);
         inquiry_show(inquiry, write);
         inquiry_show(inquiry, handling.released);
-        add_logged(inquiry, error);
+        inquiry_add_logged(inquiry, error);
         inquiry->diagnosis.triggers = TRIGGER_TIMEOUT;
-        inquiry_say(
-            inquiry,
-            phrase(inquiry->run,
-                   "data loss: {record} %" PRIu32
-                   " was {released}, but the client had given up its write, which got no response",
-                   inquiry->diagnosis.record));
+        inquiry_say_released(inquiry, "the client had given up its write, which got no response");
+    }
+}
+
+/* Whether requests had effects, but none is known to carry any record, as when they are compressed. */
+static bool are_requests_opaque(const struct inquiry *inquiry)
+{
+    bool has_effects = false;
+    for (uint32_t at = 0; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        has_effects |= entry->kind == WORLD_CREATED && entry->request != 0;
+        if (entry->kind == WIRE_ISSUED && trace_message(inquiry->run, at)->record_count > 0) {
+            return false;
+        }
+    }
+    return has_effects;
+}
+
+/* Add what the process printed at its last failure before the release. */
+static void add_last_reaction(struct inquiry *inquiry, struct handling handling)
+{
+    const uint32_t request = find_failure(inquiry, handling);
+    const uint32_t failure =
+        request != 0 ? request : find_failed_connection(inquiry->run, handling);
+    if (failure != 0) {
+        inquiry_add_logged(inquiry, reaction_to(inquiry->run, failure));
     }
 }
 
@@ -286,27 +292,37 @@ static void explain_unsent(struct inquiry *inquiry, struct handling handling)
         failure == 0 && rebalance == 0 && !has_bad_neighbour(run, handling)
             ? find_timeout(inquiry, handling, handling.delivered)
             : (struct log_error){0};
-    if (is_of_connection && (is_proven || is_released_after(inquiry, handling, failure))) {
+    const bool is_at_rebalance = failure == 0 && rebalance != 0 && is_proven;
+    if (!is_at_rebalance && diagnose_rewind(inquiry)) {
+        add_last_reaction(inquiry, handling);
+    } else if (is_of_connection && (is_proven || is_released_after(inquiry, handling, failure))) {
         blame_connection(
             inquiry,
             handling,
             failure,
             request != 0 ? triggers_of_response(run, request)
                          : triggers_of_failure(failure_met(run->world, trace_entry(run, failure))));
-        add_logged(inquiry, reaction_to(run, failure));
+        inquiry_add_logged(inquiry, reaction_to(run, failure));
     } else if (timeout.line_or_null != NULL) {
         blame_connection(inquiry, handling, handling.released, TRIGGER_TIMEOUT);
-        add_logged(inquiry, timeout);
+        inquiry_add_logged(inquiry, timeout);
     } else if (lookup != 0 && !is_proven) {
         inquiry_show(inquiry, lookup);
     } else if (failure != 0) {
         inquiry_show(inquiry, handling.released);
         inquiry_decide(inquiry, STEP_UNSENT_AFTER_ERROR, failure);
         inquiry_show(inquiry, failure);
-        add_logged(inquiry, reaction_to(inquiry->run, failure));
+        inquiry_add_logged(inquiry, reaction_to(inquiry->run, failure));
         diagnosis->triggers = is_proven ? TRIGGER_FAILED_REQUEST : diagnosis->triggers;
-    } else if (rebalance != 0 && is_proven) {
+    } else if (is_at_rebalance) {
         diagnosis->step = STEP_UNSENT_AT_REBALANCE;
+    } else if (is_proven && are_requests_opaque(inquiry)) {
+        diagnosis->step = STEP_ACKNOWLEDGED_EARLY;
+        inquiry_say_released(inquiry,
+                             "it was not stored; sinkproof cannot tell which requests carried it");
+    }
+    if (diagnosis->step == STEP_NOT_CONNECTED || diagnosis->step == STEP_ACKNOWLEDGED_UNSENT) {
+        inquiry_show_failures(inquiry, inquiry_failures(inquiry));
     }
 }
 
@@ -370,6 +386,14 @@ static void advise_on_automatic_commit(struct inquiry *inquiry, struct handling 
     }
 }
 
+/* Whether a step says that the worker made no further attempt to store the message. */
+static bool is_given_up(enum step_kind step)
+{
+    return step == STEP_NOT_CONNECTED || step == STEP_UNSENT_AFTER_ERROR ||
+           step == STEP_ERROR_IGNORED || step == STEP_TRANSIENT_ERROR_IGNORED ||
+           step == STEP_NOT_STORED || step == STEP_UNDETERMINED;
+}
+
 static void explain_record(struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;
@@ -391,10 +415,13 @@ static void explain_record(struct inquiry *inquiry)
                inquiry->hold.since < released) {
         explain_early_call(inquiry, handling);
     }
-    if (diagnosis->step == STEP_ACKNOWLEDGED_EARLY) {
+    if (is_given_up(diagnosis->step) && !diagnosis->was_visible && diagnose_queued_row(inquiry)) {
+        add_last_reaction(inquiry, handling);
+        diagnosis->logged_trace = (struct bytes){0}; /* the worker has handled that exception */
+    } else if (diagnosis->step == STEP_ACKNOWLEDGED_EARLY) {
         advise_on_automatic_commit(inquiry, handling);
     } else if (diagnosis->position < inquiry->end && inquiry_is_faulted(run, diagnosis->position)) {
-        add_logged(inquiry, reaction_to(inquiry->run, diagnosis->position));
+        inquiry_add_logged(inquiry, reaction_to(inquiry->run, diagnosis->position));
     }
 }
 
@@ -431,104 +458,12 @@ static void explain_short_total(struct inquiry *inquiry)
             inquiry_decide(inquiry, STEP_SHORT_TOTAL, failure);
             diagnosis->triggers = TRIGGER_FAILED_REQUEST;
             diagnosis->remedy = REMEDY_WORKER_ERROR_IGNORED;
-            add_logged(inquiry, reaction_to(inquiry->run, failure));
+            inquiry_add_logged(inquiry, reaction_to(inquiry->run, failure));
         }
         diagnosis->chain.has[delivered] = true;
         inquiry_show(inquiry, failure);
         inquiry_show(inquiry, at);
     }
-}
-
-/* --- stalls ------------------------------------------------------------------------------------ */
-
-static uint32_t find_last_fault(const struct inquiry *inquiry)
-{
-    uint32_t at = inquiry->end - 1;
-    while (at > 0 && trace_entry(inquiry->run, at)->kind != HOST_INJECTED) {
-        at--;
-    }
-    return at;
-}
-
-static uint32_t find_failed_session(const struct inquiry *inquiry)
-{
-    const struct traced_run *run = inquiry->run;
-    for (uint32_t at = 0; at < inquiry->end; at++) {
-        if (inquiry_is_faulted(run, at) &&
-            trace_is_call(run, inquiry_request_of(inquiry, at), "CreateSession")) {
-            return at;
-        }
-    }
-    return 0;
-}
-
-/* Whether a request is the first that a process sent after it had called a function. */
-static bool is_first_of(const struct traced_run *run, uint32_t issued, const char *function)
-{
-    uint32_t after = issued;
-    while (after > 0 &&
-           !(trace_entry(run, after - 1)->kind == WIRE_ISSUED &&
-             trace_entry(run, after - 1)->service == trace_entry(run, issued)->service &&
-             trace_is_same_operator(trace_entry(run, after - 1), trace_entry(run, issued)))) {
-        after--;
-    }
-    const struct aside *call =
-        asides_next(run, ASIDE_LIBRARY_CALL, (struct aside_range){after, issued, issued}, NULL);
-    return call != NULL && words_equal(call->text, function);
-}
-
-static void find_hazard(struct inquiry *inquiry)
-{
-    const struct traced_run *run = inquiry->run;
-    struct diagnosis *diagnosis = &inquiry->diagnosis;
-    const bool is_nested =
-        diagnosis->logged_or_null != NULL &&
-        strstr(diagnosis->logged_or_null, "Spanner does not support nested transactions") != NULL;
-    const uint32_t session = is_nested ? find_failed_session(inquiry) : 0;
-    if (session != 0) {
-        diagnosis->hazard = HAZARD_STUCK_TRANSACTION_FLAG;
-        inquiry_show(inquiry, session);
-    } else if (diagnosis->step == STEP_HANG &&
-               trace_is_call(run, diagnosis->position, "GetTable") &&
-               is_first_of(run, diagnosis->position, "load_table_from_json")) {
-        diagnosis->hazard = HAZARD_UNTIMED_LOOKUP;
-    }
-}
-
-static void explain_stall(struct inquiry *inquiry)
-{
-    const struct traced_run *run = inquiry->run;
-    struct diagnosis *diagnosis = &inquiry->diagnosis;
-    const struct aside_range range = {
-        find_last_fault(inquiry), run->world->journal->count, NO_POSITION};
-    if (diagnosis->hazard == HAZARD_NONE && diagnosis->remedy == REMEDY_OF_STEP) {
-        add_logged(inquiry, asides_last_error(run, range));
-    }
-    uint32_t status = 0;
-    uint32_t count = 0;
-    for (const struct aside *aside = asides_next(run, ASIDE_STATUS, range, NULL); aside != NULL;
-         aside = asides_next(run, ASIDE_STATUS, range, aside)) {
-        count = aside->status == status ? count + 1 : 1;
-        status = aside->status;
-    }
-    const bool has_thrown = diagnosis->logged_trace.size > 0;
-    if (count > 1) {
-        diagnosis->why_or_null = text_format(run->texts,
-                                             "its handler responded with status %" PRIu32
-                                             " to its last %" PRIu32 " deliveries",
-                                             status,
-                                             count);
-    }
-    if (diagnosis->remedy != REMEDY_OF_STEP) {
-        /* It has evidence of its own. */
-    } else if (has_thrown && diagnosis->step == STEP_HANG && count <= 1) {
-        diagnosis->remedy = REMEDY_EXIT_AT_EXCEPTION;
-    } else if (has_thrown && (count > 1 || diagnosis->step == STEP_NEVER_COMMITS)) {
-        diagnosis->remedy = REMEDY_RECURRING_EXCEPTION;
-    } else if (count > 1) {
-        diagnosis->remedy = REMEDY_NONE; /* responding with success instead would lose the row */
-    }
-    find_hazard(inquiry);
 }
 
 void diagnose_worker_fault(struct inquiry *inquiry)
@@ -540,6 +475,8 @@ void diagnose_worker_fault(struct inquiry *inquiry)
     } else if (diagnosis->class == FINDING_LOSS && diagnosis->record != 0) {
         explain_record(inquiry);
     } else if (step == STEP_HANG || step == STEP_KEEPS_THROWING || step == STEP_NEVER_COMMITS) {
-        explain_stall(inquiry);
+        diagnose_stall_output(inquiry);
+    } else if (step == STEP_WRONG_VALUE && diagnosis->record != 0) {
+        diagnose_value_of_duplicate(inquiry);
     }
 }

@@ -146,6 +146,92 @@ void diagnose_add_failure(struct inquiry *inquiry)
     }
 }
 
+/* A commit may be refused because an earlier write to its stream was, and the sink took that for success. */
+static void add_refused_write(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const uint32_t refusal = diagnosis_failed_call(run, inquiry->diagnosis.failure);
+    const uint32_t commit =
+        refusal == NO_POSITION || !trace_is_error(run, refusal) || trace_is_injected(run, refusal)
+            ? NO_POSITION
+            : inquiry_request_of(inquiry, refusal);
+    if (commit == NO_POSITION || trace_message(run, commit)->record_count > 0) {
+        return;
+    }
+    for (uint32_t at = commit; at-- > 0;) {
+        const struct printed_message *write = trace_message(run, at);
+        if (trace_entry(run, at)->kind != WIRE_ISSUED || write->record_count == 0 ||
+            !message_has_name(bytes_of_text(trace_message(run, commit)->names),
+                              chain_target_of(write))) {
+            continue;
+        }
+        const uint32_t response = inquiry_response(inquiry, at);
+        if (response < commit && trace_is_error(run, response)) {
+            inquiry_show(inquiry, response);
+            inquiry->diagnosis.why_or_null = text_format(
+                run->texts,
+                "the last write before this commit had failed, and was not repeated there: %s",
+                trace_sentence(run, response));
+        }
+        return;
+    }
+}
+
+static bool has_stored_rows(const struct inquiry *inquiry, uint32_t issued)
+{
+    const uint32_t request = trace_entry(inquiry->run, issued)->request;
+    for (uint32_t at = issued; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        if (entry->kind == WORLD_CREATED && entry->request == request && entry->record != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A job may fail because one with another id has loaded its file before a restore, and the file is gone. */
+static void add_repeated_job(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const uint32_t report = diagnosis_failed_call(run, diagnosis->failure);
+    const uint64_t job = trace_message(run, report)->job;
+    if (job == 0 || !trace_is_error(run, report) || trace_is_injected(run, report)) {
+        return;
+    }
+    uint32_t failed = report;
+    while (failed > 0 && (trace_entry(run, failed)->kind != WIRE_ISSUED ||
+                          trace_message(run, failed)->job != job || trace_is_read(run, failed))) {
+        failed--;
+    }
+    const struct bytes file = chain_target_of(trace_message(run, failed));
+    uint32_t first = NO_POSITION;
+    for (uint32_t at = 0; failed > 0 && at <= failed; at++) {
+        if (!chain_starts_job_with(run, at, file)) {
+            continue;
+        }
+        if (first == NO_POSITION) {
+            first = has_stored_rows(inquiry, at) ? at : NO_POSITION;
+        } else if (trace_entry(run, at)->attempt > trace_entry(run, first)->attempt &&
+                   trace_message(run, at)->job != trace_message(run, first)->job) {
+            diagnosis->request = at;
+            diagnosis->remedy = REMEDY_RESTORED;
+            inquiry_show(inquiry,
+                         inquiry_response(inquiry, first) == NO_POSITION
+                             ? first
+                             : inquiry_response(inquiry, first));
+            inquiry_add_request(inquiry, at);
+            diagnosis->why_or_null = text_format(
+                run->texts,
+                "request %" PRIu32 " had loaded this file before a restore, and request %" PRIu32
+                " repeated that commit under another job id",
+                trace_entry(run, first)->request,
+                trace_entry(run, at)->request);
+            return;
+        }
+    }
+}
+
 /* A loop goes on after the faults have ended, so only the service's own error can be what it needs. */
 void diagnose_failure(struct inquiry *inquiry)
 {
@@ -160,6 +246,10 @@ void diagnose_failure(struct inquiry *inquiry)
         diagnosis->triggers = diagnosis->repeats == 0 && trace_is_injected(run, call)
                                   ? TRIGGER_FAILED_REQUEST
                                   : port_code_name(trace_entry(run, call)->code);
+    }
+    if (terms_of(run->world)->engine != TERMS_WORKER) {
+        add_refused_write(inquiry);
+        add_repeated_job(inquiry);
     }
 }
 

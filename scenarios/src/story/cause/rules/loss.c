@@ -28,6 +28,11 @@ static void say(struct inquiry *inquiry, const char *was, const char *but)
 static void decide(struct inquiry *inquiry, enum step_kind step, uint32_t position, const char *but)
 {
     inquiry_decide(inquiry, step, position);
+    /* The end of a transaction has no name or offset that could be taken. */
+    if (step == STEP_CONFLICT_IGNORED && inquiry->diagnosis.request != NO_POSITION &&
+        trace_is_call(inquiry->run, inquiry->diagnosis.request, "EndTxn")) {
+        inquiry->diagnosis.step = STEP_TRANSACTION_REFUSED;
+    }
     inquiry_add_request(inquiry, inquiry->diagnosis.request);
     inquiry->diagnosis.chain.has[position] = true;
     say(inquiry, inquiry->hold.write == 0 ? "read" : "sent", but);
@@ -107,6 +112,30 @@ static const char *misplaced_words(const struct traced_run *run, uint32_t effect
                        words_printable(run->texts, outputs->destinations[0]));
 }
 
+/* The engine addresses notifications to a committer even if the job has only other operators. */
+static bool has_committer(const struct inquiry *inquiry)
+{
+    for (uint32_t at = 0; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        if (lane_kind_of(entry->lane) == LANE_COMMITTER && entry->kind != HOST_NOTICE &&
+            entry->kind != HOST_NOTICE_LOST) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The step for a row that waits for a commit which was never called. Only if something was prepared for that
+ * commit can the committer's state have lost it. */
+static enum step_kind uncommitted_step(const struct inquiry *inquiry)
+{
+    if (inquiry->custody.committable != 0) {
+        return STEP_COMMIT_NOT_CALLED;
+    }
+    return has_committer(inquiry) && inquiry->custody.passed.handed != 0 ? STEP_NO_COMMITTABLE
+                                                                         : STEP_UNCOMMITTED;
+}
+
 /* The step for a row whose write succeeded. If the service holds it back, a commit is missing; a later call
  * about it may or may not have been that commit. */
 static enum step_kind staged_step(const struct inquiry *inquiry)
@@ -123,7 +152,7 @@ static enum step_kind staged_step(const struct inquiry *inquiry)
         return STEP_NOT_STORED;
     }
     return inquiry_request_of(inquiry, hold->since) == hold->write && !inquiry->custody.has_commits
-               ? STEP_COMMIT_NOT_CALLED
+               ? uncommitted_step(inquiry)
                : STEP_UNDETERMINED;
 }
 
@@ -137,6 +166,16 @@ static bool is_in_pending_stream(const struct inquiry *inquiry)
            words_find(stream, BYTES_LITERAL("_default"), 0) >= stream.size;
 }
 
+/* A failed attempt sent the row after its checkpoint, so it was pending then. Its heirs have sent later rows
+ * instead. Further restarts may have made custody lose track of that. */
+static bool was_pending_at_restore(const struct inquiry *inquiry)
+{
+    const struct custody *row = &inquiry->custody;
+    return inquiry->diagnosis.class == FINDING_LOSS && !row->was_visible && row->covered != 0 &&
+           row->last_write > row->covered && row->now.restored > row->last_write &&
+           row->heirs == 0 && !row->has_commits;
+}
+
 /* The step that follows from where the row was last seen. */
 void diagnose_by_place(struct inquiry *inquiry)
 {
@@ -147,6 +186,9 @@ void diagnose_by_place(struct inquiry *inquiry)
     case CUSTODY_VISIBLE:
         inquiry->diagnosis.step = STEP_UNDETERMINED;
         inquiry->diagnosis.is_held = true;
+        if (was_pending_at_restore(inquiry)) {
+            inquiry_settle(inquiry, STEP_NOT_RESTORED, inquiry->custody.now.restored);
+        }
         return;
     case CUSTODY_MEMORY:
         inquiry_decide(
@@ -178,12 +220,11 @@ void diagnose_by_place(struct inquiry *inquiry)
                hold->is_in_session ? "its transaction was still open"
                                    : "it was not visible after the last call about it");
         say_staged(inquiry);
-        if (is_in_pending_stream(inquiry)) {
+        if (!step_is_uncommitted(inquiry->diagnosis.step)) {
             add_error(inquiry, hold->since);
-            inquiry->diagnosis.step = STEP_COMMIT_NOT_CALLED;
         }
-        if (inquiry->diagnosis.step != STEP_COMMIT_NOT_CALLED) {
-            add_error(inquiry, hold->since);
+        if (is_in_pending_stream(inquiry)) {
+            inquiry->diagnosis.step = uncommitted_step(inquiry);
         }
         break;
     case CUSTODY_GONE:
@@ -353,31 +394,28 @@ static void add_holder(struct inquiry *inquiry)
     }
 }
 
-static void add_rebalance(struct inquiry *inquiry)
+/* Whether the commit sent a request for each of its committables. */
+static bool has_served_all(const struct inquiry *inquiry)
 {
-    const struct custody *row = &inquiry->custody;
-    struct diagnosis *diagnosis = &inquiry->diagnosis;
-    bool is_accepted = false; /* then it is not in the batch that Connect drops */
-    for (uint32_t at = row->now.handed; at < inquiry->end; at++) {
-        const struct journal_entry *entry = trace_entry(inquiry->run, at);
-        is_accepted |= entry->kind == HOST_ACCEPTED && entry->record == diagnosis->record;
-        diagnosis->chain.has[at] |=
-            at == row->pre_commit || at + 1 == inquiry->end ||
-            (entry->kind == HOST_CALL && entry->code >= HOST_CALL_REVOKE &&
-             trace_is_same_operator(entry, trace_entry(inquiry->run, row->now.handed)));
+    const struct traced_run *run = inquiry->run;
+    const uint32_t call = inquiry->custody.commit.call;
+    uint32_t committables = 0;
+    uint32_t requests = 0;
+    for (uint32_t at = 0; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (!trace_is_same_operator(entry, trace_entry(run, call))) {
+            continue;
+        }
+        if (entry->kind == HOST_COMMIT_RETURNED && at > call) {
+            break;
+        }
+        if (entry->kind == HOST_COMMIT_RETURNED) {
+            committables = 0;
+        }
+        committables += entry->kind == HOST_COMMIT_REQUEST;
+        requests += at > call && entry->kind == WIRE_ISSUED && !trace_is_read(run, at);
     }
-    if (row->batch_dropped != 0 && !is_accepted && row->now.place < CUSTODY_VISIBLE) {
-        inquiry_decide(inquiry, STEP_STALE_OFFSET, row->pre_commit);
-        diagnosis->chain.has[row->batch_dropped] = true;
-        diagnosis->triggers = TRIGGER_NONE;
-        say(inquiry,
-            "to be read again after a rebalance",
-            "its offset was committed before put had accepted it");
-    } else if (row->revoked != 0 &&
-               (diagnosis->step == STEP_NOT_FLUSHED || diagnosis->step == STEP_ERROR_IGNORED ||
-                diagnosis->step == STEP_TRANSIENT_ERROR_IGNORED)) {
-        diagnosis->circumstances |= 1u << CIRCUMSTANCE_AFTER_REBALANCE;
-    }
+    return committables > 0 && requests >= committables;
 }
 
 /* Whether a job that has not finished could still deliver the row. A staged copy is not the last one until a
@@ -505,66 +543,22 @@ void diagnose_loss(struct inquiry *inquiry)
     diagnose_failed_connection(inquiry);
     if (diagnosis->step == STEP_NOT_FLUSHED || diagnosis->step == STEP_NO_COMMIT) {
         diagnosis->triggers = is_at_end(inquiry, hold) ? TRIGGER_END_OF_INPUT : TRIGGER_CHECKPOINT;
-    } else if (diagnosis->step == STEP_NOT_RESTORED || (diagnosis->step == STEP_COMMIT_NOT_CALLED &&
-                                                        !row->has_commits && hold->restored != 0)) {
+    } else if (diagnosis->step == STEP_NOT_RESTORED ||
+               (step_is_uncommitted(diagnosis->step) && !row->has_commits && hold->restored != 0)) {
         diagnosis->triggers = row->is_upgraded   ? TRIGGER_UPGRADE
                               : row->is_rescaled ? TRIGGER_RESCALE
                                                  : TRIGGER_RESTART;
     }
-    diagnose_load(inquiry);
+    diagnose_staged(inquiry);
     diagnose_warning(inquiry);
     diagnosis->is_held |= can_still_arrive(inquiry);
     add_holder(inquiry);
-    if (row->pre_commit != 0) {
-        add_rebalance(inquiry);
+    diagnose_rebalance(inquiry);
+    if (diagnosis->class == FINDING_LOSS && diagnosis->step == STEP_COMMIT_SKIPPED &&
+        hold->place == CUSTODY_STAGED && !row->commit.follows_restore && has_served_all(inquiry)) {
+        /* A writer with several streams or files may have made committables only for the others. */
+        diagnosis->candidates[0] = STEP_NO_COMMITTABLE;
+        diagnosis->candidates[1] = STEP_COMMIT_SKIPPED;
+        diagnose_among(inquiry, 2);
     }
-}
-
-/* Effects cannot tell equal records apart, so they are counted. If fewer are stored than were read,
- * the first ones are taken to be stored, and the chain follows the next. False if none is stored. */
-bool diagnose_equal_loss(struct inquiry *inquiry)
-{
-    const struct traced_run *run = inquiry->run;
-    const record_id record = inquiry->diagnosis.chain.record;
-    if (run->transcript_or_null == NULL || !run->transcript_or_null->log->equal_payloads) {
-        return false;
-    }
-    bool *is_read = text_memory(
-        run->texts, (size_t)run->transcript_or_null->log->record_count + 1, sizeof(bool));
-    uint32_t stored = 0;
-    for (uint32_t at = 0; at < inquiry->end; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        const bool is_effect =
-            inquiry->reader_class == 0
-                ? entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED
-                : entry->kind == WORLD_VISIBLE && entry->code == inquiry->reader_class;
-        stored += is_effect && chain_are_equal(run, entry->record, record) ? 1 : 0;
-    }
-    uint32_t read = 0;
-    uint32_t unmatched = NO_POSITION;
-    for (uint32_t at = 0; at < inquiry->end && stored > 0; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if (entry->kind == HOST_RECORD && chain_are_equal(run, entry->record, record)) {
-            inquiry->diagnosis.chain.has[at] = true;
-            read += is_read[entry->record] ? 0 : 1;
-            unmatched = read == stored + 1 && !is_read[entry->record] ? at : unmatched;
-            is_read[entry->record] = true;
-        }
-    }
-    if (unmatched != NO_POSITION) {
-        const record_id lost = trace_entry(run, unmatched)->record;
-        inquiry->diagnosis.position = unmatched;
-        inquiry->diagnosis.record = lost;
-        inquiry->diagnosis.chain_of = phrase(run, "the equal {records}");
-        inquiry_say(inquiry,
-                    phrase(run,
-                           "data loss: %" PRIu32
-                           " {records} with the same value were read, but only %" PRIu32
-                           " reached the destination; in the order of reading, {record} %" PRIu32
-                           " is the first without a write",
-                           read,
-                           stored,
-                           lost));
-    }
-    return stored > 0;
 }

@@ -56,6 +56,12 @@ void diagnose_order(struct inquiry *inquiry, record_id newer)
                            inquiry_request_of(inquiry, effect),
                            early == NO_POSITION ? early : inquiry_request_of(inquiry, early));
     inquiry_decide(inquiry, step, effect);
+    const uint32_t failure =
+        step == STEP_LATE_WRITE ? 0 : inquiry_failed_write(inquiry, inquiry->diagnosis.handed);
+    if (failure != 0) {
+        inquiry_show(inquiry, failure);
+        inquiry->diagnosis.triggers = TRIGGER_FAILED_REQUEST;
+    }
 }
 
 /* The last change was applied, and something came after it. */
@@ -68,6 +74,15 @@ static void diagnose_undone(struct inquiry *inquiry,
     const uint32_t late = inquiry_request_of(inquiry, last->position);
     const uint32_t early = inquiry_request_of(inquiry, own->position);
     const bool is_split = are_of_two_writers(run, early, late);
+    if (last->record == 0 && late != NO_POSITION && late == early) {
+        inquiry_settle(inquiry, STEP_REORDERED, last->position);
+        diagnosis->why_or_null = phrase(run,
+                                        "request %" PRIu32 " had both {record} %" PRIu32
+                                        " and a delete of its key, and the delete was applied last",
+                                        trace_entry(run, late)->request,
+                                        diagnosis->record);
+        return;
+    }
     if (last->record == 0 && !is_split) {
         inquiry_decide(inquiry, late == NO_POSITION ? STEP_EXPIRED : STEP_REMOVED, last->position);
         diagnosis->why_or_null = phrase(run,

@@ -4,6 +4,7 @@
 #include "sim/engine/feed_plan.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #define REPEATS_MIN  3u
 #define ROUNDS_SHOWN 2u
@@ -230,4 +231,143 @@ bool diagnose_stalled_worker(struct inquiry *inquiry)
         diagnose_unsent_offsets(inquiry);
     }
     return true;
+}
+
+/* --- what the worker printed and did meanwhile ------------------------------------------------- */
+
+static bool shares_record(const struct traced_run *run, uint32_t a, uint32_t b)
+{
+    const struct printed_message *first = trace_message(run, a);
+    const struct printed_message *second = trace_message(run, b);
+    for (uint32_t i = 0; i < first->record_count; i++) {
+        if (chain_index_in(run, second, first->records[i]) < second->record_count) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A worker that deletes a message's object before the message is let go may not find it the next time. */
+static void add_own_delete(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const uint32_t error = diagnosis->position;
+    if (diagnosis->request == NO_POSITION ||
+        (trace_entry(run, error)->code != PORT_NOT_FOUND && trace_message(run, error)->job == 0)) {
+        return;
+    }
+    for (uint32_t at = diagnosis->request; at-- > 0;) {
+        if (trace_entry(run, at)->kind != WIRE_ISSUED ||
+            trace_message(run, at)->meaning != PRINT_DELETES ||
+            !(shares_record(run, at, error) || shares_record(run, at, diagnosis->request))) {
+            continue;
+        }
+        const uint32_t response = inquiry_response(inquiry, at);
+        if (response != NO_POSITION && !trace_is_error(run, response)) {
+            inquiry_show(inquiry, response);
+            diagnosis->why_or_null =
+                text_format(run->texts,
+                            "the worker itself had deleted the object of message %" PRIu32
+                            ", with request %" PRIu32,
+                            trace_message(run, at)->records[0],
+                            trace_entry(run, at)->request);
+            diagnosis->remedy = REMEDY_SKIP_WHAT_IS_GONE;
+            return;
+        }
+    }
+}
+
+static uint32_t find_last_fault(const struct inquiry *inquiry)
+{
+    uint32_t at = inquiry->end - 1;
+    while (at > 0 && trace_entry(inquiry->run, at)->kind != HOST_INJECTED) {
+        at--;
+    }
+    return at;
+}
+
+static uint32_t find_failed_session(const struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    for (uint32_t at = 0; at < inquiry->end; at++) {
+        if (inquiry_is_faulted(run, at) &&
+            trace_is_call(run, inquiry_request_of(inquiry, at), "CreateSession")) {
+            return at;
+        }
+    }
+    return 0;
+}
+
+/* Whether a request is the first that a process sent after it had called a function. */
+static bool is_first_of(const struct traced_run *run, uint32_t issued, const char *function)
+{
+    uint32_t after = issued;
+    while (after > 0 &&
+           !(trace_entry(run, after - 1)->kind == WIRE_ISSUED &&
+             trace_entry(run, after - 1)->service == trace_entry(run, issued)->service &&
+             trace_is_same_operator(trace_entry(run, after - 1), trace_entry(run, issued)))) {
+        after--;
+    }
+    const struct aside *call =
+        asides_next(run, ASIDE_LIBRARY_CALL, (struct aside_range){after, issued, issued}, NULL);
+    return call != NULL && words_equal(call->text, function);
+}
+
+static void find_hazard(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const bool is_nested =
+        diagnosis->logged_or_null != NULL &&
+        strstr(diagnosis->logged_or_null, "Spanner does not support nested transactions") != NULL;
+    const uint32_t session = is_nested ? find_failed_session(inquiry) : 0;
+    if (session != 0) {
+        diagnosis->hazard = HAZARD_STUCK_TRANSACTION_FLAG;
+        inquiry_show(inquiry, session);
+    } else if (diagnosis->step == STEP_HANG &&
+               trace_is_call(run, diagnosis->position, "GetTable") &&
+               is_first_of(run, diagnosis->position, "load_table_from_json")) {
+        diagnosis->hazard = HAZARD_UNTIMED_LOOKUP;
+    }
+}
+
+void diagnose_stall_output(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const struct aside_range range = {
+        find_last_fault(inquiry), run->world->journal->count, NO_POSITION};
+    if (diagnosis->hazard == HAZARD_NONE && diagnosis->remedy == REMEDY_OF_STEP) {
+        inquiry_add_logged(inquiry, asides_last_error(run, range));
+    }
+    uint32_t status = 0;
+    uint32_t count = 0;
+    for (const struct aside *aside = asides_next(run, ASIDE_STATUS, range, NULL); aside != NULL;
+         aside = asides_next(run, ASIDE_STATUS, range, aside)) {
+        count = aside->status == status ? count + 1 : 1;
+        status = aside->status;
+    }
+    const bool has_thrown = diagnosis->logged_trace.size > 0;
+    if (count > 1) {
+        diagnosis->why_or_null = text_format(run->texts,
+                                             "its handler responded with status %" PRIu32
+                                             " to its last %" PRIu32 " deliveries",
+                                             status,
+                                             count);
+    }
+    if (diagnosis->remedy != REMEDY_OF_STEP) {
+        /* It has evidence of its own. */
+    } else if (has_thrown && diagnosis->step == STEP_HANG && count <= 1) {
+        diagnosis->remedy = REMEDY_EXIT_AT_EXCEPTION;
+    } else if (has_thrown && (count > 1 || diagnosis->step == STEP_NEVER_COMMITS)) {
+        diagnosis->remedy = REMEDY_RECURRING_EXCEPTION;
+    } else if (count > 1) {
+        diagnosis->remedy = REMEDY_NONE; /* responding with success instead would lose the row */
+    }
+    find_hazard(inquiry);
+    if (diagnosis->step == STEP_KEEPS_THROWING && diagnosis->hazard == HAZARD_NONE &&
+        terms_of(run->world)->engine == TERMS_WORKER) {
+        add_own_delete(inquiry);
+    }
 }

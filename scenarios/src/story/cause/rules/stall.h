@@ -7,4 +7,7 @@
 /* False unless the feed has ended the run as stalled. */
 bool diagnose_stalled_worker(struct inquiry *inquiry);
 
+/* Add what a stalled worker printed and responded, and any known bug of its library. */
+void diagnose_stall_output(struct inquiry *inquiry);
+
 #endif

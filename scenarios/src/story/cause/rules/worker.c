@@ -58,15 +58,6 @@ static bool writes_first(const struct inquiry *inquiry, uint32_t failed, uint32_
            trace_is_same_operator(trace_entry(run, failed), trace_entry(run, released));
 }
 
-static void say(struct inquiry *inquiry, const char *but)
-{
-    inquiry_say(inquiry,
-                phrase(inquiry->run,
-                       "data loss: {record} %" PRIu32 " was {released}, but %s",
-                       inquiry->diagnosis.record,
-                       but));
-}
-
 /* The row's last write had ended before its release. */
 static void decide_by_write(struct inquiry *inquiry, uint32_t end)
 {
@@ -87,7 +78,7 @@ static void decide_by_write(struct inquiry *inquiry, uint32_t end)
         diagnosis->why_or_null = "the process ended right afterwards, so this run does not show "
                                  "whether it would still have stored the message";
     }
-    diagnose_load(inquiry);
+    diagnose_staged(inquiry);
     diagnose_warning(inquiry);
 }
 
@@ -132,6 +123,113 @@ void diagnose_ignored_offset(struct inquiry *inquiry, uint32_t read)
     inquiry->diagnosis.hazard = HAZARD_IGNORED_OFFSET;
 }
 
+/* A whole job releases nothing by itself. */
+static bool is_released_by_worker(const struct inquiry *inquiry, struct premise_delivery delivery)
+{
+    return delivery.release < delivery.end && !terms_of(inquiry->run->world)->keeps_state;
+}
+
+static bool is_redelivery(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *delivery = trace_entry(run, position);
+    for (uint32_t at = 0; delivery->kind == HOST_RECORD && at < position; at++) {
+        if (trace_entry(run, at)->kind == HOST_RECORD &&
+            trace_entry(run, at)->record == delivery->record) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A consumer also gets records again if it joins its group again, or has sent them to its own topic. It has then
+ * not rewound. */
+bool diagnose_rewind(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct premise_delivery delivery = inquiry_delivery(inquiry);
+    const struct failures failures = inquiry_failures(inquiry);
+    if (failures.count == 0 || !is_released_by_worker(inquiry, delivery)) {
+        return false;
+    }
+    const struct journal_entry *receiver = trace_entry(run, delivery.first);
+    uint32_t again = failures.last[0];
+    for (; again < delivery.release; again++) {
+        const struct journal_entry *entry = trace_entry(run, again);
+        if (trace_is_same_operator(entry, receiver) &&
+            (is_redelivery(run, again) || trace_is_call(run, again, "JoinGroup") ||
+             trace_is_call(run, again, "Produce"))) {
+            break;
+        }
+    }
+    if (trace_entry(run, delivery.release)->code != FEED_COMMITTED ||
+        trace_entry(run, again)->kind != HOST_RECORD ||
+        !inquiry_holds_at(inquiry, NEEDS(UNSENT) | NEEDS(OTHERS_REDELIVERED), failures.last[0])) {
+        return false;
+    }
+    inquiry_show(inquiry, failures.last[0]);
+    inquiry_show(inquiry, again);
+    inquiry_show(inquiry, delivery.release);
+    inquiry_settle(inquiry, STEP_LEFT_BY_REWIND, failures.last[0]);
+    inquiry->diagnosis.request = NO_POSITION; /* it may have been for another record */
+    inquiry->diagnosis.triggers = TRIGGER_FAILED_REQUEST;
+    inquiry_say_released(inquiry, "it was skipped: no request carried it after its last delivery");
+    return true;
+}
+
+/* After its last failure, the worker gave the record to a client that sends in the background, as a dead letter
+ * or for another try. */
+bool diagnose_queued_row(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct premise_delivery delivery = inquiry_delivery(inquiry);
+    const struct failures failures = inquiry_failures(inquiry);
+    if (failures.count == 0 || !is_released_by_worker(inquiry, delivery)) {
+        return false;
+    }
+    /* A client gives a request up before the link learns of that. */
+    uint32_t failed = failures.last[0];
+    while (trace_entry(run, failures.last[0])->kind == WIRE_CANCELLED && failed > delivery.first &&
+           trace_entry(run, failed)->time == trace_entry(run, failures.last[0])->time) {
+        failed--;
+    }
+    const struct aside_range range = {failed, delivery.release, delivery.first};
+    const struct aside *call = asides_next(run, ASIDE_QUEUE_CALL, range, NULL);
+    while (call != NULL && call->record != inquiry->diagnosis.record) {
+        call = asides_next(run, ASIDE_QUEUE_CALL, range, call);
+    }
+    const uint32_t end = diagnose_early_end(inquiry, delivery.release);
+    if (call == NULL || end == 0 || inquiry->custody.last_write > failures.last[0]) {
+        return false;
+    }
+    inquiry_show_failures(inquiry, failures);
+    inquiry_show(inquiry, end);
+    inquiry_settle(inquiry, STEP_ACKNOWLEDGED_EARLY, delivery.release);
+    inquiry->diagnosis.triggers = TRIGGER_RESTART;
+    inquiry_say_released(inquiry, "it was still in a client's queue when the process ended");
+    inquiry->diagnosis.why_or_null = text_format(
+        run->texts,
+        "after %" PRIu32
+        " failure%s, the worker handed it to a client at %s, and did not wait for that write",
+        failures.count,
+        failures.count == 1 ? "" : "s",
+        transcript_line(run->texts, call->text));
+    return true;
+}
+
+static void decide_unread(struct inquiry *inquiry, uint32_t released)
+{
+    const struct traced_run *run = inquiry->run;
+    for (uint32_t at = released; at-- > 0;) {
+        if (trace_is_call(run, at, "OffsetCommit") &&
+            trace_is_same_operator(trace_entry(run, at), trace_entry(run, released))) {
+            inquiry_show(inquiry, at);
+            break;
+        }
+    }
+    inquiry_settle(inquiry, STEP_COMMITTED_UNREAD, released);
+    inquiry_say_released(inquiry, "it had not been delivered yet");
+}
+
 bool diagnose_released_row(struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;
@@ -169,23 +267,28 @@ bool diagnose_released_row(struct inquiry *inquiry)
     diagnosis->triggers = end != 0              ? TRIGGER_RESTART
                           : row.last_write != 0 ? TRIGGER_FAILED_REQUEST
                                                 : TRIGGER_NONE;
-    if (failed != 0 && (end == 0 || writes_first(inquiry, failed, released))) {
+    if (trace_entry(run, released)->code == FEED_COMMITTED && !terms_of(run->world)->keeps_state &&
+        diagnosis->class == FINDING_LOSS && inquiry_holds(inquiry, NEEDS(UNREAD))) {
+        decide_unread(inquiry, released);
+    } else if (failed != 0 && (end == 0 || writes_first(inquiry, failed, released))) {
         inquiry_decide(inquiry, STEP_SKIPPED_AT_REDELIVERY, released);
         inquiry_add_request(inquiry, inquiry_request_of(inquiry, failed));
-        say(inquiry,
+        inquiry_say_released(
+            inquiry,
             text_format(run->texts,
                         "its last write, request %" PRIu32
                         ", had failed, and it was not sent again after its redelivery",
                         trace_entry(run, failed)->request));
     } else if (end == 0 && row.last_write == 0) {
         inquiry_decide(inquiry, STEP_ACKNOWLEDGED_UNSENT, released);
-        say(inquiry,
+        inquiry_say_released(
+            inquiry,
             phrase(run, "the {worker} did not send it after that delivery, not even at SIGTERM"));
     } else {
         inquiry_decide(inquiry, STEP_ACKNOWLEDGED_EARLY, released);
-        say(inquiry,
-            end != 0 ? "the process ended before it was stored"
-                     : "it had not been stored, and no later write stored it");
+        inquiry_say_released(inquiry,
+                             end != 0 ? "the process ended before it was stored"
+                                      : "it had not been stored, and no later write stored it");
     }
     return true;
 }
