@@ -1,7 +1,14 @@
-/* Where a check saves its files unless --out names a folder. */
+/* The folder in which a check saves its failures. */
 #ifndef SCENARIOS_SRC_BASE_OUT_FOLDER_H
 #define SCENARIOS_SRC_BASE_OUT_FOLDER_H
 
-#define OUT_FOLDER_DEFAULT "sinkproof-failures"
+#include "sinks/base/check.h"
+#include "sinks/base/err.h"
+
+#define OUT_FOLDER_DEFAULT "sinkproof-failures" /* unless --out names another */
+
+/* Make it, tell git to ignore all in it that a replay does not need, and remove the half-written files of
+ * killed checks. ERR_OK or ERR_SYSTEM. */
+MUST_USE enum err out_folder_make(const char *path);
 
 #endif

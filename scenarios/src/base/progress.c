@@ -46,7 +46,7 @@ void progress_start_on(struct progress *progress, FILE *file, const char *label,
     if (asked != NULL && strcmp(asked, "1") == 0) {
         progress->in_lines = true;
         progress->every_ms = LINE_EVERY_MS;
-    } else if (isatty(fileno(file)) != 1) {
+    } else if (isatty(file == stderr ? STDERR_FILENO : fileno(file)) != 1) {
         progress->in_lines = true;
         progress->every_ms = LOG_EVERY_MS;
         progress->shown_ms = progress->started_ms;

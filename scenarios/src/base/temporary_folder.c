@@ -35,6 +35,9 @@ int temporary_folder_make(struct temporary_folder *folder, const char *parent_or
         return errno;
     }
     *folder = made;
+    if (parent_or_null == NULL) {
+        temporary_folder_guard(folder);
+    }
     return 0;
 }
 

@@ -12,7 +12,7 @@ struct temporary_folder {
     pid_t owner;     /* private */
 };
 
-/* Make one in `parent_or_null`, or else in TMPDIR or /tmp. Returns 0 or an errno. */
+/* Make one in `parent_or_null`, or else a guarded one in TMPDIR or /tmp. Returns 0 or an errno. */
 int temporary_folder_make(struct temporary_folder *folder, const char *parent_or_null);
 
 /* Record in it which process owns it, and remove the folders beside it whose recorded owner is dead. So what

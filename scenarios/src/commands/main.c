@@ -2,6 +2,7 @@
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/base/internal_error.h"
 #include "scenarios/src/base/interrupt.h"
+#include "scenarios/src/base/masking.h"
 #include "scenarios/src/base/text.h"
 #include "scenarios/src/commands/check/subject.h"
 #include "scenarios/src/commands/help.h"
@@ -351,6 +352,11 @@ static enum status run_command(const struct command *command, const struct comma
         (void)fprintf(stderr, "sinkproof %s\n", message);
         return STATUS_USAGE;
     }
+    masking_add_environment();
+    masking_add_arguments(options.arguments + options.argument_count - options.trailing_count,
+                          options.trailing_count);
+    masking_add_arguments(options.sets, options.set_count);
+    masking_add_arguments(options.defines, options.define_count);
     options.program = line->program;
     options.check_name_or_null = line->project.check_name_or_null;
     options.check_names_or_null = line->project.check_names;
@@ -454,6 +460,7 @@ void check_failed(const char *file, int line, const char *what)
 int main(int argc, char **argv)
 {
     internal_error_prepare();
+    masking_cover_standard_streams();
     const char **words = NULL;
     const char *program = argc > 0 ? argv[0] : "sinkproof";
     const size_t count = argc > 1 ? (size_t)argc - 1 : 0;
@@ -463,10 +470,10 @@ int main(int argc, char **argv)
     }
     enum status status = dispatch(count, words, program);
     free(words);
-    /* Results that could not be written are no results. */
+    /* Results that could not be written are no results, but a finding stays one. */
     if ((fflush(stdout) != 0 || ferror(stdout) != 0) && status != STATUS_USAGE) {
         (void)fprintf(stderr, "sinkproof: standard output: cannot be written\n");
-        status = STATUS_INTERNAL;
+        status = status == STATUS_BROKEN ? status : STATUS_INTERNAL;
     }
     interrupt_finish();
     return (int)status;

@@ -2,6 +2,7 @@
 
 #include "reports/json.h"
 #include "scenarios/src/base/files.h"
+#include "scenarios/src/base/masking.h"
 #include "scenarios/src/base/text_file.h"
 #include "scenarios/src/run/session.h"
 
@@ -34,6 +35,7 @@ static void start(struct file_writer *writer, const char *path)
     *writer = (struct file_writer){.path = path};
     if (!text_file_was_read(path)) {
         file_writer_start(writer, path);
+        writer->stream = masking_stream(writer->stream);
     }
 }
 
@@ -78,7 +80,7 @@ enum status output_added(const char *option,
     if (path_or_null == NULL) {
         return STATUS_OK;
     }
-    FILE *file = text_file_was_read(path_or_null) ? NULL : fopen(path_or_null, "a");
+    FILE *file = text_file_was_read(path_or_null) ? NULL : masking_stream(fopen(path_or_null, "a"));
     bool complete = file != NULL && write(context, file);
     complete = file != NULL && fclose(file) == 0 && complete;
     return complete ? STATUS_OK : cannot_write(option, path_or_null);

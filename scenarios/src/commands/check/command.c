@@ -3,6 +3,7 @@
 
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/base/interrupt.h"
+#include "scenarios/src/base/out_folder.h"
 #include "scenarios/src/commands/check/each.h"
 #include "scenarios/src/commands/check/findings/minimize.h"
 #include "scenarios/src/commands/check/findings/remedies.h"
@@ -50,12 +51,19 @@ static enum status publish(struct check *check,
     if (generator_lifts_each(check->generator) && status == STATUS_OK) {
         status = each_lift(check, &result->run);
     }
-    status = status_worse(status, result_page_write(session, &result->run));
+    const enum status page = result_page_write(session, &result->run);
+    if (file_exists(session->options->out)) {
+        (void)!out_folder_make(session->options->out);
+    }
     if (caller->trial_or_null == NULL) {
         last_findings_keep(session, &result->run);
     }
-    return status_worse(status,
-                        run_reports_write(session, &result->run, 1, result->compared_or_null));
+    const enum status reports =
+        run_reports_write(session, &result->run, 1, result->compared_or_null);
+    /* A report that cannot be written does not put a finding in doubt. */
+    return status == STATUS_BROKEN && result->run.violation_count > 0
+               ? status
+               : status_worse(status, status_worse(page, reports));
 }
 
 static void close_search(struct check *check)

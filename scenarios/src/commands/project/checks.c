@@ -76,7 +76,7 @@ add_defaults(const struct request *request, const struct project_check *check, s
     }
     const char *page = text_format(texts, "%s/%s.html", out, check->name);
     /* A read-only project gets no page. */
-    if (!has_flag(request, check, OPTION_HTML) && folder_make(out) == ERR_OK &&
+    if (!has_flag(request, check, OPTION_HTML) && out_folder_make(out) == ERR_OK &&
         file_is_writable(page)) {
         *BUFFER_ADD(words, const char *) = text_format(texts, "--html=%s", page);
     }

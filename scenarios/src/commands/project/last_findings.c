@@ -4,6 +4,7 @@
 #include "reports/screen.h"
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/base/json_text.h"
+#include "scenarios/src/base/masking.h"
 #include "scenarios/src/base/out_folder.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/commands/project/config.h"
@@ -127,7 +128,7 @@ void last_findings_keep(struct session *session, const struct report_run *run)
         (void)unlink(text_format(texts, OUT_FOLDER_DEFAULT "/" FOLDER "/%s.json", name));
     }
     if (first_id != NULL && dump != NULL && folder_make(folder) == ERR_OK &&
-        file_write(path, bytes_of_text(dump)) == ERR_OK) {
+        file_write(path, bytes_of_text(masking_text(texts, dump))) == ERR_OK) {
         print_next(session, first_id);
     }
     free(dump);

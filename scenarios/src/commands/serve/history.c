@@ -1,6 +1,7 @@
 /* Writes and replays histories. */
 #include "scenarios/src/commands/serve/history.h"
 
+#include "scenarios/src/base/masking.h"
 #include "scenarios/src/base/words.h"
 
 #include <inttypes.h>
@@ -62,6 +63,10 @@ static const struct call_response *response_at(const struct step *step, uint32_t
 
 void history_write(FILE *file, const struct input *input, uint64_t response_digest)
 {
+    struct text_pool texts = {0};
+    uint8_t *masked = (uint8_t *)text_copy(&texts, input->data);
+    (void)masking_overwrite(masked, input->data.size);
+    const struct bytes data = {masked, input->data.size};
     uint8_t header[HEADER_SIZE];
     struct byte_writer writer;
     byte_writer_init(&writer, header, sizeof(header));
@@ -71,13 +76,12 @@ void history_write(FILE *file, const struct input *input, uint64_t response_dige
     byte_writer_u64_le(&writer, input->call);
     byte_writer_u64_le(&writer, input->number);
     byte_writer_u64_le(&writer, response_digest);
-    byte_writer_u32_le(&writer, digest_checksum(input->data));
+    byte_writer_u32_le(&writer, digest_checksum(data));
     byte_writer_u32_le(&writer, digest_checksum(byte_writer_view(&writer)));
     CHECK(writer.size == HEADER_SIZE);
     (void)fwrite(header, 1, sizeof(header), file);
-    if (input->data.size > 0) {
-        (void)fwrite(input->data.data, 1, input->data.size, file);
-    }
+    (void)fwrite(data.data, 1, data.size, file);
+    text_pool_fini(&texts);
 }
 
 void history_write_start(FILE *file, const json_t *settings, struct bytes expected)

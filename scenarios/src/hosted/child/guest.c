@@ -1,6 +1,7 @@
 #include "scenarios/src/hosted/child/guest.h"
 
 #include "scenarios/src/base/files.h"
+#include "scenarios/src/base/masking.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/hosted/driver/log.h"
 #include "scenarios/src/hosted/driver/subprocess.h"
@@ -386,7 +387,7 @@ struct bytes guest_take_log(struct guest *child, struct text_pool *pool)
         size--;
     }
     child->log_taken = is_cut ? status.st_size : child->log_taken + size;
-    return (struct bytes){text, (size_t)size};
+    return (struct bytes){text, masking_output(text, (size_t)size)};
 }
 
 uint64_t guest_memory(const struct guest *child)

@@ -112,7 +112,6 @@ const char *launch_prepare(struct text_pool *pool,
         return "no temporary folder can be made; TMPDIR names another place for it";
     }
     ending_add_folder(launch->folders.path);
-    temporary_folder_guard(&launch->folders);
     launch->has_coverage =
         !options->given[OPTION_NO_COVERAGE] && !options->given[OPTION_DEBUG_PORT];
     struct engine_command command = {0};

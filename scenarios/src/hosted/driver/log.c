@@ -1,7 +1,10 @@
 #include "scenarios/src/hosted/driver/log.h"
 
+#include "scenarios/src/base/masking.h"
+
 #include <fcntl.h>
 #include <stdio.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -31,6 +34,9 @@ const char *process_log_read(int log, struct text_pool *pool, uint32_t line_coun
     if (size <= 0) {
         return "";
     }
+    const size_t left = masking_output((uint8_t *)text, (size_t)size);
+    memset(text + left, 0, (size_t)size - left);
+    size = (ssize_t)left;
     if (text[size - 1] != '\n') {
         text[size++] = '\n';
     }

@@ -7,7 +7,7 @@
 /* A descriptor, or -1. */
 int process_log_open(void);
 
-/* Its last lines, each with a newline. */
+/* Its last lines, each with a newline, without secrets. */
 const char *process_log_read(int log, struct text_pool *pool, uint32_t line_count);
 
 #endif

@@ -2,6 +2,7 @@
 
 #include "scenarios/src/base/complain.h"
 #include "scenarios/src/base/interrupt.h"
+#include "scenarios/src/base/masking.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/hosted/observers/call_sites.h"
 #include "scenarios/src/story/journal/trace_text.h"
@@ -97,10 +98,11 @@ void outcome_post(struct hosted *hosted, const struct result *result)
     }
     if (result->finding_count > 0 && board_wants_violation(board, sample->seed)) {
         const struct traced_run traced = {&hosted->run.texts, hosted->run.world, NULL};
-        interrupt_keep_result(text_format(&hosted->run.texts,
-                                          "seed %" PRIu64 " has a violation: %s",
-                                          sample->seed,
-                                          result->findings[0].finding.message));
+        interrupt_keep_result(
+            text_format(&hosted->run.texts,
+                        "seed %" PRIu64 " has a violation: %s",
+                        sample->seed,
+                        masking_text(&hosted->run.texts, result->findings[0].finding.message)));
         board_add_violation(board, sample->seed, review_violation(&traced, result));
     }
     if (result->verdict != RUN_LIMIT && result->finding_count == 0) {

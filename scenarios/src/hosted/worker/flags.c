@@ -1,6 +1,7 @@
 #include "scenarios/src/hosted/worker/flags.h"
 
 #include "scenarios/src/base/files.h"
+#include "scenarios/src/base/masking.h"
 #include "scenarios/src/base/out_folder.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/hosted/child/program.h"
@@ -298,9 +299,9 @@ const char *worker_flags_selection(struct text_pool *pool, const struct worker_f
     if (flags->job_or_null != NULL) {
         return text_format(pool, "%s%s", text, flags->job_or_null->selection);
     }
-    text = text_format(pool, "%s --", text);
-    for (const char *const *word = flags->words; *word != NULL; word++) {
-        text = text_format(pool, "%s %s", text, text_shell_word(pool, *word));
+    size_t count = 0;
+    while (flags->words[count] != NULL) {
+        count++;
     }
-    return text;
+    return text_format(pool, "%s --%s", text, masking_arguments(pool, flags->words, count));
 }

@@ -1,5 +1,6 @@
 #include "scenarios/src/hosted/worker/history.h"
 
+#include "scenarios/src/base/masking.h"
 #include "scenarios/src/base/words.h"
 #include "sinks/base/digest.h"
 
@@ -92,6 +93,8 @@ pass_bytes(struct worker_history *history, enum worker_sight sight, struct bytes
     const uint64_t size = worker_history_number(history, sight, seen.size);
     if (history->mode == WORKER_HISTORY_RECORDS) {
         buffer_append(&history->written, seen);
+        uint8_t *kept = history->written.data + history->written.size - seen.size;
+        history->has_masked_input |= masking_overwrite(kept, seen.size) && sight == SIGHT_INPUT;
     }
     return worker_history_is_live(history) ? seen
                                            : byte_reader_bytes(&history->reader, (size_t)size);

@@ -3,7 +3,7 @@
  *
  * Each observation passes through a function here, which keeps it, or in a replay puts the kept one in its
  * place. After its first line, a file has one item for each: a byte for its kind, a varint, and for a text
- * that many bytes. A checksum ends it. */
+ * that many bytes. A checksum ends it. Secrets in the texts are overwritten. */
 #ifndef SCENARIOS_SRC_HOSTED_WORKER_HISTORY_H
 #define SCENARIOS_SRC_HOSTED_WORKER_HISTORY_H
 
@@ -42,6 +42,7 @@ struct worker_history {
     struct buffer written;
     struct byte_reader reader;
     size_t end_of_trials; /* 0 during them */
+    bool has_masked_input;
 };
 
 /* Begin to replay the content of a file, which is borrowed. False if it is no history, or is damaged. */
@@ -60,6 +61,11 @@ void worker_history_rewind(struct worker_history *history);
 static inline bool worker_history_is_live(const struct worker_history *history)
 {
     return history->mode != WORKER_HISTORY_REPLAYS;
+}
+
+static inline bool worker_history_lacks_secrets(const struct worker_history *history)
+{
+    return history->has_masked_input;
 }
 
 /* False once a replay has asked for something else than was kept. It then gives only zeros. */

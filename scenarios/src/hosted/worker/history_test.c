@@ -1,5 +1,5 @@
 /* What is kept of a worker in real time.
- * link: scenarios/src/hosted/worker/history scenarios/src/hosted/worker/recording
+ * link: product
  * link: scenarios/src/base/text scenarios/src/base/words scenarios/src/base/buffer reports/escape
  */
 #include "scenarios/src/hosted/worker/history.h"

@@ -1,5 +1,6 @@
 #include "scenarios/src/hosted/worker/output_aside.h"
 
+#include "scenarios/src/base/masking.h"
 #include "scenarios/src/story/journal/transcript.h"
 
 #include <sys/stat.h>
@@ -27,6 +28,6 @@ void output_aside_add(const struct world *world, struct feed_reader process, int
                              (struct aside){.kind = ASIDE_OUTPUT,
                                             .lane = process.lane,
                                             .attempt = process.attempt,
-                                            .text = {text, (size_t)size}});
+                                            .text = {text, masking_output(text, (size_t)size)}});
     }
 }

@@ -1,5 +1,6 @@
 #include "scenarios/src/hosted/worker/trial_record.h"
 
+#include "scenarios/src/base/masking.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/story/journal/transcript.h"
 
@@ -54,6 +55,7 @@ void trial_record_process(struct trial_record *record, const struct worker_progr
         add_distinct(&record->hosts, words_trim(words_split(&rest, ',')));
     }
     record->process_count++;
+    const size_t start = record->output.size;
     uint8_t block[8192];
     ssize_t size = 0;
     for (off_t at = 0;
@@ -71,6 +73,10 @@ void trial_record_process(struct trial_record *record, const struct worker_progr
             break;
         }
         buffer_append(&record->output, (struct bytes){block, (size_t)size});
+    }
+    if (record->output.size > start) {
+        record->output.size =
+            start + masking_output(record->output.data + start, record->output.size - start);
     }
     text_pool_fini(&texts);
 }

@@ -58,7 +58,6 @@ static const char *isolate(struct worker *worker, const struct worker_flags *fla
         return "no temporary folder can be made; TMPDIR names another place for it";
     }
     ending_add_folder(launch->folders.path);
-    temporary_folder_guard(&launch->folders);
     const bool is_live = worker_history_is_live(&worker->history);
     const char *problem = worker_isolate(
         &hosted->texts,
@@ -249,6 +248,11 @@ bool worker_is_in_real_time(const struct hosted *hosted_or_null)
 {
     return hosted_or_null != NULL && hosted_or_null->worker_or_null != NULL &&
            hosted_or_null->worker_or_null->history.mode == WORKER_HISTORY_RECORDS;
+}
+
+bool worker_history_is_exact(const struct hosted *hosted)
+{
+    return !worker_history_lacks_secrets(&hosted->worker_or_null->history);
 }
 
 enum err worker_write_history(const struct hosted *hosted, const char *path)

@@ -38,5 +38,7 @@ const char *worker_servers(struct text_pool *pool, const struct hosted *hosted_o
 /* Whether its runs do not repeat. The last one of this process can then be saved as a history. */
 bool worker_is_in_real_time(const struct hosted *hosted_or_null);
 MUST_USE enum err worker_write_history(const struct hosted *hosted, const char *path);
+/* False if secrets were taken out of its requests, so that a replay could differ. */
+bool worker_history_is_exact(const struct hosted *hosted);
 
 #endif

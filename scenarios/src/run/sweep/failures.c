@@ -3,6 +3,7 @@
 #include "reports/failure.h"
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/base/interrupt.h"
+#include "scenarios/src/base/masking.h"
 #include "scenarios/src/base/workers.h"
 #include "scenarios/src/hosted/worker/history.h"
 #include "scenarios/src/hosted/worker/recording.h"
@@ -294,6 +295,12 @@ static char *stem_of_run(struct text_pool *texts,
                             : failures_run_name(texts, explore_witness_of(explored, finding->seed));
 }
 
+static const char *folder_of(const struct collector *collector)
+{
+    const char *other = collector->options->folder_or_null;
+    return other != NULL ? other : collector->session->options->out;
+}
+
 /* Files of a failure: DIR/<scenario>-<oracle>-seed<N>.<ending>, slashes and blanks made dashes. Those of
  * a saved scenario have its name. */
 static char *file_name(struct text_pool *texts,
@@ -306,7 +313,7 @@ static char *file_name(struct text_pool *texts,
     if (collector->options->is_shrunk && strrchr(name, '.') != NULL) {
         return text_format(texts,
                            "%s/%.*s.%s",
-                           collector->session->options->out,
+                           folder_of(collector),
                            (int)(strrchr(name, '.') - name),
                            name,
                            ending);
@@ -396,6 +403,7 @@ static bool write_trace(const struct examination *examination, const char *path)
     struct file_writer writer;
     const struct world *world = reproducer_world(examination->reproducer);
     file_writer_start(&writer, path);
+    writer.stream = masking_stream(writer.stream);
     if (writer.stream != NULL && world != NULL) {
         struct text_pool texts = {0};
         const struct traced_run run = reproducer_traced(examination->reproducer, &texts);
@@ -414,8 +422,11 @@ static bool write_history(const struct examination *examination, struct text_poo
     const char *path = file_name(texts, collector, finding, WORKER_HISTORY_ENDING);
     struct bytes history = {0};
     struct recording recording = {
-        .release = BYTES_LITERAL(SINKPROOF_VERSION),
-        .findings = bytes_of_text(
+        .release = worker_history_is_exact(collector->session->hosted_or_null)
+                       ? BYTES_LITERAL(SINKPROOF_VERSION)
+                       : BYTES_LITERAL(SINKPROOF_VERSION ", without the secrets in its requests"),
+        .findings = bytes_of_text(masking_text(
+            texts,
             text_format(texts,
                         "%s: violation\n  broken: %s: %s\n    decided by: %s\n  finding: %s[%s]\n",
                         collector->options->scenario->name,
@@ -423,7 +434,7 @@ static bool write_history(const struct examination *examination, struct text_poo
                         examination->slot->message,
                         examination->slot->decisive,
                         finding->cause,
-                        finding->triggers.text))};
+                        finding->triggers.text)))};
     return worker_write_history(collector->session->hosted_or_null, path) == ERR_OK &&
            file_read(texts, path, &history) == ERR_OK &&
            file_read(texts, file_name(texts, collector, finding, "trace"), &recording.trace) ==
@@ -440,10 +451,10 @@ static bool write_files(const struct examination *examination)
                                examination->slot->tape_size};
     const char *command =
         text_format(&texts, "%s\n", replay_command(&texts, collector, finding, examination->slot));
-    bool ok = folder_make(collector->session->options->out) == ERR_OK &&
+    bool ok = folder_make(folder_of(collector)) == ERR_OK &&
               file_write(file_name(&texts, collector, finding, "tape"), tape) == ERR_OK &&
               file_write(file_name(&texts, collector, finding, "command"),
-                         bytes_of_text(command)) == ERR_OK;
+                         bytes_of_text(masking_text(&texts, command))) == ERR_OK;
     if (ok) {
         ok = write_trace(examination, file_name(&texts, collector, finding, "trace"));
     }
@@ -699,7 +710,10 @@ static void take(void *context, const void *memory)
         }
         collector->status = status_worse(collector->status, STATUS_NONDETERMINISM);
     }
-    if (!slot->wrote) {
+    if (!slot->wrote && collector->options->is_shrunk) {
+        complain("cannot write the trace of %s; replay --trace prints it",
+                 collector->options->word);
+    } else if (!slot->wrote) {
         complain("--out \"%s\": cannot write there; allowed: a folder that can be made or written",
                  collector->session->options->out);
         collector->status = status_worse(collector->status, STATUS_USAGE);

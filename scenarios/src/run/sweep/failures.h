@@ -21,6 +21,7 @@ struct failures_options {
     bool is_shrunk;     /* the scenario's tape is final */
     bool any_record;    /* shrink to whatever record the same oracle finds: a witness */
     bool is_claim; /* profile and oracles are a claim's, so the replay command must name them */
+    const char *folder_or_null; /* for the files of a shrunk run, in place of --out */
     const struct explore_counts *explored_or_null; /* of an exploration: what its findings are */
     const struct scenario *simplest_or_null;       /* see inspection_add */
 };

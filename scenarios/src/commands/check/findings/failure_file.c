@@ -1,6 +1,9 @@
 #include "scenarios/src/commands/check/findings/failure_file.h"
 
 #include "scenarios/src/base/files.h"
+#include "scenarios/src/base/masking.h"
+#include "scenarios/src/base/out_folder.h"
+#include "scenarios/src/base/temporary_folder.h"
 #include "scenarios/src/commands/check/findings/minimize.h"
 #include "scenarios/src/commands/check/findings/saved.h"
 #include "scenarios/src/commands/check/generator/limit_rules.h"
@@ -13,8 +16,32 @@
 
 #define SHOWN_MAX 64 /* characters of a value; the saved file has them all */
 
+static void mask_string(struct text_pool *texts, json_t *value)
+{
+    const char *text = json_string_value(value);
+    const char *masked = text == NULL ? NULL : masking_text(texts, text);
+    if (masked != NULL && strcmp(masked, text) != 0) {
+        (void)json_string_set(value, masked);
+    }
+}
+
+/* Only --set brings a secret into a scenario. Its records must stay as they are, or the run would change. */
+static void mask_settings(struct text_pool *texts, json_t *scenario)
+{
+    const json_t *about = json_object_get(scenario, "about");
+    for (size_t i = 0; i < json_array_size(about); i++) {
+        mask_string(texts, json_array_get(about, i));
+    }
+    json_t *options = json_object_get(json_object_get(scenario, "sink"), "options");
+    for (void *at = json_object_iter(options); at != NULL;
+         at = json_object_iter_next(options, at)) {
+        mask_string(texts, json_object_iter_value(at));
+    }
+}
+
 bool failure_file_write(struct text_pool *texts, const char *path, json_t *json)
 {
+    mask_settings(texts, json);
     char *dump = json_dumps(json, JSON_INDENT(2));
     const bool is_written =
         dump != NULL && file_write(path, bytes_of_text(text_format(texts, "%s\n", dump))) == ERR_OK;
@@ -41,6 +68,25 @@ const char *failure_file_stem(struct generator *generator, const char *what, uin
     return text_format(texts, "%s/%s", folder, stem);
 }
 
+/* /dev/shm has room when the disk has none. The folder is guarded, so the next check removes it. */
+static const char *write_elsewhere(struct text_pool *texts, const char *path, json_t *json)
+{
+    const char *const parents[] = {NULL, "/dev/shm"};
+    for (size_t i = 0; i < ARRAY_COUNT(parents); i++) {
+        struct temporary_folder folder = {0};
+        if (temporary_folder_make(&folder, parents[i]) != 0) {
+            continue;
+        }
+        temporary_folder_guard(&folder);
+        const char *other = text_format(texts, "%s%s", folder.path, strrchr(path, '/'));
+        if (failure_file_write(texts, other, json_incref(json))) {
+            return other;
+        }
+        temporary_folder_remove(&folder);
+    }
+    return NULL;
+}
+
 const char *
 failure_file_save(struct generator *generator, json_t *json, const char *what, uint64_t seed)
 {
@@ -50,12 +96,16 @@ failure_file_save(struct generator *generator, json_t *json, const char *what, u
     for (uint32_t number = 2; access(path, F_OK) == 0 && !saved_is_same(path, json); number++) {
         path = text_format(texts, "%s-%" PRIu32 ".json", stem, number);
     }
-    const bool has_folder = folder_make(generator->session->options->out) == ERR_OK;
-    const bool is_saved = failure_file_write(texts, path, json) && has_folder;
+    const bool is_saved = out_folder_make(generator->session->options->out) == ERR_OK &&
+                          failure_file_write(texts, path, json_incref(json));
+    const char *saved = is_saved ? path : write_elsewhere(texts, path, json);
+    json_decref(json);
     if (!is_saved) {
-        complain("cannot write \"%s\"; --out DIR names another folder", path);
+        complain("cannot write \"%s\"%s; --out DIR names another folder",
+                 path,
+                 saved == NULL ? "" : ", so the failure is in a temporary folder");
     }
-    return is_saved ? path : NULL;
+    return saved;
 }
 
 /* The connector's limits that the run has lowered, each kind after a comma. */

@@ -11,7 +11,8 @@ const char *failure_file_stem(struct generator *generator, const char *what, uin
 /* Takes over the JSON. */
 bool failure_file_write(struct text_pool *texts, const char *path, json_t *json);
 
-/* The same under the usual name. Returns the path, or NULL with a line on standard error. */
+/* The same under the usual name, or in a temporary folder if --out cannot be written, which is said on
+ * standard error. Returns the path, or NULL if neither works. */
 const char *
 failure_file_save(struct generator *generator, json_t *json, const char *what, uint64_t seed);
 

@@ -4,6 +4,7 @@
 
 #include "reports/findings.h"
 #include "scenarios/src/base/interrupt.h"
+#include "scenarios/src/base/temporary_folder.h"
 #include "scenarios/src/commands/check/findings/failure_file.h"
 #include "scenarios/src/commands/check/findings/known_bugs.h"
 #include "scenarios/src/commands/check/findings/minimize.h"
@@ -18,9 +19,7 @@
 #include "scenarios/src/setup/hosted/type.h"
 
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #define STEADY_SEEDS 64u
 
@@ -53,8 +52,12 @@ static enum status report_file(struct generator *generator,
     struct summary *summary = text_memory(&session->texts, 1, sizeof *summary);
     summary->findings[summary->finding_count++] = *finding;
     (void)snprintf(scenario->name, sizeof scenario->name, "%s", generator->settings.sink->name);
+    const char *out = session->options->out;
+    const bool is_elsewhere = path[0] == '/' && strncmp(path, out, strlen(out)) != 0;
+    const struct bytes folder = {(const uint8_t *)path, (size_t)(strrchr(path, '/') - path)};
     const struct failures_options options = {
         .scenario = scenario,
+        .folder_or_null = is_elsewhere ? text_copy(&session->texts, folder) : NULL,
         .word = path,
         .tape = true,
         .oracles = SUMMARY_ORACLES_ALL,
@@ -194,10 +197,10 @@ static enum status collect_one(struct check *check,
                !generator->session->options->given[OPTION_SHRINK_FOR]) {
         suggest_shrinking(generator->session, "a long run was not shrunk; to shrink it", path);
     }
-    status = path == NULL ? STATUS_USAGE : report_file(generator, &minimal.finding, path, &one);
+    status = path == NULL ? STATUS_OK : report_file(generator, &minimal.finding, path, &one);
     if (is_refuted(generator, status)) {
         complain("%s is not reported, because a fresh process does not repeat it: %s", what, path);
-    } else if (one.violation_count > 0 || status != STATUS_OK) {
+    } else if (one.violation_count > 0 || status != STATUS_OK || path == NULL) {
         struct report_violation *violation = &violations[(*count)++];
         *violation = one.violation_count > 0
                          ? one.violations[0]
@@ -414,8 +417,9 @@ enum status findings_check_determinism(struct check *check, struct report_run *r
     struct generator *generator = check->generator;
     struct text_pool *texts = &generator->session->texts;
     const uint64_t busy = busy_seed(generator);
-    const char *folder = getenv("TMPDIR"); /* NOLINT(concurrency-mt-unsafe): one thread */
-    char *path = text_format(texts, "%s/sinkproof-XXXXXX", folder != NULL ? folder : "/tmp");
+    struct temporary_folder folder = {0};
+    const bool has_folder = temporary_folder_make(&folder, NULL) == 0;
+    const char *path = text_format(texts, "%s/scenario", folder.path);
     struct pick *recipe = text_memory(texts, 1, generator_recipe_size(generator));
     struct scenario *scenario = generator_derive(generator, busy, recipe);
     const struct steady_subject subject = {
@@ -423,17 +427,16 @@ enum status findings_check_determinism(struct check *check, struct report_run *r
         .word = path, /* for the runs in other processes */
         .seeds = {1, STEADY_SEEDS},
     };
-    const int file = mkstemp(path);
-    if (file < 0 || close(file) != 0 ||
-        !failure_file_write(texts, path, generator_json(generator, recipe))) {
-        complain("cannot write \"%s\"; TMPDIR names another folder", path);
+    if (!has_folder || !failure_file_write(texts, path, generator_json(generator, recipe))) {
+        complain("cannot write a temporary file; TMPDIR names another folder");
+        temporary_folder_remove(&folder);
         scenario_destroy(scenario);
         return STATUS_INTERNAL;
     }
     const char *why = NULL;
     uint64_t seed = 0;
     const enum status status = steady_check(generator->session, &subject, &why, &seed);
-    (void)unlink(path);
+    temporary_folder_remove(&folder);
     scenario_destroy(scenario);
     if (status == STATUS_OK) {
         return STATUS_OK;

@@ -3,6 +3,8 @@
 #include "reports/failure.h"
 #include "scenarios/src/base/files.h"
 #include "scenarios/src/base/interrupt.h"
+#include "scenarios/src/base/masking.h"
+#include "scenarios/src/base/out_folder.h"
 #include "scenarios/src/commands/check/findings/failure_file.h"
 #include "scenarios/src/commands/check/findings/saved.h"
 #include "scenarios/src/run/sweep/failures.h"
@@ -64,14 +66,14 @@ write_new(struct generator *generator, json_t *json, const struct summary_findin
     for (uint32_t number = 2; access(path, F_OK) == 0; number++) {
         path = text_format(texts, "%s-unshrunk-%" PRIu32 ".json", stem, number);
     }
-    const bool has_folder = folder_make(generator->session->options->out) == ERR_OK;
+    const bool has_folder = out_folder_make(generator->session->options->out) == ERR_OK;
     return failure_file_write(texts, path, json) && has_folder ? path : NULL;
 }
 
 static void keep_line(void *context, enum failure_part part, const char *line)
 {
     (void)part;
-    interrupt_keep_finding(text_format(context, "%s\n", line));
+    interrupt_keep_finding(text_format(context, "%s\n", masking_text(context, line)));
 }
 
 /* Without a tape, the seed repeats the run. */

@@ -1,9 +1,10 @@
 #include "scenarios/src/commands/check/stages/probe_file.h"
 
 #include "scenarios/src/base/files.h"
+#include "scenarios/src/base/out_folder.h"
+#include "scenarios/src/commands/check/findings/failure_file.h"
 
 #include <ctype.h>
-#include <stdlib.h>
 
 const char *
 probe_file_write(struct generator *generator, json_t *json, const char *folder, const char *name)
@@ -15,12 +16,9 @@ probe_file_write(struct generator *generator, json_t *json, const char *folder, 
     }
     const char *place = text_format(texts, "%s/%s", generator->session->options->out, folder);
     const char *path = text_format(texts, "%s/%s.json", place, stem);
-    char *dump = json_dumps(json, JSON_INDENT(2));
-    const bool is_written =
-        dump != NULL && folder_make(place) == ERR_OK &&
-        file_write(path, bytes_of_text(text_format(texts, "%s\n", dump))) == ERR_OK;
-    free(dump);
-    json_decref(json);
+    const bool has_folder =
+        out_folder_make(generator->session->options->out) == ERR_OK && folder_make(place) == ERR_OK;
+    const bool is_written = failure_file_write(texts, path, json) && has_folder;
     if (!is_written) {
         complain("warning: cannot write \"%s\"; --out DIR names another folder", path);
     }

@@ -266,7 +266,11 @@ static int make_folder(struct temporary_folder *folder)
         return error;
     }
     temporary_folder_remove(folder);
-    return temporary_folder_make(folder, "/tmp");
+    const int second_error = temporary_folder_make(folder, "/tmp");
+    if (second_error == 0) {
+        temporary_folder_guard(folder);
+    }
+    return second_error;
 }
 
 /* The keeper is a grandchild, because a command that ends by a signal kills its children. */

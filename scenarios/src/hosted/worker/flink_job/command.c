@@ -2,6 +2,7 @@
 
 #include "scenarios/src/base/complain.h"
 #include "scenarios/src/base/files.h"
+#include "scenarios/src/base/masking.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/hosted/engines/fetched_jars.h"
 #include "scenarios/src/hosted/engines/java_flags.h"
@@ -66,15 +67,10 @@ static const char *selection_of(struct text_pool *pool, const struct options *op
                                    flag_of(pool, OPTION_FLINK_CONFIG, options->flink_config),
                                    flag_of(pool, OPTION_VARIABLES, options->variables),
                                    sql_definitions(pool, options));
-    const size_t first = options->argument_count - options->trailing_count;
-    for (size_t i = first; i < options->argument_count; i++) {
-        text = text_format(pool,
-                           "%s%s %s",
-                           text,
-                           i == first ? " --" : "",
-                           text_shell_word(pool, options->arguments[i]));
-    }
-    return text;
+    const size_t count = options->trailing_count;
+    const char *const *words = options->arguments + options->argument_count - count;
+    return text_format(
+        pool, "%s%s%s", text, count > 0 ? " --" : "", masking_arguments(pool, words, count));
 }
 
 static const char *misuse(struct text_pool *pool, const struct options *options)

@@ -1,6 +1,7 @@
 #include "scenarios/src/hosted/worker/learning/refusal.h"
 
 #include "scenarios/src/base/files.h"
+#include "scenarios/src/base/out_folder.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/hosted/worker/learning/trial.h"
 #include "scenarios/src/setup/workers/markers.h"
@@ -165,7 +166,7 @@ const char *refusal_save_output(const struct learning *learning)
     const char *path =
         text_format(learning->texts, "%s/%s-trial.log", folder, learning->worker->hosted->name);
     const bool is_saved =
-        folder_make(folder) == ERR_OK && file_write(path, learning->refused_output) == ERR_OK;
+        out_folder_make(folder) == ERR_OK && file_write(path, learning->refused_output) == ERR_OK;
     return text_format(learning->texts,
                        "\n  its whole output %s %s",
                        is_saved ? "is in" : "could not be saved as",

@@ -1,5 +1,6 @@
 #include "scenarios/src/hosted/worker/surroundings/surroundings.h"
 
+#include "scenarios/src/base/masking.h"
 #include "scenarios/src/base/words.h"
 #include "scenarios/src/hosted/child/engine.h"
 #include "scenarios/src/hosted/worker/surroundings/operations.h"
@@ -153,6 +154,17 @@ static void fill_registry(struct surroundings *surroundings,
     }
 }
 
+static void learn_secrets(const struct setup_file *setup)
+{
+    for (const struct setup_entry *at = setup->first; at != NULL; at = at->next) {
+        if (at->kind == SETUP_SECRET) {
+            masking_add(at->content);
+        } else if (at->kind == SETUP_RESPONSE) {
+            masking_add_within(at->content);
+        }
+    }
+}
+
 const char *surroundings_read(struct surroundings *surroundings,
                               struct text_pool *texts,
                               const struct worker_flags *flags)
@@ -162,6 +174,7 @@ const char *surroundings_read(struct surroundings *surroundings,
     surroundings->project = project_of(flags);
     surroundings->setup = setup_file_read(
         &file, flags->setup == NULL ? NULL : document_read(&file), surroundings->project);
+    learn_secrets(&surroundings->setup);
     fill_registry(surroundings, texts, flags);
     surroundings->hosts = text_format(
         texts, OPERATIONS_HOSTS SECRETS_HOST " accounts.google.com %s", surroundings->setup.hosts);
