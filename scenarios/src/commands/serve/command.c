@@ -175,6 +175,7 @@ static void follow_failure(struct serving *serving,
         timeline_of_end(backend, &serving->session.texts, verdict);
     }
     if (verdict->faults.count >= serving->report.nearest.faults.count) {
+        verdict->diagram_or_null = timeline_draw(backend, verdict, &serving->session.texts);
         serving->report.nearest = *verdict;
     }
 }

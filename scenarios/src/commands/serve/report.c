@@ -173,22 +173,6 @@ print_summary(const struct served_report *report, enum report_verdict verdict, c
     (void)printf("\n");
 }
 
-static const struct report_timeline *
-draw(const struct served_verdict *verdict, bool fails, struct text_pool *pool)
-{
-    const char *faults =
-        verdict->faults.count == 0
-            ? "without faults"
-            : text_format(pool, "with %s", lines_join(verdict->faults, pool, ", "));
-    const struct diagram_frame frame = {
-        .title = fails ? "The run that fails"
-                       : text_format(pool, "The nearest run that passes: %s", faults),
-        .violation_or_null = fails ? verdict->message : NULL,
-        .request_count = verdict->requests,
-    };
-    return verdict->requests == 0 ? NULL : diagram_draw(&verdict->diagram, &frame, pool);
-}
-
 static struct report_violation violation_of(const struct served_report *report)
 {
     const struct served_verdict *failure = &report->example;
@@ -208,10 +192,9 @@ static struct report_violation violation_of(const struct served_report *report)
         .choice_count = lines.count,
         .story = failure->story.items,
         .story_count = failure->story.count,
-        .failing_or_null = draw(report->reduced.requests > 0 ? &report->reduced : failure,
-                                true,
-                                &report->session->texts),
-        .passing_or_null = draw(&report->nearest, false, &report->session->texts),
+        .failing_or_null = report->reduced.requests > 0 ? report->reduced.diagram_or_null
+                                                        : failure->diagram_or_null,
+        .passing_or_null = report->nearest.diagram_or_null,
     };
 }
 

@@ -2,7 +2,7 @@
 #include "scenarios/src/commands/serve/timeline.h"
 
 #include "scenarios/src/commands/serve/effects.h"
-#include "scenarios/src/story/words/swimlane_words.h"
+#include "scenarios/src/story/words/swimlane.h"
 
 #include <inttypes.h>
 
@@ -204,41 +204,70 @@ line_of(const struct timeline *timeline, const struct journal_entry *issued, str
     return effect == NULL ? line : text_format(pool, "%s, %s", line, effect);
 }
 
-static struct diagram_moment
-moment_at(const struct timeline *timeline, uint32_t position, const char *words_or_null)
-{
-    return (struct diagram_moment){
-        position, journal_at(timeline->backend->world.journal, position)->time, words_or_null};
-}
-
 static void add_to_diagram(const struct timeline *timeline,
                            uint32_t number,
                            struct text_pool *pool,
-                           struct diagram *diagram)
+                           const char **words)
 {
-    const struct served_request *request = backend_request(timeline->backend, number);
     const struct step *step = &timeline->steps[number];
     const struct lines faults = faults_of(timeline->backend, number, pool);
-    const char *injected = faults.count == 0
-                               ? NULL
-                               : text_format(pool, "injected: %s", lines_join(faults, pool, ", "));
-    const char *call = call_of(request, pool);
-    const struct diagram_request drawn = {
-        .service = swimlane_service_name(pool, served_services[request->service]->model),
-        .sent = moment_at(timeline, step->issued_at, text_format(pool, "sends %s", call)),
-        .fault = moment_at(timeline, step->issued_at, injected),
-        .effect = moment_at(timeline,
-                            step->write_count > 0 ? step->stored_at : step->issued_at,
-                            effect_of(timeline, number, pool)),
-        .response = moment_at(timeline,
-                              step->answered_at,
-                              step->is_answered
-                                  ? text_format(pool, "%s -> %s", call, port_code_name(step->code))
-                                  : NULL),
-        .learnt = step->code == PORT_OK ? REPORT_LEARNT_OK : REPORT_LEARNT_ERROR,
-        .took_effect = step->write_count > 0,
+    const char *call = call_of(backend_request(timeline->backend, number), pool);
+    const char *effect = effect_of(timeline, number, pool);
+    words[step->issued_at] = text_format(pool, "sends %s", call);
+    if (faults.count > 0) {
+        words[step->issued_at] =
+            text_format(pool, "sends %s [%s]", call, lines_join(faults, pool, ", "));
+    }
+    if (step->write_count > 0) {
+        words[step->stored_at] = effect;
+    }
+    if (step->is_answered) {
+        const bool is_ignored = step->write_count == 0 && effect != NULL;
+        words[step->answered_at] = text_format(pool,
+                                               "%s -> %s%s%s",
+                                               call,
+                                               port_code_name(step->code),
+                                               is_ignored ? ", " : "",
+                                               is_ignored ? effect : "");
+    }
+}
+
+struct report_timeline *timeline_draw(const struct backend *backend,
+                                      const struct served_verdict *verdict,
+                                      struct text_pool *pool)
+{
+    const uint32_t count = backend->world.journal->count;
+    const bool fails = verdict->verdict == REPORT_FAILS;
+    struct timeline timeline = summarise(backend, 0);
+    const char **words = text_memory(&timeline.memory, count + (size_t)1, sizeof(*words));
+    const struct chain chain = {.has =
+                                    text_memory(&timeline.memory, count + (size_t)1, sizeof(bool))};
+    for (uint32_t i = 0; i < verdict->told_count; i++) {
+        add_to_diagram(&timeline, verdict->told[i], pool, words);
+    }
+    uint32_t last = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        chain.has[i] = words[i] != NULL;
+        last = chain.has[i] ? i : last;
+    }
+    const char *faults =
+        verdict->faults.count == 0
+            ? "without faults"
+            : text_format(pool, "with %s", lines_join(verdict->faults, pool, ", "));
+    const struct swimlane_options options = {
+        .title = fails ? "The run that fails"
+                       : text_format(pool, "The nearest run that passes: %s", faults),
+        .culprit = &(struct culprit){0},
+        .last = UINT32_MAX,
+        .ending = fails ? verdict->message : "the run ends without a violation",
+        .decisive = fails && verdict->told_count > 0 ? last : UINT32_MAX,
+        .chain_or_null = &chain,
+        .words_or_null = words,
     };
-    diagram_add(diagram, pool, &drawn);
+    struct report_timeline *drawn = text_memory(pool, 1, sizeof(*drawn));
+    swimlane_make(&(struct traced_run){pool, &backend->world, NULL}, &options, drawn);
+    text_pool_fini(&timeline.memory);
+    return drawn;
 }
 
 static void add_step(const struct timeline *timeline,
@@ -248,7 +277,9 @@ static void add_step(const struct timeline *timeline,
 {
     const struct buffer *fired = &timeline->backend->plan.fired;
     lines_add(&verdict->story, pool, line_of(timeline, issued, pool));
-    add_to_diagram(timeline, issued->request, pool, &verdict->diagram);
+    if (verdict->told_count < ARRAY_COUNT(verdict->told)) {
+        verdict->told[verdict->told_count++] = issued->request;
+    }
     for (uint32_t i = 0; i < BUFFER_COUNT(fired, struct fired_fault); i++) {
         const struct fired_fault *fault = BUFFER_AT(fired, struct fired_fault, i);
         if (fault->request == issued->request) {

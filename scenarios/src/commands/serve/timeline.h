@@ -24,6 +24,11 @@ void timeline_of_end(const struct backend *backend,
                      struct text_pool *pool,
                      struct served_verdict *verdict);
 
+/* The sequence diagram of the requests that have been added to the story. */
+struct report_timeline *timeline_draw(const struct backend *backend,
+                                      const struct served_verdict *verdict,
+                                      struct text_pool *pool);
+
 /* Every request and checkpoint. */
 void timeline_print(const struct backend *backend, FILE *file);
 

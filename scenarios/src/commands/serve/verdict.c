@@ -487,5 +487,8 @@ verdict_judge(const struct backend *backend, const char *unfinished_or_null, str
         judge(&effects, judgement, unfinished_or_null, pool, &verdict);
     }
     effects_fini(&effects);
+    if (verdict.verdict == REPORT_FAILS && verdict.requests > 0) {
+        verdict.diagram_or_null = timeline_draw(backend, &verdict, pool);
+    }
     return verdict;
 }

@@ -4,9 +4,11 @@
 #define SCENARIOS_SRC_COMMANDS_SERVE_VERDICT_H
 
 #include "reports/records.h"
+#include "reports/timeline.h"
 #include "scenarios/src/commands/serve/backend.h"
-#include "scenarios/src/commands/serve/diagram.h"
 #include "scenarios/src/commands/serve/lines.h"
+
+#define VERDICT_TOLD_MAX 19u
 
 struct served_verdict {
     enum report_verdict verdict;
@@ -29,8 +31,10 @@ struct served_verdict {
     struct lines faults;
     struct lines suspects; /* the faults that hit requests which wrote the subject */
     struct lines story;
-    struct diagram diagram; /* of the same requests */
-    record_id record;       /* that they are about; 0: none */
+    uint32_t told[VERDICT_TOLD_MAX]; /* the first requests of the story */
+    uint32_t told_count;
+    const struct report_timeline *diagram_or_null; /* of those */
+    record_id record;                              /* that they are about; 0: none */
     struct lines notes;
 };
 

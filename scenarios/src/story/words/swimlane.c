@@ -171,6 +171,9 @@ static bool is_chosen(const struct maker *maker, uint32_t position)
 static bool is_shown(const struct maker *maker, uint32_t position)
 {
     const struct journal_entry *entry = journal_at(maker->journal, position);
+    if (maker->options->words_or_null != NULL) {
+        return maker->options->words_or_null[position] != NULL;
+    }
     if (maker->is_focused && entry->kind == HOST_INJECTED && entry->request != 0 &&
         !maker->is_followed[entry->request]) {
         return false;
@@ -441,6 +444,8 @@ static void make_row(struct maker *maker, uint32_t at)
                                  shown->checkpoint_from,
                                  entry->checkpoint == shown->checkpoint_from + 1 ? "and" : "to",
                                  entry->checkpoint);
+    } else if (maker->options->words_or_null != NULL) {
+        row->words = maker->options->words_or_null[shown->position];
     } else {
         row->words = swimlane_words(maker->run, shown->position);
     }

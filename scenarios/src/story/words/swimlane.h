@@ -15,6 +15,8 @@ struct swimlane_options {
     const uint32_t *choices;       /* lines that come next when the choices are made, ascending */
     uint32_t choice_count;
     const struct chain *chain_or_null; /* to follow, instead of that of the culprit's record */
+    const char *const
+        *words_or_null; /* by line: only those that have words are shown, with these */
 };
 
 void swimlane_make(const struct traced_run *run,

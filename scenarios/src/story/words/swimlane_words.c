@@ -8,6 +8,7 @@
 #include "scenarios/src/story/words/outline.h"
 #include "sim/engine/crash.h"
 #include "sim/engine/feed.h"
+#include "sim/model.h"
 #include "sim/tape/fault.h"
 #include "sinks/port/port.h"
 #include "sinks/sink.h"
@@ -28,8 +29,14 @@ static bool is_outside(enum lane_kind kind)
     return kind == LANE_READER || kind == LANE_ACTOR;
 }
 
+/* `serve` has no source and no job. */
+static bool has_only_client(const struct traced_run *run)
+{
+    return run->world->served && run->world->kind_counts[HOST_JOB_STARTED] == 0;
+}
+
 /* "Cloud Tasks" is what a model's sentence calls it before its colon; else its name. */
-const char *swimlane_service_name(struct text_pool *texts, const struct model_type *type)
+static const char *service_name(struct text_pool *texts, const struct model_type *type)
 {
     const char *colon = strchr(type->sentence, ':');
     const size_t size = colon == NULL ? 0 : (size_t)(colon - type->sentence);
@@ -65,14 +72,14 @@ static const char *name_of(const struct traced_run *run, lane who)
 {
     const enum lane_kind kind = lane_kind_of(who);
     if (kind == LANE_SERVICE) {
-        return swimlane_service_name(run->texts, run->world->services[lane_index_of(who)].type);
+        return service_name(run->texts, run->world->services[lane_index_of(who)].type);
     }
     if (!is_part_of_subtask(kind)) {
         return kind == LANE_SOURCE  ? "source"
                : kind == LANE_ACTOR ? "outside"
                                     : terms_of(run->world)->coordinator;
     }
-    return phrase_lane(run, who);
+    return has_only_client(run) ? "client" : phrase_lane(run, who);
 }
 
 /* A sink's own operators may pass a record on to another subtask. It is then shown as read by the writer
@@ -149,8 +156,10 @@ void swimlane_columns_init(struct swimlane_columns *columns,
         .lanes = text_memory(run.texts, room, sizeof(lane)),
         .senders = text_memory(run.texts, room, sizeof(char *)),
     };
-    add(columns, lane_make(LANE_SOURCE, 0), "");
-    add(columns, lane_make(LANE_SERVICE, 0), "");
+    if (!has_only_client(&run)) {
+        add(columns, lane_make(LANE_SOURCE, 0), "");
+        add(columns, lane_make(LANE_SERVICE, 0), "");
+    }
 }
 
 void swimlane_columns_add(struct swimlane_columns *columns, uint32_t position)

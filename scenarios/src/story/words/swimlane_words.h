@@ -3,7 +3,6 @@
 #define SCENARIOS_SRC_STORY_WORDS_SWIMLANE_WORDS_H
 
 #include "scenarios/src/story/journal/transcript.h"
-#include "sim/model.h"
 
 #define SWIMLANE_NO_COLUMN UINT32_MAX
 
@@ -27,9 +26,6 @@ void swimlane_columns_add(struct swimlane_columns *columns, uint32_t position);
 /* The column of an entry, and that of the service to which it sends; or SWIMLANE_NO_COLUMN. */
 uint32_t swimlane_column(const struct swimlane_columns *columns, uint32_t position);
 uint32_t swimlane_service_column(const struct swimlane_columns *columns, uint32_t service);
-
-/* What a diagram calls a service. */
-const char *swimlane_service_name(struct text_pool *texts, const struct model_type *type);
 
 /* What a line of the journal tells. */
 const char *swimlane_words(const struct traced_run *run, uint32_t position);
