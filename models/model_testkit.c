@@ -1,6 +1,7 @@
 #include "models/model_testkit.h"
 
 #include "models/clause_probe.h"
+#include "sim/history/journal_testkit.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 
@@ -78,7 +79,7 @@ struct testkit *testkit_open(const struct model_type *type, enum profile profile
         &(struct choice_options){.mode = CHOICE_POLICY, .policy = pinned, .policy_context = kit});
     sched_init(&kit->sched, &kit->arena, &kit->choice, &(struct sched_options){0});
     journal_init(&kit->journal, &kit->arena);
-    trace_init(&kit->trace, &kit->arena, 256);
+    kit->trace = (struct trace){0};
     fault_init(&kit->fault, &kit->menu, &kit->choice, profile);
     kit->world = arena_take_zeroed(&kit->arena, sizeof(*kit->world));
     world_init(kit->world,

@@ -164,14 +164,15 @@ struct model_type {
     /* A message of a stream that its fate refuses. It has no effect and gets no reply here, but what it
      * says about its connection holds for the messages behind it. May be NULL. */
     void (*see_refused)(void *state, const struct model_request *request);
-    /* A background event of the model's own: what is the low byte it was scheduled with. */
+    /* A background event of the model's own: what is the low byte it was scheduled with. NULL: it
+     * schedules none. */
     void (*event)(void *state, uint8_t what, uint64_t a, uint64_t b);
-    /* Faults are over: end what was injected (pauses, outages); rules of the service go on. */
+    /* Faults are over: end what was injected (pauses, outages); rules of the service go on. May be NULL. */
     void (*heal)(void *state);
     /* Background effects still to come that the end checks wait for (dispatches, late replication);
      * releases and expiries of the service's own clock do not count. NULL: none ever. */
     uint32_t (*pending)(const void *state);
-    /* Digest of an identity that the request carries (task name), 0 if none. Pure. */
+    /* Digest of an identity that the request carries (task name), 0 if none. Pure. May be NULL. */
     uint64_t (*identity)(const struct port_method *method, const void *payload);
     /* Tells apart the uses of an identity that a client may reuse, by the state in which a request is
      * sent. It must not change that state. NULL: each identity is used once. */

@@ -17,7 +17,6 @@
 
 #define ARENA_SOFT_CAP_DEFAULT ((size_t)8 << 20)
 #define EVENTS_MAX_DEFAULT     (UINT64_C(1) << 20)
-#define TRACE_RING_COUNT       64u
 #define LOOP_RESTARTS          3u    /* in a row, without a fault or progress */
 #define PATIENCE_LEAST         1000u /* requests */
 #define RESTARTS_BEFORE_EXPIRY 2u /* without faults, to tell a declared stop from a passing error */
@@ -152,7 +151,7 @@ static void create_run(struct runner *runner,
                                 .ties_from_tape = (config->faults.kinds >> FAULT_ORDER & 1) != 0});
     journal_init(&run->journal, arena);
     run->journal.keeps_last = !request->keep_trace;
-    trace_init(&run->trace, arena, TRACE_RING_COUNT);
+    run->trace = (struct trace){0};
     fault_init(&run->fault, &config->faults, &run->choice, config->profile);
     world_init(
         &run->world, arena, &run->choice, &run->sched, &run->journal, &run->trace, &run->fault);

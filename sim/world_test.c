@@ -29,7 +29,7 @@ static void open_kit(struct kit *kit)
     choice_init(&kit->choice, &kit->arena, &(struct choice_options){0});
     sched_init(&kit->sched, &kit->arena, NULL, &(struct sched_options){0});
     journal_init(&kit->journal, &kit->arena);
-    trace_init(&kit->trace, &kit->arena, 256);
+    kit->trace = (struct trace){0};
     fault_init(&kit->fault, &kit->menu, &kit->choice, PROFILE_DOCUMENTED);
     world_init(&kit->world,
                &kit->arena,
@@ -76,7 +76,6 @@ static void a_note_gets_the_time_and_the_next_position(void **state)
     assert_int_equal(journal_at(&kit.journal, 1)->time, 55);
     assert_int_equal(world_now(&kit.world), 55);
     assert_int_equal(kit.trace.count, 2);
-    assert_int_equal(kit.trace.recorded, 0); /* the journal is the record */
 }
 
 /* Digest of a trace with one entry. */

@@ -4,12 +4,6 @@
 
 #define CHUNK_COUNT_MIN 16u
 
-static const char *const kind_names[] = {
-#define X(constant, name, sentence) [constant] = (name),
-#include "sim/history/journal_kinds.def"
-#undef X
-};
-
 static const char *const configured_names[] = {
     "nothing", "created", "changed", "removed", "claimed", "declared", "emptied", "extended"};
 _Static_assert(ARRAY_COUNT(configured_names) == CONFIGURED_COUNT, "each has a name");
@@ -60,18 +54,11 @@ static const char *const rule_names[] = {
     [CONTRACT_CONNECTION_GROWTH] = "open connections and files keep growing in number",
 };
 
-_Static_assert(ARRAY_COUNT(kind_names) == JOURNAL_KIND_COUNT, "every kind has a name");
 _Static_assert(ARRAY_COUNT(stop_cause_names) == STOP_CAUSE_RESTART + 1, "every cause has a name");
 _Static_assert(ARRAY_COUNT(abort_cause_names) == ABORT_CAUSE_DECLINED + 1,
                "every cause has a name");
 _Static_assert(ARRAY_COUNT(rule_names) == CONTRACT_RULE_COUNT, "every rule has a name");
 _Static_assert((JOURNAL_CHUNK & (JOURNAL_CHUNK - 1)) == 0, "a position splits by shift and mask");
-
-const char *journal_kind_name(uint32_t kind)
-{
-    CHECK(kind < ARRAY_COUNT(kind_names));
-    return kind_names[kind];
-}
 
 const char *configured_name(uint32_t configured)
 {
@@ -174,16 +161,6 @@ void journal_turn(struct journal *journal, const struct journal_entry *entry, ui
 {
     add_chunk(journal);
     journal_tell(journal, entry, position);
-}
-
-uint32_t journal_append(struct journal *journal, const struct journal_entry *entry)
-{
-    CHECK(entry->kind != JOURNAL_NONE);
-    CHECK(entry->kind < JOURNAL_KIND_COUNT);
-    const uint32_t position = journal->count;
-    journal_copy(journal_place(journal), entry);
-    journal_publish(journal);
-    return position;
 }
 
 uint32_t journal_first(const struct journal *journal)

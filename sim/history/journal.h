@@ -252,11 +252,8 @@ void journal_listen(struct journal *journal,
                     void *context,
                     void (*listener)(void *, const struct journal_entry *, uint32_t));
 
-/* Append a copy; returns its position from 0. O(1). */
-uint32_t journal_append(struct journal *journal, const struct journal_entry *entry);
-
-/* What journal_append is made of, for world_note: the place of the next entry, to be written in
- * full, and then its publication. There always is a place, and the listener is called last, so that
+/* An entry is appended in two steps: take the place of the next entry, to be written in
+ * full, and then publish it. There always is a place, and the listener is called last, so that
  * nothing of the caller has to be kept meanwhile. */
 static inline struct journal_entry *journal_place(struct journal *journal)
 {
@@ -326,9 +323,6 @@ uint32_t journal_first(const struct journal *journal);
 
 /* An entry that is kept. */
 const struct journal_entry *journal_at(const struct journal *journal, uint32_t position);
-
-/* "host_accepted". */
-const char *journal_kind_name(uint32_t kind);
 
 /* Names that an entry alone cannot tell; either may be NULL, and an empty answer means unknown. */
 struct journal_names {

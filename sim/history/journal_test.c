@@ -2,6 +2,7 @@
  */
 #include "sim/history/journal.h"
 
+#include "sim/history/journal_testkit.h"
 #include "sim/tape/choice.h"
 #include "sinks/base/test.h"
 #include "sinks/port/port.h"

@@ -1,5 +1,7 @@
 #include "sim/judge/oracle_testkit.h"
 
+#include "sim/history/journal_testkit.h"
+
 #include <string.h>
 
 static _Alignas(16) uint8_t kit_memory[1 << 20];

@@ -265,7 +265,7 @@ void toy_open(struct toy *toy,
     arena_init(&toy->arena, toy->memory, ARENA_SIZE, ARENA_SIZE);
     choice_init(&toy->choice, &toy->arena, &toy->choice_options);
     sched_init(&toy->sched, &toy->arena, &toy->choice, &sched_options);
-    trace_init(&toy->trace, &toy->arena, 256);
+    toy->trace = (struct trace){0};
     journal_init(&toy->journal, &toy->arena);
     fault_init(&toy->fault, &toy->menu, &toy->choice, PROFILE_ADVERSARY);
     world_init(toy->world,

@@ -2,21 +2,12 @@
 
 #include "sinks/base/check.h"
 #include "sinks/base/digest.h"
+#include "sinks/base/varint.h"
 #include "sinks/port/cloudtasks.h"
 
 #include <string.h>
 
 #define NAME_TAG 0x0au /* field 1, length-delimited */
-
-static size_t varint_size(size_t value)
-{
-    size_t size = 1;
-    while (value >= 0x80) {
-        value >>= 7;
-        size++;
-    }
-    return size;
-}
 
 size_t envelope_task_size(size_t name_size, size_t payload_size)
 {
@@ -50,23 +41,13 @@ static uint8_t *put_bytes(uint8_t *place, struct bytes value)
     return place + value.size;
 }
 
-static uint8_t *put_varint(uint8_t *place, size_t value)
-{
-    for (; value >= 0x80; value >>= 7) {
-        *place = (uint8_t)(value | 0x80);
-        place++;
-    }
-    *place = (uint8_t)value;
-    return place + 1;
-}
-
 /* The wire form of a task: its name, then the payload, which has none. */
 static uint8_t *
 put_task(uint8_t *place, const struct envelope_parts *parts, size_t name_size, struct bytes *name)
 {
     struct byte_writer writer;
     *place = NAME_TAG;
-    place = put_varint(place + 1, name_size);
+    place = varint_put(place + 1, name_size);
     *name = (struct bytes){place, name_size};
     byte_writer_init(&writer, place, name_size);
     identity_write_name(&writer, parts->queue, parts->identity);

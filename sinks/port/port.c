@@ -269,7 +269,7 @@ uint8_t *port_nested_encode(const struct port_message *message, const void *valu
     if (varint_size(size) > 1) {
         memmove(out + varint_size(size), out + 1, size);
     }
-    return put_varint(out, size) + size;
+    return varint_put(out, size) + size;
 }
 
 void port_encode(const struct port_message *message, const void *value, struct byte_writer *writer)

@@ -7,6 +7,7 @@
 #ifndef SINKS_PORT_UNROLLED_H
 #define SINKS_PORT_UNROLLED_H
 
+#include "sinks/base/varint.h"
 #include "sinks/port/code.h"
 
 /* Other builds than an optimised one by GCC run the same code as loops, which compiles much faster. */
@@ -36,20 +37,6 @@ static inline const struct port_unrolled_code *unrolled_of(const struct port_mes
     UNROLL_FULLY for (uint32_t index = 0; index < (message)->field_count; index++)
 
 /* --- encoding ---------------------------------------------------------------------------------- */
-
-static inline size_t varint_size(uint64_t value)
-{
-    return LIKELY(value < 0x80) ? 1 : highest_bit(value) / 7 + 1;
-}
-
-static inline uint8_t *put_varint(uint8_t *out, uint64_t value)
-{
-    for (; UNLIKELY(value >= 0x80); value >>= 7) {
-        *out++ = (uint8_t)(value | 0x80);
-    }
-    *out++ = (uint8_t)value;
-    return out;
-}
 
 /* By the table, for the fields that are not plain. */
 size_t port_field_encoded_size(const struct port_field *field, const uint8_t *value);
@@ -107,14 +94,14 @@ unrolled_encode(const struct port_message *message, const uint8_t *value, uint8_
         }
         for (uint32_t i = 0; i < items.count; i++) {
             const uint8_t *item = field_item(field, items, i);
-            out = put_varint(out, field_tag(field));
+            out = varint_put(out, field_tag(field));
             if (field_is_nested(field)) {
                 out = port_nested_encode(field->message, item_message(item), out);
             } else if (field_is_scalar(field)) {
-                out = put_varint(out, item_scalar(field, item));
+                out = varint_put(out, item_scalar(field, item));
             } else {
                 const struct bytes bytes = item_bytes(item);
-                out = put_varint(out, bytes.size);
+                out = varint_put(out, bytes.size);
                 out = bytes.size == 0 ? out
                                       : (uint8_t *)memcpy(out, bytes.data, bytes.size) + bytes.size;
             }

@@ -28,7 +28,7 @@ static void start(struct bench *bench, void *memory, struct bytes ddl)
     choice_init(&bench->choice, arena, &(struct choice_options){.mode = CHOICE_CALM});
     sched_init(&bench->sched, arena, &bench->choice, &(struct sched_options){0});
     journal_init(&bench->journal, arena);
-    trace_init(&bench->trace, arena, 256);
+    bench->trace = (struct trace){0};
     fault_init(&bench->fault, &bench->menu, &bench->choice, PROFILE_DOCUMENTED);
     world_init(&bench->world,
                arena,

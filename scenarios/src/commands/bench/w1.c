@@ -132,7 +132,7 @@ static void note(struct run *run, const struct sched_event *event, uint32_t reco
     run->digest = digest ^ digest >> 16;
     const enum trace_kind kind =
         (enum trace_kind)(TRACE_W1_REQUEST + (event->kind - (uint32_t)W1_REQUEST));
-    trace_event(&run->trace, kind, event->due, event->node, record, token);
+    trace_fold(&run->trace, kind, event->due, event->node, record, token);
 }
 
 /* --- sending -------------------------------------------------------------------------------- */
@@ -411,7 +411,7 @@ static struct run *run_start(struct arena *arena, const struct w1_size *size, ui
     run->applied =
         arena_take_zeroed(arena, (size_t)size->subtasks * size->records * sizeof(*run->applied));
     sched_init(&run->sched, arena, NULL, &(struct sched_options){.ties_from_tape = false});
-    trace_init(&run->trace, arena, 256);
+    run->trace = (struct trace){0};
     const uint64_t crash_bound = (uint64_t)size->records * 600;
     const uint32_t crash =
         random_below(run, crash_bound < 1000000 ? (uint32_t)crash_bound : 1000000);

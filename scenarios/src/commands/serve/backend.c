@@ -15,7 +15,6 @@
 #define PAGES_RETURNED_MIN ((size_t)256 << 10)
 #define SMALL_PAGES_SIZE   ((size_t)8 << 20)
 #define NOTES_MAX          100u
-#define TRACE_RING_COUNT   64u
 #define PENDING_EVENTS_MAX (UINT32_C(1) << 24)
 
 /* A leg of the link takes 1 ns. Looking this far ahead answers a call within the input that sent it. */
@@ -109,7 +108,7 @@ static void create_world(struct backend *backend)
                NULL,
                &(struct sched_options){.event_count_max = PENDING_EVENTS_MAX});
     journal_init(&backend->journal, arena);
-    trace_init(&backend->trace, arena, TRACE_RING_COUNT);
+    backend->trace = (struct trace){0};
     fault_init(&backend->fault, &settings->menu, &backend->choice, settings->profile);
     backend->fault.offers_all = !settings->redraws_faults;
     world_init(world,

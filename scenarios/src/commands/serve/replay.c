@@ -81,7 +81,7 @@ static void start_job(struct replay *replay)
     sched_init(&replay->sched, &replay->arena, NULL, &(struct sched_options){0});
     journal_init(&replay->journal, &replay->arena);
     replay->journal.keeps_last = true;
-    trace_init(&replay->trace, &replay->arena, 1);
+    replay->trace = (struct trace){0};
     world_init(&replay->world,
                &replay->arena,
                NULL,

@@ -1,6 +1,8 @@
 /* Reads and writes Kafka's primitive types. */
 #include "scenarios/src/edge/kafka/wire.h"
 
+#include "sinks/base/varint.h"
+
 void *kafka_take(struct kafka_memory *memory, size_t count, size_t size)
 {
     const size_t overhead = 32; /* of a block in the pool */
@@ -127,11 +129,7 @@ void kafka_write_int(struct kafka_writer *writer, int64_t value, size_t size)
 
 static void write_varint(struct kafka_writer *writer, uint64_t value)
 {
-    uint8_t data[10];
-    struct byte_writer varint;
-    byte_writer_init(&varint, data, sizeof(data));
-    byte_writer_varint(&varint, value);
-    buffer_append(&writer->bytes, byte_writer_view(&varint));
+    (void)varint_put(buffer_extend(&writer->bytes, varint_size(value)), value);
 }
 
 void kafka_write_zigzag(struct kafka_writer *writer, int64_t value)

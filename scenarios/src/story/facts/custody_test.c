@@ -9,6 +9,7 @@
 #include "scenarios/src/story/cause/diagnosis.h"
 #include "sim/engine/feed.h"
 #include "sim/engine/group.h"
+#include "sim/history/journal_testkit.h"
 #include "sim/link/link_internal.h"
 #include "sim/model.h"
 #include "sim/outputs.h"

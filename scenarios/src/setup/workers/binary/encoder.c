@@ -2,6 +2,7 @@
 
 #include "models/values/json_span.h"
 #include "scenarios/src/base/words.h"
+#include "sinks/base/varint.h"
 
 #include <float.h>
 #include <inttypes.h>
@@ -57,10 +58,7 @@ void encoder_define(struct text_pool *pool, struct message_schema *schema, struc
 
 void encoder_varint(struct message_encoder *encoder, uint64_t number)
 {
-    uint8_t room[10];
-    struct byte_writer writer = {.data = room, .capacity = sizeof room};
-    byte_writer_varint(&writer, number);
-    buffer_append(&encoder->out, (struct bytes){room, writer.size});
+    (void)varint_put(buffer_extend(&encoder->out, varint_size(number)), number);
 }
 
 void encoder_zigzag(struct message_encoder *encoder, int64_t number)
