@@ -76,8 +76,6 @@ struct model_request {
     uint64_t stream;      /* 0: unary */
     uint8_t kind;         /* enum port_envelope_kind */
     bool is_disconnected; /* its connection has ended, or its sender has given it up */
-    const struct port_method
-        *sender_method_or_null; /* in the sender's tables, which may be older */
 };
 
 /* A reply: status and payload. The payload is cloned by the link as the function returns, unless it

@@ -98,12 +98,6 @@ nanos bigquery_wall(const struct bigquery *state, nanos at)
     return clock_wall(&state->env.world->nodes[state->env.node].clock, at);
 }
 
-bool bigquery_is_from_first_release(const struct model_request *request)
-{
-    return request->sender_method_or_null != NULL &&
-           request->sender_method_or_null->service->method_count <= bigquery_cancel_job_method.id;
-}
-
 bool bigquery_exceeds(const struct bigquery *state,
                       struct quota *quota,
                       nanos length,

@@ -81,9 +81,7 @@ enum bigquery_reason bigquery_copy_end(struct bigquery *state, struct job *job)
 enum bigquery_reason bigquery_query_end(struct bigquery *state, struct job *job)
 {
     const struct bigquery_job_configuration_query *query = job->configuration->query;
-    const bool is_legacy = query->has_use_legacy_sql
-                               ? query->use_legacy_sql
-                               : !bigquery_is_from_first_release(&job->request);
+    const bool is_legacy = !query->has_use_legacy_sql || query->use_legacy_sql;
     struct select select;
     if (is_legacy || !bigquery_parse_select(state, job->project, query, &select) ||
         !select_is_whole(&select)) {

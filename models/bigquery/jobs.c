@@ -273,9 +273,7 @@ static void start_job(struct bigquery *state,
 {
     const struct bigquery_job_configuration *configuration = insert->job->configuration;
     job->state = BIGQUERY_JOB_PENDING;
-    job->request = (struct model_request){.request = request->request,
-                                          .attempt = request->attempt,
-                                          .sender_method_or_null = request->sender_method_or_null};
+    job->request = (struct model_request){.request = request->request, .attempt = request->attempt};
     job->scratch.arena = state->env.world->arena;
     if (fails_at_once(state, configuration)) {
         job->state = BIGQUERY_JOB_DONE;

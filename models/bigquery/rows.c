@@ -35,9 +35,7 @@ static void take_descriptor(struct bigquery *state,
 }
 
 /* A connection outlives the columns of a table that is replaced or made anew. */
-static void bind(const struct bigquery *state,
-                 struct connection *connection,
-                 const struct model_request *request)
+static void bind(const struct bigquery *state, struct connection *connection)
 {
     const struct table *table = connection->stream->table;
     connection->bound_to = table->schemas;
@@ -45,7 +43,6 @@ static void bind(const struct bigquery *state,
         .scratch = &connection->scratch,
         .descriptor = connection->descriptor,
         .takes_changes = connection->stream->is_default && table->key.count > 0,
-        .infers_labels = bigquery_is_from_first_release(request),
     };
     connection->binding =
         binding_of_descriptor(&connection->binder,
@@ -92,7 +89,7 @@ enum schema_fit bigquery_take_schema(struct bigquery *state,
         return SCHEMA_WRONG;
     }
     if (connection->bound_to != connection->stream->table->schemas) {
-        bind(state, connection, request);
+        bind(state, connection);
     }
     choose_defaults(connection, append);
     return connection->binder.fit;

@@ -371,9 +371,6 @@ void *bigquery_take(struct bigquery *state, size_t size);
 struct named *bigquery_named(struct bigquery *state, uint32_t resource);
 /* The service's wall clock at an instant. */
 nanos bigquery_wall(const struct bigquery *state, nanos at);
-/* Whether the sender is a plugin built with the tables of 0.1.0. These have no field labels and no SQL
- * dialect, so the model takes the right ones for granted. */
-bool bigquery_is_from_first_release(const struct model_request *request);
 
 /* Count one more of what an option allows in each period of this length. True: it is one too many. */
 bool bigquery_exceeds(const struct bigquery *state,

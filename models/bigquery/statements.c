@@ -228,8 +228,7 @@ void bigquery_query(struct bigquery *state,
         bigquery_explain(replies, "the model does not understand this statement: ", query->query);
         return;
     }
-    if (query->has_use_legacy_sql ? query->use_legacy_sql
-                                  : !bigquery_is_from_first_release(request)) {
+    if (!query->has_use_legacy_sql || query->use_legacy_sql) {
         bigquery_refuse(state, request, PORT_INVALID_ARGUMENT, BIGQUERY_REASON_INVALID, replies);
         CLAUSE_APPLIES("BQJ-23");
         bigquery_explain(replies, "GoogleSQL needs use_legacy_sql = false: ", query->query);

@@ -285,17 +285,7 @@ struct link_call *link_call_new(struct link *link,
     call->may_take_effect = true;
     link->effects_pending++;
     const struct port_message *message = known->method->request;
-    if (envelope->payload != NULL && method != known->method) {
-        /* A plugin's tables may be older. It can read responses as they are: its structs are prefixes. */
-        call->block_size = port_upgrade_size(message, method->request, envelope->payload);
-        call->block = arena_take_recycled(link->world->arena, call->block_size);
-        call->payload = port_upgrade_into(message,
-                                          method->request,
-                                          envelope->payload,
-                                          call->block,
-                                          call->block_size,
-                                          &call->payload_digest);
-    } else if (envelope->payload != NULL) {
+    if (envelope->payload != NULL) {
         call->block_size = port_clone_size(message, envelope->payload);
         call->block = arena_take_recycled(link->world->arena, call->block_size);
         call->payload = port_clone_into(
@@ -848,7 +838,6 @@ static struct model_request request_of(const struct link_call *call)
         .stream = call->stream_or_null == NULL ? 0 : call->stream_or_null->number,
         .kind = call->kind,
         .is_disconnected = call->stream_or_null != NULL && call->stream_or_null->is_cut,
-        .sender_method_or_null = call->method,
     };
 }
 

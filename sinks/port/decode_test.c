@@ -79,14 +79,17 @@ static void write_hex(struct byte_writer *writer, const char *hex)
 /* Generated code, the table and a strict view agree on the value. */
 static void check_copies(const struct port_message *message, const void *value, struct bytes input)
 {
+    struct port_message by_table = *message;
+    by_table.code = NULL;
+    by_table.is_unrolled = false;
     uint64_t digests[2];
     size_t size = port_clone_size(message, value);
     void *block = malloc(size);
-    assert_int_equal(port_upgrade_size(message, message, value), size);
+    assert_int_equal(port_clone_size(&by_table, value), size);
     assert_true(
         port_equal(message, value, port_clone_into(message, value, block, size, &digests[0])));
-    assert_true(port_equal(
-        message, value, port_upgrade_into(message, message, value, block, size, &digests[1])));
+    assert_true(
+        port_equal(message, value, port_clone_into(&by_table, value, block, size, &digests[1])));
     assert_int_equal(digests[0], digests[1]);
     free(block);
     if (port_view_size(message, input, &size) == ERR_OK) {
@@ -172,20 +175,7 @@ static void nesting_is_bounded(void **state)
     }
 }
 
-static void an_older_struct_is_upgraded(void **state)
-{
-    (void)state;
-    const struct old_node old = {{&BYTES_LITERAL("a"), 1}};
-    const size_t size = port_upgrade_size(&node_message, &old_node_message, &old);
-    void *block = malloc(size);
-    const void *upgraded =
-        port_upgrade_into(&node_message, &old_node_message, &old, block, size, NULL);
-    assert_true(port_equal(&node_message, upgraded, &(struct node){.texts = old.texts}));
-    free(block);
-}
-
 TEST_MAIN(decode,
           TEST(parsing_follows_the_protobuf_rules),
           TEST(the_canonical_form_is_a_fixed_point),
-          TEST(nesting_is_bounded),
-          TEST(an_older_struct_is_upgraded))
+          TEST(nesting_is_bounded))

@@ -306,8 +306,7 @@ void port_encode(const struct port_message *message, const void *value, struct b
 
 size_t port_clone_size(const struct port_message *message, const void *value)
 {
-    return message->code != NULL ? message->code->size(value)
-                                 : port_upgrade_size(message, message, value);
+    return message->code != NULL ? message->code->size(value) : port_table_size(message, value);
 }
 
 static inline void *
@@ -321,29 +320,18 @@ finish_clone(const struct cloning *to, size_t memory_size, uint64_t *digest_or_n
     return to->block.memory;
 }
 
-void *port_upgrade_into(const struct port_message *message,
-                        const struct port_message *older,
-                        const void *value,
-                        void *memory,
-                        size_t memory_size,
-                        uint64_t *digest_or_null)
-{
-    struct cloning to = {.block = block_of(memory, memory_size)};
-    (void)port_table_clone(&to, message, older, value);
-    return finish_clone(&to, memory_size, digest_or_null);
-}
-
 void *port_clone_into(const struct port_message *message,
                       const void *value,
                       void *memory,
                       size_t memory_size,
                       uint64_t *digest_or_null)
 {
-    if (message->code == NULL) {
-        return port_upgrade_into(message, message, value, memory, memory_size, digest_or_null);
-    }
     struct cloning to = {.block = block_of(memory, memory_size)};
-    message->code->clone(&to, value, block_struct(&to.block, message->size));
+    if (message->code == NULL) {
+        (void)port_table_clone(&to, message, value);
+    } else {
+        message->code->clone(&to, value, block_struct(&to.block, message->size));
+    }
     return finish_clone(&to, memory_size, digest_or_null);
 }
 

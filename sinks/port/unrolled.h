@@ -159,7 +159,7 @@ unrolled_clone_nested(struct cloning *to, const struct port_field *field, const 
         copy = block_struct(&to->block, message->size);
         message->code->clone(to, value, copy);
     } else {
-        copy = port_table_clone(to, message, message, value);
+        copy = port_table_clone(to, message, value);
     }
     digest_add(to,
                field->type == PORT_MESSAGE && message_is_flat(message) ? field->number : 0,

@@ -237,8 +237,7 @@ static void bind_field(struct binder *binder,
     if (!assign(level->binding, index, field->number)) {
         report(binder, SCHEMA_WRONG, "its name or number is not unique");
     } else if ((field->label == BIGQUERY_LABEL_REPEATED) !=
-                   (column->mode == BIGQUERY_FIELD_REPEATED) &&
-               !(field->label == BIGQUERY_LABEL_NONE && binder->infers_labels)) {
+               (column->mode == BIGQUERY_FIELD_REPEATED)) {
         report(binder, SCHEMA_WRONG, "repeated in only one of descriptor and table");
     } else if (bigquery_children(column).count > 0 && named.message != NULL) {
         bound->record_or_null = make_binding(binder->scratch, bigquery_children(column));

@@ -48,7 +48,6 @@ struct binder {
     struct model_scratch *scratch;
     const struct bigquery_descriptor *descriptor;
     bool takes_changes;   /* _CHANGE_TYPE and _CHANGE_SEQUENCE_NUMBER are allowed */
-    bool infers_labels;   /* a field without a label is repeated if its column is */
     enum schema_fit fit;  /* read */
     uint32_t change_type; /* read: field numbers; 0 none */
     uint32_t change_sequence;

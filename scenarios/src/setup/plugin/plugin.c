@@ -164,10 +164,13 @@ static enum err check_tables(const struct loading *loading,
         what[byte_writer_view(&writer).size] = '\0';
         return reject(loading, ERR_INVALID, what);
     }
-    const enum err err = plugin_tables_check(own, *service, &writer);
-    what[byte_writer_view(&writer).size] = '\0';
-    if (err != ERR_OK) {
-        return reject(loading, err, what);
+    const char *difference = plugin_tables_difference(own, *service);
+    if (difference != NULL) {
+        (void)snprintf(what,
+                       sizeof what,
+                       "it was built with another definition of %s; rebuild it with this release",
+                       difference);
+        return reject(loading, ERR_VERSION, what);
     }
     return ERR_OK;
 }

@@ -1,17 +1,12 @@
-/* Whether the tables of a service that a plugin brings mean the same as the host's: then a request
- * made by one can be read by the other. */
+/* Whether a plugin was built with the host's tables of a service. Only then can each read the
+ * structs of the other. */
 #ifndef SCENARIOS_SRC_SETUP_PLUGIN_PLUGIN_TABLES_H
 #define SCENARIOS_SRC_SETUP_PLUGIN_PLUGIN_TABLES_H
 
-#include "sinks/base/bytes.h"
-#include "sinks/base/err.h"
 #include "sinks/port/port.h"
 
-/* Compare by names. The plugin may lack methods, and fields at the end of a message.
- * ERR_OK, or ERR_VERSION with a note of what was seen
- * and what is allowed; or ERR_INVALID when a part is missing. */
-MUST_USE enum err plugin_tables_check(const struct port_service *plugin,
-                                      const struct port_service *host,
-                                      struct byte_writer *message);
+/* The name of the first service, method or message that differs, or NULL. */
+const char *plugin_tables_difference(const struct port_service *plugin,
+                                     const struct port_service *host);
 
 #endif

@@ -129,20 +129,19 @@ static void a_plugin_with_other_tables_is_one_line(void **state)
     } changes[] = {
         {"PORT_FIELD_BYTES(generic_put_request, 1, key)",
          "PORT_FIELD_U64(generic_put_request, 1, key)",
-         "generic_put_request"},
+         "of generic_put_request; rebuild"},
         {"PORT_FIELD_BYTES(generic_put_request, 2, value)",
          "PORT_FIELD_BYTES(generic_put_request, 7, value)",
-         "generic_put_request.value: number is 7; allowed: 2"},
+         "of generic_put_request; rebuild"},
         {"PORT_FIELD_TEXT(generic_put_request, 4, destination)",
          "PORT_FIELD_BYTES(generic_put_request, 4, destination)",
-         "generic_put_request.destination: type is "},
+         "of generic_put_request; rebuild"},
         {"PORT_METHOD(generic, 1, put, \"Put\"",
          "PORT_METHOD(generic, 2, put, \"Put\"",
-         "generic.Put: its id is 2; allowed: 1"},
-        {"put, \"Put\"", "put, \"Push\"", "generic.Push: the service has no such method"},
-        {"&generic_put_request_message,", "NULL,", "Put is missing in its tables"},
-        /* A method may have gained its response since the plugin was built. */
-        {"&generic_put_result_message)", "NULL)", NULL},
+         "of Put; rebuild"},
+        {"put, \"Put\"", "put, \"Push\"", "of Put; rebuild"},
+        {"&generic_put_request_message,", "NULL,", "of Put; rebuild"},
+        {"&generic_put_result_message)", "NULL)", "of Put; rebuild"},
     };
     struct workshop *workshop = *state;
     workshop_make_kit(workshop);
@@ -157,9 +156,8 @@ static void a_plugin_with_other_tables_is_one_line(void **state)
                       "cc -std=c11 -I. -I\"$ROOT\" -fPIC -fvisibility=hidden -shared sink.c"
                       " sinks/port/generic.c kit.a -o other.so",
                       0);
-        const bool fits = changes[i].says == NULL;
-        workshop_must(workshop, "\"$SINKPROOF\" run scenario.json --sink other.so", fits ? 0 : 2);
-        workshop_says(workshop, fits ? "holds" : changes[i].says);
+        workshop_must(workshop, "\"$SINKPROOF\" run scenario.json --sink other.so", 2);
+        workshop_says(workshop, changes[i].says);
     }
 }
 

@@ -8,9 +8,6 @@
 
 #define SAMPLES 256u
 
-/* No check assumes it, but commands written for 0.4.0 may lift it. */
-#define FORMER_CONDITION "unbounded-input"
-
 condition_set condition_bit(const struct ruleset *rules, const struct condition *condition)
 {
     return UINT64_C(1) << (condition - rules->conditions);
@@ -34,7 +31,7 @@ bool conditions_lift(struct ruleset *rules, const char *names)
         struct condition *condition = ruleset_condition(rules, name);
         if (condition != NULL && condition->is_liftable) {
             condition->is_lifted = true;
-        } else if (condition != NULL || !bytes_equal(name, BYTES_LITERAL(FORMER_CONDITION))) {
+        } else {
             complain("check: --without \"%.*s\": %s; allowed: %s",
                      (int)name.size,
                      names,

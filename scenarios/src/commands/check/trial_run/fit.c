@@ -208,15 +208,14 @@ static const char *remedy_of(const struct trial *trial)
                            : "and give its table with the contract's schema");
 }
 
-static void explain(const struct trial *trial, const char *label)
+static void explain(const struct trial *trial)
 {
     struct session *session = trial->stages->generator->session;
     const struct sight *sight = trial->sight;
     const char *method =
         stack_trace_read(&session->texts, bytes_of_text(sight->error.stack)).method;
-    complain("%s: %s: in the trial run, without faults, %s",
+    complain("%s: no verdict: in the trial run, without faults, %s",
              trial->type->sink.name,
-             label,
              sight->has_handed_row ? "the sink rejected every row"
                                    : "the job failed before the sink got a row");
     (void)fprintf(stderr, "  error:  %s\n", sight->error.exception);
@@ -336,13 +335,8 @@ enum status fit_stage(struct stages *stages)
         return STATUS_USAGE;
     }
     if (rejects_rows) {
-        /* These flags ask for the first seed that fails, and scripts of earlier releases expect it. */
-        const bool goes_on = session->options->given[OPTION_SEEDS] &&
-                             session->options->given[OPTION_STOP_AT] &&
-                             !hosted_board(session->hosted_or_null)->has_linkage_error &&
-                             trial.sight->error.advice[0] == '\0';
-        explain(&trial, goes_on ? "warning" : "no verdict");
-        return goes_on ? trial.status : STATUS_USAGE;
+        explain(&trial);
+        return STATUS_USAGE;
     }
     /* Later stages report a failure that repeats. One that does not must not go unseen. */
     if (trial.has_findings) {
