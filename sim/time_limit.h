@@ -25,6 +25,12 @@ static inline bool time_limit_is_expiry(enum time_limit limit)
     return limit != TIME_LIMIT_NONE && limit < TIME_LIMIT_SESSION;
 }
 
+/* The program has chosen these itself, whereas it can only live with those of a service. */
+static inline bool time_limit_is_own(enum time_limit limit)
+{
+    return limit == TIME_LIMIT_STATE || limit == TIME_LIMIT_REDIS_KEY;
+}
+
 /* Here and below, a length of 0 is no limit. */
 static inline nanos time_limit_shorter(nanos one, nanos other)
 {

@@ -73,7 +73,9 @@ struct flink_job_state {
 
     enum flink_job_order order;
     int scale;
-    uint32_t changes; /* at the last offer of a failure */
+    uint32_t completions; /* of checkpoints, since its process started */
+    bool has_gone_back;   /* to an older checkpoint */
+    uint32_t changes;     /* at the last offer of a failure */
     nanos held_since;
     nanos write_held_until;
     bool must_kill;

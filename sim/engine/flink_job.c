@@ -17,6 +17,7 @@ enum {
     FAILURE_KILL,
     FAILURE_SCALE_DOWN,
     FAILURE_SCALE_UP,
+    FAILURE_GO_BACK,
 };
 
 /* The outcomes of job.checkpoint. */
@@ -68,6 +69,11 @@ int flink_job_scale(const struct feed *feed)
     return feed->flink.scale;
 }
 
+bool flink_job_has_gone_back(const struct feed *feed)
+{
+    return feed->flink.has_gone_back;
+}
+
 bool flink_job_is_down(const struct feed *feed)
 {
     return feed->flink.is_down;
@@ -93,6 +99,7 @@ static void see_start(struct feed *feed, const struct flink_job_report *report)
         flink->drain = DRAIN_NOT_ORDERED;
         flink->unfinished = flink->attempt == feed->job->attempt ? flink->unfinished + 1 : 1;
         flink->attempt = feed->job->attempt;
+        flink->completions = 0;
     }
     flink->is_running = true;
     flink->timers.are_ordered = flink->timers.are_firing = false;
@@ -105,6 +112,7 @@ static void see_completion(struct feed *feed)
     struct flink_job_state *flink = &feed->flink;
     flink->saved_since = flink->begun_at;
     flink->has_checkpoint = true;
+    flink->completions++;
     flink->moment =
         flink->moment == FLINK_JOB_IN_CHECKPOINT || flink->moment == FLINK_JOB_IN_RESTORE
             ? FLINK_JOB_BEFORE_COMMIT
@@ -258,8 +266,11 @@ void flink_job_offer_failure(struct feed *feed, const struct half *half)
         flink_job_has_order(feed) || flink->drain != DRAIN_NOT_ORDERED) {
         return;
     }
-    const uint32_t failure =
-        engine_pick(feed->job, ENGINE_SITE_JOB_FAILURE, half->lane, CHOICE_ALL);
+    const bool may_go_back =
+        feed->job->config->older_restores && flink->completions >= 2 && !flink->has_gone_back;
+    const uint32_t offered = may_go_back ? CHOICE_ALL : (UINT32_C(1) << FAILURE_GO_BACK) - 1;
+    const uint32_t failure = engine_pick(feed->job, ENGINE_SITE_JOB_FAILURE, half->lane, offered);
+    flink->has_gone_back |= failure == FAILURE_GO_BACK;
     if (failure == FAILURE_OF_ONE_TASK || failure == FAILURE_OF_ALL_TASKS) {
         feed_note_fault(half,
                         (struct journal_entry){.code = FAULT_CRASH, .b = FLINK_JOB_TASK_FAULT});

@@ -74,6 +74,9 @@ enum flink_job_order flink_job_take_order(struct feed *feed);
 /* By how many subtasks the next start differs from the job's own parallelism: -1, 0 or 1. */
 int flink_job_scale(const struct feed *feed);
 
+/* Whether the job's latest checkpoint was given up for the one before it. That happens at most once. */
+bool flink_job_has_gone_back(const struct feed *feed);
+
 /* The `b` of an injected crash that fails tasks, and leaves the cluster running. No kill has this value. */
 #define FLINK_JOB_TASK_FAULT (1u << 16)
 
