@@ -6,7 +6,7 @@
 #   x_test.c              a unit test of its own; ` * link:` lines in it name the objects it links
 #   x_testkit.c           help for tests; linked by the tests that name it
 #   sinks/base/test.c     the test wrapper, linked into every unit test
-#   scenarios/src/fuzz/fuzz_x.c   a fuzz target; replay.c runs one without libFuzzer, the rest is theirs
+#   sim/tests/fuzz/fuzz_x.c   a fuzz target; replay.c runs one without libFuzzer, the rest is theirs
 
 MAKEFLAGS += -rR --warn-undefined-variables
 .DEFAULT_GOAL := release
@@ -69,16 +69,16 @@ SOURCES := $(sort $(shell find $(FOLDERS) -name build -prune -o -name '*.[ch]' -
 HEADERS := $(filter %.h,$(SOURCES))
 
 # From here on a module is its path without .c: sinks/base/bytes.
-# sinks/hosts/ is no part of the binary, and is built by tools/make/.
-MODULES := $(patsubst %.c,%,$(filter-out sinks/hosts/%,$(filter %.c,$(SOURCES))))
+# sim/guest/ is no part of the binary, and is built by tools/make/.
+MODULES := $(patsubst %.c,%,$(filter-out sim/guest/%,$(filter %.c,$(SOURCES))))
 TESTS := $(filter %_test,$(MODULES))
-FUZZERS := $(filter scenarios/src/fuzz/fuzz_%,$(MODULES))
+FUZZERS := $(filter sim/tests/fuzz/fuzz_%,$(MODULES))
 # SERVER=0 leaves out the folders named net/ and their libraries; each no_server.c takes their place.
 SERVER ?= 1
 WITH_SERVER := $(foreach module,$(MODULES),$(if $(findstring /net/,$(module)),$(module)))
 LEFT_OUT := $(if $(filter 0,$(SERVER)),$(WITH_SERVER),%/no_server)
-PRODUCT := $(filter-out $(TESTS) $(LEFT_OUT) scenarios/src/fuzz/% %_testkit sinks/base/test,$(MODULES))
-MAIN := scenarios/src/commands/main
+PRODUCT := $(filter-out $(TESTS) $(LEFT_OUT) sim/tests/fuzz/% %_testkit sinks/base/test,$(MODULES))
+MAIN := sim/cli/main
 
 # --- Flags -------------------------------------------------------------------------------------
 
@@ -99,18 +99,19 @@ WERROR_CLANG := $(call is_version,$(CLANG),14)
 SANITIZE := -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer \
     -Wframe-larger-than=65536
 
-# Strict C11 is itself a fence: without POSIX macros, clocks and files are undeclared. Only
-# scenarios/ may have them. Tests that expect a failing CHECK leave by longjmp, and gcc's warning
+# Strict C11 is itself a fence: without POSIX macros, clocks and files are undeclared. What
+# iso_only selects gets none. Tests that expect a failing CHECK leave by longjmp, and gcc's warning
 # about clobbered variables fires inside cmocka's macros for it. Full debug information takes a
 # fifth of the build, so the release has it only for code that a plugin's author steps through.
 # Code that runs once for a command or a report gets -O1, which compiles in half the time.
-RARELY_RUN := reports/% $(addprefix scenarios/src/,commands/% run/sweep/% run/search/% hosted/destinations/servers/% \
-    setup/flink/% setup/plugin/% setup/tables/%)
-rarely_run = $(filter $(RARELY_RUN),$(filter-out scenarios/src/commands/bench/% scenarios/src/commands/serve/%,$1))
+RARELY_RUN := reports/% $(addprefix sim/,servers/% sweep/% run/% check/% claims/% project/% cli/%) \
+    $(addprefix scenarios/read/,flink/% plugin/% tables/% project/%)
+rarely_run = $(filter $(RARELY_RUN),$(filter-out reports/story/% sim/claims/bench/%,$1))
+iso_only = $(filter-out models/wire/%,$(filter sinks/% sim/core/% models/%,$1))
 LANGUAGE := -std=c11 -pedantic -fno-common -ffp-contract=off -I. $(THIRD_PARTY)
-file_flags = $(if $(filter scenarios/%,$2),-D_POSIX_C_SOURCE=200809L) \
-    $(if $(filter release/sinks/%,$1/$2),-fPIC -fvisibility=hidden) \
-    $(if $(filter release,$1),$(if $(filter-out sinks/%,$2)$(filter sinks/port/%,$2),-g1)) \
+file_flags = $(if $(call iso_only,$2)$(filter sim/guest/%,$2),,-D_POSIX_C_SOURCE=200809L) \
+    $(if $(filter release/sinks/% release/sim/guest/%,$1/$2),-fPIC -fvisibility=hidden) \
+    $(if $(filter release,$1),$(if $(filter-out sinks/% sim/guest/%,$2)$(filter sinks/port/%,$2),-g1)) \
     $(if $(filter release,$1),$(if $(call rarely_run,$2),-O1)) \
     $(if $(filter tape tape-asan,$1),$(if $(filter-out sinks/base/%,$(filter sinks/%,$2)),\
     -fsanitize=fuzzer-no-link -fno-sanitize-coverage=trace-cmp)) \
@@ -138,7 +139,7 @@ VARIANT_asan := CLANG 1 -O1 -g1 $(SANITIZE)
 VARIANT_coverage := GCC 1 -O0 --coverage
 VARIANT_fuzz := CLANG 1 -O1 -g1 $(SANITIZE) -fsanitize=fuzzer-no-link
 # The tape fuzzer: what it is to reach is the sink's code, so only that is instrumented. What the rest
-# does is told by marks (scenarios/src/fuzz/fuzz_tape.c). No byte of a tape is ever compared by a sink, so
+# does is told by marks (sim/tests/fuzz/fuzz_tape.c). No byte of a tape is ever compared by a sink, so
 # that its comparisons tell nothing.
 VARIANT_tape := CLANG 0 -O2 -g1
 VARIANT_tape-asan := $(VARIANT_asan)
@@ -246,7 +247,7 @@ debug: build/debug/sinkproof ## build/debug/sinkproof with gcc -O0; likewise cla
 clang: build/clang/sinkproof
 asan: build/asan/sinkproof
 pattern: build/pattern/sinkproof
-TAPE_FUZZER := scenarios/src/fuzz/fuzz_tape
+TAPE_FUZZER := sim/tests/fuzz/fuzz_tape
 TAPE_TARGETS := build/tape/$(TAPE_FUZZER) build/tape-asan/$(TAPE_FUZZER)
 READER_TARGETS := $(patsubst %,build/fuzz/%,$(filter-out $(TAPE_FUZZER),$(FUZZERS)))
 FUZZ_TARGETS := $(READER_TARGETS) $(TAPE_TARGETS)
@@ -282,7 +283,8 @@ test_binary = $(if $(filter binary,$(call links,$(call module_of,$1))),\
 
 # Every test may use the simulator, the models and the shared parts of sinks/ without naming them. The linker
 # takes from this archive only what is still undefined.
-CORE := $(filter sim/% models/% sinks/base/% sinks/port/% $(basename $(wildcard sinks/*.c)),$(linked_by_product))
+CORE := $(filter sim/core/% models/% sinks/base/% sinks/port/% $(basename $(wildcard sinks/*.c)),\
+    $(call iso_only,$(linked_by_product)))
 build/%/core.a: build/%/product $$(call objects,$$*,$$(CORE))
 	$(quiet)rm -f $@ && ar qcsDT $@ $(filter %.o,$^)
 
@@ -346,7 +348,7 @@ unit-core: $(CORE_LOGS) ## unit tests with gcc -O0, except those of the command 
 unit-commands: $(filter-out $(CORE_LOGS),$(QUICK_LOGS)) ## the unit tests of the command line
 	@tools/tally $^
 
-fences: build/debug/scenarios/src/tree_tests/fences_test.log ## the include rule: who may include whom
+fences: build/debug/sim/tests/tree/fences_test.log ## the include rule: who may include whom
 	@tools/tally $^
 
 # --- Gates over the text of the tree -----------------------------------------------------------
@@ -373,8 +375,8 @@ build/headers/%.ok: $$(call module_of,$$*) build/$$(call variant_of,$$*)/flags |
 
 headers: $(foreach v,debug clang,$(HEADERS:%=build/headers/$v/%.ok)) ## each header compiles alone
 
-SYMBOL_MODULES := $(filter sinks/% sim/% models/%,$(PRODUCT))
-symbols: $(call objects,release,$(SYMBOL_MODULES)) ## nothing below scenarios/ calls what it may not
+SYMBOL_MODULES := $(call iso_only,$(PRODUCT))
+symbols: $(call objects,release,$(SYMBOL_MODULES)) ## sinks, models and sim/core call only what tools/symbols.allow lists
 	@tools/symbols tools/symbols.allow build/release $(SYMBOL_MODULES)
 
 # The cache decides whether a file is looked at again. Deep analysis of the whole tree takes over an
@@ -470,9 +472,9 @@ foreign: foreign-binaries ## equal digests on arm64, 32 bits and big-endian; FOR
 	EVERY=$(COMPARE_EVERY) tools/determinism $(N_FOREIGN) release $(FOREIGN_VARIANTS)
 
 # The mutator is no part of the others: libFuzzer takes it wherever it is linked.
-MUTATOR := scenarios/src/fuzz/tape_mutator
-FUZZ_PARTS := $(filter-out $(FUZZERS) $(TESTS) scenarios/src/fuzz/replay $(MUTATOR),\
-    $(filter scenarios/src/fuzz/%,$(MODULES))) $(filter-out $(MAIN),$(PRODUCT))
+MUTATOR := sim/tests/fuzz/tape_mutator
+FUZZ_PARTS := $(filter-out $(FUZZERS) $(TESTS) sim/tests/fuzz/replay $(MUTATOR),\
+    $(filter sim/tests/fuzz/%,$(MODULES))) $(filter-out $(MAIN),$(PRODUCT))
 fuzz_link = $(call compiler,$1) $(call ldflags,$1) -fsanitize=fuzzer $(filter %.o,$^) $(LIBRARIES) -o $@
 $(READER_TARGETS): %: %.o build/fuzz/product $(call objects,fuzz,$(FUZZ_PARTS))
 	$(say) LINK $@
@@ -493,7 +495,7 @@ fuzz-smoke: $(FUZZ_TARGETS) ## every fuzz target over its corpus; one that is ki
 # The same targets without libFuzzer, in the variants of the unit tests.
 REPLAYERS := $(foreach variant,$(UNIT_VARIANTS),$(FUZZERS:%=build/$(variant)/%))
 $(REPLAYERS): build/%: build/%.o build/$$(call variant_of,$$*)/product \
-    $$(call objects,$$(call variant_of,$$*),scenarios/src/fuzz/replay $(FUZZ_PARTS))
+    $$(call objects,$$(call variant_of,$$*),sim/tests/fuzz/replay $(FUZZ_PARTS))
 	$(say) LINK $@
 	$(quiet)$(call compiler,$(call variant_of,$*)) $(call ldflags,$(call variant_of,$*)) \
 	    $(filter %.o,$^) $(LIBRARIES) -o $@
@@ -502,11 +504,11 @@ corpus: $(REPLAYERS) ## every fuzz target over its corpus, without libFuzzer
 	$(quiet)tools/corpus $^
 
 COVERAGE_TESTS := $(IN_PROCESS_TESTS:%=build/coverage/%)
-coverage: build/sinkproof build/coverage/sinkproof $(COVERAGE_TESTS) ## lines of sinks, sim, models, and of the judge: at least 90 %
+coverage: build/sinkproof build/coverage/sinkproof $(COVERAGE_TESTS) ## lines of sinks, sim/core, models, and of the judge: at least 90 %
 	$(quiet)$(SHORT_SCENARIOS) | TEST_SECONDS=$(TEST_SECONDS) tools/coverage build/coverage $(COVERAGE_TESTS)
 
 CROSS_OBJECTS := $(foreach v,$(CROSS_VARIANTS),$(call objects,$v,$(SYMBOL_MODULES)))
-cross: $(CROSS_OBJECTS) ## compile sinks, sim, models for aarch64, i686 and s390x (big-endian)
+cross: $(CROSS_OBJECTS) ## compile sinks, sim/core, models for aarch64, i686 and s390x (big-endian)
 
 # One log per test, and a mark for the one that passed: what was killed goes on where it was. A finding
 # hides no other test's. Tests of the command line are left out: valgrind would not see the program that
@@ -619,7 +621,7 @@ demo-parts: $(DEMO_JARS) debug shim
 
 # The gates start this code thousands of times, also where Python is told to write no bytecode.
 COMPILE_PYTHON := python3 -m compileall -q -f --invalidation-mode checked-hash \
-    sinks/hosts/python/sinkproof tools/gates
+    sim/guest/python/sinkproof tools/gates
 
 test: ## install what is missing, build once, and run the fast tests; .ci/run adds those of CI
 	@tools/setup test

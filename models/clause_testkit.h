@@ -5,12 +5,12 @@
  *   - the model draws an outcome that cites it (models/model_testkit.h);
  *   - the test checks a call fate that cites it, with clause_check_fate.
  *
- * scenarios/src/tree_tests/clauses_test.c fails for a modelled clause that no test lists.
+ * sim/tests/tree/clauses_test.c fails for a modelled clause that no test lists.
  */
 #ifndef MODELS_CLAUSE_TESTKIT_H
 #define MODELS_CLAUSE_TESTKIT_H
 
-#include "sim/model.h"
+#include "sim/core/model.h"
 
 struct clause_test {
     const char *ids;

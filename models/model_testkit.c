@@ -1,7 +1,7 @@
 #include "models/model_testkit.h"
 
 #include "models/clause_probe.h"
-#include "sim/history/journal_testkit.h"
+#include "sim/core/history/journal_testkit.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 

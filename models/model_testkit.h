@@ -3,7 +3,7 @@
 #ifndef MODELS_MODEL_TESTKIT_H
 #define MODELS_MODEL_TESTKIT_H
 
-#include "sim/model.h"
+#include "sim/core/model.h"
 
 #define TESTKIT_OPTION_MAX 80
 #define TESTKIT_PIN_MAX    8

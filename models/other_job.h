@@ -3,7 +3,7 @@
 #ifndef MODELS_OTHER_JOB_H
 #define MODELS_OTHER_JOB_H
 
-#include "sim/model.h"
+#include "sim/core/model.h"
 
 #define OTHER_JOB_NAME_COUNT 3u
 

@@ -3,7 +3,7 @@
 #ifndef MODELS_PROVIDED_H
 #define MODELS_PROVIDED_H
 
-#include "sim/model.h"
+#include "sim/core/model.h"
 
 static inline bool provided_by_run(const struct model_request *request)
 {

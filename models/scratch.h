@@ -2,7 +2,7 @@
 #ifndef MODELS_SCRATCH_H
 #define MODELS_SCRATCH_H
 
-#include "sim/arena.h"
+#include "sim/core/arena.h"
 #include "sinks/base/bytes.h"
 #include "sinks/port/port.h"
 

@@ -1,7 +1,7 @@
 /* What of an earlier run's failures is still there. */
-#include "reports/escape.h"
 #include "reports/findings.h"
 #include "reports/text.h"
+#include "sim/os/escape.h"
 
 #include <inttypes.h>
 

@@ -1,7 +1,7 @@
 #include "reports/checklist.h"
 
-#include "reports/escape.h"
 #include "reports/pass.h"
+#include "sim/os/escape.h"
 
 #include <string.h>
 

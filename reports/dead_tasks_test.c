@@ -1,5 +1,5 @@
 /* The one report of all dead tasks.
- * link: reports/dead_tasks reports/screen reports/failure reports/records reports/escape
+ * link: reports/dead_tasks reports/screen reports/failure reports/records sim/os/escape
  * link: reports/findings reports/certificate reports/timeline
  */
 #include "reports/dead_tasks.h"

@@ -1,6 +1,6 @@
 /* An explanation as text: what happened, why it had to, and where a run that passes parts from it. */
-#include "reports/escape.h"
 #include "reports/text.h"
+#include "sim/os/escape.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,8 +1,8 @@
 #include "reports/findings.h"
 
 #include "reports/dead_tasks.h"
-#include "reports/escape.h"
 #include "reports/matrix.h"
+#include "sim/os/escape.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

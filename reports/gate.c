@@ -1,6 +1,6 @@
 #include "reports/gate.h"
 
-#include "reports/escape.h"
+#include "sim/os/escape.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -2,7 +2,7 @@
  * all without its script, which only filters. */
 #include "reports/html.h"
 
-#include "reports/escape.h"
+#include "sim/os/escape.h"
 
 #include <inttypes.h>
 #include <string.h>

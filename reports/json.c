@@ -1,10 +1,10 @@
 #include "reports/json.h"
 
 #include "reports/checklist.h"
-#include "reports/escape.h"
 #include "reports/failure.h"
 #include "reports/upgrade.h"
 #include "reports/windows.h"
+#include "sim/os/escape.h"
 
 #include <jansson.h>
 

@@ -1,8 +1,8 @@
 #include "reports/junit.h"
 
-#include "reports/escape.h"
 #include "reports/failure.h"
 #include "reports/findings.h"
+#include "sim/os/escape.h"
 
 #include <inttypes.h>
 #include <string.h>

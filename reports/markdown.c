@@ -1,7 +1,7 @@
 /* The guarantee matrix as Markdown: a file to commit, whose differences are differences of what is
  * guaranteed. */
-#include "reports/escape.h"
 #include "reports/matrix.h"
+#include "sim/os/escape.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* The matrix as Markdown and as a page, on small literals.
  * link: reports/certificate reports/html reports/html_claim reports/html_lanes reports/html_style
- * link: reports/markdown reports/timeline reports/escape reports/records
+ * link: reports/markdown reports/timeline sim/os/escape reports/records
  */
 #include "reports/matrix.h"
 

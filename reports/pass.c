@@ -1,10 +1,10 @@
 #include "reports/pass.h"
 
 #include "reports/checklist.h"
-#include "reports/escape.h"
 #include "reports/matrix.h"
 #include "reports/timeline.h"
 #include "reports/windows.h"
+#include "sim/os/escape.h"
 #include "sinks/base/check.h"
 
 #include <inttypes.h>

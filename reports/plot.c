@@ -1,6 +1,6 @@
 #include "reports/plot.h"
 
-#include "reports/escape.h"
+#include "sim/os/escape.h"
 #include "sinks/base/check.h"
 
 #include <inttypes.h>

@@ -1,5 +1,5 @@
 /* Tables and scripts of plots: whole texts of a small literal, hostile names in it.
- * link: reports/plot reports/escape reports/report_testkit
+ * link: reports/plot sim/os/escape reports/report_testkit
  */
 #include "reports/plot.h"
 

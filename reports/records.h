@@ -3,6 +3,8 @@
 #ifndef REPORTS_RECORDS_H
 #define REPORTS_RECORDS_H
 
+#include "sim/os/assumptions.h"
+
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -242,13 +244,6 @@ struct report_upgrade {
     uint64_t rolled_back;
     uint64_t state_back;
     bool rolls_back; /* whether that was asked for */
-};
-
-/* What a verdict rests on although no run can show it. */
-struct verdict_assumption {
-    struct verdict_assumption *next;
-    const char *claim;  /* continues "assuming that" */
-    const char *remedy; /* how the user settles it */
 };
 
 /* How much of a source file, or of all, has run. */

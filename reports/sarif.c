@@ -1,8 +1,8 @@
 #include "reports/sarif.h"
 
-#include "reports/escape.h"
 #include "reports/failure.h"
 #include "reports/findings.h"
+#include "sim/os/escape.h"
 
 #include <jansson.h>
 

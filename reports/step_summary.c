@@ -1,10 +1,10 @@
 #include "reports/step_summary.h"
 
-#include "reports/escape.h"
 #include "reports/failure.h"
 #include "reports/findings.h"
 #include "reports/pass.h"
 #include "reports/text.h"
+#include "sim/os/escape.h"
 
 #include <inttypes.h>
 

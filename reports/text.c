@@ -2,13 +2,13 @@
 
 #include "reports/checklist.h"
 #include "reports/dead_tasks.h"
-#include "reports/escape.h"
 #include "reports/failure.h"
 #include "reports/findings.h"
 #include "reports/pass.h"
 #include "reports/screen.h"
 #include "reports/upgrade.h"
 #include "reports/windows.h"
+#include "sim/os/escape.h"
 #include "sinks/base/check.h"
 
 #include <inttypes.h>

@@ -287,7 +287,7 @@ static void the_kill_matrix_shows_who_killed_whom(void **state)
         {.name = "m-3", .scenario = "s", .oracle = "contract", .why = "it does not build"},
         {.name = "m-4",
          .scenario = "",
-         .oracle = "test:sim/x",
+         .oracle = "test:sim/core/x",
          .killed = true,
          .killed_by = &test,
          .killed_by_count = 1,
@@ -302,7 +302,7 @@ static void the_kill_matrix_shows_who_killed_whom(void **state)
     assert_non_null(strstr(text, "AB."));
     assert_non_null(strstr(text, "..C"));
     assert_non_null(strstr(text, "NOT KILLED: it does not build"));
-    assert_non_null(strstr(text, "...D  killed by test:sim/x\n"));
+    assert_non_null(strstr(text, "...D  killed by test:sim/core/x\n"));
     assert_non_null(strstr(text, "3 of 4 mutants killed"));
 }
 

@@ -1,8 +1,8 @@
 #include "reports/windows.h"
 
-#include "reports/escape.h"
 #include "reports/html.h"
 #include "reports/pass.h"
+#include "sim/os/escape.h"
 
 static void print_lines(FILE *file, const struct report_windows *windows_or_null, bool is_brief)
 {

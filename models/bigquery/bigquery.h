@@ -3,7 +3,7 @@
 #ifndef MODELS_BIGQUERY_BIGQUERY_H
 #define MODELS_BIGQUERY_BIGQUERY_H
 
-#include "sim/model.h"
+#include "sim/core/model.h"
 
 /* Reader classes of the model. */
 enum bigquery_reader {

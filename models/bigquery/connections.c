@@ -2,7 +2,7 @@
  * BQW-50). That answers keep the order of requests, and how a connection dies, is the link's. */
 #include "models/bigquery/state.h"
 #include "models/clause_probe.h"
-#include "sim/link/link.h"
+#include "sim/core/link/link.h"
 
 #include <inttypes.h>
 

@@ -593,7 +593,7 @@ bigquery_row_of(struct bigquery *state, struct port_list columns, struct bytes s
 struct bytes
 bigquery_stored_row(struct bigquery *state, struct port_list columns, struct row_details *row);
 
-/* Whether the workload wants a valid row refused (sim/outputs.h); then the error is set. */
+/* Whether the workload wants a valid row refused (sim/core/outputs.h); then the error is set. */
 bool bigquery_rejects_row(struct bigquery *state,
                           const struct table *table,
                           struct bytes stored,

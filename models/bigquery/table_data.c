@@ -4,7 +4,7 @@
 #include "models/bigquery/values/cell.h"
 #include "models/bigquery/values/row_json.h"
 #include "models/clause_probe.h"
-#include "sim/outputs.h"
+#include "sim/core/outputs.h"
 
 #define NUMERIC_NAMES_MAX 4096u /* bytes; further columns are compared as text */
 #define PAGE_ROWS_MAX     10000u

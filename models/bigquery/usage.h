@@ -2,7 +2,7 @@
 #ifndef MODELS_BIGQUERY_USAGE_H
 #define MODELS_BIGQUERY_USAGE_H
 
-#include "sim/model.h"
+#include "sim/core/model.h"
 
 enum bigquery_quota {
     BIGQUERY_QUOTA_TABLE_CHANGES = 0, /* of the busiest destination */

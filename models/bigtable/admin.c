@@ -1,7 +1,7 @@
 /* The methods of BigtableTableAdmin (BT-32). */
 #include "models/bigtable/state.h"
 #include "models/provided.h"
-#include "sim/link/failure.h"
+#include "sim/core/link/failure.h"
 
 #define GC_RULE_SIZE_MAX 500u /* BT-25 */
 

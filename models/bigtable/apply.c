@@ -15,7 +15,7 @@
  *   WORLD_REMOVED      it left the row without data */
 #include "models/bigtable/audited.h"
 #include "models/bigtable/state.h"
-#include "sim/reading.h"
+#include "sim/core/reading.h"
 
 #define ROW_SIZE_MAX (UINT64_C(256) << 20) /* BT-25 */
 

@@ -1,9 +1,9 @@
-/* Shows the cells of a worker to its audit (sim/audit.h). */
+/* Shows the cells of a worker to its audit (sim/core/audit.h). */
 #ifndef MODELS_BIGTABLE_AUDITED_H
 #define MODELS_BIGTABLE_AUDITED_H
 
 #include "models/bigtable/state.h"
-#include "sim/audit.h"
+#include "sim/core/audit.h"
 
 /* The change needs only to say what happened to the cell. */
 static inline void bt_audit_cell(const struct bt_call *call,

@@ -2,7 +2,7 @@
 #ifndef MODELS_BIGTABLE_BIGTABLE_H
 #define MODELS_BIGTABLE_BIGTABLE_H
 
-#include "sim/model.h"
+#include "sim/core/model.h"
 #include "sinks/port/bigtable.h"
 
 enum bt_option {

@@ -1,6 +1,6 @@
 /* Validates mutations against a table and turns them into edits (BT-03, BT-18, BT-25, BT-26). */
 #include "models/bigtable/state.h"
-#include "sim/reading.h"
+#include "sim/core/reading.h"
 
 #define ROW_KEY_SIZE_MAX   4096u
 #define QUALIFIER_SIZE_MAX 16384u

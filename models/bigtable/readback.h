@@ -2,7 +2,7 @@
 #ifndef MODELS_BIGTABLE_READBACK_H
 #define MODELS_BIGTABLE_READBACK_H
 
-#include "sim/readback.h"
+#include "sim/core/readback.h"
 
 /* A row is an encoded MutateRowsRequest.Entry that sets the newest cell of each column. Rows with an
  * aggregate, an increment or an append are left out, since no single write gives their value. */

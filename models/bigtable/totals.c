@@ -1,7 +1,7 @@
 /* The totals of a row, for a contract that declares them. A write is then known by how far it moves
  * each total, whether it adds, increments, overwrites or deletes. */
 #include "models/bigtable/state.h"
-#include "sim/reading.h"
+#include "sim/core/reading.h"
 
 #define DIGITS_MAX 18u
 

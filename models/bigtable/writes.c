@@ -1,8 +1,8 @@
 /* MutateRow and MutateRows (BT-01, BT-06 to BT-09), with idempotency tokens (BT-20). */
 #include "models/bigtable/state.h"
 #include "models/details.h"
-#include "sim/link/link.h"
-#include "sim/outputs.h"
+#include "sim/core/link/link.h"
+#include "sim/core/outputs.h"
 
 #define TOKEN_SIZE_MIN 8u
 #define TOKEN_WINDOW_S 900

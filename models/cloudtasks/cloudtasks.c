@@ -47,7 +47,7 @@
 #include "models/cloudtasks/cloudtasks.h"
 
 #include "models/cloudtasks/state.h"
-#include "sim/outputs.h"
+#include "sim/core/outputs.h"
 #include "sinks/base/digest.h"
 
 /* The order matters. */

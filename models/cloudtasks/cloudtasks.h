@@ -2,7 +2,7 @@
 #ifndef MODELS_CLOUDTASKS_CLOUDTASKS_H
 #define MODELS_CLOUDTASKS_CLOUDTASKS_H
 
-#include "sim/model.h"
+#include "sim/core/model.h"
 
 /* Reader classes: whose eyes a WORLD_VISIBLE entry is about. What the first class sees is told by
  * WORLD_CREATED. */

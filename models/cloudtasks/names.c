@@ -7,7 +7,7 @@
  * first seen, right before the creation that it allows.
  */
 #include "models/cloudtasks/state.h"
-#include "sim/outputs.h"
+#include "sim/core/outputs.h"
 #include "sinks/base/digest.h"
 
 #define TASK_BLOCK        16u

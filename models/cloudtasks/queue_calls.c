@@ -1,7 +1,7 @@
 /* Calls about queues: what they are answered. queues.c does what they ask for. */
 #include "models/cloudtasks/state.h"
 #include "models/provided.h"
-#include "sim/engine/feed.h"
+#include "sim/core/engine/feed.h"
 
 static enum cloudtasks_queue_state state_of(const struct queue *queue)
 {

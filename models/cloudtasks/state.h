@@ -5,8 +5,8 @@
 #include "models/clause_probe.h"
 #include "models/cloudtasks/cloudtasks.h"
 #include "models/scratch.h"
-#include "sim/mark.h"
-#include "sim/model.h"
+#include "sim/core/mark.h"
+#include "sim/core/model.h"
 #include "sinks/base/list.h"
 #include "sinks/port/cloudtasks.h"
 
@@ -351,7 +351,7 @@ bool cloudtasks_task_fits(const struct cloudtasks_task *task, size_t size_max);
 nanos cloudtasks_due_wall(const struct cloudtasks_task *task, nanos wall);
 nanos cloudtasks_dispatch_deadline(const struct cloudtasks_task *task);
 
-/* Whether it holds a row that the service refuses (sim/outputs.h). */
+/* Whether it holds a row that the service refuses (sim/core/outputs.h). */
 bool cloudtasks_task_is_rejected(struct cloudtasks *state,
                                  const struct queue *queue,
                                  const struct cloudtasks_task *asked);

@@ -1,7 +1,7 @@
 #include "models/failures/catalogue.h"
 
 #include "models/bigquery/job_reasons.h"
-#include "sim/link/later_steps.h"
+#include "sim/core/link/later_steps.h"
 #include "sinks/port/bigquery.h"
 #include "sinks/port/broker.h"
 

@@ -1,8 +1,8 @@
-/* The documented failures of every destination. sim/link/failure.h says how they are drawn. */
+/* The documented failures of every destination. sim/core/link/failure.h says how they are drawn. */
 #ifndef MODELS_FAILURES_CATALOGUE_H
 #define MODELS_FAILURES_CATALOGUE_H
 
-#include "sim/link/failure.h"
+#include "sim/core/link/failure.h"
 
 extern const struct failure_catalogue failure_catalogue;
 

@@ -1,7 +1,7 @@
 #include "models/failures/sql_calls.h"
 
 #include "models/postgres/tokens.h"
-#include "sim/link/failure.h"
+#include "sim/core/link/failure.h"
 
 static const struct {
     const char *name;

@@ -7,7 +7,7 @@
  * clients, transactions that expire early, single writes of a BatchWrite that fail. Not modelled:
  * indexes, TTL policies, listeners, security rules, vector search, pipelines, Datastore mode. */
 #include "models/firestore/state.h"
-#include "sim/link/link.h"
+#include "sim/core/link/link.h"
 
 #define REQUEST_SIZE_MAX ((size_t)10 << 20)
 
@@ -214,5 +214,5 @@ const struct model_type firestore_model = {
     .heal = heal,
     .pending = pending,
     .identity = identity,
-    .digest = NULL, /* the journal has all its changes; see sim/digest_nodes.h */
+    .digest = NULL, /* the journal has all its changes; see sim/core/digest_nodes.h */
 };

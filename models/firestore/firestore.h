@@ -7,7 +7,7 @@
 #ifndef MODELS_FIRESTORE_FIRESTORE_H
 #define MODELS_FIRESTORE_FIRESTORE_H
 
-#include "sim/model.h"
+#include "sim/core/model.h"
 
 extern const struct model_type firestore_model;
 

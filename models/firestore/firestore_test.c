@@ -4,7 +4,7 @@
 #include "models/clause_testkit.h"
 #include "models/firestore/state.h"
 #include "models/model_testkit.h"
-#include "sim/link/link.h"
+#include "sim/core/link/link.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 

@@ -2,7 +2,7 @@
 #ifndef MODELS_GENERIC_GENERIC_H
 #define MODELS_GENERIC_GENERIC_H
 
-#include "sim/model.h"
+#include "sim/core/model.h"
 
 /* Reader classes of the model. */
 enum generic_reader {

@@ -2,7 +2,7 @@
 #ifndef MODELS_GENERIC_KEYED_H
 #define MODELS_GENERIC_KEYED_H
 
-#include "sim/model.h"
+#include "sim/core/model.h"
 
 /* Reader classes of the model. */
 enum keyed_reader {

@@ -2,7 +2,7 @@
 #ifndef MODELS_GENERIC_TABLE_H
 #define MODELS_GENERIC_TABLE_H
 
-#include "sim/model.h"
+#include "sim/core/model.h"
 
 /* Reader classes of the model. */
 enum table_reader {

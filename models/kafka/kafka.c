@@ -11,8 +11,8 @@
 #include "models/kafka/kafka_admin.h"
 #include "models/kafka/kafka_feed.h"
 #include "models/kafka/kafka_offsets.h"
-#include "sim/link/link.h"
-#include "sim/outputs.h"
+#include "sim/core/link/link.h"
+#include "sim/core/outputs.h"
 #include "sinks/base/digest.h"
 
 #include <string.h>

@@ -2,7 +2,7 @@
 
 #include "models/clause_probe.h"
 #include "models/kafka/kafka_feed.h"
-#include "sim/outputs.h"
+#include "sim/core/outputs.h"
 
 #include <inttypes.h>
 

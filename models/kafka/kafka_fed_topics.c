@@ -1,6 +1,6 @@
 #include "models/kafka/kafka_fed_topics.h"
 
-#include "sim/link/later_steps.h"
+#include "sim/core/link/later_steps.h"
 
 #define UPSTREAM_PRODUCER_ID UINT64_C(1000000000) /* beyond any that the cluster assigns */
 

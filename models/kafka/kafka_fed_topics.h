@@ -4,7 +4,7 @@
 #define MODELS_KAFKA_KAFKA_FED_TOPICS_H
 
 #include "models/kafka/kafka_reads.h"
-#include "sim/engine/feed_plan.h"
+#include "sim/core/engine/feed_plan.h"
 
 struct fed_position {
     struct feed_reader reader;

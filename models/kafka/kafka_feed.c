@@ -2,7 +2,7 @@
 
 #include "models/kafka/kafka_fed_topics.h"
 #include "models/kafka/kafka_relays.h"
-#include "sim/engine/flink_job.h"
+#include "sim/core/engine/flink_job.h"
 
 /* The input begins when each partition has been fetched, or a consumer that starts at the latest offset
  * would miss its first rows. It waits this long for that. */

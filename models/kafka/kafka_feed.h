@@ -1,4 +1,4 @@
-/* Topics as the sources of a worker (sim/engine/feed.h). Without a worker, these functions do nothing. */
+/* Topics as the sources of a worker (sim/core/engine/feed.h). Without a worker, these functions do nothing. */
 #ifndef MODELS_KAFKA_KAFKA_FEED_H
 #define MODELS_KAFKA_KAFKA_FEED_H
 

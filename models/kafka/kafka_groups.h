@@ -12,7 +12,7 @@
 #define MODELS_KAFKA_KAFKA_GROUPS_H
 
 #include "models/scratch.h"
-#include "sim/model.h"
+#include "sim/core/model.h"
 #include "sinks/port/kafka.h"
 
 #define KAFKA_GROUPS_EVENT 16 /* of the model; `a` is for kafka_groups_event */

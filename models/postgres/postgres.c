@@ -14,8 +14,8 @@
 #include "models/failures/sql_calls.h"
 #include "models/failures/sql_shape.h"
 #include "models/postgres/sql.h"
-#include "sim/link/call_site.h"
-#include "sim/link/link.h"
+#include "sim/core/link/call_site.h"
+#include "sim/core/link/link.h"
 #include "sinks/base/format.h"
 #include "sinks/port/postgres.h"
 

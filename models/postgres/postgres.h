@@ -2,7 +2,7 @@
 #ifndef MODELS_POSTGRES_POSTGRES_H
 #define MODELS_POSTGRES_POSTGRES_H
 
-#include "sim/model.h"
+#include "sim/core/model.h"
 
 extern const struct model_type postgres_model;
 

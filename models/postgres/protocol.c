@@ -5,7 +5,7 @@
 #include "models/clause_probe.h"
 #include "models/postgres/messages.h"
 #include "models/values/scan.h"
-#include "sim/link/failure.h"
+#include "sim/core/link/failure.h"
 #include "sinks/base/format.h"
 #include "sinks/port/postgres.h"
 

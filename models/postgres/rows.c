@@ -8,7 +8,7 @@
 #include "models/clause_probe.h"
 #include "models/postgres/state.h"
 #include "models/values/json_span.h"
-#include "sim/outputs.h"
+#include "sim/core/outputs.h"
 #include "sinks/base/format.h"
 
 #include <inttypes.h>

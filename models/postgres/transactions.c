@@ -8,7 +8,7 @@
 #include "models/clause_probe.h"
 #include "models/postgres/postgres.h"
 #include "models/postgres/state.h"
-#include "sim/clock.h"
+#include "sim/core/clock.h"
 #include "sinks/base/format.h"
 
 #define GID_BYTES_MAX 199u

@@ -2,7 +2,7 @@
 #include "models/pubsub/envelope.h"
 #include "models/pubsub/filter.h"
 #include "models/pubsub/state.h"
-#include "sim/link/later_steps.h"
+#include "sim/core/link/later_steps.h"
 
 #include <inttypes.h>
 

@@ -3,7 +3,7 @@
 #define MODELS_PUBSUB_PUBSUB_H
 
 #include "models/pubsub/retry.h"
-#include "sim/model.h"
+#include "sim/core/model.h"
 #include "sinks/port/pubsub.h"
 
 /* The attribute by which the consumer recognises an event that was published twice. */

@@ -7,8 +7,8 @@
 #include "models/pubsub/retry.h"
 #include "models/scratch.h"
 #include "models/tree.h"
-#include "sim/engine/feed_plan.h"
-#include "sim/link/failure.h"
+#include "sim/core/engine/feed_plan.h"
+#include "sim/core/link/failure.h"
 #include "sinks/base/list.h"
 
 enum pubsub_mark {

@@ -2,7 +2,7 @@
  * later are pushed. A lease outlives its stream, and max_outstanding_messages counts those of a worker's
  * stream. For any other client it counts all leases of the subscription. */
 #include "models/pubsub/state.h"
-#include "sim/link/link.h"
+#include "sim/core/link/link.h"
 
 #define RESPONSE_MESSAGES_MAX 100u
 

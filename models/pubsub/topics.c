@@ -1,7 +1,7 @@
 /* Topics and Publish. */
 #include "models/pubsub/filter.h"
 #include "models/pubsub/state.h"
-#include "sim/outputs.h"
+#include "sim/core/outputs.h"
 #include "sinks/base/digest.h"
 
 #include <inttypes.h>

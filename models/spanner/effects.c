@@ -9,7 +9,7 @@
  */
 #include "models/spanner/readback.h"
 #include "models/spanner/state.h"
-#include "sim/audit.h"
+#include "sim/core/audit.h"
 #include "sinks/base/digest.h"
 
 #include <inttypes.h>

@@ -1,7 +1,7 @@
 /* The five mutation operations (SP-12). They change the tables at once and log what they did, so
  * that a later mutation sees an earlier one and a failure can undo them all (SP-01). */
 #include "models/spanner/state.h"
-#include "sim/outputs.h"
+#include "sim/core/outputs.h"
 
 #define KEY_BYTES_MAX 8192u
 

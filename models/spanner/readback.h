@@ -2,7 +2,7 @@
 #ifndef MODELS_SPANNER_READBACK_H
 #define MODELS_SPANNER_READBACK_H
 
-#include "sim/readback.h"
+#include "sim/core/readback.h"
 
 /* A row is an encoded Mutation that replaces all columns. */
 void spanner_read_back(const struct service *service, void *context, readback_receiver *receive);

@@ -2,7 +2,7 @@
 #ifndef MODELS_SPANNER_SPANNER_H
 #define MODELS_SPANNER_SPANNER_H
 
-#include "sim/model.h"
+#include "sim/core/model.h"
 
 /* What the RetryInfo of ABORTED and RESOURCE_EXHAUSTED asks for. */
 #define SPANNER_RETRY_DELAY MS(10)

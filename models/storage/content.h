@@ -2,7 +2,7 @@
 #ifndef MODELS_STORAGE_CONTENT_H
 #define MODELS_STORAGE_CONTENT_H
 
-#include "sim/arena.h"
+#include "sim/core/arena.h"
 #include "sinks/base/bytes.h"
 
 #define CONTENT_SIZE_MAX  ((size_t)128 << 20)

@@ -3,7 +3,7 @@
  * An object is read whole. Its rows are WORLD_CREATED when it appears, and WORLD_HIDDEN when it is
  * deleted or replaced by other bytes. */
 #include "models/storage/state.h"
-#include "sim/audit.h"
+#include "sim/core/audit.h"
 #include "sinks/base/digest.h"
 
 /* Hadoop, Flink and Spark skip a file or folder whose name begins with '.' or '_'. */

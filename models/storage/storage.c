@@ -15,7 +15,7 @@
 #include "models/clause_probe.h"
 #include "models/storage/state.h"
 #include "models/values/crc32c.h"
-#include "sim/reading.h"
+#include "sim/core/reading.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/format.h"
 

@@ -2,7 +2,7 @@
 #ifndef MODELS_STORAGE_STORAGE_H
 #define MODELS_STORAGE_STORAGE_H
 
-#include "sim/model.h"
+#include "sim/core/model.h"
 
 enum storage_mark {
     MARK_STORAGE_FIRST = MARK_FIRST(STORAGE),

@@ -2,7 +2,7 @@
 #include "models/two_phase/cluster.h"
 
 #include "models/clause_probe.h"
-#include "sim/engine/feed.h"
+#include "sim/core/engine/feed.h"
 
 #define EPOCH_EXHAUSTED 32766u /* the last 16-bit epoch is reserved for fencing */
 #define LATE            1u     /* of marker_site and expiry_site */

@@ -1,7 +1,7 @@
 #include "models/two_phase/file_rows.h"
 
 #include "models/values/json_span.h"
-#include "sim/reading.h"
+#include "sim/core/reading.h"
 #include "sinks/base/digest.h"
 
 bool file_rows_are_needed(const struct model_env *env, struct bytes first_line)

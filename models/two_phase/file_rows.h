@@ -4,7 +4,7 @@
 #define MODELS_TWO_PHASE_FILE_ROWS_H
 
 #include "models/scratch.h"
-#include "sim/model.h"
+#include "sim/core/model.h"
 
 /* Zeroed, there are none. */
 struct file_rows {

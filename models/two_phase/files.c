@@ -15,7 +15,7 @@
 #include "models/clause_probe.h"
 #include "models/other_job.h"
 #include "models/two_phase/files_state.h"
-#include "sim/reading.h"
+#include "sim/core/reading.h"
 #include "sinks/base/digest.h"
 
 #include <string.h>

@@ -1,7 +1,7 @@
 /* Journalling, listings and replies for the models of two-phase commit targets. */
 #include "models/two_phase/target.h"
 
-#include "sim/reading.h"
+#include "sim/core/reading.h"
 #include "sinks/base/digest.h"
 
 #include <string.h>

@@ -6,7 +6,7 @@
 #ifndef MODELS_TWO_PHASE_TARGET_H
 #define MODELS_TWO_PHASE_TARGET_H
 
-#include "sim/model.h"
+#include "sim/core/model.h"
 
 extern const struct model_type broker_model;
 extern const struct model_type kafka_model;

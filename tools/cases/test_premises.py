@@ -54,7 +54,7 @@ def holding(lines: str, record: int, request: int, position: int) -> set[str]:
 
 
 def test_the_reader_knows_every_premise() -> None:
-    folder = Path("scenarios/src/story/facts")
+    folder = Path("reports/story/facts")
     table = (folder / "premises.def").read_text() + (folder / "events.def").read_text()
     assert set(re.findall(r'^X\(\w+, "([\w-]+)"', table, re.MULTILINE)) == set(premises.FACTS)
 
@@ -101,6 +101,6 @@ def test_exactly_the_true_facts_hold(run: tuple[str, int, int, int], facts: str)
 
 def test_each_known_bug_of_a_library_declares_a_premise() -> None:
     """Steps and other remedies do not compile without one."""
-    entries = Path("scenarios/src/story/cause/hazard.c").read_text().split("[HAZARD_")[3:]
+    entries = Path("reports/story/cause/hazard.c").read_text().split("[HAZARD_")[3:]
     assert entries
     assert all("NEEDS(" in each for each in entries)

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from runner import table
 
-STORY = Path("scenarios/src/story")
+STORY = Path("reports/story")
 PAIRS = tomllib.loads(Path("tools/cases/remedy_pairs.toml").read_text())
 TEXTS = dict(
     re.findall(r'X\(REMEDY_(\w+),\s*"(.*)", ', (STORY / "words/remedies.def").read_text())

@@ -19,7 +19,7 @@ def first(case):
 
 
 def test_every_planted_bug_has_a_case(cases):
-    patches = {str(path) for path in Path("sinks/hosts").glob("*/*bugs/*.patch")}
+    patches = {str(path) for path in Path("sim/guest").glob("*/*bugs/*.patch")}
     assert patches
     assert not patches - {patch for case in cases for patch in first(case).patches}
 

@@ -93,8 +93,8 @@ def check_format(clang_format: str, *sources: str) -> int:
 
 
 def calls_outside(objects: list[str]) -> bool:
-    """Such calls are most likely in scenarios/, so that comes first."""
-    ordered = sorted(objects, key=lambda path: "/scenarios/" not in path)
+    """Such calls are most likely in sim/os/, so that comes first."""
+    ordered = sorted(objects, key=lambda path: "/sim/os/" not in path)
     return any(
         OUTSIDE_CALLS.search(
             subprocess.check_output(["nm", "-u", *ordered[at : at + OBJECTS_AT_ONCE]], text=True)

@@ -190,7 +190,7 @@ class Comparison:
 
 
 def check() -> int:
-    paths = [*ROOT.glob("sinks/port/*.def"), *ROOT.glob("scenarios/src/setup/services/**/*.def")]
+    paths = [*ROOT.glob("sinks/port/*.def"), *ROOT.glob("scenarios/read/services/**/*.def")]
     paths = sorted(path for path in paths if not re.search(r"^as_|_test", path.name))
     comparison = Comparison(paths)
     for path in paths:

@@ -9,7 +9,7 @@ CASES_SHARED := build/known-jars python-clients kafka-jars build/connect/orders/
     build/java/flink-2.2.0.classpath
 
 # An empty jar for each rule of known_bugs.def. The planted bugs have these on their class path.
-build/known-jars: scenarios/src/commands/check/findings/known_bugs.def
+build/known-jars: sim/check/findings/known_bugs.def
 	$(quiet)rm -rf $@ && mkdir -p $@
 	$(quiet)for name in $$(sed -n 's/^ *\.jars = "\([^ "]*\).*/\1/p' $< | sed 's/\*//g; s/\[\(.\)[^]]*\]/\1/g'); do \
 	    { printf 'PK\005\006'; head -c 18 /dev/zero; } >$@/$$name.jar; done

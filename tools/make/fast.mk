@@ -5,7 +5,7 @@
 # Only the code of a run is compiled again. Unrolled ports are left out: their functions inline all
 # that they call, which takes many minutes at link time.
 UNROLLED := $(basename $(shell grep -l as_unrolled.def sinks/port/*.c))
-HOT := $(filter sim/% sinks/% models/% %/wiring %/rows %/record_index,\
+HOT := $(filter $(call iso_only,$(PRODUCT)) %/wiring %/rows %/record_index,\
     $(filter-out $(UNROLLED),$(PRODUCT)))
 PROFILE_FLAGS ?=
 # The loops of a run are short: unrolling them only adds code. Calls are worth inlining.

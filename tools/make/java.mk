@@ -10,13 +10,13 @@ JAVA_HOST := build/hosts/sinkproof-flink.jar
 
 java-host: $(JAVA_HOST) ## the jar that runs Flink sinks under `check`
 
-$(JAVA_HOST): sinks/hosts/java/pom.xml sinks/hosts/java/sinkproof-flink.pom \
-    $(shell find sinks/hosts/java/src/main -type f)
+$(JAVA_HOST): sim/guest/java/pom.xml sim/guest/java/sinkproof-flink.pom \
+    $(shell find sim/guest/java/src/main -type f)
 	$(say) JAR $@
 	$(quiet)tools/setup packages default-jdk-headless maven
-	$(quiet)$(MAVEN) -f sinks/hosts/java/pom.xml -Dmaven.test.skip package
+	$(quiet)$(MAVEN) -f sim/guest/java/pom.xml -Dmaven.test.skip package
 	$(quiet)mkdir -p $(@D)
-	$(quiet)cp sinks/hosts/java/sinkproof-flink.pom $(@D)
+	$(quiet)cp sim/guest/java/sinkproof-flink.pom $(@D)
 	$(quiet)cp build/java/host/sinkproof-flink.jar $@.new && mv $@.new $@
 
 build/flink/classpath: $(JAVA_HOST)
@@ -35,14 +35,14 @@ FLINK_VERSIONS := 2.2.0 1.20.5 2.0.2 2.1.1 2.3.0
 JAVA_TEST_PATHS := $(FLINK_VERSIONS:%=build/java/flink-%.classpath)
 
 # The file connector of 2.0.2 does not resolve, so that version gets the next one's.
-$(JAVA_TEST_PATHS): build/java/flink-%.classpath: sinks/hosts/java/pom.xml | $(JAVA_HOST)
+$(JAVA_TEST_PATHS): build/java/flink-%.classpath: sim/guest/java/pom.xml | $(JAVA_HOST)
 	$(MAVEN) -f $< -Ptests -Dflink.version=$* -Dflink.files.version=$(*:2.0.2=2.1.1) dependency:build-classpath \
 	    -DexcludeArtifactIds=asm,jackson-core -Dmdep.outputFile=$(abspath $@)
 	@touch $@
 
-build/java/tests.ok: $(JAVA_HOST) sinks/hosts/java/checkstyle.xml \
-    $(shell find sinks/hosts/java/src/test -type f)
-	$(MAVEN) -f sinks/hosts/java/pom.xml -Ptests test-compile checkstyle:check
+build/java/tests.ok: $(JAVA_HOST) sim/guest/java/checkstyle.xml \
+    $(shell find sim/guest/java/src/test -type f)
+	$(MAVEN) -f sim/guest/java/pom.xml -Ptests test-compile checkstyle:check
 	@touch $@
 
 java-test: build/sinkproof shim build/java/tests.ok $(firstword $(JAVA_TEST_PATHS)) ## the Java host: lint and unit tests

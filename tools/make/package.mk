@@ -1,7 +1,7 @@
 # Installation and packages.
 .PHONY: install libraries deb wheel dist clean-root
 
-VERSION = $(shell sed -n 's/.*SINKPROOF_VERSION "\(.*\)"/\1/p' scenarios/src/base/version.h)
+VERSION = $(shell sed -n 's/.*SINKPROOF_VERSION "\(.*\)"/\1/p' sim/os/version.h)
 
 # libsinkproof.a is sinks/, for plugins. libsinkproof-fuzz.a is the tape fuzzer without libFuzzer,
 # and without the network side, whose libraries a plugin's Makefile does not link.
@@ -36,8 +36,8 @@ install_tree = umask 022 && mkdir -p "$(ROOT)/$2" && cp --parents --no-preserve=
 # Python imports the host straight from this wheel, and pip installs it.
 WHEEL = build/hosts/sinkproof-$(VERSION)-py3-none-any.whl
 FLIT_PYTHON ?= /usr/bin/python3
-build/hosts/sinkproof-%-py3-none-any.whl: sinks/hosts/python/pyproject.toml \
-    $(shell find sinks/hosts/python/sinkproof -name '*.py') | build/hosts/.
+build/hosts/sinkproof-%-py3-none-any.whl: sim/guest/python/pyproject.toml \
+    $(shell find sim/guest/python/sinkproof -name '*.py') | build/hosts/.
 	tools/setup packages flit
 	work=$$(mktemp -d build/wheel.XXXXXX) && cp -r $(<D)/sinkproof $$work && \
 	    sed 's/^version = .*/version = "$*"/' $< >$$work/$(<F) && \
@@ -51,7 +51,7 @@ install: $(BINARY) $(ARCHIVES) $$(SHIM) $$(WHEEL) $$(INSTALLED_JAVA) ## under PR
 	rm -f "$(ROOT)"/lib/sinkproof/python/*.whl
 	install -D -m 644 -t "$(ROOT)/lib/sinkproof/python" $(WHEEL)
 	install -D -m 644 -t "$(ROOT)/lib/sinkproof" $(SHIM) $(SERVER_CLOCK) $(INSTALLED_JAVA) $(INSTALLED_JAVA:.jar=.pom)
-	install -D -m 644 -t "$(ROOT)/lib/sinkproof" sinks/hosts/node/worker.cjs
+	install -D -m 644 -t "$(ROOT)/lib/sinkproof" sim/guest/node/worker.cjs
 	install -D -m 755 $(BINARY) "$(ROOT)/bin/sinkproof"
 	install -D -m 644 docs/sinkproof.1 "$(ROOT)/share/man/man1/sinkproof.1"
 	install -D -m 644 tools/package/completion.bash "$(ROOT)/share/bash-completion/completions/sinkproof"

@@ -1,7 +1,7 @@
 # The probes of the clauses. They use the clients of the examples, and the pytest of the linters.
 
 run_probes = SINKPROOF=$(abspath build/sinkproof) \
-    PYTHONPATH=$(abspath sinks/hosts/python):$(abspath tools/interop/emulators):$$(echo $(CURDIR)/build/linters/lib/*/site-packages) \
+    PYTHONPATH=$(abspath sim/guest/python):$(abspath tools/interop/emulators):$$(echo $(CURDIR)/build/linters/lib/*/site-packages) \
     tools/interop/offline tools/interop/clients/python -m pytest -q -p no:cacheprovider --tb=short \
     tools/interop/probes -k
 

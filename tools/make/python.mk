@@ -1,6 +1,6 @@
 # The Python host.
 
-PYTHON_HOST := sinks/hosts/python
+PYTHON_HOST := sim/guest/python
 PYTHON_TOOLS := build/linters/bin
 
 .PHONY: python-host python-clients python-manual

@@ -1,16 +1,16 @@
 # The library that gives a hosted sink virtual time.
 
 SHIM := build/hosts/libsinkproof_shim.so
-SHIM_SOURCES := $(filter-out %_test.c,$(wildcard sinks/hosts/shim/*.c))
+SHIM_SOURCES := $(filter-out %_test.c,$(wildcard sim/guest/shim/*.c))
 # The shim defines functions that _FORTIFY_SOURCE would redirect, and exceptions pass through it.
-file_flags += $(if $(filter sinks/hosts/shim/%,$2),-D_GNU_SOURCE -U_FORTIFY_SOURCE -pthread \
+file_flags += $(if $(filter sim/guest/shim/%,$2),-D_GNU_SOURCE -U_FORTIFY_SOURCE -pthread \
     -fexceptions -ftls-model=initial-exec)
 
 .PHONY: shim shim-test
 TEST_STEPS += shim-test
 CHECK_STEPS += shim-test
 SERVER_CLOCK := build/hosts/libsinkproof_server_clock.so
-$(SERVER_CLOCK): $(addprefix sinks/hosts/server_clock/,server_clock.c shared_clock.h) build/release/flags | build/hosts/.
+$(SERVER_CLOCK): $(addprefix sim/guest/server_clock/,server_clock.c shared_clock.h) build/release/flags | build/hosts/.
 	$(say) LINK $@
 	$(quiet)$(call compile,release,$<) -shared -Wl,-z,now,-z,defs $(LDFLAGS) $< -o $@.new
 	$(quiet)mv $@.new $@
@@ -19,13 +19,13 @@ $(SHIM): | $(SERVER_CLOCK)
 shim: $(SHIM)
 release: $(SHIM)
 
-$(SHIM): $(SHIM_SOURCES) $(wildcard sinks/hosts/shim/*.h sinks/hosts/shim/*.def) \
+$(SHIM): $(SHIM_SOURCES) $(wildcard sim/guest/shim/*.h sim/guest/shim/*.def) \
     build/release/flags | build/hosts/.
 	$(say) LINK $@
 	$(quiet)$(call compile,release,$<) -shared -Wl,-z,now,-z,defs $(LDFLAGS) $(SHIM_SOURCES) -ldl -o $@.new
 	$(quiet)mv $@.new $@
 
-build/debug/shim_test: build/debug/sinks/hosts/shim/shim_test.o build/debug/sinks/hosts/shim/reach.o
+build/debug/shim_test: build/debug/sim/guest/shim/shim_test.o build/debug/sim/guest/shim/reach.o
 	$(say) LINK $@
 	$(quiet)$(call compiler,debug) $(call ldflags,debug) -pthread $^ -lcmocka -o $@
 

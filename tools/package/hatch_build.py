@@ -32,7 +32,7 @@ def missing_tools(with_java: bool) -> list[str]:
 
 class SharedMetadata(MetadataHookInterface):
     def update(self, metadata: dict[str, Any]) -> None:
-        package = load_toml(f"{self.root}/sinks/hosts/python/pyproject.toml")["project"]
+        package = load_toml(f"{self.root}/sim/guest/python/pyproject.toml")["project"]
         metadata.update({key: package[key] for key in metadata["dynamic"]})
 
 

@@ -56,7 +56,7 @@ def outcome(case: Case, result: Result) -> list[str]:
 def release_of(commit: str) -> tuple[int, ...]:
     """Empty if there is no such commit here."""
     search = ["git", "grep", "-h", "define SINKPROOF_VERSION ", commit.removesuffix("-dirty")]
-    found = subprocess.run([*search, "--", "scenarios/*.h"], capture_output=True, text=True).stdout
+    found = subprocess.run([*search, "--", "*/version.h"], capture_output=True, text=True).stdout
     return tuple(map(int, re.findall(r"\d+", found)))
 
 

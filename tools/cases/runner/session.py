@@ -18,7 +18,7 @@ from .results import Result, State
 from .table import Case, Step, Table, pin
 
 # Paths that begin like these belong to other gates. test_table.py checks that no case names one.
-OF_OTHER_GATES = """scenarios/corpus/ scenarios/mutants/ scenarios/src/fuzz/ tools/build-mutant
+OF_OTHER_GATES = """scenarios/corpus/ scenarios/mutants/ sim/tests/fuzz/ tools/build-mutant
     tools/checks/lint tools/checks/slurm-check tools/corpus tools/coverage tools/determinism tools/docs/
     tools/fuzz- tools/gates/soak tools/gates/test_ tools/html-check tools/package/check tools/page-check""".split()
 # A case depends on its own row, and not on the rest of the table.

@@ -8,7 +8,7 @@ from pathlib import Path
 from .budgets import holds_unchanged, is_planted
 from .table import Case, Table
 
-STEPS = Path("scenarios/src/story/facts/steps.def")
+STEPS = Path("reports/story/facts/steps.def")
 REMEDY_PAIRS = Path("tools/cases/remedy_pairs.toml")
 DESTINATIONS = Path("docs/destinations")
 # The words by which rows name a service, where they are not the name of its page.

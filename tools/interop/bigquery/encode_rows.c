@@ -3,8 +3,8 @@
  * Usage: encode_rows SCHEMA ROWS
  * Prints lines of hex: the DescriptorProto, the Avro header, and for each row its protobuf message
  * and its Avro block. */
-#include "scenarios/src/setup/load/record_file.h"
-#include "scenarios/src/setup/tables/user_table.h"
+#include "scenarios/read/load/record_file.h"
+#include "scenarios/read/tables/user_table.h"
 #include "sinks/bigquery/file_loads/avro.h"
 #include "sinks/bigquery/schema.h"
 

@@ -3,7 +3,7 @@
 usage: record.py PROTOCOL HOST:PORT FILE COMMAND...
 
 The command gets the endpoint to connect to in $ENDPOINT. FILE has the form that
-scenarios/src/fuzz/fuzz_frames.c reads. It holds the connection on which the client sent the most.
+sim/tests/fuzz/fuzz_frames.c reads. It holds the connection on which the client sent the most.
 """
 
 import os

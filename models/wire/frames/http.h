@@ -1,0 +1,39 @@
+/* The messages of HTTP/1.1 (RFC 9112). Every function takes a whole message. */
+#ifndef MODELS_WIRE_FRAMES_HTTP_H
+#define MODELS_WIRE_FRAMES_HTTP_H
+
+#include "models/wire/frames/protocol.h"
+
+/* Word 0 or 1 of the first line: a request's method and target, or a response's version and status. */
+struct bytes http1_word(struct bytes message, uint32_t index);
+
+/* The header lines, for http1_next_header. */
+struct bytes http1_headers(struct bytes message);
+bool http1_next_header(struct bytes *lines, struct bytes *name, struct bytes *value);
+
+/* The value of a header, whatever the case of its name; empty if there is none. */
+struct bytes http1_header(struct bytes message, const char *name);
+
+/* The body, joined from its chunks. */
+struct bytes http1_body(struct text_pool *pool, struct bytes message);
+
+/* The first line and the headers of a message, with another body, which is not encoded. */
+struct bytes http1_with_body(struct text_pool *pool, struct bytes message, struct bytes body);
+
+/* The response of a failure. Unless that is a proxy's page, its body is the JSON, which may be empty. */
+struct bytes http1_failure(struct text_pool *pool,
+                           struct bytes request,
+                           const struct failure *failure,
+                           struct bytes json);
+
+/* A response that ends in the middle of its body, or without a body in its first line. */
+struct bytes http1_cut(struct bytes response);
+
+/* The members of protocol_http, for protocols on top of it. */
+enum frame http1_frame_request(struct framer *framer, struct bytes input);
+void http1_classify(struct dialogue *dialogue, struct bytes request);
+void http1_expect(struct dialogue *dialogue, struct bytes request);
+enum frame http1_frame_response(struct dialogue *dialogue, struct bytes input);
+void http1_describe(struct bytes request, uint64_t sequence, struct byte_writer *writer);
+
+#endif

@@ -1,0 +1,430 @@
+/* Writes the bodies of responses. The cluster has one broker, which leads and coordinates everything. */
+#include "models/wire/kafka/batch.h"
+#include "models/wire/kafka/messages.h"
+
+#define BROKER_ID       1
+#define NO_LEADER       (-1)
+#define NO_LEADER_EPOCH (-1) /* so that clients do not validate their positions */
+#define NO_OPERATIONS   INT32_MIN
+
+static void put(struct kafka_response *response, int64_t value, size_t size)
+{
+    kafka_write_int(&response->writer, value, size);
+}
+
+static void put_since(struct kafka_response *response, int16_t version, int64_t value, size_t size)
+{
+    if (response->version >= version) {
+        put(response, value, size);
+    }
+}
+
+static void put_throttle_since(struct kafka_response *response, int16_t version)
+{
+    put_since(response, version, 0, 4);
+}
+
+/* Older versions of the coordinator's responses do not know PRODUCER_FENCED. */
+static int32_t error_for(const struct kafka_response *response, int16_t fenced_since, int32_t error)
+{
+    return error == BROKER_PRODUCER_FENCED && response->version < fenced_since
+               ? BROKER_INVALID_PRODUCER_EPOCH
+               : error;
+}
+
+/* A number that has no meaning after an error. */
+static int64_t unless_failed(const struct kafka_result *result, int64_t value)
+{
+    return result->error == BROKER_NONE ? value : -1;
+}
+
+static uint32_t end_of_topic(struct port_list results, uint32_t first)
+{
+    const struct kafka_result *leader = results.items[first];
+    uint32_t end = first + 1;
+    while (end < results.count &&
+           bytes_equal(((const struct kafka_result *)results.items[end])->topic, leader->topic)) {
+        end++;
+    }
+    return end;
+}
+
+/* The offsets of a group may name topics of another cluster. */
+static void put_topic(struct kafka_response *response, struct bytes name)
+{
+    const struct bytes own = kafka_topic_for_client(response->listener, name);
+    kafka_write_string(&response->writer, own.data != NULL ? own : name);
+}
+
+/* An array of topics, each with an array of partitions. `write` adds what follows an index. */
+static void write_partitions(struct kafka_response *response,
+                             void (*write)(struct kafka_response *, const struct kafka_result *))
+{
+    struct kafka_writer *writer = &response->writer;
+    const struct port_list results = response->results;
+    uint32_t topics = 0;
+    for (uint32_t i = 0; i < results.count; i = end_of_topic(results, i)) {
+        topics++;
+    }
+    kafka_write_count(writer, topics);
+    for (uint32_t i = 0; i < results.count;) {
+        const uint32_t end = end_of_topic(results, i);
+        put_topic(response, ((const struct kafka_result *)results.items[i])->topic);
+        kafka_write_count(writer, end - i);
+        for (; i < end; i++) {
+            const struct kafka_result *result = results.items[i];
+            put(response, result->index, 4);
+            write(response, result);
+            kafka_write_tags(writer);
+        }
+        kafka_write_tags(writer);
+    }
+}
+
+static void write_appended(struct kafka_response *response, const struct kafka_result *result)
+{
+    put(response, result->error, 2);
+    put(response, unless_failed(result, result->offset), 8);
+    put(response, -1, 8); /* the records keep their producer's timestamps */
+    put_since(response, 5, unless_failed(result, 0), 8); /* log start */
+    if (response->version >= 8) {
+        kafka_write_count(&response->writer, 0); /* errors of single records */
+        kafka_write_null_string(&response->writer);
+    }
+}
+
+void kafka_write_produce(struct kafka_response *response)
+{
+    write_partitions(response, write_appended);
+    put_throttle_since(response, 0);
+}
+
+static void write_fetched(struct kafka_response *response, const struct kafka_result *result)
+{
+    put(response, result->error, 2);
+    put(response, unless_failed(result, result->offset), 8);
+    put(response, unless_failed(result, result->stable_offset), 8);
+    put_since(response, 5, unless_failed(result, 0), 8); /* log start */
+    kafka_write_count(&response->writer, result->aborted.count);
+    for (uint32_t i = 0; i < result->aborted.count; i++) {
+        const struct kafka_aborted *aborted = result->aborted.items[i];
+        put(response, (int64_t)aborted->producer_id, 8);
+        put(response, (int64_t)aborted->first_offset, 8);
+        kafka_write_tags(&response->writer);
+    }
+    put_since(response, 11, -1, 4); /* preferred replica */
+    struct kafka_writer records = {0};
+    for (uint32_t i = 0; i < result->batches.count; i++) {
+        kafka_batch_write(&records, response->scratch, result->batches.items[i]);
+    }
+    kafka_write_count(&response->writer, records.bytes.size);
+    buffer_append(&response->writer.bytes, buffer_bytes(&records.bytes));
+    buffer_fini(&records.bytes);
+}
+
+void kafka_write_fetch(struct kafka_response *response)
+{
+    put_throttle_since(response, 0);
+    put_since(response, 7, BROKER_NONE, 2);
+    put_since(response, 7, 0, 4); /* no session */
+    write_partitions(response, write_fetched);
+}
+
+static void write_offset(struct kafka_response *response, const struct kafka_result *result)
+{
+    put(response, result->error, 2);
+    put(response, unless_failed(result, result->timestamp), 8);
+    put(response, unless_failed(result, result->offset), 8);
+    put_since(response, 4, NO_LEADER_EPOCH, 4);
+}
+
+void kafka_write_list_offsets(struct kafka_response *response)
+{
+    put_throttle_since(response, 2);
+    write_partitions(response, write_offset);
+}
+
+/* The address that the client connected to, so that it stays with that listener. */
+static void write_broker(struct kafka_response *response)
+{
+    const uint32_t host = (uint32_t)(response->listener.address >> 16);
+    const char *name = text_format(response->scratch,
+                                   "%u.%u.%u.%u",
+                                   host >> 24,
+                                   host >> 16 & 0xff,
+                                   host >> 8 & 0xff,
+                                   host & 0xff);
+    put(response, BROKER_ID, 4);
+    kafka_write_string(&response->writer, bytes_of_text(name));
+    put(response, (int64_t)(response->listener.address & 0xffff), 4);
+}
+
+static void write_topic(struct kafka_response *response, const struct kafka_topic *topic)
+{
+    put(response, topic->error, 2);
+    put_topic(response, topic->name);
+    put_since(response, 1, false, 1); /* internal */
+    kafka_write_count(&response->writer, topic->partitions);
+    for (uint32_t i = 0; i < topic->partitions; i++) {
+        const bool has_leader = !topic->has_leaderless || topic->leaderless != i;
+        put(response, has_leader ? BROKER_NONE : BROKER_LEADER_NOT_AVAILABLE, 2);
+        put(response, i, 4);
+        put(response, has_leader ? BROKER_ID : NO_LEADER, 4);
+        put_since(response, 7, NO_LEADER_EPOCH, 4);
+        for (uint32_t list = 0; list < 2; list++) { /* the replicas, and those in sync */
+            kafka_write_count(&response->writer, 1);
+            put(response, BROKER_ID, 4);
+        }
+        if (response->version >= 5) {
+            kafka_write_count(&response->writer, 0); /* offline replicas */
+        }
+        kafka_write_tags(&response->writer);
+    }
+    put_since(response, 8, NO_OPERATIONS, 4);
+    kafka_write_tags(&response->writer);
+}
+
+static struct port_list own_topics(const struct kafka_response *response, struct port_list all)
+{
+    const void **items = text_memory(response->scratch, (size_t)all.count + 1, sizeof(*items));
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < all.count; i++) {
+        const struct kafka_topic *topic = all.items[i];
+        if (topic->name.size == 0 ||
+            kafka_topic_for_client(response->listener, topic->name).data != NULL) {
+            items[count++] = topic;
+        }
+    }
+    return (struct port_list){items, count};
+}
+
+void kafka_write_metadata(struct kafka_response *response)
+{
+    const struct kafka_metadata_response *metadata = response->payload_or_null;
+    const struct port_list topics =
+        metadata == NULL ? ((struct port_list){0}) : own_topics(response, metadata->topics);
+    put_throttle_since(response, 3);
+    kafka_write_count(&response->writer, 1);
+    write_broker(response);
+    if (response->version >= 1) {
+        kafka_write_null_string(&response->writer); /* rack */
+    }
+    kafka_write_tags(&response->writer);
+    if (response->version >= 2) {
+        kafka_write_string(&response->writer, BYTES_LITERAL("sinkproof")); /* cluster id */
+    }
+    put_since(response, 1, BROKER_ID, 4); /* controller */
+    kafka_write_count(&response->writer, topics.count + response->results.count);
+    for (uint32_t i = 0; i < response->results.count; i++) {
+        const struct kafka_result *failed = response->results.items[i];
+        write_topic(response, &(struct kafka_topic){.name = failed->topic, .error = failed->error});
+    }
+    for (uint32_t i = 0; i < topics.count; i++) {
+        write_topic(response, topics.items[i]);
+    }
+    put_since(response, 8, NO_OPERATIONS, 4);
+}
+
+void kafka_write_find_coordinator(struct kafka_response *response)
+{
+    put_throttle_since(response, 1);
+    if (response->version >= 4) {
+        kafka_write_count(&response->writer, response->keys.count);
+        for (uint32_t i = 0; i < response->keys.count; i++) {
+            kafka_write_string(&response->writer, response->keys.items[i]);
+            write_broker(response);
+            put(response, BROKER_NONE, 2);
+            kafka_write_null_string(&response->writer);
+            kafka_write_tags(&response->writer);
+        }
+        return;
+    }
+    put(response, BROKER_NONE, 2);
+    if (response->version >= 1) {
+        kafka_write_null_string(&response->writer);
+    }
+    write_broker(response);
+}
+
+/* Like Kafka 4, this offers Produce from version 0 though it takes none below 3: librdkafka
+ * compresses only for a broker that does. It treats SaslHandshake likewise. */
+void kafka_write_api_versions(struct kafka_response *response)
+{
+    static const int16_t apis[][3] = {
+#define KAFKA_API(name, key, oldest, newest, ...)                                                  \
+    {key, (key) == 0 || (key) == 17 ? 0 : (oldest), newest},
+#include "models/wire/kafka/apis.def"
+#undef KAFKA_API
+    };
+    put(response, response->error, 2);
+    kafka_write_count(&response->writer, ARRAY_COUNT(apis));
+    for (size_t i = 0; i < ARRAY_COUNT(apis); i++) {
+        put(response, apis[i][0], 2);
+        put(response, apis[i][1], 2);
+        put(response, apis[i][2], 2);
+        kafka_write_tags(&response->writer);
+    }
+    put_throttle_since(response, 1);
+}
+
+void kafka_write_init_producer_id(struct kafka_response *response)
+{
+    const struct broker_init_response *init = response->payload_or_null;
+    put_throttle_since(response, 0);
+    put(response, error_for(response, 4, response->error), 2);
+    put(response, init == NULL ? -1 : (int64_t)init->producer_id, 8);
+    put(response, init == NULL ? -1 : (int64_t)init->epoch, 2);
+}
+
+static void write_added(struct kafka_response *response, const struct kafka_result *result)
+{
+    put(response, error_for(response, 2, (int32_t)result->error), 2);
+}
+
+void kafka_write_add_partitions(struct kafka_response *response)
+{
+    put_throttle_since(response, 0);
+    write_partitions(response, write_added);
+}
+
+void kafka_write_end_txn(struct kafka_response *response)
+{
+    put_throttle_since(response, 0);
+    put(response, error_for(response, 2, response->error), 2);
+}
+
+static void write_producers(struct kafka_response *response, const struct kafka_result *result)
+{
+    put(response, result->error, 2);
+    kafka_write_null_string(&response->writer);
+    kafka_write_count(&response->writer, result->producers.count);
+    for (uint32_t i = 0; i < result->producers.count; i++) {
+        const struct kafka_producer *producer = result->producers.items[i];
+        put(response, (int64_t)producer->producer_id, 8);
+        put(response, producer->epoch, 4);
+        put(response, producer->last_sequence, 4);
+        put(response, -1, 8); /* last timestamp */
+        put(response, -1, 4); /* coordinator epoch */
+        put(response, producer->transaction_start, 8);
+        kafka_write_tags(&response->writer);
+    }
+}
+
+void kafka_write_describe_producers(struct kafka_response *response)
+{
+    put_throttle_since(response, 0);
+    write_partitions(response, write_producers);
+}
+
+void kafka_write_list_transactions(struct kafka_response *response)
+{
+    static const struct kafka_list_response none = {0};
+    const struct kafka_list_response *list =
+        response->payload_or_null == NULL ? &none : response->payload_or_null;
+    struct kafka_writer *writer = &response->writer;
+    put_throttle_since(response, 0);
+    put(response, response->error, 2);
+    kafka_write_count(writer, list->unknown_states.count);
+    for (uint32_t i = 0; i < list->unknown_states.count; i++) {
+        kafka_write_string(writer, list->unknown_states.items[i]);
+    }
+    kafka_write_count(writer, list->transactions.count);
+    for (uint32_t i = 0; i < list->transactions.count; i++) {
+        const struct kafka_transaction *transaction = list->transactions.items[i];
+        kafka_write_string(writer, transaction->transactional_id);
+        put(response, (int64_t)transaction->producer_id, 8);
+        kafka_write_string(writer, transaction->state);
+        kafka_write_tags(writer);
+    }
+}
+
+/* --- consumer groups -------------------------------------------------------------------------- */
+
+static void put_bytes(struct kafka_response *response, struct bytes data)
+{
+    kafka_write_count(&response->writer, data.size);
+    buffer_append(&response->writer.bytes, data);
+}
+
+static const struct kafka_group_response *group_of(const struct kafka_response *response)
+{
+    static const struct kafka_group_response none = {.generation = -1};
+    return response->payload_or_null == NULL ? &none : response->payload_or_null;
+}
+
+void kafka_write_join_group(struct kafka_response *response)
+{
+    const struct kafka_group_response *joined = group_of(response);
+    struct kafka_writer *writer = &response->writer;
+    put_throttle_since(response, 2);
+    put(response, joined->must_join_again ? BROKER_MEMBER_ID_REQUIRED : response->error, 2);
+    put(response, joined->generation, 4);
+    kafka_write_string(writer, joined->protocol);
+    kafka_write_string(writer, joined->leader_id);
+    kafka_write_string(writer, joined->member_id);
+    kafka_write_count(writer, joined->members.count);
+    for (uint32_t i = 0; i < joined->members.count; i++) {
+        const struct kafka_group_entry *member = joined->members.items[i];
+        kafka_write_string(writer, member->name);
+        if (response->version >= 5 && member->instance_id.size > 0) {
+            kafka_write_string(writer, member->instance_id);
+        } else if (response->version >= 5) {
+            kafka_write_null_string(writer);
+        }
+        put_bytes(response, member->data);
+    }
+}
+
+void kafka_write_heartbeat(struct kafka_response *response)
+{
+    put_throttle_since(response, 1);
+    put(response, response->error, 2);
+}
+
+void kafka_write_leave_group(struct kafka_response *response)
+{
+    kafka_write_heartbeat(response);
+}
+
+void kafka_write_sync_group(struct kafka_response *response)
+{
+    kafka_write_heartbeat(response);
+    put_bytes(response, group_of(response)->assignment);
+}
+
+static void write_error(struct kafka_response *response, const struct kafka_result *result)
+{
+    put(response, result->error, 2);
+}
+
+void kafka_write_offset_commit(struct kafka_response *response)
+{
+    put_throttle_since(response, 3);
+    write_partitions(response, write_error);
+}
+
+static void write_committed(struct kafka_response *response, const struct kafka_result *result)
+{
+    put(response, unless_failed(result, result->offset), 8);
+    put_since(response, 5, NO_LEADER_EPOCH, 4);
+    kafka_write_string(&response->writer, result->metadata);
+    write_error(response, result);
+}
+
+void kafka_write_offset_fetch(struct kafka_response *response)
+{
+    put_throttle_since(response, 3);
+    write_partitions(response, write_committed);
+    put_since(response, 2, response->error, 2);
+}
+
+void kafka_write_add_offsets(struct kafka_response *response)
+{
+    kafka_write_end_txn(response);
+}
+
+void kafka_write_txn_offset_commit(struct kafka_response *response)
+{
+    put_throttle_since(response, 0);
+    write_partitions(response, write_error);
+}

@@ -1,0 +1,18 @@
+/* Between tls.c and tunnels.c. */
+#ifndef MODELS_WIRE_NET_TLS_STATE_H
+#define MODELS_WIRE_NET_TLS_STATE_H
+
+#include "models/wire/net/gnutls.h"
+#include "models/wire/tls.h"
+#include "sim/os/buffer.h"
+#include "sim/os/text.h"
+
+struct tls {
+    struct gnutls gnutls;
+    gnutls_certificate_credentials_t credentials;
+    struct buffer files;     /* int */
+    struct buffer variables; /* const char * */
+    struct text_pool texts;
+};
+
+#endif

@@ -1,0 +1,80 @@
+/* Where a violation came about. An oracle reports what is wrong, often only at the end of the run;
+ * the diagnosis follows the record's custody to the deciding step. It never changes a verdict. A cause's
+ * id, and a report's chain, call and diagram, all come from it. */
+#ifndef REPORTS_STORY_CAUSE_DIAGNOSIS_H
+#define REPORTS_STORY_CAUSE_DIAGNOSIS_H
+
+#include "reports/story/cause/hazard.h"
+#include "reports/story/facts/chain.h"
+#include "reports/story/facts/step.h"
+
+#define MESSAGE_PARTS_MAX 12u
+
+/* A message may quote what a short report shows anyway. */
+enum message_role {
+    MESSAGE_WORDS = 0,
+    MESSAGE_STEP,    /* the entry at the position */
+    MESSAGE_CALL,    /* the request that was sent there */
+    MESSAGE_FAILURE, /* the failure there; all that follows is about it too */
+};
+
+struct message_parts {
+    uint32_t count;
+    struct message_part {
+        const char *text;
+        enum message_role role;
+        uint32_t position;
+    } items[MESSAGE_PARTS_MAX];
+};
+
+struct diagnosis {
+    const char *message; /* its parts, joined; see inquiry_say */
+    struct message_parts parts;
+    enum finding_class class; /* of the message */
+    enum step_kind step;
+    unsigned circumstances;  /* bits of enum circumstance */
+    uint32_t position;       /* of the deciding step */
+    uint32_t request;        /* position at which the request behind it was sent, or NO_POSITION */
+    const char *why_or_null; /* the deciding step, if the message does not tell it */
+    enum remedy remedy;      /* if this run allows a better one than that of its step */
+    record_id record;        /* that it is about; 0 none */
+    uint32_t handed;         /* position of that record's last hand-over, or NO_POSITION */
+    const char *triggers;    /* names with commas between them */
+    enum step_kind candidates[4]; /* of STEP_UNDETERMINED, up to a STEP_UNKNOWN */
+    uint32_t altered;             /* where the record was stored with a wrong value, or 0 */
+    uint32_t stray_count; /* stored values that resemble no record, if this one was in no request */
+    struct chain chain;   /* of the finding's records, resource or operator */
+    bool *explains_or_null;     /* by position: the steps of that chain that made a request fail */
+    const char *logged_or_null; /* a warning of the sink while it handled the record */
+    struct bytes logged_trace;  /* the stack trace of that, if a worker printed one */
+    enum hazard hazard;
+    premise_set premises;     /* of its step, which hold */
+    uint32_t end;             /* the entries count up to the one at which the oracle decided */
+    const char *chain_of;     /* which of these, in words; empty: of its one record */
+    uint32_t failure;         /* of the operator that last stopped the job, or NO_POSITION */
+    uint32_t repeats;         /* restarts after it that ended in the same failure */
+    bool has_failure;         /* that failure belongs to the cause */
+    bool was_visible;         /* since that hand-over */
+    bool is_held;             /* the job could still store the record, if it went on */
+    const char *call_or_null; /* of a hosted sink, which did the harm */
+    const char *harm_or_null; /* what that call did */
+};
+
+/* The run must have kept its whole journal. */
+struct diagnosis diagnose(const struct traced_run *run, const struct finding *finding);
+
+/* The same without the call, and with only the record's own chain: enough for an id, and cheaper. */
+struct diagnosis diagnose_step(const struct traced_run *run, const struct finding *finding);
+
+static inline struct premise_subject diagnosis_subject(const struct traced_run *run,
+                                                       const struct diagnosis *diagnosis)
+{
+    return (struct premise_subject){
+        run, diagnosis->record, diagnosis->request, diagnosis->position, diagnosis->end};
+}
+
+/* The response whose error the failing operator had received last, unless it has had a success since;
+ * else NO_POSITION. */
+uint32_t diagnosis_failed_call(const struct traced_run *run, uint32_t failure);
+
+#endif

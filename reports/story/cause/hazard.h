@@ -1,0 +1,28 @@
+/* Known bugs of the client libraries that workers use. A run is matched by what its journal and log show. */
+#ifndef REPORTS_STORY_CAUSE_HAZARD_H
+#define REPORTS_STORY_CAUSE_HAZARD_H
+
+#include "reports/story/facts/premise.h"
+
+enum hazard {
+    HAZARD_NONE = 0,
+    HAZARD_ENDLESS_COMMIT,
+    HAZARD_STALE_COORDINATOR,
+    HAZARD_IGNORED_OFFSET,
+    HAZARD_STUCK_TRANSACTION_FLAG,
+    HAZARD_UNTIMED_LOOKUP,
+    HAZARD_COUNT,
+};
+
+struct hazard_type {
+    const char *ending; /* of a finding's id */
+    const char *what;
+    const char *remedy;
+    /* It harms no row, no setting rules it out, and a program in docs/bugs.md shows it without sinkproof. */
+    bool is_mere_stall;
+    premise_set premises; /* of the remedy, which is never printed without one */
+};
+
+extern const struct hazard_type hazard_types[HAZARD_COUNT];
+
+#endif

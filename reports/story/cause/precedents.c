@@ -1,0 +1,123 @@
+#include "reports/story/cause/precedents.h"
+
+#include "reports/story/journal/message_text.h"
+#include "sim/os/words.h"
+
+#define PRECEDENTS_MAX 4u
+#define LEADING_MAX    2u /* of these, the last ones are shown before all else */
+#define NAMES_MAX      16u
+
+static bool may_have_changed(const struct traced_run *run, uint32_t position, uint32_t end)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    return !trace_is_read(run, position) &&
+           trace_find(run, WORLD_REFUSED, entry->request, end) == NO_POSITION;
+}
+
+static bool has_name(const struct traced_run *run, uint32_t position, struct bytes name)
+{
+    return trace_entry(run, position)->kind == WIRE_ISSUED &&
+           message_has_name(bytes_of_text(trace_message(run, position)->names), name);
+}
+
+/* A request also names its project and table. What it is about is the name that the fewest earlier ones have. */
+static struct bytes rarest_name(const struct traced_run *run, uint32_t issued)
+{
+    struct bytes rarest = {0};
+    uint32_t fewest = UINT32_MAX;
+    struct bytes rest = bytes_of_text(trace_message(run, issued)->names);
+    for (uint32_t i = 0; i < NAMES_MAX && rest.size > 0; i++) {
+        const struct bytes name = words_split(&rest, '\n');
+        uint32_t count = 0;
+        for (uint32_t at = 0; at < issued; at++) {
+            count += has_name(run, at, name) && !trace_is_read(run, at) ? 1 : 0;
+        }
+        if (count > 0 && (count < fewest || (count == fewest && name.size > rarest.size))) {
+            rarest = name;
+            fewest = count;
+        }
+    }
+    return rarest;
+}
+
+static bool
+has_same_row(const struct traced_run *run, uint32_t position, const struct printed_message *failed)
+{
+    const struct printed_message *other = trace_message(run, position);
+    return trace_entry(run, position)->kind == WIRE_ISSUED && failed->record_count > 0 &&
+           chain_index_in(run, other, failed->records[0]) < other->record_count;
+}
+
+static void add(struct diagnosis *diagnosis, uint32_t position, bool is_leading)
+{
+    if (position != NO_POSITION) {
+        diagnosis->chain.has[position] = true;
+        diagnosis->explains_or_null[position] |= is_leading;
+    }
+}
+
+/* The faults and starts of the job, and the checkpoint that the failing attempt has restored. */
+static void
+add_job_events(const struct traced_run *run, struct diagnosis *diagnosis, uint32_t first)
+{
+    const struct journal_entry *start = NULL;
+    for (uint32_t at = diagnosis->failure; at-- > 0;) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (at > first && (entry->kind == HOST_JOB_STARTED || entry->kind == HOST_REGION_STARTED)) {
+            add(diagnosis, at, start == NULL);
+            start = start == NULL ? entry : start;
+        } else if (entry->kind == HOST_CHECKPOINT_COMPLETED
+                       ? start != NULL && entry->checkpoint == start->checkpoint
+                       : at > first && trace_is_engine_fault(entry)) {
+            add(diagnosis, at, false);
+        }
+    }
+}
+
+bool precedents_add(const struct traced_run *run, struct diagnosis *diagnosis)
+{
+    const uint32_t count = run->world->journal->count;
+    const uint32_t response = diagnosis->step == STEP_FAILURE
+                                  ? diagnosis_failed_call(run, diagnosis->failure)
+                                  : NO_POSITION;
+    if (response == NO_POSITION || !trace_is_error(run, response)) {
+        return false;
+    }
+    if (diagnosis->explains_or_null == NULL) {
+        diagnosis->explains_or_null = text_memory(run->texts, (size_t)count + 1, sizeof(bool));
+    }
+    add(diagnosis, response, true);
+    const uint32_t issued =
+        trace_find(run, WIRE_ISSUED, trace_entry(run, response)->request, response);
+    if (issued == NO_POSITION || trace_is_injected(run, response)) {
+        return false;
+    }
+    const struct bytes name = rarest_name(run, issued);
+    uint32_t found = 0;
+    uint32_t first = issued;
+    bool has_row = false;
+    for (uint32_t at = issued; at-- > 0;) {
+        const bool is_row = !has_row && has_same_row(run, at, trace_message(run, issued));
+        if ((is_row || (found < PRECEDENTS_MAX && has_name(run, at, name))) &&
+            may_have_changed(run, at, response)) {
+            const bool is_leading = is_row || found < LEADING_MAX;
+            add(diagnosis, at, is_leading);
+            add(diagnosis,
+                trace_find(run, WIRE_ANSWERED, trace_entry(run, at)->request, count),
+                is_leading);
+            has_row |= is_row;
+            first = at;
+            found++;
+        }
+    }
+    for (uint32_t at = first; at < response; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if ((entry->kind == WORLD_EXPIRED || entry->kind == WORLD_CHANGED) &&
+            entry->resource != 0 && entry->record == 0 &&
+            message_has_name(world_resource_name(run->world, entry->resource), name)) {
+            add(diagnosis, at, true);
+        }
+    }
+    add_job_events(run, diagnosis, first);
+    return found > 0;
+}

@@ -1,0 +1,265 @@
+/* A record that was stored twice: how the second request came to repeat the first. */
+#include "reports/story/cause/inquiry.h"
+#include "reports/story/journal/message_text.h"
+#include "sim/core/engine/feed.h"
+#include "sim/core/engine/flink_job.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/* A commit that is repeated unchanged already keeps its name, so it needs another remedy. */
+static const char *compare_commits(struct inquiry *inquiry, uint32_t first, uint32_t second)
+{
+    const struct journal_entry *one = trace_entry(inquiry->run, first);
+    const struct journal_entry *other = trace_entry(inquiry->run, second);
+    if (one->value == other->value) {
+        inquiry->diagnosis.remedy = REMEDY_REJECT_SAME_REQUEST;
+        return phrase(inquiry->run, "after a {restore}");
+    }
+    return one->identity != 0 && other->identity != 0 && one->identity != other->identity
+               ? phrase(inquiry->run, "after a {restore}, with another name or marker")
+               : phrase(inquiry->run, "after a {restore}");
+}
+
+/* Whether a worker got the record twice in one instant, as two copies of a push or task. */
+static bool was_delivered_twice_at_once(const struct inquiry *inquiry)
+{
+    nanos last = TIME_NEVER;
+    for (uint32_t at = 0; feed_of(inquiry->run->world) != NULL && at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        if (entry->kind == HOST_RECORD && entry->record == inquiry->diagnosis.record) {
+            if (entry->time == last) {
+                return true;
+            }
+            last = entry->time;
+        }
+    }
+    return false;
+}
+
+/* How a second request came to repeat the first. */
+static const char *decide_repeat(struct inquiry *inquiry, uint32_t first, uint32_t second)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const struct journal_entry *again = trace_entry(run, second);
+    /* Two commits may have stored what the requests wrote. The one between them then counts. */
+    uint32_t response = inquiry_response(inquiry, first);
+    const uint32_t effects[] = {inquiry->custody.copy, diagnosis->position};
+    for (size_t i = 0; i < ARRAY_COUNT(effects); i++) {
+        const uint32_t commit = inquiry_request_of(inquiry, effects[i]);
+        response = first < commit && commit < second ? inquiry_response(inquiry, commit) : response;
+    }
+    diagnosis->request = second;
+    diagnosis->triggers = TRIGGER_RESTART;
+    if (diagnosis->handed > first && diagnosis->handed < second) {
+        diagnosis->step = STEP_REPLAYED;
+        if (trace_is_same_operator(trace_entry(run, first), again) && feed_of(run->world) != NULL) {
+            return phrase(run, "after the {worker} had got it again");
+        }
+        return text_format(run->texts,
+                           "after attempt %u read it again",
+                           (unsigned)trace_entry(run, diagnosis->handed)->attempt);
+    }
+    if (was_delivered_twice_at_once(inquiry)) {
+        diagnosis->step = STEP_REPLAYED;
+        diagnosis->triggers = TRIGGER_NONE;
+        diagnosis->remedy = REMEDY_CLAIM_IN_TRANSACTION;
+        return "while two deliveries of it were handled at once";
+    }
+    if (trace_entry(run, first)->attempt != again->attempt) {
+        /* A replaced writer has its own copy of the record, and a replaced committer shares one. */
+        const uint32_t staged = inquiry->custody.committable;
+        const bool is_of_writer =
+            lane_kind_of(again->lane) == LANE_WRITER && (staged == 0 || staged > first);
+        diagnosis->step = is_of_writer && diagnosis->chain.carries[again->request] ? STEP_REPLAYED
+                          : trace_is_zombie(run, first) || trace_is_zombie(run, second)
+                              ? STEP_ZOMBIE
+                              : STEP_RESTORED;
+        diagnosis->triggers = diagnosis->step == STEP_ZOMBIE ? TRIGGER_ZOMBIE : TRIGGER_RESTART;
+        return diagnosis->step == STEP_RESTORED ? compare_commits(inquiry, first, second)
+                                                : phrase(inquiry->run, "after a {restore}");
+    }
+    const bool has_succeeded =
+        response < second && strcmp(triggers_of_response(run, response), TRIGGER_NONE) == 0;
+    diagnosis->triggers = has_succeeded ? TRIGGER_NONE : TRIGGER_FAILED_REQUEST;
+    return response < second ? text_format(run->texts,
+                                           "after the first returned %s",
+                                           port_code_name(trace_entry(run, response)->code))
+                             : "before the first had a response";
+}
+
+/* Whether two requests both commit what one write has buffered. A commit of a table's files names no
+ * file, but those of two attempts that both follow the last write can hardly be of different ones. */
+static bool are_commits_of(const struct traced_run *run, uint32_t write, uint32_t a, uint32_t b)
+{
+    const struct bytes target = chain_target_of(trace_message(run, write));
+    if (a == b || a == NO_POSITION || b == NO_POSITION || write >= a || write >= b) {
+        return false;
+    }
+    const char *names = trace_message(run, a)->names;
+    const char *other_names = trace_message(run, b)->names;
+    const bool names_target = message_has_name(bytes_of_text(names), target);
+    if (names_target != message_has_name(bytes_of_text(other_names), target)) {
+        return false;
+    }
+    if (!names_target) {
+        return trace_entry(run, a)->attempt != trace_entry(run, b)->attempt;
+    }
+    /* Two flushes of one stream, up to different offsets, commit different writes. */
+    return strlen(names) > target.size + 1 || strcmp(names, other_names) != 0 ||
+           trace_entry(run, a)->value == trace_entry(run, b)->value;
+}
+
+/* Whether a commit stored the record, and the job was then restored to a point before it. The oracle of
+ * early visibility misses that for a record which an unaligned barrier had overtaken. A plain transaction
+ * of a database is left out, since it is not meant to wait for a checkpoint. */
+static bool is_commit_before_replay(const struct inquiry *inquiry, uint32_t effect)
+{
+    const struct port_method *method =
+        trace_message(inquiry->run, inquiry_request_of(inquiry, effect))->method;
+    return effect < inquiry->diagnosis.handed &&
+           !inquiry->diagnosis.chain.carries[trace_entry(inquiry->run, effect)->request] &&
+           (inquiry->custody.has_commits ||
+            (method != NULL && !message_print_of(method->service)->has_sessions));
+}
+
+/* The last restore of a whole job between the record's delivery and the blamed request, or 0. Its attempt stays
+ * the same if only its tasks restart. */
+static uint32_t find_restore(const struct inquiry *inquiry)
+{
+    const struct diagnosis *diagnosis = &inquiry->diagnosis;
+    for (uint32_t at = diagnosis->request;
+         diagnosis->request != NO_POSITION && at-- > diagnosis->handed;) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        if (entry->kind == HOST_FLINK_JOB &&
+            (entry->code == FLINK_JOB_TASKS_RESTART || entry->code == FLINK_JOB_SUBMITTED)) {
+            return at;
+        }
+    }
+    return 0;
+}
+
+/* The record was handed to a writer between the two requests. */
+static void decide_replay(struct inquiry *inquiry)
+{
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    if (is_commit_before_replay(inquiry, inquiry->custody.copy)) {
+        inquiry_decide(inquiry, STEP_EARLY, inquiry->custody.copy);
+        diagnosis->triggers = TRIGGER_NONE;
+    } else if (inquiry_holds(inquiry, step_types[STEP_REPEATED_FROM_STATE].premises)) {
+        diagnosis->step = STEP_REPEATED_FROM_STATE;
+    } else if (terms_of(inquiry->run->world)->engine == TERMS_WORKER &&
+               strcmp(diagnosis->triggers, TRIGGER_RESTART) == 0 &&
+               inquiry_refutes(inquiry, NEEDS(RESTARTED))) {
+        /* A worker's source also delivers again without a restart. */
+        diagnosis->triggers =
+            inquiry_holds(inquiry, NEEDS(AFTER_FAILURE)) ? TRIGGER_FAILED_REQUEST : TRIGGER_NONE;
+    }
+}
+
+/* False unless a whole job wrote the record again after a restore, with no failed write that it could have retried. */
+static bool decide_restored_copy(struct inquiry *inquiry)
+{
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const uint32_t restore = find_restore(inquiry);
+    if (restore == 0 || inquiry_failed_write(inquiry, restore) != 0 ||
+        !inquiry_holds(inquiry, NEEDS(READ_ONCE))) {
+        return false;
+    }
+    inquiry_show(inquiry, restore);
+    diagnosis->step = STEP_REPEATED_FROM_STATE;
+    diagnosis->triggers = TRIGGER_RESTART;
+    diagnosis->why_or_null =
+        "the source did not deliver it again, so it came from the restored state; check what "
+        "is saved there, and when that is cleared";
+    return true;
+}
+
+/* After a failure or a restart, a consumer that skips aborted transactions may store a record twice too. */
+bool diagnose_aborted_input(struct inquiry *inquiry)
+{
+    if (!inquiry_holds(inquiry, step_types[STEP_ABORTED_INPUT].premises) ||
+        inquiry_holds(inquiry, NEEDS(RESTARTED)) || inquiry_holds(inquiry, NEEDS(AFTER_FAILURE))) {
+        return false;
+    }
+    inquiry_settle(inquiry, STEP_ABORTED_INPUT, inquiry->diagnosis.position);
+    return true;
+}
+
+/* The journal does not have two different requests. */
+static void decide_single_request(struct inquiry *inquiry, uint32_t first, uint32_t second)
+{
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    if (diagnose_aborted_input(inquiry) || diagnosis->step != STEP_RETRIED ||
+        decide_restored_copy(inquiry) || first != second) {
+        return;
+    }
+    diagnosis->step = inquiry->custody.writes[1] == 0 ? STEP_TWICE_IN_REQUEST : STEP_RETRIED;
+    diagnosis->why_or_null = phrase(
+        inquiry->run, "one request stored both copies; check whether it has the {record} twice");
+}
+
+void diagnose_duplicate(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct custody *row = &inquiry->custody;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    uint32_t first = inquiry_request_of(inquiry, row->copy);
+    uint32_t second = inquiry_request_of(inquiry, diagnosis->position);
+    const bool was_stored = first != NO_POSITION;
+    inquiry_decide(inquiry, was_stored ? STEP_RETRIED : STEP_REPEATED_COMMIT, diagnosis->position);
+    /* A commit only shows what was buffered: two writes before it are the cause, if there are two. */
+    if (!diagnosis->chain.carries[trace_entry(run, diagnosis->position)->request] &&
+        row->writes[1] != 0 && !are_commits_of(run, row->writes[0], first, second)) {
+        first = row->writes[1];
+        second = row->writes[0];
+    }
+    if (first == NO_POSITION || second == NO_POSITION || first == second) {
+        decide_single_request(inquiry, first, second);
+        return;
+    }
+    const uint32_t early = first < second ? first : second;
+    const uint32_t late = first < second ? second : first;
+    const char *why = decide_repeat(inquiry, early, late);
+    if (diagnose_aborted_input(inquiry)) {
+        return;
+    }
+    if (!was_stored) {
+        inquiry_decide(inquiry, STEP_REPEATED_COMMIT, diagnosis->position);
+    } else if (diagnosis->step == STEP_REPLAYED) {
+        decide_replay(inquiry);
+    } else if (diagnosis->step == STEP_RETRIED && decide_restored_copy(inquiry)) {
+        return;
+    }
+    if (trace_release_of(run, diagnosis->record) < diagnosis->handed) {
+        diagnose_ignored_offset(inquiry, diagnosis->handed);
+    }
+    inquiry_say_more(
+        inquiry, text_format(run->texts, "; request %" PRIu32, trace_entry(run, late)->request));
+    inquiry_quote(
+        inquiry, MESSAGE_CALL, late, text_format(run->texts, " (%s)", trace_call(run, late)));
+    inquiry_say_more(
+        inquiry,
+        text_format(
+            run->texts, " followed request %" PRIu32 " %s", trace_entry(run, early)->request, why));
+}
+
+/* Two results of one message may well disagree, so the value itself is no clue to a mistake. */
+void diagnose_value_of_duplicate(struct inquiry *inquiry)
+{
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const struct judge_log *all = &inquiry->run->transcript_or_null->violations;
+    bool is_duplicated = false;
+    for (uint32_t i = 0; i < all->count; i++) {
+        is_duplicated |= all->items[i].finding.class == FINDING_DUPLICATE &&
+                         all->items[i].finding.record == diagnosis->record;
+    }
+    if (is_duplicated && inquiry_holds(inquiry, NEEDS(REDELIVERED))) {
+        diagnosis->premises |= NEEDS(REDELIVERED);
+        diagnosis->remedy = REMEDY_NONE;
+        diagnosis->why_or_null = phrase(
+            inquiry->run,
+            "this {record} was also delivered and stored twice, so fix that duplicate first");
+    }
+}

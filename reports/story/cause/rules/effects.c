@@ -1,0 +1,163 @@
+/* Violations whose kind a worker's audit has seen itself. What is left is to find the fault behind them. */
+#include "reports/story/cause/inquiry.h"
+#include "sim/core/audit.h"
+#include "sim/core/engine/feed.h"
+#include "sim/os/words.h"
+
+#include <inttypes.h>
+
+static bool has_failed(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    if ((entry->kind != WIRE_ANSWERED && entry->kind != WIRE_CANCELLED) ||
+        strcmp(triggers_of_response(run, position), TRIGGER_NONE) == 0) {
+        return false;
+    }
+    const struct port_method *method =
+        trace_message(run, trace_find(run, WIRE_ISSUED, entry->request, position))->method;
+    return method != NULL && !words_contain(FEED_READING_CALLS, bytes_of_text(method->name));
+}
+
+/* The last of each before the harm was done; 0 if there was none. */
+struct antecedents {
+    uint32_t failure; /* of a request about the record, or without a record an injected one */
+    uint32_t restart;
+    uint32_t redelivery;
+    uint32_t release;
+    uint32_t effect;
+};
+
+static struct antecedents antecedents_of(const struct inquiry *inquiry, record_id record)
+{
+    const struct traced_run *run = inquiry->run;
+    struct antecedents found = {0};
+    bool *is_delivered = text_memory(
+        run->texts, (size_t)feed_log(feed_of(run->world))->record_count + 1, sizeof(bool));
+    for (uint32_t at = 0; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        const bool is_own = record == 0 || entry->record == record;
+        if (entry->kind == HOST_RECORD && is_own) {
+            found.redelivery = is_delivered[entry->record] ? at : found.redelivery;
+            is_delivered[entry->record] = is_delivered[0] = true;
+        } else if (entry->kind == HOST_ACKNOWLEDGED && is_own) {
+            found.release = at;
+        } else if ((entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED) && is_own) {
+            found.effect = at;
+        } else if ((entry->kind == HOST_JOB_STARTED || entry->kind == HOST_REGION_STARTED) &&
+                   is_delivered[0]) {
+            found.restart = at;
+        } else if (has_failed(run, at) && (record == 0 ? trace_is_injected(run, at) ||
+                                                             entry->code == PORT_DEADLINE_EXCEEDED
+                                                       : inquiry->diagnosis.chain.has[at])) {
+            found.failure = at;
+        }
+    }
+    return found;
+}
+
+/* A write of the record between its redelivery and its release that was made to fail, and was not repeated;
+ * or 0. The worker then did not skip that write. */
+static uint32_t find_dropped_write(const struct inquiry *inquiry, struct antecedents before)
+{
+    const struct traced_run *run = inquiry->run;
+    uint32_t dropped = 0;
+    for (uint32_t at = before.redelivery; at < before.release; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if ((entry->kind != WIRE_ISSUED && entry->kind != WIRE_ANSWERED) ||
+            !inquiry->diagnosis.chain.carries[entry->request] ||
+            !trace_is_same_operator(entry, trace_entry(run, before.release))) {
+            continue;
+        }
+        if (entry->code != PORT_ALREADY_EXISTS && trace_is_injected(run, at)) {
+            dropped = at;
+        } else if (entry->kind == WIRE_ISSUED && dropped != 0 &&
+                   strcmp(trace_message(run, at)->text,
+                          trace_message(run, inquiry_request_of(inquiry, dropped))->text) == 0) {
+            dropped = 0;
+        }
+    }
+    return dropped;
+}
+
+static void explain_partial(struct inquiry *inquiry, struct antecedents before)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const bool is_repeat = before.redelivery > before.effect && before.effect != 0;
+    const uint32_t dropped = is_repeat ? find_dropped_write(inquiry, before) : 0;
+    before.failure = dropped != 0 ? dropped : before.failure;
+    if (is_repeat && dropped == 0) {
+        inquiry_decide(inquiry, STEP_TAKEN_FOR_DONE, before.release);
+        diagnosis->why_or_null = "the message was delivered again after its first writes, and was "
+                                 "acknowledged without the rest";
+    } else if (before.failure > before.redelivery) {
+        inquiry_decide(inquiry, STEP_PART_IGNORED, before.failure);
+        diagnosis->triggers = triggers_of_response(run, before.failure);
+        diagnosis->why_or_null =
+            text_format(run->texts,
+                        "request %" PRIu32 " failed, and the message was acknowledged all the same",
+                        trace_entry(run, before.failure)->request);
+    } else {
+        inquiry_decide(inquiry,
+                       before.restart > before.release ? STEP_ACKNOWLEDGED_EARLY
+                                                       : STEP_PARTLY_STORED,
+                       before.release);
+    }
+}
+
+/* A total has no record, so its story is that of the message or the request that came twice or failed. */
+static void explain_total(struct inquiry *inquiry, struct antecedents before)
+{
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const uint32_t steps[] = {before.release, before.restart, before.failure, before.redelivery};
+    for (size_t i = 0; i < ARRAY_COUNT(steps); i++) {
+        if (steps[i] != 0) {
+            diagnosis->chain.has[steps[i]] = true;
+            inquiry_decide(inquiry, diagnosis->step, steps[i]);
+            inquiry_add_request(inquiry, diagnosis->request);
+        }
+    }
+}
+
+bool diagnose_effects(struct inquiry *inquiry, const struct finding *finding)
+{
+    static const enum step_kind steps[AUDIT_FLAW_COUNT] = {
+        [AUDIT_FLAW_PARTLY_STORED] = STEP_PARTLY_STORED,
+        [AUDIT_FLAW_BARE_LETTER] = STEP_BARE_LETTER,
+        [AUDIT_FLAW_OVERWRITTEN] = STEP_OVERWRITTEN,
+        [AUDIT_FLAW_SHORT_TOTAL] = STEP_SHORT_TOTAL,
+        [AUDIT_FLAW_WRONG_TOTAL] = STEP_WRONG_TOTAL,
+        [AUDIT_FLAW_COUNTED_TWICE] = STEP_COUNTED_TWICE,
+        [AUDIT_FLAW_WRONG_VALUE] = STEP_WRONG_VALUE,
+        [AUDIT_FLAW_UNFILTERED] = STEP_UNFILTERED,
+        [AUDIT_FLAW_STALE] = STEP_STALE_VERSION,
+        [AUDIT_FLAW_NOT_DELETED] = STEP_KEY_NOT_DELETED,
+    };
+    const struct world *world = inquiry->run->world;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    if (feed_of(world) == NULL || finding->subject_kind != SUBJECT_EFFECT ||
+        finding->subject >= AUDIT_FLAW_COUNT) {
+        return false;
+    }
+    const struct antecedents before = antecedents_of(inquiry, finding->record);
+    inquiry_decide(inquiry, steps[finding->subject], inquiry->end - 1);
+    diagnosis->triggers = before.failure > before.restart && before.failure > before.redelivery
+                              ? TRIGGER_FAILED_REQUEST
+                          : before.restart != 0    ? TRIGGER_RESTART
+                          : before.redelivery != 0 ? TRIGGER_FAILED_REQUEST
+                                                   : TRIGGER_NONE;
+    diagnosis->was_visible = true; /* so that no other violation is taken for its origin */
+    if (finding->record == 0) {
+        explain_total(inquiry, before);
+    } else if (finding->subject == AUDIT_FLAW_PARTLY_STORED) {
+        explain_partial(inquiry, before);
+    } else if (finding->subject == AUDIT_FLAW_OVERWRITTEN) {
+        diagnosis->remedy = REMEDY_DISTINCT_KEYS;
+    } else if (finding->subject == AUDIT_FLAW_WRONG_VALUE) {
+        diagnosis->remedy = REMEDY_UNCHANGED_MESSAGE;
+    } else if (diagnosis->class == FINDING_DUPLICATE) {
+        (void)diagnose_aborted_input(inquiry);
+    }
+    diagnosis->chain.has[diagnosis->position] = true;
+    return true;
+}

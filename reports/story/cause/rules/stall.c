@@ -1,0 +1,373 @@
+#include "reports/story/cause/rules/stall.h"
+
+#include "sim/core/engine/feed_plan.h"
+#include "sim/os/words.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define REPEATS_MIN  3u
+#define ROUNDS_SHOWN 2u
+#define LOOKUPS_MIN  100u
+/* librdkafka's default retry.backoff.ms, less its jitter. */
+#define KAFKA_BACKOFF_MIN MS(80)
+
+static bool is_polling(const struct traced_run *run, uint32_t issued)
+{
+    const struct port_method *method = trace_message(run, issued)->method;
+    return method == NULL || words_contain(FEED_READING_CALLS, bytes_of_text(method->name));
+}
+
+static bool is_failed_response(const struct traced_run *run, uint32_t at)
+{
+    return trace_entry(run, at)->kind == WIRE_ANSWERED && trace_is_error(run, at);
+}
+
+/* The first of the equal errors with which the worker's last requests ended. */
+struct repeated_error {
+    uint32_t response;
+    uint32_t count;
+};
+
+static struct repeated_error find_repeated_error(const struct inquiry *inquiry, nanos since)
+{
+    const struct traced_run *run = inquiry->run;
+    struct repeated_error found = {NO_POSITION, 0};
+    for (uint32_t at = inquiry->end; at-- > 0 && trace_entry(run, at)->time >= since;) {
+        if (is_failed_response(run, at) && !trace_is_injected(run, at) &&
+            !is_polling(run, inquiry_request_of(inquiry, at)) &&
+            (found.count == 0 ||
+             trace_entry(run, at)->code == trace_entry(run, found.response)->code)) {
+            found = (struct repeated_error){at, found.count + 1};
+        }
+    }
+    return found;
+}
+
+/* Show the last fault, and the error that the worker got next. Returns the later one, or NO_POSITION. */
+static uint32_t add_last_fault(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    uint32_t fault = NO_POSITION;
+    for (uint32_t at = 0; at < inquiry->end; at++) {
+        fault = trace_entry(run, at)->kind == HOST_INJECTED ? at : fault;
+    }
+    if (fault == NO_POSITION) {
+        return fault;
+    }
+    inquiry->diagnosis.chain.has[fault] = true;
+    for (uint32_t at = fault; at < inquiry->end; at++) {
+        if (is_failed_response(run, at)) {
+            inquiry_add_request(inquiry, inquiry_request_of(inquiry, at));
+            inquiry->diagnosis.chain.has[at] = true;
+            return at;
+        }
+    }
+    return fault;
+}
+
+/* Show the first deliveries of a row. Returns the last of those, or NO_POSITION. */
+static uint32_t add_deliveries(struct inquiry *inquiry, record_id record)
+{
+    uint32_t last = NO_POSITION;
+    for (uint32_t at = 0, count = 0; at < inquiry->end && count < ROUNDS_SHOWN; at++) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        if (entry->kind == HOST_RECORD && entry->record == record) {
+            inquiry->diagnosis.chain.has[at] = true;
+            last = at;
+            count++;
+        }
+    }
+    return last;
+}
+
+/* The last request that would have released rows, if the worker sent one while it was behind. */
+static uint32_t find_vain_release(const struct inquiry *inquiry, nanos since)
+{
+    const struct traced_run *run = inquiry->run;
+    for (uint32_t at = inquiry->end; at-- > 0 && trace_entry(run, at)->time > since;) {
+        if (trace_entry(run, at)->kind == HOST_ACKNOWLEDGED) {
+            break;
+        }
+        if (trace_entry(run, at)->kind == WIRE_ISSUED && trace_is_release(run, at)) {
+            return at;
+        }
+    }
+    return NO_POSITION;
+}
+
+/* The last entry up to a position that is the worker's own, so that the finding names it. */
+static uint32_t last_own_step(const struct traced_run *run, uint32_t position)
+{
+    while (position > 0 && lane_kind_of(trace_entry(run, position)->lane) != LANE_WRITER) {
+        position--;
+    }
+    return position;
+}
+
+/* The round trip of a consumer that only asks for metadata, again and again. Otherwise 0. */
+static nanos lookup_time(const struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    uint32_t count = 0;
+    for (uint32_t at = inquiry->end; at-- > 0;) {
+        if (trace_entry(run, at)->kind != WIRE_ISSUED) {
+            continue;
+        }
+        if (!trace_is_call(run, at, "Metadata")) {
+            break;
+        }
+        const uint32_t response =
+            ++count == LOOKUPS_MIN ? inquiry_response(inquiry, at) : NO_POSITION;
+        if (response != NO_POSITION) {
+            return trace_entry(run, response)->time - trace_entry(run, at)->time;
+        }
+    }
+    return 0;
+}
+
+static void diagnose_endless_commit(struct inquiry *inquiry)
+{
+    const nanos round_trip = lookup_time(inquiry);
+    if (round_trip < KAFKA_BACKOFF_MIN) {
+        return;
+    }
+    inquiry->diagnosis.why_or_null =
+        text_format(inquiry->run->texts,
+                    "it only asks for metadata, at %" PRIu64 " ms for each round trip",
+                    round_trip / MS(1));
+    inquiry->diagnosis.hazard = HAZARD_ENDLESS_COMMIT;
+}
+
+static void diagnose_unsent_offsets(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    for (uint32_t at = inquiry->end; at-- > 0;) {
+        if (trace_is_call(run, at, "TxnOffsetCommit") || trace_is_call(run, at, "EndTxn")) {
+            return;
+        }
+        if (trace_is_call(run, at, "AddOffsetsToTxn")) {
+            const uint32_t response = inquiry_response(inquiry, at);
+            if (response == NO_POSITION || trace_is_error(run, response)) {
+                return;
+            }
+            inquiry_add_request(inquiry, at);
+            inquiry->diagnosis.why_or_null =
+                "it added the group to its transaction, but never sent the offsets";
+            inquiry->diagnosis.hazard = HAZARD_STALE_COORDINATOR;
+            return;
+        }
+    }
+}
+
+static bool has_bad_and_good_rows(const struct traced_run *run, uint32_t issued)
+{
+    const struct printed_message *request = trace_message(run, issued);
+    uint32_t bad = 0;
+    for (uint32_t i = 0; i < request->record_count; i++) {
+        bad += run->transcript_or_null->log->records[request->records[i] - 1].traits != 0 ? 1 : 0;
+    }
+    return bad > 0 && bad < request->record_count;
+}
+
+static const char *message_of(const struct traced_run *run, const struct feed_sightings *seen)
+{
+    const uint32_t count = seen->waiting > 0 ? seen->waiting : seen->unreleased;
+    if (feed_source(feed_of(run->world))->kind == FEED_NONE) {
+        return "stalled: it never began to read its source";
+    }
+    if (feed_outcome(feed_of(run->world)).needed_restart && seen->waiting == 0) {
+        return "stalled: it wrote its last messages only after a restart";
+    }
+    return text_format(run->texts,
+                       "stalled: %" PRIu32 " %s still not %s after %" PRIu64
+                       " s without a fault, in which %" PRIu32 " more arrived%s",
+                       count,
+                       count == 1 ? "message was" : "messages were",
+                       seen->waiting > 0 ? "stored" : "acknowledged",
+                       (world_now(run->world) - seen->quiet_since) / NANOS_PER_S,
+                       seen->spares,
+                       seen->was_restarted ? "; a restart did not help" : "");
+}
+
+bool diagnose_stalled_worker(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const struct feed *feed = feed_of(run->world);
+    if (feed == NULL || feed_outcome(feed).ending != FEED_STUCK || feed_plan(feed)->grace == 0) {
+        return false;
+    }
+    const struct feed_sightings seen = feed_sightings(feed);
+    const struct repeated_error error = find_repeated_error(inquiry, seen.quiet_since);
+    const uint32_t fault = add_last_fault(inquiry);
+    const uint32_t delivery =
+        add_deliveries(inquiry, seen.looping != 0 ? seen.looping : seen.first_left);
+    const uint32_t release = find_vain_release(inquiry, seen.quiet_since);
+    inquiry_say(inquiry, message_of(run, &seen));
+    diagnosis->triggers = fault != NO_POSITION ? TRIGGER_FAULT : TRIGGER_NONE;
+    /* A worker that works through the same rows again and again may be told that each exists. */
+    if (seen.looping != 0 &&
+        (release != NO_POSITION || error.count < REPEATS_MIN || seen.has_rejoined)) {
+        inquiry_decide(
+            inquiry, seen.has_rejoined ? STEP_POLL_INTERVAL : STEP_NEVER_COMMITS, delivery);
+        inquiry_add_request(inquiry, release);
+    } else if (error.count >= REPEATS_MIN) {
+        inquiry_decide(inquiry, STEP_KEEPS_THROWING, error.response);
+        inquiry_add_request(inquiry, diagnosis->request);
+        diagnosis->triggers = triggers_of_response(run, error.response);
+        diagnosis->remedy =
+            trace_entry(run, error.response)->code == PORT_ALREADY_EXISTS ? REMEDY_EXISTS_IS_SUCCESS
+            : has_bad_and_good_rows(run, diagnosis->request)              ? REMEDY_SET_BAD_ROW_ASIDE
+                                                                          : REMEDY_OF_STEP;
+        inquiry_say_more(
+            inquiry,
+            text_format(run->texts, "; it got the same error %" PRIu32 " times", error.count));
+    } else if (!diagnose_silenced_worker(inquiry)) {
+        const uint32_t last = fault != NO_POSITION ? fault : delivery;
+        inquiry_decide(
+            inquiry, STEP_HANG, last_own_step(run, last != NO_POSITION ? last : inquiry->end - 1));
+        diagnose_endless_commit(inquiry);
+        diagnose_unsent_offsets(inquiry);
+    }
+    return true;
+}
+
+/* --- what the worker printed and did meanwhile ------------------------------------------------- */
+
+static bool shares_record(const struct traced_run *run, uint32_t a, uint32_t b)
+{
+    const struct printed_message *first = trace_message(run, a);
+    const struct printed_message *second = trace_message(run, b);
+    for (uint32_t i = 0; i < first->record_count; i++) {
+        if (chain_index_in(run, second, first->records[i]) < second->record_count) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A worker that deletes a message's object before the message is let go may not find it the next time. */
+static void add_own_delete(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const uint32_t error = diagnosis->position;
+    if (diagnosis->request == NO_POSITION ||
+        (trace_entry(run, error)->code != PORT_NOT_FOUND && trace_message(run, error)->job == 0)) {
+        return;
+    }
+    for (uint32_t at = diagnosis->request; at-- > 0;) {
+        if (trace_entry(run, at)->kind != WIRE_ISSUED ||
+            trace_message(run, at)->meaning != PRINT_DELETES ||
+            !(shares_record(run, at, error) || shares_record(run, at, diagnosis->request))) {
+            continue;
+        }
+        const uint32_t response = inquiry_response(inquiry, at);
+        if (response != NO_POSITION && !trace_is_error(run, response)) {
+            inquiry_show(inquiry, response);
+            diagnosis->why_or_null =
+                text_format(run->texts,
+                            "the worker itself had deleted the object of message %" PRIu32
+                            ", with request %" PRIu32,
+                            trace_message(run, at)->records[0],
+                            trace_entry(run, at)->request);
+            diagnosis->remedy = REMEDY_SKIP_WHAT_IS_GONE;
+            return;
+        }
+    }
+}
+
+static uint32_t find_last_fault(const struct inquiry *inquiry)
+{
+    uint32_t at = inquiry->end - 1;
+    while (at > 0 && trace_entry(inquiry->run, at)->kind != HOST_INJECTED) {
+        at--;
+    }
+    return at;
+}
+
+static uint32_t find_failed_session(const struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    for (uint32_t at = 0; at < inquiry->end; at++) {
+        if (inquiry_is_faulted(run, at) &&
+            trace_is_call(run, inquiry_request_of(inquiry, at), "CreateSession")) {
+            return at;
+        }
+    }
+    return 0;
+}
+
+/* Whether a request is the first that a process sent after it had called a function. */
+static bool is_first_of(const struct traced_run *run, uint32_t issued, const char *function)
+{
+    uint32_t after = issued;
+    while (after > 0 &&
+           !(trace_entry(run, after - 1)->kind == WIRE_ISSUED &&
+             trace_entry(run, after - 1)->service == trace_entry(run, issued)->service &&
+             trace_is_same_operator(trace_entry(run, after - 1), trace_entry(run, issued)))) {
+        after--;
+    }
+    const struct aside *call =
+        asides_next(run, ASIDE_LIBRARY_CALL, (struct aside_range){after, issued, issued}, NULL);
+    return call != NULL && words_equal(call->text, function);
+}
+
+static void find_hazard(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const bool is_nested =
+        diagnosis->logged_or_null != NULL &&
+        strstr(diagnosis->logged_or_null, "Spanner does not support nested transactions") != NULL;
+    const uint32_t session = is_nested ? find_failed_session(inquiry) : 0;
+    if (session != 0) {
+        diagnosis->hazard = HAZARD_STUCK_TRANSACTION_FLAG;
+        inquiry_show(inquiry, session);
+    } else if (diagnosis->step == STEP_HANG &&
+               trace_is_call(run, diagnosis->position, "GetTable") &&
+               is_first_of(run, diagnosis->position, "load_table_from_json")) {
+        diagnosis->hazard = HAZARD_UNTIMED_LOOKUP;
+    }
+}
+
+void diagnose_stall_output(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const struct aside_range range = {
+        find_last_fault(inquiry), run->world->journal->count, NO_POSITION};
+    if (diagnosis->hazard == HAZARD_NONE && diagnosis->remedy == REMEDY_OF_STEP) {
+        inquiry_add_logged(inquiry, asides_last_error(run, range));
+    }
+    uint32_t status = 0;
+    uint32_t count = 0;
+    for (const struct aside *aside = asides_next(run, ASIDE_STATUS, range, NULL); aside != NULL;
+         aside = asides_next(run, ASIDE_STATUS, range, aside)) {
+        count = aside->status == status ? count + 1 : 1;
+        status = aside->status;
+    }
+    const bool has_thrown = diagnosis->logged_trace.size > 0;
+    if (count > 1) {
+        diagnosis->why_or_null = text_format(run->texts,
+                                             "its handler responded with status %" PRIu32
+                                             " to its last %" PRIu32 " deliveries",
+                                             status,
+                                             count);
+    }
+    if (diagnosis->remedy != REMEDY_OF_STEP) {
+        /* It has evidence of its own. */
+    } else if (has_thrown && diagnosis->step == STEP_HANG && count <= 1) {
+        diagnosis->remedy = REMEDY_EXIT_AT_EXCEPTION;
+    } else if (has_thrown && (count > 1 || diagnosis->step == STEP_NEVER_COMMITS)) {
+        diagnosis->remedy = REMEDY_RECURRING_EXCEPTION;
+    } else if (count > 1) {
+        diagnosis->remedy = REMEDY_NONE; /* responding with success instead would lose the row */
+    }
+    find_hazard(inquiry);
+    if (diagnosis->step == STEP_KEEPS_THROWING && diagnosis->hazard == HAZARD_NONE &&
+        terms_of(run->world)->engine == TERMS_WORKER) {
+        add_own_delete(inquiry);
+    }
+}

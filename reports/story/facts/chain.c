@@ -1,0 +1,569 @@
+/* One pass marks the requests that write the record; a second follows it in the order of time. A
+ * request that only buffers it leaves a name, by which the committable and the commit are found. */
+#include "reports/story/facts/chain.h"
+
+#include "reports/story/journal/message_text.h"
+#include "sim/core/engine/feed.h"
+#include "sim/core/outputs.h"
+#include "sim/os/words.h"
+
+#include <string.h>
+
+#define OPERATOR_STEPS 8u
+#define UPLOADS_MAX    4u
+
+struct follower {
+    const struct traced_run *run;
+    struct chain chain;
+    bool *follows;         /* by request */
+    bool *writes;          /* by request: it made the record visible */
+    uint32_t *generations; /* by resource: of the record's effect in it */
+    uint64_t *identities;  /* of its committables */
+    uint32_t identity_count;
+    struct bytes buffer; /* name of where it waits for its commit; empty: nowhere */
+    const struct journal_entry *acknowledged; /* the barrier after the last hand-over */
+    const struct journal_entry *handed; /* the hand-over whose barrier is still to come, or NULL */
+    uint32_t commit;                    /* the last request to commit that buffer; 0: none */
+    const char *receipt;                /* the names in its response, or NULL */
+    uint32_t checkpoint;                /* the first that can cover it; 0: none is awaited */
+    uint32_t covering;                  /* the same, also after it has completed */
+    uint32_t restart;                   /* position of the latest start of the job */
+    uint32_t uploads
+        [UPLOADS_MAX]; /* the writer's first requests without known records since the hand-over */
+    uint32_t upload_count;
+    uint8_t reader_class;
+    bool is_carried; /* by a request since the hand-over */
+    bool has_begun;
+};
+
+bool chain_are_equal(const struct traced_run *run, record_id a, record_id b)
+{
+    const struct source_log *log =
+        run->transcript_or_null == NULL ? NULL : run->transcript_or_null->log;
+    if (a == 0 || b == 0 || log == NULL || a > log->record_count || b > log->record_count) {
+        return a != 0 && a == b;
+    }
+    return a == b ||
+           (log->equal_payloads && log->records[a - 1].digest == log->records[b - 1].digest);
+}
+
+uint32_t chain_index_in(const struct traced_run *run,
+                        const struct printed_message *request,
+                        record_id record)
+{
+    uint32_t index = 0;
+    while (index < request->record_count &&
+           !chain_are_equal(run, request->records[index], record)) {
+        index++;
+    }
+    return index;
+}
+
+struct bytes chain_target_of(const struct printed_message *request)
+{
+    return (struct bytes){(const uint8_t *)request->names, strcspn(request->names, "\n")};
+}
+
+record_id chain_subject(const struct traced_run *run, uint8_t subject_kind, uint64_t subject)
+{
+    if (subject_kind != SUBJECT_IDENTITY) {
+        return subject_kind == SUBJECT_RECORD ? (record_id)subject : 0;
+    }
+    uint32_t request = 0;
+    for (uint32_t at = 0; at < run->world->journal->count; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        request = entry->identity == subject ? entry->request : request;
+        if (entry->record != 0 &&
+            (entry->identity == subject || (request != 0 && entry->request == request))) {
+            return entry->record;
+        }
+    }
+    return 0;
+}
+
+static bool has_identity(const struct follower *follower, uint64_t identity)
+{
+    for (uint32_t i = 0; identity != 0 && i < follower->identity_count; i++) {
+        if (follower->identities[i] == identity) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A request that only repeats names from a commit's response polls it, as GetJob does. */
+static bool polls(const struct printed_message *request, const char *receipt_or_null)
+{
+    if (receipt_or_null == NULL || request->record_count > 0 || request->names[0] == '\0') {
+        return false;
+    }
+    for (const char *name = request->names; *name != '\0';) {
+        const size_t size = strcspn(name, "\n");
+        if (!message_has_name(bytes_of_text(receipt_or_null),
+                              (struct bytes){(const uint8_t *)name, size})) {
+            return false;
+        }
+        name += name[size] == '\n' ? size + 1 : size;
+    }
+    return true;
+}
+
+static bool follow_request(struct follower *follower,
+                           const struct journal_entry *entry,
+                           const struct printed_message *request)
+{
+    /* A worker's subscription or topic may well have the name of its table. */
+    if (feed_of(follower->run->world) != NULL && request->method != NULL &&
+        words_contain(FEED_READING_CALLS " " FEED_RELEASING_CALLS,
+                      bytes_of_text(request->method->name))) {
+        return false;
+    }
+    const bool carries =
+        chain_index_in(follower->run, request, follower->chain.record) < request->record_count;
+    /* A worker may look a row up before it writes or skips it. */
+    if (carries && feed_of(follower->run->world) != NULL && message_is_read(request->method)) {
+        follower->follows[entry->request] = true;
+        return true;
+    }
+    const bool commits = request->record_count == 0 &&
+                         message_has_name(bytes_of_text(request->names), follower->buffer);
+    follower->chain.carries[entry->request] = carries;
+    follower->is_carried = follower->is_carried || carries;
+    if (carries && entry->identity == 0 && !follower->writes[entry->request]) {
+        follower->buffer = chain_target_of(request);
+    }
+    if (commits && entry->identity != 0) {
+        follower->commit = entry->request;
+    }
+    follower->follows[entry->request] =
+        carries || (follower->buffer.size > 0 && polls(request, follower->receipt)) || commits ||
+        follower->writes[entry->request] || has_identity(follower, entry->identity);
+    return follower->follows[entry->request];
+}
+
+/* Where a record waits after one of its effects. Until the judged readers see it, that is the file
+ * or partition that holds it. */
+static struct bytes waits_in(const struct follower *follower, const struct journal_entry *effect)
+{
+    if (follower->reader_class == 0 ||
+        (effect->kind == WORLD_VISIBLE && effect->code == follower->reader_class)) {
+        return (struct bytes){0};
+    }
+    if (effect->kind != WORLD_CREATED || follower->chain.carries[effect->request]) {
+        return follower->buffer;
+    }
+    const struct bytes name = world_resource_name(follower->run->world, effect->resource);
+    size_t start = name.size;
+    while (start > 0 && name.data[start - 1] != '/') {
+        start--;
+    }
+    return (struct bytes){name.data + start, name.size - start};
+}
+
+static bool follow_effect(struct follower *follower, const struct journal_entry *entry)
+{
+    if (entry->record != 0) {
+        const bool is_own = chain_are_equal(follower->run, entry->record, follower->chain.record);
+        if (is_own) {
+            follower->generations[entry->resource] = entry->generation;
+            follower->buffer = waits_in(follower, entry);
+        }
+        return is_own;
+    }
+    if (entry->resource == 0) {
+        return follower->follows[entry->request];
+    }
+    const struct bytes name = world_resource_name(follower->run->world, entry->resource);
+    if (entry->kind == WORLD_CREATED && follower->follows[entry->request]) {
+        follower->buffer = name; /* an upload has become a file, or a file a temporary table */
+    }
+    return follower->follows[entry->request] || bytes_equal(name, follower->buffer) ||
+           (entry->generation != 0 && follower->generations[entry->resource] == entry->generation);
+}
+
+/* Outside the destinations, the entries of a request's rows are all alike. */
+static bool repeats_effect(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    if (position == 0 || outputs_other_of(run->world, entry) == 0) {
+        return false;
+    }
+    const struct journal_entry *before = trace_entry(run, position - 1);
+    return before->kind == entry->kind && before->request == entry->request &&
+           before->resource == entry->resource;
+}
+
+static bool is_of_its_writer(const struct follower *follower, const struct journal_entry *entry)
+{
+    return follower->handed != NULL && entry->lane == follower->handed->lane &&
+           entry->attempt == follower->handed->attempt;
+}
+
+/* Flink's own tasks report a committable without its bytes, and perhaps after the writer's barrier.
+ * In batch mode that may be in a later attempt. */
+static bool is_of_its_checkpoint(const struct follower *follower, const struct journal_entry *entry)
+{
+    return follower->acknowledged != NULL && entry->lane == follower->acknowledged->lane &&
+           (follower->acknowledged->checkpoint == UINT32_MAX ||
+            (entry->attempt == follower->acknowledged->attempt &&
+             entry->checkpoint == follower->covering));
+}
+
+/* A retry takes the place of the upload that it repeats. */
+static void note_upload(struct follower *follower, uint32_t issued)
+{
+    const struct printed_message *upload = trace_message(follower->run, issued);
+    uint32_t i = 0;
+    while (i < follower->upload_count &&
+           !bytes_equal(chain_target_of(upload),
+                        chain_target_of(trace_message(follower->run, follower->uploads[i])))) {
+        i++;
+    }
+    if (upload->record_count == 0 && i < UPLOADS_MAX) {
+        follower->uploads[i] = issued;
+        follower->upload_count += i == follower->upload_count ? 1 : 0;
+    }
+}
+
+/* Records are not recognised in a compressed upload. The first that the committable names has it. */
+static void adopt_upload(struct follower *follower, struct bytes committable)
+{
+    const struct traced_run *run = follower->run;
+    for (uint32_t i = 0; i < follower->upload_count && !follower->is_carried; i++) {
+        const uint32_t issued = follower->uploads[i];
+        const uint32_t request = trace_entry(run, issued)->request;
+        const struct bytes target = chain_target_of(trace_message(run, issued));
+        if (message_has_name(committable, target)) {
+            const uint32_t response =
+                trace_find(run, WIRE_ANSWERED, request, run->world->journal->count);
+            follower->buffer = target;
+            follower->is_carried = true;
+            follower->chain.carries[request] = true;
+            follower->chain.has[issued] = true;
+            follower->chain.has[response == NO_POSITION ? issued : response] = true;
+        }
+    }
+}
+
+static bool
+follow_committable(struct follower *follower, const struct journal_entry *entry, struct bytes data)
+{
+    if (entry->record == 0 && is_of_its_writer(follower, entry)) {
+        adopt_upload(follower, data);
+    }
+    const bool may_name_buffer =
+        data.size == 0 || follower->buffer.size == 0 || message_has_name(data, follower->buffer);
+    const bool holds = entry->record != 0
+                           ? entry->record == follower->chain.record
+                           : (is_of_its_writer(follower, entry) && may_name_buffer) ||
+                                 (data.size == 0 && is_of_its_checkpoint(follower, entry));
+    if (holds) {
+        follower->identities[follower->identity_count++] = entry->identity;
+    }
+    return holds;
+}
+
+/* The checkpoint of an acknowledged barrier. What a writer flushes at the end of input belongs to
+ * the one after its last barrier. */
+static uint32_t checkpoint_of(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *done = trace_entry(run, position);
+    for (uint32_t at = position + 1; at > 0; at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        if (entry->kind == HOST_BARRIER_DONE && entry->lane == done->lane &&
+            entry->checkpoint != UINT32_MAX) {
+            return entry->checkpoint + (entry == done ? 0 : 1);
+        }
+    }
+    return 1;
+}
+
+static bool follow_checkpoint(struct follower *follower, const struct journal_entry *entry)
+{
+    const bool is_awaited = follower->checkpoint != 0 && entry->checkpoint >= follower->checkpoint;
+    if (is_awaited && entry->kind == HOST_CHECKPOINT_COMPLETED) {
+        follower->checkpoint = 0;
+    }
+    return is_awaited;
+}
+
+static bool follow(struct follower *follower, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(follower->run, position);
+    const struct transcript_detail *detail =
+        transcript_at(follower->run->transcript_or_null, position);
+    switch (entry->kind) {
+    case HOST_RECORD:
+        if (entry->record == follower->chain.record) {
+            follower->handed = entry;
+            follower->receipt = NULL;
+            follower->upload_count = 0;
+            follower->is_carried = false;
+            follower->checkpoint = 0;
+            follower->acknowledged = NULL;
+        }
+        return entry->record == follower->chain.record;
+    case WIRE_ISSUED:
+        if (detail->message.meaning == PRINT_UPLOADS && is_of_its_writer(follower, entry)) {
+            note_upload(follower, position);
+        }
+        return follow_request(follower, entry, &detail->message);
+    case WIRE_ANSWERED:
+        if (entry->request == follower->commit) {
+            follower->receipt = detail->message.names;
+        }
+        return follower->follows[entry->request];
+    case HOST_STAGED:
+        return follow_committable(follower, entry, detail->data);
+    case HOST_BARRIER_DONE:
+        if (!is_of_its_writer(follower, entry)) {
+            return false;
+        }
+        follower->handed = NULL;
+        follower->acknowledged = entry;
+        follower->checkpoint = checkpoint_of(follower->run, position);
+        follower->covering = follower->checkpoint;
+        return true;
+    case HOST_CHECKPOINT_COMPLETED:
+    case HOST_CHECKPOINT_ABORTED:
+        return follow_checkpoint(follower, entry);
+    case HOST_JOB_STARTED:
+    case HOST_REGION_STARTED:
+        follower->restart = follower->has_begun ? position : NO_POSITION;
+        return false;
+    default:
+        if (lane_kind_of(entry->lane) == LANE_SERVICE) {
+            return follow_effect(follower, entry) && !repeats_effect(follower->run, position);
+        }
+        return entry->record == follower->chain.record || follower->follows[entry->request] ||
+               has_identity(follower, entry->identity);
+    }
+}
+
+struct chain chain_of_record(const struct traced_run *run, record_id record)
+{
+    return chain_to_reader(run, record, 0);
+}
+
+struct chain chain_to_reader(const struct traced_run *run, record_id record, uint8_t reader_class)
+{
+    const uint32_t count = run->world->journal->count;
+    size_t requests = 1;
+    CHECK(journal_first(run->world->journal) == 0);
+    for (uint32_t at = 0; at < count; at++) {
+        const size_t request = trace_entry(run, at)->request;
+        requests = request < requests ? requests : request + 1;
+    }
+    struct follower follower = {
+        .run = run,
+        .chain = {record,
+                  text_memory(run->texts, (size_t)count + 1, sizeof(bool)),
+                  text_memory(run->texts, requests, sizeof(bool))},
+        .follows = text_memory(run->texts, requests, sizeof(bool)),
+        .writes = text_memory(run->texts, requests, sizeof(bool)),
+        .generations =
+            text_memory(run->texts, (size_t)world_resource_count(run->world) + 1, sizeof(uint32_t)),
+        .identities = text_memory(
+            run->texts, (size_t)run->world->kind_counts[HOST_STAGED] + 1, sizeof(uint64_t)),
+        .restart = NO_POSITION,
+        .reader_class = reader_class,
+    };
+    for (uint32_t at = 0; at < count; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->request != 0 && chain_are_equal(run, entry->record, record)) {
+            follower.writes[entry->request] = true;
+        }
+    }
+    for (uint32_t at = 0; at < count && record != 0; at++) {
+        if (!follow(&follower, at)) {
+            continue;
+        }
+        follower.chain.has[at] = true;
+        follower.has_begun = true;
+        /* A restart belongs to the chain if the chain goes on after it, and so does a fault, which
+         * is noted just before the request that it hits. */
+        if (follower.restart != NO_POSITION) {
+            follower.chain.has[follower.restart] = true;
+        }
+        const uint32_t request = trace_entry(run, at)->request;
+        for (uint32_t before = at; request != 0 && before > 0; before--) {
+            const struct journal_entry *fault = trace_entry(run, before - 1);
+            if (fault->kind != HOST_INJECTED || fault->request != request) {
+                break;
+            }
+            follower.chain.has[before - 1] = true;
+        }
+    }
+    return follower.chain;
+}
+
+void chain_add_resource(const struct traced_run *run, struct chain *chain, uint32_t resource)
+{
+    const uint32_t count = run->world->journal->count;
+    for (uint32_t at = 0; at < count; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->resource != resource || entry->record != 0) {
+            continue;
+        }
+        chain->has[at] = true;
+        const uint32_t issued =
+            entry->request == 0 ? NO_POSITION : trace_find(run, WIRE_ISSUED, entry->request, at);
+        if (issued == NO_POSITION) {
+            continue;
+        }
+        const uint32_t response = trace_find(run, WIRE_ANSWERED, entry->request, count);
+        chain->has[issued] = true;
+        chain->has[response == NO_POSITION ? issued : response] = true;
+    }
+}
+
+/* A task of Flink fails as a whole, so its exception may be about the committer in its chain. Returns
+ * the subtask's last step at the time of a failure, or else the entry itself. */
+static const struct journal_entry *origin_of(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *failure = trace_entry(run, position);
+    const bool is_exception = failure->kind == HOST_HALF_FAILED &&
+                              failure->code == SINK_REASON_EXCEPTION &&
+                              lane_kind_of(failure->lane) == LANE_WRITER;
+    const lane committer = lane_make(LANE_COMMITTER, lane_index_of(failure->lane));
+    for (uint32_t at = position;
+         is_exception && at > 0 && trace_entry(run, at - 1)->time == failure->time;
+         at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        if ((entry->kind == WIRE_ANSWERED || entry->kind == HOST_CALL) &&
+            entry->attempt == failure->attempt &&
+            (entry->lane == failure->lane || entry->lane == committer)) {
+            return entry;
+        }
+    }
+    return failure;
+}
+
+void chain_add_operator(const struct traced_run *run, struct chain *chain, uint32_t position)
+{
+    const struct journal_entry *last = origin_of(run, position);
+    uint32_t steps = 0;
+    chain->has[position] = true;
+    for (uint32_t at = position; at > 0 && steps < OPERATOR_STEPS; at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        const uint8_t kind = entry->kind;
+        if (trace_is_same_operator(entry, last) &&
+            (kind == WIRE_ISSUED || kind == WIRE_ANSWERED || kind == HOST_INJECTED ||
+             kind == HOST_RESTORED || kind == HOST_BARRIER || kind == HOST_COMMIT)) {
+            chain->has[at - 1] = true;
+            steps += kind == WIRE_ANSWERED ? 0 : 1;
+        }
+    }
+}
+
+void chain_add_zombies(const struct traced_run *run, struct chain *chain)
+{
+    const uint32_t count =
+        run->world->kind_counts[HOST_ZOMBIE] == 0 ? 0 : run->world->journal->count;
+    const struct journal_entry *write = NULL;
+    for (uint32_t at = 0; at < count; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        write = entry->kind == WIRE_ISSUED && chain->carries[entry->request] ? entry : write;
+    }
+    for (uint32_t at = 0; at < count && write != NULL; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind == WIRE_ISSUED && entry->service == write->service &&
+            entry->code == write->code && trace_is_zombie(run, at)) {
+            const uint32_t response = trace_find(run, WIRE_ANSWERED, entry->request, count);
+            chain->has[at] = true;
+            chain->has[response == NO_POSITION ? at : response] = true;
+        }
+    }
+}
+
+void chain_add_calls(const struct traced_run *run, struct chain *chain)
+{
+    const uint32_t count = run->world->kind_counts[HOST_CALL] == 0 ? 0 : run->world->journal->count;
+    for (uint32_t position = 0; position < count; position++) {
+        const struct journal_entry *step = trace_entry(run, position);
+        if (!chain->has[position] || (step->kind != WIRE_ISSUED && step->kind != HOST_STAGED &&
+                                      step->kind != HOST_HALF_FAILED)) {
+            continue;
+        }
+        const uint32_t call = chain_call_before(run, position);
+        chain->has[call == NO_POSITION ? position : call] = true;
+    }
+}
+
+uint32_t chain_call_before(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *origin = origin_of(run, position);
+    for (uint32_t at = position; at > 0; at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        if (entry->kind == HOST_CALL && trace_is_same_operator(entry, origin)) {
+            return at - 1;
+        }
+    }
+    return NO_POSITION;
+}
+
+uint32_t chain_subtask_call_before(const struct traced_run *run, uint32_t position)
+{
+    const lane subtask = trace_subtask_lane(run, position);
+    uint32_t call = chain_call_before(run, position);
+    while (call != NO_POSITION && trace_subtask_lane(run, call) != subtask) {
+        call = chain_call_before(run, call);
+    }
+    return call;
+}
+
+static bool ends_call(const struct journal_entry *call, const struct journal_entry *entry)
+{
+    static const bool ends[] = {[HOST_OPENED] = true,
+                                [HOST_ACCEPTED] = true,
+                                [HOST_SKIPPED] = true,
+                                [HOST_RECORD_FAILED] = true,
+                                [HOST_BARRIER_DONE] = true,
+                                [HOST_COMMIT_RETURNED] = true,
+                                [HOST_CRASHED] = true,
+                                [HOST_CLOSED] = true,
+                                [HOST_HALF_FAILED] = true,
+                                [HOST_ZOMBIE] = true,
+                                [HOST_CALL] = true};
+    return entry->kind == HOST_JOB_STARTED ||
+           (entry->kind < ARRAY_COUNT(ends) && ends[entry->kind] &&
+            trace_is_same_operator(entry, call));
+}
+
+/* Whether a frame of the blocked Java threads has the method of a call, such as "Writer.flush(true)". */
+static bool is_on_stack(const struct traced_run *run, uint32_t call)
+{
+    const struct transcript *transcript = run->transcript_or_null;
+    const char *text = transcript_at(transcript, call)->text;
+    const char *name = text_format(run->texts, ".%.*s(", (int)strcspn(text, "("), text);
+    const struct bytes stacks = transcript_at(transcript, run->world->journal->count)->data;
+    return strstr(text_copy(run->texts, stacks), strrchr(name, '.')) != NULL;
+}
+
+/* In Flink's tasks some calls return without an entry, so the stacks decide between open calls. */
+uint32_t chain_open_call(const struct traced_run *run, uint32_t end)
+{
+    uint32_t first = NO_POSITION;
+    for (uint32_t position = 0; position < end; position++) {
+        const struct journal_entry *call = trace_entry(run, position);
+        if (call->kind != HOST_CALL) {
+            continue;
+        }
+        uint32_t at = position + 1;
+        while (at < end && !ends_call(call, trace_entry(run, at))) {
+            at++;
+        }
+        if (at == end && is_on_stack(run, position)) {
+            return position;
+        }
+        first = at == end && first == NO_POSITION ? position : first;
+    }
+    return first;
+}
+
+bool chain_starts_job_with(const struct traced_run *run, uint32_t at, struct bytes file)
+{
+    return trace_entry(run, at)->kind == WIRE_ISSUED && trace_message(run, at)->job != 0 &&
+           !trace_is_read(run, at) &&
+           message_has_name(bytes_of_text(trace_message(run, at)->names), file);
+}

@@ -1,0 +1,194 @@
+#include "reports/story/facts/fates.h"
+
+#include "sim/core/link/failure.h"
+#include "sinks/base/digest.h"
+
+#include <stdlib.h>
+
+/* Digests of what happened to one record. */
+struct course {
+    uint64_t steps; /* the kinds of its entries, requests and responses, in order */
+    uint64_t place; /* its subtask, and the faults before its hand-over and its checkpoint */
+    record_id next; /* in the list of those that wait for their writer's barrier */
+    bool is_waiting;
+};
+
+struct tracker {
+    const struct traced_run *run;
+    struct course *fates; /* by record */
+    uint32_t *eras;       /* by position: the disturbances before it */
+    record_id *waiting;   /* by the index of a lane: the head of a list */
+    uint64_t *failures;   /* by request: the digest of its injected failure */
+};
+
+static bool is_disturbance(const struct journal_entry *entry)
+{
+    const uint8_t kind = entry->kind;
+    return kind == HOST_INJECTED || kind == HOST_JOB_STARTED || kind == HOST_REGION_STARTED ||
+           kind == HOST_CHECKPOINT_ABORTED || kind == HOST_NOTICE_LOST ||
+           (kind == WIRE_ANSWERED && entry->code != PORT_OK);
+}
+
+static uint64_t step_of(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    const uint64_t meaning =
+        entry->kind == WIRE_ANSWERED ? trace_message(run, position)->meaning : 0;
+    const bool is_wrong_row =
+        lane_kind_of(entry->lane) == LANE_SERVICE && entry->kind != HOST_INJECTED;
+    return (is_wrong_row ? entry->b << 32 : 0) | meaning << 24 |
+           (uint64_t)lane_kind_of(entry->lane) << 16 | (uint64_t)entry->code << 8 | entry->kind;
+}
+
+static void note_request(struct tracker *tracker, uint32_t position)
+{
+    const struct traced_run *run = tracker->run;
+    const uint32_t issued =
+        trace_find(run, WIRE_ISSUED, trace_entry(run, position)->request, position + 1);
+    const struct printed_message *request = trace_message(run, issued);
+    const uint64_t step =
+        digest_fold(step_of(run, position), tracker->failures[trace_entry(run, position)->request]);
+    for (uint32_t i = 0; issued != NO_POSITION && i < request->record_count; i++) {
+        struct course *fate = &tracker->fates[request->records[i]];
+        fate->steps = digest_fold(fate->steps, step);
+    }
+}
+
+static void note_hand_over(struct tracker *tracker, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(tracker->run, position);
+    struct course *fate = &tracker->fates[entry->record];
+    fate->place = digest_fold(entry->lane, tracker->eras[position]);
+    if (!fate->is_waiting) {
+        fate->next = tracker->waiting[lane_index_of(entry->lane)];
+        fate->is_waiting = true;
+        tracker->waiting[lane_index_of(entry->lane)] = entry->record;
+    }
+}
+
+/* The commit of a barrier's records is over by the second barrier after it. */
+static uint32_t era_of_commit(const struct tracker *tracker, uint32_t barrier)
+{
+    const struct traced_run *run = tracker->run;
+    const lane writer = trace_entry(run, barrier)->lane;
+    uint32_t at = barrier;
+    for (uint32_t later = 0; later < 2 && at + 1 < run->world->journal->count;) {
+        const struct journal_entry *entry = trace_entry(run, ++at);
+        later += entry->kind == HOST_BARRIER && entry->lane == writer ? 1 : 0;
+    }
+    return tracker->eras[at];
+}
+
+static void note_barrier(struct tracker *tracker, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(tracker->run, position);
+    record_id *head = &tracker->waiting[lane_index_of(entry->lane)];
+    const uint32_t era = *head == 0 ? 0 : era_of_commit(tracker, position);
+    for (; *head != 0; *head = tracker->fates[*head].next) {
+        struct course *fate = &tracker->fates[*head];
+        fate->steps = digest_fold(fate->steps, entry->kind);
+        fate->place = digest_fold(fate->place, era);
+        fate->is_waiting = false;
+    }
+}
+
+static struct tracker track(const struct traced_run *run)
+{
+    const uint32_t count = run->world->journal->count;
+    const size_t records = (size_t)run->transcript_or_null->log->record_count + 1;
+    struct tracker tracker = {
+        .run = run,
+        .fates = text_memory(run->texts, records, sizeof(struct course)),
+        .eras = text_memory(run->texts, (size_t)count + 1, sizeof(uint32_t)),
+    };
+    size_t subtasks = 1;
+    size_t requests = 1;
+    for (uint32_t at = 0; at < count; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        const size_t index = lane_index_of(entry->lane);
+        subtasks = index < subtasks ? subtasks : index + 1;
+        requests = entry->request < requests ? requests : (size_t)entry->request + 1;
+        tracker.eras[at + 1] = tracker.eras[at] + (is_disturbance(entry) ? 1 : 0);
+    }
+    tracker.failures = text_memory(run->texts, requests, sizeof(uint64_t));
+    tracker.waiting = text_memory(run->texts, subtasks, sizeof(record_id));
+    for (uint32_t at = 0; at < count; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        const bool stores = entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED ||
+                            entry->kind == WORLD_VISIBLE;
+        const uint64_t record = entry->record == 0 && stores ? entry->a : entry->record;
+        if (record != 0 && record < records) {
+            struct course *fate = &tracker.fates[record];
+            fate->steps = digest_fold(fate->steps, step_of(run, at));
+        }
+        if (entry->kind == HOST_RECORD) {
+            note_hand_over(&tracker, at);
+        } else if (entry->kind == HOST_INJECTED && failure_met(run->world, entry) != NULL) {
+            tracker.failures[entry->request] =
+                digest_bytes(bytes_of_text(failure_met(run->world, entry)->name));
+        } else if (entry->kind == WIRE_ISSUED || entry->kind == WIRE_ANSWERED ||
+                   entry->kind == WIRE_CANCELLED) {
+            note_request(&tracker, at);
+        } else if (entry->kind == HOST_BARRIER || entry->kind == HOST_INPUT_ENDED) {
+            note_barrier(&tracker, at);
+        }
+    }
+    return tracker;
+}
+
+struct key {
+    uint64_t digest;
+    uint32_t index; /* of the violation */
+};
+
+static int compare_keys(const void *a, const void *b)
+{
+    const struct key *left = a;
+    const struct key *right = b;
+    if (left->digest != right->digest) {
+        return left->digest < right->digest ? -1 : 1;
+    }
+    return left->index < right->index ? -1 : 1;
+}
+
+static uint64_t
+key_of(const struct tracker *tracker, const struct judge_logged *item, bool is_placed)
+{
+    const struct traced_run *run = tracker->run;
+    const struct finding *finding = &item->finding;
+    const bool has_entry = finding->position < run->world->journal->count;
+    const struct course *fate = &tracker->fates[finding->record];
+    const struct source_record *records = run->transcript_or_null->log->records;
+    uint64_t key = digest_fold(digest_bytes(bytes_of_text(item->type->name)), finding->class);
+    key = digest_fold(key, has_entry ? step_of(run, finding->position) : 0);
+    key = digest_fold(key, finding->record == 0 ? 0 : records[finding->record - 1].record.change);
+    key = digest_fold(digest_fold(key, fate->steps), tracker->fates[finding->other].steps);
+    if (!is_placed) {
+        return key;
+    }
+    return digest_fold(key,
+                       finding->record != 0 || !has_entry
+                           ? fate->place
+                           : digest_fold(trace_entry(run, finding->position)->lane,
+                                         tracker->eras[finding->position]));
+}
+
+const uint8_t *fates_compare(const struct traced_run *run)
+{
+    const struct judge_log *all = &run->transcript_or_null->violations;
+    const struct tracker tracker = track(run);
+    uint8_t *novelties = text_memory(run->texts, (size_t)all->count + 1, 1);
+    struct key *keys = text_memory(run->texts, (size_t)all->count + 1, sizeof *keys);
+    for (int novelty = FATE_ELSEWHERE; novelty <= FATE_NEW; novelty++) {
+        for (uint32_t i = 0; i < all->count; i++) {
+            keys[i] = (struct key){key_of(&tracker, &all->items[i], novelty == FATE_ELSEWHERE), i};
+        }
+        qsort(keys, all->count, sizeof *keys, compare_keys);
+        for (uint32_t i = 0; i < all->count; i++) {
+            if (i == 0 || keys[i].digest != keys[i - 1].digest) {
+                novelties[keys[i].index] = (uint8_t)novelty;
+            }
+        }
+    }
+    return novelties;
+}

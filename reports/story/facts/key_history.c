@@ -1,0 +1,211 @@
+#include "reports/story/facts/key_history.h"
+
+#include "reports/story/journal/phrase.h"
+#include "sim/core/engine/feed.h"
+#include "sim/os/words.h"
+
+#include <inttypes.h>
+
+#define EFFECTS_SHOWN 8u
+#define VALUE_SHOWN   100
+
+static const struct sink_record *record_at(const struct traced_run *run, record_id record)
+{
+    return &run->transcript_or_null->log->records[record - 1].record;
+}
+
+static bool is_deletion(const struct traced_run *run, record_id record)
+{
+    const uint8_t change = record_at(run, record)->change;
+    return change == SINK_DELETE || change == SINK_UPDATE_BEFORE;
+}
+
+static uint32_t issue_of(const struct traced_run *run, uint32_t effect)
+{
+    const uint32_t request = trace_entry(run, effect)->request;
+    return request == 0 ? NO_POSITION : trace_find(run, WIRE_ISSUED, request, effect);
+}
+
+uint32_t key_history_named(const struct traced_run *run, record_id record, uint32_t issued)
+{
+    const struct printed_message *message =
+        &transcript_at(run->transcript_or_null, issued)->message;
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < message->record_count; i++) {
+        const struct bytes key = record_at(run, message->records[i])->key;
+        count += bytes_equal(key, record_at(run, record)->key) ? 1 : 0;
+    }
+    return count;
+}
+
+/* No record has been stored under the key, so only the name of the row tells whose it is. */
+static bool deletes_absent_key(const struct traced_run *run, record_id record, uint32_t removal)
+{
+    const struct bytes name = world_resource_name(run->world, trace_entry(run, removal)->resource);
+    return words_find(name, record_at(run, record)->key, 0) < name.size &&
+           key_history_named(run, record, issue_of(run, removal)) > 0;
+}
+
+/* The deletion behind a removal: the only one that its request names, or else the last that was read
+ * before the request was sent. One that only precedes an update counts if there is no other. */
+static record_id deletion_of(const struct traced_run *run, const bool *is_of_key, uint32_t removal)
+{
+    const uint32_t issued = issue_of(run, removal);
+    const struct printed_message *message =
+        &transcript_at(run->transcript_or_null, issued)->message;
+    record_id named = 0;
+    uint32_t named_count = 0;
+    for (uint32_t i = 0; i < message->record_count; i++) {
+        if (is_of_key[message->records[i]] && is_deletion(run, message->records[i])) {
+            named = message->records[i];
+            named_count++;
+        }
+    }
+    if (named_count == 1) {
+        return named;
+    }
+    record_id retraction = 0;
+    for (uint32_t at = issued == NO_POSITION ? 0 : issued; at > 0; at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        if (entry->kind != HOST_RECORD || !is_of_key[entry->record]) {
+            continue;
+        }
+        if (record_at(run, entry->record)->change == SINK_DELETE) {
+            return entry->record;
+        }
+        retraction =
+            retraction == 0 && is_deletion(run, entry->record) ? entry->record : retraction;
+    }
+    return retraction;
+}
+
+/* A table format updates a row by removing it and adding another, in a commit that names no record. */
+static bool is_part_of_update(const struct traced_run *run,
+                              const struct key_effect *removal,
+                              const struct journal_entry *creation)
+{
+    if (!removal->is_removal || creation->request == 0 ||
+        trace_entry(run, removal->position)->request != creation->request) {
+        return false;
+    }
+    const uint32_t issued = trace_find(run, WIRE_ISSUED, creation->request, removal->position);
+    return transcript_at(run->transcript_or_null, issued)->message.record_count == 0;
+}
+
+static bool
+stores_key(const struct traced_run *run, const bool *is_of_key, const struct journal_entry *entry)
+{
+    return (entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED) &&
+           entry->record <= run->transcript_or_null->log->record_count &&
+           is_of_key[entry->record] && entry->code != EFFECT_SHADOWED;
+}
+
+struct key_history key_history_of(const struct traced_run *run, record_id record, uint32_t end)
+{
+    const uint32_t count = run->transcript_or_null->log->record_count;
+    bool *is_of_key = text_memory(run->texts, (size_t)count + 1, sizeof(bool));
+    bool *holds_key = text_memory(run->texts, (size_t)world_resource_count(run->world) + 1, 1);
+    record_id *records = text_memory(run->texts, (size_t)count + 1, sizeof *records);
+    struct key_effect *effects = text_memory(run->texts, (size_t)end + 1, sizeof *effects);
+    struct key_history history = {.effects = effects, .records = records};
+    for (record_id other = 1; other <= count; other++) {
+        is_of_key[other] = bytes_equal(record_at(run, other)->key, record_at(run, record)->key);
+        records[history.record_count] = other;
+        history.record_count += is_of_key[other] ? 1 : 0;
+    }
+    /* A removal may overtake the first write of its row. */
+    for (uint32_t at = 0; at < end; at++) {
+        if (stores_key(run, is_of_key, trace_entry(run, at))) {
+            holds_key[trace_entry(run, at)->resource] = true;
+        }
+    }
+    for (uint32_t at = 0; at < end; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (stores_key(run, is_of_key, entry)) {
+            if (history.count > 0 && is_part_of_update(run, &effects[history.count - 1], entry)) {
+                history.count--;
+            }
+            effects[history.count++] = (struct key_effect){at, entry->record, false};
+        } else if ((entry->kind == WORLD_REMOVED || entry->kind == WORLD_EXPIRED) &&
+                   (holds_key[entry->resource] || deletes_absent_key(run, record, at))) {
+            effects[history.count++] =
+                (struct key_effect){at, deletion_of(run, is_of_key, at), true};
+        }
+    }
+    return history;
+}
+
+const char *key_history_kind(const struct traced_run *run, record_id record)
+{
+    static const char *const kinds[] = {"+I", "-U", "+U", "-D"};
+    const uint8_t change = record_at(run, record)->change;
+    return change < ARRAY_COUNT(kinds) ? kinds[change] : "";
+}
+
+static const char *change_text(const struct traced_run *run, record_id record)
+{
+    struct bytes value = record_at(run, record)->value;
+    const bool is_cut = value.size > VALUE_SHOWN;
+    value.size = is_cut ? VALUE_SHOWN : value.size;
+    while (is_cut && value.size > 0 && (value.data[value.size] & 0xc0) == 0x80) {
+        value.size--;
+    }
+    /* A worker's message is no change of a key. */
+    const bool has_kind = feed_of(run->world) == NULL;
+    return phrase(run,
+                  "{record} %" PRIu32 " %s%s%s%s",
+                  record,
+                  has_kind ? key_history_kind(run, record) : "",
+                  has_kind ? " " : "",
+                  transcript_line(run->texts, value),
+                  is_cut ? "..." : "");
+}
+
+static const char *effect_text(const struct traced_run *run, const struct key_effect *effect)
+{
+    const struct journal_entry *entry = trace_entry(run, effect->position);
+    const uint32_t issued = issue_of(run, effect->position);
+    /* A worker may write one message to several tables. */
+    const char *place =
+        feed_of(run->world) == NULL
+            ? ""
+            : text_format(run->texts, " in %s", trace_resource(run, entry->resource));
+    return text_format(run->texts,
+                       "%" PRIu64 ".%03" PRIu64 " s  %s%s%s\n",
+                       entry->time / NANOS_PER_S,
+                       entry->time % NANOS_PER_S / NANOS_PER_MS,
+                       effect->record == 0 ? "the key is removed"
+                                           : change_text(run, effect->record),
+                       place,
+                       issued == NO_POSITION ? ""
+                                             : text_format(run->texts,
+                                                           ", by request %" PRIu32 " of %s",
+                                                           entry->request,
+                                                           trace_actor(run, issued)));
+}
+
+const char *key_history_text(const struct traced_run *run, const struct key_history *history)
+{
+    const uint32_t first = history->count > EFFECTS_SHOWN ? history->count - EFFECTS_SHOWN : 0;
+    const char *text =
+        first == 0 ? "" : text_format(run->texts, "(%" PRIu32 " earlier changes)\n", first);
+    record_id newest = 0;
+    for (uint32_t i = 0; i < history->count; i++) {
+        newest = history->effects[i].record > newest ? history->effects[i].record : newest;
+        if (i >= first) {
+            text = text_format(run->texts, "%s%s", text, effect_text(run, &history->effects[i]));
+        }
+    }
+    const struct source_log *log = run->transcript_or_null->log;
+    uint32_t count = history->record_count;
+    while (count > 0 && history->records[count - 1] > log->record_count - log->spare_count) {
+        count--; /* a worker's spare rows are seldom published */
+    }
+    for (uint32_t i = count > EFFECTS_SHOWN / 2 ? count - EFFECTS_SHOWN / 2 : 0; i < count; i++) {
+        if (history->records[i] > newest) {
+            text = text_format(
+                run->texts, "%snever    %s\n", text, change_text(run, history->records[i]));
+        }
+    }
+    return text;
+}

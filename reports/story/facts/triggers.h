@@ -1,0 +1,59 @@
+/* What a finding needs in order to occur: failures of the catalogue, status codes that the service gave by
+ * itself, the events below, or the fields that are wrong. Users commit these names. */
+#ifndef REPORTS_STORY_FACTS_TRIGGERS_H
+#define REPORTS_STORY_FACTS_TRIGGERS_H
+
+#include "reports/story/journal/transcript.h"
+
+#define TRIGGERS_SIZE 768
+
+#define TRIGGER_EXCEPTION      "exception." /* and its type; `none` includes these */
+#define TRIGGER_NONE           "none"
+#define TRIGGER_CHECKPOINT     "checkpoint"
+#define TRIGGER_END_OF_INPUT   "end-of-input"
+#define TRIGGER_RESTART        "restart"
+#define TRIGGER_RESCALE        "rescale"
+#define TRIGGER_UPGRADE        "upgrade"
+#define TRIGGER_ZOMBIE         "zombie"
+#define TRIGGER_FAILED_REQUEST "failed-request" /* where the kind of failure makes no difference */
+#define TRIGGER_FAULT          "fault"          /* of any kind, at some time before a hang */
+#define TRIGGER_TIMEOUT        "timeout"
+#define TRIGGER_REJECTED       "rejected" /* by an error inside a response, which was not injected */
+#define TRIGGER_BAD_ROW        "bad-row"
+#define TRIGGER_LOCAL_FAILURE  "local-failure"
+#define TRIGGER_ANY            "any" /* more than fit */
+
+/* A set, as sorted names with commas between them. A plain value; zeroed, it is empty. */
+struct triggers {
+    char text[TRIGGERS_SIZE];
+};
+
+/* Add a list of names with commas between them. */
+void triggers_add(struct triggers *triggers, const char *names);
+
+/* Whether a list is not empty and well formed. */
+bool triggers_are_valid(struct bytes names);
+
+/* Whether the first list stands for every name of the second. A bug that needs no event also shows after a
+ * restart or a failed request, and one that needs a restart also after a rescale or an upgrade. */
+bool triggers_cover(const char *known, const char *names);
+
+/* Without the names that others in the list stand for. */
+struct triggers triggers_reduce(const char *names);
+
+/* The same in a pool, or NULL if the set is empty. */
+const char *triggers_text_or_null(struct text_pool *texts, const struct triggers *triggers);
+
+/* The injected failure behind a response, also one that began at an earlier request. */
+const struct failure *triggers_failure_or_null(const struct traced_run *run, uint32_t response);
+
+/* The trigger that a response or a cancellation is. */
+const char *triggers_of_response(const struct traced_run *run, uint32_t response);
+
+/* Those of an effect with wrong fields, as "field.NAME". */
+const char *triggers_of_wrong_value(const struct traced_run *run, uint32_t effect);
+
+/* The trigger that stands for an injected failure. */
+const char *triggers_of_failure(const struct failure *failure);
+
+#endif

@@ -1,0 +1,13 @@
+/* What the journal's entries about the engine mean under Kafka Connect, for a worker, and for a whole job. */
+#ifndef REPORTS_STORY_JOURNAL_ENGINE_TEXT_H
+#define REPORTS_STORY_JOURNAL_ENGINE_TEXT_H
+
+#include "reports/story/journal/trace_text.h"
+
+/* With the places of journal_kinds.def. NULL if the journal's own sentence fits. */
+const char *engine_text_sentence_or_null(const struct traced_run *run, enum journal_kind kind);
+
+/* Of a HOST_FLINK_JOB. */
+const char *engine_text_of_flink_job(const struct traced_run *run, uint32_t position);
+
+#endif

@@ -1,0 +1,50 @@
+/* A request or response as one short line of fields, made from the field table of its port. */
+#ifndef REPORTS_STORY_JOURNAL_MESSAGE_TEXT_H
+#define REPORTS_STORY_JOURNAL_MESSAGE_TEXT_H
+
+#include "scenarios/read/services/print.h"
+#include "sim/core/history/source_log.h"
+#include "sim/core/world.h"
+#include "sim/os/text.h"
+
+struct message_context {
+    struct text_pool *texts;   /* owns the result */
+    const struct world *world; /* recognises records */
+    const struct source_log *log;
+    const struct wiring_print *print;
+};
+
+/* How a service is printed; never NULL. */
+const struct wiring_print *message_print_of(const struct port_service *service);
+
+/* All that printing needs of a message. It is cheap to make, and outlasts the message. */
+struct message_copy {
+    const struct port_message *type;
+    struct bytes encoded;
+    const char *summary; /* in place of the fields, unless it is empty */
+    enum print_meaning meaning;
+    uint64_t job;
+    int64_t generation;
+};
+
+struct message_copy message_copy_of(const struct message_context *context,
+                                    const struct port_message *message,
+                                    const void *value);
+struct printed_message message_print(const struct message_context *context,
+                                     const struct message_copy *copy);
+
+/* "rows=[5,6]": the field with which the text of a message ends if it carries records. */
+const char *message_records_field(struct text_pool *texts,
+                                  const struct wiring_print *print,
+                                  const struct printed_message *message);
+
+/* The last parts of a path, with a long part abbreviated and unprintable bytes escaped. */
+const char *message_short_name(struct text_pool *texts, struct bytes name, uint32_t parts);
+
+/* Whether a name occurs in bytes, and not merely as the start of a longer one. */
+bool message_has_name(struct bytes bytes, struct bytes name);
+
+/* Whether a call only reads. */
+bool message_is_read(const struct port_method *method_or_null);
+
+#endif

@@ -1,0 +1,20 @@
+/* Finds the records inside a payload, such as a file or a SQL statement. */
+#ifndef REPORTS_STORY_JOURNAL_RECORD_SEARCH_H
+#define REPORTS_STORY_JOURNAL_RECORD_SEARCH_H
+
+#include "sim/core/history/source_log.h"
+
+/* Call `found`, in the order of the log, for each record whose value occurs in the payload, or whose key
+ * does if the log is by key. Finds none if the search would take too long. */
+void record_search(const struct source_log *log,
+                   struct bytes payload,
+                   void *context,
+                   void (*found)(void *context, record_id record));
+
+/* The same for a worker's markers that are bound to a statement as integers of four or eight bytes. */
+void record_search_numbers(const struct source_log *log,
+                           struct bytes payload,
+                           void *context,
+                           void (*found)(void *context, record_id record));
+
+#endif

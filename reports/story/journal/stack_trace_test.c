@@ -1,0 +1,143 @@
+/* The type and method that identify a stack trace.
+ * link: product
+ */
+#include "reports/story/journal/stack_trace.h"
+
+#include "sinks/base/test.h"
+
+static void expect(const char *text, const char *type, const char *method)
+{
+    struct text_pool texts = {0};
+    const struct stack_trace trace = stack_trace_read(&texts, bytes_of_text(text));
+    assert_string_equal(trace.type, type);
+    assert_string_equal(trace.method, method);
+    text_pool_fini(&texts);
+}
+
+static void java_gives_the_root_cause_and_the_innermost_frame_of_the_sink(void **state)
+{
+    (void)state;
+    expect("java.lang.RuntimeException: wrapped\n"
+           "\tat org.apache.flink.util.ExceptionUtils.rethrow(ExceptionUtils.java:321)\n"
+           "\tat com.acme.sink.Writer.flush(Writer.java:20)\n"
+           "\tat io.sinkproof.flink.Calls.apply(Calls.java:73)\n"
+           "\tSuppressed: java.lang.NullPointerException\n"
+           "\t\tat com.acme.sink.Writer.close(Writer.java:40)\n"
+           "Caused by: org.db.Errors$Refused: port 4711\n"
+           "\tat java.base/java.net.Socket.read(Socket.java:966)\n"
+           "\tat org.db.Client.send(Client.java:5)\n"
+           "\tat com.acme.pool.Pool$$Lambda$7/0x00007fedbda27240.run(Unknown Source)\n"
+           "\tat com.acme.util.Preconditions.checkState(Preconditions.java:7)\n"
+           "\tat com.acme.pool.Pool$1.lambda$send$3(Pool.java:9)\n"
+           "\tat com.acme.sink.Writer.drain(Writer.java:30)\n"
+           "\t... 2 more\n"
+           "last log lines:\n"
+           "Caused by: a.Logged: only logged\n",
+           "Refused",
+           "Pool.send");
+}
+
+static void a_constant_exception_does_not_blame_who_loaded_its_class(void **state)
+{
+    (void)state;
+    expect("java.lang.RuntimeException: wrapped\n"
+           "\tat com.acme.Writer.flush(Writer.java:20)\n"
+           "Caused by: org.db.Cancelled\n"
+           "\tat org.db.Queue.<clinit>(Queue.java:5)\n"
+           "\tat com.acme.Writer.connect(Writer.java:9)\n",
+           "Cancelled",
+           "Writer.flush");
+}
+
+static void a_blocked_thread_has_a_method_and_no_type(void **state)
+{
+    (void)state;
+    expect("\tat java.base/java.lang.Object.wait(Native Method)\n"
+           "\tat org.apache.kafka.clients.Result.await(Result.java:1)\n"
+           "\tat org.apache.flink.connector.kafka.Producer.<init>(Producer.java:2)\n",
+           "",
+           "Producer.new");
+}
+
+static void python_gives_the_exception_that_escaped_and_skips_libraries(void **state)
+{
+    (void)state;
+    expect("Traceback (most recent call last):\n"
+           "  File \"/job/venv/lib/site-packages/db/core.py\", line 2, in read\n"
+           "OSError: reset\n\nThe above exception was the direct cause:\n\n"
+           "Traceback (most recent call last):\n"
+           "  File \"/job/sink.py\", line 28, in flush\n"
+           "  File \"/job/common.py\", line 3, in send\n"
+           "  File \"/job/venv/lib/site-packages/db/core.py\", line 6, in commit\n"
+           "db.errors.InterfaceError: network\nsecond line\n",
+           "InterfaceError",
+           "send");
+}
+
+static void any_prefix_of_a_trace_can_be_read(void **state)
+{
+    (void)state;
+    static const char text[] = "\tat $.$(\n\tat a.b.$$.<\n\tat /\nCaused by: $\n\tat A.b";
+    for (size_t size = 0; size < sizeof text; size++) {
+        struct text_pool texts = {0};
+        assert_non_null(
+            stack_trace_read(&texts, (struct bytes){(const uint8_t *)text, size}).method);
+        text_pool_fini(&texts);
+    }
+}
+
+static void a_short_trace_has_only_the_frames_of_the_sink(void **state)
+{
+    (void)state;
+    struct text_pool texts = {0};
+    const struct bytes java =
+        BYTES_LITERAL("com.acme.Failed: no commit\n"
+                      "\tat com.acme.sink.Committer.commit(Committer.java:79)\n"
+                      "\tat io.sinkproof.flink.Calls.commit(Calls.java:73)\n"
+                      "Caused by: org.db.Wrapped: org.db.Refused: taken\n"
+                      "Caused by: org.db.Refused: taken\n"
+                      "\tat org.db.Client.send(Client.java:5)\n");
+    assert_string_equal(
+        stack_trace_shorten(&texts, java),
+        "Failed: no commit\nat Committer.commit(Committer.java:79)\ncaused by Refused: taken\n");
+    const struct bytes python =
+        BYTES_LITERAL("Traceback (most recent call last):\n"
+                      "  File \"/lib/sinkproof/host/roles.py\", line 9, in call\n"
+                      "  File \"/app/sink.py\", line 12, in flush\n"
+                      "    self.post()\n"
+                      "  File \"/app/sink.py\", line 20, in post\n"
+                      "  File \"/usr/lib/http/client.py\", line 5, in read\n"
+                      "http.client.BadStatusLine: 7\n");
+    assert_string_equal(stack_trace_shorten(&texts, python),
+                        "BadStatusLine: 7\nat post (sink.py:20)\nat flush (sink.py:12)\n");
+    text_pool_fini(&texts);
+}
+
+static void a_status_counts_only_as_a_word_of_a_message(void **state)
+{
+    struct text_pool texts = {0};
+    const struct bytes java = BYTES_LITERAL("com.acme.Failed: 5030 rows were not written\n"
+                                            "\tat com.acme.Task.put(Task.java:404)\n"
+                                            "Caused by: org.db.Wrapped: status=429\n"
+                                            "Caused by: java.net.SocketTimeoutException\n"
+                                            "last log lines:\n"
+                                            "WARN 500 UNAVAILABLE\n");
+    (void)state;
+    assert_true(stack_trace_mentions(&texts, java, "429"));
+    assert_false(stack_trace_mentions(&texts, java, "503"));
+    assert_false(stack_trace_mentions(&texts, java, "404"));
+    assert_false(stack_trace_mentions(&texts, java, "UNAVAILABLE"));
+    assert_true(stack_trace_is_timeout(&texts, java));
+    assert_false(
+        stack_trace_is_timeout(&texts, BYTES_LITERAL("com.acme.Failed: Timeout is null\n")));
+    text_pool_fini(&texts);
+}
+
+TEST_MAIN(stack_trace,
+          TEST(a_status_counts_only_as_a_word_of_a_message),
+          TEST(a_short_trace_has_only_the_frames_of_the_sink),
+          TEST(java_gives_the_root_cause_and_the_innermost_frame_of_the_sink),
+          TEST(a_constant_exception_does_not_blame_who_loaded_its_class),
+          TEST(a_blocked_thread_has_a_method_and_no_type),
+          TEST(python_gives_the_exception_that_escaped_and_skips_libraries),
+          TEST(any_prefix_of_a_trace_can_be_read))

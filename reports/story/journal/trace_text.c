@@ -1,0 +1,676 @@
+/* Entries with a detail or a name are worded here, all others by the journal's own sentences. */
+#include "reports/story/journal/trace_text.h"
+
+#include "reports/story/journal/engine_text.h"
+#include "reports/story/journal/message_text.h"
+#include "reports/story/journal/phrase.h"
+#include "reports/timeline.h"
+#include "sim/core/engine/crash.h"
+#include "sim/core/engine/feed.h"
+#include "sim/core/engine/flink_job.h"
+#include "sim/core/engine/terms.h"
+#include "sim/core/history/journal_text.h"
+#include "sim/core/link/failure.h"
+#include "sim/core/link/later_steps.h"
+#include "sim/core/model.h"
+#include "sim/core/outputs.h"
+#include "sim/os/words.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define SENTENCE_SIZE 400
+#define FRAMES_MAX    8u /* in a row, where a stack trace is shortened */
+
+uint32_t
+trace_find(const struct traced_run *run, enum journal_kind kind, uint32_t request, uint32_t before)
+{
+    const uint32_t first = journal_first(run->world->journal);
+    for (uint32_t at = before; at > first; at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        if (entry->request == request && entry->kind == kind) {
+            return at - 1;
+        }
+        if (entry->request == request && entry->kind == WIRE_ISSUED) {
+            break;
+        }
+    }
+    return NO_POSITION;
+}
+
+const char *trace_resource(const struct traced_run *run, uint32_t resource)
+{
+    return resource == 0
+               ? "the service"
+               : message_short_name(run->texts, world_resource_name(run->world, resource), 2);
+}
+
+static const struct model_type *model_of_entry(const struct traced_run *run,
+                                               const struct journal_entry *entry)
+{
+    return run->world->services[entry->service].type;
+}
+
+static const char *method_name(const struct traced_run *run, const struct journal_entry *issued)
+{
+    const struct port_service *service = model_of_entry(run, issued)->service;
+    for (uint16_t i = 0; i < service->method_count; i++) {
+        if (service->methods[i]->id == issued->code) {
+            return service->methods[i]->name;
+        }
+    }
+    return "an unknown method";
+}
+
+/* "text (remark)", or the text alone. */
+static const char *remarked(const struct traced_run *run, const char *text, const char *remark)
+{
+    return remark[0] == '\0' ? text : text_format(run->texts, "%s (%s)", text, remark);
+}
+
+static const char *spaced(const struct traced_run *run, const char *text, const char *more)
+{
+    return text_format(
+        run->texts, "%s%s%s", text, text[0] == '\0' || more[0] == '\0' ? "" : " ", more);
+}
+
+/* The fields of a response, except those that only echo its request. */
+static const char *new_fields(const struct traced_run *run, const char *request, const char *fields)
+{
+    const char *kept = "";
+    struct bytes rest = bytes_of_text(fields);
+    for (struct bytes field = bytes_next_word(&rest); field.size > 0;
+         field = bytes_next_word(&rest)) {
+        if (memchr(field.data, '=', field.size) == NULL ||
+            !message_has_name(bytes_of_text(request), field)) {
+            kept = spaced(run, kept, text_copy(run->texts, field));
+        }
+    }
+    return kept;
+}
+
+struct trace_call_parts trace_call_parts(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    const uint32_t issued = trace_find(run, WIRE_ISSUED, entry->request, position + 1);
+    struct trace_call_parts call = {
+        issued == NO_POSITION ? "the call" : method_name(run, trace_entry(run, issued)),
+        trace_message(run, issued)->text,
+        "",
+        "",
+        "",
+        ""};
+    if (entry->kind != WIRE_ANSWERED) {
+        return call;
+    }
+    const struct transcript_detail *response = transcript_at(run->transcript_or_null, position);
+    const uint32_t refused = trace_find(run, WORLD_REFUSED, entry->request, position);
+    call.status = response->status[0] != '\0' ? response->status : port_code_name(entry->code);
+    call.status_message = response->status_message;
+    call.result = new_fields(run, trace_call_join(run, &call), response->message.text);
+    call.remark = entry->a == PORT_OUTCOME_UNKNOWN
+                      ? "outcome unknown"
+                      : transcript_at(run->transcript_or_null, refused)->text;
+    return call;
+}
+
+const char *trace_call_join(const struct traced_run *run, const struct trace_call_parts *call)
+{
+    const char *text = spaced(run, call->method, call->fields);
+    if (call->status[0] == '\0') {
+        return text;
+    }
+    text = text_format(
+        run->texts, "%s -> %s", text, remarked(run, call->status, call->status_message));
+    return remarked(run, spaced(run, text, call->result), call->remark);
+}
+
+const char *trace_call(const struct traced_run *run, uint32_t position)
+{
+    const struct trace_call_parts call = trace_call_parts(run, position);
+    return trace_call_join(run, &call);
+}
+
+const char *
+trace_request_sentence(const struct traced_run *run, uint32_t position, const char *call)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    return text_format(
+        run->texts,
+        "%srequest %" PRIu32 "%s: %s",
+        entry->kind == WIRE_ISSUED ? "sends " : "",
+        entry->request,
+        trace_is_zombie(run, position)
+            ? text_format(run->texts, " (zombie of attempt %u)", (unsigned)entry->attempt)
+            : "",
+        call);
+}
+
+static const char *name_at(const char *const *names_or_null, uint32_t index)
+{
+    for (uint32_t i = 0; names_or_null != NULL && names_or_null[i] != NULL; i++) {
+        if (i == index) {
+            return strcmp(names_or_null[i], "none") == 0 ? "" : names_or_null[i];
+        }
+    }
+    return "";
+}
+
+/* What the service itself calls an effect; empty if it has no words for it. */
+static const char *own_effect(const struct traced_run *run, const struct journal_entry *entry)
+{
+    const struct wiring_print *print = message_print_of(model_of_entry(run, entry)->service);
+    uint8_t text[SENTENCE_SIZE];
+    struct byte_writer writer;
+    byte_writer_init(&writer, text, sizeof text);
+    /* An effect outside the destinations has lost the content by which a service would tell what it is. */
+    if (print->effect != NULL && outputs_other_of(run->world, entry) == 0) {
+        print->effect(entry, trace_resource(run, entry->resource), &writer);
+    }
+    return text_copy(run->texts, byte_writer_view(&writer));
+}
+
+static const char *record_name(const struct traced_run *run, const struct journal_entry *entry)
+{
+    return phrase(run, "{record} %" PRIu32, entry->record);
+}
+
+/* Empty for entries that the journal's sentence says well enough. */
+static const char *default_effect(const struct traced_run *run, const struct journal_entry *entry)
+{
+    struct text_pool *texts = run->texts;
+    const struct model_type *model = model_of_entry(run, entry);
+    const char *name = trace_resource(run, entry->resource);
+    const char *cause = name_at(model->causes, entry->code);
+    const char *what =
+        entry->record == 0 ? name : text_format(texts, "%s in %s", record_name(run, entry), name);
+    switch (entry->kind) {
+    case WORLD_CREATED:
+        if (outputs_other_of(run->world, entry) != 0) {
+            return text_format(texts, "%s, which is not a destination, was written", name);
+        }
+        if (entry->record == 0 && entry->request != 0 && feed_of(run->world) != NULL) {
+            return text_format(texts, "%s was written", name);
+        }
+        return entry->record == 0
+                   ? text_format(texts, "%s was created", name)
+                   : text_format(texts, "%s became visible in %s", record_name(run, entry), name);
+    case WORLD_REPLACED:
+        return entry->record == 0
+                   ? text_format(texts, "%s was replaced", name)
+                   : text_format(texts, "%s was replaced with %s", name, record_name(run, entry));
+    case WORLD_REMOVED:
+        return remarked(run, text_format(texts, "%s was removed", what), cause);
+    case WORLD_EXPIRED:
+        return remarked(run, text_format(texts, "%s expired", what), cause);
+    case WORLD_CHANGED:
+        return remarked(run, text_format(texts, "%s was changed from outside", what), cause);
+    case WORLD_VISIBLE:
+        return text_format(texts,
+                           "%s became visible to reader \"%s\"",
+                           what,
+                           name_at(model->readers, entry->code));
+    case WORLD_HIDDEN:
+        return text_format(texts,
+                           "%s is no longer visible to reader \"%s\"",
+                           what,
+                           name_at(model->readers, entry->code));
+    default:
+        return "";
+    }
+}
+
+static const char *by_request(const struct traced_run *run, const char *effect, uint32_t request)
+{
+    return request == 0 ? effect
+                        : text_format(run->texts, "%s by request %" PRIu32, effect, request);
+}
+
+static struct bytes resource_name(void *context, uint32_t resource)
+{
+    return bytes_of_text(trace_resource(context, resource));
+}
+
+static bool is_hosted(const struct traced_run *run)
+{
+    return run->world->kind_counts[HOST_CALL] > 0 || feed_of(run->world) != NULL;
+}
+
+static const char *fault_sentence(const struct traced_run *run, const struct journal_entry *entry)
+{
+    if (crash_is_of_other_task(entry)) {
+        return "injected fault: another task of the job fails";
+    }
+    if (failure_is_of_declared(entry)) {
+        return entry->code == FAULT_LATENCY
+                   ? "injected fault: a call that --setup answers takes 75 s"
+                   : "injected fault: a call that --setup answers is unavailable (503)";
+    }
+    const struct failure *failure = failure_met(run->world, entry);
+    if (terms_of(run->world)->runs_cluster && entry->code == FAULT_CRASH) {
+        return entry->b == FLINK_JOB_TASK_FAULT ? "injected fault: an exception in a task"
+                                                : "injected fault: the cluster is killed";
+    }
+    if (feed_of(run->world) != NULL && entry->code == FAULT_CRASH) {
+        return entry->b == FEED_SIGTERM ? "injected fault: SIGTERM" : "injected fault: SIGKILL";
+    }
+    const bool is_slow_write =
+        feed_of(run->world) != NULL && entry->code == FAULT_LATENCY && entry->request == 0;
+    if (is_slow_write && entry->b == FEED_SIGSTOP) {
+        return text_format(run->texts,
+                           "injected fault: the process is suspended for %" PRIu64 " s",
+                           entry->a / NANOS_PER_S);
+    }
+    const char *text =
+        text_format(run->texts,
+                    "injected fault: %s",
+                    failure != NULL && is_hosted(run) ? failure->name
+                    : is_slow_write                   ? "a write is held up"
+                    : entry->code == FAULT_SERVICE    ? "slow service"
+                                                   : fault_kind_name((enum fault_kind)entry->code));
+    if (entry->request != 0) {
+        text = text_format(run->texts, "%s on request %" PRIu32, text, entry->request);
+    }
+    if (failure != NULL && entry->record != 0 && feed_of(run->world) != NULL) {
+        text = phrase(run, "%s, with a copy of {record} %" PRIu32, text, entry->record);
+    }
+    char lasting[REPORT_DURATION_SIZE];
+    report_duration(entry->a, lasting);
+    const bool has_length =
+        entry->a != 0 &&
+        (failure == NULL || (failure->shape != SHAPE_DEAD && !failure_precedes_request(failure)));
+    return !has_length ? text : text_format(run->texts, "%s, for %s", text, lasting);
+}
+
+/* Why a user's row does not fit its table, or "". */
+static const char *flaw_of(const struct traced_run *run, record_id record)
+{
+    const struct source_log *log =
+        run->transcript_or_null == NULL ? NULL : run->transcript_or_null->log;
+    const bool is_known = log != NULL && record != 0 && record <= log->record_count;
+    const char *flaw = is_known ? log->records[record - 1].flaw_or_null : NULL;
+    return flaw == NULL ? "" : flaw;
+}
+
+bool trace_is_zombie(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    const uint32_t first = journal_first(run->world->journal);
+    for (uint32_t at = position; at > first && run->world->kind_counts[HOST_ZOMBIE] > 0; at--) {
+        const struct journal_entry *earlier = trace_entry(run, at - 1);
+        /* A slot of Flink's tasks is replaced as a whole, under the lane of its writer. */
+        const bool is_same = earlier->lane == entry->lane ||
+                             (run->world->kind_counts[HOST_CALL] > 0 &&
+                              lane_kind_of(entry->lane) == LANE_COMMITTER &&
+                              lane_index_of(earlier->lane) == lane_index_of(entry->lane));
+        if (earlier->kind == HOST_ZOMBIE && is_same && earlier->attempt == entry->attempt) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A hosted sink's committable goes by the name that it was staged with, not by its digest. */
+static const char *committable_name_or_null(const struct traced_run *run, uint32_t position)
+{
+    const uint64_t identity = is_hosted(run) ? trace_entry(run, position)->identity : 0;
+    for (uint32_t at = position + 1; identity != 0 && at > journal_first(run->world->journal);
+         at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        const char *name = transcript_at(run->transcript_or_null, at - 1)->text;
+        if (entry->kind == HOST_STAGED && entry->identity == identity && name[0] != '\0') {
+            return name;
+        }
+    }
+    return NULL;
+}
+
+static const char *journal_sentence(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    struct traced_run context = *run;
+    const struct journal_wording wording = {
+        .names = {.context = &context, .resource = resource_name},
+        .sentence_or_null = engine_text_sentence_or_null(run, (enum journal_kind)entry->kind),
+        .record_or_null = terms_of(run->world)->record,
+        .committable_or_null = committable_name_or_null(run, position),
+    };
+    struct byte_writer writer;
+    byte_writer_init(&writer, NULL, 0);
+    journal_write_sentence(&writer, entry, &wording); /* measures */
+    char *text = text_memory(run->texts, writer.size + 1, 1);
+    byte_writer_init(&writer, (uint8_t *)text, writer.size);
+    journal_write_sentence(&writer, entry, &wording);
+    return text;
+}
+
+static const char *release_sentence(const struct traced_run *run, const struct journal_entry *entry)
+{
+    static const char *const ways[] = {
+        [FEED_ACKNOWLEDGED] = "acknowledged",
+        [FEED_COMMITTED] = "covered by an offset commit",
+        [FEED_RESPONDED] = "acknowledged by a successful response",
+        [FEED_RESET_TO_LATEST] = "skipped by auto.offset.reset",
+        [FEED_RESUMED] = "skipped, because the worker resumes beyond it",
+        [FEED_FILTERED] = "filtered out by the subscription",
+        [FEED_DEAD_LETTERED] = "moved to the dead-letter topic",
+        [FEED_EXHAUSTED] = "deleted after its last attempt",
+        [FEED_SETTLED] = "due, since the job has read all input and is idle",
+    };
+    return text_format(run->texts,
+                       "%s is %s",
+                       record_name(run, entry),
+                       ways[entry->code < ARRAY_COUNT(ways) ? entry->code : 0]);
+}
+
+const char *trace_sentence(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    const struct transcript_detail *detail = transcript_at(run->transcript_or_null, position);
+    const char *sentence = NULL;
+    if (entry->kind == WIRE_ISSUED || entry->kind == WIRE_ANSWERED) {
+        return trace_request_sentence(run, position, trace_call(run, position));
+    }
+    if (entry->kind == HOST_CALL && detail->text[0] != '\0') {
+        const bool threw = entry->code >= HOST_CALL_PUT_THREW;
+        return text_format(run->texts, "%s%s", threw ? "" : "calls ", detail->text);
+    }
+    if (entry->kind == HOST_INJECTED && entry->code == FAULT_MEMORY && detail->text[0] != '\0') {
+        return text_format(
+            run->texts, "fault: the local step %s() fails with an I/O error", detail->text);
+    }
+    if (entry->kind == HOST_CONTRACT && entry->code == CONTRACT_LEAK && detail->text[0] != '\0') {
+        return text_format(run->texts, "%s has grown at each count", detail->text);
+    }
+    if (entry->kind == HOST_FLINK_JOB) {
+        return engine_text_of_flink_job(run, position);
+    }
+    if (entry->kind == HOST_ACKNOWLEDGED) {
+        return release_sentence(run, entry);
+    }
+    if (entry->kind == HOST_INJECTED) {
+        return fault_sentence(run, entry);
+    }
+    if (lane_kind_of(entry->lane) == LANE_SERVICE) {
+        sentence = own_effect(run, entry);
+        sentence = sentence[0] != '\0' ? sentence : default_effect(run, entry);
+        if (sentence[0] != '\0') {
+            return by_request(run, sentence, entry->request);
+        }
+    }
+    sentence = journal_sentence(run, position);
+    if (entry->identity != 0 && is_hosted(run)) {
+        return sentence;
+    }
+    if (entry->kind == HOST_RECORD_FAILED) {
+        return remarked(run, sentence, flaw_of(run, entry->record));
+    }
+    if (entry->kind == HOST_STAGED) {
+        /* An identity may end in binary data, which the transcript has replaced. */
+        const struct bytes identity = {(const uint8_t *)detail->text, strcspn(detail->text, "?")};
+        return remarked(run,
+                        sentence,
+                        entry->record != 0
+                            ? text_format(run->texts, "record %" PRIu32, entry->record)
+                            : message_short_name(run->texts, identity, 1));
+    }
+    if (entry->kind == HOST_HALF_FAILED && detail->text[0] != '\0') {
+        return text_format(run->texts, "%s: \"%s\"", sentence, detail->text);
+    }
+    return remarked(run, sentence, detail->text);
+}
+
+uint64_t trace_job_of(const struct traced_run *run, uint32_t request)
+{
+    const uint32_t count = run->world->journal->count;
+    const uint64_t job = trace_message(run, trace_find(run, WIRE_ISSUED, request, count))->job;
+    return job != 0 ? job : trace_message(run, trace_find(run, WIRE_ANSWERED, request, count))->job;
+}
+
+bool trace_is_error(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    return entry->kind == WIRE_ANSWERED &&
+           (entry->code != PORT_OK || trace_message(run, position)->meaning == PRINT_FAILS);
+}
+
+bool trace_is_read(const struct traced_run *run, uint32_t position)
+{
+    return message_is_read(trace_message(run, position)->method);
+}
+
+uint32_t trace_release_of(const struct traced_run *run, record_id record)
+{
+    for (uint32_t at = 0;
+         run->world->kind_counts[HOST_ACKNOWLEDGED] > 0 && at < run->world->journal->count;
+         at++) {
+        if (trace_entry(run, at)->kind == HOST_ACKNOWLEDGED &&
+            trace_entry(run, at)->record == record) {
+            return at;
+        }
+    }
+    return NO_POSITION;
+}
+
+bool trace_is_call(const struct traced_run *run, uint32_t at, const char *name)
+{
+    const struct port_method *method =
+        trace_entry(run, at)->kind == WIRE_ISSUED ? trace_message(run, at)->method : NULL;
+    return method != NULL && strcmp(method->name, name) == 0;
+}
+
+bool trace_is_release(const struct traced_run *run, uint32_t position)
+{
+    const struct port_method *method = trace_message(run, position)->method;
+    return method != NULL && words_contain(FEED_RELEASING_CALLS, bytes_of_text(method->name));
+}
+
+/* A link notes its fault just before the request, and a model while it handles it. */
+bool trace_is_injected(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *response = trace_entry(run, position);
+    if (!trace_is_error(run, position)) {
+        return false;
+    }
+    for (uint32_t at = position; at > 0; at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        if (entry->kind == HOST_INJECTED && entry->request == response->request) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A slot fails as a whole. Its latest call or error tells which of its subtasks threw. */
+static uint32_t cause_of_failure(const struct traced_run *run, uint32_t failure)
+{
+    const struct journal_entry *failed = trace_entry(run, failure);
+    for (uint32_t at = failure; at > 0; at--) {
+        const struct journal_entry *entry = trace_entry(run, at - 1);
+        if (entry->lane == failed->lane && entry->attempt == failed->attempt &&
+            (entry->kind == HOST_CALL ||
+             (entry->kind == WIRE_ANSWERED && trace_is_error(run, at - 1)))) {
+            return at - 1;
+        }
+    }
+    return failure;
+}
+
+/* SUBTASK:NAME, or "". */
+static const char *whole_sender(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    const enum lane_kind kind = lane_kind_of(entry->lane);
+    if (!is_hosted(run) || (kind != LANE_WRITER && kind != LANE_COMMITTER)) {
+        return "";
+    }
+    position = entry->kind == HOST_HALF_FAILED ? cause_of_failure(run, position) : position;
+    entry = trace_entry(run, position);
+    const bool is_call = entry->kind == HOST_CALL;
+    if (!is_call && entry->request == 0) {
+        return "";
+    }
+    /* A fault is noted just before its request. */
+    uint32_t before = position + 1;
+    while (before < run->world->journal->count &&
+           trace_entry(run, before - 1)->kind == HOST_INJECTED) {
+        before++;
+    }
+    const uint32_t origin =
+        is_call ? position : trace_find(run, WIRE_ISSUED, entry->request, before);
+    const char *sender = transcript_at(run->transcript_or_null, origin)->sender_or_null;
+    return sender == NULL || sender[0] == TRACE_FRAME_MARK ? "" : sender;
+}
+
+const char *trace_frame(const struct traced_run *run, uint32_t issued)
+{
+    const char *sender = transcript_at(run->transcript_or_null, issued)->sender_or_null;
+    return sender != NULL && sender[0] == TRACE_FRAME_MARK ? sender + 1 : "";
+}
+
+const char *trace_sender(const struct traced_run *run, uint32_t position)
+{
+    const char *colon = strchr(whole_sender(run, position), ':');
+    return colon == NULL ? "" : colon + 1;
+}
+
+lane trace_subtask_lane(const struct traced_run *run, uint32_t position)
+{
+    const lane slot = trace_entry(run, position)->lane;
+    const char *sender = whole_sender(run, position);
+    char *end = NULL;
+    const unsigned long subtask = strtoul(sender, &end, 10);
+    return *end == ':' && subtask <= LANE_INDEX_MAX
+               ? lane_make(lane_kind_of(slot), (uint32_t)subtask)
+               : slot;
+}
+
+const char *trace_lane(const struct traced_run *run, uint32_t position)
+{
+    return phrase_lane(run, trace_subtask_lane(run, position));
+}
+
+const char *trace_actor(const struct traced_run *run, uint32_t position)
+{
+    return remarked(run, trace_lane(run, position), trace_sender(run, position));
+}
+
+static const char *line_with(const struct traced_run *run, uint32_t position, const char *sentence)
+{
+    uint8_t time[SENTENCE_SIZE];
+    struct byte_writer writer;
+    byte_writer_init(&writer, time, sizeof time);
+    journal_write_time(&writer, trace_entry(run, position)->time);
+    return text_format(run->texts,
+                       "%s  %s: %s",
+                       text_copy(run->texts, byte_writer_view(&writer)),
+                       trace_actor(run, position),
+                       sentence);
+}
+
+const char *trace_line(const struct traced_run *run, uint32_t position)
+{
+    return line_with(run, position, trace_sentence(run, position));
+}
+
+const char *trace_attachment(const struct traced_run *run, uint32_t position, uint32_t lines_max)
+{
+    const struct bytes data = transcript_at(run->transcript_or_null, position)->data;
+    const bool is_failure = position == run->world->journal->count ||
+                            trace_entry(run, position)->kind == HOST_HALF_FAILED;
+    const char **lines = text_memory(run->texts, data.size + 1, sizeof *lines);
+    uint32_t count = 0;
+    uint32_t frames = 0;
+    for (size_t start = 0, end = 0; is_failure && start < data.size; start = end + 1) {
+        const uint8_t *newline = memchr(data.data + start, '\n', data.size - start);
+        end = newline == NULL ? data.size : (size_t)(newline - data.data);
+        size_t tabs = 0;
+        while (start + tabs < end && data.data[start + tabs] == '\t') {
+            tabs++;
+        }
+        const struct bytes line = {data.data + start + tabs, end - start - tabs};
+        frames = tabs > 0 && lines_max != UINT32_MAX ? frames + 1 : 0;
+        if (frames <= FRAMES_MAX + 1) {
+            lines[count++] =
+                text_format(run->texts,
+                            "%*s%s",
+                            (int)(4 * tabs),
+                            "",
+                            frames > FRAMES_MAX ? "..." : transcript_long_line(run->texts, line));
+        }
+    }
+    /* The top of the stack comes first and the log last, so the middle is left out. */
+    const uint32_t left_out = count > lines_max ? count - lines_max + 1 : 0;
+    const char *text = "";
+    for (uint32_t i = 0; i < count; i++) {
+        if (left_out > 0 && i == lines_max / 2) {
+            text = text_format(
+                run->texts, "%s(%" PRIu32 " more lines: replay with --trace)\n", text, left_out);
+            i += left_out;
+        }
+        text = text_format(run->texts, "%s%s\n", text, lines[i]);
+    }
+    return text;
+}
+
+static bool continues(const struct journal_entry *entry, const struct journal_entry *next)
+{
+    return entry->kind == WORLD_CREATED && next->kind == WORLD_CREATED && entry->record != 0 &&
+           next->record == entry->record + 1 && next->request == entry->request &&
+           next->resource == entry->resource && next->time == entry->time;
+}
+
+static const char *range_line(const struct traced_run *run, uint32_t first, uint32_t last)
+{
+    const struct journal_entry *entry = trace_entry(run, first);
+    const char *noun = message_print_of(model_of_entry(run, entry)->service)->records;
+    const char *effect = text_format(run->texts,
+                                     "%s %" PRIu32 "..%" PRIu32 " became visible in %s",
+                                     noun != NULL ? noun : "records",
+                                     entry->record,
+                                     trace_entry(run, last)->record,
+                                     trace_resource(run, entry->resource));
+    return line_with(run, first, by_request(run, effect, entry->request));
+}
+
+void trace_print(const struct traced_run *run, const bool *selected_or_null, FILE *file)
+{
+    const uint32_t count = run->world->journal->count;
+    uint32_t last = 0;
+    for (uint32_t at = journal_first(run->world->journal); at < count; at = last + 1) {
+        /* A trace may have millions of lines, so each has a pool of its own. */
+        struct text_pool texts = {0};
+        const struct traced_run line = {&texts, run->world, run->transcript_or_null};
+        last = at;
+        /* A hosted sink has no failure policy of the engine's. */
+        const bool is_idle =
+            is_hosted(run) && lane_kind_of(trace_entry(run, at)->lane) == LANE_POLICY;
+        if (selected_or_null != NULL ? !selected_or_null[at] : is_idle) {
+            continue;
+        }
+        while (selected_or_null == NULL && last + 1 < count &&
+               continues(trace_entry(run, last), trace_entry(run, last + 1)) &&
+               own_effect(&line, trace_entry(run, at))[0] == '\0') {
+            last++;
+        }
+        (void)fprintf(file,
+                      "#%" PRIu32 " %s%s\n",
+                      at,
+                      last > at ? range_line(&line, at, last) : trace_line(&line, at),
+                      trace_is_error(run, at) && trace_entry(run, at)->code == PORT_OK
+                          ? " [with an error]"
+                          : "");
+        for (const char *more = trace_attachment(&line, at, UINT32_MAX); *more != '\0';) {
+            const size_t size = strcspn(more, "\n") + 1;
+            (void)fprintf(file, "    %.*s", (int)size, more);
+            more += size;
+        }
+        text_pool_fini(&texts);
+    }
+    if (run->transcript_or_null != NULL && run->transcript_or_null->is_full) {
+        (void)fprintf(file,
+                      "(the fields of later requests exceeded %zu MiB and are left out)\n",
+                      TRANSCRIPT_SIZE >> 20);
+    }
+}

@@ -1,0 +1,116 @@
+/* What a trace shows beyond the journal: the fields of requests and responses, statuses, committables
+ * and failure messages. It lies in memory of the caller's, outside the run's arena, so keeping it
+ * cannot change the run. */
+#ifndef REPORTS_STORY_JOURNAL_TRANSCRIPT_H
+#define REPORTS_STORY_JOURNAL_TRANSCRIPT_H
+
+#include "scenarios/read/services/print.h"
+#include "sim/core/history/source_log.h"
+#include "sim/core/ledger/oracle.h"
+#include "sim/core/world.h"
+#include "sim/os/text.h"
+
+#define TRANSCRIPT_SIZE ((size_t)128 << 20)
+
+/* The detail of one journal entry. Texts are empty where it has none. */
+struct transcript_detail {
+    uint32_t position;
+    uint64_t call; /* as in struct world_detail */
+    struct printed_message message;
+    const char *status;
+    const char *status_message; /* the service's own words for an error */
+    const char *text;
+    const char *sender_or_null; /* read it with trace_sender */
+    struct bytes data; /* the start of a committable, or a failure's stack trace and log lines */
+};
+
+#define TRANSCRIPT_STREAMS 256u
+
+/* The messages that a server stream has delivered so far. */
+struct transcript_stream {
+    bool has_error; /* in one of its messages */
+    uint32_t request;
+    char text[124];
+};
+
+#define TRANSCRIPT_READINGS 32u
+#define TRANSCRIPT_WARNINGS 1024u
+
+/* A warning or error in the sink's log, with the last line of its exception. */
+struct transcript_warning {
+    uint32_t position; /* of the next journal entry */
+    const char *text;
+};
+
+#define TRANSCRIPT_ASIDES 16384u
+
+/* What a host sees, and the journal does not have. */
+enum aside_kind {
+    ASIDE_NONE = 0,
+    ASIDE_OUTPUT,       /* text: whole lines that the process has printed */
+    ASIDE_STATUS,       /* the handler of a push has refused the record with this status */
+    ASIDE_READ_CALL,    /* the worker's code subscribes, or makes a consumer */
+    ASIDE_RELEASE_CALL, /* it acknowledges or commits; the record may be unknown */
+    ASIDE_QUEUE_CALL,   /* it hands the record to a client that sends it later; text: the line */
+    ASIDE_LIBRARY_CALL, /* text: a function with a known hazard that it calls */
+    ASIDE_THROWN, /* text: the method of a hosted sink whose exception fails its operator next */
+};
+
+struct aside {
+    enum aside_kind kind;
+    lane lane;
+    uint16_t attempt;
+    record_id record;
+    uint32_t status;
+    struct bytes text;
+    uint32_t position; /* of the next journal entry; transcript_add_aside sets it */
+};
+
+struct transcript {
+    struct world_observer observer; /* for run_request or world */
+    const struct source_log *log;
+    bool is_full;    /* read: later entries have no details */
+    size_t free_end; /* private: texts grow down from the end of the memory */
+    uint32_t count;
+    struct transcript_stream *streams;          /* private: by request modulo TRANSCRIPT_STREAMS */
+    struct transcript_backlog *backlog_or_null; /* private */
+    uint32_t reading_count;
+    struct world_reading readings[TRANSCRIPT_READINGS];
+    uint32_t warning_count;
+    struct transcript_warning *warnings; /* the first of the run */
+    uint32_t aside_count;
+    struct aside *asides;        /* the first of the run */
+    struct judge_log violations; /* for run_request */
+    struct transcript_detail details[];
+};
+
+/* Start an empty transcript in TRANSCRIPT_SIZE bytes, of which it touches only what it uses. */
+struct transcript *transcript_init(void *memory, const struct source_log *log);
+
+/* Print messages only once they are needed, which in most runs that pass is never. Call this before the
+ * run. transcript_at catches up by itself, but a reader of `details` must call transcript_catch_up first. */
+void transcript_defer(struct transcript *transcript);
+void transcript_catch_up(const struct transcript *transcript);
+
+/* Whether a run keeps a transcript with room for asides. If not, adding one does nothing. The text is copied. */
+bool transcript_takes_asides(const struct world *world);
+void transcript_add_aside(const struct world *world, struct aside aside);
+
+/* The detail of a journal entry; an empty one if there is none. */
+const struct transcript_detail *transcript_at(const struct transcript *transcript_or_null,
+                                              uint32_t position);
+
+/* A text as one printable line of bounded length. */
+const char *transcript_line(struct text_pool *texts, struct bytes text);
+
+/* The same for the line of an exception, whose cause may be at its end, with a much higher bound. */
+const char *transcript_long_line(struct text_pool *texts, struct bytes text);
+
+/* A run that is over, to be put into words. */
+struct traced_run {
+    struct text_pool *texts; /* owns all that is made from it */
+    const struct world *world;
+    const struct transcript *transcript_or_null;
+};
+
+#endif

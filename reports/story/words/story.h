@@ -1,0 +1,46 @@
+/* Which lines of a trace a failure report shows. */
+#ifndef REPORTS_STORY_WORDS_STORY_H
+#define REPORTS_STORY_WORDS_STORY_H
+
+#include "reports/story/cause/diagnosis.h"
+
+#define STORY_LINES 80u /* the last of them; the decisive one is always there */
+
+/* The lines about the subject of a finding and what happened to the job, each ended by a newline.
+ * *decisive is the number of the line at which the chain breaks, from 1, or 0. */
+const char *story_text(const struct traced_run *run,
+                       const struct finding *finding,
+                       const struct diagnosis *diagnosis,
+                       uint32_t *decisive);
+
+/* The main steps of the chain in the same form, at most REPORT_CHAIN_LINES. The decisive step is
+ * always among them, and of a restart loop only the first round. */
+const char *story_chain_text(const struct traced_run *run,
+                             const struct finding *finding,
+                             const struct diagnosis *diagnosis);
+
+/* The key and values of the record, or "". */
+const char *story_row_text(const struct traced_run *run, const struct diagnosis *diagnosis);
+
+/* For a wrong final value, the changes of the record's key in the same form; otherwise "". */
+const char *story_history_text(const struct traced_run *run, const struct diagnosis *diagnosis);
+
+/* Whether the failure follows an error that was injected. */
+bool story_is_injected(const struct traced_run *run, const struct diagnosis *diagnosis);
+
+/* The stack trace and last log lines of a hosted sink's failure in the same form, if it belongs to the
+ * cause; otherwise "". */
+const char *story_exception_text(const struct traced_run *run, const struct diagnosis *diagnosis);
+
+/* Where the threads of a hosted sink are blocked in a job that is stuck, in the same form, or "". */
+const char *story_stack_text(const struct traced_run *run);
+
+/* Whether an entry of a chain is one of its main steps. */
+bool story_is_step(const struct traced_run *run, const struct chain *chain, uint32_t position);
+
+/* The operators, the sink's methods, the calls and the statuses in the chain of a diagnosis, as lines. */
+const char *story_names(const struct traced_run *run, const struct diagnosis *diagnosis);
+
+bool story_has_upgrade(const struct traced_run *run);
+
+#endif

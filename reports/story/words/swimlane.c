@@ -1,0 +1,555 @@
+#include "reports/story/words/swimlane.h"
+
+#include "reports/story/facts/worker_steps.h"
+#include "reports/story/words/swimlane_words.h"
+#include "scenarios/read/services/catalogue.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/* Of a longer story the middle is left out. */
+#define ROWS_FIRST     36u
+#define ROWS_NEAR      8u /* but for these on each side of the decisive row */
+#define ROWS_LAST      16u
+#define ROWS_MAX       (ROWS_FIRST + ROWS_LAST + 1)
+#define REQUESTS_SHOWN 8u /* where the story is about no record */
+#define CHOICES_SHOWN  8u
+#define LIVES_MAX      64u
+
+/* A line of the journal that becomes a row. */
+struct shown {
+    uint32_t position;
+    uint32_t checkpoint_from; /* a row that stands for those of several checkpoints */
+    uint32_t left_out;        /* it stands for so many rows that are not shown */
+};
+
+struct maker {
+    struct text_pool *texts;
+    const struct traced_run *run;
+    const struct journal *journal;
+    const struct swimlane_options *options;
+    struct swimlane_columns columns;
+    uint32_t end;       /* lines */
+    struct chain chain; /* of the subject */
+    bool *writes;       /* by request: it has an effect that is the subject's */
+    bool *is_followed;  /* by request */
+    bool *is_sender;    /* by position: the call behind one of the first requests */
+    bool is_focused;    /* the run has so many faults that only those of the chain are shown */
+
+    uint32_t request_count;
+    struct shown *shown;
+    uint32_t shown_count;
+    struct report_row *rows;
+    struct report_request *requests; /* by request; sent and so on stay REPORT_NO_ROW */
+    struct report_life *lives;
+    struct report_timeline *timeline;
+};
+
+/* --- whose story ------------------------------------------------------------------------------- */
+
+static bool is_world(uint8_t kind)
+{
+    return kind >= WORLD_CREATED && kind <= WORLD_REFUSED;
+}
+
+static bool is_of_subject(const struct maker *maker, uint32_t position)
+{
+    const struct culprit *culprit = maker->options->culprit;
+    return maker->chain.has[position] ||
+           (culprit->subject_kind == SUBJECT_IDENTITY &&
+            journal_at(maker->journal, position)->identity == culprit->subject);
+}
+
+static void find_chain(struct maker *maker)
+{
+    const struct culprit *culprit = maker->options->culprit;
+    const struct traced_run *run = maker->run;
+    if (maker->options->chain_or_null != NULL) {
+        maker->chain = *maker->options->chain_or_null;
+    } else {
+        maker->chain =
+            chain_of_record(run, chain_subject(run, culprit->subject_kind, culprit->subject));
+        chain_add_calls(run, &maker->chain);
+        worker_steps_add(run, maker->chain.record, &maker->chain);
+    }
+    for (uint32_t i = 0; i < maker->journal->count; i++) {
+        const uint32_t request = journal_at(maker->journal, i)->request;
+        maker->request_count = request >= maker->request_count ? request + 1 : maker->request_count;
+    }
+}
+
+/* The requests of the story: those for its subject, those that a choice was made for, and where it has
+ * no subject that requests are for, the first few that change something. */
+static void follow_requests(struct maker *maker)
+{
+    const struct tape recorded = maker->run->world->choice->recorded;
+    const bool is_about_record = maker->options->culprit->subject_kind == SUBJECT_RECORD ||
+                                 maker->options->culprit->subject_kind == SUBJECT_IDENTITY;
+    maker->is_focused |= maker->options->chain_or_null != NULL && recorded.count > CHOICES_SHOWN;
+    maker->is_followed = text_memory(maker->texts, (size_t)maker->request_count + 1, sizeof(bool));
+    maker->writes = text_memory(maker->texts, (size_t)maker->request_count + 1, sizeof(bool));
+    const struct traced_run *run = maker->run;
+    maker->is_sender = text_memory(maker->texts, (size_t)maker->journal->count + 1, sizeof(bool));
+    uint32_t early = is_about_record || maker->is_focused ? 0 : REQUESTS_SHOWN;
+    for (uint32_t i = 0; i < maker->journal->count; i++) {
+        const struct journal_entry *entry = journal_at(maker->journal, i);
+        const bool is_named = is_of_subject(maker, i) && entry->request != 0;
+        const bool is_early = early > 0 && entry->kind == WIRE_ISSUED && !trace_is_read(run, i);
+        early -= is_early ? 1 : 0;
+        const uint32_t call = is_early ? chain_call_before(run, i) : NO_POSITION;
+        maker->is_sender[call == NO_POSITION ? maker->journal->count : call] = true;
+        if (is_named && entry->record != 0) {
+            maker->writes[entry->request] = true;
+        }
+        if (is_named || is_early) {
+            maker->is_followed[entry->request] = true;
+        }
+    }
+    for (uint32_t i = 0; i < recorded.count && !maker->is_focused; i++) {
+        const struct tape_entry *choice = &recorded.entries[i];
+        if (choice->span_kind == SPAN_REQUEST && choice->span < maker->request_count) {
+            maker->is_followed[choice->span] = true;
+        }
+    }
+}
+
+/* --- what is shown ------------------------------------------------------------------------------ */
+
+/* Lines of the job as a whole; those of an injected crash tell that the job stops. */
+static bool tells_of_job(const struct journal_entry *entry)
+{
+    switch (entry->kind) {
+    case HOST_JOB_STOPPED:
+    case HOST_REGION_STOPPED:
+        return entry->code != STOP_CAUSE_CRASH;
+    case HOST_JOB_STARTED:
+    case HOST_REGION_STARTED:
+    case HOST_JOB_FAILED:
+    case HOST_JOB_FINISHED:
+    case HOST_INJECTED:
+    case HOST_CONTRACT:
+    case HOST_CHECKPOINT_TRIGGERED:
+    case HOST_CHECKPOINT_COMPLETED:
+    case HOST_CHECKPOINT_ABORTED:
+    case HOST_NOTICE_LOST:
+    case HOST_HALF_FAILED:
+    case HOST_ZOMBIE:
+    case HOST_ZOMBIE_ENDED:
+    case WORLD_CHANGED:
+        return true;
+    default:
+        return false;
+    }
+}
+
+/* Lines about the subject that say nothing which the rows beside them do not. */
+static bool is_noise(uint8_t kind)
+{
+    return kind == HOST_ACCEPTED || kind == HOST_BARRIER_DONE || kind == HOST_RECEIVED ||
+           kind == HOST_COMMIT_REQUEST;
+}
+
+/* What a request that has the subject's effect does for other records: a load fills a table. */
+static bool is_of_others(const struct maker *maker, const struct journal_entry *entry)
+{
+    return is_world(entry->kind) && entry->record != 0 && entry->request != 0 &&
+           (maker->writes[entry->request] || maker->is_focused ||
+            (maker->chain.record == 0 && maker->run->world->kind_counts[HOST_CALL] > 0)) &&
+           entry->record != maker->chain.record;
+}
+
+static bool is_chosen(const struct maker *maker, uint32_t position)
+{
+    for (uint32_t i = 0; i < maker->options->choice_count; i++) {
+        if (maker->options->choices[i] == position) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_shown(const struct maker *maker, uint32_t position)
+{
+    const struct journal_entry *entry = journal_at(maker->journal, position);
+    if (maker->options->words_or_null != NULL) {
+        return maker->options->words_or_null[position] != NULL;
+    }
+    if (maker->is_focused && entry->kind == HOST_INJECTED && entry->request != 0 &&
+        !maker->is_followed[entry->request]) {
+        return false;
+    }
+    if (position == maker->options->decisive || tells_of_job(entry) || maker->is_sender[position]) {
+        return true;
+    }
+    if (is_of_others(maker, entry) && !is_chosen(maker, position) &&
+        !(maker->is_focused && maker->chain.has[position])) {
+        return false;
+    }
+    const bool is_followed = entry->request != 0 && maker->is_followed[entry->request];
+    return (is_followed || is_of_subject(maker, position)) && !is_noise(entry->kind);
+}
+
+static const struct journal_entry *entry_of(const struct maker *maker, uint32_t at)
+{
+    return journal_at(maker->journal, maker->shown[at].position);
+}
+
+/* A checkpoint that begins and completes with nothing between is one row, and so are several of them
+ * in a row. */
+static bool joins_checkpoints(struct maker *maker, const struct journal_entry *entry)
+{
+    if (entry->kind != HOST_CHECKPOINT_COMPLETED || maker->shown_count == 0) {
+        return false;
+    }
+    struct shown *last = &maker->shown[maker->shown_count - 1];
+    const struct journal_entry *before = journal_at(maker->journal, last->position);
+    if (before->kind != HOST_CHECKPOINT_TRIGGERED || before->checkpoint != entry->checkpoint ||
+        last->position == maker->options->decisive) {
+        return false;
+    }
+    last->checkpoint_from = entry->checkpoint;
+    if (maker->shown_count > 1 && last[-1].checkpoint_from != 0 &&
+        last[-1].position != maker->options->decisive) {
+        last[-1].position = last->position;
+        maker->shown_count--;
+    }
+    return true;
+}
+
+/* Replace the rows from `first` to before `end` with one that counts them. */
+static void leave_out(struct maker *maker, uint32_t first, uint32_t end)
+{
+    if (end > first + 1) {
+        maker->shown[first].left_out = end - first;
+        memmove(&maker->shown[first + 1],
+                &maker->shown[end],
+                (maker->shown_count - end) * sizeof *maker->shown);
+        maker->shown_count -= end - first - 1;
+    }
+}
+
+static void shorten(struct maker *maker)
+{
+    uint32_t end = maker->shown_count - ROWS_LAST;
+    for (uint32_t at = ROWS_FIRST; at < end; at++) {
+        if (maker->shown[at].position == maker->options->decisive) {
+            leave_out(maker, at + ROWS_NEAR + 1, end);
+            end = at - ROWS_NEAR;
+        }
+    }
+    leave_out(maker, ROWS_FIRST, end);
+}
+
+/* Where a line with a choice or the decision stands, the row must be its own. */
+static void select_rows(struct maker *maker)
+{
+    maker->shown = text_memory(maker->texts, (size_t)maker->end + 1, sizeof *maker->shown);
+    for (uint32_t i = 0; i < maker->end; i++) {
+        if (!is_shown(maker, i)) {
+            continue;
+        }
+        if (joins_checkpoints(maker, journal_at(maker->journal, i))) {
+            maker->shown[maker->shown_count - 1].position = i;
+        } else {
+            maker->shown[maker->shown_count++] = (struct shown){.position = i};
+        }
+    }
+}
+
+/* --- requests ------------------------------------------------------------------------------------ */
+
+static enum report_learnt learnt_of(const struct journal_entry *entry)
+{
+    if (entry->kind != WIRE_ANSWERED) {
+        return REPORT_LEARNT_NOTHING;
+    }
+    switch (entry->a) {
+    case PORT_OUTCOME_OK:
+        return REPORT_LEARNT_OK;
+    case PORT_OUTCOME_ERROR:
+        return REPORT_LEARNT_ERROR;
+    default:
+        return REPORT_LEARNT_UNKNOWN;
+    }
+}
+
+static void note_request(struct maker *maker, const struct journal_entry *entry, uint32_t row)
+{
+    struct report_request *request = &maker->requests[entry->request];
+    if (entry->kind == WIRE_ISSUED) {
+        request->from = maker->rows[row].lane;
+        request->to = swimlane_service_column(&maker->columns, entry->service);
+        request->sent = row;
+    } else if (is_world(entry->kind) && request->effect == REPORT_NO_ROW) {
+        request->effect = row;
+        request->took_effect = entry->kind != WORLD_REFUSED;
+    } else if (entry->kind == WIRE_ANSWERED || entry->kind == WIRE_DROPPED ||
+               entry->kind == WIRE_EXPIRED) {
+        request->heard = request->heard == REPORT_NO_ROW ? row : request->heard;
+        request->learnt = learnt_of(entry);
+        request->is_lost = request->learnt == REPORT_LEARNT_UNKNOWN;
+    }
+}
+
+/* Those that left within the story and have a row, in the order of their numbers; the others are
+ * counted. */
+static void gather_requests(struct maker *maker)
+{
+    struct report_request *list = maker->requests;
+    size_t issued = 0;
+    size_t count = 0;
+    for (uint32_t i = 0; i < maker->end; i++) {
+        issued += journal_at(maker->journal, i)->kind == WIRE_ISSUED ? 1 : 0;
+    }
+    for (uint32_t i = 0; i < maker->journal->count; i++) {
+        const struct journal_entry *entry = journal_at(maker->journal, i);
+        if (is_world(entry->kind) && entry->request != 0) {
+            list[entry->request].is_lost = false;
+        }
+    }
+    for (uint32_t i = 1; i < maker->request_count; i++) {
+        if (list[i].sent != REPORT_NO_ROW) {
+            list[count++] = list[i];
+        }
+    }
+    maker->timeline->requests = list;
+    maker->timeline->request_count = count;
+    maker->timeline->requests_left_out = issued - count;
+}
+
+/* --- lives --------------------------------------------------------------------------------------- */
+
+static struct report_life *life_in(struct maker *maker, uint32_t column)
+{
+    for (size_t i = maker->timeline->life_count; i > 0; i--) {
+        struct report_life *life = &maker->lives[i - 1];
+        if (life->lane == column && life->to == REPORT_NO_ROW) {
+            return life;
+        }
+    }
+    return NULL;
+}
+
+static void end_life(struct maker *maker, uint32_t column, uint32_t row, bool is_killed)
+{
+    struct report_life *life = life_in(maker, column);
+    if (life == NULL) {
+        return;
+    }
+    life->to = row;
+    life->is_killed = is_killed;
+    if (life->from == row && life == &maker->lives[maker->timeline->life_count - 1]) {
+        maker->timeline->life_count--; /* it passed between two rows */
+    }
+}
+
+static void begin_life(struct maker *maker, uint32_t column, uint32_t row, bool is_zombie)
+{
+    if (column != SWIMLANE_NO_COLUMN && maker->timeline->life_count < LIVES_MAX &&
+        life_in(maker, column) == NULL) {
+        maker->lives[maker->timeline->life_count++] = (struct report_life){
+            .lane = column, .from = row, .to = REPORT_NO_ROW, .is_zombie = is_zombie};
+    }
+}
+
+/* The lanes of subtasks live while the job runs. row: the next one. */
+static void note_life(struct maker *maker, uint32_t position, uint32_t row)
+{
+    const struct journal_entry *entry = journal_at(maker->journal, position);
+    const uint32_t last = row > 0 ? row - 1 : 0;
+    const struct swimlane_columns *columns = &maker->columns;
+    switch (entry->kind) {
+    case HOST_OPENED:
+    case HOST_RECORD:
+        begin_life(maker, swimlane_column(columns, position), last, false);
+        return;
+    case HOST_CRASHED:
+        end_life(maker, swimlane_column(columns, position), last, true);
+        return;
+    case HOST_ZOMBIE:
+        end_life(maker, swimlane_column(columns, position), last, false);
+        begin_life(maker, swimlane_column(columns, position), last, true);
+        return;
+    case HOST_ZOMBIE_ENDED:
+        end_life(maker, swimlane_column(columns, position), last, false);
+        return;
+    case HOST_JOB_STOPPED:
+    case HOST_JOB_FAILED:
+    case HOST_JOB_FINISHED:
+        for (uint32_t i = 0; i < columns->count; i++) {
+            end_life(maker, i, last, false);
+        }
+        return;
+    default:
+        return;
+    }
+}
+
+/* --- rows ---------------------------------------------------------------------------------------- */
+
+static enum report_row_kind row_kind(uint8_t kind)
+{
+    switch (kind) {
+    case HOST_RECORD:
+        return REPORT_ROW_READ;
+    case WIRE_ISSUED:
+        return REPORT_ROW_SENT;
+    case WORLD_REFUSED:
+        return REPORT_ROW_REFUSED;
+    case WIRE_ANSWERED:
+    case WIRE_DROPPED:
+    case WIRE_EXPIRED:
+        return REPORT_ROW_LEARNT;
+    case HOST_CHECKPOINT_TRIGGERED:
+    case HOST_CHECKPOINT_COMPLETED:
+    case HOST_CHECKPOINT_ABORTED:
+        return REPORT_ROW_CHECKPOINT;
+    case HOST_INJECTED:
+    case HOST_NOTICE_LOST:
+        return REPORT_ROW_FAULT;
+    case HOST_JOB_STOPPED:
+    case HOST_REGION_STOPPED:
+    case HOST_JOB_FAILED:
+    case HOST_HALF_FAILED:
+        return REPORT_ROW_DEATH;
+    case HOST_JOB_STARTED:
+    case HOST_REGION_STARTED:
+        return REPORT_ROW_START;
+    default:
+        return is_world(kind) ? REPORT_ROW_EFFECT : REPORT_ROW_EVENT;
+    }
+}
+
+static void make_row(struct maker *maker, uint32_t at)
+{
+    const struct shown *shown = &maker->shown[at];
+    const struct journal_entry *entry = entry_of(maker, at);
+    struct report_row *row = &maker->rows[at];
+    *row = (struct report_row){
+        .time_ns = entry->time,
+        .kind = row_kind(entry->kind),
+        .lane = swimlane_column(&maker->columns, shown->position),
+        .is_subject = is_of_subject(maker, shown->position) ||
+                      (entry->request != 0 && maker->is_followed[entry->request]),
+        .is_decisive = shown->position == maker->options->decisive,
+    };
+    if (shown->left_out > 0) {
+        row->kind = REPORT_ROW_LEFT_OUT;
+        row->is_subject = false;
+        row->words =
+            text_format(maker->texts, "%" PRIu32 " rows more, not shown here", shown->left_out);
+    } else if (shown->checkpoint_from != 0 && shown->checkpoint_from != entry->checkpoint) {
+        row->words = text_format(maker->texts,
+                                 "checkpoints %" PRIu32 " %s %" PRIu32 " complete",
+                                 shown->checkpoint_from,
+                                 entry->checkpoint == shown->checkpoint_from + 1 ? "and" : "to",
+                                 entry->checkpoint);
+    } else if (maker->options->words_or_null != NULL) {
+        row->words = maker->options->words_or_null[shown->position];
+    } else {
+        row->words = swimlane_words(maker->run, shown->position);
+    }
+    if (row->is_decisive) {
+        row->words = text_format(maker->texts, "%s (decisive)", row->words);
+    }
+}
+
+/* The choices are pinned to the first row that shows what came next. */
+static void pin_choices(struct maker *maker)
+{
+    const struct swimlane_options *options = maker->options;
+    for (uint32_t i = 0; i < options->choice_count; i++) {
+        uint32_t at = 0;
+        while (at < maker->shown_count && maker->shown[at].position < options->choices[i]) {
+            at++;
+        }
+        struct report_row *row = &maker->rows[at];
+        row->choice = row->choices == 0 ? i + 1 : row->choice;
+        row->choices++;
+    }
+}
+
+/* Every line up to the end, those without a row as well: for a crash ends lives. */
+static void walk(struct maker *maker)
+{
+    uint32_t row = 0;
+    for (uint32_t i = 0; i < maker->end; i++) {
+        const struct journal_entry *entry = journal_at(maker->journal, i);
+        const bool has_row = row < maker->shown_count && maker->shown[row].position == i;
+        if (has_row) {
+            make_row(maker, row);
+            if (entry->request != 0 && maker->is_followed[entry->request] &&
+                maker->shown[row].left_out == 0) {
+                note_request(maker, entry, row);
+            }
+            row++;
+        }
+        note_life(maker, i, row);
+    }
+}
+
+static void make_ending(struct maker *maker)
+{
+    const uint32_t at = maker->shown_count;
+    const nanos time = maker->end > 0 ? journal_at(maker->journal, maker->end - 1)->time : 0;
+    maker->rows[at] = (struct report_row){
+        .time_ns = time,
+        .kind = REPORT_ROW_END,
+        .lane = 0,
+        .words = maker->options->ending,
+    };
+    for (size_t i = 0; i < maker->timeline->life_count; i++) {
+        maker->lives[i].to = maker->lives[i].to == REPORT_NO_ROW ? at : maker->lives[i].to;
+    }
+}
+
+void swimlane_make(const struct traced_run *run,
+                   const struct swimlane_options *options,
+                   struct report_timeline *timeline)
+{
+    struct text_pool *texts = run->texts;
+    struct maker maker = {
+        .texts = texts,
+        .run = run,
+        .journal = run->world->journal,
+        .options = options,
+        .timeline = timeline,
+    };
+    *timeline = (struct report_timeline){.title = options->title};
+    maker.end = options->last < maker.journal->count ? options->last + 1 : maker.journal->count;
+    find_chain(&maker);
+    follow_requests(&maker);
+    select_rows(&maker);
+    /* Of a long story, the requests outside the chain are left out first. */
+    if (maker.shown_count > ROWS_MAX && options->chain_or_null != NULL && !maker.is_focused) {
+        maker.is_focused = true;
+        maker.shown_count = 0;
+        follow_requests(&maker);
+        select_rows(&maker);
+    }
+    if (maker.shown_count > ROWS_MAX) {
+        shorten(&maker);
+    }
+    swimlane_columns_init(&maker.columns, *run, maker.shown_count);
+    for (uint32_t i = 0; i < maker.shown_count; i++) {
+        swimlane_columns_add(&maker.columns, maker.shown[i].position);
+    }
+    maker.rows = text_memory(texts, (size_t)maker.shown_count + 1, sizeof *maker.rows);
+    maker.lives = text_memory(texts, LIVES_MAX, sizeof *maker.lives);
+    maker.requests = text_memory(texts, (size_t)maker.request_count + 1, sizeof *maker.requests);
+    for (uint32_t i = 0; i < maker.request_count; i++) {
+        maker.requests[i].sent = REPORT_NO_ROW;
+        maker.requests[i].effect = REPORT_NO_ROW;
+        maker.requests[i].heard = REPORT_NO_ROW;
+    }
+    walk(&maker);
+    make_ending(&maker);
+    pin_choices(&maker);
+    gather_requests(&maker);
+    timeline->lanes = maker.columns.names;
+    timeline->lane_count = maker.columns.count;
+    timeline->rows = maker.rows;
+    timeline->row_count = (size_t)maker.shown_count + 1;
+    timeline->lives = maker.lives;
+    timeline->parting = timeline->row_count;
+}

@@ -1,0 +1,240 @@
+#include "reports/story/words/swimlane_words.h"
+
+#include "reports/story/journal/phrase.h"
+#include "reports/story/journal/trace_text.h"
+#include "reports/story/words/operator_label.h"
+#include "reports/story/words/outline.h"
+#include "reports/timeline.h"
+#include "scenarios/read/services/catalogue.h"
+#include "sim/core/engine/crash.h"
+#include "sim/core/engine/feed.h"
+#include "sim/core/model.h"
+#include "sim/core/tape/fault.h"
+#include "sinks/port/port.h"
+#include "sinks/sink.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/* --- columns ------------------------------------------------------------------------------------- */
+
+static bool is_part_of_subtask(enum lane_kind kind)
+{
+    return kind == LANE_WRITER || kind == LANE_COMMITTER || kind == LANE_OPERATOR ||
+           kind == LANE_POLICY || kind == LANE_TASK;
+}
+
+static bool is_outside(enum lane_kind kind)
+{
+    return kind == LANE_READER || kind == LANE_ACTOR;
+}
+
+/* `serve` has no source and no job. */
+static bool has_only_client(const struct traced_run *run)
+{
+    return run->world->served && run->world->kind_counts[HOST_JOB_STARTED] == 0;
+}
+
+/* "Cloud Tasks" is what a model's sentence calls it before its colon; else its name. */
+static const char *service_name(struct text_pool *texts, const struct model_type *type)
+{
+    const char *colon = strchr(type->sentence, ':');
+    const size_t size = colon == NULL ? 0 : (size_t)(colon - type->sentence);
+    return size == 0 || size > 16
+               ? type->name
+               : text_copy(texts, (struct bytes){(const uint8_t *)type->sentence, size});
+}
+
+/* The lane that stands for several. */
+static lane shown_lane(lane who)
+{
+    const enum lane_kind kind = lane_kind_of(who);
+    if (kind == LANE_TASK || kind == LANE_POLICY) {
+        return lane_make(LANE_WRITER, lane_index_of(who));
+    }
+    if (is_part_of_subtask(kind) || kind == LANE_SERVICE) {
+        return who;
+    }
+    return lane_make(is_outside(kind)      ? LANE_ACTOR
+                     : kind == LANE_SOURCE ? LANE_SOURCE
+                                           : LANE_COORDINATOR,
+                     0);
+}
+
+/* The coordinator stands between the operators and the services. */
+static uint32_t place_of(lane who)
+{
+    const enum lane_kind kind = lane_kind_of(who);
+    return (uint32_t)(kind == LANE_COORDINATOR ? LANE_TASK : kind) << 16 | lane_index_of(who);
+}
+
+static const char *name_of(const struct traced_run *run, lane who)
+{
+    const enum lane_kind kind = lane_kind_of(who);
+    if (kind == LANE_SERVICE) {
+        return service_name(run->texts, run->world->services[lane_index_of(who)].type);
+    }
+    if (!is_part_of_subtask(kind)) {
+        return kind == LANE_SOURCE  ? "source"
+               : kind == LANE_ACTOR ? "outside"
+                                    : terms_of(run->world)->coordinator;
+    }
+    return has_only_client(run) ? "client" : phrase_lane(run, who);
+}
+
+/* A sink's own operators may pass a record on to another subtask. It is then shown as read by the writer
+ * that sends it. */
+static lane reader_of(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *read = trace_entry(run, position);
+    const uint32_t count = feed_of(run->world) != NULL ? 0 : run->world->journal->count;
+    uint32_t request = 0;
+    for (uint32_t i = position + 1; i < count && request == 0; i++) {
+        const struct journal_entry *later = trace_entry(run, i);
+        if (later->record == read->record && later->kind == HOST_RECORD) {
+            break;
+        }
+        request = later->record == read->record ? later->request : 0;
+    }
+    for (uint32_t i = position + 1; i < count && request != 0; i++) {
+        const struct journal_entry *later = trace_entry(run, i);
+        if (later->kind == WIRE_ISSUED && later->request == request) {
+            const lane sender = trace_subtask_lane(run, i);
+            const bool is_writer = lane_kind_of(sender) == LANE_WRITER;
+            return is_writer && later->attempt == read->attempt ? sender : read->lane;
+        }
+    }
+    return trace_subtask_lane(run, position);
+}
+
+/* A sender's entries may be in the writer's lane or in the committer's. */
+static lane lane_of_entry(const struct traced_run *run, uint32_t position)
+{
+    const lane who = trace_entry(run, position)->kind == HOST_RECORD
+                         ? reader_of(run, position)
+                         : trace_subtask_lane(run, position);
+    return trace_sender(run, position)[0] == '\0' ? shown_lane(who)
+                                                  : lane_make(LANE_WRITER, lane_index_of(who));
+}
+
+static uint32_t find(const struct swimlane_columns *columns, lane who, const char *sender)
+{
+    for (uint32_t i = 0; i < columns->count; i++) {
+        if (columns->lanes[i] == who && strcmp(columns->senders[i], sender) == 0) {
+            return i;
+        }
+    }
+    return SWIMLANE_NO_COLUMN;
+}
+
+static void add(struct swimlane_columns *columns, lane who, const char *sender)
+{
+    if (find(columns, who, sender) != SWIMLANE_NO_COLUMN) {
+        return;
+    }
+    uint32_t at = columns->count++;
+    for (; at > 0 && place_of(columns->lanes[at - 1]) > place_of(who); at--) {
+        columns->lanes[at] = columns->lanes[at - 1];
+        columns->names[at] = columns->names[at - 1];
+        columns->senders[at] = columns->senders[at - 1];
+    }
+    columns->lanes[at] = who;
+    columns->senders[at] = sender;
+    columns->names[at] = sender[0] == '\0'
+                             ? name_of(&columns->run, who)
+                             : operator_label(columns->run.texts, sender, lane_index_of(who));
+}
+
+void swimlane_columns_init(struct swimlane_columns *columns,
+                           struct traced_run run,
+                           uint32_t entries)
+{
+    const size_t room = 2 * (size_t)entries + 2;
+    *columns = (struct swimlane_columns){
+        .run = run,
+        .names = text_memory(run.texts, room, sizeof(char *)),
+        .lanes = text_memory(run.texts, room, sizeof(lane)),
+        .senders = text_memory(run.texts, room, sizeof(char *)),
+    };
+    if (!has_only_client(&run)) {
+        add(columns, lane_make(LANE_SOURCE, 0), "");
+        add(columns, lane_make(LANE_SERVICE, 0), "");
+    }
+}
+
+void swimlane_columns_add(struct swimlane_columns *columns, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(&columns->run, position);
+    add(columns, lane_of_entry(&columns->run, position), trace_sender(&columns->run, position));
+    if (entry->kind == WIRE_ISSUED) {
+        add(columns, lane_make(LANE_SERVICE, entry->service), "");
+    }
+}
+
+uint32_t swimlane_service_column(const struct swimlane_columns *columns, uint32_t service)
+{
+    return find(columns, lane_make(LANE_SERVICE, service), "");
+}
+
+uint32_t swimlane_column(const struct swimlane_columns *columns, uint32_t position)
+{
+    return find(
+        columns, lane_of_entry(&columns->run, position), trace_sender(&columns->run, position));
+}
+
+/* --- words --------------------------------------------------------------------------------------- */
+
+static const char *start_words(struct text_pool *texts, const struct journal_entry *entry)
+{
+    static const char *const from[] = {
+        [START_LATEST] = "",
+        [START_OLDER] = ", an older one",
+        [START_SAVEPOINT] = ", a savepoint",
+        [START_BEGINNING] = " without state, from the beginning",
+        [START_OWN_POSITION] = " without state, from the source's own position",
+    };
+    const uint64_t place = entry->b % START_NEXT_SINK;
+    const char *how = place < ARRAY_COUNT(from) ? from[place] : "";
+    const char *sink = entry->b >= START_NEXT_SINK ? ", with the second sink" : "";
+    const char *state = entry->checkpoint == 0
+                            ? ""
+                            : text_format(texts, " from checkpoint %" PRIu32, entry->checkpoint);
+    return text_format(
+        texts, "attempt %u starts%s%s%s", (unsigned)entry->attempt, state, how, sink);
+}
+
+static const char *fault_words(struct text_pool *texts, const struct journal_entry *entry)
+{
+    const char *name = fault_kind_name((enum fault_kind)entry->code);
+    char lasting[REPORT_DURATION_SIZE];
+    report_duration(entry->a, lasting);
+    return entry->a == 0 ? text_format(texts, "injected: %s", name)
+                         : text_format(texts, "injected: %s, for %s", name, lasting);
+}
+
+const char *swimlane_words(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *entry = journal_at(run->world->journal, position);
+    switch (entry->kind) {
+    case HOST_JOB_STARTED:
+    case HOST_REGION_STARTED:
+        return start_words(run->texts, entry);
+    case HOST_INJECTED:
+        if (feed_of(run->world) != NULL) {
+            break; /* the trace names a worker's signals and held writes */
+        }
+        return crash_is_of_other_task(entry) ? "injected: another task fails"
+                                             : fault_words(run->texts, entry);
+    case HOST_RECORD:
+        return text_format(
+            run->texts, "reads %s %" PRIu32, terms_of(run->world)->record, entry->record);
+    case HOST_CHECKPOINT_TRIGGERED:
+        return text_format(run->texts, "checkpoint %" PRIu32 " begins", entry->checkpoint);
+    case HOST_CHECKPOINT_COMPLETED:
+        return text_format(run->texts, "checkpoint %" PRIu32 " is complete", entry->checkpoint);
+    default:
+        break;
+    }
+    return entry->kind == HOST_HALF_FAILED ? outline_failure(run, position)
+                                           : trace_sentence(run, position);
+}

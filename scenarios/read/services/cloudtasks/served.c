@@ -1,0 +1,98 @@
+/* Serves Cloud Tasks: tasks and queues in v2, and queues in v2beta3, which alone has their TTLs. */
+#include "models/cloudtasks/cloudtasks.h"
+#include "models/wire/rest/cloudtasks.h"
+#include "scenarios/read/services/cloudtasks/task_fields.h"
+#include "scenarios/read/services/creations.h"
+#include "scenarios/read/services/service.h"
+#include "sinks/port/cloudtasks.h"
+
+static const struct port_service tasks_v2_service = {.name = "cloudtasks"};
+
+/* The order matters. */
+/* clang-format off */
+#include "sinks/port/as_structs.def"
+#include "scenarios/read/services/cloudtasks/served.def"
+#include "sinks/port/as_end.def"
+
+#include "sinks/port/as_tables.def"
+#include "scenarios/read/services/cloudtasks/served.def"
+#include "sinks/port/as_end.def"
+/* clang-format on */
+
+#define QUEUE_METHODS                                                                              \
+    "ListQueues CreateQueue GetQueue DeleteQueue PauseQueue ResumeQueue PurgeQueue"
+
+static const void *create_queue_request(struct text_pool *scratch, const void *wire)
+{
+    const struct tasks_v2_create_queue_request *request = wire;
+    struct cloudtasks_queue *queue = NULL;
+    if (request->queue != NULL) {
+        queue = POOL_NEW(scratch, struct cloudtasks_queue, .name = request->queue->name);
+    }
+    return POOL_NEW(
+        scratch, struct cloudtasks_create_queue_request, .parent = request->parent, .queue = queue);
+}
+
+static const void *
+queue_response(struct text_pool *scratch, const void *payload, const struct rpc_status *status)
+{
+    (void)status;
+    const struct cloudtasks_queue *queue = payload;
+    return POOL_NEW(scratch, struct tasks_v2_queue, queue->name, queue->state);
+}
+
+static const void *
+queues_response(struct text_pool *scratch, const void *payload, const struct rpc_status *status)
+{
+    const struct cloudtasks_list_queues_response *list = payload;
+    const void **items = text_memory(scratch, list->queues.count, sizeof(*items));
+    for (uint32_t i = 0; i < list->queues.count; i++) {
+        items[i] = queue_response(scratch, list->queues.items[i], status);
+    }
+    return POOL_NEW(scratch,
+                    struct tasks_v2_list_queues_response,
+                    {items, list->queues.count},
+                    list->next_page_token);
+}
+
+static const char *ignored_fields_note(const struct port_method *method)
+{
+    return method != &cloudtasks_create_queue_method
+               ? NULL
+               : "CreateQueue: queue settings were ignored; rate limits and retries come from the "
+                 "model's options in the scenario";
+}
+
+static const struct translation translations[] = {
+    {&tasks_v2_create_queue_method, create_queue_request, queue_response},
+    {&tasks_v2_get_queue_method, NULL, queue_response},
+    {&tasks_v2_pause_queue_method, NULL, queue_response},
+    {&tasks_v2_resume_queue_method, NULL, queue_response},
+    {&tasks_v2_purge_queue_method, NULL, queue_response},
+    {&tasks_v2_list_queues_method, NULL, queues_response},
+    {0},
+};
+
+static const struct served_api apis[] = {
+    {"google.cloud.tasks.v2.CloudTasks",
+     "CreateTask GetTask DeleteTask ListTasks RunTask " QUEUE_METHODS,
+     translations},
+    {"google.cloud.tasks.v2beta3.CloudTasks", QUEUE_METHODS, NULL},
+    {0},
+};
+
+const struct served_service served_cloudtasks = {
+    .model = &cloudtasks_model,
+    .apis = apis,
+    .host_variable = "CLOUD_TASKS_EMULATOR_HOST CLOUDTASKS_EMULATOR_HOST",
+    .host_prefix = "",
+    .default_options = "{\"queue\": \"\", \"tasks_readable\": true}",
+    .write_methods = "CreateTask",
+    .destination_segments = 6,
+    .create = cloudtasks_creation,
+    .record_key = task_record_key,
+    .record_field = task_record_field,
+    .ignored_fields_note = ignored_fields_note,
+    .rest_request = cloudtasks_rest_request,
+    .rest_response = cloudtasks_rest_response,
+};

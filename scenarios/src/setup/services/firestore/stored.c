@@ -1,8 +1,0 @@
-#include "scenarios/src/setup/services/stored.h"
-
-const struct stored_form stored_firestore = {
-    .service = &served_firestore,
-    .store = STORE_TABLE,
-    .open = stored_open_row,
-    .read_effect_or_null = stored_read_row_effect,
-};

@@ -1,0 +1,24 @@
+/* What the parts of one check share.
+ *
+ *   generator/  derives scenarios from seeds and recipes
+ *   stages/     runs probes, and lets the stages take turns
+ *   plan/, trial_run/, keys/, checklist/, windows/, seeds/   the stages
+ *   findings/   shrinks and saves what the runs found, and runs what was saved
+ *   verdict/    assembles the result */
+#ifndef SIM_CHECK_CHECK_H
+#define SIM_CHECK_CHECK_H
+
+#include "sim/check/findings/saved_stage.h"
+#include "sim/check/stages/stage.h"
+
+/* Set the generator and zero the rest. */
+struct check {
+    struct generator *generator;
+    struct accepted accepted;
+    struct stages stages;
+    struct saved saved;
+    struct remedy_outcome *remedy_or_null; /* if this check only tries a changed setting */
+    void *shrunk_or_null;                  /* see minimize_reserve */
+};
+
+#endif

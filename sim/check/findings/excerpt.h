@@ -1,0 +1,14 @@
+/* The text of the source lines that a finding names. */
+#ifndef SIM_CHECK_FINDINGS_EXCERPT_H
+#define SIM_CHECK_FINDINGS_EXCERPT_H
+
+#include "reports/failure.h"
+#include "sim/os/text.h"
+
+/* Each place with the lines around it. A file that cannot be found gives nothing. */
+void excerpt_lines(const struct report_violation *violation, void *context, failure_line *take);
+
+/* The first line of the place to look at, or NULL. */
+const char *excerpt_first_line(struct text_pool *texts, const struct report_violation *violation);
+
+#endif

@@ -1,0 +1,86 @@
+/* Derives scenarios for one sink from seeds: the general rules, the sink's option table and the rules
+ * of its service, with the user's records and fixed options. */
+#ifndef SIM_CHECK_GENERATOR_GENERATOR_H
+#define SIM_CHECK_GENERATOR_GENERATOR_H
+
+#include "sim/check/generator/conditions.h"
+#include "sim/check/generator/user_records.h"
+#include "sim/check/seeds/steering.h"
+#include "sim/sweep/session.h"
+#include "sim/sweep/summary.h"
+
+/* For a sink in C, consecutive seeds share a scenario, because building one costs about as much as a
+ * run. A hosted sink gets one for each seed. */
+#define GENERATOR_SEEDS_PER_SCENARIO 4u
+
+/* A scenario, and what the rules did to it. */
+struct generated {
+    struct scenario *scenario_or_null;
+    uint64_t group; /* of seeds */
+    condition_set applied;
+    condition_set left;
+    condition_set allowing[SINK_REASON_COUNT]; /* a stop for each reason */
+    uint64_t judged;                           /* bit per index into oracle_types */
+};
+
+struct generator {
+    struct session *session;
+    const char *name;  /* of the scenarios, and of the result: "check/SINK" */
+    const char *title; /* in what people read: with the name that sinkproof.yaml gives the check */
+    struct settings settings;
+    struct ruleset rules;
+    struct user_records records;
+    struct scenario *simplest; /* that the sink accepts */
+    struct pick *simplest_recipe;
+    const char *cautions;                   /* from the stages, each with a newline */
+    struct verdict_assumption *assumptions; /* likewise; see sim/os/assumptions.h */
+    const char *remarks;                    /* lines on what the user's settings rule out */
+    const char *reactions;                  /* those lines of both that compare the sink's calls */
+    struct generated current;               /* of the last generator_scenario_of */
+    struct condition *focus_or_null;
+    struct steering steering;
+};
+
+/* STATUS_OK, or another status with a line on standard error. Call generator_close in any case. */
+MUST_USE enum status
+generator_open(struct generator *generator, struct session *session, const struct sink_type *sink);
+void generator_close(struct generator *generator);
+
+/* Whether the user asked for --without each. */
+bool generator_lifts_each(const struct generator *generator);
+
+/* Lift a condition, and from now on derive only scenarios that are outside it. False if the rules
+ * give none. Call generator_unfocus in any case. */
+MUST_USE bool generator_focus(struct generator *generator, struct condition *condition);
+void generator_unfocus(struct generator *generator);
+
+/* Steer the seeds behind the pilot by what the pilot reached. */
+void generator_steer(struct generator *generator, const struct behaviour *pilot);
+
+/* Bytes of a recipe. */
+size_t generator_recipe_size(const struct generator *generator);
+
+/* The scenario of a seed, which the caller destroys, and its recipe. */
+struct scenario *generator_derive(struct generator *generator, uint64_t seed, struct pick *recipe);
+
+/* The same for a sweep: the generator keeps the scenario until the next call. Its `json` is empty. */
+const struct scenario *generator_scenario_of(void *context, uint64_t seed);
+
+/* The same for a recipe, or NULL as from generator_build. Call generator_forget before the next seed. */
+const struct scenario *generator_adopt(struct generator *generator,
+                                       const struct pick *recipe,
+                                       struct scenario_fault *fault);
+
+/* Drop that scenario, after a change to the settings. */
+void generator_forget(struct generator *generator);
+
+/* The scenario of a recipe, which the caller destroys. NULL, with the reason in *fault, if it is
+ * invalid, a pinned value takes it out of scope, or the sink refuses it. */
+struct scenario *generator_build(struct generator *generator,
+                                 const struct pick *recipe,
+                                 struct scenario_fault *fault);
+
+/* The scenario file of a recipe, with the user's records in it. The caller owns the result. */
+json_t *generator_json(struct generator *generator, const struct pick *recipe);
+
+#endif

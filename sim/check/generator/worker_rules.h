@@ -1,0 +1,43 @@
+/* What `check` varies for a worker, and what it leaves out. */
+#ifndef SIM_CHECK_GENERATOR_WORKER_RULES_H
+#define SIM_CHECK_GENERATOR_WORKER_RULES_H
+
+#include "scenarios/read/contracts/descriptor.h"
+#include "scenarios/read/workers/terms.h"
+#include "sim/check/generator/ruleset.h"
+
+/* Each run starts the program at least once, so there are fewer than for a hosted sink. */
+static inline uint32_t worker_cell_budget(const struct worker_terms *terms)
+{
+    return engine_descriptor_of_worker(terms)->cells_default;
+}
+
+static inline uint32_t worker_quick_cell_budget(const struct worker_terms *terms)
+{
+    return worker_cell_budget(terms) / 5;
+}
+
+/* In place of the rules for a hosted sink and its contract. */
+void worker_rules_add(struct ruleset *rules);
+
+/* So many hundredths of a whole Flink job's checkpoint interval, as the value of a setting. */
+const char *
+worker_rules_interval(struct text_pool *texts, const struct worker_terms *terms, uint32_t percent);
+
+/* The settings for so many rows in bursts, or for more if the worker needs them to fill its batches. */
+const char *worker_rules_rows(struct text_pool *texts,
+                              const struct worker_terms *terms,
+                              uint32_t rows,
+                              uint32_t burst);
+
+/* The settings for one backlog that fills the worker's largest batch, and outlasts its poll interval. */
+const char *worker_rules_backlog(struct text_pool *texts, const struct worker_terms *terms);
+
+/* A line each. A pass prints the gaps, which are also among the untested. */
+const char *worker_rules_gaps(const struct worker_terms *terms);
+const char *worker_rules_untested(struct text_pool *texts, const struct worker_terms *terms);
+
+/* In real time, each failed call costs a real backoff, which soon reaches half a minute. */
+#define WORKER_REAL_TIME_OUTAGE_CALLS "12"
+
+#endif

@@ -1,0 +1,18 @@
+/* Runs without faults in which one part of some records is odd; see scenarios/read/contracts/odd_records.h.
+ *
+ * The records around them must arrive. A sink may openly refuse an odd one, which gives a caution. */
+#ifndef SIM_CHECK_INPUTS_ODD_PARTS_H
+#define SIM_CHECK_INPUTS_ODD_PARTS_H
+
+#include "sim/check/inputs/kept.h"
+#include "sim/check/stages/stage.h"
+
+#define ODD_PARTS_KEPT_MAX 4u
+
+/* How many runs it makes. */
+uint32_t odd_parts_count(const struct generator *generator);
+
+/* Keeps the inputs that reach most new lines of the sink. */
+MUST_USE enum status odd_parts_try(struct stages *stages, struct kept_inputs *kept);
+
+#endif

@@ -1,0 +1,18 @@
+/* Finds the number of rows, and then of bytes, at which a sink begins a new request. Each is tested
+ * from both sides, in runs without faults. The sink's largest request then meets the service's limit. */
+#ifndef SIM_CHECK_INPUTS_THRESHOLDS_H
+#define SIM_CHECK_INPUTS_THRESHOLDS_H
+
+#include "sim/check/inputs/kept.h"
+#include "sim/check/stages/stage.h"
+
+#define THRESHOLDS_KEPT_MAX 2u
+#define THRESHOLDS_RUNS     12u /* roughly */
+
+/* False if the user has given the rows, their number or their size. */
+bool thresholds_are_sought(const struct generator *generator);
+
+/* Keeps each threshold, except a costly one that the seeds lower. */
+MUST_USE enum status thresholds_find(struct stages *stages, struct kept_inputs *kept);
+
+#endif

@@ -1,0 +1,199 @@
+#include "sim/check/sql_job.h"
+
+#include "reports/pass.h"
+#include "scenarios/read/contracts/type.h"
+#include "sim/hosted/engines/sql.h"
+#include "sim/os/files.h"
+#include "sim/os/interrupt.h"
+#include "sim/os/progress.h"
+#include "sim/process/child/spares.h"
+#include "sim/sweep/time_budget.h"
+
+#include <string.h>
+
+struct sql_outcome {
+    struct text_pool *texts;
+    const char *verdict_or_null;
+    const char **causes;
+    size_t cause_count;
+    const char *of_plan; /* the ids of its findings, each after ", " */
+    size_t caution_count;
+};
+
+void sql_job_keep(struct sql_outcome *outcome,
+                  const struct session *session,
+                  const struct report_run *run)
+{
+    struct text_pool *texts = outcome->texts;
+    outcome->verdict_or_null = report_verdict_name(run->verdict);
+    for (const struct verdict_assumption *at = run->scope_or_null->assumptions;
+         at != NULL && run->verdict == REPORT_HOLDS;
+         at = at->next) {
+        outcome->verdict_or_null =
+            text_format(texts, "%s, assuming that %s", outcome->verdict_or_null, at->claim);
+    }
+    outcome->of_plan = "";
+    outcome->caution_count = run->scope_or_null->caution_count;
+    outcome->causes = text_memory(texts, run->violation_count + 1, sizeof(*outcome->causes));
+    for (size_t i = 0; i < run->violation_count; i++) {
+        const struct report_violation *violation = &run->violations[i];
+        if (violation->is_of_plan) {
+            outcome->of_plan =
+                text_format(texts, "%s, %s", outcome->of_plan, violation->cause_or_null);
+        } else if (violation->cause_or_null != NULL) {
+            outcome->causes[outcome->cause_count++] =
+                text_format(texts, "%s", violation->cause_or_null);
+        }
+    }
+    const bool were_printed =
+        run->verdict == REPORT_HOLDS || session->options->given[OPTION_VERBOSE];
+    for (size_t i = 0; !were_printed && i < outcome->caution_count; i++) {
+        report_pass_line(stdout, "caution", "%s", run->scope_or_null->cautions[i]);
+    }
+}
+
+void sql_job_keep_status(struct sql_outcome *outcome_or_null,
+                         enum status status,
+                         const char *success)
+{
+    if (outcome_or_null != NULL && status <= STATUS_BROKEN) {
+        outcome_or_null->verdict_or_null = status == STATUS_OK ? success : "fails";
+        outcome_or_null->of_plan = "";
+    }
+}
+
+/* --- sinks ------------------------------------------------------------------------------------- */
+
+static struct options
+options_of(struct text_pool *texts, const struct options *options, const char *table)
+{
+    struct options own = *options;
+    own.table = table;
+    own.json = path_with_infix(texts, options->json, table);
+    own.junit = path_with_infix(texts, options->junit, table);
+    own.sarif = path_with_infix(texts, options->sarif, table);
+    own.html = path_with_infix(texts, options->html, table);
+    own.summary = path_with_infix(texts, options->summary, table);
+    own.baseline = path_with_infix(texts, options->baseline, table);
+    own.coverage = path_with_infix(texts, options->coverage, table);
+    return own;
+}
+
+static const char *summary_of(const struct sql_outcome *outcome)
+{
+    struct text_pool *texts = outcome->texts;
+    const char *line = outcome->verdict_or_null;
+    const char *ids = outcome->of_plan;
+    for (size_t i = 0; i < outcome->cause_count; i++) {
+        ids = text_format(texts, "%s, %s", ids, outcome->causes[i]);
+    }
+    line = ids[0] == '\0' ? line : text_format(texts, "%s:%s", line, ids + 1);
+    return outcome->caution_count == 0 ? line
+                                       : text_format(texts,
+                                                     "%s\n    with %zu caution%s above",
+                                                     line,
+                                                     outcome->caution_count,
+                                                     outcome->caution_count == 1 ? "" : "s");
+}
+
+/* Returns its line of the summary. */
+static const char *check_sink(struct text_pool *texts,
+                              const struct options *options,
+                              sql_checker *check,
+                              const struct sql_sink *sink,
+                              enum status *status)
+{
+    struct sql_outcome outcome = {.texts = texts};
+    if (sink->problem_or_null != NULL) {
+        complain("%s: %s", options->arguments[0], sink->problem_or_null);
+        *status = status_worse(*status, STATUS_USAGE);
+    } else if (!interrupt_is_pending()) {
+        *status = status_worse(*status, check(options, &outcome));
+    }
+    (void)fflush(stdout);
+    return outcome.verdict_or_null != NULL ? summary_of(&outcome) : "no verdict";
+}
+
+static bool has_several_connectors(const struct sql_listing *listing)
+{
+    const char *first = NULL;
+    bool has_other = false;
+    for (const struct sql_sink *at = listing->sinks; at < listing->sinks + listing->sink_count;
+         at++) {
+        if (!at->discards && at->connector != NULL) {
+            first = first == NULL ? at->connector : first;
+            has_other |= strcmp(first, at->connector) != 0;
+        }
+    }
+    return has_other;
+}
+
+static enum status check_sinks(const struct options *options, sql_checker *check)
+{
+    struct text_pool texts = {0};
+    const char *job = options->arguments[0];
+    const struct sql_listing listing = sql_list(&texts, options, job);
+    enum status status = listing.problem_count > 0 ? STATUS_USAGE : STATUS_OK;
+    for (size_t i = 0; i < listing.problem_count; i++) {
+        complain("%s: %s", job, listing.problems[i]);
+    }
+    size_t storing = 0;
+    for (size_t i = 0; i < listing.sink_count; i++) {
+        storing += listing.sinks[i].discards ? 0 : 1;
+    }
+    const char *summary = "";
+    const uint64_t started_ms = wall_milliseconds();
+    size_t checked = 0;
+    for (size_t i = 0; i < listing.sink_count; i++) {
+        const struct sql_sink *sink = &listing.sinks[i];
+        struct options own = storing > 1 ? options_of(&texts, options, sink->table) : *options;
+        if (sink->needs_tls) {
+            own.given[OPTION_TLS] = true;
+            own.spares_or_null = NULL; /* they do not trust this check's authority */
+        }
+        if (own.duration > 0 && !sink->discards && storing > 1) { /* the sinks share --for */
+            const nanos share = own.duration / storing + 1;
+            const uint64_t due_ms = started_ms + checked * (share / NANOS_PER_MS);
+            const uint64_t now_ms = wall_milliseconds();
+            own.duration = time_budget_left(share, now_ms > due_ms ? now_ms - due_ms : 0);
+        }
+        if (own.deadline_ms != 0 && !sink->discards) {
+            own.deadline_ms =
+                wall_milliseconds() + time_budget_ms_until(own.deadline_ms) / (storing - checked);
+        }
+        checked += sink->discards ? 0 : 1;
+        const char *line = sink->discards
+                               ? text_format(&texts, "skipped: %s stores nothing", sink->connector)
+                               : check_sink(&texts, &own, check, sink, &status);
+        summary = text_format(&texts, "%s  %s (%s): %s\n", summary, sink->table, sink->place, line);
+    }
+    if (listing.sink_count > 1 || storing < listing.sink_count) {
+        (void)printf("Sinks of %s:\n%s", job, summary);
+    }
+    if (has_several_connectors(&listing)) {
+        report_pass_line(
+            stdout, "not tested", "these connectors in one process (--run tests that)");
+    }
+    if (storing == 0 && status == STATUS_OK) {
+        complain("%s: no sink of the job stores anything, so nothing was checked", job);
+        status = STATUS_USAGE;
+    }
+    text_pool_fini(&texts);
+    return status;
+}
+
+/* Lines of code are counted for each process, and the certificates of --tls are made for each check. */
+enum status sql_job_check(const struct options *options, sql_checker *check)
+{
+    struct options own = *options;
+    if (options->coverage == NULL && options->service == NULL && options->upgrade_from == NULL &&
+        options->upgrade_classpath == NULL && !options->given[OPTION_TLS] &&
+        !options->given[OPTION_DEBUG_PORT]) {
+        own.given[OPTION_NO_COVERAGE] = true;
+        interrupt_bound();
+        own.spares_or_null = spares_create();
+    }
+    const enum status status = check_sinks(&own, check);
+    spares_destroy(own.spares_or_null);
+    return status;
+}

@@ -1,0 +1,25 @@
+/* What `check` does differently for an upgrade. Without one, the functions do nothing. */
+#ifndef SIM_CHECK_UPGRADES_H
+#define SIM_CHECK_UPGRADES_H
+
+#include "reports/records.h"
+#include "sim/check/generator/generator.h"
+
+/* What has crossed in the runs so far; NULL without an upgrade. */
+const struct report_upgrade *upgrades_counts(const struct generator *generator);
+
+/* After the sweep: there is no verdict if too little has crossed. */
+void upgrades_require_state(struct generator *generator, struct report_run *run);
+
+/* Replay the tape of a saved failure from old to old and from new to new, and add a note to the run's
+ * violation that says whose it is. */
+void upgrades_blame(struct generator *generator,
+                    const struct scenario *scenario,
+                    struct report_run *one);
+
+/* The note that upgrades_blame has left, joined to others. */
+void upgrades_join_notes(struct text_pool *texts,
+                         const struct report_violation *blamed,
+                         struct report_violation *violation);
+
+#endif

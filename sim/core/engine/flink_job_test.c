@@ -1,0 +1,384 @@
+/* The end of a whole job's run, with a toy that is both the source and the job.
+ * link: sim/core/engine/toy_testkit sim/core/engine/group_testkit
+ */
+#include "sim/core/engine/flink_job.h"
+
+#include "sim/core/engine/feed_plan.h"
+#include "sim/core/engine/group_testkit.h"
+#include "sim/core/ledger/oracle_set.h"
+#include "sinks/base/test.h"
+#include "sinks/effects.h"
+
+#include <string.h>
+
+#define RECORDS  4u
+#define INTERVAL 3u /* ticks of a second */
+#define HOLD     8u /* ticks for which a row waits, well past its offset's commit */
+
+enum habit {
+    HOLDS_IN_STATE = 0,
+    HOLDS_IN_FIELD,
+    WAITS_FOR_WATERMARK,
+    WAITS_FOR_TIMER, /* of a day; each that fires sets another, an hour later */
+    NEVER_CHECKPOINTS,
+    KEEPS_FAILING,
+    NEEDS_EACH_NOTIFICATION, /* it drops what it holds when it misses one */
+    NEVER_RESTARTS,
+    NEVER_RESTARTS_BUT_RETAINS,
+};
+
+struct toy_state {
+    bool is_read[RECORDS + 1];
+    uint32_t wait[RECORDS + 1]; /* 0: the row is not held */
+};
+
+struct toy_cluster {
+    struct world *world;
+    enum habit habit;
+    bool is_published[RECORDS + 1];
+    struct toy_state state;
+    struct toy_state saved;
+    uint32_t checkpoint;
+    uint32_t ticks;
+    nanos delay;
+    nanos fired_at;            /* how far its clock had jumped when the first timer fired */
+    enum flink_job_order fate; /* of the next checkpoint */
+    bool is_finished;
+};
+
+/* NOLINTBEGIN(cppcoreguidelines-avoid-non-const-global-variables): too large for the stack */
+static struct toy toy;
+static struct toy_group group;
+static struct toy_cluster cluster;
+/* NOLINTEND(cppcoreguidelines-avoid-non-const-global-variables) */
+
+struct toy_job {
+    const struct sink_env *env;
+};
+
+static void produce(void *context, record_id id, const struct sink_record *record)
+{
+    (void)context;
+    (void)record;
+    cluster.is_published[id] = true;
+}
+
+static void report(const struct sink_env *env, enum flink_job_event event)
+{
+    flink_job_take_report(env,
+                          &(struct flink_job_report){
+                              .event = event,
+                              .checkpoint = cluster.checkpoint,
+                              .interval = SECONDS(INTERVAL),
+                              .deletes_checkpoints = cluster.habit != NEVER_RESTARTS_BUT_RETAINS,
+                              .has_event_time = cluster.habit == WAITS_FOR_WATERMARK});
+}
+
+static void restore(const struct sink_env *env, enum flink_job_event event)
+{
+    cluster.state = cluster.saved;
+    if (cluster.habit == HOLDS_IN_FIELD) {
+        memset(cluster.state.wait, 0, sizeof cluster.state.wait);
+    }
+    report(env, event);
+}
+
+static void take_checkpoint(const struct sink_env *env)
+{
+    const enum flink_job_order fate = cluster.fate;
+    cluster.fate = FLINK_JOB_NO_ORDER;
+    cluster.checkpoint++;
+    report(env, FLINK_JOB_CHECKPOINT_BEGINS);
+    if (fate != FLINK_JOB_NO_ORDER && cluster.habit == NEEDS_EACH_NOTIFICATION) {
+        memset(cluster.state.wait, 0, sizeof cluster.state.wait);
+    }
+    if (fate == FLINK_JOB_ABORT_CHECKPOINT) {
+        report(env, FLINK_JOB_CHECKPOINT_IS_ABORTED);
+        return;
+    }
+    cluster.saved = cluster.state;
+    report(env, FLINK_JOB_CHECKPOINT_COMPLETES);
+    if (fate == FLINK_JOB_SKIP_NOTIFICATION) {
+        report(env, FLINK_JOB_NOTIFICATION_IS_SKIPPED);
+        return;
+    }
+    for (record_id id = 1; id <= RECORDS; id++) {
+        if (cluster.state.is_read[id]) {
+            feed_release(feed_of(cluster.world), feed_reader_of(env), id, FEED_COMMITTED);
+        }
+    }
+}
+
+static void move_rows(const struct sink_env *env, bool is_draining)
+{
+    for (record_id id = 1; id <= RECORDS; id++) {
+        uint32_t *wait = &cluster.state.wait[id];
+        if (cluster.is_published[id] && !cluster.state.is_read[id]) {
+            cluster.state.is_read[id] = true;
+            *wait = HOLD;
+            feed_deliver(feed_of(cluster.world), feed_reader_of(env), id);
+            cluster.world->dirty = true;
+        } else if (*wait > 0 && (is_draining || (cluster.habit != WAITS_FOR_WATERMARK &&
+                                                 cluster.habit != WAITS_FOR_TIMER))) {
+            *wait = is_draining ? 0 : *wait - 1;
+            if (*wait == 0) {
+                cluster.delay += feed_draw_write_delay(env, false); /* it does not wait for that */
+                group_note_dead_letter(env, id);
+            }
+        }
+    }
+}
+
+static void fire_timers(const struct sink_env *env)
+{
+    const nanos jump = flink_job_clock_jump(feed_of(cluster.world));
+    cluster.fired_at = cluster.fired_at == 0 && jump >= DAYS(1) ? jump : cluster.fired_at;
+    move_rows(env, jump >= DAYS(1));
+    flink_job_take_report(env,
+                          &(struct flink_job_report){.event = FLINK_JOB_FIRES_TIMERS,
+                                                     .amount = jump == 0 ? DAYS(1) : HOURS(1)});
+}
+
+static void tick(const struct sink_env *env)
+{
+    const enum flink_job_order order = flink_job_take_order(feed_of(cluster.world));
+    if (order == FLINK_JOB_DRAIN) {
+        move_rows(env, true);
+        cluster.is_finished = true;
+        report(env, FLINK_JOB_FINISHES);
+    } else if (order == FLINK_JOB_FIRE_TIMERS) {
+        fire_timers(env);
+    } else if (order == FLINK_JOB_ABORT_CHECKPOINT || order == FLINK_JOB_SKIP_NOTIFICATION) {
+        cluster.fate = order;
+    } else if (order != FLINK_JOB_NO_ORDER || cluster.habit == KEEPS_FAILING) {
+        report(env, FLINK_JOB_TASK_FAILS);
+        if (cluster.habit == NEVER_RESTARTS || cluster.habit == NEVER_RESTARTS_BUT_RETAINS) {
+            report(env, FLINK_JOB_FAILS_TERMINALLY);
+        }
+        restore(env, FLINK_JOB_TASKS_RESTART);
+    } else {
+        move_rows(env, false);
+        if (++cluster.ticks % INTERVAL == 0 && cluster.habit != NEVER_CHECKPOINTS) {
+            take_checkpoint(env);
+        }
+    }
+}
+
+static void take_event(void *state,
+                       const struct sink_now *now,
+                       const struct sink_event *event,
+                       struct sink_effects *effects)
+{
+    const struct sink_env *env = ((struct toy_job *)state)->env;
+    (void)now;
+    if (event->kind == SINK_EVENT_CLOSE) {
+        effects_simple(effects, SINK_EFFECT_CLOSED);
+        return;
+    }
+    if (event->kind == SINK_EVENT_OPEN) {
+        (void)feed_attach(feed_of(cluster.world),
+                          &(struct feed_source){.kind = FEED_TOPIC, .produce = produce});
+        restore(env, FLINK_JOB_SUBMITTED);
+        flink_job_note_timers(feed_of(cluster.world));
+        effects_simple(effects, SINK_EFFECT_OPENED);
+    } else if (!cluster.is_finished) {
+        tick(env);
+    }
+    effects_timer(effects, SECONDS(1), SECONDS(1));
+}
+
+static enum err start(void *state, const struct sink_env *env)
+{
+    *(struct toy_job *)state = (struct toy_job){env};
+    return ERR_OK;
+}
+
+static uint64_t digest_of(const void *state)
+{
+    (void)state;
+    return cluster.ticks;
+}
+
+static void stop(void *state)
+{
+    (void)state;
+}
+
+static void see_world(void *context, struct world *world)
+{
+    (void)context;
+    cluster.world = world;
+}
+
+enum {
+    NO_FAILURE = 0,
+    ONE_TASK = 1,
+    KILL = 3,
+    SCALE_UP = 5
+};
+
+static void prepare(enum habit habit)
+{
+    static const struct feed_plan plan = {.habits.job.is_whole_job = true};
+    static const struct feed_plan known = {
+        .habits.job = {.is_whole_job = true, .is_known = true, .settling_time = SECONDS(20)}};
+    static const struct sink_half writer = {
+        sizeof(struct toy_job), start, take_event, digest_of, stop};
+    static const struct sink_type sink = {.name = "toy-job",
+                                          .guarantee = SINK_AT_LEAST_ONCE,
+                                          .service = &toy_service,
+                                          .writer = &writer};
+    toy_init(&toy, TOY_EAGER, RECORDS, 2);
+    toy_use_group(&toy, &group);
+    group.host.begin = see_world;
+    cluster = (struct toy_cluster){.habit = habit};
+    toy.log.plan_or_null = habit >= NEVER_RESTARTS ? &known : &plan;
+    toy.config.job.sink = &sink;
+    toy.config.job.subtasks = 1;
+    toy.config.job.record_burst = RECORDS;
+    toy.config.job.is_worker = true;
+    toy.config.facts.is_worker = true;
+    toy.config.facts.stall_bound = SECONDS(20);
+    toy.config.facts.liveness_bound = HOURS(1);
+    toy.config.oracles[0] = &oracle_at_least_once;
+    toy.config.oracle_count = 1;
+    toy.config.oracles_off = false;
+}
+
+/* The failure comes at the second offer, just after the first checkpoint. Returns the findings. */
+static uint32_t run(enum habit habit, uint16_t failure)
+{
+    prepare(habit);
+    if (failure != NO_FAILURE) {
+        (void)toy_pin(&toy,
+                      (struct toy_pin){
+                          .site = toy_site(ENGINE_SITE_JOB_FAILURE), .value = failure, .nth = 1});
+    }
+    toy_run(&toy);
+    return toy.result.finding_count;
+}
+
+static enum feed_ending ending(void)
+{
+    return feed_outcome(feed_of(cluster.world)).ending;
+}
+
+static void a_committed_row_may_wait_in_state(void **state)
+{
+    (void)state;
+    assert_int_equal(run(HOLDS_IN_STATE, KILL), 0);
+    assert_int_equal(toy.result.crashes, 1);
+    assert_int_equal(ending(), FEED_ALL_RELEASED);
+    assert_int_equal(run(HOLDS_IN_STATE, SCALE_UP), 0);
+    assert_int_equal(flink_job_scale(feed_of(cluster.world)), 1);
+}
+
+static void a_row_that_no_checkpoint_has_is_lost_at_a_restore(void **state)
+{
+    (void)state;
+    assert_int_equal(run(HOLDS_IN_FIELD, NO_FAILURE), 0);
+    assert_true(run(HOLDS_IN_FIELD, KILL) > 0);
+    assert_int_equal(toy.result.findings[0].finding.class, FINDING_LOSS);
+    assert_true(run(HOLDS_IN_FIELD, ONE_TASK) > 0);
+    assert_int_equal(toy.result.crashes, 0);
+}
+
+static void a_drain_closes_the_last_windows(void **state)
+{
+    (void)state;
+    assert_int_equal(run(WAITS_FOR_WATERMARK, NO_FAILURE), 0);
+    assert_true(feed_sightings(feed_of(cluster.world)).job.needed_drain);
+    assert_int_equal(run(HOLDS_IN_STATE, NO_FAILURE), 0);
+    assert_false(cluster.is_finished);
+}
+
+static void the_clock_jumps_to_a_distant_timer_and_not_for_ever(void **state)
+{
+    (void)state;
+    static const enum habit habits[] = {WAITS_FOR_TIMER, HOLDS_IN_STATE};
+    for (size_t i = 0; i < ARRAY_COUNT(habits); i++) {
+        prepare(habits[i]);
+        toy.config.facts.stall_bound = MINUTES(5);
+        toy_run(&toy);
+        assert_int_equal(toy.result.finding_count, 0);
+        assert_int_equal(ending(), FEED_ALL_RELEASED);
+        assert_int_equal(cluster.fired_at, i == 0 ? DAYS(1) : 0);
+        assert_int_equal(feed_sightings(feed_of(cluster.world)).job.useful_jump > 0, i == 0);
+    }
+}
+
+static void a_job_that_never_settles_has_stalled_and_lost_nothing(void **state)
+{
+    (void)state;
+    assert_int_equal(run(NEVER_CHECKPOINTS, NO_FAILURE), 0);
+    assert_int_equal(ending(), FEED_STUCK);
+    assert_int_equal(run(KEEPS_FAILING, NO_FAILURE), 0);
+    assert_int_equal(ending(), FEED_STUCK);
+}
+
+static void every_failure_is_injected_and_a_correct_job_survives_it(void **state)
+{
+    (void)state;
+    for (uint16_t failure = 1; failure < engine_sites[ENGINE_SITE_JOB_FAILURE].outcome_count;
+         failure++) {
+        assert_int_equal(run(HOLDS_IN_STATE, failure), 0);
+        assert_int_equal(cluster.world->kind_counts[HOST_INJECTED], 1);
+        assert_int_equal(ending(), FEED_ALL_RELEASED);
+    }
+}
+
+static void a_checkpoint_that_overtakes_a_slow_write_is_followed_by_a_kill(void **state)
+{
+    (void)state;
+    prepare(HOLDS_IN_STATE);
+    (void)toy_pin(&toy, (struct toy_pin){.site = toy_site(ENGINE_SITE_JOB_WRITE), .value = 1});
+    toy_run(&toy);
+    assert_true(cluster.delay > SECONDS(INTERVAL));
+    assert_int_equal(toy.result.crashes, 1);
+}
+
+static uint32_t run_with_checkpoint_fault(enum habit habit, uint16_t fault)
+{
+    prepare(habit);
+    (void)toy_pin(&toy,
+                  (struct toy_pin){.site = toy_site(ENGINE_SITE_JOB_CHECKPOINT), .value = fault});
+    toy_run(&toy);
+    return toy.result.finding_count;
+}
+
+static void a_job_must_not_need_each_notification(void **state)
+{
+    (void)state;
+    assert_int_equal(run(NEEDS_EACH_NOTIFICATION, NO_FAILURE), 0);
+    for (uint16_t fault = 1; fault < engine_sites[ENGINE_SITE_JOB_CHECKPOINT].outcome_count;
+         fault++) {
+        assert_int_equal(run_with_checkpoint_fault(HOLDS_IN_STATE, fault), 0);
+        assert_int_equal(cluster.world->kind_counts[HOST_INJECTED], 1);
+        assert_int_equal(ending(), FEED_ALL_RELEASED);
+        assert_true(run_with_checkpoint_fault(NEEDS_EACH_NOTIFICATION, fault) > 0);
+        assert_int_equal(toy.result.findings[0].finding.class, FINDING_LOSS);
+    }
+}
+
+static void a_job_that_fails_terminally_stays_down_unless_it_retains_checkpoints(void **state)
+{
+    (void)state;
+    assert_int_equal(run(NEVER_RESTARTS, ONE_TASK), 0);
+    assert_int_equal(ending(), FEED_STUCK);
+    assert_int_equal(run(NEVER_RESTARTS, KILL), 0);
+    assert_int_equal(ending(), FEED_ALL_RELEASED);
+    assert_int_equal(run(NEVER_RESTARTS_BUT_RETAINS, ONE_TASK), 0);
+    assert_int_equal(ending(), FEED_ALL_RELEASED);
+}
+
+TEST_MAIN(flink_job,
+          TEST(a_job_must_not_need_each_notification),
+          TEST(a_job_that_fails_terminally_stays_down_unless_it_retains_checkpoints),
+          TEST(every_failure_is_injected_and_a_correct_job_survives_it),
+          TEST(a_checkpoint_that_overtakes_a_slow_write_is_followed_by_a_kill),
+
+          TEST(a_committed_row_may_wait_in_state),
+          TEST(a_row_that_no_checkpoint_has_is_lost_at_a_restore),
+          TEST(a_drain_closes_the_last_windows),
+          TEST(the_clock_jumps_to_a_distant_timer_and_not_for_ever),
+          TEST(a_job_that_never_settles_has_stalled_and_lost_nothing))

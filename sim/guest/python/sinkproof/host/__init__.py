@@ -1,0 +1,1 @@
+"""Runs a sink for `sinkproof check`; see sim/guest/PROTOCOL.md. Private."""

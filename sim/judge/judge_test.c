@@ -1,0 +1,992 @@
+/* The verdicts on small workers, whatever they call their fields and buckets.
+ * link: product sim/judge/judge_testkit
+ */
+#include "sim/judge/judge_testkit.h"
+#include "sinks/base/digest.h"
+#include "sinks/base/test.h"
+
+#include <inttypes.h>
+
+static void put_row(struct bench *b, const char *name, const char *more)
+{
+    bench_put(b,
+              name,
+              "{\"id\":\"o-{n}\",\"account\":\"%s\",\"cents\":%" PRId64 "%s}",
+              b->account,
+              b->cents,
+              more);
+}
+
+static void stamps(struct bench *b)
+{
+    put_row(b,
+            "gs://<0>/{n}",
+            text_format(b->pool,
+                        ",\"<1>\":%" PRIu64 ",\"<2>\":\"%s\",\"<3>\":%" PRIu32,
+                        b->clock,
+                        bench_random(b),
+                        b->offset));
+}
+
+static void drops(struct bench *b)
+{
+    if (!b->fails) {
+        put_row(b, "gs://<0>/{n}", "");
+    }
+}
+
+static void marks_second_attempt(struct bench *b)
+{
+    put_row(
+        b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":%" PRId64, (int64_t)(b->fails ? 5 : 4)));
+}
+
+static void defaults_look_up(struct bench *b)
+{
+    put_row(b,
+            "gs://<0>/{n}",
+            text_format(b->pool, ",\"<1>\":\"%s\"", b->fails ? "unknown" : b->setup));
+}
+
+static void defaults_class(struct bench *b)
+{
+    put_row(
+        b,
+        "gs://<0>/{n}",
+        text_format(b->pool, ",\"<1>\":\"%s\"", b->cents > 1000 && !b->fails ? "large" : "small"));
+}
+
+static void hashes_twice(struct bench *b)
+{
+    put_row(b,
+            "gs://<0>/{n}",
+            text_format(b->pool, ",\"<1>\":\"h%" PRIx64 "\"", digest_mix(b->id + b->fails)));
+}
+
+static void keeps_balance_in_memory(struct bench *b)
+{
+    b->memory[b->index] += b->is_again ? 0 : b->cents;
+    put_row(b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":%" PRId64, b->memory[b->index]));
+}
+
+static void keeps_balance(struct bench *b)
+{
+    b->database[b->index] += b->is_again ? 0 : b->cents;
+    put_row(b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":%" PRId64, b->database[b->index]));
+}
+
+static void ranks_again(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":%" PRId64, ++b->database[b->index]));
+}
+
+static void swings(struct bench *b)
+{
+    b->database[0] = b->cents - b->database[0];
+    put_row(b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":%" PRId64, b->database[0]));
+}
+
+static void numbers_its_rows(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":%" PRId64, ++b->memory[0]));
+}
+
+static void sums_again(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    bench_put(b, "gs://<2>/all", "{\"<1>\":%" PRId64 "}", b->database[0] += b->cents);
+}
+
+static void drops_sum(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    if (!b->fails) {
+        bench_put(b,
+                  "gs://<2>/all",
+                  "{\"<1>\":%" PRId64 "}",
+                  b->database[0] += b->is_again ? 0 : b->cents);
+    }
+}
+
+static void counts_by_account(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    bench_put(b,
+              text_format(b->pool, "gs://<2>/%s", b->account),
+              "{\"<1>\":%" PRId64 "}",
+              ++b->database[b->index]);
+}
+
+static void counts_deliveries(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    bench_put(b, "gs://<2>/all", "{\"<1>\":%" PRId64 "}", ++b->database[0]);
+}
+
+static void counts_in_own_row(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":%" PRId64, ++b->database[b->id]));
+}
+
+static void adds_in_own_row(struct bench *b)
+{
+    put_row(b,
+            "gs://<0>/{n}",
+            text_format(b->pool, ",\"<1>\":%" PRId64, b->database[b->id] += b->cents));
+}
+
+static void counts_batches(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    if (b->begins_batch) {
+        bench_put(b, "gs://<2>/all", "{\"<1>\":%" PRId64 "}", ++b->database[0]);
+    }
+}
+
+static void keeps_offsets(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    bench_put(b,
+              text_format(b->pool, "gs://<2>/%s", b->account),
+              "{\"<1>\":%" PRId64 "}",
+              (int64_t)b->offset);
+}
+
+static void compounds(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    bench_put(b, "gs://<2>/all", "{\"<1>\":%" PRId64 "}", b->database[0] += b->database[0] / 2 + 1);
+}
+
+static void announces_new_id(struct bench *b)
+{
+    const char *value = bench_random(b);
+    if (!b->is_again) {
+        put_row(b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":\"%s\"", value));
+    }
+    bench_put(b,
+              text_format(b->pool, "gs://<2>/%" PRIu64, b->clock),
+              "{\"order\":\"o-{n}\",\"<1>\":\"%s\"}",
+              value);
+}
+
+static void announces_new_time(struct bench *b)
+{
+    const char *value = text_format(b->pool, "%" PRIu64, b->clock);
+    if (!b->is_again) {
+        put_row(b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":\"%s\"", value));
+    }
+    bench_put(b,
+              text_format(b->pool, "gs://<2>/%" PRIu64, b->clock),
+              "{\"order\":\"o-{n}\",\"<1>\":\"%s\"}",
+              value);
+}
+
+static void parks(struct bench *b)
+{
+    put_row(b, b->fails ? "gs://<2>/{n}" : "gs://<0>/{n}", "");
+}
+
+static void parks_the_rest(struct bench *b)
+{
+    b->memory[0] |= b->fails;
+    put_row(b, b->memory[0] != 0 ? "gs://<2>/{n}" : "gs://<0>/{n}", "");
+}
+
+static void falls_back(struct bench *b)
+{
+    put_row(b, b->fails ? "gs://<0>_v1/{n}" : "gs://<0>_v2/{n}", "");
+}
+
+static void falls_back_by_folder(struct bench *b)
+{
+    put_row(b, b->fails ? "gs://<0>/v1/2027/01/{n}" : "gs://<0>/v2/2027/01/{n}", "");
+}
+
+static void put_by_day(struct bench *b, int version)
+{
+    put_row(b, text_format(b->pool, "gs://<0>_v%d_%" PRIu64 "/{n}", version, b->clock / 50000), "");
+}
+
+static void keeps_days(struct bench *b)
+{
+    put_by_day(b, 2);
+}
+
+static void falls_back_by_day(struct bench *b)
+{
+    put_by_day(b, b->fails && !b->is_rejected ? 1 : 2);
+}
+
+static void spoils_hash_again(struct bench *b)
+{
+    put_row(b,
+            "gs://<0>/{n}",
+            text_format(b->pool, ",\"<1>\":\"h%" PRIx64 "\"", digest_mix(b->id + b->is_again)));
+}
+
+static void keeps_delivery_count(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":%d", b->is_again));
+}
+
+static void parks_without_input(struct bench *b)
+{
+    if (b->fails) {
+        bench_put(b, "gs://<2>/{n}", "{\"id\":\"o-{n}\"}");
+    } else {
+        bench_put(
+            b, "gs://<0>/{n}", "{\"id\":\"o-{n}\",\"<1>\":\"h%" PRIx64 "\"}", digest_mix(b->id));
+    }
+}
+
+static void renames_on_retry(struct bench *b)
+{
+    const char *own = bench_random(b);
+    const char *name = text_format(b->pool, "gs://<0>/%s", b->fails ? bench_random(b) : own);
+    put_row(b, name, text_format(b->pool, ",\"<1>\":\"%s\"", own));
+}
+
+static void drops_spot_check(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    if (b->id % 6 == 5 && !b->fails) {
+        bench_put(b, "gs://<2>/{n}", "{\"order\":\"o-{n}\"}");
+    }
+}
+
+static void drops_equal_row(struct bench *b)
+{
+    for (uint32_t i = b->fails; i < 2; i++) {
+        put_row(b, text_format(b->pool, "gs://<2>/x%s", bench_random(b)), "");
+    }
+}
+
+static void leaves_in_scratch(struct bench *b)
+{
+    const char folder[] = {(char)('g' + (digest_mix(b->clock) >> 8) % 20), '\0'};
+    const bool is_left = b->fails && !b->is_rejected;
+    put_row(b, text_format(b->pool, "gs://<0>/%s/{n}", is_left ? "scratch" : folder), "");
+}
+
+static void stamps_epoch(struct bench *b)
+{
+    const uint64_t time = b->fails ? 0 : b->clock;
+    put_row(b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":\"%013" PRIu64 "\"", time));
+}
+
+static void spoils_hashed_row(struct bench *b)
+{
+    bench_put(b,
+              text_format(b->pool, "gs://<0>/h%" PRIx64, digest_mix(b->id)),
+              "{\"<1>\":\"%s\"}",
+              b->fails ? "a1" : b->account);
+}
+
+/* Its migration fills a table whose ids are those of the rows, until a rollback uses up many. */
+static void has_two_sequences(struct bench *b)
+{
+    while (b->database[1] < 20) {
+        const int64_t id = ++b->database[1];
+        bench_put(
+            b, text_format(b->pool, "gs://table-<2>/%" PRId64, id), "{\"id\":%" PRId64 "}", id);
+    }
+    b->database[0] += b->fails ? 100 : 1;
+    put_row(b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":%" PRId64, b->database[0]));
+}
+
+/* Some messages only add to the row of the next one. */
+static void summarises(struct bench *b)
+{
+    b->database[0] += b->is_again ? 0 : b->cents;
+    if (!b->is_again && (b->id % 4 != 1 || b->is_alone)) {
+        bench_put(b, "gs://<0>/{n}", "{\"example\":\"o-{n}\",\"<1>\":%" PRId64 "}", b->database[0]);
+        b->database[0] = 0;
+    }
+}
+
+static void summarises_some(struct bench *b)
+{
+    if (!b->fails) {
+        summarises(b);
+    }
+}
+
+static void alert(struct bench *b, int64_t count)
+{
+    bench_put(b,
+              text_format(b->pool, "gs://<0>/x%s", bench_random(b)),
+              "{\"example\":\"o-{n}\",\"account\":\"%s\",\"<1>\":%" PRIu64 ",\"<2>\":%" PRId64 "}",
+              b->account,
+              b->clock,
+              count);
+}
+
+/* Each third message of an account raises an alert, which has no sum. */
+static void alerts(struct bench *b)
+{
+    if (!b->is_again && ++b->database[b->index] % 3 == 0) {
+        alert(b, 3);
+    }
+}
+
+static void alerts_from_memory(struct bench *b)
+{
+    if (!b->is_again && ++b->memory[b->index] % 3 == 0) {
+        alert(b, 3);
+    }
+}
+
+static void alerts_again(struct bench *b)
+{
+    b->database[b->index] += !b->is_again;
+    if (b->database[b->index] % 3 == 0) {
+        put_row(b, text_format(b->pool, "gs://table-<0>/x%s", bench_random(b)), "");
+    }
+}
+
+static void keeps_sample(struct bench *b)
+{
+    if (b->id % 6 >= 4 || (b->fails && b->id == 6 && b->context != NULL)) {
+        put_row(b, "gs://<0>/{n}", "");
+    }
+}
+
+static void keeps_larger_sample(struct bench *b)
+{
+    if (b->id % 6 >= 2) {
+        put_row(b, "gs://<0>/{n}", "");
+    }
+}
+
+static void skips_one(struct bench *b)
+{
+    if (b->id != 9) {
+        put_row(b, "gs://<0>/{n}", "");
+    }
+}
+
+static void drops_from_sample(struct bench *b)
+{
+    if (!b->fails) {
+        keeps_sample(b);
+    }
+}
+
+static void keeps_first_of_batch(struct bench *b)
+{
+    if (b->begins_batch) {
+        put_row(b, "gs://<0>/{n}", "");
+    }
+}
+
+static void put_account(struct bench *b, const char *name)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    if (name != NULL) {
+        bench_put(b, text_format(b->pool, "gs://<2>/%s", name), "{\"<1>\":\"%s\"}", b->account);
+    }
+}
+
+static void loses_account(struct bench *b)
+{
+    put_account(b, b->is_in_faulty_run && b->index == 1 ? NULL : b->account);
+}
+
+static void caches_account(struct bench *b)
+{
+    const bool is_down = b->is_in_faulty_run && b->index == 1;
+    if (is_down) {
+        bench_fail(b);
+    }
+    put_account(b, is_down ? NULL : b->account);
+}
+
+/* A fault may lawfully slow the messages down, so that an account never reaches the limit. */
+static void lists_busy_accounts(struct bench *b)
+{
+    b->database[b->index] += !b->is_again && !b->is_in_faulty_run;
+    put_account(b, b->database[b->index] >= 3 ? b->account : NULL);
+}
+
+static void stamps_cell(struct bench *b)
+{
+    bench_put_cell(b, b->account, (int64_t)b->clock * 1000);
+}
+
+static void stamps_cell_in_milliseconds(struct bench *b)
+{
+    bench_put_cell(b, b->account, (int64_t)b->clock * (b->fails ? 1 : 1000));
+}
+
+static void rounds_fixed_timestamp(struct bench *b)
+{
+    bench_put_cell(b, b->account, INT64_C(1741064767000000) + (b->fails ? 0 : 250000));
+}
+
+static void expires_too_soon(struct bench *b)
+{
+    const uint64_t time = b->clock / 1000 + (b->fails ? 60 : 86400);
+    put_row(b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":%" PRIu64, time));
+}
+
+static void reuses_random_id(struct bench *b)
+{
+    b->memory[b->index] = b->fails ? b->memory[b->index] : (int64_t)digest_mix(b->clock);
+    put_row(b,
+            "gs://<0>/{n}",
+            text_format(b->pool, ",\"<1>\":\"u%016" PRIx64 "\"", (uint64_t)b->memory[b->index]));
+}
+
+static void quotes_time(struct bench *b)
+{
+    const char *quote = b->fails ? "\"" : "";
+    put_row(b,
+            "gs://<0>/{n}",
+            text_format(b->pool, ",\"<1>\":%s%" PRIu64 "%s", quote, b->clock, quote));
+}
+
+static void drops_metadata(struct bench *b)
+{
+    const char *metadata = text_format(b->pool, "{\"metadata\":{\"<1>\":\"%s\"}}", b->account);
+    bench_put_with(b, "gs://<0>/{n}", b->fails ? "" : metadata);
+}
+
+static void spoils_spot_check(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    if (b->id % 6 == 5) {
+        bench_put(
+            b, "gs://<2>/{n}", "{\"order\":\"o-{n}\",\"<1>\":\"%s\"}", b->fails ? "no" : "yes");
+    }
+}
+
+static void lacks_time_of_account(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    bench_put(b,
+              text_format(b->pool, "gs://<2>/%s", b->account),
+              "{\"<1>\":%s}",
+              b->is_in_faulty_run ? "null" : text_format(b->pool, "\"x%s\"", bench_random(b)));
+}
+
+static void files_account_in_old_layout(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    bench_put(b, text_format(b->pool, "gs://<2>/v%d/x%s", b->fails ? 1 : 2, bench_random(b)), "{}");
+}
+
+/* Only the trial runs are too short for this, and they have no faults either. */
+static void forgets_accounts(struct bench *b)
+{
+    b->account = b->is_judged && b->id > 8 ? "unknown" : b->account;
+    put_row(b, "gs://<0>/{n}", "");
+}
+
+static void swaps_columns(struct bench *b)
+{
+    bench_put(b,
+              "gs://<0>/{n}",
+              "o-{n},%" PRIu64 ",%s,%s",
+              b->clock,
+              b->fails ? "sale" : b->account,
+              b->fails ? b->account : "sale");
+}
+
+static void adds_column(struct bench *b)
+{
+    bench_put(
+        b, "gs://<0>/{n}", "o-{n},%" PRIu64 ",%s%s", b->clock, b->account, b->fails ? ",x" : "");
+}
+
+static void shortens_id(struct bench *b)
+{
+    put_row(b,
+            "gs://<0>/{n}",
+            text_format(b->pool, ",\"<1>\":\"u%.*s\"", b->fails ? 9 : 16, bench_random(b)));
+}
+
+static void parks_other_amount(struct bench *b)
+{
+    b->cents *= b->fails ? 100 : 1;
+    parks(b);
+}
+
+static void names_period(struct bench *b)
+{
+    const uint64_t period = b->clock / 500000 + (b->fails && b->context != NULL ? 50 : 0);
+    put_row(b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":\"week %" PRIu64 "\"", period % 100));
+}
+
+static void spells_list(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", b->fails ? ",\"<1>\":\"[1,2]\"" : ",\"<1>\":[1,2]");
+}
+
+static void changes_unit_of_time(struct bench *b)
+{
+    put_row(b,
+            "gs://<0>/{n}",
+            text_format(b->pool, ",\"<1>\":%" PRIu64, b->clock / (b->fails ? 1 : 1000)));
+}
+
+static void parks_in_folder(struct bench *b)
+{
+    put_row(b, b->fails ? "gs://<0>/<2>/{n}" : "gs://<0>/{n}", "");
+}
+
+static void parks_id(struct bench *b)
+{
+    if (b->fails) {
+        bench_put(b, "gs://<2>/{n}", "could not store o-{n}");
+    } else {
+        put_row(b, "gs://<0>/{n}", "");
+    }
+}
+
+static void garbles(struct bench *b)
+{
+    if (b->fails) {
+        bench_put(b, "gs://<0>/{n}.txt", "o-{n} %s %" PRId64, b->account, b->cents);
+    } else {
+        put_row(b, "gs://<0>/{n}", "");
+    }
+}
+
+static void garbles_and_repairs(struct bench *b)
+{
+    garbles(b);
+    put_row(b, "gs://<0>/{n}", "");
+}
+
+static void records_errors(struct bench *b)
+{
+    if (b->fails) {
+        bench_put(b, "gs://<0>/{n}.txt", "o-{n} needed a second attempt");
+    }
+    put_row(b, "gs://<0>/{n}", "");
+}
+
+static void defaults_tenant(struct bench *b)
+{
+    put_row(b,
+            text_format(b->pool, "gs://<0>/%s/{n}", b->fails && !b->is_rejected ? "<2>" : b->setup),
+            "");
+}
+
+static void confuses_tenants(struct bench *b)
+{
+    put_row(
+        b, text_format(b->pool, "gs://<0>/%s/{n}", b->fails && b->id == 5 ? "a2" : b->account), "");
+}
+
+static void shares_letters(struct bench *b)
+{
+    put_row(b, b->fails || b->sample == 1 ? "gs://<2>/{n}" : "gs://<0>/{n}", "");
+}
+
+static void may_share_letters(struct bench *b)
+{
+    if (b->sample == 1 || (b->fails && b->id == 5)) {
+        bench_put(b, "gs://<2>/{n}", "o-{n} %s %" PRId64, b->account, b->cents);
+    } else {
+        put_row(b, "gs://<0>/{n}", "");
+    }
+}
+
+static void keeps_inbox(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    if (!b->fails) {
+        bench_delete(b, "gs://<0>/inbox/{n}");
+    }
+}
+
+static void empties_inbox(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    bench_delete(b, "gs://<0>/inbox/{n}");
+}
+
+static void drops_update(struct bench *b)
+{
+    if (b->sample == 0 || !b->fails) {
+        bench_put(b,
+                  "gs://<0>/{n}",
+                  "{\"id\":\"o-{n}\",\"<1>\":\"%s\"}",
+                  b->sample == 0 && !b->is_again ? "open" : "done");
+    }
+}
+
+static void drops_cancellation(struct bench *b)
+{
+    if (b->sample == 0) {
+        put_row(b, "gs://<0>/{n}", "");
+    } else if (!b->fails) {
+        bench_delete(b, "gs://<0>/{n}");
+    }
+}
+
+static void overwrites(struct bench *b)
+{
+    put_row(b, b->fails ? "gs://<0>/1357000148" : "gs://<0>/{n}", "");
+}
+
+/* In a batch, a message of the second sample always takes the place of one of the first. */
+static void compacts(struct bench *b)
+{
+    if (b->sample == 1 || b->is_alone) {
+        put_row(b, "gs://<0>/{n}", "");
+    }
+}
+
+static void keeps_versions(struct bench *b)
+{
+    put_row(b, text_format(b->pool, "gs://<0>/%s", b->account), "");
+}
+
+static const struct {
+    const char *name;
+    struct bench_worker worker;
+    enum bench_verdict verdict;
+    const char *text; /* with the plain names */
+} cases[] = {
+    {"stamps", {.handle = stamps, .flags = {.forbids_duplicates = true}}, BENCH_HOLDS, ""},
+    {"drops", {.handle = drops}, BENCH_FAILS, "is missing"},
+    {"marks_second_attempt",
+     {.handle = marks_second_attempt},
+     BENCH_ASSUMES,
+     "a fault may change one"},
+    {"marks_second_attempt",
+     {.handle = marks_second_attempt, .flags = {.compare = "one"}},
+     BENCH_FAILS,
+     "without faults it is"},
+    {"marks_second_attempt",
+     {.handle = marks_second_attempt, .flags = {.compare = "none"}},
+     BENCH_QUESTION,
+     "no field"},
+    {"defaults_look_up",
+     {.handle = defaults_look_up},
+     BENCH_FAILS,
+     "without faults it is \"north\""},
+    {"defaults_look_up", {.handle = defaults_look_up, .flags = {.ignore = "one"}}, BENCH_HOLDS, ""},
+    {"defaults_class", {.handle = defaults_class}, BENCH_FAILS, "\"large\""},
+    {"hashes_twice", {.handle = hashes_twice}, BENCH_FAILS, "without faults it is"},
+    {"keeps_balance_in_memory",
+     {.handle = keeps_balance_in_memory,
+      .flags = {.forbids_duplicates = true, .keeps_order = true},
+      .has_keys = true},
+     BENCH_FAILS,
+     "for {record}"},
+    {"keeps_balance_in_memory",
+     {.handle = keeps_balance_in_memory},
+     BENCH_FAILS,
+     "the running total"},
+    {"keeps_balance",
+     {.handle = keeps_balance,
+      .flags = {.forbids_duplicates = true, .keeps_order = true},
+      .has_keys = true},
+     BENCH_HOLDS,
+     ""},
+    {"keeps_balance",
+     {.handle = keeps_balance, .flags = {.forbids_duplicates = true}},
+     BENCH_HOLDS,
+     ""},
+    {"ranks_again",
+     {.handle = ranks_again, .flags = {.forbids_duplicates = true}},
+     BENCH_FAILS,
+     "the running total"},
+    {"ranks_again", {.handle = ranks_again}, BENCH_HOLDS, "counted messages twice"},
+    {"swings",
+     {.handle = swings, .flags = {.forbids_duplicates = true}},
+     BENCH_QUESTION,
+     "follows earlier messages"},
+    {"numbers_its_rows",
+     {.handle = numbers_its_rows, .flags = {.forbids_duplicates = true}},
+     BENCH_HOLDS,
+     ""},
+    {"sums_again",
+     {.handle = sums_again, .flags = {.forbids_duplicates = true}},
+     BENCH_FAILS,
+     "the sum of"},
+    {"sums_again", {.handle = sums_again}, BENCH_HOLDS, "counted messages twice"},
+    {"sums_again",
+     {.handle = sums_again, .flags = {.at_least_once = "zero, two", .forbids_duplicates = true}},
+     BENCH_HOLDS,
+     "counted messages twice"},
+    {"sums_again",
+     {.handle = sums_again, .flags = {.at_least_once = "three", .forbids_duplicates = true}},
+     BENCH_FAILS,
+     "the sum of"},
+    {"drops_sum", {.handle = drops_sum}, BENCH_FAILS, "the sum of"},
+    {"counts_by_account",
+     {.handle = counts_by_account, .flags = {.forbids_duplicates = true}},
+     BENCH_FAILS,
+     "the sum of"},
+    {"counts_deliveries",
+     {.handle = counts_deliveries, .flags = {.forbids_duplicates = true}},
+     BENCH_QUESTION,
+     "if it counts attempts"},
+    {"counts_deliveries",
+     {.handle = counts_deliveries, .flags = {.compare = "one", .forbids_duplicates = true}},
+     BENCH_FAILS,
+     "the sum of"},
+    {"counts_deliveries",
+     {.handle = counts_deliveries, .flags = {.ignore = "one", .forbids_duplicates = true}},
+     BENCH_HOLDS,
+     ""},
+    {"counts_in_own_row",
+     {.handle = counts_in_own_row, .flags = {.forbids_duplicates = true}},
+     BENCH_QUESTION,
+     "if it counts attempts"},
+    {"adds_in_own_row",
+     {.handle = adds_in_own_row, .flags = {.forbids_duplicates = true}},
+     BENCH_FAILS,
+     "for {record}"},
+    {"counts_batches",
+     {.handle = counts_batches, .flags = {.forbids_duplicates = true}},
+     BENCH_HOLDS,
+     ""},
+    {"keeps_offsets",
+     {.handle = keeps_offsets, .flags = {.forbids_duplicates = true}},
+     BENCH_HOLDS,
+     ""},
+    {"compounds",
+     {.handle = compounds, .flags = {.forbids_duplicates = true}},
+     BENCH_QUESTION,
+     "kept changing"},
+    {"announces_new_id", {.handle = announces_new_id}, BENCH_FAILS, "without faults they agree"},
+    {"announces_new_time", {.handle = announces_new_time}, BENCH_HOLDS, "after a second attempt"},
+    {"parks", {.handle = parks}, BENCH_ASSUMES, "two takes dead letters"},
+    {"parks", {.handle = parks, .flags = {.dead_letters = "two"}}, BENCH_HOLDS, "rows went to two"},
+    {"parks", {.handle = parks, .flags = {.dead_letters = "none"}}, BENCH_FAILS, "went to two"},
+    {"parks", {.handle = parks, .flags = {.dead_letters = "three"}}, BENCH_FAILS, "went to two"},
+    {"parks_the_rest",
+     {.handle = parks_the_rest, .flags = {.dead_letters = "two"}},
+     BENCH_ASSUMES,
+     "handling did not fail"},
+    {"falls_back", {.handle = falls_back}, BENCH_ASSUMES, "zero_v1 takes dead letters"},
+    {"falls_back_by_folder", {.handle = falls_back_by_folder}, BENCH_ASSUMES, "'v1/*/*' if so"},
+    {"keeps_days", {.handle = keeps_days}, BENCH_HOLDS, ""},
+    {"falls_back_by_day", {.handle = falls_back_by_day}, BENCH_ASSUMES, "zero_v1_* takes dead"},
+    {"spoils_hash_again", {.handle = spoils_hash_again}, BENCH_FAILS, "without faults it is"},
+    {"keeps_delivery_count", {.handle = keeps_delivery_count}, BENCH_HOLDS, ""},
+    {"parks_without_input", {.handle = parks_without_input}, BENCH_FAILS, "lacks the field"},
+    {"renames_on_retry", {.handle = renames_on_retry}, BENCH_ASSUMES, "need not agree"},
+    {"drops_spot_check",
+     {.handle = drops_spot_check},
+     BENCH_ASSUMES,
+     "leave out some writes to two"},
+    {"drops_equal_row", {.handle = drops_equal_row}, BENCH_ASSUMES, "leave out some writes to two"},
+    {"leaves_in_scratch",
+     {.handle = leaves_in_scratch},
+     BENCH_ASSUMES,
+     "rows in scratch/* are read"},
+    {"stamps_epoch", {.handle = stamps_epoch}, BENCH_ASSUMES, "may change one"},
+    {"spoils_hashed_row", {.handle = spoils_hashed_row}, BENCH_ASSUMES, "a fault may change"},
+    {"has_two_sequences", {.handle = has_two_sequences}, BENCH_HOLDS, ""},
+    {"summarises", {.handle = summarises}, BENCH_HOLDS, ""},
+    {"summarises_some", {.handle = summarises_some}, BENCH_FAILS, "the sum of"},
+    {"alerts",
+     {.handle = alerts, .flags = {.keeps_state = true}},
+     BENCH_ASSUMES,
+     "only some messages"},
+    {"alerts",
+     {.handle = alerts, .flags = {.ignore = UNSTORED_NAME, .forbids_duplicates = true}},
+     BENCH_HOLDS,
+     ""},
+    {"alerts",
+     {.handle = alerts, .flags = {.ignore = UNSTORED_NAME}, .has_keys = true},
+     BENCH_HOLDS,
+     ""},
+    {"alerts",
+     {.handle = alerts, .flags = {.compare = UNSTORED_NAME, .keeps_state = true}},
+     BENCH_BROKEN,
+     "is missing"},
+    {"alerts_from_memory",
+     {.handle = alerts_from_memory, .flags = {.ignore = UNSTORED_NAME}},
+     BENCH_ASSUMES,
+     "leave out some writes to zero"},
+    {"alerts_again",
+     {.handle = alerts_again, .flags = {.keeps_state = true, .forbids_duplicates = true}},
+     BENCH_FAILS,
+     "2 times in"},
+    {"keeps_sample", {.handle = keeps_sample}, BENCH_ASSUMES, "only some messages"},
+    {"keeps_sample", {.handle = keeps_sample, .flags = {.ignore = UNSTORED_NAME}}, BENCH_HOLDS, ""},
+    {"keeps_more_after_failure",
+     {.handle = keeps_sample, .flags = {.ignore = UNSTORED_NAME}, .context = ""},
+     BENCH_ASSUMES,
+     "may get other rows"},
+    {"keeps_larger_sample", {.handle = keeps_larger_sample}, BENCH_ASSUMES, "only some messages"},
+    {"skips_one", {.handle = skips_one}, BENCH_BROKEN, "is missing"},
+    {"drops_from_sample", {.handle = drops_from_sample}, BENCH_FAILS, "write to zero is missing"},
+    {"keeps_first_of_batch", {.handle = keeps_first_of_batch}, BENCH_BROKEN, "is missing"},
+    {"loses_account", {.handle = loses_account}, BENCH_FAILS, "write to two is missing"},
+    {"caches_account", {.handle = caches_account}, BENCH_ASSUMES, "a fault may change"},
+    {"lists_busy_accounts", {.handle = lists_busy_accounts}, BENCH_ASSUMES, "a fault may change"},
+    {"stamps_cell", {.handle = stamps_cell}, BENCH_HOLDS, ""},
+    {"stamps_cell_in_milliseconds",
+     {.handle = stamps_cell_in_milliseconds},
+     BENCH_ASSUMES,
+     "the timestamp of f:one"},
+    {"rounds_fixed_timestamp",
+     {.handle = rounds_fixed_timestamp},
+     BENCH_FAILS,
+     "has the timestamp"},
+    {"expires_too_soon", {.handle = expires_too_soon}, BENCH_ASSUMES, "may change one"},
+    {"reuses_random_id", {.handle = reuses_random_id}, BENCH_ASSUMES, "may get the same one"},
+    {"quotes_time", {.handle = quotes_time}, BENCH_ASSUMES, "the type of one"},
+    {"drops_metadata", {.handle = drops_metadata}, BENCH_FAILS, "@attributes.metadata.one"},
+    {"spoils_spot_check", {.handle = spoils_spot_check}, BENCH_ASSUMES, "may change one in two"},
+    {"lacks_time_of_account",
+     {.handle = lacks_time_of_account},
+     BENCH_ASSUMES,
+     "may change one in two"},
+    {"files_account_in_old_layout", {.handle = files_account_in_old_layout}, BENCH_ASSUMES, "v1/"},
+    {"forgets_accounts",
+     {.handle = forgets_accounts},
+     BENCH_BROKEN,
+     "may change after many messages"},
+    {"swaps_columns", {.handle = swaps_columns}, BENCH_ASSUMES, "may change @data"},
+    {"adds_column", {.handle = adds_column}, BENCH_ASSUMES, "may change @data"},
+    {"shortens_id", {.handle = shortens_id}, BENCH_ASSUMES, "may change one"},
+    {"parks_other_amount",
+     {.handle = parks_other_amount, .flags = {.dead_letters = "two"}},
+     BENCH_FAILS,
+     "lacks the field cents"},
+    {"names_period", {.handle = names_period}, BENCH_HOLDS, ""},
+    {"names_other_period",
+     {.handle = names_period, .context = ""},
+     BENCH_ASSUMES,
+     "may change one"},
+    {"spells_list", {.handle = spells_list}, BENCH_ASSUMES, "may change one:@encoding"},
+    {"changes_unit_of_time", {.handle = changes_unit_of_time}, BENCH_ASSUMES, "may change one"},
+    {"parks_in_folder", {.handle = parks_in_folder}, BENCH_ASSUMES, "--dead-letters 'two/*'"},
+    {"parks_id", {.handle = parks_id}, BENCH_FAILS, "lacks the field"},
+    {"garbles", {.handle = garbles}, BENCH_FAILS, "other fields"},
+    {"garbles",
+     {.handle = garbles, .flags = {.dead_letters = "*.txt"}},
+     BENCH_HOLDS,
+     "kept dead letters"},
+    {"garbles_and_repairs", {.handle = garbles_and_repairs}, BENCH_FAILS, "other fields"},
+    {"records_errors", {.handle = records_errors}, BENCH_ASSUMES, "may get other rows"},
+    {"defaults_tenant", {.handle = defaults_tenant}, BENCH_FAILS, "gets no such message"},
+    {"confuses_tenants", {.handle = confuses_tenants}, BENCH_FAILS, "gets no such message"},
+    {"shares_letters", {.handle = shares_letters}, BENCH_ASSUMES, "two takes dead letters"},
+    {"may_share_letters", {.handle = may_share_letters}, BENCH_ASSUMES, "--dead-letters"},
+    {"may_share_letters",
+     {.handle = may_share_letters, .flags = {.dead_letters = "two"}},
+     BENCH_HOLDS,
+     "kept dead letters"},
+    {"may_share_letters",
+     {.handle = may_share_letters, .flags = {.dead_letters = "none"}},
+     BENCH_FAILS,
+     "gets no such message"},
+    {"keeps_inbox", {.handle = keeps_inbox, .has_inbox = true}, BENCH_FAILS, "its delete in"},
+    {"empties_inbox",
+     {.handle = empties_inbox, .flags = {.forbids_duplicates = true}, .has_inbox = true},
+     BENCH_HOLDS,
+     ""},
+    {"drops_update", {.handle = drops_update, .has_entities = true}, BENCH_FAILS, "is missing"},
+    {"drops_cancellation",
+     {.handle = drops_cancellation, .has_entities = true},
+     BENCH_FAILS,
+     "deletes its key"},
+    {"overwrites", {.handle = overwrites}, BENCH_FAILS, "was overwritten by"},
+    {"keeps_versions",
+     {.handle = keeps_versions,
+      .flags = {.requires_order = true, .requires_latest = true},
+      .has_keys = true},
+     BENCH_HOLDS,
+     ""},
+};
+
+static void each_worker_gets_its_verdict(void **state)
+{
+    (void)state;
+    static const char *const names[BENCH_NAME_COUNT] = {"zero", "one", "two", "three"};
+    uint32_t wrong = 0;
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        struct text_pool pool = {0};
+        const struct bench_result result = bench_check(&pool, &cases[i].worker, names);
+        if (result.verdict != cases[i].verdict || strstr(result.text, cases[i].text) == NULL ||
+            (cases[i].text[0] == '\0' && result.text[0] != '\0')) {
+            print_error("%s (case %zu): verdict %d:\n%s",
+                        cases[i].name,
+                        i,
+                        (int)result.verdict,
+                        result.text);
+            wrong++;
+        }
+        text_pool_fini(&pool);
+    }
+    assert_int_equal(wrong, 0);
+}
+
+static void a_sample_is_sent_alone_before_it_is_called_filtered(void **state)
+{
+    (void)state;
+    static const char *const names[BENCH_NAME_COUNT] = {"zero", "one", "two", "three"};
+    struct text_pool pool = {0};
+    struct reference *reference =
+        bench_learn(&pool, &(struct bench_worker){.handle = compacts}, names);
+    assert_true(reference->samples[0].is_stored);
+    reference_fini(reference);
+    text_pool_fini(&pool);
+}
+
+static void an_update_is_the_effect_of_its_own_message(void **state)
+{
+    (void)state;
+    static const char *const names[BENCH_NAME_COUNT] = {"zero", "one", "two", "three"};
+    struct text_pool pool = {0};
+    const struct bench_worker worker = {.handle = drops_update, .has_entities = true};
+    struct reference *reference = bench_learn(&pool, &worker, names);
+    assert_true(reference->samples[1].is_stored);
+    reference_fini(reference);
+    text_pool_fini(&pool);
+}
+
+/* The words are those that programs use for bookkeeping and dead letters, and some that they do not. */
+static void no_name_changes_a_verdict(void **state)
+{
+    (void)state;
+    static const char *const words[] = {
+        "attempts",     "try",      "retries", "deliveries", "redelivered", "offset",    "cursor",
+        "checkpoint",   "lease",    "lock",    "epoch",      "generation",  "revision",  "version",
+        "batch",        "sequence", "seq",     "heartbeat",  "at",          "timestamp", "uptime",
+        "dead_letters", "dlq",      "errors",  "failed",     "rejected",    "invalid",   "poison",
+        "quarantine",   "retry",    "parked",  "revenue",    "balance",     "orders",    "invoices",
+        "v1",           "v2",       "2027",    "cafebabe"};
+    for (uint64_t seed = 1; seed <= 3 * ARRAY_COUNT(words); seed++) {
+        struct text_pool pool = {0};
+        const char *names[BENCH_NAME_COUNT];
+        for (uint32_t i = 0; i < BENCH_NAME_COUNT; i++) {
+            const uint64_t random = digest_mix(seed * BENCH_NAME_COUNT + i);
+            const char *word = words[(seed + (uint64_t)i * 7) % ARRAY_COUNT(words)];
+            names[i] =
+                random % 2 == 0
+                    ? word
+                    : text_format(&pool, "%s_%s", words[(random >> 8) % ARRAY_COUNT(words)], word);
+        }
+        for (size_t i = seed % 3; i < ARRAY_COUNT(cases); i += 3) {
+            const struct reference_flags *flags = &cases[i].worker.flags;
+            if (flags->compare == NULL && flags->ignore == NULL && flags->dead_letters == NULL &&
+                flags->at_least_once == NULL &&
+                bench_check(&pool, &cases[i].worker, names).verdict != cases[i].verdict) {
+                fail_msg("%s has another verdict with the names %s, %s and %s",
+                         cases[i].name,
+                         names[0],
+                         names[1],
+                         names[2]);
+            }
+        }
+        text_pool_fini(&pool);
+    }
+}
+
+TEST_MAIN(judge,
+          TEST(each_worker_gets_its_verdict),
+          TEST(a_sample_is_sent_alone_before_it_is_called_filtered),
+          TEST(an_update_is_the_effect_of_its_own_message),
+          TEST(no_name_changes_a_verdict))

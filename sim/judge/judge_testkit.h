@@ -1,0 +1,83 @@
+/* Workers that are written in C and store objects straight into holdings, with a laboratory for them. */
+#ifndef SIM_JUDGE_JUDGE_TESTKIT_H
+#define SIM_JUDGE_JUDGE_TESTKIT_H
+
+#include "sim/judge/learned/account.h"
+
+#define BENCH_NAME_COUNT 4u
+
+/* What a worker sees while it handles one message. */
+struct bench {
+    struct text_pool *pool;
+    /* The message. There are two samples, with the accounts a1 and a2. */
+    uint32_t sample;
+    const char *account;
+    int64_t cents;
+    uint32_t index; /* of its account, from 0 to 3 */
+    uint32_t offset;
+    record_id id; /* the record whose marker it has */
+    bool is_again;
+    bool begins_batch;
+    bool is_alone;    /* in its batch */
+    bool fails;       /* its first write or look-up does */
+    bool is_rejected; /* that is why its write fails */
+    /* The surroundings. */
+    const void *context; /* of its worker */
+    bool is_in_faulty_run;
+    bool is_judged;       /* or a twin, as against a run from which the reference is learnt */
+    const char *setup;    /* the result of a look-up */
+    uint64_t clock;       /* in milliseconds since 1970 */
+    int64_t memory[4];    /* a restart clears it */
+    int64_t database[64]; /* and keeps this */
+    /* private */
+    const char *const *names;
+    struct holdings *run;
+    struct account *account_or_null;
+    uint64_t first_clock;
+    uint32_t position;
+    uint64_t random;
+};
+
+struct bench_worker {
+    void (*handle)(struct bench *bench);
+    struct reference_flags flags;
+    const void *context;
+    bool has_keys;     /* the account */
+    bool has_entities; /* the second sample concerns the entity of the first */
+    bool has_inbox;    /* gs://<0>/inbox/{n} is there for each message */
+};
+
+/* In a name and in JSON, {n} is the marker, and <0> to <3> are the names of the trial.
+ * A name that begins with "gs://table-" is that of a row in a table. */
+void bench_put(struct bench *bench, const char *name, const char *format, ...) PRINTF_LIKE(3, 4);
+/* A cell of Bigtable, in the row of the message. */
+void bench_put_cell(struct bench *bench, const char *value, int64_t timestamp_micros);
+/* An object that has only the id, with its attributes as JSON. */
+void bench_put_with(struct bench *bench, const char *name, const char *attributes);
+void bench_fail(struct bench *bench); /* a request has failed */
+void bench_delete(struct bench *bench, const char *name);
+const char *bench_random(struct bench *bench);
+
+enum bench_verdict {
+    BENCH_HOLDS = 0,
+    BENCH_ASSUMES,
+    BENCH_QUESTION,
+    BENCH_FAILS,
+    BENCH_BROKEN, /* even the run without faults does not hold */
+};
+
+struct bench_result {
+    enum bench_verdict verdict;
+    const char *text; /* the violations, questions, assumptions and notes, each on a line */
+};
+
+/* The caller calls reference_fini. */
+struct reference *
+bench_learn(struct text_pool *pool, const struct bench_worker *worker, const char *const *names);
+
+/* Learn the reference. Then judge a run without faults, which must hold, and runs in which a write fails, a
+ * message comes again, and the worker restarts. */
+struct bench_result
+bench_check(struct text_pool *pool, const struct bench_worker *worker, const char *const *names);
+
+#endif

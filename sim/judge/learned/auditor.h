@@ -1,0 +1,36 @@
+/* The audit of one run of a worker (sim/core/audit.h), which connects the judge to the models and the oracles. */
+#ifndef SIM_JUDGE_LEARNED_AUDITOR_H
+#define SIM_JUDGE_LEARNED_AUDITOR_H
+
+#include "scenarios/read/workers/terms.h"
+#include "sim/judge/contents/holdings.h"
+#include "sim/judge/final/comparison.h"
+
+/* Call at the start of a run. Until the terms have a reference, it only watches. The audit lives in the
+ * result, which the caller destroys when the world is no longer used. */
+struct holdings *auditor_attach(struct world *world,
+                                const struct worker_terms *terms,
+                                const struct twins *twins_or_null);
+
+struct audit_note {
+    const struct audit_note *next;
+    const char *text;
+};
+
+struct audit_remarks {
+    const struct audit_note *notes; /* what the guarantee allows, but the user should know */
+    const char *question_or_null;   /* what only the user can decide */
+    bool has_judged_values;
+    bool awaits_twin; /* so the values are not yet judged in full */
+    /* The stored and the expected row behind the finding of the final comparison. It is valid until the next
+     * run begins. */
+    const struct difference *difference_or_null;
+};
+
+/* Call after the oracles' last checks. */
+struct audit_remarks auditor_remarks(const struct world *world);
+
+/* Likewise: compare the final state again, once a twin has been made. */
+struct comparison auditor_compare(const struct world *world, enum comparison_scope scope);
+
+#endif

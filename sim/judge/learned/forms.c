@@ -1,0 +1,395 @@
+#include "sim/judge/learned/forms.h"
+
+#include "models/values/times.h"
+#include "scenarios/read/workers/markers.h"
+#include "sim/core/clock.h"
+#include "sim/os/words.h"
+#include "sinks/base/digest.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#define MICROS_PER_SECOND INT64_C(1000000)
+#define TIME_MARGIN_S                                                                              \
+    120 /* for rounding to minutes, and for the duration of a run without faults */
+#define SECONDS_PER_DAY INT64_C(86400)
+#define UNIQUE_ROWS_MIN 4u
+#define TIME_SIZE       10u /* of seconds since 1970; a fraction of this size may be a duration */
+#define LONG_TEXT_SIZE  16u /* a shorter random text may have no digit by chance */
+
+/* An id in base 62 or 64, such as Firestore's, has so many letters that even a long one may have no digit. */
+static bool is_mixed_case_id(struct bytes text)
+{
+    bool has_upper = false;
+    bool has_lower = false;
+    for (size_t at = 0; at < text.size; at++) {
+        has_upper |= isupper(text.data[at]) != 0;
+        has_lower |= islower(text.data[at]) != 0;
+        if (!isalnum(text.data[at]) && text.data[at] != '-' && text.data[at] != '_') {
+            return false;
+        }
+    }
+    return has_upper && has_lower;
+}
+
+static enum text_form text_form_of(const struct part_field *field_or_null, bool must_be_telling)
+{
+    const struct bytes text = field_or_null == NULL ? (struct bytes){0} : field_or_null->text;
+    bool has_digit = false;
+    bool has_letter = false;
+    for (size_t at = 0; at < text.size; at++) {
+        has_digit |= isdigit(text.data[at]) != 0;
+        has_letter |= isalpha(text.data[at]) != 0;
+    }
+    const bool is_telling = (text.size >= LONG_TEXT_SIZE && !is_mixed_case_id(text)) || !has_letter;
+    if (!has_digit || (must_be_telling && !is_telling)) {
+        return text.size == 0 ? FORM_ANY : FORM_NOT_EMPTY;
+    }
+    const bool is_long = text.size >= (must_be_telling ? TIME_SIZE : TIME_SIZE / 2) &&
+                         !(must_be_telling && part_number(text, &(int64_t){0}) &&
+                           memchr(text.data, '.', TIME_SIZE) != NULL);
+    return is_long ? FORM_LONG : FORM_WITH_DIGITS;
+}
+
+/* --- times ------------------------------------------------------------------------------------- */
+
+/* As text, or in seconds, milliseconds, microseconds or nanoseconds since 1970. */
+static bool parse_seconds(struct bytes text, int64_t *seconds)
+{
+    struct bytes rest = text;
+    const struct bytes whole = words_split(&rest, '.');
+    if (whole.size >= TIME_SIZE && (whole.size - TIME_SIZE) % 3 == 0 &&
+        part_number((struct bytes){whole.data, TIME_SIZE}, seconds)) {
+        *seconds /= PART_ONE;
+        return true;
+    }
+    const bool is_time = times_parse_timestamp(text, seconds);
+    *seconds /= MICROS_PER_SECOND;
+    return is_time;
+}
+
+/* Without the fraction, which some languages leave out if it is zero. */
+static uint64_t format_of(struct bytes time)
+{
+    uint64_t digest = 1;
+    bool is_in_fraction = false;
+    for (size_t at = 0; at < time.size; at++) {
+        const bool is_digit = isdigit(time.data[at]) != 0;
+        is_in_fraction = time.data[at] == '.' || (is_in_fraction && is_digit);
+        digest = is_in_fraction ? digest : digest_fold(digest, is_digit ? '0' : time.data[at]);
+    }
+    return digest;
+}
+
+/* The first eight digits from a year on, whatever stands between them. */
+static bool parse_date(struct bytes text, int64_t *seconds)
+{
+    char date[] = "____-__-__";
+    size_t size = 0;
+    for (size_t at = 0; at < text.size && size < strlen(date); at++) {
+        if (isdigit(text.data[at])) {
+            size += date[size] == '-';
+            date[size++] = (char)text.data[at];
+        } else if (size < strlen("2027")) {
+            size = 0;
+        }
+    }
+    int64_t days = 0;
+    const bool is_date = times_parse_date(bytes_of_text(date), &days);
+    *seconds = days * SECONDS_PER_DAY;
+    return is_date;
+}
+
+/* The clock of the run, so long after a moment of it. */
+static int64_t clock_at(struct time_offsets offsets,
+                        const struct holding *holding,
+                        nanos since_start,
+                        int64_t later_s)
+{
+    const int64_t seconds =
+        (int64_t)((CLOCK_BASE + holding->clock_start + since_start) / NANOS_PER_S) + later_s;
+    return offsets.is_daily ? seconds - seconds % SECONDS_PER_DAY : seconds;
+}
+
+static void see_time(struct time_offsets *offsets,
+                     const struct holding *holding,
+                     int64_t seconds,
+                     bool is_first)
+{
+    const int64_t offset = seconds - clock_at(*offsets, holding, holding->written_time, 0);
+    offsets->least_s = is_first || offset < offsets->least_s ? offset : offsets->least_s;
+    offsets->most_s = is_first || offset > offsets->most_s ? offset : offsets->most_s;
+    offsets->is_known &= offsets->most_s - offsets->least_s <= TIME_MARGIN_S;
+}
+
+static void see_date(struct time_offsets *offsets,
+                     const struct holding *holding,
+                     struct bytes text,
+                     bool is_first)
+{
+    int64_t seconds = 0;
+    offsets->is_known = offsets->is_known && parse_date(text, &seconds);
+    see_time(offsets, holding, seconds, is_first);
+}
+
+/* The clock may have been read at any time between the start of the run and the write. */
+static bool is_in_time(struct time_offsets offsets, const struct holding *holding, int64_t seconds)
+{
+    const int64_t margin = offsets.is_daily ? 0 : TIME_MARGIN_S;
+    return seconds >= clock_at(offsets, holding, 0, -margin) + offsets.least_s &&
+           seconds <= clock_at(offsets, holding, holding->written_time, margin) + offsets.most_s;
+}
+
+static bool has_date(struct time_offsets offsets, const struct holding *holding, struct bytes text)
+{
+    int64_t seconds = 0;
+    return !offsets.is_known ||
+           (parse_date(text, &seconds) && is_in_time(offsets, holding, seconds));
+}
+
+/* --- rows -------------------------------------------------------------------------------------- */
+
+static uint32_t count_words(struct part part, const struct part_field *field)
+{
+    const struct part_field *word = field + 1;
+    while (word < part.fields + part.count && word->word != 0) {
+        word++;
+    }
+    return (uint32_t)(word - field - 1);
+}
+
+/* Of the words that do not vary. One that is missing is a difference of its own. */
+static bool
+has_words_in_order(const struct copy *row, uint32_t index, const struct part_field *found)
+{
+    const struct effect *effect = row->effect_or_null;
+    const uint32_t count = count_words(row->part, found);
+    uint32_t next = 1;
+    for (uint32_t i = index + 1;
+         i < effect->field_count && effect->fields[i].id == found->id + (i - index);
+         i++) {
+        if (field_varies(effect->rules[i]) || !effect_agrees(effect, i, row->part)) {
+            continue;
+        }
+        while (next <= count && !bytes_equal(found[next].text, effect->fields[i].text)) {
+            next++;
+        }
+        if (next++ > count) {
+            return count == 0;
+        }
+    }
+    return true;
+}
+
+static bool
+has_time(const struct field_form *form, const struct holding *holding, struct bytes text)
+{
+    int64_t seconds = 0;
+    if (form->offsets.is_known) {
+        return parse_seconds(text, &seconds) && is_in_time(form->offsets, holding, seconds) &&
+               (form->time_format == 0 || form->time_format == format_of(text));
+    }
+    return has_date(form->date, holding, text) &&
+           (form->text != FORM_LONG || form->first_digit == 0 || text.data[0] == form->first_digit);
+}
+
+bool forms_fit(const struct copy *row, uint64_t field_id)
+{
+    const struct effect *effect = row->effect_or_null;
+    const struct part known = {.fields = effect->fields, .count = effect->field_count};
+    const struct part_field *field = part_find_or_null(known, field_id, 0);
+    CHECK(field != NULL);
+    const uint32_t index = (uint32_t)(field - effect->fields);
+    const struct field_form *form = &effect->forms[index];
+    const struct part_field *found = part_find_or_null(row->part, field_id, index);
+    if (form->text == FORM_ANY || found == NULL) {
+        return form->text == FORM_ANY;
+    }
+    /* An id without padding is sometimes a little shorter. */
+    return text_form_of(found, false) >= form->text && has_time(form, row->holding, found->text) &&
+           (!form->is_unique || 4 * found->text.size >= 3 * form->least_size) &&
+           (row->is_shared ||
+            ((form->word_count == 0 || count_words(row->part, found) == form->word_count) &&
+             has_words_in_order(row, index, found)));
+}
+
+bool forms_fit_timestamp(const struct copy *row)
+{
+    const struct time_offsets offsets = row->effect_or_null->timestamp_offsets;
+    return !offsets.is_known ||
+           is_in_time(offsets, row->holding, row->holding->version / MICROS_PER_SECOND);
+}
+
+bool forms_fit_area(const struct copy *row)
+{
+    return has_date(row->effect_or_null->area_date,
+                    row->holding,
+                    bytes_of_text(reference_short_name(row->holding->output)));
+}
+
+bool forms_is_shared(const struct final_state *state,
+                     const struct effect *effect,
+                     uint64_t field_id)
+{
+    struct text_pool scratch = {0};
+    struct pool_index *seen = pool_index_create(&scratch);
+    bool is = false;
+    for (record_id id = 1; !is && id <= state->run->message_count; id++) {
+        const struct copy *row = final_state_row(state, id, effect);
+        const struct part_field *found =
+            row == NULL ? NULL : part_find_or_null(row->part, field_id, 0);
+        if (found != NULL) {
+            bool *is_seen = pool_index_at(seen, found->text, sizeof(bool));
+            is = *is_seen;
+            *is_seen = true;
+        }
+    }
+    text_pool_fini(&scratch);
+    return is;
+}
+
+/* --- learning ---------------------------------------------------------------------------------- */
+
+/* Two messages may lawfully get the same time, or the same text around their markers. */
+static bool may_be_random_id(struct bytes text)
+{
+    bool has_letter = false;
+    for (size_t at = 0; at < text.size; at++) {
+        has_letter |= isalpha(text.data[at]) != 0;
+    }
+    return has_letter && text.size >= LONG_TEXT_SIZE && !parse_seconds(text, &(int64_t){0}) &&
+           words_find(text, BYTES_LITERAL(MARKER_PLACE), 0) == text.size;
+}
+
+/* A process may draw a short id of its own at each start. */
+static bool has_id_word(struct bytes text)
+{
+    size_t size = 0;
+    bool has_digit = false;
+    bool has = is_mixed_case_id(text) && text.size >= LONG_TEXT_SIZE;
+    for (size_t at = 0; at < text.size; at++) {
+        size = isalnum(text.data[at]) ? size + 1 : 0;
+        has_digit = size > 0 && (has_digit || isdigit(text.data[at]));
+        has |= has_digit && size > strlen("2027");
+    }
+    return has;
+}
+
+/* How often the value changes from one message to the next, or from `last_or_null` to the first. */
+static uint32_t count_changes(const struct final_state *state,
+                              const struct effect *effect,
+                              uint64_t field_id,
+                              const struct part_field *last_or_null)
+{
+    const struct part_field *last = last_or_null;
+    uint32_t count = 0;
+    for (record_id id = 1; id <= state->run->message_count; id++) {
+        const struct copy *row = final_state_row(state, id, effect);
+        const struct part_field *found =
+            row == NULL ? NULL : part_find_or_null(row->part, field_id, 0);
+        count += found != NULL && last != NULL && !bytes_equal(found->text, last->text);
+        last = found != NULL ? found : last;
+    }
+    return count;
+}
+
+static const struct part_field *
+value_in(const struct final_state *state, const struct effect *effect, uint64_t field_id)
+{
+    const struct copy *row = NULL;
+    for (record_id id = 1; row == NULL && id <= state->run->message_count; id++) {
+        row = final_state_row(state, id, effect);
+    }
+    return row == NULL ? NULL : part_find_or_null(row->part, field_id, 0);
+}
+
+static void see_value(struct field_form *form,
+                      const struct copy *row,
+                      const struct part_field *field_or_null,
+                      bool is_first)
+{
+    const enum text_form text = text_form_of(field_or_null, true);
+    form->text = is_first || text < form->text ? text : form->text;
+    if (form->text == FORM_ANY || field_or_null == NULL) {
+        *form = (struct field_form){0};
+        return;
+    }
+    const uint8_t first = text == FORM_LONG ? field_or_null->text.data[0] : 0;
+    form->first_digit = isdigit(first) && (is_first || first == form->first_digit) ? first : 0;
+    /* A number may be the size of a batch. */
+    form->is_steady &=
+        !has_id_word(field_or_null->text) && !part_number(field_or_null->text, &(int64_t){0});
+    form->is_unique &= may_be_random_id(field_or_null->text);
+    int64_t seconds = 0;
+    form->offsets.is_known &= parse_seconds(field_or_null->text, &seconds);
+    see_time(&form->offsets, row->holding, seconds, is_first);
+    const uint64_t format = format_of(field_or_null->text);
+    form->time_format = is_first || format == form->time_format ? format : 0;
+    see_date(&form->date, row->holding, field_or_null->text, is_first);
+    const size_t size = field_or_null->text.size;
+    form->least_size = is_first || size < form->least_size ? size : form->least_size;
+    const uint32_t words = count_words(row->part, field_or_null);
+    form->word_count = is_first || words == form->word_count ? words : 0;
+}
+
+/* Returns how many rows have been seen now. */
+static uint32_t see_state(struct effect *effect, const struct final_state *state, uint32_t count)
+{
+    for (record_id id = 1; id <= state->run->message_count; id++) {
+        const struct copy *row = final_state_row(state, id, effect);
+        if (row == NULL) {
+            continue;
+        }
+        for (uint32_t i = 0; i < effect->field_count; i++) {
+            const bool varies = field_varies(effect->rules[i]) && effect->fields[i].word == 0;
+            see_value(&effect->forms[i],
+                      row,
+                      varies ? part_find_or_null(row->part, effect->fields[i].id, i) : NULL,
+                      count == 0);
+        }
+        see_date(&effect->area_date,
+                 row->holding,
+                 bytes_of_text(reference_short_name(row->holding->output)),
+                 count == 0);
+        see_time(&effect->timestamp_offsets,
+                 row->holding,
+                 row->holding->version / MICROS_PER_SECOND,
+                 count++ == 0);
+    }
+    return count;
+}
+
+void forms_learn(const struct reference *reference,
+                 const struct final_state *trial,
+                 struct effect *effect)
+{
+    /* A time follows the clock only if it has met two of them. No experiment can set a real one. */
+    const bool may_be_time = effect->is_in_both_runs && !reference->has_real_clock;
+    const struct time_offsets dates = {.is_known = may_be_time, .is_daily = true};
+    effect->area_date = dates;
+    effect->forms = text_memory(reference->pool, effect->field_count + 1, sizeof(*effect->forms));
+    for (uint32_t i = 0; i < effect->field_count; i++) {
+        effect->forms[i] =
+            (struct field_form){.is_unique = effect->rules[i] == FIELD_MASKED,
+                                .is_steady = may_be_time && effect->rules[i] == FIELD_MASKED,
+                                .offsets.is_known = may_be_time,
+                                .date = dates};
+    }
+    effect->timestamp_offsets.is_known = may_be_time && effect->kind->column[0] != '\0';
+    const uint32_t count = see_state(effect, reference->twin, see_state(effect, trial, 0));
+    effect->timestamp_offsets.is_known &= count > 0;
+    effect->area_date.is_known &= count > 0;
+    for (uint32_t i = 0; i < effect->field_count; i++) {
+        const uint64_t id = effect->fields[i].id;
+        /* The twin may pass the end of a year. A date that can be read needs no twin. */
+        effect->forms[i].is_steady =
+            effect->forms[i].is_steady && count >= UNIQUE_ROWS_MIN &&
+            !effect->forms[i].offsets.is_known && !effect->forms[i].date.is_known &&
+            count_changes(trial, effect, id, NULL) == 0 &&
+            count_changes(reference->twin, effect, id, value_in(trial, effect, id)) > 0 &&
+            count_changes(reference->twin, effect, id, NULL) <= 1;
+        effect->forms[i].is_unique = effect->forms[i].is_unique && count >= UNIQUE_ROWS_MIN &&
+                                     !forms_is_shared(trial, effect, id) &&
+                                     !forms_is_shared(reference->twin, effect, id);
+    }
+}

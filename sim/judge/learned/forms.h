@@ -1,0 +1,30 @@
+/* What the values of a field have in common, although they vary without faults.
+ *
+ * No twin has the same time or random id as the run, so equality cannot judge them. What every run without faults
+ * agrees in is still owed. A value that breaks that is an assumption and no finding, because a few rows may
+ * agree by chance. */
+#ifndef SIM_JUDGE_LEARNED_FORMS_H
+#define SIM_JUDGE_LEARNED_FORMS_H
+
+#include "sim/judge/final/state.h"
+
+/* Give an effect the forms of its fields and of its cell's timestamp. The reference must have its twin. */
+void forms_learn(const struct reference *reference,
+                 const struct final_state *trial,
+                 struct effect *effect);
+
+/* Whether a row has a field of its effect in the form that it always has without faults. */
+bool forms_fit(const struct copy *row, uint64_t field_id);
+
+/* Likewise for the timestamp of a cell. */
+bool forms_fit_timestamp(const struct copy *row);
+
+/* Likewise for the date in the name of its table. That of an object is in a field. */
+bool forms_fit_area(const struct copy *row);
+
+/* Whether two messages have the same value in a field of an effect. */
+bool forms_is_shared(const struct final_state *state,
+                     const struct effect *effect,
+                     uint64_t field_id);
+
+#endif

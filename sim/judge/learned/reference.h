@@ -1,0 +1,281 @@
+/* What a worker makes of each sample when nothing fails, and how to find that in what a run stored. */
+#ifndef SIM_JUDGE_LEARNED_REFERENCE_H
+#define SIM_JUDGE_LEARNED_REFERENCE_H
+
+#include "scenarios/read/workers/terms.h"
+#include "sim/judge/contents/holdings.h"
+
+#define SHARD_NAME    "@shard"    /* in a flag: which of several like places a row is in */
+#define UNSTORED_NAME "@unstored" /* likewise: the messages that lack an effect without faults */
+
+/* The user's flags; each text may be NULL. */
+struct reference_flags {
+    const char *destination;
+    const char *compare;
+    const char *ignore;
+    const char *dead_letters;
+    const char
+        *at_least_once; /* the outputs of a job to which `forbids_duplicates` does not apply */
+    bool requires_order;
+    bool requires_latest;
+    bool requires_every_version;
+    bool forbids_duplicates;
+    bool keeps_state; /* so a result may stand for several messages */
+    bool keeps_order; /* the source delivers the messages of a key in their order */
+};
+
+/* A table, topic, queue or bucket. */
+struct reference_output {
+    struct reference_output *next;
+    const struct stored_form *form;
+    const char *name;
+    const char *pattern;
+    struct reference_output
+        *family; /* the first of those that stand for each other, as shards do */
+    bool has_siblings;
+    bool is_ignored;
+};
+
+enum field_rule {
+    FIELD_CONSTANT = 0, /* no experiment has changed it */
+    FIELD_COMPARED,     /* it follows the sample, or the data of --setup */
+    /* The rest differ between the messages of a sample. */
+    FIELD_MASKED,  /* it follows the clock, random numbers, batches or partitions */
+    FIELD_DERIVED, /* it follows only its message, as a hash does */
+    FIELD_STATE, /* it follows the earlier messages of its key, whose order and number are fixed */
+    FIELD_CUMULATIVE, /* it follows earlier messages, which may lawfully be reordered or repeated */
+    FIELD_RULE_COUNT,
+};
+
+static inline bool field_varies(enum field_rule rule)
+{
+    return rule >= FIELD_MASKED;
+}
+
+static inline bool field_is_compared(enum field_rule rule)
+{
+    return rule == FIELD_COMPARED || rule == FIELD_DERIVED || rule == FIELD_STATE;
+}
+
+enum text_form {
+    FORM_ANY = 0,
+    FORM_NOT_EMPTY,
+    FORM_WITH_DIGITS,
+    FORM_LONG, /* as a time is, and a default of 0 is not */
+};
+
+/* How far a time lies ahead of the clock at its write. */
+struct time_offsets {
+    bool is_known;
+    bool is_daily; /* only the date counts, of the time and of the clock */
+    int64_t least_s;
+    int64_t most_s;
+};
+
+/* What all values of a field that varies have in common; see forms.h. */
+struct field_form {
+    enum text_form text;
+    uint8_t first_digit; /* that all values of FORM_LONG begin with, or 0 */
+    bool is_unique;      /* to each message, as a random id is */
+    bool
+        is_steady; /* a run's rows agree in it, and it is no id, so it may be a date in any format */
+    size_t least_size;   /* of such an id */
+    uint32_t word_count; /* or 0, if that varies */
+    struct time_offsets offsets;
+    uint64_t time_format;     /* a digest of its unit and punctuation; 0 if they vary */
+    struct time_offsets date; /* the first one in its text */
+};
+
+enum effect_role {
+    EFFECT_OWED = 0,
+    EFFECT_STAGED,     /* a job reads it; it is owed once, and may then be deleted or repeated */
+    EFFECT_TEMPORARY,  /* the worker deletes or completes it */
+    EFFECT_SHARED,     /* each message replaces the last one's, as in a cursor */
+    EFFECT_OCCASIONAL, /* few messages have it, as with the name of a batch */
+    EFFECT_IGNORED,
+};
+
+/* Which messages of a sample have an effect; see selection.h. */
+enum selection {
+    SELECTION_NONE = 0,   /* its role tells */
+    SELECTION_OF_SUMS,    /* a row names one of the messages whose sum it has */
+    SELECTION_BY_MESSAGE, /* always the same ones, so the twin tells which owe it */
+    SELECTION_OF_EXAMPLES, /* a row names any message of a group, and is compared as if it named none */
+};
+
+/* Effects of any samples that lie in one output and column, and have their marker in the same field. */
+struct effect_kind {
+    struct effect_kind *next;
+    uint32_t index;
+    const struct reference_output *family;
+    uint64_t shape;
+    const char *column;
+    bool is_versioned; /* a later message of the key takes its place */
+    bool is_rewritten; /* several messages write to one place */
+    bool has_cumulative_field;
+    bool may_be_summary; /* some messages have no row, and a number in the rows varies */
+    bool is_owed;        /* for some sample */
+    bool has_examples;   /* likewise */
+};
+
+/* How much of the name of its area all copies of an effect have in common; see areas.h. */
+enum area_rule {
+    AREA_UNSEEN = 0,
+    AREA_EXACT,
+    AREA_PATTERN, /* all but dates and numbers */
+    AREA_FREE,
+};
+
+struct area_name {
+    struct area_name *next;
+    const char *whole; /* the first with this pattern */
+    const char *pattern;
+    const char *mask; /* of all with this pattern; see names.h */
+};
+
+struct effect_area {
+    enum area_rule rule;
+    struct area_name *names;
+    /* Set if the name follows the input: what the patterns of its siblings have in common. */
+    const char *prefix_or_null;
+    const char *suffix;
+};
+
+struct effect {
+    struct effect *next;
+    struct effect_kind *kind;
+    enum effect_role role;
+    enum selection selection;
+    struct part_field *fields; /* of all its copies; the text of one that varies means nothing */
+    enum field_rule *rules;
+    uint32_t field_count;
+    struct field_form *forms; /* by field */
+    const struct id_link *links;
+    struct effect_area area;
+    bool is_deletion;     /* of what --setup has for the message */
+    bool is_in_both_runs; /* of the survey, so its constants follow neither the clock nor batches */
+    bool is_receipt;      /* it has only the id of a message whose data is elsewhere */
+    bool is_stage;        /* on the way to a table, whatever its role */
+    bool has_shard_by_message; /* each message always goes to the same one of several areas */
+    bool has_count_by_message; /* not every message has just one, but each always has as many */
+    bool has_fixed_timestamp;  /* of a cell */
+    int64_t timestamp;
+    struct time_offsets timestamp_offsets; /* if it follows the clock */
+    struct time_offsets area_date;         /* in the name of its table */
+    uint32_t multiple;                     /* how many equal copies a message got */
+    struct effect_evidence *evidence;      /* of inference.c */
+};
+
+/* Whether its rows are what the program is for, as against bookkeeping and steps on the way. */
+static inline bool effect_is_result(const struct effect *effect)
+{
+    return effect->role == EFFECT_OWED || effect->selection != SELECTION_NONE;
+}
+
+struct reference_sample {
+    struct part message;  /* with "{n}" for its marker */
+    struct part envelope; /* its key and attributes, likewise */
+    struct part inputs;   /* those of them on which the effects depend */
+    struct effect *effects;
+    const struct tie *ties;
+    uint32_t follows; /* the entity of the sample so many before it; 0: it has its own */
+    const struct signature *signatures;        /* of a follower */
+    bool is_stored;                            /* it has a copy in an output that is judged */
+    bool is_counted;                           /* it adds to a total */
+    bool has_selection;                        /* among its effects */
+    const struct effect_kind *deletes_or_null; /* of the earlier messages of its key */
+};
+
+/* Whether a message of it may be handled in full, and yet have no row of its own. */
+static inline bool sample_needs_no_row(const struct reference_sample *sample)
+{
+    return sample->is_counted || sample->has_selection;
+}
+
+struct reference {
+    struct text_pool *pool;
+    struct reference_flags flags;
+    struct reference_sample samples[WORKER_SAMPLES_MAX];
+    uint32_t sample_count;
+    bool has_offsets; /* its source */
+    bool has_real_clock;
+    const struct final_state *twin; /* that all runs share; reference_fini destroys it */
+    struct unmarked_place *unmarked_places;
+    struct area *areas;
+    struct reference_output *outputs;
+    struct effect_kind *kinds;
+    uint32_t kind_count;
+    struct pool_index
+        *borrowed; /* names of fields with another message's marker, such as a batch's id */
+    struct totals *totals;
+};
+
+enum placement {
+    PLACEMENT_ORDINARY = 0,
+    PLACEMENT_LETTER,    /* it is a dead letter if it is complete */
+    PLACEMENT_MISROUTED, /* it is an effect, but in a sibling of its area */
+    PLACEMENT_STRAY,     /* it lies among the effects of its sample, and has the form of none */
+};
+
+/* A part of a holding that is about a message. */
+struct copy {
+    struct copy *next; /* the one before it, of the same message */
+    const struct holding *holding;
+    uint32_t part_index;
+    struct part part; /* with "{n}" for the marker */
+    record_id record;
+    bool is_shared; /* with other messages */
+    bool
+        is_example; /* among the rows that name no message, it stands for one of SELECTION_OF_EXAMPLES */
+    uint64_t shape;
+    struct effect *effect_or_null;
+    /* Only in an account. */
+    uint32_t delivered_at; /* of its message, last before the write */
+    bool follows_failure;  /* since its message was first delivered */
+    enum placement placement;
+};
+
+/* Whether a message has added the amount in this field of its effect to its own row once more. */
+bool copy_is_added_again(const struct copy *copy, uint32_t field);
+
+/* Whether each sample that has effects has a selection among them. */
+bool reference_has_selection(const struct reference *reference);
+
+void reference_fini(struct reference *reference);
+
+/* Assert the invariants of a finished reference. */
+void reference_check(const struct reference *reference);
+
+/* The copies in one part, as a list; NULL if it has no marker. They have no effect yet. */
+struct copy *reference_copies(const struct reference *reference,
+                              struct holdings *holdings,
+                              const struct holding *holding,
+                              uint32_t part_index);
+
+/* The family of a holding's output, also if its name differs only in words that varied without faults; or NULL. */
+const struct reference_output *reference_family(const struct reference *reference,
+                                                const struct holding *holding);
+
+/* NULL if no sample had an effect of the copy's kind. */
+struct effect_kind *reference_kind(const struct reference *reference, const struct copy *copy);
+
+/* The effect of a sample that a copy is closest to, or NULL. */
+struct effect *
+reference_match(const struct reference *reference, uint32_t sample, const struct copy *copy);
+
+/* 0 if a part agrees with all that does not vary. */
+uint32_t effect_distance(const struct effect *effect, struct part part);
+
+/* Whether a part has the value of one field of the effect. */
+bool effect_agrees(const struct effect *effect, uint32_t field, struct part part);
+
+/* Whether the user says that an output takes dead letters. */
+bool reference_is_for_letters(const struct reference *reference, const char *output);
+
+/* Whether the guarantee of an output is stronger than at-least-once. */
+bool reference_forbids_duplicates(const struct reference *reference, const char *output);
+
+/* The last segment of a resource's name. */
+const char *reference_short_name(const char *output);
+
+#endif

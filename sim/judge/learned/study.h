@@ -1,0 +1,65 @@
+/* The runs without faults that the judge may ask for. Each differs from the trial run in one respect. */
+#ifndef SIM_JUDGE_LEARNED_STUDY_H
+#define SIM_JUDGE_LEARNED_STUDY_H
+
+#include "sim/judge/contents/holdings.h"
+
+enum experiment_kind {
+    EXPERIMENT_NONE = 0,
+    /* More messages, with another clock, random numbers, latency, batches, partitions and offsets. */
+    EXPERIMENT_UNLIKE,
+    EXPERIMENT_SHIFTED, /* the same messages and batches; another clock, random numbers and offsets */
+    EXPERIMENT_REBATCHED, /* the same messages, in other batches and partitions */
+    EXPERIMENT_ALONE,     /* one at a time, of only some samples */
+    EXPERIMENT_VARIANTS,  /* one at a time, with other values than their samples */
+    EXPERIMENT_SETUP,     /* with other values in the data of --setup */
+    EXPERIMENT_TWIN,      /* more messages, one at a time, while a year ends */
+    EXPERIMENT_WITHHELD,  /* without the first messages of the first key */
+    EXPERIMENT_REPEATED,  /* each message comes twice */
+    EXPERIMENT_ENVELOPE,  /* with other values in their keys or attributes */
+    EXPERIMENT_REJECTED,  /* the destination refuses some rows */
+    EXPERIMENT_MALFORMED, /* some messages cannot be parsed */
+};
+
+/* The variants of the data of --setup. A key is a value that a sample has too. The worker may look things up
+ * by it, so each key is changed alone. The other values are changed alone only if it cannot bear all at once. */
+enum {
+    VARIANT_OF_ALL_VALUES = 0,
+    VARIANT_OF_BOOLEANS,
+    VARIANT_OF_FIRST_KEY,
+    VARIANT_OF_FIRST_VALUE = VARIANT_OF_FIRST_KEY + 4,
+    VARIANT_COUNT = VARIANT_OF_FIRST_VALUE + 8,
+};
+
+struct variation {
+    enum experiment_kind kind;
+    /* A bit for each sample of EXPERIMENT_ALONE; the variant of EXPERIMENT_SETUP; or for
+     * EXPERIMENT_ENVELOPE the id of one field of the envelopes, or 0 for all. */
+    uint64_t argument;
+};
+
+struct laboratory {
+    void *context;
+    /* The caller destroys the result. NULL if there is no such run; EXPERIMENT_UNLIKE always has one. */
+    struct holdings *(*run_or_null)(void *context, struct variation variation);
+    bool has_real_clock; /* so no experiment can set it */
+};
+
+/* Makes each run once, when it is first needed. Zeroed but for the laboratory, it is empty. */
+struct study {
+    const struct laboratory *laboratory;
+    struct buffer done; /* private */
+};
+
+/* The result lives as long as the study, and may be NULL. */
+struct holdings *study_run(struct study *study, struct variation variation);
+/* Let a run outlive the study. The caller destroys it. */
+void study_give_away(struct study *study, const struct holdings *run);
+void study_fini(struct study *study);
+
+static inline struct holdings *study_once(struct study *study, enum experiment_kind kind)
+{
+    return study_run(study, (struct variation){.kind = kind});
+}
+
+#endif

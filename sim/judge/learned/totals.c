@@ -1,0 +1,547 @@
+#include "sim/judge/learned/totals.h"
+
+#include "scenarios/read/workers/markers.h"
+#include "sim/judge/contents/names.h"
+#include "sim/os/words.h"
+#include "sinks/base/digest.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define GROWTH_STEPS 3u
+/* Seconds since 1970 lie between these. */
+#define TIME_MIN (INT64_C(1300000000) * PART_ONE)
+#define TIME_MAX (INT64_C(2200000000) * PART_ONE)
+
+struct tally_entry {
+    struct tally_entry *next;
+    const struct holding *holding;
+    struct measure *measure;
+    int64_t amount;
+    struct bytes value;      /* of MEASURE_VALUES, as a key */
+    uint32_t *round_or_null; /* in which that was last counted */
+};
+
+/* Sums of hashes and times overflow, and are then no totals. */
+static int64_t plus(int64_t sum, int64_t amount, int64_t times)
+{
+    return (int64_t)((uint64_t)sum + (uint64_t)amount * (uint64_t)times);
+}
+
+const char *totals_describe(struct text_pool *pool, const struct measure *measure)
+{
+    static const char *const words[] = {[MEASURE_ROWS] = "the number of rows",
+                                        [MEASURE_VALUES] = "the number of different values of",
+                                        [MEASURE_SUM] = "the sum of",
+                                        [MEASURE_LOGGED_SUM] = "the sum of",
+                                        [MEASURE_PLACE] = "one row's",
+                                        [MEASURE_PEAK] = "the running total"};
+    const char *text =
+        text_format(pool,
+                    "%s%s%s%s%s%s in %s",
+                    words[measure->kind],
+                    measure->kind == MEASURE_ROWS && measure->field[0] != '\0' ? " with" : "",
+                    measure->field[0] == '\0' ? "" : " ",
+                    measure->field,
+                    measure->group[0] == '\0' ? "" : " for ",
+                    measure->group,
+                    reference_short_name(measure->family->name));
+    return words_printable(pool, bytes_of_text(text));
+}
+
+bool totals_is_unjudged_counter(const struct measure *measure)
+{
+    return measure->keeps_growing && !measure->is_total && !measure->has_totals_by_place &&
+           !measure->is_bookkeeping;
+}
+
+bool totals_have(const struct totals *totals,
+                 const struct reference_output *family,
+                 const char *field)
+{
+    const struct measure *measure = totals->measures;
+    while (measure != NULL && !(measure->is_total && measure->family == family &&
+                                strcmp(measure->field, field) == 0)) {
+        measure = measure->next;
+    }
+    return measure != NULL;
+}
+
+bool totals_have_sum(const struct totals *totals,
+                     const struct reference_output *family,
+                     const char *field)
+{
+    bool has = false;
+    for (const struct measure *measure = totals->measures; measure != NULL;
+         measure = measure->next) {
+        has |= measure->is_total && measure->family == family && measure->kind > MEASURE_VALUES &&
+               measure->kind != MEASURE_PEAK && strcmp(measure->field, field) == 0;
+    }
+    return has;
+}
+
+static bool is_exempt(const struct reference *reference, const struct measure *measure)
+{
+    return names_list_resource(reference->flags.ignore, measure->family->name) ||
+           names_list_field(reference->flags.ignore, measure->field);
+}
+
+static struct measure *measure_in_group(struct tally *tally,
+                                        const struct holding *holding,
+                                        const struct reference_output *family,
+                                        enum measure_kind kind,
+                                        const char *field,
+                                        const char *group)
+{
+    struct totals *totals = tally->reference->totals;
+    const bool is_of_place = kind == MEASURE_PLACE;
+    const struct bytes key =
+        bytes_of_text(text_format(&tally->run->pool,
+                                  "%d %s %s %s %s",
+                                  (int)kind,
+                                  family->form->service->model->name,
+                                  is_of_place ? (const char *)holding->place.data : family->name,
+                                  field,
+                                  group));
+    struct measure *measure = pool_index_find_or_null(totals->index, key);
+    if (measure == NULL && tally->adds_measures) {
+        measure = *totals->end = pool_index_at(totals->index, key, sizeof(*measure));
+        totals->end = &measure->next;
+        *measure =
+            (struct measure){.index = totals->measure_count++,
+                             .kind = kind,
+                             .family = family,
+                             .field = text_copy(tally->reference->pool, bytes_of_text(field)),
+                             .group = text_copy(tally->reference->pool, bytes_of_text(group))};
+        measure->is_bookkeeping = is_exempt(tally->reference, measure);
+    }
+    return measure;
+}
+
+static struct measure *measure_of(struct tally *tally,
+                                  const struct holding *holding,
+                                  const struct reference_output *family,
+                                  enum measure_kind kind,
+                                  const char *field)
+{
+    return measure_in_group(tally, holding, family, kind, field, "");
+}
+
+static void add_entry(struct tally *tally, struct tally_entry entry)
+{
+    if (entry.measure != NULL) {
+        entry.next = tally->entries;
+        tally->entries =
+            memcpy(text_memory(&tally->run->pool, 1, sizeof(entry)), &entry, sizeof(entry));
+    }
+}
+
+static void see_step(struct measure *measure,
+                     const struct holding *holding,
+                     const struct part_field *field,
+                     int64_t amount)
+{
+    const struct holding *earlier = holding->earlier_or_null;
+    const struct part_field *old =
+        earlier == NULL || earlier->parts.count == 0
+            ? NULL
+            : part_find_or_null(earlier->parts.items[earlier->parts.count - 1], field->id, 0);
+    int64_t before = 0;
+    if (old != NULL && part_number(old->text, &before) && before != amount &&
+        (amount < TIME_MIN || amount > TIME_MAX)) {
+        measure->steps++;
+        measure->has_risen |= amount > before;
+        measure->has_fallen |= amount < before;
+    }
+    measure->keeps_growing |= holding->is_increment;
+}
+
+static void add_number(struct tally *tally,
+                       const struct holding *holding,
+                       const struct reference_output *family,
+                       const struct part_field *field)
+{
+    struct tally_entry entry = {.holding = holding};
+    if (!part_number(field->text, &entry.amount) ||
+        (field->name[0] == '@' && strcmp(field->name, "@data") != 0)) {
+        return;
+    }
+    struct measure *sum = entry.measure =
+        measure_of(tally, holding, family, MEASURE_SUM, field->name);
+    if (sum == NULL) {
+        return;
+    }
+    add_entry(tally, entry);
+    if (tally->adds_measures) {
+        see_step(sum, holding, field, entry.amount);
+    }
+    if (holding->form->store == STORE_LOG) {
+        entry.measure = measure_of(tally, holding, family, MEASURE_LOGGED_SUM, field->name);
+        add_entry(tally, entry);
+    } else if (holding->place.size > 0 && !holding_is_consumed(holding) &&
+               holding->form->store != STORE_WAREHOUSE) {
+        entry.measure = measure_of(tally, holding, family, MEASURE_PLACE, field->name);
+        tally->has_new_place |= entry.measure == NULL && sum->has_totals_by_place;
+        add_entry(tally, entry);
+        if (entry.measure != NULL && tally->adds_measures) {
+            entry.measure->sum_or_null = sum;
+        }
+    }
+}
+
+static void add_value(struct tally *tally,
+                      const struct holding *holding,
+                      const struct reference_output *family,
+                      const struct part_field *field)
+{
+    struct tally_entry entry = {.holding = holding,
+                                .measure =
+                                    measure_of(tally, holding, family, MEASURE_VALUES, field->name),
+                                .amount = PART_ONE};
+    if (entry.measure != NULL) {
+        tally->values =
+            tally->values == NULL ? pool_index_create(&tally->run->pool) : tally->values;
+        entry.value = bytes_of_text(text_format(&tally->run->pool,
+                                                "%" PRIu32 " %" PRIx64,
+                                                entry.measure->index,
+                                                digest_bytes(field->text)));
+        entry.round_or_null = pool_index_at(tally->values, entry.value, sizeof(uint32_t));
+        add_entry(tally, entry);
+    }
+}
+
+/* Any field that its sample fixes may be what a balance is kept by. The runs show which one is. */
+static void
+add_peaks(struct tally *tally, const struct reference_output *family, const struct copy *copy)
+{
+    const struct reference *reference = tally->reference;
+    const struct effect *effect =
+        reference_match(reference, tally->run->messages[copy->record].sample, copy);
+    for (uint32_t i = 0; effect != NULL && i < effect->field_count; i++) {
+        const struct part_field *field = part_find_or_null(copy->part, effect->fields[i].id, i);
+        struct tally_entry entry = {.holding = copy->holding};
+        if (effect->rules[i] != FIELD_CUMULATIVE || field == NULL || field->word != 0 ||
+            !part_number(field->text, &entry.amount)) {
+            continue;
+        }
+        entry.measure = measure_of(tally, copy->holding, family, MEASURE_PEAK, field->name);
+        add_entry(tally, entry);
+        for (const struct part_field *by = effect->fields;
+             by < effect->fields + effect->field_count;
+             by++) {
+            if (by->word == 0 && !field_varies(effect->rules[by - effect->fields]) &&
+                words_find(by->text, BYTES_LITERAL(MARKER_PLACE), 0) == by->text.size) {
+                const char *group = text_format(
+                    &tally->run->pool, "%s %s", by->name, text_copy(&tally->run->pool, by->text));
+                entry.measure = measure_in_group(
+                    tally, copy->holding, family, MEASURE_PEAK, field->name, group);
+                add_entry(tally, entry);
+            }
+        }
+    }
+}
+
+/* What becomes of it is an effect of that message. */
+static bool is_given_for_message(const struct tally *tally, const struct holding *holding)
+{
+    if (holding->request != 0) {
+        return false;
+    }
+    struct buffer records = holding_records(tally->run, holding);
+    const bool is = records.size > 0;
+    buffer_fini(&records);
+    return is;
+}
+
+void tally_add(struct tally *tally,
+               const struct holding *holding,
+               uint32_t part_index,
+               const struct copy *copies_or_null)
+{
+    const struct reference_output *family = reference_family(tally->reference, holding);
+    const struct effect_kind *kind =
+        copies_or_null == NULL ? NULL : reference_kind(tally->reference, copies_or_null);
+    const struct part part = holding->parts.items[part_index];
+    if (kind != NULL && kind->has_cumulative_field && !kind->is_rewritten) {
+        add_peaks(tally, kind->family, copies_or_null);
+    }
+    if (family == NULL || holding->is_deletion || is_given_for_message(tally, holding) ||
+        (copies_or_null != NULL &&
+         (kind == NULL || !(kind->is_rewritten || kind->may_be_summary)))) {
+        return;
+    }
+    if (copies_or_null == NULL) {
+        add_entry(tally,
+                  (struct tally_entry){
+                      .holding = holding,
+                      .measure = measure_of(tally, holding, family, MEASURE_ROWS, holding->column),
+                      .amount = PART_ONE});
+    }
+    for (uint32_t i = 0; i < part.count; i++) {
+        if (part.fields[i].word == 0) {
+            add_number(tally, holding, family, &part.fields[i]);
+        }
+        if (part.fields[i].word == 0 && copies_or_null == NULL) {
+            add_value(tally, holding, family, &part.fields[i]);
+        }
+    }
+}
+
+void tally_read(struct tally *tally, struct tally_reading *readings)
+{
+    memset(readings, 0, tally->reference->totals->measure_count * sizeof(*readings));
+    tally->round++;
+    for (const struct tally_entry *entry = tally->entries; entry != NULL; entry = entry->next) {
+        const struct holding *holding = entry->holding;
+        struct tally_reading *reading = &readings[entry->measure->index];
+        const bool counts_all =
+            holding->form->store == STORE_LOG && entry->measure->kind != MEASURE_SUM;
+        bool counts = counts_all || holding_is_current(holding);
+        if (counts && entry->round_or_null != NULL) {
+            counts = *entry->round_or_null != tally->round && holding->request != 0;
+            *entry->round_or_null = tally->round;
+        }
+        const bool is_given = holding->request == 0 && entry->round_or_null == NULL &&
+                              holding->earlier_or_null == NULL;
+        if (entry->measure->kind != MEASURE_PEAK) {
+            reading->value = plus(reading->value, entry->amount, (int64_t)counts - is_given);
+        } else if (counts && llabs(entry->amount) > llabs(reading->value)) {
+            reading->value = entry->amount;
+        }
+        reading->last_or_null = reading->last_or_null == NULL ? holding : reading->last_or_null;
+    }
+}
+
+static enum tally_verdict compare(const struct reference *reference,
+                                  const struct measure *measure,
+                                  const struct tally_messages *by_sample,
+                                  struct tally_reading *reading)
+{
+    bool adds = false;
+    bool subtracts = false;
+    int64_t rounding = 0;
+    reading->least = reading->most = 0;
+    for (uint32_t i = 0; i < reference->sample_count; i++) {
+        const int64_t weight = measure->weights[i];
+        const uint32_t all = by_sample[i].due + by_sample[i].possible;
+        reading->least = plus(reading->least, weight, weight > 0 ? by_sample[i].due : all);
+        reading->most = plus(reading->most, weight, weight > 0 ? all : by_sample[i].due);
+        rounding += weight % PART_ONE == 0 ? 0 : 2 * all;
+        adds |= weight > 0;
+        subtracts |= weight < 0;
+    }
+    const bool is_below = plus(reading->least, reading->value, -1) > rounding;
+    if (!is_below && plus(reading->value, reading->most, -1) <= rounding) {
+        return TALLY_RIGHT;
+    }
+    return adds == subtracts ? TALLY_WRONG : is_below == adds ? TALLY_SHORT : TALLY_EXCESS;
+}
+
+/* Where each instance or each hour gets a row of its own, only the sum over the rows is known. */
+enum tally_verdict tally_judge(const struct tally *tally,
+                               const struct measure *measure,
+                               const struct tally_messages *by_sample,
+                               struct tally_reading *reading)
+{
+    return !measure->is_total || (measure->kind == MEASURE_PLACE && tally->has_new_place)
+               ? TALLY_RIGHT
+               : compare(tally->reference, measure, by_sample, reading);
+}
+
+/* --- learning ---------------------------------------------------------------------------------- */
+
+static const struct tally_reading *read_run(struct tally *tally)
+{
+    for (const struct holding *holding = tally->run->first_or_null; holding != NULL;
+         holding = holding->next) {
+        for (uint32_t i = 0; i < holding->parts.count; i++) {
+            tally_add(
+                tally, holding, i, reference_copies(tally->reference, tally->run, holding, i));
+        }
+    }
+    struct tally_reading *readings =
+        text_memory(&tally->run->pool, tally->reference->totals->measure_count, sizeof(*readings));
+    tally_read(tally, readings);
+    return readings;
+}
+
+/* The second run has more messages, so a total must have grown. */
+static bool may_be_total(const struct reference *reference, const struct measure *measure)
+{
+    return !measure->is_bookkeeping && !measure->is_random &&
+           measure->seen[0] != measure->seen[1] && measure->seen[0] != 0 &&
+           (!measure->family->is_ignored ||
+            (measure->keeps_growing && reference->flags.forbids_duplicates));
+}
+
+/* True if one may be a total. */
+static bool find_measures(struct reference *reference, const struct survey *survey)
+{
+    struct totals *totals = reference->totals = text_memory(reference->pool, 1, sizeof(*totals));
+    struct tally tallies[SURVEY_PAIR];
+    *totals =
+        (struct totals){.index = pool_index_create(reference->pool), .end = &totals->measures};
+    for (uint32_t i = 0; i < SURVEY_PAIR; i++) {
+        tallies[i] =
+            (struct tally){.reference = reference, .run = survey->runs[i], .adds_measures = true};
+        const struct tally_reading *readings = read_run(&tallies[i]);
+        for (struct measure *measure = totals->measures; measure != NULL; measure = measure->next) {
+            measure->seen[i] = readings[measure->index].value;
+        }
+    }
+    /* The second run has all messages of the first, so it has their hashes, but not their times. */
+    for (const struct tally_entry *entry = tallies[0].entries; entry != NULL; entry = entry->next) {
+        entry->measure->is_random |=
+            entry->round_or_null != NULL &&
+            (tallies[1].values == NULL ||
+             pool_index_find_or_null(tallies[1].values, entry->value) == NULL);
+    }
+    bool has_candidate = false;
+    for (struct measure *measure = totals->measures; measure != NULL; measure = measure->next) {
+        measure->keeps_growing |= measure->steps >= GROWTH_STEPS &&
+                                  measure->has_risen != measure->has_fallen &&
+                                  measure->seen[0] != measure->seen[1];
+        has_candidate |= may_be_total(reference, measure);
+    }
+    return has_candidate;
+}
+
+/* A worker that keeps its own offsets may release nothing. */
+static void count_finished(const struct holdings *run, struct tally_messages *by_sample)
+{
+    bool releases = false;
+    for (record_id id = 1; id <= run->message_count; id++) {
+        releases |= run->messages[id].is_released;
+    }
+    for (record_id id = 1; id <= run->message_count; id++) {
+        const struct held_message *message = &run->messages[id];
+        by_sample[message->sample].due +=
+            message->deliveries > 0 && (message->is_released || !releases);
+    }
+}
+
+struct totals_reading totals_read(const struct reference *reference, struct holdings *run)
+{
+    struct totals_reading reading = {
+        .readings = read_run(&(struct tally){.reference = reference, .run = run})};
+    count_finished(run, reading.counts);
+    return reading;
+}
+
+enum tally_verdict totals_compare(const struct reference *reference,
+                                  const struct measure *measure,
+                                  const struct totals_reading *reading)
+{
+    return compare(reference,
+                   measure,
+                   reading->counts,
+                   &(struct tally_reading){.value = reading->readings[measure->index].value});
+}
+
+/* The run has no other messages than the sample's, and those of earlier samples that it follows. */
+static void see_sample(struct reference *reference, uint32_t sample, struct holdings *run)
+{
+    const struct totals_reading reading = totals_read(reference, run);
+    for (struct measure *measure = reference->totals->measures;
+         measure != NULL && reading.counts[sample].due > 0;
+         measure = measure->next) {
+        int64_t value = reading.readings[measure->index].value;
+        for (uint32_t i = 0; i < sample; i++) {
+            value = plus(value, measure->weights[i], -(int64_t)reading.counts[i].due);
+        }
+        measure->weights[sample] = value / reading.counts[sample].due;
+        /* A part of a row for each message is one row for each batch. */
+        measure->is_random |=
+            measure->kind <= MEASURE_VALUES && measure->weights[sample] % PART_ONE != 0;
+    }
+}
+
+bool totals_add_own_numbers(const struct reference *reference, const struct measure *measure)
+{
+    bool does = false;
+    for (uint32_t i = 0; i < reference->sample_count; i++) {
+        const struct part message = reference->samples[i].message;
+        bool has = measure->weights[i] == 0;
+        for (uint32_t k = 0; !has && k < message.count; k++) {
+            int64_t number = 0;
+            has = message.fields[k].word == 0 && part_number(message.fields[k].text, &number) &&
+                  number == measure->weights[i];
+        }
+        if (!has) {
+            return false;
+        }
+        does |= measure->weights[i] > PART_ONE;
+    }
+    return does;
+}
+
+/* An offset counts the messages of the first run, and the gaps of the second as well. */
+static bool is_offset(const struct reference *reference,
+                      const struct survey *survey,
+                      const struct measure *measure)
+{
+    const int64_t count = survey->runs[0]->message_count * PART_ONE;
+    return reference->has_offsets &&
+           (measure->seen[0] == count || measure->seen[0] == count - PART_ONE);
+}
+
+/* A run in which the messages came together, and added less than their own numbers, has lost updates. */
+static bool fits(const struct reference *reference,
+                 const struct measure *measure,
+                 const struct tally_messages *counts,
+                 int64_t value)
+{
+    const enum tally_verdict verdict =
+        compare(reference, measure, counts, &(struct tally_reading){.value = value});
+    return verdict == TALLY_RIGHT || (verdict == TALLY_SHORT && measure->steps > 0 &&
+                                      totals_add_own_numbers(reference, measure));
+}
+
+/* The furthest value is the last only if no amount takes back another. */
+static bool has_one_sign(const struct reference *reference, const struct measure *measure)
+{
+    bool adds = false;
+    bool subtracts = false;
+    for (uint32_t i = 0; i < reference->sample_count; i++) {
+        adds |= measure->weights[i] > 0;
+        subtracts |= measure->weights[i] < 0;
+    }
+    return adds != subtracts;
+}
+
+static void finish(struct reference *reference, const struct survey *survey)
+{
+    struct tally_messages counts[SURVEY_PAIR][WORKER_SAMPLES_MAX] = {{{0}}};
+    for (uint32_t i = 0; i < SURVEY_PAIR; i++) {
+        count_finished(survey->runs[i], counts[i]);
+    }
+    for (struct measure *measure = reference->totals->measures; measure != NULL;
+         measure = measure->next) {
+        measure->is_total = may_be_total(reference, measure);
+        for (uint32_t i = 0; i < SURVEY_PAIR; i++) {
+            measure->is_total &= fits(reference, measure, counts[i], measure->seen[i]);
+        }
+        measure->is_total &= measure->kind != MEASURE_PEAK || has_one_sign(reference, measure);
+        measure->is_bookkeeping |= !measure->is_total && is_offset(reference, survey, measure);
+        for (uint32_t i = 0; measure->is_total && i < reference->sample_count; i++) {
+            reference->samples[i].is_counted |= measure->weights[i] != 0;
+        }
+        if (measure->is_total && measure->sum_or_null != NULL) {
+            measure->sum_or_null->has_totals_by_place = true;
+        }
+        reference->totals->has_total |= measure->is_total;
+    }
+}
+
+void totals_learn(struct reference *reference, const struct survey *survey, struct study *study)
+{
+    const bool has_candidate = find_measures(reference, survey);
+    for (uint32_t i = 0; has_candidate && i < reference->sample_count; i++) {
+        struct holdings *run =
+            study_run(study, (struct variation){EXPERIMENT_ALONE, UINT64_C(1) << i});
+        if (run != NULL) {
+            see_sample(reference, i, run);
+        }
+    }
+    finish(reference, survey);
+}

@@ -1,0 +1,20 @@
+/* Values that differ between the messages of a sample, and yet follow from the input.
+ *
+ * The messages of all runs are made alike, so one longer run without faults is the twin of each. A value that
+ * is the same there as in the trial run follows neither the clock, nor random numbers, nor batches. Further
+ * runs show whether it follows only its message, the earlier ones of its key, or any earlier ones. */
+#ifndef SIM_JUDGE_LEARNED_TWIN_H
+#define SIM_JUDGE_LEARNED_TWIN_H
+
+#include "sim/judge/final/state.h"
+#include "sim/judge/learned/reference.h"
+#include "sim/judge/learned/study.h"
+
+/* Give masked fields the rules FIELD_DERIVED, FIELD_STATE and FIELD_CUMULATIVE. */
+void twin_learn(struct reference *reference, struct holdings *trial, struct study *study);
+
+/* Call when the roles and areas are final. It gives the reference the twin that all runs share, and tells each
+ * effect what its rows have in common there and in the trial run, although their values vary. */
+void twin_keep(struct reference *reference, const struct final_state *trial, struct study *study);
+
+#endif

@@ -1,0 +1,557 @@
+#include "sim/judge/learned/unmarked.h"
+
+#include "scenarios/read/workers/markers.h"
+#include "sim/judge/contents/names.h"
+#include "sim/judge/learned/links.h"
+#include "sim/judge/learned/totals.h"
+#include "sim/os/words.h"
+#include "sinks/base/digest.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define QUANTITY_MAX (INT64_C(1000000000) * PART_ONE) /* a larger number may be a time */
+
+/* Some fields of the rows in a place. */
+struct projection {
+    const struct reference *reference;
+    const struct copy *example;
+    const struct unmarked_field *first;
+    const struct unmarked_field *end_or_null;
+    bool has_redelivery; /* so what follows deliveries is left out */
+    bool counts_copies;
+    bool has_only_identity;
+};
+
+struct row_set {
+    uint64_t digest; /* in which the order of the rows does not show */
+    uint32_t row_count;
+    uint32_t distinct_count;
+};
+
+static bool
+is_beside(const struct reference *reference, const struct copy *row, const struct copy *example)
+{
+    return row->holding->form == example->holding->form &&
+           row->holding->is_deletion == example->holding->is_deletion &&
+           strcmp(row->holding->area_pattern, example->holding->area_pattern) == 0 &&
+           strcmp(row->holding->column, example->holding->column) == 0 &&
+           reference_family(reference, row->holding) ==
+               reference_family(reference, example->holding);
+}
+
+static bool is_in(struct projection projection, const struct copy *row)
+{
+    return holding_is_current(row->holding) &&
+           is_beside(projection.reference, row, projection.example);
+}
+
+/* 0 if the row has none of the fields. */
+static uint64_t digest_of(struct projection projection, const struct copy *row)
+{
+    uint64_t digest = 0;
+    for (const struct unmarked_field *field = projection.first; field != projection.end_or_null;
+         field = field->next) {
+        const struct part_field *found = part_find_or_null(row->part, field->id, 0);
+        if (found != NULL && !(projection.has_redelivery && field->follows_deliveries) &&
+            (field->is_identity || !projection.has_only_identity)) {
+            digest = digest_fold(digest_fold(digest, field->id), digest_bytes(found->text));
+        }
+    }
+    return digest;
+}
+
+static struct row_set set_of(struct projection projection, const struct final_state *state)
+{
+    struct text_pool scratch = {0};
+    struct pool_index *seen = pool_index_create(&scratch);
+    struct row_set set = {0};
+    for (const struct copy *row = state->unmarked; row != NULL; row = row->next) {
+        const uint64_t digest = is_in(projection, row) ? digest_of(projection, row) : 0;
+        if (digest == 0) {
+            continue;
+        }
+        bool *is_seen = pool_index_at(
+            seen, (struct bytes){(const uint8_t *)&digest, sizeof(digest)}, sizeof(bool));
+        set.digest += *is_seen && !projection.counts_copies ? 0 : digest_mix(digest);
+        set.row_count++;
+        set.distinct_count += !*is_seen;
+        *is_seen = true;
+    }
+    text_pool_fini(&scratch);
+    return set;
+}
+
+static bool are_equal(struct projection projection,
+                      const struct final_state *one,
+                      const struct final_state *other)
+{
+    return set_of(projection, one).digest == set_of(projection, other).digest;
+}
+
+static const struct unmarked_place *place_or_null(const struct reference *reference,
+                                                  const struct copy *row)
+{
+    const struct unmarked_place *place = reference->unmarked_places;
+    while (place != NULL && !is_beside(reference, row, place->example)) {
+        place = place->next;
+    }
+    return place;
+}
+
+bool unmarked_is_known(const struct reference *reference, const struct copy *row)
+{
+    const struct unmarked_place *place = place_or_null(reference, row);
+    return place != NULL && names_fit(place->mask, row->holding->area, reference->has_real_clock);
+}
+
+static struct bytes key_of(const struct part_field *field)
+{
+    return (struct bytes){(const uint8_t *)&field->id, sizeof(field->id)};
+}
+
+const struct part_field *unmarked_new_field(const struct reference *reference,
+                                            const struct copy *row)
+{
+    const struct unmarked_place *place = place_or_null(reference, row);
+    for (uint32_t i = 0; place != NULL && place->columns_or_null != NULL && i < row->part.count;
+         i++) {
+        const struct part_field *field = &row->part.fields[i];
+        if (field->word == 0 &&
+            pool_index_find_or_null(place->columns_or_null, key_of(field)) == NULL &&
+            !names_list_field(reference->flags.ignore, field->name)) {
+            return field;
+        }
+    }
+    return NULL;
+}
+
+const struct part_field *unmarked_lacked_field(const struct reference *reference,
+                                               const struct copy *row)
+{
+    const struct unmarked_place *place = place_or_null(reference, row);
+    for (uint32_t i = 0; place != NULL && i < place->usual.count; i++) {
+        if (part_find_or_null(row->part, place->usual.fields[i].id, i) == NULL) {
+            return &place->usual.fields[i];
+        }
+    }
+    return NULL;
+}
+
+const struct part_field *unmarked_changed_constant(const struct reference *reference,
+                                                   const struct copy *row)
+{
+    const struct unmarked_place *place = place_or_null(reference, row);
+    for (uint32_t i = 0; place != NULL && i < place->constants.count; i++) {
+        if (!part_has_field(row->part, &place->constants.fields[i], i)) {
+            return &place->constants.fields[i];
+        }
+    }
+    return NULL;
+}
+
+bool unmarked_compares(const struct reference *reference,
+                       const struct reference_output *family_or_null,
+                       const char *field)
+{
+    bool does = false;
+    for (const struct unmarked_place *place = reference->unmarked_places; place != NULL;
+         place = place->next) {
+        const bool is_there =
+            family_or_null == NULL ||
+            reference_family(reference, place->example->holding) == family_or_null;
+        for (const struct unmarked_field *own = place->fields; is_there && own != NULL;
+             own = own->next) {
+            does |= names_list_field(field, own->name);
+        }
+    }
+    return does;
+}
+
+static bool forbids_duplicates(const struct reference *reference,
+                               const struct unmarked_place *place)
+{
+    return reference_forbids_duplicates(reference, place->example->holding->output);
+}
+
+static struct projection projection_of(const struct reference *reference,
+                                       const struct unmarked_place *place,
+                                       const struct holdings *run)
+{
+    struct projection projection = {
+        reference, place->example, place->fields, .counts_copies = place->counts_copies};
+    for (record_id id = 1; id <= run->message_count; id++) {
+        projection.has_redelivery |= run->messages[id].deliveries > 1;
+    }
+    projection.has_redelivery &= !forbids_duplicates(reference, place);
+    return projection;
+}
+
+bool unmarked_needs_twin(const struct reference *reference,
+                         const struct unmarked_place *place,
+                         const struct final_state *state)
+{
+    return place->fields != NULL &&
+           !(place->is_saturated &&
+             are_equal(projection_of(reference, place, state->run), state, reference->twin));
+}
+
+/* The feed publishes spare messages only to a worker that seems to wait for them. */
+static bool have_same_input(const struct holdings *one, const struct holdings *other)
+{
+    bool have = one->message_count == other->message_count;
+    for (record_id id = 1; have && id <= one->message_count; id++) {
+        have = (one->messages[id].deliveries > 0) == (other->messages[id].deliveries > 0);
+    }
+    return have;
+}
+
+bool unmarked_compare(const struct reference *reference,
+                      const struct final_state *state,
+                      const struct final_state *twin,
+                      struct difference *difference)
+{
+    const struct unmarked_place *place = place_or_null(reference, difference->stored);
+    CHECK(place != NULL);
+    CHECK(place->fields != NULL);
+    const struct projection all = projection_of(reference, place, state->run);
+    if (!have_same_input(state->run, twin->run)) {
+        return true;
+    }
+    /* Two alerts may be equal in all that is compared. No field is to blame for a missing one. */
+    if (place->has_examples && set_of(all, state).row_count < set_of(all, twin).row_count) {
+        return false;
+    }
+    if (are_equal(all, state, twin)) {
+        return true;
+    }
+    /* The fields may be right one by one, and in the wrong rows. */
+    struct projection one = all;
+    for (one.end_or_null = one.first->next; one.end_or_null != NULL && are_equal(one, state, twin);
+         one.end_or_null = one.first->next) {
+        one.first = one.end_or_null;
+    }
+    difference->field = (struct part_field){.name = one.first->name, .id = one.first->id};
+    difference->is_expected = true;
+    struct projection distinct = all;
+    distinct.counts_copies = false;
+    difference->has_same_rows = are_equal(distinct, state, twin);
+    return false;
+}
+
+/* --- lost rows --------------------------------------------------------------------------------- */
+
+static struct projection identity_of(const struct reference *reference, const struct copy *row)
+{
+    const struct unmarked_place *place = place_or_null(reference, row);
+    CHECK(place != NULL);
+    return (struct projection){reference, place->example, place->fields, .has_only_identity = true};
+}
+
+bool unmarked_has_like(const struct reference *reference,
+                       const struct final_state *state,
+                       const struct copy *row)
+{
+    const struct projection identity = identity_of(reference, row);
+    const uint64_t wanted = digest_of(identity, row);
+    const struct copy *other = state->unmarked;
+    while (other != NULL && (!is_in(identity, other) || digest_of(identity, other) != wanted)) {
+        other = other->next;
+    }
+    return other != NULL;
+}
+
+uint32_t unmarked_count_subjects(const struct reference *reference,
+                                 const struct final_state *state,
+                                 const struct copy *row)
+{
+    return set_of(identity_of(reference, row), state).distinct_count;
+}
+
+/* Whether a field, or a word of it, is a text of the message. A number may be there by chance. */
+static bool has_text_of(struct part message, struct part row, uint64_t field_id)
+{
+    bool has = false;
+    for (uint32_t i = 0; !has && i < message.count; i++) {
+        const struct bytes text = message.fields[i].text;
+        has = message.fields[i].word == 0 && !message.fields[i].is_literal && text.size > 0 &&
+              !part_number(text, &(int64_t){0}) &&
+              words_find(text, BYTES_LITERAL(MARKER_PLACE), 0) == text.size &&
+              part_has_field(
+                  row, &(struct part_field){.word = 1, .id = field_id + 1, .text = text}, 0);
+    }
+    return has;
+}
+
+static bool
+is_about(const struct unmarked_place *place, const struct copy *row, struct part message)
+{
+    bool is = false;
+    for (const struct unmarked_field *field = place->fields; field != NULL; field = field->next) {
+        if (field->is_identity && part_find_or_null(row->part, field->id, 0) != NULL) {
+            if (!has_text_of(message, row->part, field->id)) {
+                return false;
+            }
+            is = true;
+        }
+    }
+    return is;
+}
+
+const struct copy *unmarked_find_lost(const struct account *account,
+                                      const struct unmarked_place *place,
+                                      record_id *record)
+{
+    const struct reference *reference = account->reference;
+    const struct final_state own = {.run = account->run, .unmarked = account->unmarked};
+    const struct projection all = {.reference = reference, .example = place->example};
+    for (const struct copy *row = reference->twin->unmarked; row != NULL; row = row->next) {
+        if (!is_in(all, row) || digest_of(identity_of(reference, row), row) == 0 ||
+            unmarked_has_like(reference, &own, row)) {
+            continue;
+        }
+        for (*record = 1; *record <= account->run->message_count; ++*record) {
+            const struct held_message *message = &account->run->messages[*record];
+            if (message->is_released && account_is_ordinary(account, *record) &&
+                !account->lines[*record].is_skipped &&
+                message->first_delivered_at > account->run->failed_at &&
+                is_about(place, row, reference->samples[message->sample].message)) {
+                return row;
+            }
+        }
+    }
+    return NULL;
+}
+
+/* --- learning ---------------------------------------------------------------------------------- */
+
+enum {
+    SHIFTED = 0,
+    REBATCHED,
+    REPEATED,
+    VARIED,
+    OTHER_COUNT
+};
+
+struct lesson {
+    struct reference *reference;
+    const struct final_state *trial;
+    struct study *study;
+    const struct final_state *others[OTHER_COUNT]; /* each is read when it is first needed */
+};
+
+static bool changes_in(struct lesson *lesson, struct projection projection, uint32_t other)
+{
+    static const enum experiment_kind kinds[OTHER_COUNT] = {
+        EXPERIMENT_SHIFTED, EXPERIMENT_REBATCHED, EXPERIMENT_REPEATED, EXPERIMENT_VARIANTS};
+    struct holdings *run = study_once(lesson->study, kinds[other]);
+    if (run != NULL && lesson->others[other] == NULL) {
+        lesson->others[other] = final_state_read(lesson->reference, run);
+    }
+    return run == NULL || !are_equal(projection, lesson->trial, lesson->others[other]);
+}
+
+static bool varies(struct lesson *lesson, struct projection projection)
+{
+    return changes_in(lesson, projection, SHIFTED) || changes_in(lesson, projection, REBATCHED);
+}
+
+static void add_fields(struct lesson *lesson, struct unmarked_place *place, const struct copy *row)
+{
+    const struct reference *reference = lesson->reference;
+    const struct reference_output *family = reference_family(reference, row->holding);
+    for (uint32_t i = 0; i < row->part.count; i++) {
+        const struct part_field *own = &row->part.fields[i];
+        struct unmarked_field **link = &place->fields;
+        while (*link != NULL && (*link)->id != own->id) {
+            link = &(*link)->next;
+        }
+        if (*link == NULL && own->word == 0 &&
+            !totals_have_sum(reference->totals, family, own->name) &&
+            !names_list_field(reference->flags.ignore, own->name)) {
+            *link =
+                POOL_NEW(reference->pool, struct unmarked_field, .name = own->name, .id = own->id);
+        }
+    }
+}
+
+static void choose_fields(struct lesson *lesson, struct unmarked_place *place)
+{
+    const struct reference *reference = lesson->reference;
+    for (struct unmarked_field **link = &place->fields; *link != NULL;) {
+        struct unmarked_field *field = *link;
+        const struct projection one = {
+            reference, place->example, field, .end_or_null = field->next};
+        if (links_is_serial(reference->twin, place->example->holding, field->id) ||
+            varies(lesson, one)) {
+            *link = field->next;
+            continue;
+        }
+        field->follows_deliveries =
+            !forbids_duplicates(reference, place) && changes_in(lesson, one, REPEATED);
+        place->is_required |= names_list_field(reference->flags.compare, field->name);
+        link = &field->next;
+    }
+    struct projection all = {reference, place->example, place->fields, .counts_copies = true};
+    all.counts_copies = place->counts_copies =
+        place->fields != NULL && forbids_duplicates(reference, place) && !varies(lesson, all);
+    if (place->fields != NULL && varies(lesson, all)) {
+        place->fields = NULL;
+    }
+    place->is_saturated = place->fields != NULL && are_equal(all, lesson->trial, reference->twin);
+}
+
+static bool is_quantity(const struct unmarked_place *place, const struct unmarked_field *field)
+{
+    const struct part_field *found = part_find_or_null(place->example->part, field->id, 0);
+    int64_t number = 0;
+    return found != NULL && part_number(found->text, &number) && llabs(number) < QUANTITY_MAX;
+}
+
+/* The pace and the clock decide what falls into a window, but the run's own twin has both. */
+static void choose_fields_of_examples(struct lesson *lesson, struct unmarked_place *place)
+{
+    const struct reference *reference = lesson->reference;
+    for (struct unmarked_field **link = &place->fields; *link != NULL;) {
+        struct unmarked_field *field = *link;
+        const struct projection one = {
+            reference, place->example, field, .end_or_null = field->next};
+        if (!is_quantity(place, field) && changes_in(lesson, one, SHIFTED)) {
+            *link = field->next;
+            continue;
+        }
+        place->is_required |= names_list_field(reference->flags.compare, field->name);
+        link = &field->next;
+    }
+    place->counts_copies = forbids_duplicates(reference, place);
+}
+
+/* Where the worker deletes rows, the order of the messages may decide whether one is left. */
+static void find_identity(struct lesson *lesson, struct unmarked_place *place)
+{
+    const struct reference *reference = lesson->reference;
+    for (const struct copy *row = reference->twin->unmarked; row != NULL; row = row->next) {
+        if (is_beside(reference, row, place->example) &&
+            (row->holding->is_deletion ||
+             (row->holding->is_gone && row->holding->replaced_by_or_null == NULL))) {
+            return;
+        }
+    }
+    for (struct unmarked_field *field = place->fields; field != NULL; field = field->next) {
+        for (uint32_t i = 0; i < reference->sample_count; i++) {
+            field->is_identity |=
+                has_text_of(reference->samples[i].message, place->example->part, field->id);
+        }
+        const struct projection one = {
+            reference, place->example, field, .end_or_null = field->next};
+        field->is_identity = field->is_identity && changes_in(lesson, one, VARIED);
+    }
+}
+
+/* The twin has more messages than the trial run, and another clock. */
+static void list_columns(const struct lesson *lesson, struct unmarked_place *place)
+{
+    const struct reference *reference = lesson->reference;
+    place->columns_or_null = pool_index_create(reference->pool);
+    for (const struct copy *row = lesson->trial->unmarked; row != NULL; row = row->next) {
+        for (uint32_t i = 0; i < row->part.count && is_beside(reference, row, place->example);
+             i++) {
+            (void)pool_index_at(place->columns_or_null, key_of(&row->part.fields[i]), 1);
+        }
+    }
+    for (const struct copy *row = reference->twin->unmarked; row != NULL; row = row->next) {
+        if (is_beside(reference, row, place->example) &&
+            unmarked_new_field(reference, row) != NULL) {
+            place->columns_or_null = NULL;
+        }
+    }
+}
+
+static bool is_in_each_row(const struct lesson *lesson,
+                           const struct unmarked_place *place,
+                           const struct part_field *field,
+                           bool has_same_text)
+{
+    const struct projection all = {.reference = lesson->reference, .example = place->example};
+    const struct final_state *const states[] = {lesson->trial, lesson->reference->twin};
+    bool is = holding_is_current(place->example->holding);
+    for (size_t i = 0; i < ARRAY_COUNT(states); i++) {
+        for (const struct copy *row = states[i]->unmarked; is && row != NULL; row = row->next) {
+            is = !is_in(all, row) ||
+                 (has_same_text ? part_has_field(row->part, field, 0)
+                                : part_find_or_null(row->part, field->id, 0) != NULL);
+        }
+    }
+    return is;
+}
+
+static bool is_compared(const struct unmarked_place *place, uint64_t field_id)
+{
+    const struct unmarked_field *field = place->fields;
+    while (field != NULL && field->id != field_id) {
+        field = field->next;
+    }
+    return field != NULL;
+}
+
+/* A time or a random id is not compared, but it must be there. A number that never changed may count bad messages. Nor may a row go to a place whose name differs in
+ * a word that never varied. */
+static void find_habits(const struct lesson *lesson, struct unmarked_place *place)
+{
+    const struct reference *reference = lesson->reference;
+    const struct part example = place->example->part;
+    struct part_field *usual = text_memory(reference->pool, example.count + 1, sizeof(*usual));
+    struct part_field *constants = text_memory(reference->pool, example.count + 1, sizeof(*usual));
+    place->usual.fields = usual;
+    place->constants.fields = constants;
+    for (const struct part_field *field = example.fields; field < example.fields + example.count;
+         field++) {
+        if (field->word == 0 && !names_list_field(reference->flags.ignore, field->name) &&
+            is_in_each_row(lesson, place, field, false)) {
+            usual[place->usual.count++] = *field;
+            if (is_compared(place, field->id) && !part_number(field->text, &(int64_t){0}) &&
+                is_in_each_row(lesson, place, field, true)) {
+                constants[place->constants.count++] = *field;
+            }
+        }
+    }
+    place->mask = place->example->holding->area;
+    const struct final_state *const states[] = {lesson->trial, reference->twin};
+    for (size_t i = 0; i < ARRAY_COUNT(states); i++) {
+        for (const struct copy *row = states[i]->unmarked; row != NULL; row = row->next) {
+            if (is_beside(reference, row, place->example)) {
+                place->mask = names_widen(reference->pool, place->mask, row->holding->area);
+            }
+        }
+    }
+}
+
+void unmarked_learn(struct reference *reference,
+                    const struct final_state *trial,
+                    struct study *study)
+{
+    struct lesson lesson = {reference, trial, study, {NULL}};
+    for (const struct copy *row = reference->twin->unmarked; row != NULL; row = row->next) {
+        struct unmarked_place **link = &reference->unmarked_places;
+        while (*link != NULL && !is_beside(reference, row, (*link)->example)) {
+            link = &(*link)->next;
+        }
+        if (*link == NULL) {
+            *link = POOL_NEW(reference->pool, struct unmarked_place, .example = row);
+        }
+        (*link)->has_examples |= row->is_example;
+        /* In real time there are no twins. What the worker always deletes may be left behind. */
+        const struct reference_output *family = reference_family(reference, row->holding);
+        if (!study->laboratory->has_real_clock && holding_is_current(row->holding) &&
+            family != NULL && !family->is_ignored) {
+            add_fields(&lesson, *link, row);
+        }
+    }
+    for (struct unmarked_place *place = reference->unmarked_places; place != NULL;
+         place = place->next) {
+        (place->has_examples ? choose_fields_of_examples : choose_fields)(&lesson, place);
+        find_identity(&lesson, place);
+        list_columns(&lesson, place);
+        find_habits(&lesson, place);
+    }
+}

@@ -1,0 +1,90 @@
+/* Rows that name no message, such as a table of customers or of maxima.
+ *
+ * The rows of one place are compared as a set, in the fields whose values are the same in all runs of the same
+ * messages without faults. Their number and their sums are judged as totals. */
+#ifndef SIM_JUDGE_LEARNED_UNMARKED_H
+#define SIM_JUDGE_LEARNED_UNMARKED_H
+
+#include "sim/judge/final/difference.h"
+#include "sim/judge/final/state.h"
+#include "sim/judge/learned/account.h"
+#include "sim/judge/learned/study.h"
+
+struct unmarked_field {
+    struct unmarked_field *next;
+    const char *name;
+    uint64_t id;
+    bool follows_deliveries;
+    bool is_identity; /* it has a text of the message, and so tells what the row is about */
+};
+
+/* A table, topic, folder or column. */
+struct unmarked_place {
+    struct unmarked_place *next;
+    const struct copy *example;         /* in the shared twin */
+    const char *mask;                   /* of the names of its areas; see names.h */
+    struct part usual;                  /* the fields that each of its rows has */
+    struct part constants;              /* those of them that have the same value in each */
+    struct unmarked_field *fields;      /* that are compared; there may be none */
+    struct pool_index *columns_or_null; /* the ids of all fields, unless their names vary */
+    bool counts_copies; /* equal rows are as many in each run, and the guarantee allows no more */
+    bool is_saturated;  /* further messages have added nothing */
+    bool has_examples;  /* so nothing else judges its rows, and all but times and ids is compared */
+    bool is_required;   /* --compare names a field */
+};
+
+/* The reference must have its twin and its totals. */
+void unmarked_learn(struct reference *reference,
+                    const struct final_state *trial,
+                    struct study *study);
+
+/* Whether runs without faults write such rows to the place of this one. */
+bool unmarked_is_known(const struct reference *reference, const struct copy *row);
+
+/* A field of such a row that no row of its place has without faults; or NULL. */
+const struct part_field *unmarked_new_field(const struct reference *reference,
+                                            const struct copy *row);
+
+/* A field that such a row lacks, although each row of its place has it without faults; or NULL. */
+const struct part_field *unmarked_lacked_field(const struct reference *reference,
+                                               const struct copy *row);
+
+/* A constant of its place in which such a row differs; or NULL. */
+const struct part_field *unmarked_changed_constant(const struct reference *reference,
+                                                   const struct copy *row);
+
+/* Whether a field of an output is compared; the output may be NULL, for any. */
+bool unmarked_compares(const struct reference *reference,
+                       const struct reference_output *family_or_null,
+                       const char *field);
+
+/* False if there is nothing to compare in a place, or the shared twin has the same rows. */
+bool unmarked_needs_twin(const struct reference *reference,
+                         const struct unmarked_place *place,
+                         const struct final_state *state);
+
+/* A row of the shared twin that is about something that a message names, if the state has no row about that in
+ * the place; or NULL. `record` gets such a message that came after the last failure. So a cache, which the next
+ * message fills again, has lost nothing. */
+const struct copy *unmarked_find_lost(const struct account *account,
+                                      const struct unmarked_place *place,
+                                      record_id *record);
+
+/* Whether a state has a row about the same thing as this one of the shared twin. */
+bool unmarked_has_like(const struct reference *reference,
+                       const struct final_state *state,
+                       const struct copy *row);
+
+/* About how many different things the rows in the place of that row are. */
+uint32_t unmarked_count_subjects(const struct reference *reference,
+                                 const struct final_state *state,
+                                 const struct copy *row);
+
+/* Compare the place of a difference with the run's own twin. If they differ, name a field in the difference
+ * and return false. */
+bool unmarked_compare(const struct reference *reference,
+                      const struct final_state *state,
+                      const struct final_state *twin,
+                      struct difference *difference);
+
+#endif

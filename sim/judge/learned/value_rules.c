@@ -1,0 +1,195 @@
+#include "sim/judge/learned/value_rules.h"
+
+#include "sim/judge/contents/names.h"
+#include "sim/judge/final/comparison.h"
+#include "sim/judge/final/wording.h"
+#include "sim/judge/learned/areas.h"
+#include "sim/judge/learned/ties.h"
+#include "sim/os/words.h"
+
+#include <inttypes.h>
+
+static void ask_about_counter(struct violations to, const char *field, const char *output)
+{
+    violations_ask(to,
+                   text_format(violations_pool(to),
+                               "%s in %s counted a message twice; name it with --compare if it "
+                               "must be exact, or with --ignore if it counts attempts",
+                               violations_shown(to, bytes_of_text(field)),
+                               violations_name(to, output)));
+}
+
+/* A row to which its message has added its amount again is a duplicate. The final comparison would call it a wrong
+ * value, also under at-least-once, which allows it. */
+static void judge_amounts(struct violations to, const struct copy *copy, enum audit_topic topic)
+{
+    const struct effect *effect = copy->effect_or_null;
+    uint32_t i = 0;
+    while (i < effect->field_count && !copy_is_added_again(copy, i)) {
+        i++;
+    }
+    if (i == effect->field_count || effect_agrees(effect, i, copy->part)) {
+        return;
+    }
+    const struct part_field *wanted = &effect->fields[i];
+    const char *name = violations_shown(to, bytes_of_text(wanted->name));
+    const bool is_exact =
+        reference_forbids_duplicates(to.account->reference, effect->kind->family->name);
+    if (topic == AUDIT_EXCESSES && !is_exact) {
+        return;
+    }
+    if (topic == AUDIT_VALUES && !is_exact) {
+        violations_note(to,
+                        text_format(violations_pool(to),
+                                    "%s in %s counted messages twice, which at-least-once allows",
+                                    name,
+                                    violations_name(to, effect->kind->family->name)));
+    } else if (topic == AUDIT_EXCESSES && effect->rules[i] == FIELD_CONSTANT &&
+               words_equal(wanted->text, "1")) {
+        ask_about_counter(to, wanted->name, copy->holding->output);
+    } else if (topic == AUDIT_EXCESSES) {
+        violations_add(to,
+                       violations_flaw(FINDING_DUPLICATE, AUDIT_FLAW_COUNTED_TWICE, copy),
+                       "for {record}, %s in %s is \"%s\"; without faults it is \"%s\"",
+                       name,
+                       violations_name(to, copy->holding->output),
+                       violations_shown(to, part_find_or_null(copy->part, wanted->id, i)->text),
+                       violations_shown(to, wanted->text));
+    }
+}
+
+/* No twin has the run's random ids, so only the run itself shows whether its effects agree in them. An event that
+ * is published twice has two ids and offsets. */
+static void judge_ties(struct violations to, record_id record)
+{
+    const struct held_message *message = &to.account->run->messages[record];
+    const bool is_due =
+        message->is_released && !message->is_repeated && account_is_ordinary(to.account, record);
+    for (const struct tie *tie = to.account->reference->samples[message->sample].ties;
+         tie != NULL && is_due;
+         tie = tie->next) {
+        const struct copy *copy = ties_find_dangling(tie, to.account->lines[record].copies);
+        if (copy == NULL) {
+            continue;
+        }
+        const struct tie_end own =
+            copy->effect_or_null == tie->value.effect ? tie->value : tie->holder;
+        const struct tie_end other = own.effect == tie->value.effect ? tie->holder : tie->value;
+        const char *text = text_format(violations_pool(to),
+                                       "%s in %s differs from %s in %s",
+                                       violations_shown(to, bytes_of_text(own.field->name)),
+                                       violations_name(to, copy->holding->output),
+                                       violations_shown(to, bytes_of_text(other.field->name)),
+                                       violations_name(to, other.effect->kind->family->name));
+        if (tie->is_time) {
+            violations_note(
+                to, text_format(violations_pool(to), "after a second attempt, the time %s", text));
+        } else {
+            violations_add(to,
+                           violations_flaw(FINDING_CORRUPT, AUDIT_FLAW_WRONG_VALUE, copy),
+                           "for {record}, %s; without faults they agree",
+                           text);
+        }
+    }
+}
+
+static void judge_copies(struct violations to, enum audit_topic topic)
+{
+    const struct account *account = to.account;
+    for (record_id id = 1; !account->has_other_values && id <= account->run->message_count; id++) {
+        for (const struct copy *copy = account->lines[id].copies; copy != NULL; copy = copy->next) {
+            const struct effect *effect = copy->effect_or_null;
+            if (effect != NULL && effect->role == EFFECT_OWED && account_is_final(account, copy) &&
+                copy->placement != PLACEMENT_MISROUTED && account_is_entity_settled(account, id)) {
+                judge_amounts(to, copy, topic);
+            }
+        }
+    }
+}
+
+void value_rules_judge_excesses(struct violations to)
+{
+    const struct measure *measure = violations_first_excess(to.account, true);
+    if (measure != NULL && measure->may_count_attempts) {
+        ask_about_counter(to, measure->field, measure->family->name);
+    } else if (measure != NULL) {
+        violations_report_total(
+            to,
+            measure,
+            (struct violation){.class = FINDING_DUPLICATE, .subject = AUDIT_FLAW_COUNTED_TWICE});
+    }
+    for (record_id id = 1; id <= to.account->run->message_count; id++) {
+        const struct account_line *line = &to.account->lines[id];
+        if (line->repeat_or_null != NULL && !line->is_repeat_reported) {
+            violations_add(
+                to,
+                violations_flaw(FINDING_DUPLICATE, AUDIT_FLAW_COUNTED_TWICE, line->repeat_or_null),
+                "{record} is %" PRIu32 " times in %s",
+                line->repeat_count,
+                violations_name(to, line->repeat_or_null->holding->output));
+        }
+    }
+    judge_copies(to, AUDIT_EXCESSES);
+}
+
+static void note_letters(struct violations to)
+{
+    const struct reference *reference = to.account->reference;
+    const char *last = "";
+    for (record_id id = 1; id <= to.account->run->message_count; id++) {
+        const struct account_line *line = &to.account->lines[id];
+        for (const struct copy *copy = line->copies; copy != NULL && line->is_dead_letter;
+             copy = copy->next) {
+            if (copy->placement == PLACEMENT_LETTER && !copy->holding->is_gone &&
+                strcmp(copy->holding->area, last) != 0 &&
+                (reference->flags.dead_letters == NULL ||
+                 areas_are_for_letters(reference, copy->holding))) {
+                last = copy->holding->area;
+                violations_note(to,
+                                text_format(violations_pool(to),
+                                            "rows went to %s, and count as kept dead letters",
+                                            wording_place(to.account, copy->holding)));
+            }
+        }
+    }
+}
+
+static void compare_final_state(struct violations to)
+{
+    holdings_check(to.account->run);
+    const struct comparison comparison =
+        comparison_make(to.account, to.twins_or_null, COMPARE_FOR_FINDINGS);
+    to.remarks->has_judged_values = true;
+    to.remarks->awaits_twin = comparison.awaits_twin;
+    to.remarks->difference_or_null = comparison.finding_or_null;
+    if (comparison.finding_or_null != NULL) {
+        wording_report(to, comparison.finding_or_null);
+    }
+}
+
+void value_rules_judge(struct violations to)
+{
+    const struct measure *excess = violations_first_total(to.account, TALLY_EXCESS);
+    const struct measure *wrong = violations_first_total(to.account, TALLY_WRONG);
+    judge_copies(to, AUDIT_VALUES);
+    compare_final_state(to);
+    for (record_id id = 1; !to.account->has_other_values && id <= to.account->run->message_count;
+         id++) {
+        judge_ties(to, id);
+    }
+    if (wrong != NULL && excess == NULL &&
+        violations_first_total(to.account, TALLY_SHORT) == NULL) {
+        violations_report_total(
+            to,
+            wrong,
+            (struct violation){.class = FINDING_CORRUPT, .subject = AUDIT_FLAW_WRONG_TOTAL});
+    }
+    const struct measure *allowed = violations_first_excess(to.account, false);
+    if (allowed != NULL) {
+        violations_note(to,
+                        text_format(violations_pool(to),
+                                    "%s counted messages twice, which at-least-once allows",
+                                    totals_describe(violations_pool(to), allowed)));
+    }
+    note_letters(to);
+}

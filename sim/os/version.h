@@ -1,0 +1,7 @@
+/* The release's number. The build reads it from this file. */
+#ifndef SIM_OS_VERSION_H
+#define SIM_OS_VERSION_H
+
+#define SINKPROOF_VERSION "0.10.0"
+
+#endif

@@ -1,0 +1,130 @@
+#include "sim/process/child/launch.h"
+
+#include "sim/guest/shim/google_hosts.h"
+#include "sim/os/ending.h"
+#include "sim/os/files.h"
+#include "sim/os/interrupt.h"
+#include "sim/os/version.h"
+#include "sim/process/child/program.h"
+#include "sim/process/child/quirks.h"
+#include "sim/process/child/spares.h"
+
+#include <string.h>
+
+#define SHIM_FILE  "libsinkproof_shim.so"
+#define NODE_FILE  "worker.cjs"
+#define WHEEL_FILE "python/sinkproof-" SINKPROOF_VERSION "-py3-none-any.whl"
+
+/* PREFIX/lib/sinkproof for a binary in PREFIX/bin, or NULL. */
+static const char *installed_folder(struct text_pool *pool)
+{
+    const char *program = program_path(pool);
+    char *prefix = text_copy(pool, bytes_of_text(program == NULL ? "" : program));
+    for (int i = 0; i < 2 && strrchr(prefix, '/') != NULL; i++) {
+        *strrchr(prefix, '/') = '\0';
+    }
+    const char *folder = text_format(pool, "%s/lib/sinkproof", prefix);
+    return file_exists(folder) ? folder : NULL;
+}
+
+static const char *hosts_folder(struct text_pool *pool)
+{
+    const char *installed = installed_folder(pool);
+    const char *source = source_folder(pool);
+    return installed != NULL || source == NULL ? installed
+                                               : text_format(pool, "%s/build/hosts", source);
+}
+
+static const char *artifact(struct text_pool *pool, const char *name)
+{
+    const char *folder = hosts_folder(pool);
+    const char *path = folder == NULL ? NULL : text_format(pool, "%s/%s", folder, name);
+    return path != NULL && file_exists(path) ? path : NULL;
+}
+
+const char *launch_shim(struct text_pool *pool)
+{
+    return artifact(pool, SHIM_FILE);
+}
+
+const char *launch_jar(struct text_pool *pool)
+{
+    return artifact(pool, LAUNCH_JAR_FILE);
+}
+
+const char *launch_node_script(struct text_pool *pool)
+{
+    const char *source = source_folder(pool);
+    return installed_folder(pool) != NULL || source == NULL
+               ? artifact(pool, NODE_FILE)
+               : text_format(pool, "%s/sim/guest/node/" NODE_FILE, source);
+}
+
+const char *launch_kafka(struct text_pool *pool)
+{
+    return artifact(pool, "kafka");
+}
+
+const char *launch_python_package(struct text_pool *pool)
+{
+    const char *source = source_folder(pool);
+    const char *installed = installed_folder(pool);
+    const char *wheel = installed == NULL ? NULL : artifact(pool, WHEEL_FILE);
+    return wheel != NULL || source == NULL ? wheel
+                                           : text_format(pool, "%s/sim/guest/python", source);
+}
+
+static const char *
+prepare_tls(struct text_pool *pool, struct launch *launch, struct buffer *variables)
+{
+    const char *problem = tls_create(
+        NULL, launch->engine->signs_slowly ? TLS_KEY_SHORT : TLS_KEY_USUAL, &launch->tls_or_null);
+    if (problem != NULL) {
+        return text_format(pool, "--tls: %s", problem);
+    }
+    for (const char *const *at = tls_variables(launch->tls_or_null); *at != NULL; at++) {
+        engine_add(variables, *at);
+    }
+    engine_add(variables, SHIM_TLS_VARIABLE "=" SHIM_TLS_OPERATOR_PORTS);
+    return NULL;
+}
+
+static const char *const *list_of(struct text_pool *pool, struct buffer *items)
+{
+    engine_add(items, NULL);
+    void *list = memcpy(text_memory(pool, items->size, 1), items->data, items->size);
+    buffer_fini(items);
+    return list;
+}
+
+const char *launch_prepare(struct text_pool *pool,
+                           const struct options *options,
+                           const struct hosted_engine *engine,
+                           struct launch *launch)
+{
+    *launch = (struct launch){.engine = engine, .shim = launch_shim(pool)};
+    CHECK(launch->engine != NULL);
+    if (launch->shim == NULL) {
+        return "the shim (" SHIM_FILE ") is missing; in a checkout, run make";
+    }
+    interrupt_bound();
+    if (temporary_folder_make(&launch->folders, NULL) != 0) {
+        return "no temporary folder can be made; TMPDIR names another place for it";
+    }
+    ending_add_folder(launch->folders.path);
+    launch->has_coverage =
+        !options->given[OPTION_NO_COVERAGE] && !options->given[OPTION_DEBUG_PORT];
+    struct engine_command command = {0};
+    engine_add(&command.variables,
+               launch->has_coverage ? "SINKPROOF_COVERAGE=1" : "SINKPROOF_COVERAGE");
+    for (size_t i = 0; i < quirks_variable_count; i++) {
+        engine_add(&command.variables, quirks_variables[i]);
+    }
+    const char *problem =
+        options->given[OPTION_TLS] ? prepare_tls(pool, launch, &command.variables) : NULL;
+    problem = problem != NULL ? problem : launch->engine->prepare(pool, options, &command);
+    spares_join(pool, options, launch);
+    launch->words = list_of(pool, &command.words);
+    launch->variables = list_of(pool, &command.variables);
+    return problem != NULL ? problem : program_refusal(pool, launch->words[0]);
+}

@@ -1,0 +1,49 @@
+/* How the child of a hosted sink is started. */
+#ifndef SIM_PROCESS_CHILD_LAUNCH_H
+#define SIM_PROCESS_CHILD_LAUNCH_H
+
+#include "models/wire/tls.h"
+#include "sim/os/temporary_folder.h"
+#include "sim/os/text.h"
+#include "sim/process/child/engine.h"
+
+#define LAUNCH_JAR_FILE "sinkproof-flink.jar"
+
+struct sides;
+
+struct launch {
+    const struct hosted_engine *engine;
+    bool has_coverage; /* the host records which lines of the sink run */
+    const char *shim;
+    const char *const *words;     /* the program's path and its arguments; ends with NULL */
+    const char *const *variables; /* NAME=VALUE, or NAME to remove it; ends with NULL */
+    struct tls *tls_or_null;      /* the caller destroys it */
+    /* Holds the folder of each child, so that a killed worker leaves none. The caller removes it. */
+    struct temporary_folder folders;
+    struct sides *sides_or_null;   /* of an upgrade, which starts a second child; see sides.h */
+    struct spares *spares_or_null; /* of a SQL job; see spares.h */
+    const char *load_line;         /* for one of those */
+};
+
+/* For options->sink. Returns NULL, or what is missing. */
+const char *launch_prepare(struct text_pool *pool,
+                           const struct options *options,
+                           const struct hosted_engine *engine,
+                           struct launch *launch);
+
+/* The path of the shim, or NULL. */
+const char *launch_shim(struct text_pool *pool);
+
+/* The wheel or folder of the Python package, for pip and PYTHONPATH, or NULL. */
+const char *launch_python_package(struct text_pool *pool);
+
+/* The folder of Kafka's jars that `make kafka-jars` fetches in a checkout, or NULL. */
+const char *launch_kafka(struct text_pool *pool);
+
+/* What a Node worker loads first, or NULL. */
+const char *launch_node_script(struct text_pool *pool);
+
+/* The Java host, or NULL. */
+const char *launch_jar(struct text_pool *pool);
+
+#endif

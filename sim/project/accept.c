@@ -1,0 +1,97 @@
+/* accept: write the line that accepts a finding of the last check. */
+#include "scenarios/read/text_file.h"
+#include "sim/check/findings/last_findings.h"
+#include "sim/os/buffer.h"
+#include "sim/os/files.h"
+#include "sim/os/words.h"
+#include "sim/sweep/accepted.h"
+#include "sim/sweep/command.h"
+
+#include <string.h>
+
+#define FILE_DEFAULT "accepted.txt"
+#define HEADING      "# Findings that sinkproof accepts: an id, its triggers, and a reason.\n"
+
+/* The text with a line in place of that of this number, or at its end if the number is 0. */
+static struct bytes
+with_line(struct text_pool *texts, struct bytes rest, uint32_t number, const char *line)
+{
+    struct buffer text = {0};
+    for (uint32_t at = 1; rest.size > 0; at++) {
+        const struct bytes old = words_split(&rest, '\n');
+        buffer_append(&text, at == number ? bytes_of_text(line) : old);
+        buffer_append(&text, BYTES_LITERAL("\n"));
+    }
+    const char *whole = text_format(texts,
+                                    "%s%s%s",
+                                    text_copy(texts, buffer_bytes(&text)),
+                                    number == 0 ? line : "",
+                                    number == 0 ? "\n" : "");
+    buffer_fini(&text);
+    return bytes_of_text(whole);
+}
+
+/* Returns NULL, or the problem; the file is then unchanged. */
+static const char *write_line(struct text_pool *texts, const char *path, const char *line)
+{
+    struct accepted *accepted = text_memory(texts, 1, sizeof(*accepted));
+    struct bytes text = BYTES_LITERAL(HEADING);
+    if (file_exists(path) && file_read_text(texts, path, &text) != ERR_OK) {
+        return "it cannot be read as text";
+    }
+    const char *problem = accepted_parse(texts, text, accepted);
+    if (problem != NULL) {
+        return problem;
+    }
+    const uint32_t index =
+        accepted_find(accepted, text_format(texts, "%.*s", (int)strcspn(line, "[ "), line));
+    text =
+        with_line(texts, text, index < accepted->count ? accepted->entries[index].line : 0, line);
+    problem = accepted_parse(texts, text, accepted);
+    text_file_release(path);
+    return problem != NULL || file_write(path, text) == ERR_OK ? problem : "it cannot be written";
+}
+
+static enum status accept_finding(struct text_pool *texts,
+                                  const struct options *options,
+                                  const struct last_finding *finding)
+{
+    const char *line =
+        text_format(texts, "%.*s ", (int)strcspn(finding->accept_line, " "), finding->accept_line);
+    for (size_t i = 1; i < options->argument_count; i++) {
+        line = text_format(texts, "%s %s", line, options->arguments[i]);
+    }
+    const char *path = options->accept != NULL           ? options->accept
+                       : finding->accept_file[0] != '\0' ? finding->accept_file
+                                                         : FILE_DEFAULT;
+    const char *problem = finding->accept_line[0] == '\0' ? "this finding cannot be accepted"
+                          : strpbrk(line, "\n\r") != NULL ? "the reason must be one line"
+                                                          : write_line(texts, path, line);
+    if (problem != NULL) {
+        complain("accept: %s: %s", path, problem);
+        return STATUS_USAGE;
+    }
+    (void)printf(
+        "%s now has this line:\n  %s\n", words_printable(texts, bytes_of_text(path)), line);
+    if (finding->is_partial && strchr(finding->accept_line, '[') != NULL) {
+        (void)puts("The last check was not a whole one, so the line may lack triggers. If a whole "
+                   "check fails with this id, accept it again.");
+    }
+    if (strcmp(path, finding->accept_file) != 0) {
+        (void)printf("Give your check the flag --accept %s.\n", text_shell_word(texts, path));
+    }
+    return STATUS_OK;
+}
+
+enum status command_accept(const struct options *options)
+{
+    struct text_pool texts = {0};
+    const struct last_finding *first = NULL;
+    enum status status = last_findings_read(&texts, options, &first);
+    if (status == STATUS_OK) {
+        const struct last_finding *finding = last_findings_pick(first, options->arguments[0]);
+        status = finding == NULL ? STATUS_USAGE : accept_finding(&texts, options, finding);
+    }
+    text_pool_fini(&texts);
+    return status;
+}

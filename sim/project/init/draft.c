@@ -1,0 +1,388 @@
+#include "sim/project/init/draft.h"
+
+#include "sim/os/files.h"
+#include "sim/os/words.h"
+#include "sim/project/init/samples.h"
+#include "sim/project/init/workers.h"
+
+#include <ctype.h>
+#include <fnmatch.h>
+#include <string.h>
+#include <strings.h>
+
+#define NAME_SIZE_MAX 48
+#define FLINK_DEFAULT "2.2"
+#define KAFKA_DEFAULT "4.2.0"
+#define PLAIN_NAMES   "main index app server __main__ __init__ cmd src function"
+
+static void put_word(const struct draft *draft, const char *word)
+{
+    bool is_plain = isalpha((unsigned char)word[0]) || word[0] == '.' || word[0] == '/';
+    for (const char *at = word; *at != '\0'; at++) {
+        is_plain &= isalnum((unsigned char)*at) || strchr("._/-", *at) != NULL;
+    }
+    is_plain &= !words_contain("null Null NULL", bytes_of_text(word));
+    const struct document_node text = {.kind = DOCUMENT_SCALAR, .text = word, .is_quoted = true};
+    (void)fputs(is_plain ? word
+                         : document_json(&(struct document){.texts = draft->project->texts}, &text),
+                draft->file);
+}
+
+static void
+put_words(const struct draft *draft, const char *key, const char *const *words, bool is_list)
+{
+    (void)fprintf(draft->file, "    %s: %s", key, is_list ? "[" : "");
+    for (const char *const *word = words; *word != NULL; word++) {
+        (void)fputs(word == words ? "" : ", ", draft->file);
+        put_word(draft, *word);
+    }
+    (void)fputs(is_list ? "]\n" : "\n", draft->file);
+}
+
+void draft_set(const struct draft *draft, const char *key, const char *value)
+{
+    put_words(draft, key, ARGV(value), false);
+}
+
+static void put_comment(const struct draft *draft, const char *text)
+{
+    (void)fprintf(draft->file, "    # %s\n", text);
+}
+
+/* What the user must look at goes into the file and to the terminal. It may quote the project's files. */
+static void put_guess(struct draft *draft, const char *text)
+{
+    struct text_pool *texts = draft->project->texts;
+    char *line = text_format(texts, "%s", text);
+    for (char *at = line; *at != '\0'; at++) {
+        *at = (char)(iscntrl((unsigned char)*at) ? ' ' : *at);
+    }
+    put_comment(draft, line);
+    draft->guesses = text_format(texts, "%s  %s: %s\n", draft->guesses, draft->name, line);
+}
+
+#define GUESS(draft, ...) put_guess(draft, text_format((draft)->project->texts, __VA_ARGS__))
+
+/* The first file with such a path and text, preferably in the program's module; or NULL. */
+static const char *find_file(const struct draft *draft,
+                             const struct project_program *program,
+                             const char *pattern,
+                             const char *parts)
+{
+    const char *found = NULL;
+    for (const char *const *path = draft->project->paths; *path != NULL; path++) {
+        if (fnmatch(pattern, *path, 0) != 0) {
+            continue;
+        }
+        const struct source source = project_source(draft->project, *path);
+        if (parts[0] == '\0' || source_mentions(&source, parts)) {
+            if (path_is_in(*path, program->module)) {
+                return *path;
+            }
+            found = found != NULL ? found : *path;
+        }
+    }
+    return found;
+}
+
+/* Nothing is overwritten. */
+static void write_new(struct draft *draft, const char *path, const char *text)
+{
+    const char *folder = path_folder(draft->project->texts, path);
+    FILE *file = folder[0] == '\0' || folder_make(folder) == ERR_OK ? fopen(path, "wx") : NULL;
+    const bool is_written = file != NULL && fputs(text, file) >= 0;
+    if (file == NULL || fclose(file) != 0 || !is_written) {
+        GUESS(draft,
+              "%s %s.",
+              path,
+              file == NULL && file_exists(path) ? "exists already, and was left as it is"
+                                                : "could not be written");
+    }
+}
+
+static void put_samples(struct draft *draft, const struct project_program *program)
+{
+    const struct samples samples = samples_find(draft->project, program->module);
+    const char *path = samples.kind == SAMPLES_READY
+                           ? samples.origin
+                           : text_format(draft->project->texts, "%s.samples.jsonl", draft->name);
+    if (samples.kind == SAMPLES_NONE) {
+        GUESS(draft, "Fill in %s with one message of each kind; {n} is a unique number.", path);
+    } else if (samples.kind == SAMPLES_READY) {
+        GUESS(draft, "The sample messages are those of %s.", path);
+    } else {
+        GUESS(draft, "Review the sample messages in %s, made from %s.", path, samples.origin);
+    }
+    if (samples.kind != SAMPLES_READY) {
+        write_new(draft, path, samples.lines);
+    }
+    draft_set(draft, "records", path);
+    if (samples.kind == SAMPLES_AVRO) {
+        GUESS(draft,
+              "They are sent as Avro. For a schema registry's header, add @ID to the schema.");
+        draft_set(draft, "message-schema", samples.origin);
+    } else if (samples.kind == SAMPLES_PROTOBUF) {
+        GUESS(draft,
+              "They are sent as JSON. For protobuf, set `message-schema` to a descriptor set.");
+    }
+}
+
+static void put_build(struct draft *draft, const struct project_program *program)
+{
+    if (program->build_or_null != NULL) {
+        GUESS(draft,
+              "Before the check, run%s%s: %s",
+              program->module[0] == '\0' ? "" : " in ",
+              program->module,
+              program->build_or_null);
+    }
+}
+
+static void put_variables(struct draft *draft, const struct project_program *program)
+{
+    const char *unset =
+        program->origin == NULL ? "" : worker_unset_variables(draft->project, program);
+    if (program->variables_origin_or_null != NULL) {
+        GUESS(draft, "Its variables come from %s.", program->variables_origin_or_null);
+    }
+    if (unset[0] != '\0') {
+        GUESS(draft, "Its code reads these variables, which `env` may need to set:%s", unset);
+    }
+    (void)fputs(program->variables == NULL ? "    # env: {TABLE: shop.orders}\n" : "    env:\n",
+                draft->file);
+    for (const struct project_variable *at = program->variables; at != NULL; at = at->next) {
+        (void)fputs("      ", draft->file);
+        put_word(draft, at->name);
+        (void)fputs(": ", draft->file);
+        put_word(draft, at->value);
+        (void)fputc('\n', draft->file);
+    }
+}
+
+static bool uses_postgres(const struct draft *draft, const struct project_program *program)
+{
+    bool uses = false;
+    for (const char *const *name = ARGV("requirements.txt",
+                                        "pyproject.toml",
+                                        "package.json",
+                                        "pom.xml",
+                                        "build.gradle",
+                                        "build.gradle.kts",
+                                        "go.mod");
+         *name != NULL;
+         name++) {
+        const struct source manifest = project_source_in(draft->project, program->module, *name);
+        uses |= source_mentions(&manifest, "postgres|psycopg|asyncpg|\"pg\"|/pgx|lib/pq");
+    }
+    return uses;
+}
+
+/* Migrations in a folder of their own are left to the program, which usually runs them. */
+static void put_tables(struct draft *draft, const struct project_program *program)
+{
+    const char *tables = find_file(draft, program, "*.sql", "CREATE TABLE|create table");
+    if (tables != NULL && strstr(tables, "migration/") == NULL &&
+        strstr(tables, "migrations/") == NULL && uses_postgres(draft, program)) {
+        GUESS(draft, "The tables of PostgreSQL are those of %s.", tables);
+        draft_set(draft, "schema", tables);
+    }
+}
+
+static void put_strict(const struct draft *draft)
+{
+    (void)fputs("    strict: true    # ask a question instead of passing with an assumption\n",
+                draft->file);
+}
+
+static void put_worker(struct draft *draft, const struct project_program *program)
+{
+    struct text_pool *texts = draft->project->texts;
+    const char *const *words =
+        program->folder[0] == '\0'
+            ? program->words
+            : argv_join(
+                  texts, ARGV("env", "-C", path_join(texts, program->folder, ".")), program->words);
+    put_comment(draft, "A worker. For more keys, see `sinkproof help worker`.");
+    if (program->origin != NULL) {
+        GUESS(draft,
+              "The command is %s from %s: %s",
+              program->is_declared ? "taken" : "a guess",
+              program->origin,
+              argv_line(texts, words));
+        if (program->reader_or_null == NULL) {
+            GUESS(draft, "No code that reads messages was recognised, so it may be no worker.");
+        }
+    }
+    if (program->new_path_or_null != NULL) {
+        GUESS(draft, "The new file %s serves the function.", program->new_path_or_null);
+        write_new(draft, program->new_path_or_null, program->new_text);
+    }
+    put_build(draft, program);
+    put_words(draft, "command", words, true);
+    put_samples(draft, program);
+    put_tables(draft, program);
+    put_variables(draft, program);
+    put_strict(draft);
+
+    put_comment(draft, "guarantee: effectively-once    # the default is at-least-once");
+    put_comment(draft,
+                "subscription: subscription.yaml    # from gcloud pubsub subscriptions describe");
+}
+
+static void put_flink(struct draft *draft, const struct project_program *program)
+{
+    if (find_file(draft, program, "lib/flink*.jar", "") != NULL) {
+        GUESS(draft, "Flink and its connectors are the jars in lib/.");
+        draft_set(draft, "classpath", "lib/*");
+    } else if (program->flink_or_null != NULL) {
+        GUESS(
+            draft, "Flink's version, %s, comes from %s.", program->flink_or_null, program->origin);
+        draft_set(draft, "flink", program->flink_or_null);
+    } else {
+        GUESS(draft,
+              "Set `flink` to your version. Maven then fetches it and the job's connectors.");
+        draft_set(draft, "flink", FLINK_DEFAULT);
+    }
+}
+
+static void put_flink_config(struct draft *draft, const struct project_program *program)
+{
+    const char *settings = find_file(draft, program, "*flink-conf.yaml", "");
+    if (settings == NULL) {
+        settings = find_file(
+            draft, program, "*config.yaml", "parallelism|checkpointing|taskmanager|jobmanager");
+    }
+    if (settings != NULL) {
+        GUESS(draft, "Flink's settings are those of %s.", settings);
+        draft_set(draft, "flink-config", settings);
+    } else {
+        put_comment(draft,
+                    "flink-config: config.yaml    # your parallelism and checkpoint settings");
+    }
+}
+
+static void put_sql(struct draft *draft, const struct project_program *program)
+{
+    put_comment(draft, "A Flink SQL job. For more keys, see `sinkproof help sql`.");
+    put_words(draft, "target", program->words, false);
+    put_flink(draft, program);
+    put_flink_config(draft, program);
+    put_comment(draft, "run: true    # with `records`, run the whole job and not only its sinks");
+}
+
+static void put_flink_job(struct draft *draft, const struct project_program *program)
+{
+    put_comment(draft, "A whole Flink job. For more keys, see `sinkproof help job`.");
+    put_comment(draft, "Its arguments follow a --, as in: target: [job.jar, --, --stage, test]");
+    GUESS(draft, "The job is %s in %s.", program->main_class_or_null, program->words[0]);
+    put_build(draft, program);
+    put_words(draft, "target", program->words, false);
+    draft_set(draft, "class", program->main_class_or_null);
+    put_flink(draft, program);
+    put_samples(draft, program);
+    put_flink_config(draft, program);
+    put_strict(draft);
+    put_comment(draft, "guarantee: exactly-once");
+}
+
+static void put_flink_sink(struct draft *draft, const struct project_program *program)
+{
+    const char *module = program->module;
+    put_comment(draft, "A Flink sink. For more keys, see `sinkproof help flink`.");
+    put_words(draft, "target", program->words, false);
+    put_guess(draft,
+              "Run `mvn test-compile dependency:copy-dependencies` first, or change `classpath`.");
+    draft_set(draft,
+              "classpath",
+              text_format(draft->project->texts,
+                          "%starget/classes:%starget/test-classes:%starget/dependency/*",
+                          module,
+                          module,
+                          module));
+}
+
+static void put_connector(struct draft *draft, const struct project_program *program)
+{
+    put_comment(draft, "A Kafka Connect sink. For more keys, see `sinkproof help connect`.");
+    put_words(draft, "target", program->words, false);
+    put_guess(draft,
+              "Set `plugin-path` to the folder of your plugins, and `kafka` to your version.");
+    draft_set(draft, "plugin-path", "plugins");
+    draft_set(draft, "kafka", KAFKA_DEFAULT);
+}
+
+static bool is_name(const char *text)
+{
+    bool is = isalpha((unsigned char)text[0]) && strlen(text) <= NAME_SIZE_MAX &&
+              strcasecmp(text, "null") != 0;
+    for (; *text != '\0'; text++) {
+        is &= isalnum((unsigned char)*text) || *text == '_' || *text == '-';
+    }
+    return is;
+}
+
+/* After its file, or after the folder of a file with a name such as main.py. */
+static const char *name_of(struct draft *draft, const struct project_program *program)
+{
+    struct text_pool *texts = draft->project->texts;
+    const char *start = path_stem(texts, program->path);
+    const char *folder = path_stem(texts, path_folder(texts, program->path));
+    if (words_contain(PLAIN_NAMES, bytes_of_text(folder))) {
+        folder = path_stem(texts, program->module);
+    }
+    if (program->function_or_null != NULL && program->main_class_or_null == NULL) {
+        start = program->function_or_null;
+    } else if (words_contain(PLAIN_NAMES, bytes_of_text(start)) && folder[0] != '\0' &&
+               !words_contain(PLAIN_NAMES, bytes_of_text(folder))) {
+        start = folder;
+    }
+    char *stem = text_format(texts, "%.*s", NAME_SIZE_MAX, start);
+    for (char *at = stem; *at != '\0'; at++) {
+        *at = (char)(isalnum((unsigned char)*at) || *at == '_' ? *at : '-');
+    }
+    const char *base = is_name(stem) ? stem : "job";
+    if (words_contain(draft->names, bytes_of_text(base)) &&
+        is_name(path_stem(texts, program->module))) {
+        base = path_stem(texts, program->module);
+    }
+    const char *name = base;
+    for (uint32_t number = 2; words_contain(draft->names, bytes_of_text(name)); number++) {
+        name = text_format(draft->project->texts, "%s-%u", base, number);
+    }
+    draft->names = text_format(draft->project->texts, "%s %s", draft->names, name);
+    return name;
+}
+
+void draft_add(struct draft *draft, const struct project_program *program)
+{
+    (void)fprintf(draft->file, "%s", draft->names[0] == '\0' ? "" : "\n");
+    draft->name = name_of(draft, program);
+    (void)fprintf(draft->file, "  %s:\n", draft->name);
+    switch (program->kind) {
+    case PROGRAM_WORKER:
+        put_worker(draft, program);
+        return;
+    case PROGRAM_SQL:
+        put_sql(draft, program);
+        return;
+    case PROGRAM_FLINK_SINK:
+        put_flink_sink(draft, program);
+        return;
+    case PROGRAM_FLINK_JOB:
+        put_flink_job(draft, program);
+        return;
+    case PROGRAM_CONNECTOR:
+        put_connector(draft, program);
+        return;
+    case PROGRAM_PYTHON_SINK:
+        put_comment(draft, "A Python sink. For more keys, see `sinkproof help python`.");
+        put_words(draft, "target", program->words, false);
+        if (file_exists(".venv/bin/python")) {
+            (void)fputs("    env: {SINKPROOF_PYTHON: .venv/bin/python}\n", draft->file);
+        }
+        return;
+    case PROGRAM_NONE:
+        break;
+    }
+    UNREACHABLE();
+}

@@ -1,0 +1,97 @@
+/* Starts the client's command. */
+#include "sim/serve/net/child.h"
+
+#include "sim/os/words.h"
+#include "sim/process/driver/subprocess.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+struct lines child_variables(struct text_pool *pool,
+                             const char *endpoint,
+                             const char *control,
+                             const struct served_service *replaced_or_null,
+                             bool names_emulators)
+{
+    struct lines variables = {0};
+    lines_add(&variables, pool, text_format(pool, "SINKPROOF_ENDPOINT=%s", endpoint));
+    lines_add(&variables, pool, text_format(pool, "SINKPROOF_CONTROL=%s", control));
+    for (uint32_t i = 0; names_emulators && i < SERVED_COUNT; i++) {
+        const struct served_service *service = served_services[i];
+        /* A test may bring Firestore's own emulator, for its listeners or security rules. */
+        /* NOLINTNEXTLINE(concurrency-mt-unsafe): one thread */
+        if (service == &served_firestore && getenv(service->host_variable) != NULL) {
+            continue;
+        }
+        for (struct bytes names = bytes_of_text(service->host_variable); names.size > 0;) {
+            const char *name = text_copy(pool, words_split(&names, ' '));
+            lines_add(&variables,
+                      pool,
+                      text_format(pool,
+                                  "%s=%s%s",
+                                  name,
+                                  service->host_prefix,
+                                  service == replaced_or_null ? endpoint : control));
+        }
+    }
+    return variables;
+}
+
+int child_start(struct child *child,
+                const struct server_options *options,
+                struct lines variables,
+                uint64_t seed)
+{
+    struct environment environment;
+    environment_init(&environment);
+    for (size_t i = 0; i < variables.count; i++) {
+        environment_apply(&environment, variables.items[i]);
+    }
+    if (options->shim_or_null != NULL) {
+        environment_add_virtual_time(&environment, options->shim_or_null);
+        environment_add_java_flags(&environment, "-XX:+UseSerialGC");
+        environment_set_temporary(&environment, child->folder.path);
+        environment_keep(&environment,
+                         SHIM_SEED_VARIABLE,
+                         text_format(&environment.texts, "%" PRIu64, digest_mix(seed)));
+    }
+    const struct process_launch launch = {
+        .words = options->command_or_null,
+        .environment = &environment,
+        .shim_or_null = options->shim_or_null,
+        .is_whole_program = true,
+        .input = PROCESS_NO_STREAM,
+        .output = options->hides_output ? PROCESS_NO_STREAM : STDOUT_FILENO,
+        .errors = options->hides_output ? PROCESS_NO_STREAM : STDERR_FILENO,
+    };
+    const int error = process_tree_start(&child->tree, &launch);
+    environment_fini(&environment);
+    return error;
+}
+
+bool child_may_have_outsider(const struct child *child)
+{
+    struct text_pool texts = {0};
+    const bool may = child->tree.state == ATTEMPT_OPENING ||
+                     child->tree.idle.next_deadline == SHIM_AT_START ||
+                     subprocess_any(&texts, child->tree.root) != NULL;
+    text_pool_fini(&texts);
+    return may;
+}
+
+const char *child_failure(const struct child *child, struct text_pool *pool)
+{
+    if (!child->tree.has_status) {
+        return "the command's exit status is unknown";
+    }
+    if (WIFSIGNALED(child->tree.status)) {
+        return text_format(
+            pool, "the command was killed by signal %d", WTERMSIG(child->tree.status));
+    }
+    return WEXITSTATUS(child->tree.status) == 0 ? ""
+                                                : text_format(pool,
+                                                              "the command exited with status %d",
+                                                              WEXITSTATUS(child->tree.status));
+}

@@ -1,0 +1,46 @@
+/* What the relay does to one request on its way to the server and back: the faults. */
+#ifndef SIM_SERVERS_ATTEMPT_H
+#define SIM_SERVERS_ATTEMPT_H
+
+#include "models/two_phase/target.h"
+#include "models/wire/frames/protocol.h"
+
+#define ATTEMPT_SITE_COUNT 5u
+
+struct attempt {
+    /* set before attempt_start */
+    const struct protocol *protocol;
+    struct dialogue *dialogue;
+    struct target *target;
+    const struct model_request *origin;
+    struct bytes request; /* the client's */
+    bool may_kill;
+    /* set while it waits */
+    bool is_cancelled;
+    bool is_lock_timeout; /* rather than the statement's */
+    /* read */
+    struct text_pool texts;
+    bool is_answered; /* without the server */
+    bool is_lost;
+    bool loses_response;
+    bool ends_session; /* after its response */
+    bool kills_before;
+    bool kills_after;
+    /* private */
+    struct item_list items; /* only if one of them fails */
+    const struct failure *failure_or_null;
+};
+
+/* Classify the request and draw its faults. Returns what the server gets. */
+struct injection attempt_start(struct attempt *attempt);
+
+/* The client's response, from the server's or the injection's. */
+struct bytes attempt_finish(struct attempt *attempt, struct bytes response);
+
+/* Set the result of the exchange from a response that did not come through the channel. */
+void attempt_see_response(struct attempt *attempt, struct bytes response);
+
+extern const struct choice_site attempt_sites[ATTEMPT_SITE_COUNT];
+extern const struct fate_menu attempt_fates;
+
+#endif

@@ -1,0 +1,433 @@
+/* MariaDB, for the service `mysql`. It runs without system tables and accounts, on a Unix socket. */
+#include "sim/os/words.h"
+#include "sim/servers/mariadb_tables.h"
+#include "sim/servers/mysql_client.h"
+
+#include <inttypes.h>
+#include <poll.h>
+#include <signal.h>
+#include <unistd.h>
+
+enum {
+    ERROR_DATABASE_EXISTS = 1007,
+    ERROR_ROLLED_BACK = 1402, /* a prepared transaction without changes */
+    ERROR_CHECK_NOT_ALLOWED = 1901,
+};
+
+/* A commit reaches the kernel before its response, so it survives a kill. No timer may fire. */
+static const char *const *
+words_of(struct server_pool *server, struct text_pool *pool, const char *mode)
+{
+    const char *const words[] = {server->program,
+                                 "--no-defaults",
+                                 mode,
+                                 text_format(pool, "--datadir=%s", server->folder),
+                                 text_format(pool, "--socket=%s", server->address.path_or_null),
+                                 text_format(pool, "--secure-file-priv=%s", server->folder),
+                                 "--skip-grant-tables",
+                                 "--character-set-server=utf8mb4",
+                                 "--default-time-zone=+00:00",
+                                 "--enforce-storage-engine=InnoDB",
+                                 "--max-allowed-packet=64M",
+                                 "--max-connections=1000",
+                                 "--innodb-flush-log-at-trx-commit=2",
+                                 "--innodb-flush-method=nosync",
+                                 "--innodb-file-per-table=0",
+                                 "--innodb-doublewrite=0",
+                                 "--innodb-use-native-aio=0",
+                                 "--innodb-log-file-size=32M",
+                                 "--innodb-stats-persistent=0",
+                                 "--innodb-buffer-pool-load-at-startup=0",
+                                 "--debug-no-sync",
+                                 "--innodb-lock-wait-timeout=100000000",
+                                 "--lock-wait-timeout=31536000",
+                                 "--connect-timeout=31536000",
+                                 "--net-read-timeout=31536000",
+                                 "--net-write-timeout=31536000",
+                                 geteuid() == 0 ? "--user=root" : NULL,
+                                 NULL};
+    return server_words(pool, words);
+}
+
+/* A data folder survives a kill only after a clean shutdown. */
+static const char *const *create_words(struct server_pool *server, struct text_pool *pool)
+{
+    return words_of(server, pool, "--bootstrap");
+}
+
+static const char *const *start_words(struct server_pool *server, struct text_pool *pool)
+{
+    return words_of(server, pool, "--skip-networking");
+}
+
+static bool log_in(struct server_pool *server)
+{
+    if (!mysql_log_in(server)) {
+        return false;
+    }
+    mysql_run(server, "SET time_zone = '+00:00', lock_wait_timeout = 0");
+    return true;
+}
+
+/* --- sessions ------------------------------------------------------------------------------------ */
+
+static bool has_row(struct server_pool *server, struct text_pool *pool, const char *query)
+{
+    struct mysql_result result = mysql_select(server, pool, query);
+    return mysql_next_row(&result);
+}
+
+/* The tables of information_schema show locks only as they were up to 100 ms ago. */
+static bool is_blocked(struct server_pool *server, uint64_t session)
+{
+    struct text_pool pool = {0};
+    struct mysql_result status = mysql_select(server, &pool, "SHOW ENGINE INNODB STATUS");
+    struct bytes text =
+        mysql_next_row(&status) && status.column_count > 2 ? status.cells[2] : ((struct bytes){0});
+    const char *thread = text_format(&pool, " thread id %" PRIu64 ",", session);
+    bool is = false;
+    bool waits = false;
+    for (text = frame_from(text, frame_find(text, "LIST OF TRANSACTIONS")); text.size > 0 && !is;) {
+        struct bytes line = words_split(&text, '\n');
+        waits = words_skip(&line, "LOCK WAIT") || (waits && !words_skip(&line, "---TRANSACTION"));
+        is = waits && (words_skip(&line, "MariaDB") || words_skip(&line, "MySQL")) &&
+             words_skip(&line, thread);
+    }
+    is =
+        is || has_row(server,
+                      &pool,
+                      text_format(&pool,
+                                  "SELECT 1 FROM information_schema.processlist WHERE id = %" PRIu64
+                                  " AND (state LIKE 'Waiting for %% lock' OR state = 'User lock')",
+                                  session));
+    text_pool_fini(&pool);
+    return is;
+}
+
+static void cancel_statement(struct server_pool *server, uint64_t session)
+{
+    struct text_pool pool = {0};
+    mysql_run(server, text_format(&pool, "KILL QUERY %" PRIu64, session));
+    text_pool_fini(&pool);
+}
+
+/* SHOW takes a tenth of the time of a query of information_schema. 0: any in the database. */
+static uint64_t find_session(struct server_pool *server, uint64_t wanted)
+{
+    struct text_pool pool = {0};
+    uint64_t found = 0;
+    for (struct mysql_result list = mysql_select(server, &pool, "SHOW PROCESSLIST");
+         found == 0 && list.column_count > 3 && mysql_next_row(&list);) {
+        const uint64_t id = mysql_number(list.cells[0]);
+        const bool is_client = words_equal(list.cells[3], server->database) ||
+                               (!server->is_external && list.cells[3].size > 0);
+        found = id == wanted || (wanted == 0 && is_client) ? id : 0;
+    }
+    text_pool_fini(&pool);
+    return found;
+}
+
+static void await_end(struct server_pool *server, uint64_t session, bool kills)
+{
+    struct text_pool pool = {0};
+    if (kills) { /* it may have ended by itself */
+        (void)mysql_try(server, text_format(&pool, "KILL %" PRIu64, session));
+    }
+    for (int round = 0; find_session(server, session) != 0; round++) {
+        if (round > SERVER_PATIENCE_MS) {
+            server_fail(server, "%s does not end a session", server->kind->name);
+        }
+        (void)poll(NULL, 0, round < 4 ? 0 : 1);
+    }
+    text_pool_fini(&pool);
+}
+
+/* The server closes the socket before it rolls back. */
+static void end_session(struct server_pool *server, struct channel *channel)
+{
+    const bool is_busy = channel->state == CHANNEL_BUSY;
+    if (!is_busy) {
+        channel_drain(channel, SERVER_PATIENCE_MS);
+    }
+    if (channel->dialogue.session != 0) {
+        await_end(server, channel->dialogue.session, is_busy);
+    }
+}
+
+static const char *hex_of(struct text_pool *pool, struct bytes data)
+{
+    char *hex = text_memory(pool, 2 * data.size + 1, 1);
+    bytes_to_hex(data, hex);
+    return hex;
+}
+
+/* Each as an XA statement takes it. */
+static void list_prepared(struct server_pool *server, struct text_pool *pool, struct buffer *names)
+{
+    for (struct mysql_result list = mysql_select(server, pool, "XA RECOVER");
+         list.column_count > 3 && mysql_next_row(&list);) {
+        const struct bytes data = list.cells[3];
+        const uint64_t split = mysql_number(list.cells[1]);
+        const size_t size = split < data.size ? (size_t)split : data.size;
+        *BUFFER_ADD(names, struct bytes) =
+            bytes_of_text(text_format(pool,
+                                      "x'%s',x'%s',%s",
+                                      hex_of(pool, (struct bytes){data.data, size}),
+                                      hex_of(pool, frame_from(data, size)),
+                                      text_copy(pool, list.cells[0])));
+    }
+}
+
+/* --- contents ------------------------------------------------------------------------------------ */
+
+static const char *
+table_of(const struct server_pool *server, struct text_pool *pool, const char *name)
+{
+    return server_table(
+        pool,
+        strchr(name, '.') != NULL ? name : text_format(pool, "%s.%s", server->database, name),
+        '`');
+}
+
+/* On a server at a URL, what sinkproof has not created stops it before it removes anything. */
+static void
+refuse_others(struct server_pool *server, struct text_pool *pool, const char *own_or_null)
+{
+    struct buffer names = {0};
+    mysql_list_databases(server, pool, &names);
+    for (uint32_t i = 0; i < BUFFER_COUNT(&names, const char *); i++) {
+        const char *name = *BUFFER_AT(&names, const char *, i);
+        if (own_or_null == NULL || strcmp(name, own_or_null) != 0) {
+            server_refuse(server, "the database", bytes_of_text(name));
+        }
+    }
+    buffer_fini(&names);
+}
+
+static void clear(struct server_pool *server, struct text_pool *pool)
+{
+    if (server->is_external) {
+        refuse_others(server, pool, server->database);
+    }
+    for (uint64_t other = 0; server->is_taken_over && (other = find_session(server, 0)) != 0;) {
+        await_end(server, other, true);
+    }
+    struct buffer names = {0};
+    list_prepared(server, pool, &names);
+    for (uint32_t i = 0; i < BUFFER_COUNT(&names, struct bytes); i++) {
+        const char *statement = text_format(
+            pool, "XA ROLLBACK %s", (const char *)BUFFER_AT(&names, struct bytes, i)->data);
+        const uint32_t error = mysql_try(server, statement);
+        if (error != 0 && error != ERROR_ROLLED_BACK) {
+            mysql_fail(server, statement);
+        }
+    }
+    names.size = 0;
+    if (server->is_external) {
+        *BUFFER_ADD(&names, const char *) = server->database;
+    } else {
+        mysql_list_databases(server, pool, &names);
+    }
+    for (uint32_t i = 0; i < BUFFER_COUNT(&names, const char *); i++) {
+        mysql_run(
+            server,
+            text_format(
+                pool,
+                "SET lock_wait_timeout = 30; DROP DATABASE IF EXISTS %s; SET lock_wait_timeout = 0",
+                server_quote(pool, bytes_of_text(*BUFFER_AT(&names, const char *, i)), '`')));
+    }
+    buffer_fini(&names);
+}
+
+/* XA transactions belong to the whole server, and any session can roll them back. */
+static void claim(struct server_pool *server)
+{
+    struct text_pool pool = {0};
+    refuse_others(server, &pool, NULL);
+    struct buffer names = {0};
+    list_prepared(server, &pool, &names);
+    if (names.size > 0) {
+        server_refuse(server, "the prepared transaction", *BUFFER_AT(&names, struct bytes, 0));
+    }
+    mysql_run(server, "CREATE DATABASE " SERVER_DATABASE);
+    buffer_fini(&names);
+    text_pool_fini(&pool);
+}
+
+static void vacate(struct server_pool *server)
+{
+    struct text_pool pool = {0};
+    clear(server, &pool);
+    text_pool_fini(&pool);
+}
+
+/* In a session of its own, since a dump changes settings and locks tables. */
+static void run_schema(struct server_pool *server,
+                       struct text_pool *pool,
+                       struct server_script script,
+                       nanos wall)
+{
+    struct mysql_result own = mysql_select(server, pool, "SELECT CONNECTION_ID()");
+    const uint64_t session = mysql_next_row(&own) ? mysql_number(own.cells[0]) : 0;
+    const char *database = server_quote(pool, bytes_of_text(server->database), '`');
+    const char *statements =
+        text_format(pool,
+                    "USE %s; SET timestamp = %" PRIu64 ", lock_wait_timeout = DEFAULT; %s",
+                    database,
+                    wall / NANOS_PER_S,
+                    text_copy(pool, script.text));
+    uint32_t error = mysql_try(server, statements);
+    if (error == ERROR_DATABASE_EXISTS && !server->is_external) { /* it creates the worker's own */
+        (void)mysql_try(server, text_format(pool, "DROP DATABASE %s", database));
+        error = mysql_try(server, text_copy(pool, script.text));
+    }
+    if (error != 0) {
+        server->is_users_problem = true;
+        mysql_fail(server, script.name);
+    }
+    if (!server_has_failed(server) && !log_in(server)) {
+        server_fail(server, "%s does not accept connections", server->kind->name);
+    }
+    await_end(server, session, false);
+}
+
+/* Hexadecimal literals need no escapes. CHECK cannot name an AUTO_INCREMENT column. */
+static void reject_rows(struct server_pool *server,
+                        struct text_pool *pool,
+                        const struct server_contents *contents,
+                        uint32_t index)
+{
+    struct buffer list = {0};
+    for (uint32_t i = 0; i < contents->rejected_count; i++) {
+        buffer_append(&list,
+                      bytes_of_text(text_format(pool,
+                                                "%s_utf8mb4 x'%s'",
+                                                i == 0 ? "" : ",",
+                                                hex_of(pool, contents->rejected_keys[i]))));
+    }
+    const char *keys = (const char *)frame_keep(pool, &list).data;
+    const char *table = table_of(server, pool, contents->destinations[index]);
+    const char *column = server_quote(pool, bytes_of_text(contents->key_column), '`');
+    const char *check = text_format(pool,
+                                    "ALTER TABLE %s ADD CONSTRAINT " SERVER_REJECTION "_%" PRIu32
+                                    " CHECK (%s NOT IN (%s))",
+                                    table,
+                                    index,
+                                    column,
+                                    keys);
+    const uint32_t error = mysql_try(server, check);
+    if (error == ERROR_CHECK_NOT_ALLOWED) {
+        mysql_run(server,
+                  text_format(pool,
+                              "CREATE TRIGGER %s." SERVER_REJECTION "_%" PRIu32
+                              " BEFORE INSERT ON %s FOR EACH ROW IF NEW.%s IN (%s) THEN SIGNAL "
+                              "SQLSTATE '23000' SET MYSQL_ERRNO = 4025, MESSAGE_TEXT = 'CONSTRAINT "
+                              "`" SERVER_REJECTION "` failed'; END IF",
+                              server_table(pool, server->database, '`'),
+                              index,
+                              table,
+                              column,
+                              keys));
+    } else if (error != 0) {
+        mysql_fail(server, "a constraint that rejects rows (see --set workload.poison.service=0)");
+    }
+}
+
+static void reset(struct server_pool *server, const struct server_contents *contents)
+{
+    struct text_pool pool = {0};
+    clear(server, &pool);
+    mysql_run(server,
+              text_format(&pool,
+                          "CREATE DATABASE %s",
+                          server_quote(&pool, bytes_of_text(server->database), '`')));
+    for (const char *const *name = contents->destinations; *name != NULL; name++) {
+        struct bytes table = bytes_of_text(*name);
+        const char *database = server_quote(&pool, words_split(&table, '.'), '`');
+        if (table.size > 0 && server->is_external) {
+            server->is_users_problem = true;
+            server_fail(server,
+                        "with --server URL, the destination must be a table without a database");
+        } else if (table.size > 0) {
+            mysql_run(server, text_format(&pool, "CREATE DATABASE IF NOT EXISTS %s", database));
+        }
+    }
+    if (contents->schema.size > 0) {
+        run_schema(server, &pool, (struct server_script){"the schema", contents->schema}, 0);
+    }
+    for (uint32_t i = 0;
+         server->has_login && i < contents->script_count && !server_has_failed(server);
+         i++) {
+        run_schema(server, &pool, contents->scripts[i], contents->wall);
+    }
+    for (uint32_t i = 0; contents->expects_destinations && contents->destinations[i] != NULL; i++) {
+        const char *name = contents->destinations[i];
+        if (mysql_try(server,
+                      text_format(
+                          &pool, "SELECT 1 FROM %s LIMIT 0", table_of(server, &pool, name))) != 0) {
+            server->is_users_problem = true;
+            server_fail(server, "the schema creates no table \"%s\"", name);
+        }
+        if (contents->rejected_count > 0) {
+            reject_rows(server, &pool, contents, i);
+        }
+    }
+    text_pool_fini(&pool);
+}
+
+static enum server_reading read_rows(struct server_pool *server,
+                                     struct text_pool *pool,
+                                     const char *destination,
+                                     struct server_cursor *cursor,
+                                     struct buffer *rows)
+{
+    (void)cursor;
+    const char *table = table_of(server, pool, destination);
+    uint32_t error = mysql_try(server, text_format(pool, "SELECT * FROM %s", table));
+    struct mysql_result result = mysql_result_of(pool, server);
+    const char *exact = mysql_exact_columns(pool, &result);
+    if (exact != NULL) {
+        error = mysql_try(server, text_format(pool, "SELECT %s FROM %s", exact, table));
+        result = mysql_result_like(pool, server, &result);
+    }
+    if (error != 0 && error != MYSQL_NO_TABLE && error != MYSQL_NO_DATABASE &&
+        error != MYSQL_LOCK_TIMEOUT) {
+        mysql_fail(server, "reading the destination");
+    }
+    while (mysql_next_row(&result)) {
+        *BUFFER_ADD(rows, struct bytes) = mysql_row_as_json(pool, &result);
+    }
+    return error == MYSQL_LOCK_TIMEOUT || server_has_failed(server) ? SERVER_READ_NOTHING
+                                                                    : SERVER_READ_ALL;
+}
+
+const struct server_kind server_mariadb = {
+    .service = "mysql",
+    .name = "MariaDB",
+    .protocol = &protocol_mysql,
+    .program = "mariadbd",
+    .folders = "/usr/sbin /usr/libexec /usr/local/sbin",
+    .install_hint =
+        "on Debian or Ubuntu, `apt-get install mariadb-server-core` installs it without a service",
+    .socket_or_null = "socket",
+    .schemes_or_null = "mysql mariadb",
+    .default_port = 3306,
+    .process = {.stop_signal = SIGKILL},
+    .survives_kill = true,
+    .lock_timeout = SECONDS(50), /* innodb_lock_wait_timeout */
+    .create_words_or_null = create_words,
+    .start_words = start_words,
+    .log_in = log_in,
+    .log_out_or_null = mysql_log_out,
+    .reset = reset,
+    .read = read_rows,
+    .list_prepared = list_prepared,
+    .is_blocked = is_blocked,
+    .cancel_statement = cancel_statement,
+    .end_session = end_session,
+    .claim = claim,
+    .vacate = vacate,
+    .scan = mariadb_scan,
+    .reject_texts = mariadb_reject_texts,
+    .see_request = mariadb_see_request,
+};

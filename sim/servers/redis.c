@@ -1,0 +1,200 @@
+/* Redis or a compatible server, for workers, on a Unix socket. Each key that does not expire becomes rows:
+ *
+ *   a string                        {key, value}
+ *   a hash with an id in its key    {key, FIELD...}
+ *   another hash                    {key, field, value} for each field
+ *   a set or a sorted set           {key, member} or {key, member, score} for each member
+ *   a list                          {key, value} for each element
+ *   a stream                        {key, FIELD...} for each entry
+ *
+ * Keys that expire are leases, caches and windows, of which nothing is owed. */
+#include "models/values/json_span.h"
+#include "models/wire/frames/resp.h"
+#include "sim/judge/contents/names.h"
+#include "sim/os/words.h"
+#include "sim/servers/mirror.h"
+#include "sim/servers/server.h"
+#include "sinks/base/format.h"
+
+#include <signal.h>
+#include <stdio.h>
+
+/* First 1 if a key expires, or else 0. Then for each row: its key, its name (empty if it has none), the number of further texts, and those. */
+static const char scan_script[] =
+    "local out = {'0'} "
+    "local function add(key, name, texts) "
+    "  for _, t in ipairs{key, name, tostring(#texts)} do out[#out + 1] = t end "
+    "  for _, t in ipairs(texts) do out[#out + 1] = t end "
+    "end "
+    "local function sorted(...) local list = redis.call(...) table.sort(list) return list end "
+    "for db in string.gmatch(redis.call('INFO', 'keyspace'), 'db(%d+):') do "
+    "  redis.call('SELECT', db) "
+    "  for _, key in ipairs(sorted('KEYS', '*')) do "
+    "    local kind = redis.call('PTTL', key) == -1 and redis.call('TYPE', key).ok "
+    "    if not kind then out[1] = '1' end "
+    "    local name = db == '0' and key or db .. ':' .. key "
+    "    if kind == 'string' then add(key, name, {'value', redis.call('GET', key)}) "
+    "    elseif kind == 'hash' then "
+    "      local all = string.find(key, string.rep('%d', 10)) and {} "
+    "      for _, field in ipairs(sorted('HKEYS', key)) do "
+    "        local value = redis.call('HGET', key, field) "
+    "        if all then all[#all + 1] = field all[#all + 1] = value "
+    "        else add(key, name .. ',' .. field, {'field', field, 'value', value}) end "
+    "      end "
+    "      if all then add(key, name, all) end "
+    "    elseif kind == 'set' then "
+    "      for _, m in ipairs(sorted('SMEMBERS', key)) do add(key, name .. ',' .. m, {'member', "
+    "m}) end "
+    "    elseif kind == 'zset' then "
+    "      local list = redis.call('ZRANGE', key, 0, -1, 'WITHSCORES') "
+    "      for i = 1, #list, 2 do "
+    "        add(key, name .. ',' .. list[i], {'member', list[i], 'score', list[i + 1]}) "
+    "      end "
+    "    elseif kind == 'list' then "
+    "      for _, v in ipairs(redis.call('LRANGE', key, 0, -1)) do add(key, '', {'value', v}) end "
+    "    elseif kind == 'stream' then "
+    "      for _, e in ipairs(redis.call('XRANGE', key, '-', '+')) do add(key, name .. ',' .. "
+    "e[1], e[2]) end "
+    "    end "
+    "  end "
+    "end "
+    "return out";
+
+static const char *const *start_words(struct server_pool *server, struct text_pool *pool)
+{
+    const char *const words[] = {server->program,
+                                 "--port",
+                                 "0",
+                                 "--unixsocket",
+                                 server->address.path_or_null,
+                                 "--save",
+                                 "",
+                                 "--loglevel",
+                                 "warning",
+                                 NULL};
+    return server_words(pool, words);
+}
+
+/* The words end with NULL. The response lasts until the next one. */
+static struct bytes run(struct server_pool *server, const char *const *words)
+{
+    struct text_pool pool = {0};
+    const char *texts = "";
+    size_t count = 0;
+    for (; words[count] != NULL; count++) {
+        texts = text_format(&pool, "%s$%zu\r\n%s\r\n", texts, strlen(words[count]), words[count]);
+    }
+    const struct bytes response =
+        server_ask(server, bytes_of_text(text_format(&pool, "*%zu\r\n%s", count, texts)));
+    if (server->admin.dialogue.exchange.error != PORT_OK) {
+        server_fail(
+            server, "Redis refuses %s: %s", words[0], server->admin.dialogue.exchange.result);
+    }
+    text_pool_fini(&pool);
+    return server_has_failed(server) ? ((struct bytes){0}) : response;
+}
+
+static bool log_in(struct server_pool *server)
+{
+    if (!channel_open(&server->admin, &protocol_resp, server->address)) {
+        return false;
+    }
+    struct bytes info = run(server, (const char *const[]){"INFO", "server", NULL});
+    info = frame_from(info, frame_find(info, "redis_version:") + strlen("redis_version:"));
+    info = words_split(&info, '\r');
+    (void)snprintf(server->version, sizeof(server->version), "Redis %.*s", FORMAT_BYTES(info));
+    return true;
+}
+
+static void reset(struct server_pool *server, const struct server_contents *contents)
+{
+    (void)contents;
+    (void)run(server, (const char *const[]){"FLUSHALL", NULL});
+    (void)run(server, (const char *const[]){"SCRIPT", "FLUSH", NULL});
+}
+
+/* A number or a JSON object stands for itself. */
+static void add_member(struct buffer *row, struct bytes name, struct bytes value)
+{
+    const struct bytes json = span_parse(value);
+    const bool is_plain = json.size > 0 && strchr("{-0123456789", json.data[0]) != NULL;
+    const size_t room = 6 * (name.size + value.size) + sizeof(",\"\":\"\"");
+    const uint8_t separator = row->size == 0 ? '{' : ',';
+    struct byte_writer writer;
+    byte_writer_init(&writer, buffer_extend(row, room), room);
+    byte_writer_u8(&writer, separator);
+    span_quote(name, &writer);
+    byte_writer_u8(&writer, ':');
+    if (is_plain) {
+        byte_writer_bytes(&writer, json);
+    } else {
+        span_quote(value, &writer);
+    }
+    row->size -= room - writer.size;
+}
+
+/* Keys with the same text before their first colon form a table. */
+static uint32_t table_of(struct mirror *mirror, struct bytes key)
+{
+    struct text_pool pool = {0};
+    const char *name = text_format(&pool, "redis:%s", names_pattern(&pool, words_split(&key, ':')));
+    const uint32_t table = mirror_table(mirror, bytes_of_text(name));
+    text_pool_fini(&pool);
+    return table;
+}
+
+static enum server_scan scan(struct server_pool *server, struct mirror *mirror, bool is_first)
+{
+    (void)is_first;
+    struct bytes rest = run(server, (const char *const[]){"EVAL", scan_script, "0", NULL});
+    struct bytes text = {0};
+    struct buffer row = {0};
+    mirror_begin_scan(mirror);
+    (void)resp_take(&rest, &text); /* the size of the array */
+    server->has_skipped_rows |= resp_take(&rest, &text) && words_equal(text, "1");
+    for (struct bytes key = {0}, name = {0};
+         resp_take(&rest, &key) && resp_take(&rest, &name) && resp_take(&rest, &text);) {
+        uint64_t left = 0;
+        (void)frame_number(text, 10, &left);
+        row.size = 0;
+        add_member(&row, BYTES_LITERAL("key"), key);
+        for (struct bytes field = {0};
+             left >= 2 && resp_take(&rest, &field) && resp_take(&rest, &text);
+             left -= 2) {
+            add_member(&row, field, text);
+        }
+        buffer_append(&row, BYTES_LITERAL("}"));
+        (void)mirror_see(mirror,
+                         (struct mirror_row){.table = table_of(mirror, key),
+                                             .key = name,
+                                             .has_primary_key = name.size > 0,
+                                             .json = buffer_bytes(&row)});
+    }
+    buffer_fini(&row);
+    return server_has_failed(server) ? SERVER_SCANNED_NOTHING : SERVER_SCANNED_ALL;
+}
+
+static const char *unserved_or_null(struct bytes request)
+{
+    return resp_may_wait(request) ? "subscriptions and blocking commands of Redis; declare that "
+                                    "server under `programs` in --setup"
+                                  : NULL;
+}
+
+const struct server_kind server_redis = {
+    .service = "custom",
+    .name = "Redis",
+    .protocol = &protocol_resp,
+    .program = "redis-server",
+    .folders = "",
+    .install_hint = "on Debian or Ubuntu, `apt-get install redis-server` installs it",
+    .socket_or_null = "socket",
+    .default_port = 6379,
+    .process = {.stop_signal = SIGKILL},
+    .start_words = start_words,
+    .log_in = log_in,
+    .reset = reset,
+    .scan = scan,
+    .unserved_or_null = unserved_or_null,
+    .takes_clock = true,
+};

@@ -1,0 +1,132 @@
+#include "sim/sweep/line_coverage.h"
+
+#include "scenarios/read/contracts/descriptor.h"
+#include "sim/hosted/attempts/driver.h"
+#include "sim/os/files.h"
+#include "sim/worker/line_files.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define FILE_PREFIX "coverage-"
+
+static bool is_measuring(const struct hosted *hosted)
+{
+    return hosted->launch.has_coverage && guest_is_own(&hosted->child);
+}
+
+static bool has_line_files(const struct hosted *hosted)
+{
+    return hosted->launch.has_coverage && !engine_descriptor_of(&hosted->type.sink)->has_contract;
+}
+
+/* Takes over the command. Returns the reply `code`, or NULL. No virtual time passes. */
+static json_t *ask(struct hosted *hosted, json_t *command_or_null)
+{
+    struct guest *child = &hosted->child;
+    json_t *code = NULL;
+    char *text = json_dumps(command_or_null, JSON_COMPACT);
+    json_decref(command_or_null);
+    bool goes_on = text != NULL && guest_is_own(child);
+    if (goes_on) {
+        guest_say(child, bytes_of_text(text));
+        guest_say(child, BYTES_LITERAL("\n"));
+    }
+    free(text);
+    while (goes_on && guest_run(child) == NULL) {
+        goes_on = guest_listen(child) || guest_has_unsent(child);
+    }
+    for (struct bytes line = {0}; guest_line(child, &line);) {
+        json_t *reply = json_loadb((const char *)line.data, line.size, 0, NULL);
+        const char *kind = json_string_value(json_object_get(reply, "op"));
+        if (code == NULL && kind != NULL && strcmp(kind, "code") == 0) {
+            code = reply;
+        } else {
+            json_decref(reply);
+        }
+    }
+    return code;
+}
+
+static void save(struct hosted *hosted, const char *suffix)
+{
+    const char *file = text_format(&hosted->scratch,
+                                   "%s/" FILE_PREFIX "%d%s",
+                                   hosted->launch.folders.path,
+                                   (int)hosted->child.tree.root,
+                                   suffix);
+    json_decref(ask(hosted, json_pack("{s:s,s:s}", "op", "save_coverage", "file", file)));
+}
+
+void line_coverage_save(struct hosted *hosted)
+{
+    if (is_measuring(hosted) && hosted->board->is_open) {
+        save(hosted, "");
+    }
+}
+
+bool line_coverage_set_aside(struct hosted *hosted, const char *name)
+{
+    if (is_measuring(hosted)) {
+        save(hosted, text_format(&hosted->scratch, "-%s", name));
+        line_coverage_reset(hosted);
+    }
+    return is_measuring(hosted);
+}
+
+static struct code
+list(struct hosted *hosted, struct text_pool *texts, const char *files, const char *report)
+{
+    json_t *reply = ask(
+        hosted, json_pack("{s:s,s:s,s:s}", "op", "list_code", "files", files, "report", report));
+    struct code code = code_read(texts, reply);
+    code.error_or_null = reply == NULL ? "the sink's process did not reply" : code.error_or_null;
+    json_decref(reply);
+    return code;
+}
+
+struct code
+line_coverage_of_sweep(struct hosted *hosted, struct text_pool *texts, const char *folder_or_null)
+{
+    const char *folder = hosted->launch.folders.path;
+    if (!engine_descriptor_of(&hosted->type.sink)->has_contract) {
+        return line_files_read(texts, folder);
+    }
+    const char *const *names = NULL;
+    const char *files = "";
+    for (size_t i = folder_names(texts, folder, &names); i > 0; i--) {
+        if (strncmp(names[i - 1], FILE_PREFIX, strlen(FILE_PREFIX)) == 0) {
+            files = text_format(texts, "%s%s/%s\n", files, folder, names[i - 1]);
+        }
+    }
+    return hosted->launch.has_coverage
+               ? list(hosted,
+                      texts,
+                      files,
+                      folder_or_null == NULL ? "" : path_whole(texts, folder_or_null))
+               : (struct code){0};
+}
+
+void line_coverage_reset(struct hosted *hosted)
+{
+    if (has_line_files(hosted)) {
+        line_files_reset(hosted->launch.folders.path);
+    } else if (is_measuring(hosted)) {
+        json_decref(ask(hosted, json_pack("{s:s}", "op", "reset_coverage")));
+    }
+}
+
+struct code line_coverage_since_reset(struct hosted *hosted, struct text_pool *texts)
+{
+    return has_line_files(hosted) ? line_files_since_reset(texts, hosted->launch.folders.path)
+           : is_measuring(hosted) ? list(hosted, texts, "", "")
+                                  : (struct code){0};
+}
+
+bool line_coverage_look_closely(struct hosted *hosted, bool is_wanted)
+{
+    if (has_line_files(hosted)) {
+        line_files_ask_node(hosted->launch.folders.path, is_wanted);
+    }
+    return has_line_files(hosted);
+}

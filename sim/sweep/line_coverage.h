@@ -1,0 +1,28 @@
+/* Asks the host which lines of the sink have run. With --no-coverage, all lists are empty. */
+#ifndef SIM_SWEEP_LINE_COVERAGE_H
+#define SIM_SWEEP_LINE_COVERAGE_H
+
+#include "sim/hosted/observers/code.h"
+
+struct hosted;
+
+/* After a run of a sweep: leave this process's lines for line_coverage_of_sweep. */
+void line_coverage_save(struct hosted *hosted);
+
+/* The lines of all workers; this process must have a child.
+ * The usual files of JaCoCo or coverage.py go to `folder_or_null`. */
+struct code
+line_coverage_of_sweep(struct hosted *hosted, struct text_pool *texts, const char *folder_or_null);
+
+/* The lines of this process's runs since the last reset. Neither may be called during a run. */
+void line_coverage_reset(struct hosted *hosted);
+struct code line_coverage_since_reset(struct hosted *hosted, struct text_pool *texts);
+
+/* Also count the lines of a runtime in which that is too slow for all runs. False if there can be none. */
+bool line_coverage_look_closely(struct hosted *hosted, bool is_wanted);
+
+/* A reset within a sweep, which keeps the lines so far under a name of their own. False if no lines
+ * are counted. */
+MUST_USE bool line_coverage_set_aside(struct hosted *hosted, const char *name);
+
+#endif

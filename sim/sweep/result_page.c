@@ -1,0 +1,52 @@
+#include "sim/sweep/result_page.h"
+
+#include "reports/html_result.h"
+#include "sim/os/escape.h"
+#include "sim/os/files.h"
+#include "sim/sweep/output.h"
+
+#include <string.h>
+
+/* Another name than FILE.html is a folder, as for `matrix`. Missing folders are made. */
+const char *result_page_path(struct session *session)
+{
+    const char *given = session->options->html;
+    if (given == NULL) {
+        return NULL;
+    }
+    const char *ending = strrchr(given, '.');
+    const bool is_file =
+        ending != NULL && (strcmp(ending, ".html") == 0 || strcmp(ending, ".htm") == 0);
+    const char *path = is_file ? given : text_format(&session->texts, "%s/index.html", given);
+    const char *slash = strrchr(path, '/');
+    if (slash != NULL && slash > path) {
+        const enum err error =
+            folder_make(text_format(&session->texts, "%.*s", (int)(slash - path), path));
+        (void)error; /* writing the file then fails */
+    }
+    return path;
+}
+
+enum status result_page_check(struct session *session)
+{
+    return output_check_of("--html", result_page_path(session));
+}
+
+static bool write_page(const void *run, FILE *file)
+{
+    return report_html_result(file, run);
+}
+
+enum status result_page_write(struct session *session, const struct report_run *run)
+{
+    const char *path = result_page_path(session);
+    const enum status status = output_whole("--html", path, run, write_page);
+    if (path != NULL && status == STATUS_OK && run->violation_count > 0) {
+        const char *whole = path_whole(&session->texts, path);
+        const size_t size = strlen("%00") * (strlen(whole) + 2);
+        char *uri = text_memory(&session->texts, size, 1);
+        escape_uri_path(whole, uri, size);
+        (void)printf("  diagram: file://%s\n", uri);
+    }
+    return status;
+}

@@ -1,0 +1,25 @@
+/* Any text can be read as a script, a Dockerfile and a pom.xml. */
+#include "sim/project/init/dockerfile.h"
+#include "sim/project/init/shell.h"
+#include "sim/project/init/xml.h"
+#include "sim/tests/fuzz/target.h"
+#include "sinks/base/check.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    struct text_pool texts = {0};
+    const char *text = text_copy(&texts, (struct bytes){data, size});
+    const struct dockerfile image = dockerfile_parse(&texts, text);
+    struct shell shell = {&texts, text, image.variables, image.command};
+    for (const char *const *words = shell_next(&shell); words != NULL; words = shell_next(&shell)) {
+        CHECK(words[0] != NULL);
+    }
+    const char *problem = NULL;
+    const struct xml *xml = xml_parse(&texts, bytes_of_text(text), &problem);
+    CHECK((xml == NULL) == (problem != NULL));
+    for (const struct xml *at = xml; at != NULL; at = xml_next_in(xml, at)) {
+        CHECK(at == xml || xml_at(at->parent, at->name) != NULL);
+    }
+    text_pool_fini(&texts);
+    return 0;
+}

@@ -1,0 +1,24 @@
+/* Any HTTP request is a call of BigQuery or Cloud Storage that can be sent, an error, or neither's.
+ * The input has the verb, the target and the headers on a line each, then the body. */
+#include "scenarios/read/services/service.h"
+#include "sim/os/words.h"
+#include "sim/tests/fuzz/target.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    const struct served_service *const services[] = {&served_bigquery, &served_storage};
+    struct text_pool scratch = {0};
+    struct http_request request = {.body = {data, size}};
+    request.verb = words_split(&request.body, '\n');
+    request.query = words_split(&request.body, '\n');
+    request.path = words_split(&request.query, '?');
+    request.headers = words_split(&request.body, '\n');
+    for (size_t i = 0; i < ARRAY_COUNT(services); i++) {
+        const struct rest_call call = services[i]->rest_request(&scratch, &request);
+        if (call.method != NULL && call.error_or_null == NULL) {
+            (void)service_encode(&scratch, call.method->request, call.payload);
+        }
+    }
+    text_pool_fini(&scratch);
+    return 0;
+}

@@ -1,0 +1,42 @@
+/* The generated pages are current: the man page and docs/reference.md.
+ *
+ * link: binary sim/os/workshop_testkit sim/os/process
+ * link: sim/os/text
+ */
+#include "sim/os/workshop_testkit.h"
+#include "sinks/base/test.h"
+
+static void the_manual_says_what_the_help_says(void **state)
+{
+    struct workshop *workshop = *state;
+    workshop_must(workshop, "cd \"$ROOT\" && tools/man \"$SINKPROOF\" --check", 0);
+    workshop_must(workshop,
+                  "sed '/^\\.B sinkproof diff/d' \"$ROOT/docs/sinkproof.1\" >page && mkdir docs &&"
+                  " mv page docs/sinkproof.1 && \"$ROOT/tools/man\" \"$SINKPROOF\" --check",
+                  1);
+    workshop_says(workshop, "run tools/man ");
+    if (workshop_run(workshop, "command -v groff") == 0) {
+        workshop_must(workshop,
+                      "groff -man -Tascii -ww \"$ROOT/docs/sinkproof.1\" 2>&1 >/dev/null | grep .",
+                      1);
+    }
+}
+
+static void the_reference_says_what_the_binary_lists(void **state)
+{
+    struct workshop *workshop = *state;
+    workshop_must(workshop, "cd \"$ROOT\" && tools/docs/reference \"$SINKPROOF\" --check", 0);
+    workshop_must(workshop,
+                  "mkdir docs && ln -s \"$ROOT/sim\" . &&"
+                  " sed '/^| `name_retention`/d' \"$ROOT/docs/reference.md\" >docs/reference.md &&"
+                  " \"$ROOT/tools/docs/reference\" \"$SINKPROOF\" --check",
+                  1);
+    workshop_says(workshop, "+| `name_retention` | exactly-once | 1 ms to 9 d | 1 h |");
+}
+
+#define WORKSHOP_TEST(function)                                                                    \
+    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
+
+TEST_MAIN(docs,
+          WORKSHOP_TEST(the_manual_says_what_the_help_says),
+          WORKSHOP_TEST(the_reference_says_what_the_binary_lists))

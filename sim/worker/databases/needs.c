@@ -1,0 +1,153 @@
+#include "sim/worker/databases/needs.h"
+
+#include "sim/judge/contents/names.h"
+#include "sim/os/assumptions.h"
+#include "sim/os/words.h"
+#include "sim/servers/clock.h"
+#include "sim/worker/databases/state.h"
+#include "sim/worker/learning/lines.h"
+
+#define SUMMARY_SIZE_MAX 110u
+#define GAP_OF_MODEL     "RoundTrip: 0A000: "
+#define EXPIRING         "redis:expiring"
+
+/* Its first words, up to the end of the statement's first line. */
+static const char *summary_of(struct text_pool *texts, struct bytes error)
+{
+    const size_t line_size = frame_find(error, "\\x0");
+    size_t size = line_size < SUMMARY_SIZE_MAX ? line_size : SUMMARY_SIZE_MAX;
+    while (size < line_size && size > 0 && error.data[size] != ' ') {
+        size--;
+    }
+    return text_format(texts,
+                       "%s%s",
+                       text_copy(texts, (struct bytes){error.data, size}),
+                       size < error.size ? " ..." : "");
+}
+
+/* What the model of PostgreSQL refused in the last run; or NULL. */
+static const char *gap_of_model(const struct worker *worker)
+{
+    struct text_pool *texts = &worker->hosted->texts;
+    if (worker->resources.refused_sql[0] != '\0') {
+        return text_format(texts,
+                           "refused the schema (%s)",
+                           summary_of(texts, bytes_of_text(worker->resources.refused_sql)));
+    }
+    for (struct bytes rest = buffer_bytes(&worker->trial_record.notes); rest.size > 0;) {
+        struct bytes note = words_split(&rest, '\n');
+        if (words_skip(&note, "UNIMPLEMENTED: " GAP_OF_MODEL)) {
+            return text_format(texts, "refused a statement (%s)", summary_of(texts, note));
+        }
+    }
+    return NULL;
+}
+
+static bool was_refused_at(const struct worker *worker, uint16_t port)
+{
+    bool was = false;
+    for (struct bytes rest = buffer_bytes(&worker->trial_record.hosts); rest.size > 0;) {
+        struct bytes address = words_split(&rest, '\n');
+        uint64_t number = 0;
+        was |= words_skip(&address, "localhost:") && frame_number(address, 10, &number) &&
+               number == port;
+    }
+    return was && !setup_file_has_port(&worker->surroundings.setup, port);
+}
+
+/* A history tells what its trial decided. In real time, the start of a server may have outlasted a timeout. */
+bool database_needs_learn(const struct learning *learning)
+{
+    struct worker *worker = learning->worker;
+    const bool stays_on_models = learning->flags->repeats_run_on_models &&
+                                 worker->resources.refused_sql[0] == '\0' &&
+                                 learning->stored_count > 0 && !learning->keeps_failing;
+    struct databases *databases = worker->resources.databases;
+    bool must_repeat = false;
+    for (uint32_t i = 0; i < SETUP_DATABASE_COUNT; i++) {
+        struct database *database = &databases->all[i];
+        struct setup_database *declared = &worker->surroundings.setup.databases[i];
+        const char *gap = i == SETUP_POSTGRES ? gap_of_model(worker) : NULL;
+        const bool is_wanted =
+            !declared->is_real && !stays_on_models &&
+            (i == SETUP_POSTGRES ? gap != NULL
+                                 : was_refused_at(worker, database->kind->default_port));
+        database->is_missing |=
+            is_wanted && server_find_program(&worker->hosted->texts, database->kind) == NULL;
+        if (is_wanted &&
+            worker_history_mark(&worker->history, SIGHT_SERVER, !database->is_missing)) {
+            declared->is_real = must_repeat = true;
+            database->reason_or_null = gap;
+        }
+        must_repeat |= worker->terms.is_in_real_time && database->is_used && !database->was_used;
+        database->was_used = database->is_used;
+    }
+    worker->start_cache.needs_other_run = must_repeat;
+    return must_repeat;
+}
+
+static const char *missing_text(struct text_pool *texts, const struct server_kind *kind)
+{
+    return text_format(texts,
+                       "it needs a real %s, but %s is not on the PATH; %s",
+                       kind->name,
+                       kind->program,
+                       kind->install_hint);
+}
+
+const char *database_needs_advice(const struct worker *worker)
+{
+    struct text_pool *texts = &worker->hosted->texts;
+    const struct database *all = worker->resources.databases->all;
+    const char *lines = "";
+    for (const struct database *at = all; at < all + SETUP_DATABASE_COUNT; at++) {
+        if (at->is_missing) {
+            lines = text_format(texts, "%s\n  install: %s", lines, missing_text(texts, at->kind));
+        }
+    }
+    return lines;
+}
+
+const char *database_needs_hint(struct bytes unserved)
+{
+    return words_skip(&unserved, GAP_OF_MODEL) ? " (--server private uses a real PostgreSQL)" : "";
+}
+
+static void announce_limits(const struct learning *learning, const struct database *database)
+{
+    const struct server_kind *kind = database->kind;
+    struct hosted_type *type = &learning->worker->hosted->type;
+    if (database->server.has_skipped_rows &&
+        !names_list_resource(learning->flags->ignore, EXPIRING)) {
+        lines_say("not judged", "the keys in Redis that expire");
+        assumptions_add(learning->texts,
+                        &type->assumptions,
+                        "the keys in Redis that expire may be lost",
+                        "give --ignore " EXPIRING);
+    }
+    if (kind->takes_clock && !server_clock_is_used(&database->server)) {
+        lines_caution(learning,
+                      "clock",
+                      text_format(learning->texts,
+                                  "%s did not load sinkproof's clock, so its time is real",
+                                  kind->name));
+    }
+}
+
+void database_needs_announce(const struct learning *learning)
+{
+    const struct database *all = learning->worker->resources.databases->all;
+    for (const struct database *at = all; at < all + SETUP_DATABASE_COUNT; at++) {
+        if (at->is_missing) {
+            lines_caution(learning, "not served", missing_text(learning->texts, at->kind));
+        } else if (at->is_used) {
+            lines_say("server",
+                      text_format(learning->texts,
+                                  "a real %s%s%s",
+                                  at->server.version,
+                                  at->reason_or_null == NULL ? "" : ", because the model ",
+                                  at->reason_or_null == NULL ? "" : at->reason_or_null));
+            announce_limits(learning, at);
+        }
+    }
+}

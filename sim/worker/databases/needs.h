@@ -1,0 +1,19 @@
+/* Finds out from a trial run which real databases a worker needs, and says so. */
+#ifndef SIM_WORKER_DATABASES_NEEDS_H
+#define SIM_WORKER_DATABASES_NEEDS_H
+
+#include "sim/worker/learning/state.h"
+
+/* After a trial run, while its record lasts. True if the run must be repeated with a further server.
+ * A saved failure that used none is repeated without, unless the worker can no longer do its work so. */
+bool database_needs_learn(const struct learning *learning);
+
+/* Lines for a refusal, each after a newline: how to install the servers that were missed. May be empty. */
+const char *database_needs_advice(const struct worker *worker);
+
+/* What to add to the name of a request that no model implements; may be empty. */
+const char *database_needs_hint(struct bytes unserved);
+
+void database_needs_announce(const struct learning *learning);
+
+#endif

@@ -1,0 +1,18 @@
+/* What the parts of databases.h share. */
+#ifndef SIM_WORKER_DATABASES_STATE_H
+#define SIM_WORKER_DATABASES_STATE_H
+
+#include "sim/servers/relay.h"
+#include "sim/worker/databases/database.h"
+
+struct databases {
+    struct worker *worker;
+    struct database all[SETUP_DATABASE_COUNT];
+    struct relay relay;
+    struct world *world;
+    const struct model_env *env; /* the relay's */
+    nanos shift;                 /* of the wall clock */
+    uint64_t request_count;
+};
+
+#endif

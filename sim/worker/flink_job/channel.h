@@ -1,0 +1,46 @@
+/* The folder that sinkproof shares with the launcher of a Flink job. The other side is Channel.java.
+ *
+  *   reports  a line of JSON for each event, from the launcher
+ *   orders   a FIFO with a word on each line. The first of an attempt gives its scale. */
+#ifndef SIM_WORKER_FLINK_JOB_CHANNEL_H
+#define SIM_WORKER_FLINK_JOB_CHANNEL_H
+
+#include "sim/core/engine/flink_job.h"
+#include "sim/os/buffer.h"
+#include "sim/worker/flink_job/graph.h"
+
+#define FLINK_JOB_VARIABLE "SINKPROOF_JOB" /* names the folder */
+/* Names another, the job's private volume, which lasts for one run. */
+#define FLINK_CHECKPOINTS_VARIABLE "SINKPROOF_CHECKPOINTS"
+
+/* Zeroed, it is closed, and has no reports. */
+struct flink_channel {
+    const char *folder_or_null;
+    int reports;
+    int orders;
+    size_t taken;        /* bytes of the reports */
+    struct buffer lines; /* that the engine has not had */
+};
+
+/* Before each attempt. The folder is borrowed. False if the files cannot be made. */
+MUST_USE bool
+flink_channel_open(struct flink_channel *channel, const char *folder, const struct feed *feed);
+void flink_channel_close(struct flink_channel *channel);
+
+/* After the process has run. */
+void flink_channel_read(struct flink_channel *channel);
+
+static inline bool flink_channel_has_reports(const struct flink_channel *channel)
+{
+    return channel->lines.size > 0;
+}
+
+/* In a step of the worker: give the reports to the feed. The first graph is kept. */
+void flink_channel_report(struct flink_channel *channel,
+                          const struct sink_env *env,
+                          struct flink_graph *graph);
+
+/* Likewise: send the feed's order. False if it has none. */
+bool flink_channel_order(struct flink_channel *channel, struct feed *feed);
+
+#endif

@@ -1,0 +1,75 @@
+/* The fork servers that all attempts of a worker descend from, in all processes of sinkproof.
+ *
+ *   cold origin ---- a branch for each instance ---- attempts
+ *        |
+ *        `-- rehearsed origin ---- a branch for each instance ---- attempts
+ *
+ * The cold origin has loaded the libraries, and has run none of the worker's code. The rehearsed one is a
+ * copy of it that has run a few attempts itself (rehearsal.h); only a JVM has one. A branch is a copy in the
+ * namespaces of one instance, where that instance's folder lies over the origin's.
+ *
+ * The process that owns the origins makes the trial runs, and confirms what the others find, so its
+ * attempts are cold. Those of the processes that it forks after a rehearsal are not. */
+#ifndef SIM_WORKER_FORKS_ORIGINS_H
+#define SIM_WORKER_FORKS_ORIGINS_H
+
+#include "sim/guest/shim/server_protocol.h"
+#include "sim/worker/forks/fork_server.h"
+
+enum origin_kind {
+    ORIGIN_COLD = 0,
+    ORIGIN_REHEARSED,
+    ORIGIN_KIND_COUNT,
+};
+
+enum origins_phase {
+    ORIGINS_WAITING = 0, /* for the first run's list of classes or imports */
+    ORIGINS_COLD,
+    ORIGINS_REHEARSING, /* attempts run inside the rehearsed origin */
+    ORIGINS_COMPARING,  /* the owner's attempts are forks of it */
+    ORIGINS_REHEARSED,
+};
+
+/* Set the command and the owner, and zero the rest. */
+struct origins {
+    const struct worker_command *command;
+    pid_t owner;
+    enum origins_phase phase;
+    bool wants_cold_start; /* for the next attempt of this process */
+    bool has_rehearsed;    /* or has tried to */
+    /* read */
+    struct spawn spawn;                            /* of the cold one, once it was started */
+    struct fork_server servers[ORIGIN_KIND_COUNT]; /* zeroed if it does not run */
+    enum shim_rehearsal_word refusal;              /* of the rehearsals */
+    /* private */
+    bool was_started;
+};
+
+void origins_fini(struct origins *origins);
+
+/* Start the cold one, if this process can and has not tried yet. Returns whether it runs. */
+bool origins_start(struct origins *origins);
+
+/* Where the next attempt comes from. */
+enum origin_kind origins_choose(struct origins *origins);
+
+/* Begin an attempt inside the rehearsed origin, whose tree then awaits its first time. All have the same
+ * spawn. False if that origin has ended. */
+bool origins_begin_rehearsal(struct origins *origins, const struct spawn *spawn);
+
+/* Whether that attempt would have ended its process. */
+bool origins_rehearsal_has_exited(struct origins *origins);
+
+/* Abandon that attempt, as if it were killed. */
+void origins_end_rehearsal(struct origins *origins);
+
+/* Between two: see SHIM_REQUEST_SETTLE. */
+void origins_stop_compiling(struct origins *origins);
+
+/* After the last: let the rehearsed origin serve. False if it cannot. */
+bool origins_end_rehearsals(struct origins *origins);
+
+/* From now on, all attempts are cold. */
+void origins_drop_rehearsed(struct origins *origins);
+
+#endif

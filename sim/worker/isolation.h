@@ -1,0 +1,20 @@
+/* Decides, before the first run, what keeps a worker away from real services. */
+#ifndef SIM_WORKER_ISOLATION_H
+#define SIM_WORKER_ISOLATION_H
+
+#include "sim/os/text.h"
+
+struct isolation_request {
+    const char *hosts;      /* names of loopback, separated by spaces */
+    const char *folder;     /* temporary */
+    bool avoids_namespaces; /* the user has said so, or no program will run */
+};
+
+/* Move this process into namespaces. If they are denied, rely on the shim, but only where the machine has no
+ * other network than loopback; port_map_is_used then says so. Returns NULL, or the refusal. */
+const char *worker_isolate(struct text_pool *pool, struct isolation_request request);
+
+/* The refusal of a program that the shim cannot guard. */
+const char *worker_isolation_refuse_program(struct text_pool *pool, const char *program);
+
+#endif

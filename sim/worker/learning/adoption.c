@@ -1,0 +1,119 @@
+#include "sim/worker/learning/adoption.h"
+
+#include "scenarios/read/contracts/descriptor.h"
+#include "scenarios/read/workers/markers.h"
+#include "sim/judge/learned/reference.h"
+#include "sim/worker/learning/lines.h"
+#include "sim/worker/learning/reference_lines.h"
+#include "sim/worker/learning/samples.h"
+#include "sim/worker/learning/source_lines.h"
+
+#include <inttypes.h>
+
+static void adopt_outputs(const struct learning *learning)
+{
+    struct worker *worker = learning->worker;
+    struct hosted_type *type = &worker->hosted->type;
+    type->declared.destination_count = 0;
+    for (uint32_t i = 0; i < learning->routes->output_count; i++) {
+        const struct worker_output *output = &learning->routes->outputs[i];
+        if (!output->is_judged) {
+            worker->terms.copying_services |= UINT32_C(1) << output->service;
+            continue;
+        }
+        type->declared.destinations[type->declared.destination_count++] =
+            text_format(learning->texts,
+                        "%s%s",
+                        type->service->effects_name_last_segment ? "tables/" : "",
+                        output->name);
+    }
+    type->destination = type->declared.destinations[0];
+    if (worker->terms.reference_or_null != NULL) {
+        reference_lines_print(learning);
+    }
+}
+
+static void adopt_sample(const struct learning *learning, uint32_t sample)
+{
+    struct worker_terms *terms = &learning->worker->terms;
+    const struct reference_sample *known =
+        terms->reference_or_null == NULL ? NULL : &terms->reference_or_null->samples[sample];
+    bool has_effect = known != NULL && (known->is_stored || sample_needs_no_row(known));
+    for (record_id id = 1; known == NULL && id <= learning->routes->record_count; id++) {
+        has_effect |=
+            worker_sample_of(terms, id) == sample && worker_routes_copies(learning->routes, id) > 0;
+    }
+    const char *row = samples_shown(learning, sample);
+    terms->is_filtered[sample] = !has_effect;
+    if (worker_sample_is_joined(terms, sample)) {
+        return; /* the result of a join is owed by its last row */
+    }
+    if (terms->follows[sample] > 0) {
+        lines_say("entities",
+                  text_format(learning->texts,
+                              "%s concerns the entity of sample %" PRIu32 ", and gets its id",
+                              row,
+                              sample - terms->follows[sample] + 1));
+    }
+    if (known != NULL && known->deletes_or_null != NULL) {
+        lines_say("deletes", text_format(learning->texts, "a key must be gone after %s", row));
+    } else if (!has_effect) {
+        lines_caution(
+            learning, "filtered", text_format(learning->texts, "it stores no row like %s", row));
+    }
+}
+
+void adoption_announce(const struct learning *learning)
+{
+    static const char *const sources[] = {[FEED_SUBSCRIPTION] = "pubsub",
+                                          [FEED_TOPIC] = "kafka",
+                                          [FEED_PUSH] = "pushes to",
+                                          [FEED_FUNCTION] = "events for",
+                                          [FEED_TASKS] = "tasks for"};
+    struct worker *worker = learning->worker;
+    struct text_pool *texts = learning->texts;
+    (void)fprintf(stderr, "The trial run of %s showed:\n", worker->hosted->name);
+    lines_say(
+        "source",
+        text_format(texts, "%s %s", sources[worker->terms.source], source_lines_names(learning)));
+    adopt_outputs(learning);
+    if (worker->terms.fails_on_batches) {
+        lines_caution(learning,
+                      "batches",
+                      "it keeps failing when messages come together, but not when they come one "
+                      "at a time; only stalls are judged until that is fixed");
+        return;
+    }
+    lines_say(engine_descriptor_of_worker(&worker->terms)->keeps_state ? "records" : "messages",
+              learning->stored_count == 0
+                  ? "none is stored with its unique number, so only the totals are judged"
+                  : text_format(
+                        texts,
+                        "%" PRIu32 " of %" PRIu32 " were stored, followed by a unique number in %s",
+                        learning->stored_count,
+                        learning->routes->record_count,
+                        learning->fields[0] == '\0' ? "place of " MARKER_PLACE : learning->fields));
+    for (uint32_t i = 0; i < worker->terms.sample_count; i++) {
+        adopt_sample(learning, i);
+    }
+    if (learning->file_rows > WORKER_SAMPLES_MAX) {
+        lines_caution(learning,
+                      "samples",
+                      text_format(texts,
+                                  "%u of the file's %" PRIu32 " rows are used",
+                                  WORKER_SAMPLES_MAX,
+                                  learning->file_rows));
+    }
+    source_lines_announce(learning);
+    if (worker->terms.source == FEED_FUNCTION && !worker->terms.has_no_retries &&
+        !worker->surroundings.pushed.function.retries) {
+        lines_caution(
+            learning,
+            "retries",
+            "the verdict assumes that the function is deployed with --retry; otherwise each "
+            "failure loses its event (--no-retry checks that)");
+    }
+    if (learning->lack_or_null != NULL) {
+        lines_caution(learning, "not served", learning->lack_or_null);
+    }
+}

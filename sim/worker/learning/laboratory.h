@@ -1,0 +1,22 @@
+/* Makes the runs without faults that the judge asks for. */
+#ifndef SIM_WORKER_LEARNING_LABORATORY_H
+#define SIM_WORKER_LEARNING_LABORATORY_H
+
+#include "sim/judge/learned/study.h"
+#include "sim/worker/learning/state.h"
+
+/* Its runs leave what the worker has seen in the trial as it is. */
+struct laboratory laboratory_of(struct learning *learning);
+
+/* One run of so many rows, one at a time, without those that are withheld. The caller destroys the result. */
+struct holdings *
+laboratory_run_without(struct learning *learning, uint32_t rows, const bool *withheld);
+
+/* The attributes and the key of a sample, as EXPERIMENT_ENVELOPE names them. */
+struct part laboratory_envelope(struct text_pool *pool, const struct feed_envelope *envelope);
+
+/* A run of so many good messages in small batches, the last of which comes at this time of the clock; with 0,
+ * the clock is that of the trial run. The worker keeps its holdings. */
+void laboratory_run_slowly(struct worker *worker, uint32_t rows, nanos arrival);
+
+#endif

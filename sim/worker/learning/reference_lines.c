@@ -1,0 +1,326 @@
+#include "sim/worker/learning/reference_lines.h"
+
+#include "sim/judge/learned/links.h"
+#include "sim/judge/learned/ties.h"
+#include "sim/judge/learned/totals.h"
+#include "sim/judge/learned/unmarked.h"
+#include "sim/os/words.h"
+#include "sim/worker/learning/lines.h"
+
+#include <inttypes.h>
+
+#define NAMES_SHOWN 24u
+
+struct name_list {
+    struct pool_index *known;
+    const char *text;
+    uint32_t count;
+};
+
+/* What the reference says about one output. */
+struct summary {
+    struct name_list fields[FIELD_RULE_COUNT];
+    struct name_list roles[EFFECT_IGNORED + 1]; /* the places of its effects */
+    struct name_list totals;
+    struct name_list unjudged; /* fields of what has no marker */
+    struct name_list unmarked; /* those that are compared */
+    uint32_t effects_max;      /* of one sample */
+    uint32_t multiple_max;
+    bool is_versioned;
+    bool has_deletions;
+    bool is_routed;
+    bool has_selection;
+    struct name_list tied;
+};
+
+/* These are compared too, but are no news to the user. */
+static bool is_unlisted(const char *field)
+{
+    return strcmp(field, "@column") == 0 || part_is_packaging(field);
+}
+
+static void add_name(struct text_pool *texts, struct name_list *list, const char *name)
+{
+    list->known = list->known == NULL ? pool_index_create(texts) : list->known;
+    bool *is_known = pool_index_at(list->known, bytes_of_text(name), sizeof(bool));
+    if (!*is_known && list->count++ < NAMES_SHOWN) {
+        name = words_printable(texts, bytes_of_text(name));
+        list->text = list->text == NULL ? name : text_format(texts, "%s, %s", list->text, name);
+    }
+    *is_known = true;
+}
+
+static void print_list(const struct learning *learning,
+                       const char *label,
+                       const struct name_list *list,
+                       const char *ending,
+                       bool is_caution)
+{
+    if (list->count == 0) {
+        return;
+    }
+    const char *more =
+        list->count > NAMES_SHOWN
+            ? text_format(learning->texts, " and %" PRIu32 " more", list->count - NAMES_SHOWN)
+            : "";
+    const char *text = text_format(learning->texts, "%s%s%s", list->text, more, ending);
+    if (is_caution) {
+        lines_caution(learning, label, text);
+    } else {
+        lines_say(label, text);
+    }
+}
+
+static void
+add_effect(const struct reference *reference, struct summary *summary, const struct effect *effect)
+{
+    struct text_pool *texts = reference->pool;
+    const struct effect_kind *kind = effect->kind;
+    if (effect->selection != SELECTION_NONE) {
+        summary->has_selection |= effect->selection != SELECTION_OF_SUMS; /* or it has totals */
+        return;
+    }
+    add_name(texts,
+             &summary->roles[effect->role],
+             text_format(texts,
+                         "%s%s%s",
+                         kind->column,
+                         kind->column[0] == '\0' ? "" : " in ",
+                         kind->family->name));
+    if (effect->role != EFFECT_OWED) {
+        return;
+    }
+    summary->has_deletions |= effect->is_deletion;
+    summary->is_routed |= effect->area.prefix_or_null != NULL;
+    summary->is_versioned |= kind->is_versioned;
+    summary->multiple_max =
+        effect->multiple > summary->multiple_max ? effect->multiple : summary->multiple_max;
+    for (uint32_t i = 0; i < effect->field_count; i++) {
+        const struct part_field *field = &effect->fields[i];
+        bool has_compared_word = false;
+        for (uint32_t k = i + 1;
+             k < effect->field_count && effect->fields[k].id == field->id + (k - i);
+             k++) {
+            has_compared_word |= field_is_compared(effect->rules[k]);
+        }
+        if (field->word != 0 || is_unlisted(field->name) || effect->is_deletion ||
+            (effect->rules[i] == FIELD_CUMULATIVE &&
+             totals_have(reference->totals, kind->family, field->name))) {
+            continue;
+        }
+        const struct id_link *link = links_find_or_null(effect, field->id);
+        if (link != NULL) {
+            add_name(texts,
+                     &summary->tied,
+                     text_format(texts,
+                                 "%s with the id of its row in %s",
+                                 field->name,
+                                 reference_short_name(link->parent->output)));
+        } else if (has_compared_word && !field_is_compared(effect->rules[i]) &&
+                   effect->rules[i] != FIELD_CUMULATIVE) {
+            add_name(texts,
+                     &summary->fields[FIELD_COMPARED],
+                     text_format(texts, "some words of %s", field->name));
+        } else {
+            add_name(texts, &summary->fields[effect->rules[i]], field->name);
+        }
+    }
+}
+
+static struct summary summary_of(struct text_pool *texts,
+                                 const struct reference *reference,
+                                 const struct reference_output *family)
+{
+    struct summary summary = {0};
+    for (uint32_t i = 0; i < reference->sample_count; i++) {
+        uint32_t count = 0;
+        for (const struct effect *effect = reference->samples[i].effects; effect != NULL;
+             effect = effect->next) {
+            if (effect->kind->family == family) {
+                add_effect(reference, &summary, effect);
+                count += effect->role == EFFECT_OWED;
+            }
+        }
+        for (const struct tie *tie = reference->samples[i].ties; tie != NULL; tie = tie->next) {
+            if (tie->holder.effect->kind->family == family && !tie->is_time) {
+                add_name(texts,
+                         &summary.tied,
+                         text_format(texts,
+                                     "%s with %s in %s",
+                                     tie->holder.field->name,
+                                     tie->value.field->name,
+                                     reference_short_name(tie->value.effect->kind->family->name)));
+            }
+        }
+        summary.effects_max = count > summary.effects_max ? count : summary.effects_max;
+    }
+    for (const struct measure *measure = reference->totals->measures; measure != NULL;
+         measure = measure->next) {
+        if (measure->family != family) {
+            continue;
+        }
+        if (measure->is_total) {
+            const bool is_in_sum = measure->kind == MEASURE_PLACE && measure->sum_or_null->is_total;
+            if (measure->kind == MEASURE_PEAK) {
+                add_name(texts,
+                         &summary.totals,
+                         text_format(texts, "the running total %s", measure->field));
+                continue;
+            }
+            add_name(texts,
+                     &summary.totals,
+                     totals_describe(texts, is_in_sum ? measure->sum_or_null : measure));
+        } else if ((measure->kind == MEASURE_VALUES || measure->keeps_growing) &&
+                   !totals_have(reference->totals, family, measure->field) &&
+                   strcmp(measure->field, PART_NAME) != 0 && !is_unlisted(measure->field)) {
+            add_name(texts,
+                     unmarked_compares(reference, family, measure->field) ? &summary.unmarked
+                                                                          : &summary.unjudged,
+                     measure->field);
+        }
+    }
+    return summary;
+}
+
+static void print_destination(const struct learning *learning,
+                              const struct reference_output *family,
+                              const struct summary *summary)
+{
+    struct text_pool *texts = learning->texts;
+    lines_say("destination",
+              text_format(texts,
+                          "%s %s%s",
+                          family->form->service->model->name,
+                          words_printable(texts, bytes_of_text(family->name)),
+                          family->has_siblings ? ", and others like it" : ""));
+    if (resources_guessed_columns(&learning->worker->resources, family->name)) {
+        lines_say("schema",
+                  "guessed from the rows, so wrong types go unnoticed (--schema gives yours)");
+    }
+    if (summary->effects_max > 1) {
+        lines_say("effects",
+                  text_format(texts,
+                              "a message has up to %" PRIu32 " here, and needs them all",
+                              summary->effects_max));
+    }
+    if (summary->has_selection) {
+        lines_say("selected",
+                  "only some messages have a row here, so a run without faults tells which ones");
+    }
+    if (summary->has_deletions) {
+        lines_say("deletes", "what --setup has here for a message must be gone after it");
+    }
+    if (summary->is_routed) {
+        lines_say("routed",
+                  "its name follows the message or --setup, so a row in a sibling is misplaced");
+    }
+    print_list(learning, "compared", &summary->fields[FIELD_COMPARED], "", false);
+    const char *twin =
+        learning->reference->has_real_clock
+            ? text_format(texts,
+                          " (compared with a run without faults, in the first %" PRIu32
+                          " messages)",
+                          learning->reference->twin->run->message_count)
+            : " (compared with a run without faults)";
+    print_list(learning, "derived", &summary->fields[FIELD_DERIVED], twin, false);
+    print_list(learning, "state", &summary->fields[FIELD_STATE], twin, false);
+    print_list(learning,
+               "constant",
+               &summary->fields[FIELD_CONSTANT],
+               " (a change is an assumption, unless --compare names the field)",
+               false);
+    print_list(learning, "masked", &summary->fields[FIELD_MASKED], "", false);
+    print_list(learning, "must agree", &summary->tied, "", false);
+    print_list(learning, "totals", &summary->totals, "", false);
+    const char *name = words_printable(texts, bytes_of_text(reference_short_name(family->name)));
+    print_list(
+        learning,
+        "not judged",
+        &summary->fields[FIELD_CUMULATIVE],
+        text_format(texts, " in %s, which follows earlier messages and is no sum of them", name),
+        true);
+    if (summary->multiple_max > 1) {
+        lines_caution(learning,
+                      "multiplied",
+                      text_format(texts,
+                                  "it stored %" PRIu32 " equal copies of a row in %s",
+                                  summary->multiple_max,
+                                  name));
+    }
+    if (summary->is_versioned) {
+        lines_caution(learning,
+                      "versions",
+                      text_format(texts,
+                                  "in %s, a later message of a key may take the place of earlier "
+                                  "ones (--require every-version forbids that)",
+                                  name));
+    }
+}
+
+static void print_output(const struct learning *learning, const struct reference_output *family)
+{
+    struct text_pool *texts = learning->texts;
+    const struct summary summary =
+        summary_of(texts, learning->worker->terms.reference_or_null, family);
+    const char *name = words_printable(texts, bytes_of_text(family->name));
+    uint32_t lines = summary.has_selection + summary.totals.count + summary.unjudged.count +
+                     summary.unmarked.count;
+    for (size_t i = 0; i < ARRAY_COUNT(summary.roles); i++) {
+        lines += summary.roles[i].count;
+    }
+    if (summary.effects_max + summary.totals.count > 0 || summary.has_selection) {
+        print_destination(learning, family, &summary);
+    }
+    if (family->is_ignored || lines == 0) {
+        lines_caution(learning,
+                      "not judged",
+                      text_format(texts,
+                                  "its %swrites to %s%s",
+                                  summary.totals.count > 0 ? "other " : "",
+                                  name,
+                                  family->is_ignored ? ", as --destination or --ignore says" : ""));
+        return;
+    }
+    print_list(learning,
+               "unmarked",
+               &summary.unmarked,
+               text_format(texts, " in %s (compared with a run without faults)", name),
+               false);
+    print_list(learning,
+               "staged",
+               &summary.roles[EFFECT_STAGED],
+               ": values and further copies there are not judged (--destination chooses)",
+               true);
+    print_list(learning,
+               "temporary",
+               &summary.roles[EFFECT_TEMPORARY],
+               ": what it deletes or completes later does not count as stored",
+               false);
+    print_list(learning,
+               "not judged",
+               &summary.roles[EFFECT_SHARED],
+               ", where each message replaces the last (a \"@key\" makes them versions)",
+               true);
+    print_list(learning,
+               "not judged",
+               &summary.roles[EFFECT_OCCASIONAL],
+               ", for the writes that only some messages of a sample cause",
+               true);
+    print_list(learning, "not judged", &summary.roles[EFFECT_IGNORED], ", as --ignore says", true);
+    print_list(learning,
+               "not judged",
+               &summary.unjudged,
+               text_format(texts, " in %s, where no unique number is stored", name),
+               true);
+}
+
+void reference_lines_print(const struct learning *learning)
+{
+    for (const struct reference_output *output = learning->worker->terms.reference_or_null->outputs;
+         output != NULL;
+         output = output->next) {
+        if (output->family == output) {
+            print_output(learning, output);
+        }
+    }
+}

@@ -1,0 +1,145 @@
+#include "sim/worker/learning/reference_runs.h"
+
+#include "scenarios/read/contracts/descriptor.h"
+#include "scenarios/read/workers/markers.h"
+#include "sim/judge/judge.h"
+#include "sim/os/words.h"
+#include "sim/worker/learning/laboratory.h"
+#include "sim/worker/runs.h"
+
+static const char *read_flags(const struct learning *learning, struct reference_flags *flags)
+{
+    const struct worker_flags *given = learning->flags;
+    struct worker_terms *terms = &learning->worker->terms;
+    *flags = (struct reference_flags){given->destination,
+                                      given->compare,
+                                      given->ignore,
+                                      given->dead_letters,
+                                      .forbids_duplicates =
+                                          given->guarantee != NULL &&
+                                          strcmp(given->guarantee, "at-least-once") != 0};
+    if (given->require == NULL) {
+        return NULL;
+    }
+    struct bytes rest = bytes_of_text(given->require);
+    do {
+        const struct bytes word = words_trim(words_split(&rest, ','));
+        bool *flag = words_equal(word, "order")           ? &flags->requires_order
+                     : words_equal(word, "latest")        ? &flags->requires_latest
+                     : words_equal(word, "every-version") ? &flags->requires_every_version
+                     : words_equal(word, "progress")      ? &terms->input.habits.must_pass_bad
+                                                          : NULL;
+        if (flag == NULL) {
+            return text_format(learning->texts,
+                               "--require \"%s\": allowed: order, latest, every-version, progress",
+                               words_printable(learning->texts, word));
+        }
+        *flag = true;
+    } while (rest.size > 0);
+    const bool needs_keys =
+        flags->requires_order || flags->requires_latest || flags->requires_every_version;
+    return !needs_keys || worker_has_shared_keys(terms)
+               ? NULL
+               : "--require: no two messages have the same key; give the "
+                 "samples a \"@key\" without " MARKER_PLACE " (docs/workers.md)";
+}
+
+const char *reference_runs_declare(const struct learning *learning)
+{
+    return read_flags(learning, &(struct reference_flags){0});
+}
+
+void reference_runs_begin(struct learning *learning)
+{
+    struct worker_terms *terms = &learning->worker->terms;
+    struct text_pool *texts = learning->texts;
+    struct reference *reference = learning->reference = text_memory(texts, 1, sizeof(*reference));
+    *reference = (struct reference){.pool = texts, .sample_count = terms->sample_count};
+    memset(terms->follows, 0, sizeof(terms->follows));
+    for (uint32_t i = 0; i < terms->sample_count; i++) {
+        const struct bytes sample =
+            sample_times_blank(texts, &terms->input.times, terms->samples[i]);
+        reference->samples[i].message =
+            part_without_marker(texts, parts_of_message(texts, markers_fill(texts, sample, 1)), 1);
+    }
+}
+
+/* A worker that makes a dead letter of every message has not shown its destination. */
+static const char *refusing_service_or_null(const struct learning *learning,
+                                            const struct reference *reference)
+{
+    for (uint32_t i = 0;
+         i < SERVED_COUNT && learning->furthest.is_last && reference->flags.destination == NULL;
+         i++) {
+        const struct reference_output *output = reference->outputs;
+        while (output != NULL && (output->form != stored_forms[i] ||
+                                  reference_is_for_letters(reference, output->name))) {
+            output = output->next;
+        }
+        if (output == NULL && (learning->furthest.refusing_services >> i & 1) != 0) {
+            return served_services[i]->model->name;
+        }
+    }
+    return NULL;
+}
+
+static bool keeps_order(const struct learning *learning)
+{
+    const struct worker *worker = learning->worker;
+    const struct surroundings *surroundings = &worker->surroundings;
+    const struct described *source =
+        worker->terms.source == FEED_SUBSCRIPTION
+            ? described_find(surroundings->subscriptions_or_null, learning->reading.name)
+            : &surroundings->pushed;
+    return worker->terms.source == FEED_TOPIC ||
+           (source != NULL && source->subscription.is_ordered);
+}
+
+struct obstacle reference_runs_make(struct learning *learning)
+{
+    struct worker_terms *terms = &learning->worker->terms;
+    struct reference *reference = learning->reference;
+    (void)read_flags(learning, &reference->flags);
+    if (terms->mixed_guarantee_or_null != NULL) {
+        reference->flags.at_least_once =
+            job_guarantees_list(&learning->guarantees, learning->texts, false, false);
+    }
+    reference->has_offsets = terms->source == FEED_TOPIC;
+    reference->flags.keeps_state = engine_descriptor_of_worker(terms)->keeps_state;
+    reference->flags.keeps_order = keeps_order(learning);
+    for (uint32_t i = 0; i < terms->sample_count; i++) {
+        reference->samples[i].envelope = laboratory_envelope(learning->texts, &terms->envelopes[i]);
+    }
+    learning->worker->reference_or_null = reference;
+    const struct laboratory laboratory = laboratory_of(learning);
+    struct holdings *trial = worker_runs_take_holdings(learning->worker);
+    const struct judge_question question = judge_learn(reference, trial, &laboratory);
+    holdings_destroy(trial);
+    const char *refusing = refusing_service_or_null(learning, reference);
+    if (refusing != NULL) {
+        return (struct obstacle){
+            .what_or_null =
+                text_format(learning->texts,
+                            "%s refused its writes, and it kept the messages only elsewhere",
+                            refusing),
+            .remedy = learning->flags->destination == NULL
+                          ? "make the samples fit the destination's schema; or name what is to be "
+                            "judged with --destination"
+                          : "make the samples fit the destination's schema"};
+    }
+    if (question.what_or_null == NULL) {
+        terms->reference_or_null = reference;
+        terms->requires_order = reference->flags.requires_order;
+        terms->requires_latest = reference->flags.requires_latest;
+        for (uint32_t i = 0; i < reference->sample_count; i++) {
+            terms->input.has_selection |= reference->samples[i].has_selection;
+        }
+    }
+    return (struct obstacle){question.what_or_null, question.remedy, false};
+}
+
+void reference_runs_find_letters(struct learning *learning)
+{
+    const struct laboratory laboratory = laboratory_of(learning);
+    judge_learn_letters(learning->reference, &laboratory);
+}

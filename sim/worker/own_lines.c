@@ -1,0 +1,455 @@
+#include "sim/worker/own_lines.h"
+
+#include "reports/story/journal/phrase.h"
+#include "reports/story/journal/stack_trace.h"
+#include "scenarios/read/workers/markers.h"
+#include "sim/hosted/observers/code.h"
+#include "sim/os/words.h"
+#include "sim/worker/instance.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define CALLERS_SHOWN  2u
+#define CALLS_COMPARED 256u
+
+struct search {
+    const struct traced_run *run;
+    const struct diagnosis *diagnosis;
+    const struct call_log *log;
+    const struct logged_call *calls;
+    uint32_t count;
+    const char *helper_or_null; /* a file; see find_helper */
+};
+
+/* --- frames ------------------------------------------------------------------------------------ */
+
+/* The first of some frames. Its line is 0 if it is malformed. */
+static struct report_source read_frame(struct text_pool *texts, const char *frames)
+{
+    char *file = text_format(texts, "%.*s", (int)strcspn(frames, "\t"), frames);
+    char *colon = strrchr(file, ':');
+    if (colon == NULL) {
+        return (struct report_source){.file = "", .words = ""};
+    }
+    const char *slash = strrchr(file, '/');
+    const char *name = slash == NULL ? file : slash + 1;
+    const char *words = words_printable(texts, bytes_of_text(name));
+    const uint32_t line = (uint32_t)strtoul(colon + 1, NULL, 10);
+    *colon = '\0';
+    return (struct report_source){file, line, line, words};
+}
+
+static const struct report_source *place_or_null(struct text_pool *texts,
+                                                 const char *frames_or_null)
+{
+    struct report_source *place = text_memory(texts, 1, sizeof *place);
+    *place = read_frame(texts, frames_or_null == NULL ? "" : frames_or_null);
+    return place->first == 0 ? NULL : place;
+}
+
+static struct report_source
+with_callers(struct text_pool *texts, const char *label, const char *frames)
+{
+    struct report_source source = read_frame(texts, frames);
+    source.words = text_format(texts, "the %s: %s", label, source.words);
+    const char *tab = strchr(frames, '\t');
+    for (uint32_t i = 0; i < CALLERS_SHOWN && tab != NULL; i++, tab = strchr(tab + 1, '\t')) {
+        const char *caller = read_frame(texts, tab + 1).words;
+        const char *function = strrchr(caller, '(');
+        source.words = text_format(texts,
+                                   "%s, from %.*s",
+                                   source.words,
+                                   function == NULL ? 0 : (int)(function - caller) - 1,
+                                   caller);
+    }
+    return source;
+}
+
+/* From the first frame outside a file on; all frames if there is none. */
+static const char *
+frames_outside(struct text_pool *texts, const char *frames_or_null, const char *file_or_null)
+{
+    for (const char *at = frames_or_null; at != NULL && file_or_null != NULL;) {
+        if (strcmp(read_frame(texts, at).file, file_or_null) != 0) {
+            return at;
+        }
+        at = strchr(at, '\t');
+        at = at == NULL ? NULL : at + 1;
+    }
+    return frames_or_null;
+}
+
+static bool begin_alike(const char *first, const char *second)
+{
+    const size_t size = strcspn(first, "\t");
+    return size == strcspn(second, "\t") && strncmp(first, second, size) == 0;
+}
+
+/* The worker's own client for HTTP: a file in which one line sends both writes and other requests, for different
+ * lines of other files. No place in it says what the worker meant to do. */
+static const char *find_helper(const struct search *search)
+{
+    struct text_pool *texts = search->run->texts;
+    const char *write = search->log->last_write;
+    const char *file = read_frame(texts, write).file;
+    const char *caller = frames_outside(texts, write, file);
+    for (uint32_t i = 0; caller != write && i < search->count && i < CALLS_COMPARED; i++) {
+        const struct logged_call *call = &search->calls[i];
+        if (call->sent != 0 && !call->is_write && begin_alike(call->frames, write) &&
+            !begin_alike(frames_outside(texts, call->frames, file), caller)) {
+            return file;
+        }
+    }
+    return NULL;
+}
+
+static const char *without_helper(const struct search *search, const char *frames_or_null)
+{
+    return frames_outside(search->run->texts, frames_or_null, search->helper_or_null);
+}
+
+/* --- calls ------------------------------------------------------------------------------------- */
+
+static bool
+is_of_process(const struct search *search, const struct logged_call *call, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(search->run, position);
+    return call->frames[0] != '\0' && call->process.lane == entry->lane &&
+           call->process.attempt == entry->attempt;
+}
+
+enum rows {
+    ROWS_OTHER = 0,
+    ROWS_UNKNOWN,
+    ROWS_OWN,
+};
+
+static enum rows rows_of(const struct logged_call *call, record_id record)
+{
+    enum rows rows = ROWS_UNKNOWN;
+    struct bytes rest = bytes_of_text(call->numbers);
+    for (uint32_t row = markers_next(&rest); row != 0 && record != 0 && rows != ROWS_OWN;
+         row = markers_next(&rest)) {
+        rows = row == record ? ROWS_OWN : ROWS_OTHER;
+    }
+    return rows;
+}
+
+/* The frames of the last call in a role by the process of an entry, up to that entry; or NULL. One that had
+ * the record is preferred. */
+static const char *
+find_last(const struct search *search, enum call_role role, uint32_t from, uint32_t position)
+{
+    const char *frames = NULL;
+    enum rows best = ROWS_UNKNOWN;
+    for (const struct logged_call *call = search->calls;
+         call < search->calls + search->count && call->position <= position;
+         call++) {
+        const enum rows rows = rows_of(call, search->diagnosis->record);
+        if ((call->role == role || (role == CALL_ROLE_RELEASE && call->is_release)) &&
+            call->position >= from && is_of_process(search, call, position) && rows >= best) {
+            frames = call->frames;
+            best = rows;
+        }
+    }
+    return frames;
+}
+
+static const char *find_sender(const struct search *search, uint32_t issued)
+{
+    const char *frame = trace_frame(search->run, issued);
+    if (frame[0] == '\0') {
+        return trace_is_release(search->run, issued) || trace_is_read(search->run, issued)
+                   ? NULL
+                   : find_last(search, CALL_ROLE_WRITE, 0, issued);
+    }
+    const struct logged_call *found = NULL;
+    for (const struct logged_call *call = search->calls; call < search->calls + search->count;
+         call++) {
+        if (call->sent != 0 && call->sent <= issued && is_of_process(search, call, issued) &&
+            strncmp(call->frames, frame, strlen(frame)) == 0 &&
+            (found == NULL || call->sent > found->sent)) {
+            found = call;
+        }
+    }
+    return found != NULL ? found->frames : frame;
+}
+
+/* The request of the deciding step if it has the record, or else the last one that has; or NO_POSITION. */
+static uint32_t find_write_request(const struct search *search)
+{
+    const struct diagnosis *diagnosis = search->diagnosis;
+    uint32_t found = NO_POSITION;
+    for (uint32_t at = 0; diagnosis->chain.record != 0 && at < search->run->world->journal->count;
+         at++) {
+        const struct journal_entry *entry = trace_entry(search->run, at);
+        if (entry->kind == WIRE_ISSUED && diagnosis->chain.carries[entry->request] &&
+            !trace_is_read(search->run, at) &&
+            (found == NO_POSITION || at <= diagnosis->position)) {
+            found = at;
+            if (at == diagnosis->request) {
+                break;
+            }
+        }
+    }
+    return found;
+}
+
+/* A write that had begun when its process ended, so that no request of the journal has the record. */
+static const char *find_unsent_write(const struct search *search)
+{
+    const uint32_t handed = search->diagnosis->handed;
+    for (const struct logged_call *call = search->calls;
+         handed != NO_POSITION && call < search->calls + search->count;
+         call++) {
+        const bool is_unsent = call->role == CALL_ROLE_WRITE
+                                   ? rows_of(call, search->diagnosis->record) == ROWS_OWN
+                                   : call->is_write && call->sent == 0;
+        if (is_unsent && call->position > handed && is_of_process(search, call, handed)) {
+            return call->frames;
+        }
+    }
+    return NULL;
+}
+
+struct named_call {
+    const char *label;
+    const char *frames_or_null;
+};
+
+static struct named_call find_write(const struct search *search)
+{
+    const uint32_t issued = find_write_request(search);
+    if (issued != NO_POSITION) {
+        return (struct named_call){"write", find_sender(search, issued)};
+    }
+    const char *unsent = find_unsent_write(search);
+    return unsent != NULL ? (struct named_call){"write", unsent}
+                          : (struct named_call){"usual write", search->log->last_write};
+}
+
+/* A total has no record, so its write is taken to be the first after the deciding step. */
+static struct named_call find_next_write(const struct search *search)
+{
+    const struct diagnosis *diagnosis = search->diagnosis;
+    const bool is_of_total = diagnosis->step == STEP_COUNTED_TWICE ||
+                             diagnosis->step == STEP_SHORT_TOTAL ||
+                             diagnosis->step == STEP_WRONG_TOTAL;
+    for (uint32_t i = 0; is_of_total && i < search->count; i++) {
+        const struct logged_call *call = &search->calls[i];
+        if (call->position > diagnosis->position &&
+            (call->is_write || call->role == CALL_ROLE_WRITE)) {
+            return (struct named_call){"next write", call->frames};
+        }
+    }
+    return (struct named_call){0};
+}
+
+static struct named_call find_release(const struct search *search)
+{
+    const struct traced_run *run = search->run;
+    const record_id record = search->diagnosis->record;
+    const uint32_t released = trace_release_of(run, record);
+    if (released == NO_POSITION) {
+        return (struct named_call){0};
+    }
+    uint32_t delivered = 0;
+    while (delivered < released && (trace_entry(run, delivered)->kind != HOST_RECORD ||
+                                    trace_entry(run, delivered)->record != record)) {
+        delivered++;
+    }
+    delivered = delivered < released ? delivered : 0; /* a commit may reach beyond what was read */
+    const uint8_t how = trace_entry(run, released)->code;
+    const char *call =
+        how <= FEED_RESPONDED ? find_last(search, CALL_ROLE_RELEASE, delivered, released) : NULL;
+    if (call != NULL) {
+        return (struct named_call){phrase_release_words(run)->release, call};
+    }
+    const char *handler = find_last(search, CALL_ROLE_HANDLER, 0, released);
+    return how == FEED_RESPONDED
+               ? (struct named_call){"handler that responded", handler}
+               : (struct named_call){how == FEED_COMMITTED      ? "consumer that committed"
+                                     : how == FEED_ACKNOWLEDGED ? "subscriber that acknowledged"
+                                                                : "consumer",
+                                     find_last(search, CALL_ROLE_READ, 0, released)};
+}
+
+/* The innermost frame of the exception in a file that has made a call. */
+static const struct report_source *find_exception(const struct search *search, struct bytes trace)
+{
+    const struct traced_run *run = search->run;
+    const char *function = stack_trace_read(run->texts, trace).method;
+    struct code_line end = {.number = UINT32_MAX};
+    struct code_method files[64];
+    struct code code = {.methods = files};
+    for (uint32_t i = 0; i < search->count; i++) {
+        for (struct bytes rest = bytes_of_text(search->calls[i].frames); rest.size > 0;) {
+            const char *file =
+                read_frame(run->texts, text_copy(run->texts, words_split(&rest, '\t'))).file;
+            if (search->helper_or_null != NULL && strcmp(file, search->helper_or_null) == 0) {
+                continue;
+            }
+            size_t at = 0;
+            while (at < code.count && strcmp(files[at].file, file) != 0) {
+                at++;
+            }
+            if (at == code.count && at < ARRAY_COUNT(files)) {
+                files[code.count++] = (struct code_method){
+                    file, function, function, 1, .lines = &end, .line_count = 1};
+            }
+        }
+    }
+    const char *text = text_copy(run->texts, trace);
+    const struct report_source *frame = code_find_frame(run->texts, &code, text);
+    /* Below a framework, the innermost function of Python's traceback may be another frame's. */
+    const char *place =
+        frame == NULL
+            ? ""
+            : text_format(run->texts, "%s\", line %" PRIu32 ", in ", frame->file, frame->first);
+    const char *name = frame == NULL ? NULL : strstr(text, place);
+    if (name == NULL) {
+        return frame;
+    }
+    name += strlen(place);
+    return place_or_null(run->texts,
+                         text_format(run->texts,
+                                     "%s:%" PRIu32 " (%.*s)",
+                                     frame->file,
+                                     frame->first,
+                                     (int)strcspn(name, "\n"),
+                                     name));
+}
+
+/* A traceback of Python begins at the frame that has caught the exception. NULL unless that is the worker's. */
+static const struct report_source *find_handler(const struct search *search, struct bytes trace)
+{
+    struct bytes rest = trace;
+    const bool is_python = words_skip(&rest, "Traceback (");
+    (void)words_split(&rest, '\n');
+    (void)words_split(&rest, '\n');
+    return is_python && search->diagnosis->class == FINDING_LOSS
+               ? find_exception(search, (struct bytes){trace.data, trace.size - rest.size})
+               : NULL;
+}
+
+static const char *find_latest_call(const struct search *search)
+{
+    for (uint32_t i = search->count; i-- > 0;) {
+        if (search->calls[i].frames[0] != '\0' &&
+            search->calls[i].position <= search->diagnosis->position) {
+            return search->calls[i].frames;
+        }
+    }
+    return NULL;
+}
+
+/* A helper that sends both the write and the acknowledgement says nothing about either. */
+static void skip_shared_frames(const char **first, const char **second)
+{
+    while (*first != NULL && *second != NULL && strchr(*first, '\t') != NULL &&
+           strncmp(*first, *second, strcspn(*first, "\t") + 1) == 0) {
+        *first = strchr(*first, '\t') + 1;
+        *second = strchr(*second, '\t') + 1;
+    }
+}
+
+const char *own_lines_add(const struct hosted *hosted_or_null,
+                          const struct traced_run *run,
+                          const struct diagnosis *diagnosis,
+                          struct report_violation *violation)
+{
+    const struct call_log *log = hosted_or_null == NULL || hosted_or_null->worker_or_null == NULL
+                                     ? NULL
+                                     : &hosted_or_null->worker_or_null->call_log;
+    if (log == NULL || log->calls.size == 0 || diagnosis->position >= run->world->journal->count) {
+        return "";
+    }
+    struct search search = {run,
+                            diagnosis,
+                            log,
+                            BUFFER_AT(&log->calls, struct logged_call, 0),
+                            BUFFER_COUNT(&log->calls, struct logged_call),
+                            NULL};
+    search.helper_or_null = find_helper(&search);
+    struct named_call write =
+        diagnosis->record == 0 ? find_next_write(&search) : find_write(&search);
+    struct named_call release = find_release(&search);
+    const char *request =
+        diagnosis->request == NO_POSITION ? NULL : find_sender(&search, diagnosis->request);
+    write.frames_or_null = without_helper(&search, write.frames_or_null);
+    release.frames_or_null = without_helper(&search, release.frames_or_null);
+    request = without_helper(&search, request);
+    const bool is_write = request != NULL && write.frames_or_null != NULL &&
+                          strcmp(request, write.frames_or_null) == 0;
+    const bool is_named = request == NULL || is_write || trace_is_release(run, diagnosis->request);
+    skip_shared_frames(&write.frames_or_null, &release.frames_or_null);
+    request = is_write ? write.frames_or_null : request;
+    const struct named_call calls[] = {
+        write, {"deciding request", is_named ? NULL : request}, release};
+    struct report_source *related =
+        text_memory(run->texts, ARRAY_COUNT(calls) + 1, sizeof *related);
+    violation->related = related;
+    for (size_t i = 0; i < ARRAY_COUNT(calls); i++) {
+        if (calls[i].frames_or_null != NULL &&
+            place_or_null(run->texts, calls[i].frames_or_null) != NULL) {
+            related[violation->related_count++] =
+                with_callers(run->texts, calls[i].label, calls[i].frames_or_null);
+        }
+    }
+    if (violation->source_or_null == NULL && diagnosis->position == diagnosis->failure) {
+        violation->source_or_null = find_exception(
+            &search, transcript_at(run->transcript_or_null, diagnosis->failure)->data);
+    }
+    const struct report_source *raised = find_exception(&search, diagnosis->logged_trace);
+    const struct report_source *caught = find_handler(&search, diagnosis->logged_trace);
+    if (caught != NULL) {
+        related[violation->related_count] = *caught;
+        related[violation->related_count++].words =
+            text_format(run->texts, "the call whose exception was caught: %s", caught->words);
+    }
+    if (violation->source_or_null == NULL && request == NULL) {
+        violation->source_or_null = raised;
+    }
+    const bool is_at_release = trace_entry(run, diagnosis->position)->kind == HOST_ACKNOWLEDGED &&
+                               trace_entry(run, diagnosis->position)->code < FEED_RESUMED;
+    const char *const choices[] = {request,
+                                   is_at_release ? release.frames_or_null : NULL,
+                                   write.frames_or_null,
+                                   without_helper(&search, find_latest_call(&search))};
+    for (size_t i = 0; i < ARRAY_COUNT(choices) && violation->source_or_null == NULL; i++) {
+        violation->source_or_null = place_or_null(run->texts, choices[i]);
+    }
+    return request == NULL ? "" : text_copy(run->texts, bytes_of_text(request));
+}
+
+/* Whether a line that ran only in the failing run follows a frame's line, in the same function. */
+static bool parts_after(const struct code *ran,
+                        const struct report_violation *violation,
+                        struct report_source frame)
+{
+    for (const struct code_method *at = ran->methods; at < ran->methods + ran->count; at++) {
+        const bool has_frame =
+            at->line_count > 0 && strcmp(at->file, frame.file) == 0 && at->line <= frame.first;
+        for (size_t i = 0; has_frame && i < violation->suspect_count; i++) {
+            const struct report_source *suspect = &violation->suspects[i];
+            if (strcmp(suspect->file, frame.file) == 0 && frame.first < suspect->first &&
+                suspect->first <= at->lines[at->line_count - 1].number) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+void own_lines_follow_error(struct text_pool *texts,
+                            const char *frames,
+                            const struct code *ran,
+                            struct report_violation *violation)
+{
+    const char *outer = frames_outside(texts, frames, read_frame(texts, frames).file);
+    if (outer != frames && parts_after(ran, violation, read_frame(texts, outer))) {
+        violation->source_or_null = place_or_null(texts, outer);
+    }
+}

@@ -1,0 +1,26 @@
+/* The lines of a worker's code that a finding points to. */
+#ifndef SIM_WORKER_OWN_LINES_H
+#define SIM_WORKER_OWN_LINES_H
+
+#include "reports/records.h"
+#include "reports/story/cause/diagnosis.h"
+
+struct code;
+struct hosted;
+
+/* Add the lines of the write and of the acknowledgement, and choose the line to look at. The run must be the
+ * last of this process. For another subject than a worker, nothing happens. Returns the frames of the blamed request,
+ * or "". */
+const char *own_lines_add(const struct hosted *hosted_or_null,
+                          const struct traced_run *run,
+                          const struct diagnosis *diagnosis,
+                          struct report_violation *violation);
+
+/* An error is dropped where it is caught. If that is in another file than the request, look there instead. The
+ * violation must have its suspects, and `ran` has the methods of its run. */
+void own_lines_follow_error(struct text_pool *texts,
+                            const char *frames,
+                            const struct code *ran,
+                            struct report_violation *violation);
+
+#endif

@@ -1,0 +1,142 @@
+#include "sim/worker/surroundings/fixed_calls.h"
+
+#include "sim/os/words.h"
+#include "sim/worker/surroundings/operations.h"
+#include "sim/worker/surroundings/secrets.h"
+
+struct fixed_call {
+    uint64_t id;
+    struct peer *peer;
+    char method[SETUP_METHOD_SIZE];
+    nanos due; /* 0 unless its response is held */
+    struct fixed_reply reply;
+    struct http_response response; /* its status is 0 in a call of gRPC */
+};
+
+static const struct setup_entry *declared_or_null(const struct asker *asker, const char *method)
+{
+    const struct setup_entry *at = asker->surroundings->setup.first;
+    while (at != NULL && (at->kind != SETUP_GRPC || strcmp(at->response.url.target, method) != 0)) {
+        at = at->next;
+    }
+    return at;
+}
+
+static void end_call(const struct fixed_call *call)
+{
+    const struct fixed_reply reply = call->reply;
+    if (call->response.status != 0) {
+        call->peer->end(
+            call->peer, call->response.status, call->response.body, call->response.headers);
+        return;
+    }
+    if (reply.code == PORT_OK) {
+        call->peer->message(call->peer, reply.message);
+    }
+    call->peer->end(call->peer,
+                    reply.code,
+                    reply.code == PORT_OK ? (struct bytes){0} : reply.message,
+                    (struct bytes){0});
+}
+
+static void prepare_reply(const struct asker *asker, struct fixed_call *call, struct bytes request)
+{
+    const struct setup_entry *declared = declared_or_null(asker, call->method);
+    if (declared == NULL) {
+        call->reply = operations_serve(call->method)
+                          ? operations_reply(asker, call->method, request)
+                          : secrets_reply(asker, request);
+        return;
+    }
+    asker->surroundings->run.written_or_null = declared->name;
+    const enum declared_fate fate = asker_draw_declared(asker);
+    call->due = fate == DECLARED_SLOW ? asker->now + DECLARED_DELAY : 0;
+    call->reply =
+        fate == DECLARED_UNAVAILABLE
+            ? (struct fixed_reply){PORT_UNAVAILABLE, BYTES_LITERAL("the service is unavailable")}
+            : (struct fixed_reply){(enum port_code)declared->response.status, declared->content};
+}
+
+static struct fixed_call take_out(struct buffer *calls, uint32_t index)
+{
+    const struct fixed_call call = *BUFFER_AT(calls, struct fixed_call, index);
+    *BUFFER_AT(calls, struct fixed_call, index) =
+        *BUFFER_AT(calls, struct fixed_call, BUFFER_COUNT(calls, struct fixed_call) - 1);
+    calls->size -= sizeof(call);
+    return call;
+}
+
+static bool open_call(const struct asker *asker, struct buffer *calls, const struct input *input)
+{
+    struct bytes rest = input->data;
+    const struct bytes path = words_split(&rest, '\n');
+    struct fixed_call call = {.id = input->call, .peer = input->peer_or_null};
+    if (call.peer == NULL || path.size == 0 || path.size >= sizeof(call.method)) {
+        return false;
+    }
+    memcpy(call.method, path.data, path.size);
+    const bool is_served = declared_or_null(asker, call.method) != NULL ||
+                           operations_serve(call.method) || words_equal(path, SECRETS_METHOD);
+    if (is_served) {
+        *BUFFER_ADD(calls, struct fixed_call) = call;
+    }
+    return is_served;
+}
+
+bool fixed_calls_take_input(const struct asker *asker, const struct input *input)
+{
+    struct buffer *calls = asker->fixed_calls;
+    if (input->kind == INPUT_OPEN) {
+        return open_call(asker, calls, input);
+    }
+    for (uint32_t i = 0; i < BUFFER_COUNT(calls, struct fixed_call); i++) {
+        struct fixed_call *open = BUFFER_AT(calls, struct fixed_call, i);
+        if (open->id != input->call) {
+            continue;
+        }
+        if (input->kind == INPUT_CANCEL) {
+            (void)take_out(calls, i);
+        } else if (open->due == 0) {
+            prepare_reply(asker, open, input->data);
+            if (open->due == 0) {
+                const struct fixed_call call = take_out(calls, i);
+                end_call(&call);
+            }
+        }
+        return true;
+    }
+    return false;
+}
+
+struct http_response fixed_calls_hold(const struct asker *asker,
+                                      struct responder_request request,
+                                      struct http_response response)
+{
+    *BUFFER_ADD(asker->fixed_calls, struct fixed_call) =
+        (struct fixed_call){.id = request.call,
+                            .peer = request.peer,
+                            .due = asker->now + DECLARED_DELAY,
+                            .response = response};
+    return (struct http_response){.status = RESPONDER_LATER};
+}
+
+nanos fixed_calls_due(const struct buffer *calls)
+{
+    nanos due = TIME_NEVER;
+    for (uint32_t i = 0; i < BUFFER_COUNT(calls, struct fixed_call); i++) {
+        const nanos own = BUFFER_AT(calls, struct fixed_call, i)->due;
+        due = own != 0 && own < due ? own : due;
+    }
+    return due;
+}
+
+void fixed_calls_send_due(struct buffer *calls, nanos now)
+{
+    for (uint32_t i = BUFFER_COUNT(calls, struct fixed_call); i-- > 0;) {
+        const nanos due = BUFFER_AT(calls, struct fixed_call, i)->due;
+        if (due != 0 && due <= now) {
+            const struct fixed_call call = take_out(calls, i);
+            end_call(&call);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+/* A schema registry with Confluent's REST API:
+ * https://docs.confluent.io/platform/current/schema-registry/develop/api.html
+ *
+ * It has the Avro schema of --message-schema under its id, the subjects of --setup, and what a run registers. It
+ * takes every schema for compatible, and one that a client looks up for registered. An id follows from its
+ * schema, so the order in which a run registers them changes no message.
+ *
+ * Not modelled: references between schemas, contexts, deletion, modes and authentication. */
+#ifndef SIM_WORKER_SURROUNDINGS_SCHEMA_REGISTRY_H
+#define SIM_WORKER_SURROUNDINGS_SCHEMA_REGISTRY_H
+
+#include "models/wire/responder.h"
+#include "models/wire/served.h"
+#include "sim/os/text.h"
+
+struct registered_schema {
+    const struct registered_schema *earlier;
+    const char *subject; /* empty if only its id is known */
+    const char *text;
+    const char *type; /* AVRO, PROTOBUF or JSON */
+    uint32_t id;
+};
+
+/* A plain value; zeroed, it is empty. A copy can grow without changing the original. */
+struct schema_registry {
+    const struct registered_schema *last_or_null;
+};
+
+/* The texts are copied. An id of 0 stands for the one that the schema has already, or else a new one. */
+void schema_registry_add(struct schema_registry *registry,
+                         struct text_pool *pool,
+                         struct registered_schema schema);
+
+/* AVRO, PROTOBUF or JSON, by the form of a schema. */
+const char *schema_registry_type_of(const char *text);
+
+/* The request's target is relative to the registry's address. What it registers lives in `pool`, and the
+ * response in `texts`. */
+struct http_response schema_registry_respond(struct schema_registry *registry,
+                                             struct text_pool *pool,
+                                             struct responder_request request,
+                                             struct text_pool *texts);
+
+/* What it responds while its store is unavailable. */
+struct http_response schema_registry_failure(struct text_pool *texts);
+
+#endif

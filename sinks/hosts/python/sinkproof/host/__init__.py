@@ -1,1 +1,0 @@
-"""Runs a sink for `sinkproof check`; see sinks/hosts/PROTOCOL.md. Private."""
