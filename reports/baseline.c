@@ -42,7 +42,7 @@ void report_text_baseline(FILE *file, const struct report_baseline *baseline)
                   there,
                   fixed);
     if (baseline->lacks_causes) {
-        (void)fprintf(file, "  caution: %s\n", REPORT_BASELINE_CAUTION);
+        (void)fprintf(file, "  not tested: %s\n", REPORT_BASELINE_LIMIT);
     }
     for (size_t i = 0; i < baseline->worse_count; i++) {
         (void)fprintf(file, "  worse: %s\n", baseline->worse[i]);

@@ -123,7 +123,7 @@ static void print_not_seen(FILE *file, const struct report_run *run)
 {
     size_t count = 0;
     for (size_t i = 0; i < run->accepted_count; i++) {
-        if (!report_accepted_occurred(&run->accepted[i]) &&
+        if (!report_accepted_occurred(&run->accepted[i]) && !run->accepted[i].is_answer &&
             !is_reported(run, run->accepted[i].cause)) {
             (void)fputs(count++ == 0 ? "  not seen:   " : ", ", file);
             (void)escape_terminal(file, run->accepted[i].cause, SIZE_MAX);
@@ -136,8 +136,29 @@ static void print_not_seen(FILE *file, const struct report_run *run)
     }
 }
 
+static void print_ids(FILE *file, const struct report_run *run, const char *label, bool of_answers)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < run->accepted_count; i++) {
+        const struct report_accepted *at = &run->accepted[i];
+        if (of_answers ? at->is_answer : report_accepted_occurred(at)) {
+            (void)fputs(count++ == 0 ? label : ", ", file);
+            (void)escape_terminal(file, at->cause, SIZE_MAX);
+        }
+    }
+    (void)fputs(count > 0 ? "\n" : "", file);
+}
+
+void report_accepted_brief(FILE *file, const struct report_run *run)
+{
+    print_ids(file, run, "  accepted:   ", false);
+    print_ids(file, run, "  answered:   ", true);
+    print_not_seen(file, run);
+}
+
 void report_accepted_lines(FILE *file, const struct report_run *run)
 {
+    print_ids(file, run, "  answered:   ", true);
     for (size_t i = 0; i < run->accepted_count; i++) {
         if (report_accepted_occurred(&run->accepted[i])) {
             print_occurred(file, &run->accepted[i]);

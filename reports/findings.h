@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-#define REPORT_BASELINE_CAUTION                                                                    \
+#define REPORT_BASELINE_LIMIT                                                                      \
     "the baseline has no ids of findings, so it hides new bugs that break the same oracles; "      \
     "write it again with --json"
 
@@ -27,6 +27,9 @@ void report_accepted_clause(FILE *file, const struct report_run *run);
 
 /* A line for each entry of the file, and one on the runs that they affected. */
 void report_accepted_lines(FILE *file, const struct report_run *run);
+
+/* Only the ids, in at most three lines. */
+void report_accepted_brief(FILE *file, const struct report_run *run);
 
 /* In place of an oracle, for a finding of a job's plan. */
 #define REPORT_ORACLE_PLAN "plan"

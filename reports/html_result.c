@@ -179,6 +179,20 @@ static void write_violation(FILE *file, const struct report_violation *violation
     (void)fputs("</dl>\n</section>\n", file);
 }
 
+static void write_question(FILE *file, const struct report_question *question)
+{
+    (void)fputs("<section class=\"story\">\n", file);
+    write_element(file, "h2", question->text);
+    (void)fputs("<dl class=\"facts\">\n", file);
+    write_fact(file, "Question", question->id);
+    write_fact(file, "Expected row", question->expected);
+    write_fact(file, "Stored row", question->stored);
+    write_fact(file, "Remedy", question->remedy);
+    (void)fputs("<dt>To answer it</dt><dd><code>sinkproof accept ", file);
+    html_text(file, question->id);
+    (void)fputs(" REASON</code></dd>\n</dl>\n</section>\n", file);
+}
+
 static void write_conditions(FILE *file, const struct report_run *run)
 {
     for (size_t i = 0; i < run->condition_count; i++) {
@@ -208,10 +222,8 @@ static void write_scope(FILE *file, const struct report_run *run)
     write_items(file, "No verdict", run->shortfalls, run->shortfall_count);
     if (scope != NULL) {
         write_fact(file, "Covers", scope->covers_or_null);
-        for (const struct verdict_assumption *at = scope->assumptions; at != NULL; at = at->next) {
-            write_fact(file, "Assumes that", at->claim);
-        }
-        write_items(file, "Caution", scope->cautions, scope->caution_count);
+        write_fact(file, "Judged", scope->places_or_null);
+        write_items(file, "Limits", scope->limits, scope->limit_count);
         write_items(file, "Not tested", scope->untested, scope->untested_count);
         write_code_run(file, scope);
         write_fact(file, "Never ran", scope->coverage_remark_or_null);
@@ -231,7 +243,7 @@ static void write_verdict(FILE *file, const char *tag, const struct report_run *
 {
     (void)fprintf(file, "<%s>", tag);
     html_text(file, report_title(run));
-    (void)fprintf(file, ": %s</%s>\n", report_verdict_name(run->verdict), tag);
+    (void)fprintf(file, ": %s</%s>\n", report_verdict_words(run), tag);
 }
 
 bool report_html_result(FILE *file, const struct report_run *run)
@@ -260,6 +272,9 @@ bool report_html_result(FILE *file, const struct report_run *run)
         if (!failure_repeats(run->violations, i)) {
             write_violation(file, &run->violations[i], i);
         }
+    }
+    for (const struct report_question *at = run->questions; at != NULL; at = at->next) {
+        write_question(file, at);
     }
     if (run->scope_or_null != NULL) {
         report_windows_html(file, run->scope_or_null->windows_or_null);

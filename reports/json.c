@@ -159,6 +159,13 @@ static json_t *violation_json(const struct report_violation *violation, bool *ok
     return builder.object;
 }
 
+static void put_optional(const struct builder *builder, const char *key, const char *text_or_null)
+{
+    if (text_or_null != NULL) {
+        put_text(builder, key, text_or_null);
+    }
+}
+
 static json_t *accepted_json(const struct report_run *run, bool *ok)
 {
     json_t *list = json_array();
@@ -173,6 +180,24 @@ static json_t *accepted_json(const struct report_run *run, bool *ok)
         if (run->accepted[i].is_of_plan) {
             put_bool(&builder, "in_plan", true);
         }
+        if (run->accepted[i].is_answer) {
+            put_bool(&builder, "answers", true);
+        }
+        append(list, builder.object, ok);
+    }
+    return list;
+}
+
+static json_t *questions_json(const struct report_run *run, bool *ok)
+{
+    json_t *list = json_array();
+    for (const struct report_question *at = run->questions; at != NULL; at = at->next) {
+        const struct builder builder = builder_in(ok);
+        put_text(&builder, "question", at->id);
+        put_text(&builder, "text", at->text);
+        put_optional(&builder, "expected", at->expected);
+        put_optional(&builder, "stored", at->stored);
+        put_optional(&builder, "remedy", at->remedy);
         append(list, builder.object, ok);
     }
     return list;
@@ -199,6 +224,9 @@ static json_t *run_json(const struct report_run *run, bool *ok)
     put_text(&builder, "expected", report_verdict_name(run->expected));
     put_text(&builder, "verdict", report_verdict_name(run->verdict));
     put(&builder, "violations", violations_json(run, ok));
+    if (run->questions != NULL) {
+        put(&builder, "questions", questions_json(run, ok));
+    }
     if (run->accepted_count > 0) {
         put(&builder, "accepted", accepted_json(run, ok));
         put_count(&builder, "accepted_runs", run->accepted_runs);
@@ -248,13 +276,6 @@ put_lines(const struct builder *builder, const char *key, const char *const *lin
 {
     if (count > 0) {
         put_texts(builder, key, lines, count);
-    }
-}
-
-static void put_optional(const struct builder *builder, const char *key, const char *text_or_null)
-{
-    if (text_or_null != NULL) {
-        put_text(builder, key, text_or_null);
     }
 }
 
@@ -441,18 +462,6 @@ static json_t *upgrade_json(const struct report_upgrade *upgrade, bool *ok)
     return builder.object;
 }
 
-static json_t *check_assumptions_json(const struct verdict_assumption *list, bool *ok)
-{
-    json_t *array = json_array();
-    for (const struct verdict_assumption *at = list; at != NULL; at = at->next) {
-        const struct builder builder = builder_in(ok);
-        put_text(&builder, "that", at->claim);
-        put_text(&builder, "remedy", at->remedy);
-        *ok &= json_array_append_new(array, builder.object) == 0;
-    }
-    return array;
-}
-
 static json_t *code_files_json(const struct report_scope *scope, bool *ok)
 {
     json_t *list = json_array();
@@ -490,11 +499,10 @@ static json_t *check_json(const struct report_scope *scope, bool *ok)
         put(&builder, "methods", json_loads(scope->code_or_null, 0, NULL));
     }
     put(&builder, "restarts", counts_json(scope->restarts, scope->restart_count, ok));
-    if (scope->assumptions != NULL) {
-        put(&builder, "assumptions", check_assumptions_json(scope->assumptions, ok));
-    }
-    put_texts(&builder, "cautions", scope->cautions, scope->caution_count);
-    put(&builder, "notes", counts_json(scope->notes, scope->note_count, ok));
+    put_optional(&builder, "judged", scope->places_or_null);
+    put_bool(&builder, "shortened", scope->is_shortened);
+    put_texts(&builder, "limits", scope->limits, scope->limit_count);
+    put(&builder, "not_judged", counts_json(scope->notes, scope->note_count, ok));
     put_count(&builder, "repeated", scope->repeated);
     put_count(&builder, "agreed", scope->agreed);
     if (scope->checklist_or_null != NULL) {

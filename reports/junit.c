@@ -2,6 +2,7 @@
 
 #include "reports/failure.h"
 #include "reports/findings.h"
+#include "reports/question.h"
 #include "sim/os/escape.h"
 
 #include <inttypes.h>
@@ -52,7 +53,7 @@ static enum case_state finding_state(const struct report_violation *violation)
 
 static enum case_state accepted_state(const struct report_accepted *accepted)
 {
-    return report_accepted_occurred(accepted) ? CASE_SKIPPED : CASE_PASSED;
+    return report_accepted_occurred(accepted) || accepted->is_answer ? CASE_SKIPPED : CASE_PASSED;
 }
 
 /* A finding with a cause has a test case of its own, which stands for the oracles that it broke. */
@@ -93,7 +94,8 @@ static enum case_state property_state(const struct report_run *run, const char *
 static enum case_state verdict_state(const struct report_run *run)
 {
     const bool is_told = run->violation_count > 0 && is_failure(run);
-    if (run->as_expected || (is_told && run->verdict != REPORT_INCONCLUSIVE)) {
+    if (run->as_expected || question_is_all_that_lacks(run) ||
+        (is_told && run->verdict != REPORT_INCONCLUSIVE)) {
         return CASE_PASSED;
     }
     if (run->limited > 0 && run->verdict == REPORT_INCONCLUSIVE) {
@@ -143,6 +145,9 @@ static struct totals totals_of(const struct report_run *run)
     }
     for (size_t i = 0; i < run->not_judged_count; i++) {
         count_case(&totals, CASE_SKIPPED);
+    }
+    for (const struct report_question *at = run->questions; at != NULL; at = at->next) {
+        count_case(&totals, CASE_FAILED);
     }
     count_case(&totals, verdict_state(run));
     return totals;
@@ -253,6 +258,17 @@ write_accepted(FILE *file, const struct report_run *run, const struct report_acc
     (void)fputs("    </testcase>\n", file);
 }
 
+static void
+write_question(FILE *file, const struct report_run *run, const struct report_question *question)
+{
+    open_case(file, run->scenario, question->id, run->profile);
+    (void)fputs(">\n      <failure type=\"question\"", file);
+    write_attribute(file, "message", question->text);
+    (void)fputc('>', file);
+    question_lines(question, file, take_line);
+    (void)fputs("\n      </failure>\n    </testcase>\n", file);
+}
+
 static void write_reasons(FILE *file, const struct report_run *run)
 {
     if (run->refused > 0) {
@@ -351,6 +367,9 @@ static void write_suite(FILE *file, const struct report_run *run)
     }
     for (size_t i = 0; i < run->not_judged_count; i++) {
         write_not_judged(file, run, run->not_judged[i]);
+    }
+    for (const struct report_question *at = run->questions; at != NULL; at = at->next) {
+        write_question(file, run, at);
     }
     write_verdict(file, run);
     (void)fputs("  </testsuite>\n", file);

@@ -14,9 +14,6 @@
 
 #define PLACES_SHOWN 3u /* of those that never ran; the most telling come first */
 
-/* The condition that is named; each guarantee of a job with state rests on it. */
-#define LEADING_CONDITION "latest-state"
-
 struct number {
     char text[REPORT_NUMBER_SIZE];
 };
@@ -183,53 +180,36 @@ static void print_settings(FILE *file, const struct report_run *run)
                                         "auto-restart",
                                         "manual-restart",
                                         "exactly-once-barriers",
-                                        "partitioned-input"};
+                                        "partitioned-input",
+                                        "latest-state"};
     for (size_t name = 0; name < ARRAY_COUNT(names); name++) {
         for (size_t i = 0; i < run->condition_count; i++) {
             const struct report_condition *condition = &run->conditions[i];
             if (strcmp(condition->name, names[name]) == 0 && is_in_state(condition, "assumed")) {
-                report_pass_line(file, "make sure", "%s", condition->sentence);
+                report_pass_line(file, "not tested", "whether %s", condition->sentence);
                 break;
             }
         }
     }
 }
 
-static void print_assumed(FILE *file, const struct report_run *run, bool is_brief)
+void report_pass_breaches(FILE *file, const struct report_run *run)
 {
     for (size_t i = 0; i < run->condition_count; i++) {
         const struct report_condition *condition = &run->conditions[i];
-        if (is_in_state(condition, "lifted")) {
-            report_pass_line(file, "LIFTED", "%s, by --without", condition->name);
-        } else if (!is_brief && is_in_state(condition, "assumed") &&
-                   strcmp(condition->name, LEADING_CONDITION) == 0) {
-            report_pass_line(file, "assumes", "%s", condition->sentence);
-        }
-    }
-}
-
-static void print_breach(FILE *file, const struct report_condition *condition)
-{
-    const bool is_rare = !is_in_state(condition, "not ensured");
-    const struct number runs = grouped(condition->breach_runs);
-    report_pass_line(file,
-                     is_rare ? "caution" : "NOT ENSURED",
-                     "%s%s: %s (%s run%s)",
-                     is_rare ? "outside the condition " : "",
-                     condition->name,
-                     condition->breach_or_null,
-                     runs.text,
-                     plural(condition->breach_runs));
-}
-
-void report_pass_not_ensured(FILE *file, const struct report_run *run)
-{
-    for (size_t i = 0; i < run->condition_count; i++) {
-        const struct report_condition *condition = &run->conditions[i];
-        if (is_in_state(condition, "not ensured") && condition->breach_or_null != NULL) {
-            print_breach(file, condition);
+        const struct number runs = grouped(condition->breach_runs);
+        if (condition->breach_or_null != NULL) {
+            report_pass_line(file,
+                             "LIFTED",
+                             "%s, in %s run%s: %s",
+                             condition->name,
+                             runs.text,
+                             plural(condition->breach_runs),
+                             condition->breach_or_null);
         } else if (is_in_state(condition, "not ensured")) {
-            report_pass_line(file, "NOT ENSURED", "%s: %s", condition->name, condition->sentence);
+            report_pass_line(file, "LIFTED", "%s, by your settings or records", condition->name);
+        } else if (is_in_state(condition, "lifted")) {
+            report_pass_line(file, "LIFTED", "%s, by --without", condition->name);
         }
     }
 }
@@ -263,7 +243,7 @@ static void print_stops(FILE *file, const struct report_run *run)
         const struct number stops = grouped(condition->stops);
         if (condition->stops > 0) {
             report_pass_line(file,
-                             "stopped",
+                             "not judged",
                              "the job ended for good in %s run%s as %s allows",
                              stops.text,
                              plural(condition->stops),
@@ -272,51 +252,19 @@ static void print_stops(FILE *file, const struct report_run *run)
     }
 }
 
-static void write_for_terminal(FILE *file, const char *text)
+/* What this check could not reach, besides the gaps of its contract and budget. */
+static void print_limits(FILE *file, const struct report_run *run)
 {
-    (void)escape_terminal(file, text, SIZE_MAX);
-}
-
-void report_pass_assuming(FILE *file,
-                          const struct report_run *run,
-                          void (*write_or_null)(FILE *file, const char *text))
-{
-    const struct verdict_assumption *first =
-        run->scope_or_null == NULL ? NULL : run->scope_or_null->assumptions;
-    for (const struct verdict_assumption *at = first; at != NULL; at = at->next) {
-        (void)fputs(at == first ? ", assuming that " : ", and that ", file);
-        (write_or_null != NULL ? write_or_null : write_for_terminal)(file, at->claim);
-    }
-}
-
-static void print_assumptions(FILE *file, const struct report_scope *scope)
-{
-    for (const struct verdict_assumption *at = scope->assumptions; at != NULL; at = at->next) {
-        report_pass_line(file, "assumption", "%s; %s", at->claim, at->remedy);
-    }
-}
-
-/* Whatever else makes this pass worth less than it seems. */
-static void print_cautions(FILE *file, const struct report_run *run)
-{
-    static const char label[] = "caution";
+    static const char label[] = "not tested";
     const struct report_scope *scope = run->scope_or_null;
-    print_assumptions(file, scope);
-    print_each(file, label, scope->cautions, scope->caution_count);
-    for (size_t i = 0; i < run->condition_count; i++) {
-        const struct report_condition *condition = &run->conditions[i];
-        if (condition->breach_or_null != NULL && !is_in_state(condition, "not ensured")) {
-            print_breach(file, condition);
-        }
-    }
+    print_each(file, label, scope->limits, scope->limit_count);
     if (run->runs == 1) {
-        report_pass_line(
-            file, label, "only one seed ran, which certifies nothing (for more, use --seeds 1-N)");
+        report_pass_line(file, label, "other seeds: only one ran (for more, use --seeds 1-N)");
     }
     if (run->shard_count > 1) {
         report_pass_line(file,
                          label,
-                         "this is shard %" PRIu32 " of %" PRIu32,
+                         "the other shards: this is shard %" PRIu32 " of %" PRIu32,
                          run->shard_index,
                          run->shard_count);
     }
@@ -344,10 +292,10 @@ static void print_notes(FILE *file, const struct report_scope *scope, bool is_br
         const struct report_count *note = &scope->notes[i];
         const struct number runs = grouped(note->count);
         if (note->count == 0) {
-            report_pass_line(file, "note", "%s", note->name);
+            report_pass_line(file, "not judged", "%s", note->name);
         } else if (!is_brief || scope->is_of_worker) {
             report_pass_line(
-                file, "note", "%s (%s run%s)", note->name, runs.text, plural(note->count));
+                file, "not judged", "%s (%s run%s)", note->name, runs.text, plural(note->count));
         }
     }
 }
@@ -372,21 +320,52 @@ void report_pass_terms(FILE *file, const struct report_run *run)
         }
     }
     print_notes(file, scope, false);
-    report_pass_not_ensured(file, run);
-    print_cautions(file, run);
+    report_pass_breaches(file, run);
+    print_limits(file, run);
     print_restarts(file, scope);
     print_stops(file, run);
+}
+
+/* The kinds of harm that some oracle looked for. */
+static void print_judged(FILE *file, const struct report_run *run)
+{
+    static const char *const harms[][2] = {{"at-least-once", "loss"},
+                                           {"exactly-once", "duplicates"},
+                                           {"value-intact", "wrong values"},
+                                           {"latest-per-key", "older versions"},
+                                           {"order", "order"},
+                                           {"liveness", "stalls"},
+                                           {"no-leak", "leaks"}};
+    char list[128] = "";
+    for (size_t harm = 0; harm < ARRAY_COUNT(harms); harm++) {
+        bool is_judged = false;
+        for (size_t i = 0; i < run->oracle_count; i++) {
+            is_judged |= strstr(run->oracles[i], harms[harm][0]) != NULL;
+        }
+        const size_t size = strlen(list);
+        if (is_judged) {
+            (void)snprintf(list + size, sizeof list - size, ", %s", harms[harm][1]);
+        }
+    }
+    const char *places = run->scope_or_null->places_or_null;
+    if (list[0] != '\0') {
+        report_pass_line(file,
+                         "judged",
+                         "%s%s%s",
+                         list + strlen(", "),
+                         places == NULL ? "" : "; in ",
+                         places == NULL ? "" : places);
+    }
 }
 
 void report_pass_lines(FILE *file, const struct report_run *run, bool is_brief)
 {
     const struct report_scope *scope = run->scope_or_null;
     report_pass_covers(file, scope);
+    print_judged(file, run);
     (is_brief ? report_windows_brief : report_windows_text)(file, scope->windows_or_null);
-    report_pass_not_ensured(file, run);
-    print_cautions(file, run);
-    print_settings(file, run);
-    print_assumed(file, run, is_brief);
+    report_pass_breaches(file, run);
+    print_limits(file, run);
     if (!is_brief || scope->checklist_or_null == NULL) {
         report_pass_tried(file, scope);
     }
@@ -396,6 +375,7 @@ void report_pass_lines(FILE *file, const struct report_run *run, bool is_brief)
         report_checklist_summary(file, scope->checklist_or_null);
     }
     print_each(file, "not tested", scope->gaps, scope->gap_count);
+    print_settings(file, run);
     print_code_run(file, scope);
     print_never_ran(file, scope);
     if (!is_brief) {
@@ -403,8 +383,9 @@ void report_pass_lines(FILE *file, const struct report_run *run, bool is_brief)
     }
     print_stops(file, run);
     print_notes(file, scope, is_brief);
-    (void)fprintf(file,
-                  "  --verbose lists the other conditions%s, %sand all that was not tested.\n",
-                  is_brief ? " and notes" : "",
-                  scope->never_ran_count > PLACES_SHOWN ? "more code that never ran, " : "");
+    if (!is_brief) {
+        (void)fprintf(file,
+                      "  --verbose lists the other conditions, %sand all that was not tested.\n",
+                      scope->never_ran_count > PLACES_SHOWN ? "more code that never ran, " : "");
+    }
 }

@@ -17,21 +17,16 @@ void report_pass_covers(FILE *file, const struct report_scope *scope);
 /* "exactly-once, in 1,000 runs", without a newline. The run must have a scope. */
 void report_pass_claim(FILE *file, const struct report_run *run);
 
-/* ", assuming that A, and that B", or nothing. `write` escapes each claim; NULL is for a terminal. */
-void report_pass_assuming(FILE *file,
-                          const struct report_run *run,
-                          void (*write_or_null)(FILE *file, const char *text));
-
 /* The line on how large the runs were. */
 void report_pass_tried(FILE *file, const struct report_scope *scope);
 
-/* Every condition, untested thing, note and caution. */
+/* Every condition, and all that was not tested or not judged. */
 void report_pass_terms(FILE *file, const struct report_run *run);
 
 /* A line for each condition that the runs did not keep. */
-void report_pass_not_ensured(FILE *file, const struct report_run *run);
+void report_pass_breaches(FILE *file, const struct report_run *run);
 
-/* All lines below the verdict. A brief pass keeps each line that limits it. */
+/* All lines below the verdict. The weightiest come first, since a brief pass may be cut short. */
 void report_pass_lines(FILE *file, const struct report_run *run, bool is_brief);
 
 /* All the code that never ran, a line for each place. */

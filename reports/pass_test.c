@@ -41,9 +41,9 @@ static void a_plain_pass_says_what_it_tried_and_assumes(void **state)
         .runs = 1000, .conditions = conditions, .condition_count = 3, .scope_or_null = &scope};
     char *text = lines_of(&run);
     assert_string_equal(text,
-                        "  assumes:    it restores, and replays\n"
                         "  tried:      up to 5,000 records, 16 subtasks and outages of 2 h; "
                         "2,310 crashes, 1 rescale, 96 rejected rows\n"
+                        "  not tested: whether it restores, and replays\n"
                         "  --verbose lists the other conditions, and all that was not tested.\n");
     free(text);
 }
@@ -63,8 +63,8 @@ static void a_brief_pass_keeps_what_limits_it(void **state)
     const struct report_count counts[] = {{.name = "it threw", .count = 3}};
     const struct report_scope scope = {
         .windows_or_null = &(struct report_windows){.lines = lines, .line_count = 2},
-        .cautions = (const char *[]){"only keys"},
-        .caution_count = 1,
+        .limits = (const char *[]){"only keys"},
+        .limit_count = 1,
         .gaps = (const char *[]){"large rows"},
         .gap_count = 1,
         .restarts = counts,
@@ -80,15 +80,15 @@ static void a_brief_pass_keeps_what_limits_it(void **state)
     char *text = kit_read(file);
     assert_has(text,
                "  window:     an hour\n"
-               "  caution:    only keys\n"
-               "  make sure:  commits stay\n"
                "  LIFTED:     no-zombies, by --without\n"
+               "  not tested: only keys\n"
                "  tried: ");
-    assert_has(text, "  not tested: large rows\n  --verbose lists the other conditions and notes");
+    assert_has(text, "  not tested: large rows\n  not tested: whether commits stay\n");
+    assert_null(strstr(text, "it threw"));
     free(text);
 }
 
-static void a_pass_begins_with_the_conditions_that_settings_decide(void **state)
+static void a_pass_names_the_conditions_that_settings_decide(void **state)
 {
     (void)state;
     const struct report_condition conditions[] = {
@@ -100,33 +100,32 @@ static void a_pass_begins_with_the_conditions_that_settings_decide(void **state)
     const struct report_run run = {
         .runs = 1000, .conditions = conditions, .condition_count = 3, .scope_or_null = &scope};
     char *text = lines_of(&run);
-    assert_ptr_equal(strstr(text,
-                            "  make sure:  it commits in time\n  make sure:  barriers align\n  "
-                            "LIFTED:     commits-kept"),
-                     text);
+    assert_has(
+        text,
+        "  not tested: whether it commits in time\n  not tested: whether barriers align\n  --");
     free(text);
 }
 
-static void each_caution_has_its_own_line_and_is_whole(void **state)
+static void each_limit_has_its_own_line_and_is_whole(void **state)
 {
     (void)state;
     char advice[LONG] = {0};
     memset(advice, 'x', LONG - 1);
     const struct report_scope scope = {
         .covers_or_null = "the table",
-        .cautions = (const char *const[]){"two\nlines", advice},
-        .caution_count = 2,
+        .limits = (const char *const[]){"two\nlines", advice},
+        .limit_count = 2,
         .repeated = 32,
         .agreed = 30,
     };
     const struct report_run run = {
         .runs = 1000, .limited = 4, .limit = "memory", .scope_or_null = &scope};
     char *text = lines_of(&run);
-    assert_ptr_equal(strstr(text, "  covers:     the table\n  caution:    two"), text);
+    assert_ptr_equal(strstr(text, "  covers:     the table\n  not tested: two"), text);
     assert_null(strstr(text, "\nlines"));
     assert_has(text, advice);
     assert_has(text,
-               "x\n  caution:    a limit ended 4 more runs: memory\n  caution:    2 of 32 runs");
+               "x\n  not tested: a limit ended 4 more runs: memory\n  not tested: 2 of 32 runs");
     free(text);
 }
 
@@ -155,35 +154,37 @@ static void a_pass_names_what_its_user_can_change_and_counts_nothing_else(void *
     const struct report_run run = {
         .runs = 1000, .conditions = &condition, .condition_count = 1, .scope_or_null = &scope};
     char *text = lines_of(&run);
-    assert_has(text, "  NOT ENSURED: bad-rows: none is bad\n");
+    assert_has(text, "  LIFTED:     bad-rows, by your settings or records\n");
     assert_has(text,
                "  not tested: large rows\n"
                "  never ran:  A:1\n  never ran:  A:2\n  never ran:  A:3\n"
                "  restarts:   the sink caused 10, 9 of them when often\n"
-               "  stopped:    the job ended for good in 1 run as bad-rows allows\n"
-               "  note:       rare (1 run)\n  note:       often (9 runs)\n"
+               "  not judged: the job ended for good in 1 run as bad-rows allows\n"
+               "  not judged: rare (1 run)\n  not judged: often (9 runs)\n"
                "  --verbose lists the other conditions, more code that never ran, and ");
     free(text);
 }
 
-static void assumptions_stand_in_the_verdict_with_their_remedies(void **state)
+static void only_a_whole_check_says_that_it_holds(void **state)
 {
     (void)state;
-    struct verdict_assumption second = {NULL, "b\nis a cache", "give --ignore b"};
-    struct verdict_assumption first = {&second, "a takes dead letters", "give --dead-letters a"};
-    const struct report_scope scope = {.guarantee = "at-least-once", .assumptions = &first};
+    struct report_scope scope = {.guarantee = "at-least-once", .places_or_null = "orders"};
     const struct report_run run = {.scenario = "check/worker",
                                    .verdict = REPORT_HOLDS,
                                    .runs = 2,
                                    .shard_count = 1,
+                                   .oracles = (const char *[]){"liveness", "at-least-once"},
+                                   .oracle_count = 2,
                                    .scope_or_null = &scope};
+    assert_string_equal(report_verdict_words(&run), "holds");
+    scope.is_shortened = true;
     FILE *file = tmpfile();
     assert_non_null(file);
     report_text_check(file, &run, (struct report_view){.detail = REPORT_DETAIL_BRIEF});
     char *text = kit_read(file);
     assert_has(text,
-               "holds, assuming that a takes dead letters, and that b\\x0ais a cache: at-least");
-    assert_has(text, "\n  assumption: a takes dead letters; give --dead-letters a\n");
+               "check/worker: no finding: at-least-once, in 2 runs\n  judged:     loss, stalls; in "
+               "orders\n");
     free(text);
 }
 
@@ -191,10 +192,10 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_plain_pass_says_what_it_tried_and_assumes),
-        cmocka_unit_test(assumptions_stand_in_the_verdict_with_their_remedies),
+        cmocka_unit_test(only_a_whole_check_says_that_it_holds),
         cmocka_unit_test(a_brief_pass_keeps_what_limits_it),
-        cmocka_unit_test(a_pass_begins_with_the_conditions_that_settings_decide),
-        cmocka_unit_test(each_caution_has_its_own_line_and_is_whole),
+        cmocka_unit_test(a_pass_names_the_conditions_that_settings_decide),
+        cmocka_unit_test(each_limit_has_its_own_line_and_is_whole),
         cmocka_unit_test(a_pass_names_what_its_user_can_change_and_counts_nothing_else),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -16,6 +16,18 @@ const char *report_verdict_name(enum report_verdict verdict)
     return names[verdict];
 }
 
+const char *report_verdict_words(const struct report_run *run)
+{
+    const struct report_scope *scope = run->scope_or_null;
+    if (run->verdict == REPORT_INCONCLUSIVE && run->questions != NULL) {
+        return "no verdict";
+    }
+    return run->verdict == REPORT_HOLDS && scope != NULL &&
+                   (scope->is_shortened || run->shard_count > 1)
+               ? "no finding"
+               : report_verdict_name(run->verdict);
+}
+
 const char *report_way_name(enum report_way way)
 {
     static const char *const names[REPORT_WAY_COUNT] = {

@@ -3,7 +3,7 @@
 #ifndef REPORTS_RECORDS_H
 #define REPORTS_RECORDS_H
 
-#include "sim/os/assumptions.h"
+#include "sim/os/questions.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -180,6 +180,7 @@ struct report_accepted {
     bool is_of_plan;              /* the job's plan shows it */
     const char *triggers_or_null; /* with which it occurred */
     bool is_narrow;               /* it lists triggers */
+    bool is_answer;               /* to a question that this check would ask */
 };
 
 /* A named condition under which a guarantee was checked. */
@@ -260,8 +261,10 @@ struct report_scope {
     const char
         *title_or_null; /* what people call the check, where that is not its scenario's name */
     const char *guarantee;
-    bool is_of_worker; /* which has instances, and is not rescaled */
-    bool is_of_job;    /* a worker that is a whole Flink job */
+    const char *places_or_null; /* the destinations that were judged */
+    bool is_shortened;          /* it left out runs of a default check */
+    bool is_of_worker;          /* which has instances, and is not rescaled */
+    bool is_of_job;             /* a worker that is a whole Flink job */
     struct report_tried tried;
     const char *const *untested;
     size_t untested_count;
@@ -275,12 +278,11 @@ struct report_scope {
     size_t code_file_count;
     const char *coverage_remark_or_null; /* why there is no such list, or why it is empty */
     const char *code_or_null;            /* JSON: the methods and lines of a shard, for merge */
-    const char *const *cautions;         /* such as that only keys were compared */
-    size_t caution_count;
-    struct verdict_assumption *assumptions; /* a list; NULL if there are none */
-    const struct report_count *restarts;    /* that the sink caused, by call and exception */
+    const char *const *limits;           /* such as that only keys were compared */
+    size_t limit_count;
+    const struct report_count *restarts; /* that the sink caused, by call and exception */
     size_t restart_count;
-    const struct report_count *notes; /* with the runs that each is about, or 0 */
+    const struct report_count *notes; /* harmless things that runs saw, and in how many */
     size_t note_count;
     uint32_t repeated; /* runs, in another process */
     uint32_t agreed;
@@ -358,8 +360,9 @@ struct report_run {
     const struct report_timeline *diagram_or_null; /* of a single run without a violation */
     const struct report_accepted *accepted;
     size_t accepted_count;
-    uint64_t accepted_runs; /* violating, with accepted findings only */
-    uint64_t cut_short;     /* of these, runs in which the job did not finish */
+    struct report_question *questions; /* the open ones; NULL if there are none */
+    uint64_t accepted_runs;            /* violating, with accepted findings only */
+    uint64_t cut_short;                /* of these, runs in which the job did not finish */
 };
 
 static inline const char *report_title(const struct report_run *run)
@@ -367,6 +370,9 @@ static inline const char *report_title(const struct report_run *run)
     const struct report_scope *scope = run->scope_or_null;
     return scope != NULL && scope->title_or_null != NULL ? scope->title_or_null : run->scenario;
 }
+
+/* The verdict for people. A check says "holds" only if it was a whole one. */
+const char *report_verdict_words(const struct report_run *run);
 
 /* What a sweep found of what an earlier one had found. */
 struct report_old_failure {

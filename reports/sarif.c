@@ -2,6 +2,7 @@
 
 #include "reports/failure.h"
 #include "reports/findings.h"
+#include "reports/question.h"
 #include "sim/os/escape.h"
 
 #include <jansson.h>
@@ -320,6 +321,26 @@ static json_t *accepted_json(const struct report_sarif *sarif,
     return result.json;
 }
 
+static json_t *question_json(const struct report_sarif *sarif,
+                             const struct report_run *run,
+                             const struct report_question *question,
+                             bool *ok)
+{
+    char fingerprint[FAILURE_FINGERPRINT_SIZE];
+    char *lines = NULL;
+    const struct object result = result_in(sarif, run, REPORT_RULE_VERDICT, NULL, ok);
+    const struct report_violation violation = {
+        .oracles = &question->id, .oracle_count = 1, .cause_or_null = question->id};
+    failure_fingerprint(run->scenario, &violation, fingerprint);
+    question_lines(question, &lines, take_line);
+    put(result, "level", text("warning"));
+    put(result, "message", message(lines == NULL ? "" : lines, ok));
+    free(lines);
+    put(result, "partialFingerprints", one(FINDING_ID, text(fingerprint), ok));
+    put(result, "properties", one("question", text(question->id), ok));
+    return result.json;
+}
+
 /* Why no oracle is to blame. */
 static const char *reason(const struct report_run *run)
 {
@@ -353,7 +374,7 @@ static void append_results(const struct report_sarif *sarif,
                            bool *ok)
 {
     for (size_t i = 0; i < run->accepted_count; i++) {
-        if (report_accepted_occurred(&run->accepted[i])) {
+        if (report_accepted_occurred(&run->accepted[i]) || run->accepted[i].is_answer) {
             append(list, accepted_json(sarif, run, &run->accepted[i], ok), ok);
         }
     }
@@ -365,7 +386,11 @@ static void append_results(const struct report_sarif *sarif,
             append(list, violation_json(sarif, run, &run->violations[i], ok), ok);
         }
     }
-    if (run->violation_count == 0 || run->verdict == REPORT_INCONCLUSIVE) {
+    for (const struct report_question *at = run->questions; at != NULL; at = at->next) {
+        append(list, question_json(sarif, run, at, ok), ok);
+    }
+    if (!question_is_all_that_lacks(run) &&
+        (run->violation_count == 0 || run->verdict == REPORT_INCONCLUSIVE)) {
         append(list, verdict_json(sarif, run, ok), ok);
     }
 }

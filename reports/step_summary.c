@@ -2,7 +2,7 @@
 
 #include "reports/failure.h"
 #include "reports/findings.h"
-#include "reports/pass.h"
+#include "reports/question.h"
 #include "reports/text.h"
 #include "sim/os/escape.h"
 
@@ -39,10 +39,9 @@ static void write_row(FILE *file, const struct report_run *run)
     escape_markdown(file, report_title(run));
     (void)fputs(" | ", file);
     escape_markdown(file, run->profile);
-    (void)fprintf(file, " | %s", report_verdict_name(run->verdict));
+    (void)fprintf(file, " | %s", report_verdict_words(run));
     if (run->verdict == REPORT_HOLDS) {
         report_accepted_clause(file, run);
-        report_pass_assuming(file, run, escape_markdown);
     }
     (void)fprintf(file,
                   " | %s | %" PRIu64 " of %" PRIu64 " | ",
@@ -86,6 +85,15 @@ static void write_failure(FILE *file, const struct report_run *run, size_t index
     (void)fputs("</pre>\n</details>\n", file);
 }
 
+static void write_questions(FILE *file, const struct report_run *run)
+{
+    for (const struct report_question *at = run->questions; at != NULL; at = at->next) {
+        open_fold(file, report_title(run), "question", at->id);
+        question_lines(at, file, take_line);
+        (void)fputs("</pre>\n</details>\n", file);
+    }
+}
+
 static void write_missing(FILE *file, const struct report_run *run)
 {
     for (size_t i = 0; i < run->shortfall_count; i++) {
@@ -105,7 +113,9 @@ static void write_accepted(FILE *file, const struct report_run *run)
         const struct report_accepted *accepted = &run->accepted[i];
         (void)fputs("\n- Accepted: ", file);
         escape_markdown(file, accepted->cause);
-        if (accepted->is_of_plan) {
+        if (accepted->is_answer) {
+            (void)fputs(" (a question): ", file);
+        } else if (accepted->is_of_plan) {
             (void)fputs(" (in the plan): ", file);
         } else if (report_accepted_occurred(accepted)) {
             (void)fprintf(file, " (%" PRIu64 " of the runs): ", accepted->runs);
@@ -132,7 +142,7 @@ static void write_baseline(FILE *file, const struct report_baseline *baseline)
                   there,
                   fixed);
     if (baseline->lacks_causes) {
-        (void)fprintf(file, "Caution: %s.\n", REPORT_BASELINE_CAUTION);
+        (void)fprintf(file, "Not tested: %s.\n", REPORT_BASELINE_LIMIT);
     }
 }
 
@@ -161,6 +171,7 @@ bool report_step_summary_runs(FILE *file,
     for (size_t i = 0; i < count; i++) {
         write_missing(file, &runs[i]);
         write_accepted(file, &runs[i]);
+        write_questions(file, &runs[i]);
         for (size_t k = 0; k < runs[i].violation_count && !runs[i].as_expected; k++) {
             if (failure_repeats(runs[i].violations, k)) {
                 continue;

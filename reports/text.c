@@ -5,6 +5,7 @@
 #include "reports/failure.h"
 #include "reports/findings.h"
 #include "reports/pass.h"
+#include "reports/question.h"
 #include "reports/screen.h"
 #include "reports/upgrade.h"
 #include "reports/windows.h"
@@ -175,7 +176,7 @@ static void print_restarts(FILE *file, const struct report_run *run)
         for (size_t k = 0; k < sizeof causes / sizeof *causes; k++) {
             if (strcmp(run->reached[i].name, causes[k][0]) == 0) {
                 (void)fprintf(file,
-                              "  note: one %s cost a restart in %" PRIu64
+                              "  not judged: one %s cost a restart in %" PRIu64
                               " runs, first at seed %" PRIu64 "\n",
                               causes[k][1],
                               run->reached[i].count,
@@ -246,6 +247,14 @@ static void print_findings(FILE *file, const struct report_run *run, struct repo
             failure_lines(&run->violations[i], &page, print_failure_line);
         } else {
             failure_brief(&run->violations[i], &page, print_failure_line);
+        }
+    }
+    for (const struct report_question *at = run->questions; at != NULL; at = at->next) {
+        if (run->violation_count > 0 && view.detail == REPORT_DETAIL_BRIEF) {
+            report_pass_line(file, "question", "%s", at->id); /* the findings come first */
+        } else {
+            (void)fputs(at != run->questions || run->violation_count > 0 ? "\n" : "", file);
+            question_lines(at, &page, print_failure_line);
         }
     }
 }
@@ -338,11 +347,13 @@ static void print_failing(FILE *file, const struct report_run *run, enum report_
 {
     const struct report_scope *scope = run->scope_or_null;
     (void)fprintf(file, "%s: ", report_title(run));
-    print_in(file,
-             style,
-             run->verdict == REPORT_INCONCLUSIVE ? YELLOW : RED,
-             report_verdict_name(run->verdict));
+    print_in(
+        file, style, run->verdict == REPORT_INCONCLUSIVE ? YELLOW : RED, report_verdict_words(run));
     (void)fprintf(file, ": %s", scope->guarantee);
+    const size_t count = questions_count(run->questions);
+    if (count > 0 && run->verdict != REPORT_FAILS) {
+        (void)fprintf(file, ", with %zu open question%s", count, count == 1 ? "" : "s");
+    }
     if (run->verdict == REPORT_FAILS && run->violating > 0) {
         (void)fprintf(file, ", in %" PRIu64 " of", run->violating);
     } else {
@@ -357,9 +368,8 @@ void report_text_check(FILE *file, const struct report_run *run, struct report_v
     const bool is_verbose = view.detail == REPORT_DETAIL_WHOLE;
     if (holds) {
         (void)fprintf(file, "%s: ", report_title(run));
-        print_in(file, view.style, GREEN, report_verdict_name(run->verdict));
+        print_in(file, view.style, GREEN, report_verdict_words(run));
         report_accepted_clause(file, run);
-        report_pass_assuming(file, run, NULL);
         (void)fputs(": ", file);
         report_pass_claim(file, run);
         (void)fputc('\n', file);
@@ -373,10 +383,11 @@ void report_text_check(FILE *file, const struct report_run *run, struct report_v
         report_pass_never_ran(file, run->scope_or_null);
         report_accepted_lines(file, run);
     } else if (holds) {
-        report_accepted_lines(file, run);
+        (view.detail == REPORT_DETAIL_BRIEF ? report_accepted_brief : report_accepted_lines)(file,
+                                                                                             run);
         report_pass_lines(file, run, view.detail == REPORT_DETAIL_BRIEF);
     } else {
-        report_pass_not_ensured(file, run);
+        report_pass_breaches(file, run);
         print_findings(file, run, view);
         report_accepted_lines(file, run);
     }

@@ -185,13 +185,13 @@ static void a_pass_names_its_scope_and_needs_a_written_record(void **state)
         *state,
         CHECK_SINK
         "bigquery-exactly-once --seeds 1-100 --json j >report && cat report && "
-        "test $(wc -l <report) -le 12 && head -n 1 report | grep ': holds: exactly-once, "
+        "test $(wc -l <report) -le 14 && head -n 1 report | grep ': no finding: exactly-once, "
         "in 100 runs' &&"
         " grep -Eq 'tried: +up to [0-9]{2,} records, [0-9]+ subtasks and outages of [0-9].*; "
         "[1-9][0-9]* crashes, [1-9][0-9]* rescale' report &&"
         " grep -q '\"rescales\": [1-9]' j",
         0);
-    workshop_says(*state, "assumes:    the job restores its latest checkpoint");
+    workshop_says(*state, "not tested: whether the job restores its latest checkpoint");
     workshop_must(
         *state,
         CHECK_SINK
@@ -209,7 +209,7 @@ static void a_pass_names_its_scope_and_needs_a_written_record(void **state)
     workshop_must(*state,
                   CHECK_SINK "cloudtasks-exactly-once --seeds 1-100 --set workload.skipped=1/1"
                              " --set workload.empty=0/1",
-                  1);
+                  2);
     workshop_says(*state, "inconclusive");
 }
 
@@ -224,7 +224,7 @@ static void records_whose_keys_leave_the_scope_are_reported(void **state)
                   CHECK_SINK
                   "cloudtasks-at-least-once-named --seeds 1-60 --records rows.jsonl --key kind",
                   1);
-    workshop_says(*state, "NOT ENSURED");
+    workshop_says(*state, "LIFTED");
 }
 
 /* Thousands of chunks of one record are no livelock. */

@@ -130,7 +130,6 @@ static enum status check_sink(struct generator *generator, const struct caller *
     struct check *check = text_memory(&session->texts, 1, sizeof *check);
     check->generator = generator;
     check->remedy_or_null = caller->trial_or_null;
-    check->accepted.waives_library_stalls = !session->options->given[OPTION_LIBRARY_STALLS];
     if (session->options->given[OPTION_TIME_LIMIT] && generator_lifts_each(generator)) {
         complain("--time-limit: not allowed with --without each");
         return STATUS_USAGE;

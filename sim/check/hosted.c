@@ -236,9 +236,8 @@ const char *hosted_weigh_breaches(const struct generator *generator,
             condition->breach_runs = runs;
             condition->state = is_most ? "not ensured" : condition->state;
             lines = text_format(&session->texts,
-                                "%s  %s %s: %s (%" PRIu64 " run%s)\n",
+                                "%s  outside the condition %s: %s (%" PRIu64 " run%s)\n",
                                 lines,
-                                is_most ? "NOT ENSURED:" : "outside the condition",
                                 condition->name,
                                 condition->breach_or_null,
                                 runs,

@@ -17,7 +17,6 @@ struct sql_outcome {
     const char **causes;
     size_t cause_count;
     const char *of_plan; /* the ids of its findings, each after ", " */
-    size_t caution_count;
 };
 
 void sql_job_keep(struct sql_outcome *outcome,
@@ -25,16 +24,11 @@ void sql_job_keep(struct sql_outcome *outcome,
                   const struct report_run *run)
 {
     struct text_pool *texts = outcome->texts;
-    outcome->verdict_or_null = report_verdict_name(run->verdict);
-    for (const struct verdict_assumption *at = run->scope_or_null->assumptions;
-         at != NULL && run->verdict == REPORT_HOLDS;
-         at = at->next) {
-        outcome->verdict_or_null =
-            text_format(texts, "%s, assuming that %s", outcome->verdict_or_null, at->claim);
-    }
+    outcome->verdict_or_null = report_verdict_words(run);
     outcome->of_plan = "";
-    outcome->caution_count = run->scope_or_null->caution_count;
-    outcome->causes = text_memory(texts, run->violation_count + 1, sizeof(*outcome->causes));
+    outcome->causes = text_memory(texts,
+                                  run->violation_count + questions_count(run->questions) + 1,
+                                  sizeof(*outcome->causes));
     for (size_t i = 0; i < run->violation_count; i++) {
         const struct report_violation *violation = &run->violations[i];
         if (violation->is_of_plan) {
@@ -45,10 +39,14 @@ void sql_job_keep(struct sql_outcome *outcome,
                 text_format(texts, "%s", violation->cause_or_null);
         }
     }
+    for (const struct report_question *at = run->questions; at != NULL; at = at->next) {
+        outcome->causes[outcome->cause_count++] = text_format(texts, "%s", at->id);
+    }
+    /* Some limits name a cause that the plan shows, so a check that fails has them too. */
     const bool were_printed =
         run->verdict == REPORT_HOLDS || session->options->given[OPTION_VERBOSE];
-    for (size_t i = 0; !were_printed && i < outcome->caution_count; i++) {
-        report_pass_line(stdout, "caution", "%s", run->scope_or_null->cautions[i]);
+    for (size_t i = 0; !were_printed && i < run->scope_or_null->limit_count; i++) {
+        report_pass_line(stdout, "not tested", "%s", run->scope_or_null->limits[i]);
     }
 }
 
@@ -87,13 +85,7 @@ static const char *summary_of(const struct sql_outcome *outcome)
     for (size_t i = 0; i < outcome->cause_count; i++) {
         ids = text_format(texts, "%s, %s", ids, outcome->causes[i]);
     }
-    line = ids[0] == '\0' ? line : text_format(texts, "%s:%s", line, ids + 1);
-    return outcome->caution_count == 0 ? line
-                                       : text_format(texts,
-                                                     "%s\n    with %zu caution%s above",
-                                                     line,
-                                                     outcome->caution_count,
-                                                     outcome->caution_count == 1 ? "" : "s");
+    return ids[0] == '\0' ? line : text_format(texts, "%s:%s", line, ids + 1);
 }
 
 /* Returns its line of the summary. */

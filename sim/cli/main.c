@@ -40,14 +40,14 @@ static const struct command commands[] = {
      ANY_NUMBER,
      command_init},
     {"show",
-     "[FINDING|SCENARIO...]",
-     "show a finding of the last check with its source lines, or scenarios as JSON",
+     "[ID|SCENARIO...]",
+     "show a finding or question of the last check, or scenarios as JSON",
      0,
      ANY_NUMBER,
      command_show},
     {"accept",
-     "FINDING REASON",
-     "accept a finding of the last check, so that only new ones fail",
+     "ID... REASON",
+     "accept findings of the last check, or answer its questions",
      2,
      ANY_NUMBER,
      command_accept},
@@ -221,9 +221,10 @@ static void print_overview(FILE *file, bool shows_all)
     } else {
         (void)fputs("\nsinkproof help all also lists the advanced commands.\n", file);
     }
-    (void)fputs("\nexit status: 0 as expected; 1 a violation, or too little tested for a verdict;\n"
-                "2 usage or bad input; 3 nondeterminism; 4 a limit or an internal error\n",
-                file);
+    (void)fputs(
+        "\nexit status: 0 no finding and no open question; 1 a finding; 2 no verdict: a question,\n"
+        "too little tested, or bad input; 3 nondeterminism; 4 a limit or an internal error\n",
+        file);
 }
 
 static enum status print_version(void)
@@ -476,5 +477,5 @@ int main(int argc, char **argv)
         status = status == STATUS_BROKEN ? status : STATUS_INTERNAL;
     }
     interrupt_finish();
-    return (int)status;
+    return (int)(status == STATUS_NO_VERDICT ? STATUS_USAGE : status);
 }

@@ -3,6 +3,7 @@
  * order of their shards. */
 #include "reports/findings.h"
 #include "reports/pass.h"
+#include "reports/question.h"
 #include "reports/text.h"
 #include "sim/check/verdict/merged_scope.h"
 #include "sim/claims/matrix/merge_claims.h"
@@ -309,6 +310,7 @@ add_run(struct merger *merger, struct json_input *input, json_t *object, json_t 
     add_never(input, evidence, group);
     run_record_scope(input, evidence, part, &group->demand, &group->run);
     run_record_accepted(input, object, part, &group->run);
+    run_record_questions(input, object, &group->run);
     merged_scope_add(&group->scope, input, evidence, part);
     group->run.pair_count = json_input_number(input, evidence, "pairs");
     group->demand.must_after = json_input_number(input, evidence, "must_after");
@@ -438,6 +440,7 @@ static enum status finish_group(struct merger *merger, struct group *group)
     group->run.events_per_s = rate_per_second(group->run.events, group->run.elapsed_ms);
     pick_violations(merger->texts, group);
     report_judge_plan(&group->run);
+    question_withhold_verdict(&group->run);
     const bool is_check = group->run.scope_or_null != NULL;
     if (is_check) {
         const enum report_detail detail =

@@ -358,12 +358,12 @@ static void judge_run(struct outcome *outcome, struct trial *trial, struct accou
     if (remarks.question_or_null != NULL) {
         add_line(outcome, BENCH_QUESTION, remarks.question_or_null);
     }
-    for (const struct verdict_assumption *at =
-             comparison_make(account, &twins, COMPARE_FOR_ASSUMPTIONS).assumptions;
+    for (const struct report_question *at =
+             comparison_make(account, &twins, COMPARE_FOR_ASSUMPTIONS).questions;
          at != NULL;
          at = at->next) {
         add_line(
-            outcome, BENCH_ASSUMES, text_format(outcome->pool, "%s; %s", at->claim, at->remedy));
+            outcome, BENCH_ASSUMES, text_format(outcome->pool, "%s; %s", at->text, at->remedy));
     }
     for (const struct audit_note *note = remarks.notes; note != NULL; note = note->next) {
         add_line(outcome, BENCH_HOLDS, note->text);

@@ -1,4 +1,4 @@
-/* accept: write the line that accepts a finding of the last check. */
+/* accept: write the lines that accept findings, or answer questions, of the last check. */
 #include "scenarios/read/text_file.h"
 #include "sim/check/findings/last_findings.h"
 #include "sim/os/buffer.h"
@@ -54,11 +54,12 @@ static const char *write_line(struct text_pool *texts, const char *path, const c
 
 static enum status accept_finding(struct text_pool *texts,
                                   const struct options *options,
-                                  const struct last_finding *finding)
+                                  const struct last_finding *finding,
+                                  size_t id_count)
 {
     const char *line =
         text_format(texts, "%.*s ", (int)strcspn(finding->accept_line, " "), finding->accept_line);
-    for (size_t i = 1; i < options->argument_count; i++) {
+    for (size_t i = id_count; i < options->argument_count; i++) {
         line = text_format(texts, "%s %s", line, options->arguments[i]);
     }
     const char *path = options->accept != NULL           ? options->accept
@@ -83,14 +84,37 @@ static enum status accept_finding(struct text_pool *texts,
     return STATUS_OK;
 }
 
+/* After the first word, only a whole id counts as one, and the last word always belongs to the reason. */
+static size_t count_ids(const struct options *options, const struct last_finding *first)
+{
+    size_t count = 1;
+    for (; count + 1 < options->argument_count; count++) {
+        const char *word = options->arguments[count];
+        const char *id = strchr(word, ':') != NULL ? strchr(word, ':') + 1 : word;
+        const struct last_finding *at = first;
+        while (at != NULL && strcmp(at->id, id) != 0) {
+            at = at->next;
+        }
+        if (at == NULL) {
+            break;
+        }
+    }
+    return count;
+}
+
 enum status command_accept(const struct options *options)
 {
     struct text_pool texts = {0};
     const struct last_finding *first = NULL;
     enum status status = last_findings_read(&texts, options, &first);
-    if (status == STATUS_OK) {
-        const struct last_finding *finding = last_findings_pick(first, options->arguments[0]);
-        status = finding == NULL ? STATUS_USAGE : accept_finding(&texts, options, finding);
+    const size_t count = count_ids(options, first);
+    for (size_t i = 0; i < count && status == STATUS_OK; i++) {
+        status =
+            last_findings_pick(first, options->arguments[i]) == NULL ? STATUS_USAGE : STATUS_OK;
+    }
+    for (size_t i = 0; i < count && status == STATUS_OK; i++) {
+        status = accept_finding(
+            &texts, options, last_findings_pick(first, options->arguments[i]), count);
     }
     text_pool_fini(&texts);
     return status;

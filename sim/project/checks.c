@@ -141,8 +141,8 @@ static enum status run_selected(const struct request *request, command_runner *r
             }
             const enum status status = run_check(request, check, run);
             all = status_worse(all, status);
-            result = status == STATUS_OK       ? "holds"
-                     : status == STATUS_BROKEN ? "does not hold"
+            result = status == STATUS_OK       ? "no finding"
+                     : status == STATUS_BROKEN ? "fails"
                                                : "no verdict";
         }
         summary = text_format(request->texts, "%s  %s: %s\n", summary, check->name, result);

@@ -17,7 +17,7 @@ static void flags_override_the_file_and_the_worst_status_counts(void **state)
                    "  odd: {target: pubsub-at-least-once, set: {absent: 1}}\n");
     workshop_must(*state, "$SINKPROOF check", 2);
     workshop_says(*state, "in 30 runs");
-    workshop_says(*state, "Checks:\n  good: holds\n  odd: no verdict\n");
+    workshop_says(*state, "Checks:\n  good: no finding\n  odd: no verdict\n");
     workshop_must(*state,
                   "mkdir a && cd a && $SINKPROOF check good --seeds 1-20 --config "
                   "../sinkproof.yaml --json own.json",

@@ -91,13 +91,12 @@ static bool is_code(const struct project_check *check)
                               !file_exists(target));
 }
 
-/* --strict means something else to replay. */
 bool request_shapes_runs(const struct project_check *check, enum option_id id)
 {
     const bool is_input = id == OPTION_RECORDS || id == OPTION_SCHEMA;
-    return words_contain(option_text(id)->commands, BYTES_LITERAL("replay")) &&
-           id != OPTION_STRICT && id != OPTION_HTML && id != OPTION_CONFIG && id != OPTION_CHECK &&
-           (!is_input || is_fed(check)) && (id != OPTION_KEY || !is_code(check));
+    return words_contain(option_text(id)->commands, BYTES_LITERAL("replay")) && id != OPTION_HTML &&
+           id != OPTION_CONFIG && id != OPTION_CHECK && (!is_input || is_fed(check)) &&
+           (id != OPTION_KEY || !is_code(check));
 }
 
 static const char *flag_text(struct text_pool *texts, enum option_id id, const char *value_or_null)
@@ -168,7 +167,7 @@ enum status request_run(const struct request *request,
                         command_runner *run)
 {
     if (check->unknown_variable_or_null != NULL) {
-        complain("%s: caution: ${%s} in its env has no value, so it stays as it is",
+        complain("%s: warning: ${%s} in its env has no value, so it stays as it is",
                  check->name,
                  check->unknown_variable_or_null);
     }

@@ -233,7 +233,8 @@ add_entry(struct text_pool *texts, struct bytes line, uint32_t number, struct ac
     }
     const char *cause = text_copy(texts, id);
     const uint32_t earlier = accepted_find(accepted, cause);
-    if (reason.size == 0 || words_equal(reason, ACCEPTED_NO_REASON)) {
+    if (reason.size == 0 || words_equal(reason, ACCEPTED_NO_REASON) ||
+        words_equal(reason, "REASON")) {
         return text_format(texts, "%s has no reason; write after the id why you accept it", cause);
     }
     if (!is_one_line(reason)) {

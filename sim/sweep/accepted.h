@@ -18,8 +18,6 @@
 
 /* Zeroed, it accepts nothing. */
 struct accepted {
-    bool
-        waives_library_stalls; /* a mere stall of a library is then a caution; see reports/story/cause/hazard.h */
     uint32_t count;
     struct accepted_entry {
         const char *cause;

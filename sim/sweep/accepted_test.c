@@ -224,19 +224,13 @@ summary_of(struct text_pool *texts, const struct accepted *accepted, const struc
 static void a_hazard_of_a_library_ends_no_search_and_hides_no_bug(void **state)
 {
     struct text_pool texts = {0};
-    struct accepted accepted = {.waives_library_stalls = true};
+    struct accepted accepted = {0};
     struct cause cause = {.id = "stall/worker/hangs/librdkafka-endless-commit",
                           .triggers = {"fault"},
                           .hazard = HAZARD_ENDLESS_COMMIT,
                           .oracles = 1};
     (void)state;
     const struct summary *summary = summary_of(&texts, &accepted, &cause);
-    assert_false(summary_breaks(summary, SUMMARY_ORACLES_ALL));
-    assert_int_equal(summary->waived_runs[HAZARD_ENDLESS_COMMIT], 1);
-    assert_int_equal(summary->violating + summary->accepted_runs, 0);
-
-    accepted.waives_library_stalls = false;
-    summary = summary_of(&texts, &accepted, &cause);
     assert_true(summary_breaks(summary, SUMMARY_ORACLES_ALL));
     assert_false(summary_breaks(summary, summary_stop_oracles("any")));
     assert_false(cause_includes("stall/worker/hangs", (struct cause_key){cause.id, "fault"}));

@@ -566,5 +566,6 @@ enum status baseline_status(const struct report_run *run)
         is_known = is_known && run->violations[i].novelty != REPORT_NOVELTY_NEW;
     }
     const enum status status = summary_status(run);
-    return status == STATUS_BROKEN && is_known ? STATUS_OK : status;
+    const enum status if_known = run->questions != NULL ? STATUS_NO_VERDICT : STATUS_OK;
+    return status == STATUS_BROKEN && is_known ? if_known : status;
 }

@@ -48,7 +48,7 @@ static void a_correct_sink_holds_alike_in_any_number_of_processes(void **state)
     workshop_write(*state, "sink.py", source);
     workshop_must(
         *state, CHECK_SINK "--seeds 1-60 --verbose | tee report && grep digest report >whole", 0);
-    workshop_says(*state, "check/Orders: holds");
+    workshop_says(*state, "check/Orders: no finding");
     workshop_says(*state, "runs in another process");
     workshop_says(*state, "not judged: quiescent-at-barrier");
     workshop_must(*state,

@@ -150,8 +150,30 @@ void run_record_accepted(struct json_input *input,
         all[at].triggers_or_null = read_triggers(input, item, all[at].triggers_or_null);
         all[at].is_narrow = json_is_true(json_object_get(item, "lists_triggers"));
         all[at].is_of_plan |= json_is_true(json_object_get(item, "in_plan"));
+        all[at].is_answer |= json_is_true(json_object_get(item, "answers"));
     }
     run->accepted = all;
+}
+
+void run_record_questions(struct json_input *input, json_t *object, struct report_run *run)
+{
+    json_t *list = json_object_get(object, "questions") == NULL
+                       ? NULL
+                       : json_input_list(input, object, "questions");
+    for (size_t i = 0; i < json_array_size(list) && !input->failed; i++) {
+        json_t *item = json_array_get(list, i);
+        const struct report_question question = {
+            .id = json_input_text(input, item, "question"),
+            .text = json_input_text(input, item, "text"),
+            .expected = json_string_value(json_object_get(item, "expected")),
+            .stored = json_string_value(json_object_get(item, "stored")),
+            .remedy = json_string_value(json_object_get(item, "remedy"))};
+        if (strchr(question.id, '/') == NULL) {
+            json_input_complain(input, "question", "an id");
+        } else {
+            questions_add(input->texts, &run->questions, question);
+        }
+    }
 }
 
 static const struct report_outline *read_outline(struct json_input *input, json_t *object)

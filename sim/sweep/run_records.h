@@ -31,6 +31,9 @@ void run_record_accepted(struct json_input *input,
                          struct summary *summary,
                          struct report_run *run);
 
+/* Add the open questions of a shard that the run lacks. */
+void run_record_questions(struct json_input *input, json_t *object, struct report_run *run);
+
 /* Add to *summary in how many runs each fault kind of the list fired. A bit for each kind listed. */
 uint32_t run_record_kinds(struct json_input *input, json_t *list, struct summary *summary);
 

@@ -158,20 +158,6 @@ static void join_accepted(struct summary_accepted *accepted, const struct summar
     triggers_add(&accepted->triggers, later->triggers.text);
 }
 
-/* A run that has only waived stalls does not count as violating. */
-static void take_back_violation(struct summary *summary, const struct causes *causes)
-{
-    uint64_t oracles = 0;
-    for (uint32_t i = 0; i < causes->count; i++) {
-        oracles |= causes->list[i].oracles;
-    }
-    for (uint32_t oracle = 0; oracle < SUMMARY_ORACLE_COUNT; oracle++) {
-        summary->violating_by[oracle] -=
-            summary->violating_by[oracle] > 0 ? oracles >> oracle & 1 : 0;
-    }
-    summary->violating--;
-}
-
 uint64_t summary_add_causes(struct summary *summary,
                             uint64_t seed,
                             enum run_end end,
@@ -179,7 +165,6 @@ uint64_t summary_add_causes(struct summary *summary,
                             const struct accepted *accepted)
 {
     uint64_t broken = 0;
-    uint32_t waived = 0;
     uint32_t entries[CAUSES_MAX];
     for (uint32_t i = 0; i < causes->count; i++) {
         const struct cause_key key = {causes->list[i].id, causes->list[i].triggers.text};
@@ -195,9 +180,6 @@ uint64_t summary_add_causes(struct summary *summary,
                 .runs = is_counted ? 0 : 1, .first_seed = seed, .delay_min = causes->delay};
             accepted_add_triggers(&seen.triggers, &accepted->entries[entry], key);
             join_accepted(&summary->accepted[entry], &seen);
-        } else if (accepted->waives_library_stalls && hazard_types[hazard].is_mere_stall) {
-            summary->waived_runs[hazard] += is_counted ? 0 : 1;
-            waived++;
         } else {
             struct summary_finding finding = summary_finding_of(seed, &causes->list[i]);
             finding.runs = is_counted ? 0 : 1;
@@ -210,11 +192,7 @@ uint64_t summary_add_causes(struct summary *summary,
     }
     summary->broken_by_causes |= broken;
     if (causes->count > 0 && causes->count < CAUSES_MAX && broken == 0) {
-        if (waived == causes->count) {
-            take_back_violation(summary, causes);
-        } else {
-            summary->accepted_runs++;
-        }
+        summary->accepted_runs++;
         summary->cut_short += end != RUN_END_COMPLETE ? 1 : 0;
     }
     return broken;
@@ -415,9 +393,6 @@ void summary_join(struct summary *summary, const struct summary *later)
     summary->accepted_runs += later->accepted_runs;
     summary->cut_short += later->cut_short;
     summary->broken_by_causes |= later->broken_by_causes;
-    for (uint32_t i = 0; i < HAZARD_COUNT; i++) {
-        summary->waived_runs[i] += later->waived_runs[i];
-    }
     for (uint32_t i = 0; i < ACCEPTED_MAX; i++) {
         join_accepted(&summary->accepted[i], &later->accepted[i]);
     }
@@ -793,10 +768,7 @@ static void judge_substance(struct judgement *judgement, struct report_run *run)
         fall_short(judgement, "a run in which a record is written: nothing was checked");
     } else if (summary->cut_short * 10 > summary->counted * 9) {
         fall_short(judgement,
-                   summary->accepted_runs > 0
-                       ? "runs that finish: accepted findings cut more than nine in ten short"
-                       : "runs that finish: a library's bug stalled more than nine in ten; "
-                         "--library-stalls reports it");
+                   "runs that finish: accepted findings cut more than nine in ten short");
     }
 }
 
@@ -986,6 +958,10 @@ enum status summary_status(const struct report_run *run)
     if (run->as_expected) {
         return STATUS_OK;
     }
-    return run->verdict == REPORT_INCONCLUSIVE && run->limited > 0 ? STATUS_INTERNAL
-                                                                   : STATUS_BROKEN;
+    if (run->verdict != REPORT_INCONCLUSIVE) {
+        return STATUS_BROKEN;
+    }
+    return run->limited > 0             ? STATUS_INTERNAL
+           : run->scope_or_null != NULL ? STATUS_NO_VERDICT
+                                        : STATUS_BROKEN;
 }

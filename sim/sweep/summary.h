@@ -85,7 +85,6 @@ struct summary {
     uint64_t accepted_runs; /* violating, with accepted causes only */
     uint64_t cut_short;     /* of these, runs in which the job did not finish */
     struct summary_accepted accepted[ACCEPTED_MAX];
-    uint64_t waived_runs[HAZARD_COUNT]; /* with a stall of a library that is only a caution */
     uint64_t broken_by_causes; /* bit per oracle that a cause broke which is not accepted */
     uint32_t finding_count;    /* accepted causes are not among these */
     struct summary_finding findings[SUMMARY_FINDING_MAX];

@@ -84,10 +84,10 @@ static const struct final_state *find_or_null(void *context, struct twin_order o
     return NULL;
 }
 
-static bool is_open(void *context, const char *claim)
+static bool is_open(void *context, const char *id)
 {
     const struct worker *worker = context;
-    return !board_has_count(worker->hosted->board, &worker->hosted->board->assumptions, claim);
+    return !hosted_has_asked(worker->hosted, id);
 }
 
 const struct twins *worker_twins_or_null(struct worker *worker)
@@ -214,11 +214,10 @@ bool worker_twins_conclude(struct worker *worker, const struct result *result)
         return false;
     }
     if (result->finding_count == 0 && hosted->board->is_open) {
-        for (const struct verdict_assumption *at =
-                 compare(worker, COMPARE_FOR_ASSUMPTIONS).assumptions;
+        for (const struct report_question *at = compare(worker, COMPARE_FOR_ASSUMPTIONS).questions;
              at != NULL;
              at = at->next) {
-            hosted_assume(hosted, at->claim, at->remedy);
+            hosted_ask(hosted, *at);
         }
     }
     forget_oldest(&worker->twins);

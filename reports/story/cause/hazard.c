@@ -1,7 +1,7 @@
 #include "reports/story/cause/hazard.h"
 
 const struct hazard_type hazard_types[HAZARD_COUNT] = {
-    [HAZARD_NONE] = {"", "", "", false, 0},
+    [HAZARD_NONE] = {"", "", "", 0},
     [HAZARD_ENDLESS_COMMIT] =
         {"/librdkafka-endless-commit",
          "librdkafka retries a commit for ever after a cut connection, if a round trip to the "
@@ -9,7 +9,6 @@ const struct hazard_type hazard_types[HAZARD_COUNT] = {
          "is longer than retry.backoff.ms",
          "set retry.backoff.ms to 1000, so that only a round trip of a second does this; if the "
          "broker is always near, declare that with --set link.latency=5ms",
-         true,
          NEEDS(UNFINISHED) | NEEDS(DISTURBED)},
     [HAZARD_STALE_COORDINATOR] =
         {"/librdkafka-stale-coordinator",
@@ -17,7 +16,6 @@ const struct hazard_type hazard_types[HAZARD_COUNT] = {
          "bootstrap again",
          "set the producer's metadata.recovery.strategy to none, or exit if "
          "send_offsets_to_transaction takes too long",
-         false,
          NEEDS(UNFINISHED) | NEEDS(DISTURBED)},
     [HAZARD_IGNORED_OFFSET] =
         {"/librdkafka-ignored-offset",
@@ -25,14 +23,12 @@ const struct hazard_type hazard_types[HAZARD_COUNT] = {
          "offset "
          "of the group",
          "in the callback for an assignment, assign the offsets that committed() returns",
-         false,
          NEEDS(REDELIVERED)},
     [HAZARD_STUCK_TRANSACTION_FLAG] = {"/spanner-nested-transaction",
                                        "after one failed CreateSession, google-cloud-spanner for "
                                        "Python refuses every transaction "
                                        "of that thread as nested",
                                        "exit when run_in_transaction raises this RuntimeError",
-                                       true,
                                        NEEDS(DISTURBED)},
     [HAZARD_UNTIMED_LOOKUP] =
         {"/bigquery-untimed-lookup",
@@ -40,6 +36,5 @@ const struct hazard_type hazard_types[HAZARD_COUNT] = {
          "timeout, even if it is given one",
          "pass job_config=LoadJobConfig(autodetect=False), or one with a schema, so that the table "
          "is not looked up",
-         false,
          NEEDS(UNANSWERED)},
 };

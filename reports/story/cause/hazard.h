@@ -18,8 +18,6 @@ struct hazard_type {
     const char *ending; /* of a finding's id */
     const char *what;
     const char *remedy;
-    /* It harms no row, no setting rules it out, and a program in docs/bugs.md shows it without sinkproof. */
-    bool is_mere_stall;
     premise_set premises; /* of the remedy, which is never printed without one */
 };
 

@@ -7,9 +7,9 @@
 
 #include <string.h>
 
-static void add_caution(struct text_pool *pool, struct hosted_type *type, const char *text)
+static void add_limit(struct text_pool *pool, struct hosted_type *type, const char *text)
 {
-    type->cautions = text_format(pool, "%s%s\n", type->cautions, text);
+    type->limits = text_format(pool, "%s%s\n", type->limits, text);
 }
 
 static bool has_same_key(const struct hosted_type *old, const struct hosted_type *new)
@@ -66,7 +66,7 @@ static void
 join_promises(struct text_pool *pool, const struct hosted_type *old, struct hosted_type *new)
 {
     if (old->sink.guarantee != new->sink.guarantee) {
-        add_caution(pool, new, "the two sides declare different guarantees; the weaker was judged");
+        add_limit(pool, new, "the two sides declare different guarantees; the weaker was judged");
     }
     if (old->sink.guarantee < new->sink.guarantee) {
         new->sink.guarantee = old->sink.guarantee;
@@ -84,8 +84,8 @@ join_promises(struct text_pool *pool, const struct hosted_type *old, struct host
         *refusal = *refusal != NULL ? *refusal : old->tasks.refusals_or_null[i];
     }
     new->tasks.has_committer |= old->tasks.has_committer;
-    if (old->cautions[0] != '\0') {
-        new->cautions = text_format(pool, "%sthe old side: %s", new->cautions, old->cautions);
+    if (old->limits[0] != '\0') {
+        new->limits = text_format(pool, "%sthe old side: %s", new->limits, old->limits);
     }
 }
 
@@ -185,7 +185,7 @@ join_compared(struct text_pool *pool, const struct hosted_type *old, struct host
     for (size_t i = 0; i < odd.count; i++) {
         text = text_format(pool, "%s%s %s", text, i == 0 ? "" : ",", odd.items[i].stored_name);
     }
-    add_caution(pool, new, text);
+    add_limit(pool, new, text);
 }
 
 static bool has_same_rows(const struct hosted_type *old, const struct hosted_type *new)
@@ -214,7 +214,7 @@ static void join_rows(struct text_pool *pool,
     new->rows = rows;
     new->row_count = old->row_count;
     new->has_own_rows = true;
-    add_caution(pool, new, "the sides' rows differ; all values were such as the old side takes");
+    add_limit(pool, new, "the sides' rows differ; all values were such as the old side takes");
 }
 
 /* The table must take the rows of both sides, so a column is added before an upgrade and dropped after. */
@@ -232,10 +232,10 @@ static const char *join_schema(struct text_pool *pool,
                "columns as two upgrades";
     }
     new->schema = keeps_old ? old->schema : new->schema;
-    add_caution(pool,
-                new,
-                keeps_old ? "the destination had the old side's schema throughout"
-                          : "the destination had the new side's schema from the start");
+    add_limit(pool,
+              new,
+              keeps_old ? "the destination had the old side's schema throughout"
+                        : "the destination had the new side's schema from the start");
     return NULL;
 }
 

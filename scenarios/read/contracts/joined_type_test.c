@@ -50,7 +50,7 @@ static void equal_sides_keep_their_rows_and_fields(void **state)
     assert_null(join.problem);
     assert_null(join.new.fields_or_null);
     assert_false(join.new.has_own_rows);
-    assert_string_equal(join.new.cautions, "");
+    assert_string_equal(join.new.limits, "");
     text_pool_fini(&join.texts);
 }
 
@@ -68,7 +68,7 @@ static void rows_have_all_columns_and_the_old_values(void **state)
     assert_string_equal(join.new.fields_or_null[0].name, "size");
     assert_string_equal(join.columns.dropped.items[0].name, "gone");
     assert_string_equal(join.columns.added.items[0].name, "come");
-    assert_non_null(strstr(join.new.cautions, "only one side stores them: gone, come\n"));
+    assert_non_null(strstr(join.new.limits, "only one side stores them: gone, come\n"));
     text_pool_fini(&join.texts);
 }
 

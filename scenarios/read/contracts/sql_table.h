@@ -66,7 +66,7 @@ struct sql_table {
     const char *option_names; /* and "type:ROOT" for each column; separated by spaces */
     bool is_published;        /* sinkproof knows the connector, so its code is not the user's */
     const char *covers;       /* which part of the job runs, in words */
-    struct sql_texts cautions;
+    struct sql_texts limits;
     struct sql_texts pins; /* as for --set; they follow from the query and the connector */
     const char *without_checkpoints; /* what then becomes of rows; empty for a batch job */
     const struct sql_setting *settings;

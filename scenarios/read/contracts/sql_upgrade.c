@@ -12,12 +12,12 @@ struct restore {
     bool is_rollback;
 };
 
-static void add_caution(struct text_pool *pool, struct sql_table *table, const char *text)
+static void add_limit(struct text_pool *pool, struct sql_table *table, const char *text)
 {
-    const char **items = text_memory(pool, table->cautions.count + 1, sizeof(*items));
-    memcpy(items, table->cautions.items, table->cautions.count * sizeof(*items));
-    items[table->cautions.count++] = text;
-    table->cautions.items = items;
+    const char **items = text_memory(pool, table->limits.count + 1, sizeof(*items));
+    memcpy(items, table->limits.items, table->limits.count * sizeof(*items));
+    items[table->limits.count++] = text;
+    table->limits.items = items;
 }
 
 static const struct sql_operator *heir_of(const struct sql_operator *old, const struct sql_job *job)
@@ -92,7 +92,7 @@ static void judge_heirs(const struct restore *restore)
             if (has_name(restore->to, old->name) || old->is_keyed || heir->state == SQL_STATE_NO) {
                 restore->result->doubt_or_null = text_format(restore->pool, UNSURE "%s", text);
             } else if (!restore->is_rollback) {
-                add_caution(restore->pool, restore->result, text);
+                add_limit(restore->pool, restore->result, text);
             }
         } else if (old->is_keyed && old->work != heir->work &&
                    restore->from->statements != restore->to->statements) {
@@ -127,12 +127,12 @@ static void judge_ids(const struct restore *restore)
     } else {
         judge_heirs(restore);
         if (guessed[0] != '\0' && !restore->is_rollback) {
-            add_caution(pool,
-                        restore->result,
-                        text_format(pool,
-                                    "operator ids were compared with a stand-in for %s; its "
-                                    "connector may add or take over operators",
-                                    guessed));
+            add_limit(pool,
+                      restore->result,
+                      text_format(pool,
+                                  "operator ids were compared with a stand-in for %s; its "
+                                  "connector may add or take over operators",
+                                  guessed));
         }
     }
 }
@@ -150,10 +150,10 @@ static void judge(const struct restore *restore)
     }
     if (new->reuses_plan && strcmp(to->plan, from->plan) == 0) {
         if (!restore->is_rollback) {
-            add_caution(pool,
-                        restore->result,
-                        "both sides name one plan file, so Flink runs the old plan and ignores any "
-                        "change of the query");
+            add_limit(pool,
+                      restore->result,
+                      "both sides name one plan file, so Flink runs the old plan and ignores any "
+                      "change of the query");
         }
     } else if (problem[0] == '\0') {
         judge_ids(restore);
@@ -161,7 +161,7 @@ static void judge(const struct restore *restore)
         restore->result->doubt_or_null = text_format(
             pool, UNSURE "its statements change, and it could not be planned: %s", problem);
     } else if (!restore->is_rollback) {
-        add_caution(
+        add_limit(
             pool,
             restore->result,
             text_format(pool,
@@ -196,14 +196,14 @@ const struct sql_table *sql_upgrade_judge(struct text_pool *pool,
     *result = *new;
     result->is_transactional |= old->is_transactional;
     if (old->job_count == 0 || new->job_count == 0) {
-        add_caution(pool,
-                    result,
-                    "a side has no INSERT, so the operator ids of the whole job were not compared");
+        add_limit(pool,
+                  result,
+                  "a side has no INSERT, so the operator ids of the whole job were not compared");
     } else if (old->job_count != new->job_count) {
-        add_caution(pool,
-                    result,
-                    "the sides have different numbers of jobs for this table; one without a "
-                    "counterpart is taken to start or end without state");
+        add_limit(pool,
+                  result,
+                  "the sides have different numbers of jobs for this table; one without a "
+                  "counterpart is taken to start or end without state");
     }
     for (size_t i = 0; i < new->job_count; i++) {
         const struct sql_job *before = predecessor(old, new, i);

@@ -33,7 +33,7 @@ static void assert_outcome(const char *old, const char *new, bool rolls_back, co
         sql_upgrade_judge(&pool, table_of(&pool, old), table_of(&pool, new), rolls_back);
     assert_string_equal(table->finding_count > 0       ? table->findings[0].rule
                         : table->doubt_or_null != NULL ? "doubt"
-                        : table->cautions.count > 0    ? "caution"
+                        : table->limits.count > 0      ? "caution"
                                                        : "restores",
                         expected);
     text_pool_fini(&pool);

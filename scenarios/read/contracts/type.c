@@ -249,7 +249,7 @@ static void read_refusals(struct text_pool *pool, json_t *modes_or_null, struct 
     }
 }
 
-static const char *caution_of(struct text_pool *pool, json_t *hello)
+static const char *limit_of(struct text_pool *pool, json_t *hello)
 {
     const char *text = member(pool, hello, "caution");
     return text[0] == '\0' ? "" : text_format(pool, "%s\n", text);
@@ -265,7 +265,7 @@ const char *hosted_type_read(struct text_pool *pool, json_t *hello, struct hoste
         .schema = member(pool, hello, "schema"),
         .model_rule = member(pool, hello, "model_rule"),
         .padding = member(pool, hello, "padding"),
-        .cautions = caution_of(pool, hello),
+        .limits = limit_of(pool, hello),
     };
     type->can = hosted_abilities_of(json_integer_value(json_object_get(hello, "protocol")));
     type->tasks.has_committer = json_is_true(json_object_get(hello, "has_committer"));

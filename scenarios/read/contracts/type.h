@@ -49,11 +49,11 @@ struct hosted_type {
         const char *refusals_or_null[HOSTED_MODE_COUNT]; /* what it throws in each */
         uint32_t count_max; /* tasks.max of a connector; 0: any number */
     } tasks;
-    bool is_on_flink;     /* it knows object reuse, and records without a timestamp */
-    bool is_upgrade;      /* it stands for both sides of one (joined_type.h) */
-    bool never_deletes;   /* its changelog has only inserts and updates */
-    const char *cautions; /* for the report, each with a newline */
-    struct verdict_assumption *assumptions; /* likewise; see sim/os/assumptions.h */
+    bool is_on_flink;                  /* it knows object reuse, and records without a timestamp */
+    bool is_upgrade;                   /* it stands for both sides of one (joined_type.h) */
+    bool never_deletes;                /* its changelog has only inserts and updates */
+    const char *limits;                /* for the report, each with a newline */
+    struct report_question *questions; /* likewise; see sim/os/questions.h */
     const struct sql_table *sql_or_null;
     /* Makes a run recognise its records in what is stored. ERR_OK, or the reader's error. */
     enum err (*attach_judge)(struct build *build,

@@ -90,6 +90,10 @@ static void add_flag(struct builder *builder,
 
 static enum option_id option_of(struct document *file, const struct document_node *node)
 {
+    /* Files up to 0.10 may ask for what is now always done. */
+    if (words_contain("strict library-stalls library_stalls", bytes_of_text(node->key))) {
+        return OPTION_NONE;
+    }
     char *name = text_format(file->texts, "--%s", node->key);
     for (char *at = strchr(name, '_'); at != NULL; at = strchr(at, '_')) {
         *at = '-';

@@ -207,7 +207,7 @@ static void conclude(struct generator *generator, const struct experiment *exper
     for (uint32_t i = 0; follower != NULL && i < experiment->outage_count; i++) {
         if (experiment->effects[i] == EFFECT_NONE) {
             report(generator,
-                   &generator->cautions,
+                   &generator->limits,
                    text_format(texts,
                                "%s ignores the setting %s, which makes %s try longer in an outage",
                                place_of(texts, experiment->outages[i]),

@@ -43,7 +43,7 @@ static int build_sinks(void **state)
 static void an_accepted_finding_passes_and_hides_no_other(void **state)
 {
     workshop_must(*state, CHECK_SINK "./a.so" QUICK "--accept a.txt --out a", 0);
-    workshop_says(*state, "holds except for ");
+    workshop_says(*state, " except for ");
     workshop_says(*state, "is open");
     workshop_says(*state, "only accepted findings, which cut ");
     workshop_must(*state, CHECK_SINK "./b.so" QUICK "--accept a.txt --out b", 1);
@@ -175,7 +175,7 @@ static void a_baseline_tells_one_loss_from_another(void **state)
                   "grep -v '\"finding\"' a.json >old.json && " CHECK_SINK "./a.so" QUICK
                   "--baseline old.json --out base",
                   0);
-    workshop_says(*state, "caution: the baseline has no ids");
+    workshop_says(*state, "not tested: the baseline has no ids");
 }
 
 static void shards_merge_by_cause(void **state)

@@ -1,14 +1,17 @@
 #include "sim/check/findings/last_findings.h"
 
 #include "models/wire/json_text.h"
+#include "reports/question.h"
 #include "reports/screen.h"
 #include "scenarios/read/project/config.h"
 #include "sim/check/findings/excerpt.h"
+#include "sim/os/buffer.h"
 #include "sim/os/escape.h"
 #include "sim/os/files.h"
 #include "sim/os/masking.h"
 #include "sim/os/out_folder.h"
 #include "sim/os/words.h"
+#include "sim/sweep/accepted.h"
 #include "sim/sweep/result_page.h"
 
 #include <stdlib.h>
@@ -62,7 +65,39 @@ static json_t *finding_json(const struct report_violation *violation)
         violation->accept_or_null);
 }
 
-static void print_next(struct session *session, const char *id)
+static void add_line(void *lines, enum failure_part part, const char *line)
+{
+    (void)part;
+    buffer_append(lines, bytes_of_text(line));
+    buffer_append(lines, BYTES_LITERAL("\n"));
+}
+
+static json_t *question_json(struct text_pool *texts, const struct report_question *question)
+{
+    struct buffer lines = {0};
+    question_lines(question, &lines, add_line);
+    char *report = escape_utf8_copy(text_copy(texts, buffer_bytes(&lines)));
+    char *title = escape_utf8_copy(question->text);
+    json_t *json = json_pack("{s:s,s:s*,s:s*,s:s*,s:s,s:b}",
+                             "id",
+                             question->id,
+                             "title",
+                             title,
+                             "report",
+                             report,
+                             "whole_report",
+                             report,
+                             "accept_line",
+                             text_format(texts, "%s  " ACCEPTED_NO_REASON, question->id),
+                             "is_question",
+                             true);
+    free(title);
+    free(report);
+    buffer_fini(&lines);
+    return json;
+}
+
+static void print_next(struct session *session, const char *command)
 {
     const struct options *options = session->options;
     struct bytes rest = bytes_of_text(options->out);
@@ -71,8 +106,8 @@ static void print_next(struct session *session, const char *id)
         (rest.size == 0 || (options->check_name_or_null != NULL && words_skip(&rest, "/") &&
                             words_equal(rest, options->check_name_or_null)));
     const char *line = text_format(&session->texts,
-                                   "  next: sinkproof show %s%s%s",
-                                   id,
+                                   "  next: sinkproof %s%s%s",
+                                   command,
                                    is_found ? "" : " --out ",
                                    is_found ? "" : text_shell_word(&session->texts, options->out));
     put_line(stdout, FAILURE_PART_COMMAND, line);
@@ -107,6 +142,11 @@ void last_findings_keep(struct session *session, const struct report_run *run)
             first_id = first_id != NULL ? first_id : at->cause_or_null;
         }
     }
+    const char *ids = "";
+    for (const struct report_question *at = run->questions; at != NULL; at = at->next) {
+        (void)json_array_append_new(findings, question_json(texts, at));
+        ids = text_format(texts, "%s %s", ids, at->id);
+    }
     json_t *json =
         json_pack("{s:s,s:b,s:s*,s:s*,s:o}",
                   "sink",
@@ -127,9 +167,12 @@ void last_findings_keep(struct session *session, const struct report_run *run)
         /* What its program left there when it was checked outside the project is now out of date. */
         (void)unlink(text_format(texts, OUT_FOLDER_DEFAULT "/" FOLDER "/%s.json", name));
     }
-    if (first_id != NULL && dump != NULL && folder_make(folder) == ERR_OK &&
+    if (json_array_size(findings) > 0 && dump != NULL && out_folder_make(options->out) == ERR_OK &&
+        folder_make(folder) == ERR_OK &&
         file_write(path, bytes_of_text(masking_text(texts, dump))) == ERR_OK) {
-        print_next(session, first_id);
+        print_next(session,
+                   first_id != NULL ? text_format(texts, "show %s", first_id)
+                                    : text_format(texts, "accept%s REASON", ids));
     }
     free(dump);
     json_decref(json);
@@ -170,17 +213,18 @@ static const struct last_finding **read_folder(struct text_pool *texts,
         for (size_t k = 0; k < json_array_size(findings); k++) {
             json_t *item = json_array_get(findings, k);
             struct last_finding *finding = text_memory(texts, 1, sizeof(*finding));
-            *finding = (struct last_finding){.sink = member(texts, json, "sink"),
-                                             .id = member(texts, item, "id"),
-                                             .title = member(texts, item, "title"),
-                                             .report = member(texts, item, "report"),
-                                             .whole_report = member(texts, item, "whole_report"),
-                                             .source = member(texts, item, "source"),
-                                             .page = member(texts, json, "page"),
-                                             .accept_line = member(texts, item, "accept_line"),
-                                             .accept_file = member(texts, json, "accept_file"),
-                                             .is_partial =
-                                                 json_is_true(json_object_get(json, "is_partial"))};
+            *finding = (struct last_finding){
+                .sink = member(texts, json, "sink"),
+                .id = member(texts, item, "id"),
+                .title = member(texts, item, "title"),
+                .is_question = json_is_true(json_object_get(item, "is_question")),
+                .report = member(texts, item, "report"),
+                .whole_report = member(texts, item, "whole_report"),
+                .source = member(texts, item, "source"),
+                .page = member(texts, json, "page"),
+                .accept_line = member(texts, item, "accept_line"),
+                .accept_file = member(texts, json, "accept_file"),
+                .is_partial = json_is_true(json_object_get(json, "is_partial"))};
             if (!is_listed(*first, finding)) {
                 *last = finding;
                 last = &finding->next;

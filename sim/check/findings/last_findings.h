@@ -1,4 +1,4 @@
-/* The findings of the last check of each sink, kept under --out for `show` and `accept`. */
+/* The findings and open questions of the last check of each sink, kept under --out for `show` and `accept`. */
 #ifndef SIM_CHECK_FINDINGS_LAST_FINDINGS_H
 #define SIM_CHECK_FINDINGS_LAST_FINDINGS_H
 
@@ -16,11 +16,12 @@ struct last_finding {
     const char *page;        /* a path */
     const char *accept_line; /* with a reason to replace */
     const char *accept_file;
+    bool is_question;
     bool is_partial; /* its check was less than a whole one, so it may have more triggers */
     const struct last_finding *next;
 };
 
-/* Replace what was kept of this sink, and print the next command if there is a finding. */
+/* Replace what was kept of this sink, and print the next command if there is a finding or question. */
 void last_findings_keep(struct session *session, const struct report_run *run);
 
 /* Those under --out, or else of all checks of the project. This may change to the folder of --config.

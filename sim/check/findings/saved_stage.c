@@ -22,8 +22,7 @@ struct saved_file {
 static void
 caution(struct saved *saved, struct text_pool *texts, const char *path, const char *what)
 {
-    saved->cautions[saved->caution_count++] =
-        text_format(texts, "the saved failure %s %s", path, what);
+    saved->limits[saved->limit_count++] = text_format(texts, "the saved failure %s %s", path, what);
 }
 
 /* --- reading ----------------------------------------------------------------------------------- */
@@ -65,13 +64,12 @@ leave_out(struct saved *saved, struct text_pool *texts, const char *path, const 
 {
     const char *start = text_format(texts, "saved failures %s were not replayed: ", why);
     size_t i = 0;
-    while (i < saved->caution_count && strncmp(saved->cautions[i], start, strlen(start)) != 0) {
+    while (i < saved->limit_count && strncmp(saved->limits[i], start, strlen(start)) != 0) {
         i++;
     }
-    saved->cautions[i] = i < saved->caution_count
-                             ? text_format(texts, "%s, %s", saved->cautions[i], path)
-                             : text_format(texts, "%s%s", start, path);
-    saved->caution_count += i == saved->caution_count;
+    saved->limits[i] = i < saved->limit_count ? text_format(texts, "%s, %s", saved->limits[i], path)
+                                              : text_format(texts, "%s%s", start, path);
+    saved->limit_count += i == saved->limit_count;
 }
 
 static void add_own_file(struct saved *saved,
@@ -136,7 +134,7 @@ void saved_open(struct saved *saved, struct generator *generator)
     struct buffer paths = saved_paths_list(texts, options);
     const size_t count = BUFFER_COUNT(&paths, const char *);
     saved->files = text_memory(texts, count + 1, sizeof *saved->files);
-    saved->cautions = text_memory(texts, count + 1, sizeof *saved->cautions);
+    saved->limits = text_memory(texts, count + 1, sizeof *saved->limits);
     for (size_t i = 0; i < count; i++) {
         const char *path = *BUFFER_AT(&paths, const char *, i);
         json_t *json = saved_load(path);
@@ -206,19 +204,10 @@ note_ruled_out(const struct round *round, const struct saved_file *file, const c
                      what));
 }
 
-static bool has_waived_stall(const struct summary *summary)
-{
-    bool has = false;
-    for (uint32_t i = 0; i < HAZARD_COUNT; i++) {
-        has |= summary->waived_runs[i] > 0;
-    }
-    return has;
-}
-
-/* It has a finding, an accepted one, a library's stall, or no verdict. */
+/* It has a finding, an accepted one, or no verdict. */
 static bool has_something_to_count(const struct summary *summary)
 {
-    return summary->violating > 0 || summary->limited > 0 || has_waived_stall(summary);
+    return summary->violating > 0 || summary->limited > 0;
 }
 
 static void note_harmless(const struct round *round,

@@ -17,8 +17,8 @@ struct saved_failure {
 
 /* Zero before saved_open. */
 struct saved {
-    const char **cautions; /* about files that neither pass nor count */
-    size_t caution_count;
+    const char **limits; /* about files that neither pass nor count */
+    size_t limit_count;
     uint64_t passed;
     const char *unreadable_or_null; /* their paths; they withhold the pass */
     /* private */

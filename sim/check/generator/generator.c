@@ -393,7 +393,7 @@ static enum status prepare(struct generator *generator, const struct wiring *wir
         !conditions_lift(&generator->rules, without)) {
         return STATUS_USAGE;
     }
-    generator->cautions = "";
+    generator->limits = "";
     generator->reactions = "";
     generator->remarks = conditions_weigh_pins(&generator->rules);
     return find_simplest(generator);

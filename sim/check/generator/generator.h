@@ -32,11 +32,11 @@ struct generator {
     struct user_records records;
     struct scenario *simplest; /* that the sink accepts */
     struct pick *simplest_recipe;
-    const char *cautions;                   /* from the stages, each with a newline */
-    struct verdict_assumption *assumptions; /* likewise; see sim/os/assumptions.h */
-    const char *remarks;                    /* lines on what the user's settings rule out */
-    const char *reactions;                  /* those lines of both that compare the sink's calls */
-    struct generated current;               /* of the last generator_scenario_of */
+    const char *limits;                /* from the stages, each with a newline */
+    struct report_question *questions; /* likewise; see sim/os/questions.h */
+    const char *remarks;               /* lines on what the user's settings rule out */
+    const char *reactions;             /* those lines of both that compare the sink's calls */
+    struct generated current;          /* of the last generator_scenario_of */
     struct condition *focus_or_null;
     struct steering steering;
 };

@@ -202,7 +202,7 @@ static void what_is_not_tested_is_named_and_cannot_be_set_in_vain(void **state)
         "        rows=[{'id': 'a', 'payload': 'b'}])\n",
         "--seeds 1-2",
         0);
-    workshop_says(*state, "caution:    only keys were compared");
+    workshop_says(*state, "not tested: only keys were compared");
     workshop_must(*state, "\"$SINKPROOF\" check sink.py:Orders --seeds 1 --verbose", 0);
     workshop_says(*state, "not judged: value-intact: only keys were compared");
     workshop_says(*state, "large rows");

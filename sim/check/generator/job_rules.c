@@ -84,7 +84,7 @@ void job_rules_add(struct ruleset *rules)
     }
 }
 
-const char *job_rules_cautions(const struct ruleset *rules)
+const char *job_rules_limits(const struct ruleset *rules)
 {
     const struct settings *settings = rules->settings;
     const struct hosted_type *type = hosted_type_of(settings->sink);

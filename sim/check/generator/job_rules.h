@@ -8,6 +8,6 @@
 void job_rules_add(struct ruleset *rules);
 
 /* Lines for the report, each with a newline. */
-const char *job_rules_cautions(const struct ruleset *rules);
+const char *job_rules_limits(const struct ruleset *rules);
 
 #endif

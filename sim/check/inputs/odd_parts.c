@@ -231,10 +231,10 @@ static enum status run_batch(struct search *search)
     search->refused = "";
     const enum status status = search->count == 0 ? STATUS_OK : stage_run(search->stages, &batch);
     if (search->refused[0] != '\0') {
-        generator->cautions =
+        generator->limits =
             text_format(&generator->session->texts,
                         "%sthe sink %s with%s\n",
-                        generator->cautions,
+                        generator->limits,
                         search->is_first ? "fails if it must create its destination for a record"
                                          : "refuses records",
                         search->refused + 1);
@@ -267,10 +267,10 @@ enum status odd_parts_try(struct stages *stages, struct kept_inputs *kept)
         status = run_as_first(&search);
     }
     if (search.unjudged[0] != '\0') {
-        generator->cautions = text_format(
+        generator->limits = text_format(
             texts,
             "%srecords with%s were not judged, because the payloads with them could not be read\n",
-            generator->cautions,
+            generator->limits,
             search.unjudged + 1);
     }
     struct deeds *known = search.deeds_or_null[ODD_NONE];

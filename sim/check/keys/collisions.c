@@ -249,11 +249,11 @@ enum status collisions_stage(struct stages *stages)
         return search.status;
     }
     if (find_collision(&search, true)) {
-        generator->cautions =
+        generator->limits =
             text_format(search.texts,
                         "%srows with %s are taken for one row; if your data can have such keys, "
                         "derive names and ids from the whole key, unchanged\n",
-                        generator->cautions,
+                        generator->limits,
                         search.name);
     }
     search.name = "consecutive keys";
@@ -263,11 +263,11 @@ enum status collisions_stage(struct stages *stages)
     if (search.sight.bits > 0) {
         char count[REPORT_NUMBER_SIZE];
         report_number(short_names_collide_within(search.sight.bits), count);
-        generator->cautions =
+        generator->limits =
             text_format(search.texts,
                         "%snames such as \"%s\" have about %" PRIu32 " bits, so two of %s rows "
                         "probably get the same name, and one is lost; use at least 128 bits\n",
-                        generator->cautions,
+                        generator->limits,
                         search.sight.example,
                         search.sight.bits,
                         count);

@@ -97,14 +97,14 @@ static enum status try_sample(struct search *search, uint32_t sample)
                : status;
 }
 
-static void add_caution(struct generator *generator, const char *what, const char *list)
+static void add_limit(struct generator *generator, const char *what, const char *list)
 {
     if (list[0] != '\0') {
-        generator->cautions = text_format(&generator->session->texts,
-                                          "%sthe task refuses records with %s:%s\n",
-                                          generator->cautions,
-                                          what,
-                                          list + 1);
+        generator->limits = text_format(&generator->session->texts,
+                                        "%sthe task refuses records with %s:%s\n",
+                                        generator->limits,
+                                        what,
+                                        list + 1);
     }
 }
 
@@ -147,7 +147,7 @@ enum status field_types_try(struct stages *stages)
                                 : refused_types;
         }
     }
-    add_caution(generator, "a field of these types", refused_types);
-    add_caution(generator, "these values", refused_values);
+    add_limit(generator, "a field of these types", refused_types);
+    add_limit(generator, "these values", refused_values);
     return status;
 }

@@ -4,7 +4,6 @@
 #include "sim/check/windows/report.h"
 #include "sim/hosted/observers/code.h"
 #include "sim/hosted/observers/code_share.h"
-#include "sim/os/assumptions.h"
 #include "sim/sweep/run_records.h"
 
 #include <string.h>
@@ -61,16 +60,23 @@ add_counts(struct json_input *input, json_t *more, const struct report_count **l
     *list = all;
 }
 
-static void add_assumptions(struct report_scope *scope, struct json_input *input, json_t *check)
+/* A result of 0.10 passed with assumptions. It keeps its verdict, and they become its limits. */
+static void add_limits(struct report_scope *scope, struct json_input *input, json_t *check)
 {
-    json_t *list = json_object_get(check, "assumptions") == NULL
-                       ? NULL
-                       : json_input_list(input, check, "assumptions");
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const char *claim = json_input_text(input, json_array_get(list, i), "that");
-        const char *remedy = json_input_text(input, json_array_get(list, i), "remedy");
-        assumptions_add(input->texts, &scope->assumptions, claim, remedy);
+    const char *key = json_object_get(check, "cautions") != NULL ? "cautions" : "limits";
+    json_t *assumptions = json_object_get(check, "assumptions") == NULL
+                              ? NULL
+                              : json_input_list(input, check, "assumptions");
+    for (size_t i = 0; i < json_array_size(assumptions); i++) {
+        json_t *item = json_array_get(assumptions, i);
+        (void)json_array_append_new(json_object_get(check, key),
+                                    json_sprintf("whether %s; %s",
+                                                 json_input_text(input, item, "that"),
+                                                 json_input_text(input, item, "remedy")));
     }
+    add_texts(input, check, key, &scope->limits, &scope->limit_count);
+    key = json_object_get(check, "notes") != NULL ? "notes" : "not_judged";
+    add_counts(input, json_input_list(input, check, key), &scope->notes, &scope->note_count);
 }
 
 static void read_tried(struct json_input *input, json_t *object, struct report_tried *tried)
@@ -167,13 +173,16 @@ void merged_scope_add(struct merged_scope *merged,
     if (json_object_get(check, "gaps") != NULL) {
         add_texts(input, check, "gaps", &scope->gaps, &scope->gap_count);
     }
+    scope->is_shortened |= json_is_true(json_object_get(check, "shortened"));
+    if (json_object_get(check, "judged") != NULL) {
+        scope->places_or_null = json_input_text(input, check, "judged");
+    }
     if (json_object_get(check, "covers") != NULL) {
         scope->covers_or_null = json_input_text(input, check, "covers");
     }
-    add_texts(input, check, "cautions", &scope->cautions, &scope->caution_count);
+    add_limits(scope, input, check);
     add_counts(
         input, json_input_list(input, check, "restarts"), &scope->restarts, &scope->restart_count);
-    add_counts(input, json_input_list(input, check, "notes"), &scope->notes, &scope->note_count);
     scope->repeated += (uint32_t)json_input_number(input, check, "repeated");
     scope->agreed += (uint32_t)json_input_number(input, check, "agreed");
     scope->never_ran = run_record_sources(input, check, "never_ran", &scope->never_ran_count);
@@ -188,7 +197,6 @@ void merged_scope_add(struct merged_scope *merged,
     if (json_is_object(json_object_get(check, "windows"))) {
         scope->windows_or_null = window_report_read(input, json_object_get(check, "windows"));
     }
-    add_assumptions(scope, input, check);
     add_upgrade(scope, input, check);
     add_code(merged, input, check);
 }

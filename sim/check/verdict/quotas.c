@@ -201,10 +201,10 @@ void quotas_report(struct text_pool *texts,
                    struct report_scope *scope)
 {
     if (projection.runs_out) {
-        const char **cautions = text_memory(texts, scope->caution_count + 1, sizeof *cautions);
-        memcpy(cautions, scope->cautions, scope->caution_count * sizeof *cautions);
-        cautions[scope->caution_count++] = projection.text_or_null;
-        scope->cautions = cautions;
+        const char **limits = text_memory(texts, scope->limit_count + 1, sizeof *limits);
+        memcpy(limits, scope->limits, scope->limit_count * sizeof *limits);
+        limits[scope->limit_count++] = projection.text_or_null;
+        scope->limits = limits;
     } else if (projection.text_or_null != NULL) {
         struct report_count *notes = text_memory(texts, scope->note_count + 1, sizeof *notes);
         memcpy(notes, scope->notes, scope->note_count * sizeof *notes);

@@ -1,5 +1,6 @@
 #include "sim/check/verdict/result.h"
 
+#include "reports/checklist.h"
 #include "reports/pass.h"
 #include "reports/text.h"
 #include "scenarios/read/workers/terms.h"
@@ -7,6 +8,7 @@
 #include "sim/check/findings/findings.h"
 #include "sim/check/hosted.h"
 #include "sim/check/plan/plan.h"
+#include "sim/check/verdict/open_questions.h"
 #include "sim/check/verdict/scope.h"
 #include "sim/check/verdict/survey.h"
 #include "sim/check/windows/acceptance.h"
@@ -20,6 +22,8 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+
+#define PASS_LINES_MAX 10u
 
 /* --- the runs ---------------------------------------------------------------------------------- */
 
@@ -72,24 +76,6 @@ list_accepted(struct check *check, const struct check_evidence *evidence, struct
     }
     run->accepted = list;
     run->accepted_count = accepted->count;
-}
-
-static void note_library_stalls(struct generator *generator, const struct check_evidence *evidence)
-{
-    for (uint32_t i = 0; i < HAZARD_COUNT; i++) {
-        const uint64_t runs = evidence->sweep.summary.waived_runs[i];
-        if (runs > 0) {
-            generator->cautions = text_format(&generator->session->texts,
-                                              "%sa library's bug stalled %" PRIu64
-                                              " run%s: %s. To limit the harm, %s. "
-                                              "--library-stalls makes this a finding\n",
-                                              generator->cautions,
-                                              runs,
-                                              runs == 1 ? "" : "s",
-                                              hazard_types[i].what,
-                                              hazard_types[i].remedy);
-        }
-    }
 }
 
 /* A run that used most of the time may be one that never ends. */
@@ -162,7 +148,6 @@ record_runs(struct check *check, const struct check_evidence *evidence, struct c
     result->left_out_or_null = evidence->left_out_or_null;
     result->breaches = survey_fill(generator, &sweep->summary, run);
     list_accepted(check, evidence, run);
-    note_library_stalls(generator, evidence);
 }
 
 /* --- the findings ------------------------------------------------------------------------------ */
@@ -225,6 +210,7 @@ add_scope(struct check *check, const struct check_evidence *evidence, struct rep
         gaps[0] = evidence->left_out_or_null;
         memcpy(gaps + 1, scope->gaps, scope->gap_count++ * sizeof *gaps);
         scope->gaps = gaps;
+        scope->is_shortened = true;
     }
     run->scope_or_null = scope;
     /* Shards that are inconclusive alone may hold together. */
@@ -232,31 +218,6 @@ add_scope(struct check *check, const struct check_evidence *evidence, struct rep
                           (run->shard_count > 1 && run->violating == run->accepted_runs);
     return may_hold || session->options->coverage != NULL ? scope_add_never_ran(session, scope)
                                                           : STATUS_OK;
-}
-
-/* Under --strict, each assumption of a check without a finding stands between it and a verdict. */
-static enum status refuse_assumptions(struct session *session, struct report_run *run)
-{
-    const struct verdict_assumption *first = run->scope_or_null->assumptions;
-    if (!session->options->given[OPTION_STRICT] || first == NULL || run->verdict == REPORT_FAILS) {
-        return STATUS_OK;
-    }
-    size_t count = run->shortfall_count;
-    for (const struct verdict_assumption *at = first; at != NULL; at = at->next) {
-        count++;
-    }
-    const char **shortfalls = text_memory(&session->texts, count, sizeof *shortfalls);
-    for (count = 0; count < run->shortfall_count; count++) {
-        shortfalls[count] = run->shortfalls[count];
-    }
-    for (const struct verdict_assumption *at = first; at != NULL; at = at->next) {
-        shortfalls[count++] =
-            text_format(&session->texts, "your word that %s; %s", at->claim, at->remedy);
-    }
-    summary_doubt(run, &session->texts, shortfalls[count - 1]);
-    run->shortfalls = shortfalls;
-    run->shortfall_count = count;
-    return STATUS_USAGE;
 }
 
 void check_result_assemble(struct check *check,
@@ -285,9 +246,9 @@ void check_result_assemble(struct check *check,
     if (baseline_or_null != NULL) {
         baseline_compare_reactions(baseline_or_null, run);
     }
+    open_questions_report(generator, run);
     const enum status verdict =
         baseline_or_null == NULL ? summary_status(run) : baseline_status(run);
-    status = status_worse(status, refuse_assumptions(generator->session, run));
     /* If the baseline knows all findings, a run that did not repeat may hide a new one. */
     result->status = status_worse(
         status, verdict == STATUS_OK && result->is_unrepeated ? STATUS_NONDETERMINISM : verdict);
@@ -297,6 +258,37 @@ static enum report_detail usual_detail(void)
 {
     const char *asked = getenv("SINKPROOF_REPORT"); /* NOLINT(concurrency-mt-unsafe): one thread */
     return asked != NULL && strcmp(asked, "long") == 0 ? REPORT_DETAIL_SCREEN : REPORT_DETAIL_BRIEF;
+}
+
+/* The lines of a pass come in the order of their weight, so the last ones give way. The table of --checklist
+ * was asked for, and stays. */
+static void print_brief_pass(const struct report_run *run, struct report_view view)
+{
+    const struct report_checklist *checklist = run->scope_or_null->checklist_or_null;
+    char *text = NULL;
+    size_t size = 0;
+    FILE *file = open_memstream(&text, &size);
+    CHECK(file != NULL);
+    report_text_check(file, run, view);
+    CHECK(fclose(file) == 0);
+    size_t count = 0;
+    const size_t shown =
+        checklist != NULL && checklist->is_asked_for ? SIZE_MAX : PASS_LINES_MAX - 1;
+    for (struct bytes rest = bytes_of_text(text); rest.size > 0; count++) {
+        const struct bytes line = words_split(&rest, '\n');
+        if (count < shown) {
+            (void)printf("%.*s\n", (int)line.size, (const char *)line.data);
+        }
+    }
+    free(text);
+    if (count > shown) {
+        (void)printf(
+            "  --verbose has %zu more of these lines, and the conditions of the guarantee.\n",
+            count - shown);
+    } else {
+        (void)puts(
+            "  --verbose lists the conditions of the guarantee, and all that was not tested.");
+    }
 }
 
 void check_result_print(const struct generator *generator, const struct check_result *result)
@@ -309,13 +301,18 @@ void check_result_print(const struct generator *generator, const struct check_re
         code[i] = excerpt_first_line(texts, &run->violations[i]);
     }
     const enum report_detail detail = is_verbose ? REPORT_DETAIL_WHOLE : usual_detail();
-    report_text_check(stdout, run, (struct report_view){output_style(), detail, code});
+    const struct report_view view = {output_style(), detail, code};
+    if (run->verdict == REPORT_HOLDS && detail == REPORT_DETAIL_BRIEF) {
+        print_brief_pass(run, view);
+    } else {
+        report_text_check(stdout, run, view);
+    }
     if (run->verdict != REPORT_HOLDS && result->left_out_or_null != NULL) {
         report_pass_line(stdout, "not tested", "%s", result->left_out_or_null);
     }
     for (struct bytes rest = bytes_of_text(generator->reactions);
          rest.size > 0 && run->verdict != REPORT_HOLDS && !is_verbose;) {
-        report_pass_line(stdout, "note", "%s", text_copy(texts, words_split(&rest, '\n')));
+        report_pass_line(stdout, "reaction", "%s", text_copy(texts, words_split(&rest, '\n')));
     }
     if (is_verbose || run->verdict != REPORT_HOLDS) {
         (void)fputs(result->breaches, stdout);
@@ -323,8 +320,8 @@ void check_result_print(const struct generator *generator, const struct check_re
         (void)fputs(result->hosted_notes, stdout);
     }
     if (is_verbose) {
-        for (size_t i = 0; i < run->scope_or_null->caution_count; i++) {
-            (void)printf("  caution: %s\n", run->scope_or_null->cautions[i]);
+        for (size_t i = 0; i < run->scope_or_null->limit_count; i++) {
+            report_pass_line(stdout, "not tested", "%s", run->scope_or_null->limits[i]);
         }
         survey_print_scope(generator, stdout);
     }

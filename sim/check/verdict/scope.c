@@ -10,7 +10,7 @@
 #include "sim/core/ledger/oracle_set.h"
 #include "sim/hosted/observers/code_share.h"
 #include "sim/hosted/observers/row_sharing.h"
-#include "sim/os/assumptions.h"
+#include "sim/judge/learned/reference.h"
 #include "sim/os/buffer.h"
 #include "sim/os/words.h"
 #include "sim/sweep/line_coverage.h"
@@ -65,20 +65,20 @@ static void fill_untested(struct generator *generator, struct report_scope *scop
     }
 }
 
-static void add_cautions_of_table(struct generator *generator, struct buffer *lines)
+static void add_limits_of_table(struct generator *generator, struct buffer *lines)
 {
     const struct hosted_type *type = hosted_type_of(generator->settings.sink);
     const struct sql_table *table = type == NULL ? NULL : type->sql_or_null;
     if (table == NULL) {
         return;
     }
-    for (size_t i = 0; i < table->cautions.count; i++) {
+    for (size_t i = 0; i < table->limits.count; i++) {
         *BUFFER_ADD(lines, const char *) =
-            text_format(&generator->session->texts, "%s", table->cautions.items[i]);
+            text_format(&generator->session->texts, "%s", table->limits.items[i]);
     }
 }
 
-static void fill_cautions(struct generator *generator, struct report_scope *scope)
+static void fill_limits(struct generator *generator, struct report_scope *scope)
 {
     struct text_pool *texts = &generator->session->texts;
     struct buffer lines = {0};
@@ -86,16 +86,16 @@ static void fill_cautions(struct generator *generator, struct report_scope *scop
     const char *all = text_format(
         texts,
         "%s%s%s",
-        type == NULL ? "" : type->cautions,
-        type == NULL ? "" : row_sharing_caution(texts, generator->session->hosted_or_null),
-        generator->cautions);
+        type == NULL ? "" : type->limits,
+        type == NULL ? "" : row_sharing_limit(texts, generator->session->hosted_or_null),
+        generator->limits);
     for (struct bytes rest = bytes_of_text(all); rest.size > 0;) {
         *BUFFER_ADD(&lines, const char *) = text_copy(texts, words_split(&rest, '\n'));
     }
-    for (struct bytes rest = bytes_of_text(job_rules_cautions(&generator->rules)); rest.size > 0;) {
+    for (struct bytes rest = bytes_of_text(job_rules_limits(&generator->rules)); rest.size > 0;) {
         *BUFFER_ADD(&lines, const char *) = text_copy(texts, words_split(&rest, '\n'));
     }
-    add_cautions_of_table(generator, &lines);
+    add_limits_of_table(generator, &lines);
     const char *keys_only = hosted_not_judged(generator, &oracle_value_intact);
     if (keys_only != NULL) {
         *BUFFER_ADD(&lines, const char *) = keys_only;
@@ -104,22 +104,24 @@ static void fill_cautions(struct generator *generator, struct report_scope *scop
         *BUFFER_ADD(&lines, const char *) =
             text_format(texts, "%s was switched off", generator->session->options->without_oracle);
     }
-    scope->caution_count = BUFFER_COUNT(&lines, const char *);
-    scope->cautions = keep(texts, &lines);
+    scope->limit_count = BUFFER_COUNT(&lines, const char *);
+    scope->limits = keep(texts, &lines);
 }
 
-static void fill_assumptions(struct generator *generator,
-                             const struct board *board_or_null,
-                             struct report_scope *scope)
+/* A worker's destinations, by their short names. */
+static const char *places_or_null(struct text_pool *texts, const struct worker_terms *terms_or_null)
 {
-    struct text_pool *texts = &generator->session->texts;
-    const struct hosted_type *type = hosted_type_of(generator->settings.sink);
-    assumptions_add_all(texts, &scope->assumptions, type == NULL ? NULL : type->assumptions);
-    assumptions_add_all(texts, &scope->assumptions, generator->assumptions);
-    for (uint32_t i = 0; board_or_null != NULL && i < board_or_null->assumptions.count; i++) {
-        const struct board_count *item = &board_or_null->assumptions.items[i];
-        assumptions_add(texts, &scope->assumptions, item->subject, item->detail);
+    const struct reference *reference =
+        terms_or_null == NULL ? NULL : terms_or_null->reference_or_null;
+    const char *places = "";
+    for (const struct reference_output *at = reference == NULL ? NULL : reference->outputs;
+         at != NULL;
+         at = at->next) {
+        if (!at->is_ignored && (at->family == NULL || at->family == at)) {
+            places = text_format(texts, "%s, %s", places, reference_short_name(at->name));
+        }
     }
+    return places[0] == '\0' ? NULL : places + strlen(", ");
 }
 
 /* The most frequent first: a note on every run is about the check as a whole. */
@@ -204,12 +206,15 @@ struct report_scope *scope_of(struct generator *generator,
     if (terms != NULL && terms->mixed_guarantee_or_null != NULL) {
         scope->guarantee = terms->mixed_guarantee_or_null;
     }
+    scope->places_or_null = places_or_null(&session->texts, terms);
+    scope->is_shortened = !stages_include_all(session->options) ||
+                          session->options->given[OPTION_QUICK] ||
+                          session->options->without_oracle != NULL;
     scope->tried = summary->tried;
     scope->upgrade_or_null = upgrades_counts(generator);
     scope->checklist_or_null = checklist_or_null;
     fill_untested(generator, scope);
-    fill_cautions(generator, scope);
-    fill_assumptions(generator, board, scope);
+    fill_limits(generator, scope);
     fill_notes(generator, board, run, scope);
     if (board != NULL) {
         fill_restarts(&session->texts, board, scope);
@@ -221,13 +226,12 @@ struct report_scope *scope_of(struct generator *generator,
 
 void scope_add_saved(struct text_pool *texts, struct report_scope *scope, const struct saved *saved)
 {
-    const char **cautions =
-        text_memory(texts, scope->caution_count + saved->caution_count + 1, sizeof *cautions);
-    memcpy(cautions, scope->cautions, scope->caution_count * sizeof *cautions);
-    memcpy(
-        cautions + scope->caution_count, saved->cautions, saved->caution_count * sizeof *cautions);
-    scope->cautions = cautions;
-    scope->caution_count += saved->caution_count;
+    const char **limits =
+        text_memory(texts, scope->limit_count + saved->limit_count + 1, sizeof *limits);
+    memcpy(limits, scope->limits, scope->limit_count * sizeof *limits);
+    memcpy(limits + scope->limit_count, saved->limits, saved->limit_count * sizeof *limits);
+    scope->limits = limits;
+    scope->limit_count += saved->limit_count;
     if (saved->passed > 0) {
         struct report_count *notes = text_memory(texts, scope->note_count + 1, sizeof *notes);
         notes[0] = (struct report_count){.name = "saved failures were replayed, and now pass",

@@ -31,7 +31,7 @@ static void print_conditions(const struct ruleset *rules, bool exceptions, FILE 
         const struct condition *condition = &rules->conditions[i];
         const char *remark = condition->is_lifted ? " (LIFTED by --without)"
                              : condition_is_waived(rules, condition)
-                                 ? " (NOT ENSURED with your settings or records)"
+                                 ? " (LIFTED by your settings or records)"
                                  : "";
         if (condition->is_exception == exceptions &&
             !plan_rules_out(rules->settings, condition->name)) {

@@ -58,11 +58,11 @@ void windows_narrow_acceptance(const struct check *check,
         const struct summary_accepted *seen = &summary->accepted[i];
         if (entry->window == 0 && seen->delay_min > PLAIN_RESTART &&
             seen->triggers.text[0] != '\0') {
-            generator->cautions = text_format(
+            generator->limits = text_format(
                 texts,
                 "%sline %" PRIu32 " of the accept file would also accept a shorter window; to "
                 "prevent that, write %s\n",
-                generator->cautions,
+                generator->limits,
                 entry->line,
                 accepted_with_window(texts,
                                      accepted_widen(texts, entry->cause, seen->triggers.text),

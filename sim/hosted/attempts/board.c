@@ -139,15 +139,49 @@ void board_count(struct board *board,
     unlock(board);
 }
 
-bool board_has_count(struct board *board, const struct board_counts *counts, const char *subject)
+/* The index of the id, or of the first one after it. */
+static uint32_t place_of_question(const struct board *board, const char *id, bool *is_there)
 {
-    bool has = false;
+    uint32_t at = 0;
+    while (at < board->question_count && strcmp(board->questions[at].id, id) < 0) {
+        at++;
+    }
+    *is_there = at < board->question_count && strcmp(board->questions[at].id, id) == 0;
+    return at;
+}
+
+void board_ask(struct board *board, struct report_question question)
+{
+    struct text_pool texts = {0};
+    const char *id = question_id(&texts, question.id);
+    bool is_there = false;
     lock(board);
-    for (uint32_t i = 0; !has && i < counts->count; i++) {
-        has = strcmp(counts->items[i].subject, subject) == 0;
+    const uint32_t at = place_of_question(board, id, &is_there);
+    if (board->is_open && !is_there && board->question_count < BOARD_QUESTIONS_MAX) {
+        struct board_question *kept = &board->questions[at];
+        memmove(kept + 1, kept, (board->question_count++ - at) * sizeof *kept);
+        keep(kept->id, sizeof kept->id, id);
+        keep(kept->text, sizeof kept->text, question.text);
+        keep(kept->expected,
+             sizeof kept->expected,
+             question.expected != NULL ? question.expected : "");
+        keep(kept->stored, sizeof kept->stored, question.stored != NULL ? question.stored : "");
+        keep(kept->remedy, sizeof kept->remedy, question.remedy != NULL ? question.remedy : "");
     }
     unlock(board);
-    return has;
+    text_pool_fini(&texts);
+}
+
+bool board_has_asked(struct board *board, const char *id)
+{
+    struct text_pool texts = {0};
+    const char *plain = question_id(&texts, id);
+    bool is_there = false;
+    lock(board);
+    (void)place_of_question(board, plain, &is_there);
+    unlock(board);
+    text_pool_fini(&texts);
+    return is_there;
 }
 
 void board_add_sample(struct board *board, const struct board_sample *sample)

@@ -4,15 +4,18 @@
 #define SIM_HOSTED_ATTEMPTS_BOARD_H
 
 #include "sim/hosted/attempts/seen_site.h"
+#include "sim/os/questions.h"
 #include "sim/os/text.h"
 
 #include <stdatomic.h>
 
-#define BOARD_NOTES_MAX  24u
-#define BOARD_NOTE_SIZE  240u
-#define BOARD_COUNTS_MAX 32u
-#define BOARD_EVENTS_MAX 4096u
-#define BOARD_TRACE_SIZE 16384u
+#define BOARD_NOTES_MAX     24u
+#define BOARD_NOTE_SIZE     240u
+#define BOARD_COUNTS_MAX    32u
+#define BOARD_QUESTIONS_MAX 101u /* one more than a file can answer */
+#define BOARD_QUESTION_SIZE 600u
+#define BOARD_EVENTS_MAX    4096u
+#define BOARD_TRACE_SIZE    16384u
 
 /* How a run went, to compare a repetition with. */
 struct board_sample {
@@ -36,6 +39,14 @@ struct board_counts {
     uint32_t count;
 };
 
+struct board_question {
+    char id[QUESTION_ID_SIZE];
+    char text[BOARD_QUESTION_SIZE];
+    char expected[BOARD_QUESTION_SIZE];
+    char stored[BOARD_QUESTION_SIZE];
+    char remedy[BOARD_QUESTION_SIZE];
+};
+
 enum board_answer {
     BOARD_UNKNOWN = 0,
     BOARD_YES,
@@ -56,11 +67,12 @@ struct board {
         uint64_t runs;
     } notes[BOARD_NOTES_MAX];
     uint32_t note_count;
-    struct board_counts restarts;    /* that the sink caused, by call and type of exception */
-    struct board_counts breaches;    /* runs, by the name of a condition that the sink broke */
-    struct board_counts upgrades;    /* runs, by the subjects in sides.h */
-    struct board_counts assumptions; /* claims, each with its remedy; board_open keeps them */
-    struct board_counts growing;     /* notes on collections, with the trial that each needs */
+    struct board_counts restarts; /* that the sink caused, by call and type of exception */
+    struct board_counts breaches; /* runs, by the name of a condition that the sink broke */
+    struct board_counts upgrades; /* runs, by the subjects in sides.h */
+    struct board_question questions[BOARD_QUESTIONS_MAX]; /* by id; board_open keeps them */
+    uint32_t question_count;
+    struct board_counts growing; /* notes on collections, with the trial that each needs */
     struct seen_site sites[CALL_SITES_MAX];
     uint32_t site_count;
     uint64_t violation_seed; /* the lowest, and the end of its journal */
@@ -105,7 +117,9 @@ void board_count(struct board *board,
                  const char *subject,
                  const char *detail);
 
-bool board_has_count(struct board *board, const struct board_counts *counts, const char *subject);
+/* Keep a question of a run, if the board is open and lacks its id. */
+void board_ask(struct board *board, struct report_question question);
+bool board_has_asked(struct board *board, const char *id);
 
 /* Keeps the best run for each site. */
 void board_add_site(struct board *board, const struct seen_site *site);

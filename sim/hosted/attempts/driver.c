@@ -64,9 +64,14 @@ void hosted_note(struct hosted *hosted, const char *text)
         text_copy(&hosted->run.texts, bytes_of_text(text));
 }
 
-void hosted_assume(struct hosted *hosted, const char *claim, const char *remedy)
+void hosted_ask(struct hosted *hosted, struct report_question question)
 {
-    board_count(hosted->board, &hosted->board->assumptions, claim, remedy);
+    board_ask(hosted->board, question);
+}
+
+bool hosted_has_asked(struct hosted *hosted, const char *id)
+{
+    return board_has_asked(hosted->board, id);
 }
 
 void hosted_say(struct hosted *hosted, json_t *command)

@@ -199,8 +199,9 @@ bool hosted_has_live_attempt(const struct hosted *hosted);
 void hosted_say(struct hosted *hosted, json_t *command);
 /* Add a note to the report, once for each run. */
 void hosted_note(struct hosted *hosted, const char *text);
-/* The verdict of this run rests on an assumption; see sim/os/assumptions.h. */
-void hosted_assume(struct hosted *hosted, const char *claim, const char *remedy);
+/* A question that this run raises. See sim/os/questions.h. */
+void hosted_ask(struct hosted *hosted, struct report_question question);
+bool hosted_has_asked(struct hosted *hosted, const char *id);
 /* End the check. */
 void hosted_fail(struct hosted *hosted, const char *why);
 /* End a run that costs too much. Several of those end the check. */

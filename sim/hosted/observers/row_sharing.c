@@ -35,7 +35,7 @@ void row_sharing_see_run(struct hosted *hosted)
     buffer_fini(&writers);
 }
 
-const char *row_sharing_caution(struct text_pool *texts, const struct hosted *hosted)
+const char *row_sharing_limit(struct text_pool *texts, const struct hosted *hosted)
 {
     const struct hosted_type *type = &hosted->type;
     const bool has_aggregates =

@@ -9,6 +9,6 @@ void row_sharing_see_run(struct hosted *hosted);
 
 /* A line with its newline if the sink's writes depend on a row's content, and no row got two
  * records. Otherwise it is empty. */
-const char *row_sharing_caution(struct text_pool *texts, const struct hosted *hosted);
+const char *row_sharing_limit(struct text_pool *texts, const struct hosted *hosted);
 
 #endif

@@ -327,12 +327,12 @@ static bool is_open(const struct comparer *comparer,
     if (comparer->scope == COMPARE_FOR_FINDINGS || difference->kind == DIFFERENCE_UNMARKED) {
         return true;
     }
-    const char *claim = wording_assume(comparer->account, difference).claim;
-    const struct verdict_assumption *made = so_far->assumptions;
-    while (made != NULL && strcmp(made->claim, claim) != 0) {
+    const char *id = wording_assume(comparer->account, difference).id;
+    const struct report_question *made = so_far->questions;
+    while (made != NULL && strcmp(made->id, id) != 0) {
         made = made->next;
     }
-    return made == NULL && (twins == NULL || twins->is_open(twins->context, claim));
+    return made == NULL && (twins == NULL || twins->is_open(twins->context, id));
 }
 
 struct comparison comparison_make(struct account *account,
@@ -360,8 +360,7 @@ struct comparison comparison_make(struct account *account,
             return (struct comparison){.finding_or_null = at};
         }
         if (answer == ANSWER_UNEXPLAINED) {
-            const struct verdict_assumption assumption = wording_assume(account, at);
-            assumptions_add(pool, &result.assumptions, assumption.claim, assumption.remedy);
+            questions_add(pool, &result.questions, wording_assume(account, at));
         }
     }
     return result;

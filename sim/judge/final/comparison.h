@@ -18,12 +18,12 @@
 #include "sim/judge/final/difference.h"
 #include "sim/judge/final/twins.h"
 #include "sim/judge/learned/account.h"
-#include "sim/os/assumptions.h"
+#include "sim/os/questions.h"
 
 struct comparison {
     bool awaits_twin;                         /* the rest then means nothing */
     const struct difference *finding_or_null; /* the first */
-    struct verdict_assumption *assumptions;
+    struct report_question *questions;
 };
 
 enum comparison_scope {

@@ -23,8 +23,8 @@ struct twins {
     void *context;
     /* NULL if it has not been made yet. The comparison then stops, and is repeated once it has. */
     const struct final_state *(*find_or_null)(void *context, struct twin_order order);
-    /* Whether a twin could still change what is reported about this assumption. */
-    bool (*is_open)(void *context, const char *claim);
+    /* Whether a twin could still change what is reported about the question with this id. */
+    bool (*is_open)(void *context, const char *id);
 };
 
 #endif

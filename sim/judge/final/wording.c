@@ -32,11 +32,12 @@ static const char *output_of(const struct account *account, const struct copy *r
                      reference_short_name(family != NULL ? family->name : row->holding->output));
 }
 
-static struct verdict_assumption
+static struct report_question
 assume(struct text_pool *pool, const char *claim, const char *ignored, bool can_compare)
 {
-    return (struct verdict_assumption){
-        .claim = claim,
+    return (struct report_question){
+        .id = question_id(pool, text_format(pool, "assumed/%s", claim)),
+        .text = text_format(pool, "Is it right that %s?", claim),
         .remedy =
             can_compare
                 ? text_format(
@@ -44,14 +45,14 @@ assume(struct text_pool *pool, const char *claim, const char *ignored, bool can_
                 : text_format(pool, "give --ignore %s if so", ignored)};
 }
 
-static struct verdict_assumption assume_fewer(struct text_pool *pool, const char *output)
+static struct report_question assume_fewer(struct text_pool *pool, const char *output)
 {
     return assume(
         pool, text_format(pool, "a fault may leave out some writes to %s", output), output, false);
 }
 
 /* What would be a finding occurs without faults too, but only after more messages than the trial runs have. */
-static struct verdict_assumption
+static struct report_question
 assume_drift(struct text_pool *pool, const char *field, const char *output)
 {
     return assume(pool,
@@ -63,31 +64,32 @@ assume_drift(struct text_pool *pool, const char *field, const char *output)
                   false);
 }
 
-static struct verdict_assumption assume_letters(const struct account *account,
-                                                const struct copy *row)
+static struct report_question assume_letters(const struct account *account, const struct copy *row)
 {
     struct text_pool *pool = &account->run->pool;
     const char *place = wording_place(account, row->holding);
     const char *quote = strchr(place, '*') == NULL ? "" : "'";
-    return (struct verdict_assumption){
-        .claim = text_format(pool, "%s takes dead letters", place),
+    return (struct report_question){
+        .id = question_id(pool, text_format(pool, "dead-letters/%s", place)),
+        .text = text_format(pool, "Is it right that %s takes dead letters?", place),
         .remedy = text_format(
             pool, "give --dead-letters %s%s%s if so, or --dead-letters none", quote, place, quote)};
 }
 
-static struct verdict_assumption assume_extra(const struct account *account, const struct copy *row)
+static struct report_question assume_extra(const struct account *account, const struct copy *row)
 {
     struct text_pool *pool = &account->run->pool;
     const char *place = wording_place(account, row->holding);
     const char *quote = strchr(place, '*') == NULL ? "" : "'";
-    return (struct verdict_assumption){
-        .claim = text_format(pool, "%s may get other rows after a fault", place),
+    return (struct report_question){
+        .id = question_id(pool, text_format(pool, "extra-rows/%s", place)),
+        .text = text_format(pool, "Is it right that %s may get other rows after a fault?", place),
         .remedy = text_format(
             pool, "give --dead-letters %s%s%s if they record failures", quote, place, quote)};
 }
 
-struct verdict_assumption wording_assume(const struct account *account,
-                                         const struct difference *difference)
+struct report_question wording_assume(const struct account *account,
+                                      const struct difference *difference)
 {
     struct text_pool *pool = &account->run->pool;
     const struct copy *row = difference->stored;

@@ -188,12 +188,6 @@ static void put_tables(struct draft *draft, const struct project_program *progra
     }
 }
 
-static void put_strict(const struct draft *draft)
-{
-    (void)fputs("    strict: true    # ask a question instead of passing with an assumption\n",
-                draft->file);
-}
-
 static void put_worker(struct draft *draft, const struct project_program *program)
 {
     struct text_pool *texts = draft->project->texts;
@@ -222,7 +216,6 @@ static void put_worker(struct draft *draft, const struct project_program *progra
     put_samples(draft, program);
     put_tables(draft, program);
     put_variables(draft, program);
-    put_strict(draft);
 
     put_comment(draft, "guarantee: effectively-once    # the default is at-least-once");
     put_comment(draft,
@@ -281,7 +274,6 @@ static void put_flink_job(struct draft *draft, const struct project_program *pro
     put_flink(draft, program);
     put_samples(draft, program);
     put_flink_config(draft, program);
-    put_strict(draft);
     put_comment(draft, "guarantee: exactly-once");
 }
 

@@ -1,7 +1,6 @@
 #include "sim/worker/databases/needs.h"
 
 #include "sim/judge/contents/names.h"
-#include "sim/os/assumptions.h"
 #include "sim/os/words.h"
 #include "sim/servers/clock.h"
 #include "sim/worker/databases/state.h"
@@ -116,21 +115,20 @@ const char *database_needs_hint(struct bytes unserved)
 static void announce_limits(const struct learning *learning, const struct database *database)
 {
     const struct server_kind *kind = database->kind;
-    struct hosted_type *type = &learning->worker->hosted->type;
     if (database->server.has_skipped_rows &&
         !names_list_resource(learning->flags->ignore, EXPIRING)) {
         lines_say("not judged", "the keys in Redis that expire");
-        assumptions_add(learning->texts,
-                        &type->assumptions,
-                        "the keys in Redis that expire may be lost",
-                        "give --ignore " EXPIRING);
+        lines_ask(learning,
+                  (struct report_question){.id = "expires/redis",
+                                           .text = "May the keys in Redis that expire be lost?",
+                                           .remedy = "give --ignore " EXPIRING " if so"});
     }
     if (kind->takes_clock && !server_clock_is_used(&database->server)) {
-        lines_caution(learning,
-                      "clock",
-                      text_format(learning->texts,
-                                  "%s did not load sinkproof's clock, so its time is real",
-                                  kind->name));
+        lines_limit(learning,
+                    "clock",
+                    text_format(learning->texts,
+                                "%s did not load sinkproof's clock, so its time is real",
+                                kind->name));
     }
 }
 
@@ -139,7 +137,7 @@ void database_needs_announce(const struct learning *learning)
     const struct database *all = learning->worker->resources.databases->all;
     for (const struct database *at = all; at < all + SETUP_DATABASE_COUNT; at++) {
         if (at->is_missing) {
-            lines_caution(learning, "not served", missing_text(learning->texts, at->kind));
+            lines_limit(learning, "not served", missing_text(learning->texts, at->kind));
         } else if (at->is_used) {
             lines_say("server",
                       text_format(learning->texts,

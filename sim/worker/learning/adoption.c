@@ -58,7 +58,7 @@ static void adopt_sample(const struct learning *learning, uint32_t sample)
     if (known != NULL && known->deletes_or_null != NULL) {
         lines_say("deletes", text_format(learning->texts, "a key must be gone after %s", row));
     } else if (!has_effect) {
-        lines_caution(
+        lines_limit(
             learning, "filtered", text_format(learning->texts, "it stores no row like %s", row));
     }
 }
@@ -78,10 +78,10 @@ void adoption_announce(const struct learning *learning)
         text_format(texts, "%s %s", sources[worker->terms.source], source_lines_names(learning)));
     adopt_outputs(learning);
     if (worker->terms.fails_on_batches) {
-        lines_caution(learning,
-                      "batches",
-                      "it keeps failing when messages come together, but not when they come one "
-                      "at a time; only stalls are judged until that is fixed");
+        lines_limit(learning,
+                    "batches",
+                    "it keeps failing when messages come together, but not when they come one "
+                    "at a time; only stalls are judged until that is fixed");
         return;
     }
     lines_say(engine_descriptor_of_worker(&worker->terms)->keeps_state ? "records" : "messages",
@@ -97,23 +97,23 @@ void adoption_announce(const struct learning *learning)
         adopt_sample(learning, i);
     }
     if (learning->file_rows > WORKER_SAMPLES_MAX) {
-        lines_caution(learning,
-                      "samples",
-                      text_format(texts,
-                                  "%u of the file's %" PRIu32 " rows are used",
-                                  WORKER_SAMPLES_MAX,
-                                  learning->file_rows));
+        lines_limit(learning,
+                    "samples",
+                    text_format(texts,
+                                "%u of the file's %" PRIu32 " rows are used",
+                                WORKER_SAMPLES_MAX,
+                                learning->file_rows));
     }
     source_lines_announce(learning);
     if (worker->terms.source == FEED_FUNCTION && !worker->terms.has_no_retries &&
         !worker->surroundings.pushed.function.retries) {
-        lines_caution(
+        lines_limit(
             learning,
             "retries",
             "the verdict assumes that the function is deployed with --retry; otherwise each "
             "failure loses its event (--no-retry checks that)");
     }
     if (learning->lack_or_null != NULL) {
-        lines_caution(learning, "not served", learning->lack_or_null);
+        lines_limit(learning, "not served", learning->lack_or_null);
     }
 }

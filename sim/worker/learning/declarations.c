@@ -1,6 +1,6 @@
 #include "sim/worker/learning/declarations.h"
 
-#include "sim/os/assumptions.h"
+#include "sim/os/questions.h"
 #include "sim/os/words.h"
 #include "sim/worker/learning/lines.h"
 
@@ -92,18 +92,18 @@ static void announce_setup(const struct learning *learning)
     for (const struct setup_entry *at = learning->worker->surroundings.setup.first; at != NULL;
          at = at->next) {
         if (at->kind == SETUP_PROGRAM) {
-            lines_caution(
+            lines_limit(
                 learning,
                 "not judged",
                 text_format(texts, "what it keeps in %s, which never fails or forgets", at->name));
         } else if (at->kind == SETUP_GRPC ||
                    (at->kind == SETUP_RESPONSE &&
                     !words_contain("GET HEAD", bytes_of_text(at->response.method)))) {
-            lines_caution(learning,
-                          "not judged",
-                          text_format(texts,
-                                      "its requests to %s, which it may repeat or leave out",
-                                      at->name));
+            lines_limit(learning,
+                        "not judged",
+                        text_format(texts,
+                                    "its requests to %s, which it may repeat or leave out",
+                                    at->name));
         }
     }
 }
@@ -124,23 +124,22 @@ void declarations_announce(const struct learning *learning)
     struct text_pool *texts = learning->texts;
     if (settings != NULL) {
         lines_say("settings", described_summary(texts, settings));
-        assumptions_add_all(
-            texts, &learning->worker->hosted->type.assumptions, settings->assumptions);
+        questions_add_all(texts, &learning->worker->hosted->type.questions, settings->questions);
     }
     if (settings != NULL && settings->function.concurrency != 0 &&
         !settings->function.is_described) {
-        lines_caution(learning,
-                      "function",
-                      text_format(texts,
-                                  "the verdict assumes %s; --function gives your settings",
-                                  described_summary(texts, settings)));
+        lines_limit(learning,
+                    "function",
+                    text_format(texts,
+                                "the verdict assumes %s; --function gives your settings",
+                                described_summary(texts, settings)));
     }
     if (settings != NULL && settings->queue.has_part_of_request && !settings->queue.has_request &&
         !has_content_type(settings)) {
-        lines_caution(learning,
-                      "headers",
-                      "each task has the Content-Type application/json, which Cloud Tasks does not "
-                      "add; give the task's own headers and url in its httpRequest");
+        lines_limit(learning,
+                    "headers",
+                    "each task has the Content-Type application/json, which Cloud Tasks does not "
+                    "add; give the task's own headers and url in its httpRequest");
     }
     if (learning->worker->surroundings.unjudged_services[0] != '\0') {
         lines_say("accepted",
@@ -149,20 +148,20 @@ void declarations_announce(const struct learning *learning)
                               learning->worker->surroundings.unjudged_services));
     }
     if (resources->has_dead_letters) {
-        lines_caution(learning,
-                      "given up",
-                      "messages went to the subscription's dead-letter topic without any fault");
+        lines_limit(learning,
+                    "given up",
+                    "messages went to the subscription's dead-letter topic without any fault");
     }
     if (resources->has_late_acks) {
-        lines_caution(learning,
-                      "late acks",
-                      text_format(texts,
-                                  "it acknowledged messages after their deadline without any "
-                                  "fault, so Pub/Sub may keep "
-                                  "delivering them; extend the leases, or %s",
-                                  learning->flags->subscription == NULL
-                                      ? "give your deadline with --subscription"
-                                      : "raise ackDeadlineSeconds"));
+        lines_limit(learning,
+                    "late acks",
+                    text_format(texts,
+                                "it acknowledged messages after their deadline without any "
+                                "fault, so Pub/Sub may keep "
+                                "delivering them; extend the leases, or %s",
+                                learning->flags->subscription == NULL
+                                    ? "give your deadline with --subscription"
+                                    : "raise ackDeadlineSeconds"));
     }
     if (resources_queried_table(resources) != NULL) {
         lines_say(

@@ -79,10 +79,10 @@ static void try_repeats(const struct learning *learning)
     const struct observation run = observe(learning, "\"repeats\":\"1/1\"");
     learning->worker->terms.allows_repeats = !run.has_duplicate && !run.has_question;
     if (run.has_duplicate) {
-        lines_caution(learning,
-                      "repeats",
-                      "an event that is published twice, as after a publisher's retry, takes "
-                      "effect twice; to prevent that, deduplicate by a field of the event");
+        lines_limit(learning,
+                    "repeats",
+                    "an event that is published twice, as after a publisher's retry, takes "
+                    "effect twice; to prevent that, deduplicate by a field of the event");
     }
 }
 
@@ -97,12 +97,12 @@ static void try_key_field(const struct learning *learning, uint32_t field)
                             field + 1));
     const char *name = words_printable(learning->texts, bytes_of_text(input->key_fields[field]));
     if (control.has_finding) {
-        lines_caution(learning,
-                      "keys",
-                      text_format(learning->texts,
-                                  "messages that differ only in %s are not tried, since that field "
-                                  "does not show what was stored",
-                                  name));
+        lines_limit(learning,
+                    "keys",
+                    text_format(learning->texts,
+                                "messages that differ only in %s are not tried, since that field "
+                                "does not show what was stored",
+                                name));
         return;
     }
     input->near_fields |= UINT32_C(1) << field;
@@ -164,10 +164,10 @@ void input_trials_run(const struct learning *learning)
     if (learning->worker->surroundings.setup.has_entry_per_message &&
         terms->input.key_field_count > 0) {
         learning->worker->terms.input.key_field_count = 0;
-        lines_caution(learning,
-                      "keys",
-                      "messages that differ in only one of their ids are not tried, since --setup "
-                      "has an entry for each message");
+        lines_limit(learning,
+                    "keys",
+                    "messages that differ in only one of their ids are not tried, since --setup "
+                    "has an entry for each message");
     }
     for (uint32_t i = 0; i < terms->input.key_field_count && !trial_must_stop(learning); i++) {
         try_key_field(learning, i);

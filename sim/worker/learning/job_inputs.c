@@ -2,7 +2,7 @@
 
 #include "reports/timeline.h"
 #include "sim/judge/contents/names.h"
-#include "sim/os/assumptions.h"
+#include "sim/os/questions.h"
 #include "sim/os/words.h"
 #include "sim/worker/learning/lines.h"
 
@@ -35,11 +35,6 @@ static const char *duration_text(struct text_pool *texts, nanos length)
     return text;
 }
 
-static void assume(const struct learning *learning, const char *claim, const char *remedy)
-{
-    assumptions_add(learning->texts, &learning->worker->hosted->type.assumptions, claim, remedy);
-}
-
 static void announce_silent_sink(const struct learning *learning, const char *name)
 {
     struct text_pool *texts = learning->texts;
@@ -50,11 +45,14 @@ static void announce_silent_sink(const struct learning *learning, const char *na
         return;
     }
     lines_say("no rows", text_format(texts, "the sink %s got none, so it is not judged", name));
-    assume(learning,
-           text_format(texts, "the sink %s needs no check", name),
-           text_format(texts,
-                       "add a sample that reaches it, or give --ignore %s",
-                       text_shell_word(texts, text_copy(texts, bare))));
+    lines_ask(learning,
+              (struct report_question){
+                  .id = text_format(texts, "no-rows/%s", text_copy(texts, bare)),
+                  .text = text_format(
+                      texts, "No sample reaches the sink %s. May it stay unchecked?", name),
+                  .remedy = text_format(texts,
+                                        "add a sample that reaches it, or give --ignore %s",
+                                        text_shell_word(texts, text_copy(texts, bare)))});
 }
 
 static void announce_fixed_time(const struct learning *learning)
@@ -69,11 +67,14 @@ static void announce_fixed_time(const struct learning *learning)
         }
     }
     if (fixed.value.size > 0) {
-        assume(learning,
-               text_format(texts,
-                           "%s in the samples, which stands still, is not the job's event time",
-                           text_copy(texts, fixed.value)),
-               text_format(texts, "write %s in its place", fixed.place));
+        lines_ask(learning,
+                  (struct report_question){
+                      .id = "samples/fixed-time",
+                      .text = text_format(texts,
+                                          "The job uses event time, but %s in the samples stands "
+                                          "still. Does its event time come from elsewhere?",
+                                          text_copy(texts, fixed.value)),
+                      .remedy = text_format(texts, "if not, write %s in its place", fixed.place)});
     }
 }
 
@@ -95,20 +96,20 @@ void job_inputs_announce(const struct learning *learning)
                   "its last rows wait for timers, so each run ends by setting its clock forward");
     }
     if (operators->shortest_ttl > 0) {
-        lines_caution(learning,
-                      "state",
-                      text_format(texts,
-                                  "some of it expires after %s, also while the job is down",
-                                  duration_text(texts, operators->shortest_ttl)));
+        lines_limit(learning,
+                    "state",
+                    text_format(texts,
+                                "some of it expires after %s, also while the job is down",
+                                duration_text(texts, operators->shortest_ttl)));
     }
     if (worker->surroundings.setup.kafka.is_transactional &&
         operators->uncommitted_or_null != NULL) {
-        lines_caution(learning,
-                      "isolation",
-                      text_format(texts,
-                                  "%s also reads the rows of aborted transactions; set "
-                                  "isolation.level to read_committed",
-                                  operators->uncommitted_or_null));
+        lines_limit(learning,
+                    "isolation",
+                    text_format(texts,
+                                "%s also reads the rows of aborted transactions; set "
+                                "isolation.level to read_committed",
+                                operators->uncommitted_or_null));
     }
 }
 

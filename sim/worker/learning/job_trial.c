@@ -150,16 +150,15 @@ void job_trial_announce(const struct learning *learning)
     for (const struct flink_graph_line *line = learning->worker->graph.lines; line != NULL;
          line = line->next) {
         if (line->is_caution) {
-            lines_keep_caution(learning, line->label, line->text);
+            lines_keep_limit(learning, line->label, line->text);
         }
     }
     job_inputs_announce(learning);
     if (learning->worker->terms.input.habits.job.needs_drain) {
-        lines_caution(
-            learning,
-            "event time",
-            "its last rows wait for a watermark, so each run ends by draining the job. In "
-            "production, an idle partition or subtask holds them back, unless the source "
-            "has an idle timeout");
+        lines_limit(learning,
+                    "event time",
+                    "its last rows wait for a watermark, so each run ends by draining the job. In "
+                    "production, an idle partition or subtask holds them back, unless the source "
+                    "has an idle timeout");
     }
 }

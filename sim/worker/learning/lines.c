@@ -7,14 +7,19 @@ void lines_say(const char *label, const char *text)
     (void)fprintf(stderr, "  %-11s  %s\n", label, text);
 }
 
-void lines_keep_caution(const struct learning *learning, const char *label, const char *text)
+void lines_keep_limit(const struct learning *learning, const char *label, const char *text)
 {
     struct hosted_type *type = &learning->worker->hosted->type;
-    type->cautions = text_format(learning->texts, "%s%s: %s\n", type->cautions, label, text);
+    type->limits = text_format(learning->texts, "%s%s: %s\n", type->limits, label, text);
 }
 
-void lines_caution(const struct learning *learning, const char *label, const char *text)
+void lines_limit(const struct learning *learning, const char *label, const char *text)
 {
     lines_say(label, text);
-    lines_keep_caution(learning, label, text);
+    lines_keep_limit(learning, label, text);
+}
+
+void lines_ask(const struct learning *learning, struct report_question question)
+{
+    questions_add(learning->texts, &learning->worker->hosted->type.questions, question);
 }

@@ -2,14 +2,18 @@
 #ifndef SIM_WORKER_LEARNING_LINES_H
 #define SIM_WORKER_LEARNING_LINES_H
 
+#include "sim/os/questions.h"
 #include "sim/worker/learning/state.h"
 
 void lines_say(const char *label, const char *text);
 
-/* A caution limits the verdict, so the report has it too. */
-void lines_caution(const struct learning *learning, const char *label, const char *text);
+/* What no run can reach. The report lists it as not tested. */
+void lines_limit(const struct learning *learning, const char *label, const char *text);
 
 /* The same for a line that has been printed. */
-void lines_keep_caution(const struct learning *learning, const char *label, const char *text);
+void lines_keep_limit(const struct learning *learning, const char *label, const char *text);
+
+/* A question that the trial run raises. */
+void lines_ask(const struct learning *learning, struct report_question question);
 
 #endif

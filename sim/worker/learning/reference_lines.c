@@ -54,7 +54,7 @@ static void print_list(const struct learning *learning,
                        const char *label,
                        const struct name_list *list,
                        const char *ending,
-                       bool is_caution)
+                       bool is_limit)
 {
     if (list->count == 0) {
         return;
@@ -64,8 +64,8 @@ static void print_list(const struct learning *learning,
             ? text_format(learning->texts, " and %" PRIu32 " more", list->count - NAMES_SHOWN)
             : "";
     const char *text = text_format(learning->texts, "%s%s%s", list->text, more, ending);
-    if (is_caution) {
-        lines_caution(learning, label, text);
+    if (is_limit) {
+        lines_limit(learning, label, text);
     } else {
         lines_say(label, text);
     }
@@ -240,20 +240,20 @@ static void print_destination(const struct learning *learning,
         text_format(texts, " in %s, which follows earlier messages and is no sum of them", name),
         true);
     if (summary->multiple_max > 1) {
-        lines_caution(learning,
-                      "multiplied",
-                      text_format(texts,
-                                  "it stored %" PRIu32 " equal copies of a row in %s",
-                                  summary->multiple_max,
-                                  name));
+        lines_limit(learning,
+                    "multiplied",
+                    text_format(texts,
+                                "it stored %" PRIu32 " equal copies of a row in %s",
+                                summary->multiple_max,
+                                name));
     }
     if (summary->is_versioned) {
-        lines_caution(learning,
-                      "versions",
-                      text_format(texts,
-                                  "in %s, a later message of a key may take the place of earlier "
-                                  "ones (--require every-version forbids that)",
-                                  name));
+        lines_limit(learning,
+                    "versions",
+                    text_format(texts,
+                                "in %s, a later message of a key may take the place of earlier "
+                                "ones (--require every-version forbids that)",
+                                name));
     }
 }
 
@@ -272,13 +272,13 @@ static void print_output(const struct learning *learning, const struct reference
         print_destination(learning, family, &summary);
     }
     if (family->is_ignored || lines == 0) {
-        lines_caution(learning,
-                      "not judged",
-                      text_format(texts,
-                                  "its %swrites to %s%s",
-                                  summary.totals.count > 0 ? "other " : "",
-                                  name,
-                                  family->is_ignored ? ", as --destination or --ignore says" : ""));
+        lines_limit(learning,
+                    "not judged",
+                    text_format(texts,
+                                "its %swrites to %s%s",
+                                summary.totals.count > 0 ? "other " : "",
+                                name,
+                                family->is_ignored ? ", as --destination or --ignore says" : ""));
         return;
     }
     print_list(learning,

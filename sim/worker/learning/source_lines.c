@@ -2,7 +2,7 @@
 
 #include "sim/judge/contents/names.h"
 #include "sim/judge/learned/reference.h"
-#include "sim/os/assumptions.h"
+#include "sim/os/questions.h"
 #include "sim/os/words.h"
 #include "sim/worker/learning/lines.h"
 #include "sim/worker/learning/samples.h"
@@ -58,14 +58,14 @@ static void announce_first_rows(const struct learning *learning, struct bytes so
         count += at->kind == SETUP_FIRST_ROW && words_equal(source, at->name);
     }
     if (count > 0) {
-        lines_caution(learning,
-                      "first rows",
-                      text_format(learning->texts,
-                                  "%s gets %" PRIu32 " row%s, once, and is read before the input; "
-                                  "later changes, and a race with the input, are not tested",
-                                  words_printable(learning->texts, source),
-                                  count,
-                                  count == 1 ? "" : "s"));
+        lines_limit(learning,
+                    "first rows",
+                    text_format(learning->texts,
+                                "%s gets %" PRIu32 " row%s, once, and is read before the input; "
+                                "later changes, and a race with the input, are not tested",
+                                words_printable(learning->texts, source),
+                                count,
+                                count == 1 ? "" : "s"));
     }
 }
 
@@ -80,7 +80,7 @@ static bool is_written(const struct learning *learning, struct bytes source)
     return output != NULL;
 }
 
-static void assume_silence(const struct learning *learning, struct bytes source)
+static void ask_about_silence(const struct learning *learning, struct bytes source)
 {
     struct text_pool *texts = learning->texts;
     if (feed_is_internal(source) || is_written(learning, source) ||
@@ -89,15 +89,19 @@ static void assume_silence(const struct learning *learning, struct bytes source)
     }
     const char *name =
         words_printable(texts, bytes_of_text(reference_short_name(text_copy(texts, source))));
-    assumptions_add(
-        texts,
-        &learning->worker->hosted->type.assumptions,
-        text_format(texts, "nothing arrives from %s", name),
-        text_format(texts,
-                    "add a sample with \"%s\": \"%s\", or give --ignore %s",
-                    learning->worker->terms.source == FEED_TOPIC ? "@topic" : "@subscription",
-                    name,
-                    name));
+    lines_ask(learning,
+              (struct report_question){
+                  .id = text_format(texts, "not-fed/%s", name),
+                  .text = text_format(
+                      texts,
+                      "It also reads %s, which no sample feeds. May that source stay unchecked?",
+                      name),
+                  .remedy = text_format(
+                      texts,
+                      "add a sample with \"%s\": \"%s\", or give --ignore %s",
+                      learning->worker->terms.source == FEED_TOPIC ? "@topic" : "@subscription",
+                      name,
+                      name)});
 }
 
 void source_lines_announce(const struct learning *learning)
@@ -108,10 +112,10 @@ void source_lines_announce(const struct learning *learning)
         announce_first_rows(learning, others->names[i]);
     }
     if (learning->unfed[0] != '\0') {
-        lines_caution(
+        lines_limit(
             learning, "not fed", text_format(learning->texts, "it also reads %s", learning->unfed));
     }
     for (uint32_t i = 0; i < learning->reading.unfed.count; i++) {
-        assume_silence(learning, learning->reading.unfed.items[i]);
+        ask_about_silence(learning, learning->reading.unfed.items[i]);
     }
 }

@@ -38,10 +38,10 @@ class Observation:
         return [each for run in self.runs for each in run.get("violations", [])]
 
     def ids(self, key: str) -> list[str]:
-        """Of `violations` or `accepted`. Where a finding has no id, its oracles stand for it."""
+        """Of `violations`, `questions` or `accepted`. Oracles stand for a missing id."""
         return sorted(
             (f"{run['table']}: " if "table" in run else "")
-            + (each.get("finding") or "+".join(each["oracles"]))
+            + (each.get("finding") or each.get("question") or "+".join(each["oracles"]))
             for run in self.runs
             for each in run.get(key, [])
             if each.get("runs") != 0 or key == "violations"

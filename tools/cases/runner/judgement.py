@@ -68,6 +68,10 @@ def differences(step: Step, seen: Observation, first: Observation) -> Iterator[s
     if seen.status != expected.status:
         yield f"the status is {seen.status}, expected {expected.status}"
     yield from wrong_findings(step, seen, first)
+    # What a wrong program is asked beside its findings counts only if the row says so.
+    asked = seen.ids("questions")
+    if (expected.questions or expected.status != 1) and asked != sorted(expected.questions):
+        yield f"the questions are {asked}, expected {sorted(expected.questions)}"
     yield from false_premises(seen.result, seen.folder)
     yield from wrong_values(expected.json, seen, first)
     whole = "\n".join([seen.output, *whole_findings(seen)])

@@ -118,13 +118,16 @@ class Session:
         return execution.observe(folder)
 
     def record(self, case: Case, seen: Observation) -> Case:
-        """Pins the findings only if all else is as the row expects."""
-        old, found = case.steps[0], seen.ids("violations")
-        new = replace(old, expected=replace(old.expected, findings=found))
+        """Pins the findings, or else the questions, only if all else is as the row expects."""
+        old = case.steps[0]
+        key = "findings" if seen.violations else "questions"
+        found = seen.ids("violations" if seen.violations else "questions")
+        pinned = replace(old.expected, questions=found, status=old.expected.status or 2)
+        new = replace(old, expected=replace(old.expected, findings=found) if seen.violations else pinned)
         if not found or new == old or any(judgement.differences(new, seen, seen)):
             return case
         with dependencies.locked(self.options.work / "record"):
-            pin(case, found)
+            pin(case, key, found)
         return with_first_step(case, new)
 
     def run_steps(self, case: Case, work: Path) -> Result:

@@ -72,6 +72,7 @@ class Command:
 class Expectation:
     status: int = 0
     findings: list[str] | None = None
+    questions: list[str] = field(default_factory=list)
     harm: str = ""
     same_findings: bool = False
     json: dict[str, object] = field(default_factory=dict)
@@ -198,8 +199,9 @@ def expand(name: str, row: Row) -> Iterator[tuple[str, Row]]:
 
 
 def step_of(row: Row) -> Step:
-    step = Step(build(Command, row), build(Expectation, row))
-    if step.expected.status == 2 and not step.expected.output:
+    usual = {"status": 2 if row.get("questions") else 0}
+    step = Step(build(Command, row), build(Expectation, usual | row))
+    if step.expected.status == 2 and not (step.expected.output or step.expected.questions):
         raise TableError("status 2 needs `output`, or any mistake in the row would pass")
     if any(len(edit) != 2 for edit in step.command.edits):
         raise TableError("an edit is [OLD, NEW]")
@@ -276,15 +278,15 @@ def load(folder: Path = FOLDER) -> Table:
     return table
 
 
-def pin(case: Case, findings: list[str]) -> None:
-    """Writes `findings` into the row of the case, and leaves the rest of its file as it is."""
+def pin(case: Case, key: str, ids: list[str]) -> None:
+    """Writes the ids of `findings` or `questions` into the row of the case, and leaves the rest of its file as it is."""
     text = case.file.read_text(encoding="utf-8")
     header = rf'^\[case\."?{re.escape(case.row)}"?\].*?\n'
     row = re.search(rf"{header}(.*?)(?=^\[+(?:case|dependency)\.|\Z)", text, re.M | re.S)
     if row is None:
         raise TableError(f"{case.file}: no line [case.{case.row}]")
-    line = f"findings = {json.dumps(findings, indent=4 if len(findings) > 1 else None)}\n"
-    old = re.search(r'^findings = \[(?:"[^"]*"|[^]"])*\].*\n?', row[1], re.M)
+    line = f"{key} = {json.dumps(ids, indent=4 if len(ids) > 1 else None)}\n"
+    old = re.search(rf'^{key} = \[(?:"[^"]*"|[^]"])*\].*\n?', row[1], re.M)
     after = re.search(r"(?:^(?:status|oracle) = .*\n)+", row[1], re.M)
     start, end = old.span() if old else (after.end(),) * 2 if after else (0, 0)
     at = row.start(1)

@@ -166,11 +166,11 @@ static void a_setting_that_is_not_applied_is_an_assumption(void **state)
         struct document file = {.texts = &texts, .path = "f"};
         const struct described *source =
             described_subscriptions(&file, document_parse(&file, bytes_of_text(cases[i][0])));
-        assert_non_null(strstr(source->assumptions->claim, cases[i][1]));
-        assert_null(source->assumptions->next);
+        assert_non_null(strstr(source->questions->text, cases[i][1]));
+        assert_null(source->questions->next);
     }
-    assert_non_null(queue_of(&texts, "/", "rateLimits: {novelty: 1}").assumptions);
-    assert_null(queue_of(&texts, "/", QUEUE).assumptions);
+    assert_non_null(queue_of(&texts, "/", "rateLimits: {novelty: 1}").questions);
+    assert_null(queue_of(&texts, "/", QUEUE).questions);
     text_pool_fini(&texts);
 }
 
@@ -205,7 +205,7 @@ static void terraforms_state_and_plan_are_read(void **state)
         assert_string_equal(described_id(queue.name), "q");
         assert_string_equal(described_summary(&texts, &queue),
                             "a deadline of 600 s, a backoff from 100 ms to 3600 s, 7 attempts");
-        assert_null(queue.assumptions);
+        assert_null(queue.questions);
     }
     text_pool_fini(&texts);
 }

@@ -3,7 +3,7 @@
 #include "models/pubsub/filter.h"
 #include "scenarios/read/workers/descriptions/document_google.h"
 #include "scenarios/read/workers/descriptions/settings.h"
-#include "sim/os/assumptions.h"
+#include "sim/os/questions.h"
 #include "sim/os/words.h"
 
 #include <inttypes.h>
@@ -196,13 +196,13 @@ static void refuse_other_messages(struct document *file, const struct document_n
          at != NULL;
          at = at->next) {
         if (settings_get(file, at, "disabled") == NULL) {
-            assumptions_add(
-                file->texts,
-                &file->assumptions,
-                "the samples are the messages as the subscription's transforms leave them",
-                text_format(file->texts,
-                            "if they are, add \"disabled: true\" to each transform in %s",
-                            file->path));
+            questions_add(file->texts,
+                          &file->questions,
+                          (struct report_question){
+                              .id = "setting/messageTransforms",
+                              .text = "The subscription's transforms do not run. Are the samples "
+                                      "the messages as the transforms leave them?",
+                              .remedy = "if not, give samples that are"});
         }
     }
 }
@@ -250,7 +250,7 @@ const struct described *described_subscriptions(struct document *document,
         const bool is_alone = first == NULL && node->next == NULL;
         refuse_unapplied(&own, node);
         source->unapplied_or_null = own.problem_or_null;
-        source->assumptions = own.assumptions;
+        source->questions = own.questions;
         if (is_alone && document->problem_or_null == NULL) {
             document->problem_or_null = own.problem_or_null;
         }

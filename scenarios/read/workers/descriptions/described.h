@@ -28,7 +28,7 @@ struct described {
     bool is_sent_once;
     /* The problem with one subscription of several, which matters only if the worker reads that one. */
     const char *unapplied_or_null;
-    const struct verdict_assumption *assumptions; /* about the settings that are not applied */
+    const struct report_question *questions; /* about the settings that are not applied */
     /* The requests of a push subscription or a queue. */
     struct url url;
     const char *method;

@@ -325,5 +325,5 @@ void described_queue(struct document *document,
             override_url(document, document_get(document, target, "uriOverride"), &queue->url);
         }
     }
-    queue->assumptions = document->assumptions;
+    queue->questions = document->questions;
 }

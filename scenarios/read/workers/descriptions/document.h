@@ -27,14 +27,14 @@ struct document_node {
     const struct document_node *next;
 };
 
-struct verdict_assumption;
+struct report_question;
 
 struct document {
     struct text_pool *texts;
     const char *path;
     bool is_foreign; /* the file is for another program, which may allow tags and repeated keys */
-    const char *problem_or_null;            /* read; it begins with the path */
-    struct verdict_assumption *assumptions; /* read: about settings that a reader did not apply */
+    const char *problem_or_null;       /* read; it begins with the path */
+    struct report_question *questions; /* read: about settings that a reader did not apply */
 };
 
 /* Returns the list of the documents in a text, or in the file at the path, without empty ones. */

@@ -89,7 +89,7 @@ def test_a_hang_names_the_call_and_the_error_before_it(tmp_path: Path) -> None:
 
 
 def test_a_correct_sink_returns_the_report() -> None:
-    assert "check/RestSink: holds" in check(RestSink, "--seeds", "1-40", "--jobs", "1")
+    assert "check/RestSink: no finding" in check(RestSink, "--seeds", "1-40", "--jobs", "1")
 
 
 def test_a_violation_is_an_assertion_with_the_report(tmp_path: Path) -> None:

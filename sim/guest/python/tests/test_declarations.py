@@ -408,7 +408,7 @@ def flags(folder: Path) -> list[str | Path]:
 )
 def test_a_rejected_row_may_be_dropped_or_stop_the_job(sink: Any, tmp_path: Path) -> None:
     rejected = ["--set", "workload.poison.service=1/13"]
-    assert ": holds" in check(sink, "--seeds", "1-8", *rejected, *flags(tmp_path))
+    assert ": no finding" in check(sink, "--seeds", "1-8", *rejected, *flags(tmp_path))
 
 
 @pytest.mark.parametrize(
@@ -426,7 +426,7 @@ def test_a_rejected_row_may_be_dropped_or_stop_the_job(sink: Any, tmp_path: Path
     ],
 )
 def test_a_correct_sink_holds(sink: Any, tmp_path: Path) -> None:
-    assert ": holds" in check(sink, "--seeds", "1-12", *flags(tmp_path))
+    assert ": no finding" in check(sink, "--seeds", "1-12", *flags(tmp_path))
 
 
 def test_letters_without_a_key_are_counted(tmp_path: Path) -> None:
@@ -483,7 +483,7 @@ def test_a_key_must_stay_in_its_partition(tmp_path: Path) -> None:
 def test_a_file_with_repeated_keys_is_a_changelog(tmp_path: Path) -> None:
     rows = tmp_path / "rows.jsonl"
     rows.write_text("".join(f'{{"id": "k{i % 3}", "payload": "v{i % 2}"}}\n' for i in range(20)))
-    assert ": holds" in check(Retractions, "--seeds", "1-8", "--records", rows, *flags(tmp_path))
+    assert ": no finding" in check(Retractions, "--seeds", "1-8", "--records", rows, *flags(tmp_path))
 
 
 class UnversionedFields(Upserts):
@@ -495,7 +495,7 @@ def test_change_events_are_a_changelog_with_the_key_of_the_contract(tmp_path: Pa
     events = tmp_path / "events.jsonl"
     events.write_text("\n".join(json.dumps({"op": o, side: {"id": k}}) for o, side, k in changes))
     arguments = ["--records", str(events), "--seeds", "1-12", *flags(tmp_path)]
-    assert ": holds" in check(Upserts, *arguments)
+    assert ": no finding" in check(Upserts, *arguments)
     with pytest.raises(AssertionError, match="broken: latest-per-key"):
         check(IgnoresDeletes, *arguments)
 
@@ -588,11 +588,11 @@ class CutsMicroseconds(Inserts):
 def test_a_row_of_a_file_that_does_not_fit_may_be_dropped(tmp_path: Path) -> None:
     rows = tmp_path / "rows.jsonl"
     rows.write_text('{"id": 1, "a_INT64": 1}\n{"id": 2, "a_INT64": "many"}\n')
-    assert ": holds" in check(Inserts, "--seeds", "1-4", "--records", rows, *flags(tmp_path))
+    assert ": no finding" in check(Inserts, "--seeds", "1-4", "--records", rows, *flags(tmp_path))
 
 
 def test_a_schema_gives_rows_that_its_table_takes(tmp_path: Path) -> None:
-    assert ": holds" in check(Inserts, "--seeds", "1-8", *flags(tmp_path))
+    assert ": no finding" in check(Inserts, "--seeds", "1-8", *flags(tmp_path))
 
 
 @pytest.mark.parametrize(
@@ -649,4 +649,4 @@ def test_samples_get_empty_null_and_long_values(sink: Any, tmp_path: Path) -> No
 
 @pytest.mark.parametrize("sink", [InsertsSample, NeedsItem])
 def test_samples_get_only_what_the_schema_allows(sink: Any, tmp_path: Path) -> None:
-    assert ": holds" in check(sink, "--seeds", "1-3", *flags(tmp_path))
+    assert ": no finding" in check(sink, "--seeds", "1-3", *flags(tmp_path))

@@ -146,7 +146,7 @@ def test_a_signal_ends_a_check_and_all_that_it_started(tmp_path, phase):
         process.terminate()
         output = process.communicate(timeout=15)[0].decode()  # --hang-after would take longer
     assert process.returncode == -signal.SIGTERM
-    assert ": holds" not in output
+    assert ": no finding" not in output
     assert ("data loss" in output or "seed 1 " in output) == (phase == "SpinningInReport")
     assert not [pid for pid in marker.read_text().split() if Path(f"/proc/{pid}").exists()]
     assert not list(temporary.iterdir())

@@ -129,7 +129,7 @@ def run(sink: Any, folder: Path, *settings: str) -> str:
     [(ProducesInCommitter, SLOW), (ProducesInWriter, "engine.checkpoint.interval=1s")],
 )
 def test_settings_that_agree_hold(sink: Any, setting: str, tmp_path: Path) -> None:
-    assert ": holds" in run(sink, tmp_path, setting)
+    assert ": no finding" in run(sink, tmp_path, setting)
 
 
 @pytest.mark.parametrize(

@@ -232,7 +232,7 @@ def run(sink: type[sinkproof.Sink], out: Path, *flags: str | Path) -> str:
 )
 def test_a_correct_sink_holds(sink: type[sinkproof.Sink], tmp_path: Path) -> None:
     report = run(sink, tmp_path)
-    assert f"{sink.__name__}: holds" in report
+    assert f"{sink.__name__}: no finding" in report
     assert "only keys were compared" not in report
 
 
@@ -269,23 +269,23 @@ def test_an_unreadable_payload_is_not_judged(
     with pytest.raises(RuntimeError, match=f"cannot judge .*{reason}") as error:
         run(sink, tmp_path)
     assert "corrupt data" not in str(error.value)
-    assert ": holds" not in str(error.value)
+    assert ": no finding" not in str(error.value)
 
 
 def test_a_report_says_when_only_keys_were_compared(tmp_path: Path) -> None:
-    assert "caution:    only keys were compared" in run(OnlyKeyInAttribute, tmp_path)
+    assert "not tested: only keys were compared" in run(OnlyKeyInAttribute, tmp_path)
 
 
 def test_a_timestamp_key_stays_a_timestamp_in_generated_rows(tmp_path: Path) -> None:
-    assert "SampledReadings: holds" in run(SampledReadings, tmp_path)
+    assert "SampledReadings: no finding" in run(SampledReadings, tmp_path)
 
 
 def test_a_task_is_rejected_by_a_key_in_its_name(tmp_path: Path) -> None:
     flags = ["--set", "workload.poison.service=1/4"]
-    assert ": holds" in run(TaskWithoutBody, tmp_path, *flags)
+    assert ": no finding" in run(TaskWithoutBody, tmp_path, *flags)
 
 
 def test_a_key_may_have_several_typed_fields(tmp_path: Path) -> None:
     rows = [{"sensor": s, "at": f"2024-03-01T09:0{m}:00+01:00"} for s in "ab" for m in range(4)]
     (tmp_path / "rows.json").write_text(json.dumps(rows))
-    assert "Readings: holds" in run(Readings, tmp_path, "--records", tmp_path / "rows.json")
+    assert "Readings: no finding" in run(Readings, tmp_path, "--records", tmp_path / "rows.json")

@@ -106,7 +106,7 @@ def test_merged_shards_report_what_they_covered_together(tmp_path):
     for shards in ("12", "21"):
         report = run(tmp_path, 0, "merge", *shards)
         assert "never ran:  sink.py:12 (write)\n" in report
-        assert re.search(r"NOT ENSURED.*too late \(3 runs\)", report)
+        assert re.search(r"LIFTED: .*in 3 runs: too late", report)
 
     evidence["conditions"][0]["state"] = "Not ensured"
     (tmp_path / "1").write_text(json.dumps(result))
@@ -146,7 +146,7 @@ def test_a_saved_failure_is_replayed_first_until_it_is_fixed(failed):
     assert "saved failures were replayed, and now pass" in run(failed, 0, *CHECK, "--seeds", "1-2")
 
 
-def test_a_failure_saved_with_other_flags_is_only_a_caution(failed):
+def test_a_failure_saved_with_other_flags_is_only_a_limit(failed):
     report = run(failed, 0, *CHECK, "--seeds", "1-2", "--set", "faults.kinds=order")
     assert "still fails, but only with what this check rules out" in " ".join(report.split())
 

@@ -63,7 +63,7 @@ if not os.path.exists(os.environ["SINKPROOF_START_CACHE"] + "/imports.new"):
         assert os.path.samefile(f"/proc/{process}/exe", "/proc/self/exe"), ancestor
 """
     flags = [*FLAGS, "--seeds", "1-2"]
-    assert "holds" in check_worker("worker.py", *flags, records="rows.jsonl", env={"FIRST": first})
+    assert "no finding" in check_worker("worker.py", *flags, records="rows.jsonl", env={"FIRST": first})
 
 
 def test_a_loss_fails_the_test() -> None:
@@ -102,4 +102,4 @@ def test_a_check_of_the_project_has_its_variables_and_accepted_findings(
     Path("../deaf.accepted.txt").write_text(
         "loss/Publish/error-ignored  known\nloss/Publish/transient-error-ignored  known\n"
     )
-    assert "holds except for" in check_project(*arguments)
+    assert "except for 1 accepted" in check_project(*arguments)

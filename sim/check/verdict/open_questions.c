@@ -1,0 +1,46 @@
+#include "sim/check/verdict/open_questions.h"
+
+#include "reports/question.h"
+#include "scenarios/read/contracts/type.h"
+
+#include <string.h>
+
+static struct report_question *all_of(struct generator *generator)
+{
+    struct session *session = generator->session;
+    struct text_pool *texts = &session->texts;
+    const struct hosted_type *type = hosted_type_of(generator->settings.sink);
+    const struct board *board =
+        session->hosted_or_null == NULL ? NULL : hosted_board(session->hosted_or_null);
+    struct report_question *all = NULL;
+    for (uint32_t i = 0; board != NULL && i < board->question_count; i++) {
+        const struct board_question *at = &board->questions[i];
+        questions_add(
+            texts,
+            &all,
+            (struct report_question){at->id, at->text, at->expected, at->stored, at->remedy, NULL});
+    }
+    questions_add_all(texts, &all, type == NULL ? NULL : type->questions);
+    questions_add_all(texts, &all, generator->questions);
+    return all;
+}
+
+void open_questions_report(struct generator *generator, struct report_run *run)
+{
+    struct text_pool *texts = &generator->session->texts;
+    struct report_accepted *entries = text_memory(texts, run->accepted_count + 1, sizeof *entries);
+    memcpy(entries, run->accepted, run->accepted_count * sizeof *entries);
+    run->accepted = entries;
+    for (const struct report_question *at = all_of(generator); at != NULL; at = at->next) {
+        size_t index = 0;
+        while (index < run->accepted_count && strcmp(entries[index].cause, at->id) != 0) {
+            index++;
+        }
+        if (index < run->accepted_count) {
+            entries[index].is_answer = true;
+        } else {
+            questions_add(texts, &run->questions, *at);
+        }
+    }
+    question_withhold_verdict(run);
+}

@@ -1,0 +1,10 @@
+/* Gathers the questions of a check, and sets aside those that the user has answered. */
+#ifndef SIM_CHECK_VERDICT_OPEN_QUESTIONS_H
+#define SIM_CHECK_VERDICT_OPEN_QUESTIONS_H
+
+#include "sim/check/generator/generator.h"
+
+/* Fill run->questions, mark the entries of run->accepted that answer one, and withhold a pass if one is open. */
+void open_questions_report(struct generator *generator, struct report_run *run);
+
+#endif

@@ -1,0 +1,67 @@
+#include "sim/os/questions.h"
+
+#include "sinks/base/digest.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+#include <string.h>
+
+/* Names that differ only in other letters than ASCII must not share an answer. */
+const char *question_id(struct text_pool *pool, const char *id)
+{
+    CHECK(strchr(id, '/') != NULL);
+    char *plain = text_format(pool, "%s", id);
+    bool needs_digest = strlen(id) >= QUESTION_ID_SIZE;
+    for (char *at = plain; *at != '\0'; at++) {
+        needs_digest |= (unsigned char)*at > 0x7f;
+        *at = isalnum((unsigned char)*at) || strchr("._/", *at) != NULL ? *at : '-';
+    }
+    return needs_digest ? text_format(pool,
+                                      "%.*s-%08" PRIx32,
+                                      (int)(QUESTION_ID_SIZE - sizeof "-ffffffff"),
+                                      plain,
+                                      digest_checksum(bytes_of_text(id)))
+                        : plain;
+}
+
+static const char *copy_or_null(struct text_pool *pool, const char *text_or_null)
+{
+    return text_or_null == NULL || text_or_null[0] == '\0' ? NULL
+                                                           : text_format(pool, "%s", text_or_null);
+}
+
+void questions_add(struct text_pool *pool,
+                   struct report_question **list,
+                   struct report_question question)
+{
+    const char *id = question_id(pool, question.id);
+    while (*list != NULL && strcmp((*list)->id, id) != 0) {
+        list = &(*list)->next;
+    }
+    if (*list == NULL) {
+        *list = text_memory(pool, 1, sizeof(**list));
+        **list = (struct report_question){.id = id,
+                                          .text = text_format(pool, "%s", question.text),
+                                          .expected = copy_or_null(pool, question.expected),
+                                          .stored = copy_or_null(pool, question.stored),
+                                          .remedy = copy_or_null(pool, question.remedy)};
+    }
+}
+
+void questions_add_all(struct text_pool *pool,
+                       struct report_question **list,
+                       const struct report_question *more_or_null)
+{
+    for (const struct report_question *more = more_or_null; more != NULL; more = more->next) {
+        questions_add(pool, list, *more);
+    }
+}
+
+size_t questions_count(const struct report_question *list_or_null)
+{
+    size_t count = 0;
+    for (const struct report_question *at = list_or_null; at != NULL; at = at->next) {
+        count++;
+    }
+    return count;
+}
