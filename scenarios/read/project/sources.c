@@ -10,7 +10,11 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define ENTRIES_MAX     20000u
+#define ENTRIES_MAX 50000u
+/* No reader wants these, so they are not listed and do not count. */
+#define ASSETS                                                                                     \
+    ".png .jpg .jpeg .gif .webp .svg .ico .pdf .mp3 .mp4 .wav .woff .woff2 .ttf .zip .gz "         \
+    ".parquet .avro .csv .txt .log .md .html .css .map .class .pyc .o"
 #define SOURCE_SIZE_MAX ((size_t)1 << 20)
 #define GENERATED                                                                                  \
     "node_modules target build dist out vendor third_party site-packages "                         \
@@ -40,13 +44,13 @@ void project_init(struct project *project, struct text_pool *texts)
         const char *folder = *BUFFER_AT(&folders, const char *, i);
         const char *const *names = NULL;
         const size_t count = folder_names(texts, text_format(texts, "./%s", folder), &names);
-        entries += count;
         for (size_t k = 0; k < count; k++) {
             const char *path = text_format(texts, "%s%s", folder, names[k]);
             struct stat status;
-            if (!is_printable(texts, names[k])) {
+            if (path_ends_in(path, ASSETS) || !is_printable(texts, names[k])) {
                 continue;
             }
+            entries++;
             if (lstat(path, &status) == 0 && S_ISDIR(status.st_mode)) {
                 if (!is_generated(texts, path)) {
                     *BUFFER_ADD(&folders, const char *) = text_format(texts, "%s/", path);

@@ -26,7 +26,8 @@ struct project {
     json_t *known_texts;      /* private */
 };
 
-/* Lists the files. Hidden folders, links to folders and what builds make are left out. */
+/* Lists the files. Those of a folder stand together. Hidden folders, links to folders, assets such as
+ * images, and what builds make are left out. */
 void project_init(struct project *project, struct text_pool *texts);
 void project_fini(struct project *project);
 

@@ -12,8 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define CHECKS_MAX   20u
-#define LEFT_OUT_MAX 5u
+#define CHECKS_MAX 20u
 
 static const char heading[] =
     "# The checks of this project. `sinkproof check` runs them all, and `sinkproof check NAME` "
@@ -29,18 +28,33 @@ static void print_lines(struct text_pool *texts, const char *text)
     }
 }
 
-static void print_left_out(struct text_pool *texts, const struct project_program *program)
+/* What init could not decide or read. */
+static void print_doubts(struct project *project, const struct project_program *program)
 {
-    for (uint32_t i = 0; i < LEFT_OUT_MAX && program != NULL; i++, program = program->next) {
+    struct text_pool *texts = project->texts;
+    (void)fputs(program == NULL ? "" : "These may be workers, but got no check:\n", stdout);
+    for (uint32_t i = 0; i < DOUBTFUL_MAX && program != NULL; i++, program = program->next) {
         print_lines(
             texts,
-            text_format(texts, "  %s may read messages too, but got no check.", program->path));
+            program->words[0] == NULL
+                ? text_format(
+                      texts, "  whatever runs %s: %s.", program->path, program->doubt_or_null)
+                : text_format(texts,
+                              "  %s\n    From %s; %s.",
+                              argv_line(texts, program_command(texts, program)),
+                              program->origin,
+                              program->doubt_or_null));
+    }
+    (void)fputs(program == NULL ? "" : "  and more\n", stdout);
+    print_lines(texts, project->problems);
+    if (!project->is_whole) {
+        (void)puts("  The project has too many files, so the deepest were not looked at.");
     }
 }
 
 static enum status write_file(struct project *project,
                               const struct program_list *programs,
-                              const struct program_list *left_out)
+                              const struct program_list *doubtful)
 {
     struct draft draft = {.project = project,
                           .file = fopen(PROJECT_CONFIG_DEFAULT, "wx"),
@@ -66,14 +80,10 @@ static enum status write_file(struct project *project,
     }
     (void)printf("Wrote " PROJECT_CONFIG_DEFAULT " with these checks:%s\n", draft.names);
     print_lines(project->texts, draft.guesses);
-    print_left_out(project->texts, left_out->first);
-    print_lines(project->texts, project->problems);
     if (program != NULL) {
         (void)printf("  Only the first %u programs got a check.\n", CHECKS_MAX);
     }
-    if (!project->is_whole) {
-        (void)puts("  The project has too many files, so the deepest were not looked at.");
-    }
+    print_doubts(project, doubtful->first);
     (void)puts("next: sinkproof check");
     return STATUS_OK;
 }
@@ -81,7 +91,7 @@ static enum status write_file(struct project *project,
 static enum status describe(struct project *project, const struct options *options)
 {
     struct program_list programs = {0};
-    struct program_list left_out = {0};
+    struct program_list doubtful = {0};
     if (options->argument_count > 0) {
         const size_t count = options->argument_count;
         const char **words = text_memory(project->texts, count + 1, sizeof(*words));
@@ -95,16 +105,21 @@ static enum status describe(struct project *project, const struct options *optio
                                                         .words = words});
     } else {
         programs_find(project, &programs);
-        workers_find(project, &programs, &left_out);
+        workers_find(project, &programs, &doubtful);
     }
     if (programs.first == NULL) {
-        print_lines(project->texts, project->problems);
+        print_doubts(project, doubtful.first);
+        (void)fflush(stdout);
         complain(
-            "init: no worker, Flink job or connector was recognised below this folder; for a "
-            "worker, run sinkproof init -- COMMAND, and for a new project, sinkproof new-sink");
+            "%s",
+            doubtful.first != NULL
+                ? "init: choose the worker's command, and run sinkproof init -- COMMAND"
+                : "init: no worker, Flink job or connector was recognised below this folder; for a "
+                  "worker, run sinkproof init -- COMMAND, and for a new project, sinkproof "
+                  "new-sink");
         return STATUS_USAGE;
     }
-    return write_file(project, &programs, &left_out);
+    return write_file(project, &programs, &doubtful);
 }
 
 /* That template comes with its file, because no guess could find its destination. */

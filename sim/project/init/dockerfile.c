@@ -15,12 +15,14 @@
 struct stage {
     const char *name;
     struct dockerfile image;
+    bool has_own_command;
 };
 
 struct reading {
     struct text_pool *texts;
     struct buffer stages; /* struct stage */
     const struct project_variable *arguments;
+    const struct project_variable *given; /* arguments of the build */
     const char *const *copied;
     const char *runs;
 };
@@ -41,6 +43,20 @@ static const char *take_instruction(struct text_pool *texts, struct bytes *rest)
     const char *instruction = text_copy(texts, buffer_bytes(&joined));
     buffer_fini(&joined);
     return instruction;
+}
+
+/* Takes the here-documents of an instruction off the lines that follow it, which are no instructions. */
+static const char *
+take_documents(struct text_pool *texts, const char *instruction, struct bytes *rest)
+{
+    struct source marks = {texts, "", instruction};
+    const struct bytes start = *rest;
+    const char *end = source_has(&marks, "^(RUN|COPY|ADD|run|copy|add) ") ? "" : NULL;
+    while (end != NULL && (end = source_take(&marks, "[^<]<<-?[\"']?(" IDENTIFIER ")")) != NULL) {
+        while (rest->size > 0 && !words_equal(words_trim(words_split(rest, '\n')), end)) {
+        }
+    }
+    return text_copy(texts, (struct bytes){start.data, start.size - rest->size});
 }
 
 /* NULL unless the text is a JSON array of strings. */
@@ -64,15 +80,22 @@ static const char *const *command_of(struct text_pool *texts, const char *text)
     return words != NULL ? words : argv_join(texts, ARGV("sh", "-c", text), ARGV_NONE);
 }
 
+static struct stage *stage_of(struct reading *reading)
+{
+    return BUFFER_AT(
+        &reading->stages, struct stage, BUFFER_COUNT(&reading->stages, struct stage) - 1);
+}
+
 static struct dockerfile *image_of(struct reading *reading)
 {
-    const uint32_t count = BUFFER_COUNT(&reading->stages, struct stage);
-    return &BUFFER_AT(&reading->stages, struct stage, count - 1)->image;
+    return &stage_of(reading)->image;
 }
 
 static const struct project_variable *known_variables(struct reading *reading)
 {
-    return variables_join(reading->texts, reading->arguments, image_of(reading)->variables);
+    return variables_join(reading->texts,
+                          variables_join(reading->texts, reading->arguments, reading->given),
+                          image_of(reading)->variables);
 }
 
 /* Without the flags that come first, such as --from=build. */
@@ -80,7 +103,8 @@ static const char *const *operands_of(struct reading *reading, const char *text)
 {
     const char *const *words = exec_form(reading->texts, text);
     if (words == NULL) {
-        words = shell_next(&(struct shell){reading->texts, text, known_variables(reading), NULL});
+        words = shell_next(&(struct shell){
+            .texts = reading->texts, .text = text, .variables = known_variables(reading)});
     }
     while (words != NULL && words[0] != NULL && strncmp(words[0], "--", 2) == 0) {
         words++;
@@ -119,7 +143,7 @@ static void set_variables(struct reading *reading, const char *const *words)
     }
 }
 
-static void obey(struct reading *reading, const char *name, const char *text)
+static void obey(struct reading *reading, const char *name, const char *text, const char *documents)
 {
     struct text_pool *texts = reading->texts;
     const char *const *words = operands_of(reading, text);
@@ -131,21 +155,31 @@ static void obey(struct reading *reading, const char *name, const char *text)
         (void)shell_assign(texts, words[0], &reading->arguments);
     } else if (strcasecmp(name, "CMD") == 0) {
         image_of(reading)->command = command_of(texts, text);
+        stage_of(reading)->has_own_command = true;
     } else if (strcasecmp(name, "ENTRYPOINT") == 0) {
-        image_of(reading)->entry_point = command_of(texts, text);
+        struct dockerfile *image = image_of(reading);
+        image->entry_point = command_of(texts, text);
+        /* It removes an inherited CMD. */
+        image->command += stage_of(reading)->has_own_command ? 0 : argv_count(image->command);
     } else if (strcasecmp(name, "RUN") == 0) {
-        reading->runs = text_format(
-            texts, "%s%s\n", reading->runs, shell_expand(texts, known_variables(reading), text));
+        reading->runs = text_format(texts,
+                                    "%s%s\n%s",
+                                    reading->runs,
+                                    shell_expand(texts, known_variables(reading), text),
+                                    documents);
     } else if ((strcasecmp(name, "COPY") == 0 || strcasecmp(name, "ADD") == 0) &&
                strstr(text, "--from") == NULL && argv_count(words) >= 2) {
         reading->copied = argv_join(texts, ARGV(words[0]), reading->copied);
     }
 }
 
-struct dockerfile dockerfile_parse(struct text_pool *texts, const char *text)
+struct dockerfile dockerfile_parse(struct text_pool *texts,
+                                   const char *text,
+                                   const char *target,
+                                   const struct project_variable *arguments)
 {
     const char *const *none = argv_join(texts, ARGV_NONE, ARGV_NONE);
-    struct reading reading = {.texts = texts, .copied = none, .runs = ""};
+    struct reading reading = {.texts = texts, .given = arguments, .copied = none, .runs = ""};
     begin_stage(&reading, none);
     struct bytes rest = bytes_of_text(text);
     for (uint32_t i = 0; i < INSTRUCTIONS_MAX && rest.size > 0; i++) {
@@ -153,13 +187,20 @@ struct dockerfile dockerfile_parse(struct text_pool *texts, const char *text)
         const size_t size = strcspn(instruction, " \t");
         obey(&reading,
              text_format(texts, "%.*s", (int)size, instruction),
-             instruction + size + strspn(instruction + size, " \t"));
+             instruction + size + strspn(instruction + size, " \t"),
+             take_documents(texts, instruction, &rest));
     }
     struct dockerfile image = *image_of(&reading);
-    for (uint32_t i = BUFFER_COUNT(&reading.stages, struct stage);
-         i > 0 && image.command[0] == NULL && image.entry_point[0] == NULL;
-         i--) {
-        image = BUFFER_AT(&reading.stages, struct stage, i - 1)->image;
+    bool has_target = target[0] == '\0';
+    for (uint32_t i = 0; i < BUFFER_COUNT(&reading.stages, struct stage) && !has_target; i++) {
+        const struct stage *stage = BUFFER_AT(&reading.stages, struct stage, i);
+        has_target = strcasecmp(stage->name, target) == 0;
+        image = has_target ? stage->image : image;
+    }
+    if (!has_target) {
+        image.doubt_or_null = text_format(texts, "its Dockerfile has no stage %s", target);
+    } else if (rest.size > 0 || source_has(&(struct source){texts, "", text}, "^# *escape *= *`")) {
+        image.doubt_or_null = "its Dockerfile is too long, or has another escape character";
     }
     image.copied = reading.copied;
     image.runs = reading.runs;

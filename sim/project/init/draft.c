@@ -2,8 +2,8 @@
 
 #include "sim/os/files.h"
 #include "sim/os/words.h"
+#include "sim/project/init/environment.h"
 #include "sim/project/init/samples.h"
-#include "sim/project/init/workers.h"
 
 #include <ctype.h>
 #include <fnmatch.h>
@@ -102,7 +102,7 @@ static void write_new(struct draft *draft, const char *path, const char *text)
 
 static void put_samples(struct draft *draft, const struct project_program *program)
 {
-    const struct samples samples = samples_find(draft->project, program->module);
+    const struct samples samples = samples_find(draft->project, program);
     const char *path = samples.kind == SAMPLES_READY
                            ? samples.origin
                            : text_format(draft->project->texts, "%s.samples.jsonl", draft->name);
@@ -121,6 +121,8 @@ static void put_samples(struct draft *draft, const struct project_program *progr
         GUESS(draft,
               "They are sent as Avro. For a schema registry's header, add @ID to the schema.");
         draft_set(draft, "message-schema", samples.origin);
+    } else if (samples.kind == SAMPLES_AVRO_AS_JSON) {
+        GUESS(draft, "They are sent as JSON. For Avro, set `message-schema` to that file.");
     } else if (samples.kind == SAMPLES_PROTOBUF) {
         GUESS(draft,
               "They are sent as JSON. For protobuf, set `message-schema` to a descriptor set.");
@@ -140,17 +142,16 @@ static void put_build(struct draft *draft, const struct project_program *program
 
 static void put_variables(struct draft *draft, const struct project_program *program)
 {
-    const char *unset =
-        program->origin == NULL ? "" : worker_unset_variables(draft->project, program);
-    if (program->variables_origin_or_null != NULL) {
-        GUESS(draft, "Its variables come from %s.", program->variables_origin_or_null);
-    }
+    const char *unset = environment_unset(draft->project->texts, program);
     if (unset[0] != '\0') {
         GUESS(draft, "Its code reads these variables, which `env` may need to set:%s", unset);
     }
     (void)fputs(program->variables == NULL ? "    # env: {TABLE: shop.orders}\n" : "    env:\n",
                 draft->file);
     for (const struct project_variable *at = program->variables; at != NULL; at = at->next) {
+        if (variables_value(program->variables, at->name) != at->value) {
+            continue;
+        }
         (void)fputs("      ", draft->file);
         put_word(draft, at->name);
         (void)fputs(": ", draft->file);
@@ -191,11 +192,7 @@ static void put_tables(struct draft *draft, const struct project_program *progra
 static void put_worker(struct draft *draft, const struct project_program *program)
 {
     struct text_pool *texts = draft->project->texts;
-    const char *const *words =
-        program->folder[0] == '\0'
-            ? program->words
-            : argv_join(
-                  texts, ARGV("env", "-C", path_join(texts, program->folder, ".")), program->words);
+    const char *const *words = program_command(texts, program);
     put_comment(draft, "A worker. For more keys, see `sinkproof help worker`.");
     if (program->origin != NULL) {
         GUESS(draft,
@@ -203,9 +200,17 @@ static void put_worker(struct draft *draft, const struct project_program *progra
               program->is_declared ? "taken" : "a guess",
               program->origin,
               argv_line(texts, words));
-        if (program->reader_or_null == NULL) {
-            GUESS(draft, "No code that reads messages was recognised, so it may be no worker.");
-        }
+    }
+    const char *declared = program->declared_or_null;
+    if (declared != NULL &&
+        strcmp(declared + strcspn(declared, " "),
+               argv_line(texts, words) + strcspn(argv_line(texts, words), " ")) != 0) {
+        GUESS(draft, "It stands for: %s", declared);
+    }
+    for (struct bytes rest =
+             bytes_of_text(program->notes_or_null != NULL ? program->notes_or_null : "");
+         rest.size > 0;) {
+        put_guess(draft, text_copy(texts, words_split(&rest, '\n')));
     }
     if (program->new_path_or_null != NULL) {
         GUESS(draft, "The new file %s serves the function.", program->new_path_or_null);
@@ -324,6 +329,8 @@ static const char *name_of(struct draft *draft, const struct project_program *pr
     }
     if (program->function_or_null != NULL && program->main_class_or_null == NULL) {
         start = program->function_or_null;
+    } else if (program->manifest_or_null != NULL && program->module[0] != '\0') {
+        start = path_stem(texts, program->module);
     } else if (words_contain(PLAIN_NAMES, bytes_of_text(start)) && folder[0] != '\0' &&
                !words_contain(PLAIN_NAMES, bytes_of_text(folder))) {
         start = folder;

@@ -1,5 +1,5 @@
 /* Workers in Go. Each is built once, because `go run` would compile at every start. */
-#include "sim/os/files.h"
+#include "sim/os/words.h"
 #include "sim/project/init/language.h"
 #include "sim/project/init/shell.h"
 
@@ -60,7 +60,6 @@ static void add_function(struct project *project,
     if (name == NULL) {
         return;
     }
-    program.is_function = true;
     program.origin = text_format(texts, "the function in %s", program.path);
     program.variables = variables_with(texts, NULL, "FUNCTION_TARGET", program.function_or_null);
     if (server != NULL) {
@@ -81,10 +80,10 @@ static void add_function(struct project *project,
     added->build_or_null = text_format(texts, "go mod tidy && %s", added->build_or_null);
 }
 
-static void infer(struct project *project,
-                  const struct source *source,
-                  const char *module,
-                  struct program_list *programs)
+static void infer_file(struct project *project,
+                       const struct source *source,
+                       const char *module,
+                       struct program_list *programs)
 {
     struct text_pool *texts = project->texts;
     const char *package = path_folder(texts, source->path);
@@ -95,6 +94,9 @@ static void infer(struct project *project,
             : NULL;
     if (registered != NULL) {
         program.function_or_null = strchr(registered, '"') + 1;
+        program.is_declared = true;
+        /* An HTTP function may serve anything. */
+        program.reader_or_null = registered[0] == 'C' ? source->path : NULL;
         add_function(project, programs, true, program);
     } else if (source_mentions(source, "func main(") && source_has(source, "^package main")) {
         program.origin = text_format(texts, "the main package in %s", source->path);
@@ -102,38 +104,126 @@ static void infer(struct project *project,
             source_mentions(source, "funcframework.Register")) {
             (void)add(project, programs, package, program);
         }
-    } else if (strcmp(package, module) == 0 && !source_has(source, "^package main")) {
+    } else if (strcmp(package, module) == 0 && source_mentions(source, "Message) error") &&
+               !source_has(source, "^package main")) {
         program.function_or_null = source_find(source,
                                                "^func ([A-Z][A-Za-z0-9_]*)\\([a-z_]+ "
                                                "context\\.Context, [a-z]+ \\*?[A-Za-z.]*Message\\) "
                                                "error");
         if (program.function_or_null != NULL) {
+            program.reader_or_null = source->path;
             add_function(project, programs, false, program);
         }
     }
 }
 
-/* The package that a `go build` or `go run` names, if it is a `go run` or makes this binary; else NULL. */
-static const char *package_of(const char *const *words, const char *binary)
+static void infer(struct project *project, struct code module, struct program_list *programs)
 {
-    while (words[0] != NULL && strcmp(words[0], "go") != 0) {
-        words++;
+    for (size_t i = 0; i < module.count; i++) {
+        infer_file(project, &module.files[i].source, module.files[i].module, programs);
     }
-    if (words[0] == NULL || words[1] == NULL) {
-        return NULL;
-    }
-    bool fits = strcmp(words[1], "run") == 0;
-    const char *package = NULL;
-    for (words += 2; words[0] != NULL; words++) {
-        if (strcmp(words[-1], "-o") == 0) {
-            fits = strcmp(path_name(words[0]), binary) == 0;
-        } else if (package == NULL && words[0][0] != '-' &&
-                   (words[0][0] == '.' || strchr(words[0], '/') != NULL ||
-                    path_ends_in(words[0], ".go"))) {
-            package = words[0];
+}
+
+/* A `go build`, `go install` or `go run`. */
+struct go_build {
+    const char *const *before; /* variables */
+    const char *const *flags;  /* without -o */
+    const char *output;
+    const char *package; /* a folder */
+    const char *const *arguments;
+};
+
+static bool parse_build(struct text_pool *texts, const char *const *words, struct go_build *build)
+{
+    *build = (struct go_build){argv_join(texts, ARGV_NONE, ARGV_NONE),
+                               argv_join(texts, ARGV_NONE, ARGV_NONE),
+                               "",
+                               "./",
+                               NULL};
+    for (; words[0] != NULL && strcmp(words[0], "go") != 0; words++) {
+        /* The check runs on this machine, whatever the image is for. */
+        if (path_is_in(words[0], "CGO_ENABLED=") || path_is_in(words[0], "GOEXPERIMENT=")) {
+            build->before = argv_join(texts, build->before, ARGV(words[0]));
         }
     }
-    return !fits ? NULL : package != NULL ? package : ".";
+    if (argv_count(words) < 2 || !words_contain("build install run", bytes_of_text(words[1]))) {
+        return false;
+    }
+    for (words += 2; words[0] != NULL && words[0][0] == '-'; words++) {
+        const char *name = words[0] + strspn(words[0], "-");
+        const bool has_value =
+            words[1] != NULL &&
+            words_contain("o tags ldflags gcflags asmflags mod installsuffix buildmode p pgo",
+                          bytes_of_text(name));
+        if (has_value && strcmp(name, "o") == 0) {
+            build->output = path_name(words[1]);
+        } else if (!path_is_in(name, "o=")) {
+            build->flags =
+                argv_join(texts, build->flags, ARGV(words[0], has_value ? words[1] : NULL));
+        }
+        words += has_value ? 1 : 0;
+    }
+    if (words[0] != NULL) {
+        build->package = path_ends_in(words[0], ".go") ? path_folder(texts, words[0])
+                                                       : text_format(texts, "%s/", words[0]);
+        for (words++; words[0] != NULL && path_ends_in(words[0], ".go"); words++) {
+        }
+    }
+    build->arguments = words;
+    return true;
+}
+
+/* The build of a launch's binary: the one with that output, or else its image's only one. */
+static bool find_build(struct text_pool *texts, const struct launch *launch, struct go_build *build)
+{
+    if (parse_build(texts, launch->words, build)) {
+        return true;
+    }
+    struct shell builds = {.texts = texts, .text = launch->builds};
+    size_t count = 0;
+    for (const char *const *words = shell_next(&builds); words != NULL;
+         words = shell_next(&builds)) {
+        struct go_build found;
+        if (parse_build(texts, words, &found) && strchr(found.package, '@') == NULL) {
+            *build = found;
+            build->arguments = launch->words + 1;
+            if (strcmp(found.output, path_name(launch->words[0])) == 0) {
+                return true;
+            }
+            count++;
+        }
+    }
+    return count == 1 && launch->whole_or_null == NULL &&
+           !words_contain("air make reflex CompileDaemon dlv", bytes_of_text(launch->words[0]));
+}
+
+/* The main package that a launch means: by its build, by its binary's name, or as the only one that its image can have. */
+static const struct project_program *meant(struct text_pool *texts,
+                                           const struct launch *launch,
+                                           const struct project_program *inferred_or_null,
+                                           const struct go_build *build_or_null)
+{
+    for (const char *const *folder = launch->folders; *folder != NULL; folder++) {
+        const struct project_program *only = NULL;
+        size_t count = 0;
+        for (const struct project_program *at = inferred_or_null; at != NULL; at = at->next) {
+            const char *own = path_folder(texts, at->path);
+            if (!path_is_in(own, *folder)) {
+                continue;
+            }
+            if (build_or_null != NULL
+                    ? strcmp(own, path_join(texts, *folder, build_or_null->package)) == 0
+                    : strcmp(path_stem(texts, own), path_name(launch->words[0])) == 0) {
+                return at;
+            }
+            only = at;
+            count++;
+        }
+        if (count == 1 && (build_or_null != NULL || strstr(launch->builds, "make") != NULL)) {
+            return only;
+        }
+    }
+    return NULL;
 }
 
 static void adopt(struct project *project,
@@ -142,44 +232,58 @@ static void adopt(struct project *project,
                   struct program_list *programs)
 {
     struct text_pool *texts = project->texts;
-    const char *binary = path_name(launch->words[0]);
-    const char *package = package_of(launch->words, "");
-    const char *const *arguments = launch->words + 1;
-    for (const char *const *word = arguments; package != NULL && *word != NULL; word++) {
-        arguments = *word == package ? word + 1 : arguments;
+    struct go_build build;
+    const bool has_build = find_build(texts, launch, &build);
+    const struct project_program *found =
+        meant(texts, launch, inferred_or_null, has_build ? &build : NULL);
+    if (found == NULL) {
+        return;
     }
-    struct shell builds = {.texts = texts, .text = launch->builds};
-    for (const char *const *words = shell_next(&builds); words != NULL && package == NULL;
-         words = shell_next(&builds)) {
-        package = package_of(words, binary);
-    }
-    if (package != NULL) {
-        package = path_ends_in(package, ".go") ? path_folder(texts, package)
-                                               : text_format(texts, "%s/", package);
-    }
-    for (const char *const *folder = launch->folders; *folder != NULL; folder++) {
-        for (const struct project_program *at = inferred_or_null; at != NULL; at = at->next) {
-            const char *own = path_folder(texts, at->path);
-            if (package != NULL
-                    ? strcmp(own, path_join(texts, *folder, package)) == 0
-                    : path_is_in(own, *folder) && strcmp(path_stem(texts, own), binary) == 0) {
-                program_list_add(texts, programs, *at)->words =
-                    argv_join(texts, at->words, arguments);
-                return;
-            }
-        }
+    struct project_program *program = program_list_add(texts, programs, *found);
+    program->words =
+        argv_join(texts, found->words, has_build ? build.arguments : launch->words + 1);
+    const struct source makefile = project_source_in(project, found->module, "Makefile");
+    if (has_build && found->new_path_or_null == NULL) {
+        const char *package =
+            text_format(texts, "./%s", path_folder(texts, found->path) + strlen(found->module));
+        const char *const *words =
+            argv_join(texts, argv_join(texts, build.before, ARGV("go", "build")), build.flags);
+        program->build_or_null =
+            argv_line(texts, argv_join(texts, words, ARGV("-o", found->words[0], package)));
+    } else if (source_mentions(&makefile, "-tags|-X ")) {
+        program->doubt_or_null =
+            text_format(texts, "%s builds it with flags that were not understood", makefile.path);
     }
 }
+
+static const struct sign signs[] = {
+    {".Receive(", "pubsub|ubscription"},
+    {"NewConsumer(", "afka|sarama"},
+    {"NewConsumerGroup", NULL},
+    {"kafka.NewReader(", NULL},
+    {"ConsumeClaim(", NULL},
+    {"ConsumePartition(", NULL},
+    {"PollFetches(", NULL},
+    {"PollRecords(", NULL},
+    {"FetchMessage(", NULL},
+    {"ReadMessage(", "afka"},
+    {".Subscribe(", NULL},
+    {".PSubscribe(", NULL},
+    {"SubscribeTopics(", NULL},
+    {".Consume(", NULL},
+    {"ReceiveMessage(", NULL},
+    {".Pull(", "pubsub"},
+    {"json:\"message", "json:\"subscription"},
+    {0},
+};
 
 const struct language language_go = {
     .endings = ".go",
     .manifests = MANIFESTS,
-    .reads = ".Receive(|NewConsumer|NewReader(kafka.|kafka.NewReader(|ConsumeClaim(|"
-             "ConsumePartition(|PollFetches(|PollRecords(|FetchMessage(|.Subscribe(|.PSubscribe(|"
-             "SubscribeTopics(|.Consume(|ReceiveMessage(|NewSubscriberClient(",
-    .may_read = "json:\"message|ReadMessage(",
-    .import_or_null = "^((import +)?[ \t]*[A-Za-z0-9_.]* *\"[^\"]*/[^\"]*)\"",
-    .variables = {"Getenv\\(\"(" IDENTIFIER ")\"\\)"},
+    .signs = signs,
+    .imports = "/",
+    .arguments = "cobra|urfave/cli|kingpin|os.Args[|.Execute()",
+    .variable = "Getenv\\(\"(" IDENTIFIER ")\"\\)",
     .infer = infer,
     .adopt = adopt,
 };

@@ -7,9 +7,11 @@
 #include "sinks/base/test.h"
 
 #define PYTHON_READER "def read():\n    return KafkaConsumer('orders')\n"
+#define PYTHON_MAIN   "KafkaConsumer('orders')\nrun()\n"
 #define NODE_READER   "exports.start = () => subscription.on('message', store);\n"
 #define GO_READER     "package orders\nfunc Run() { subscription.Receive(ctx, store) }\n"
-#define GO_MAIN(name) "package main\nimport \"example.com/shop/" name "\"\nfunc main() {}\n"
+#define GO_MAIN(name)                                                                              \
+    "package main\nimport \"example.com/shop/" name "\"\nfunc main() { " name ".Run() }\n"
 #define JAVA_MAIN                                                                                  \
     "package shop;\nclass App { public static void main(String[] a) { new Orders(); } }"
 #define JAVA_READER "package shop;\nclass Orders { KafkaConsumer<String, String> consumer; }"
@@ -26,15 +28,20 @@ struct example {
     const char *written[5]; /* parts of sinkproof.yaml or of the samples; it has one check */
 };
 
-static void try_examples(struct workshop *workshop, const struct example *examples, size_t count)
+static void write_project(struct workshop *workshop, const struct example *example)
 {
     struct text_pool *texts = &workshop->texts;
+    workshop_must(workshop, "rm -rf p", 0);
+    for (const char *const *file = example->files; *file != NULL; file += 2) {
+        workshop_must(workshop, text_format(texts, "mkdir -p $(dirname p/%s)", file[0]), 0);
+        workshop_write(workshop, text_format(texts, "p/%s", file[0]), file[1]);
+    }
+}
+
+static void try_examples(struct workshop *workshop, const struct example *examples, size_t count)
+{
     for (const struct example *example = examples; example < examples + count; example++) {
-        workshop_must(workshop, "rm -rf p", 0);
-        for (const char *const *file = example->files; *file != NULL; file += 2) {
-            workshop_must(workshop, text_format(texts, "mkdir -p $(dirname p/%s)", file[0]), 0);
-            workshop_write(workshop, text_format(texts, "p/%s", file[0]), file[1]);
-        }
+        write_project(workshop, example);
         workshop_must(workshop, "cd p && $SINKPROOF init && cat sinkproof.yaml *.jsonl", 0);
         for (const char *const *part = example->written; *part != NULL; part++) {
             workshop_says(workshop, *part);
@@ -55,21 +62,20 @@ static void a_declared_command_is_moved_out_of_its_container(void **state)
           "  # why\n  LEVEL=\"very high\"\nFROM base\nENTRYPOINT [\"tini\", \"--\"]\n"
           "CMD exec gunicorn --bind :$PORT main:app >/dev/null 2>&1\n",
           "main.py",
-          "app = Flask('a')\nrequest.json['message']\n"},
+          "app = Flask('a')\nb64decode(request.json['message'])\n"},
          {"command is taken from Dockerfile: gunicorn --bind :8080 main:app\n",
+          "were left out: PYTHONPATH\n",
           "env:\n      TABLE: shop.orders\n      LEVEL: \"very high\"\n"}},
         {{"deploy/Dockerfile",
           "FROM python\nCOPY orders/ .\nCMD [\"/start.sh\", \"-v\"]\n",
           "deploy/start.sh",
-          "set -e\nif true; then python migrate.py; fi\nexport A=${B:-c}\nexec python -u run.py "
+          "set -e\necho starting\nexport A=${B:-c}\nexec python -u run.py "
           "\"$@\"\n",
           "orders/run.py",
-          "import source\n",
-          "orders/migrate.py",
-          "main()\n",
+          "import source\nsource.read()\n",
           "orders/source.py",
           PYTHON_READER},
-         {"command: [env, \"-C\", orders, python3, run.py, \"-v\"]\n", "A: c\n"}},
+         {"command: [env, \"-C\", orders, python3, \"-u\", run.py, \"-v\"]\n", "A: c\n"}},
         {{"compose.yaml",
           "services:\n  a: {build: ., command: python api.py}\n"
           "  b: {build: {context: .}, command: [python, -m, shop.take], environment: [TOPIC=t]}\n",
@@ -83,14 +89,53 @@ static void a_declared_command_is_moved_out_of_its_container(void **state)
         {{"Procfile",
           "web: node api.js\nworker: cross-env QUEUE=q npm run take -- --fast\n",
           "package.json",
-          "{\"scripts\": {\"take\": \"nodemon --watch lib take.js\"}}",
+          "{\"scripts\": {\"take\": \"node --no-warnings take.js\"}}",
           "api.js",
           "listen();\n",
           "take.js",
           "require('./lib/orders').start();\n",
           "lib/orders.js",
           NODE_READER},
-         {"command: [node, take.js]\n", "QUEUE: q\n"}},
+         {"command: [node, \"--no-warnings\", take.js, \"--fast\"]\n", "QUEUE: q\n"}},
+        {{"compose.yaml",
+          "services:\n  w: {build: {context: ., target: a, args: {ACK: late}}, env_file: [w.conf, "
+          ".env]}\n",
+          "w.conf",
+          "MODE=very fast # why\nPASSWORD=x\n",
+          ".env",
+          "A=b\n",
+          "Dockerfile",
+          "FROM p AS base\nCMD [\"bash\"]\nFROM base AS a\nARG ACK=early\nENV ACK=$ACK "
+          "MODE=slow\nRUN python <<END\nfrom a import b\nEND\nENTRYPOINT [\"python\", \"-O\", "
+          "\"/app/w.py\"]\nFROM a\nCMD [\"--debug\"]\n",
+          "w.py",
+          PYTHON_MAIN},
+         {"command: [python3, \"-O\", w.py]\n",
+          "ACK: late\n      MODE: \"very fast\"\n    ",
+          "were not copied: PASSWORD .env\n"}},
+        {{"package.json",
+          "{\"scripts\": {\"prestart\": \"node migrate.js\", \"start\": \"node w.js\"}}",
+          "migrate.js",
+          "migrate();\n",
+          "w.js",
+          NODE_READER},
+         {"command: [npm, run, start]\n"}},
+        {{"Dockerfile",
+          "FROM p\nCMD [\"./start.sh\"]\n",
+          "start.sh",
+          "#!/bin/bash\npython migrate.py\nexec python w.py\n",
+          "w.py",
+          PYTHON_MAIN},
+         {"command: [bash, start.sh]\n"}},
+        {{"Procfile",
+          "web: python web.py\nother: python other.py\n",
+          "web.py",
+          "import bus\nbus.send()\n",
+          "other.py",
+          "import bus\nbus.listen()\n",
+          "bus.py",
+          PYTHON_READER "def listen():\n    read()\ndef send():\n    pass\n"},
+         {"command: [python3, other.py]\n"}},
         {{"package.json",
           "{\"scripts\": {\"build\": \"tsc\", \"start\": \"npm run build && node dist/main.js\"}}",
           "src/main.ts",
@@ -109,14 +154,15 @@ static void a_declared_command_is_moved_out_of_its_container(void **state)
           GO_MAIN("orders"),
           "orders/run.go",
           GO_READER},
-         {"command: [bin/take, \"--fast\"]\n", "run: go build -o bin/take ./cmd/take/\n"}},
+         {"command: [bin/take, \"--fast\"]\n",
+          "run: go build -ldflags '-s -w' -o bin/take ./cmd/take/\n"}},
         {{"Dockerfile",
           "FROM java\nCOPY target/*.jar /a.jar\nCMD java -Xmx1g -Dmode=fast $OPTS -jar /a.jar "
           "now\n",
           "pom.xml",
           POM("maven-shade-plugin", "<mainClass>${main}</mainClass>"),
           JAVA_FILES},
-         {"command: [java, \"-Dmode=fast\", \"-jar\", target/orders-2.jar, now]\n"}},
+         {"command: [java, \"-Xmx1g\", \"-Dmode=fast\", \"-jar\", target/orders-2.jar, now]\n"}},
     };
     try_examples(*state, examples, ARRAY_COUNT(examples));
 }
@@ -134,7 +180,7 @@ static void a_manifest_names_what_is_built(void **state)
         {{"pom.xml", POM("quarkus-maven-plugin", ""), "src/main/java/Orders.java", JAVA_READER},
          {"java -jar target/quarkus-app/quarkus-run.jar\n"}},
         {{"pom.xml",
-          POM("quarkus-maven-plugin", ""),
+          POM("quarkus-maven-plugin", "camel"),
           "src/main/java/Step.java",
           "import org.apache.camel.Processor;",
           "src/main/resources/route.yaml",
@@ -179,7 +225,7 @@ static void without_a_declaration_the_command_is_called_a_guess(void **state)
           ".env.example",
           "TOPIC=orders # why\n"},
          {"a guess from the main program in shop/run.py: python3 -m shop.run\n",
-          "may need to set: TABLE\n    env:\n      TOPIC: orders\n"}},
+          "may need to set: TABLE\n    env:\n      TOPIC: orders\n    "}},
         {{"main.py", "def store(event, context):\n    pass\n"},
          {"--source main.py --target store --signature-type event\n"}},
         {{"package.json", "{}", "index.js", "functions.cloudEvent('store', (event) => {});\n"},
@@ -196,15 +242,71 @@ static void without_a_declaration_the_command_is_called_a_guess(void **state)
           "f.go",
           "package shop\nfunc init() { functions.CloudEvent(\"Store\", store) }\n"},
          {"new file cmd/local-function/main.go", "FUNCTION_TARGET: Store\n"}},
-        {{"Procfile", "web: python serve.py\n", "serve.py", "serve()\n", "compose.yaml", "a: ["},
-         {"so it may be no worker", "Not read: compose.yaml:"}},
+        {{"w.py", PYTHON_MAIN, "compose.yaml", "a: ["}, {"Not read: compose.yaml:"}},
+    };
+    try_examples(*state, examples, ARRAY_COUNT(examples));
+}
+
+static void in_doubt_it_lists_the_candidates_and_asks(void **state)
+{
+    static const struct example examples[] = {
+        {{"a.py", PYTHON_MAIN, "b.py", PYTHON_MAIN},
+         {"  python3 a.py\n", "  python3 b.py\n", "no file declares it"}},
+        {{"w.py", PYTHON_MAIN "sys.argv[1]\n"}, {"it may need arguments"}},
+        {{"w.py", PYTHON_MAIN, "Dockerfile", "FROM p\nCMD [\"supervisord\"]\n"},
+         {"not understood: supervisord"}},
+        {{"w.py", PYTHON_MAIN, "Procfile", "w: python w.py --config /etc/w.ini\n"},
+         {"/etc/w.ini may exist only in its image"}},
+        {{"w.py", PYTHON_MAIN, "Procfile", "w: /opt/setup && python w.py\n"},
+         {"a script that needs its image"}},
+        {{"Procfile",
+          "a: python a.py\nb: python b.py\n",
+          "a.py",
+          "from bus import read\n",
+          "b.py",
+          "from bus import read\n",
+          "bus.py",
+          PYTHON_READER},
+         {"it shares bus.py with other programs"}},
+        {{"Procfile",
+          "web: python web.py\n",
+          "web.py",
+          "import bus\nbus.send()\n",
+          "bus.py",
+          PYTHON_READER},
+         {"its imports lead to no code that reads messages"}},
+        {{"bus.py", PYTHON_READER}, {"whatever runs bus.py"}},
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(examples); i++) {
+        write_project(*state, &examples[i]);
+        workshop_must(*state, "cd p && $SINKPROOF init", 2);
+        workshop_says(*state, "run sinkproof init -- COMMAND");
+        for (const char *const *part = examples[i].written; *part != NULL; part++) {
+            workshop_says(*state, *part);
+        }
+        workshop_must(*state, "test ! -e p/sinkproof.yaml", 0);
+    }
+}
+
+static void gradles_comments_name_no_version(void **state)
+{
+    static const struct example examples[] = {
+        {{"build.gradle",
+          "/* Before:\next.flinkVersion = '1.18.1'\n*/\n",
+          "gradle.properties",
+          "flinkVersion=2.1.0\n",
+          "src/main/Job.java",
+          "public class Job { public static void main(String[] a) { StreamExecutionEnvironment e; "
+          "} }"},
+         {"flink: \"2.1.0\"\n"}},
     };
     try_examples(*state, examples, ARRAY_COUNT(examples));
 }
 
 static void samples_come_from_fixtures_or_schemas(void **state)
 {
-#define WORKER "w.py", "KafkaConsumer('a')\nrun()\n"
+#define WORKER "w.py", PYTHON_MAIN
+#define AVRO   "{\"type\": \"record\", \"fields\": [{\"name\": \"id\", \"type\": \"string\"}]}"
     static const struct example examples[] = {
         {{WORKER}, {"Fill in w.samples.jsonl", "records: w.samples.jsonl\n"}},
         {{WORKER, "a.jsonl", "{\"id\": {n}}\n"}, {"records: a.jsonl\n"}},
@@ -213,7 +315,18 @@ static void samples_come_from_fixtures_or_schemas(void **state)
           "{\"at\": 0.1, \"id\": {n}}\n{\"shop\": \"north-{n}\"}\n"}},
         {{WORKER, "event.json", "{\"message\": {\"data\": \"eyJvcmRlcklkIjogImEifQ==\"}}"},
          {"{\"orderId\": \"a-{n}\"}\n"}},
-        {{WORKER,
+        {{"w.py",
+          PYTHON_MAIN "row['cents']\n",
+          "a.jsonl",
+          "{\"id\": 1}\n",
+          "b.jsonl",
+          "{\"id\": 1, \"cents\": 2}\n",
+          "c.jsonl",
+          "{\"id\": 1, \"cents\": 2, \"shop\": 3}\n"},
+         {"made from b.jsonl"}},
+        {{WORKER, "o.avsc", AVRO}, {"They are sent as JSON."}},
+        {{"w.py",
+          "import fastavro\n" PYTHON_MAIN,
           "o.avsc",
           "{\"type\": \"record\", \"fields\": [{\"name\": \"id\", \"type\": [\"null\", "
           "\"string\"]},"
@@ -303,6 +416,8 @@ TEST_MAIN(init,
           WORKSHOP_TEST(a_declared_command_is_moved_out_of_its_container),
           WORKSHOP_TEST(a_manifest_names_what_is_built),
           WORKSHOP_TEST(without_a_declaration_the_command_is_called_a_guess),
+          WORKSHOP_TEST(in_doubt_it_lists_the_candidates_and_asks),
+          WORKSHOP_TEST(gradles_comments_name_no_version),
           WORKSHOP_TEST(samples_come_from_fixtures_or_schemas),
           WORKSHOP_TEST(init_recognises_each_template),
           WORKSHOP_TEST(init_names_a_jobs_jar_before_and_after_its_build),

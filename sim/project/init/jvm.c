@@ -7,11 +7,6 @@
 #include <string.h>
 
 #define INVOKER "java-function-invoker"
-#define READS                                                                                      \
-    "@KafkaListener|KafkaConsumer|Consumer.create|KafkaStreams|StreamsBuilder|KStream<|@Incoming|" \
-    "@StreamListener|MessageReceiver|Subscriber.newBuilder|SubscriberStub|InboundChannelAdapter|"  \
-    "MessageListenerContainer|KafkaReceiver|ConsumerConnector|ConsumerRecord|\"kafka:|"            \
-    "@RabbitListener|@SqsListener|@JmsListener|.subscribe("
 
 static const char *class_of(const struct source *source)
 {
@@ -26,7 +21,8 @@ static const char *class_of(const struct source *source)
 }
 
 /* Whether the main class is a framework's, so that no file of the project has it. */
-static bool is_started_by_framework(struct project *project, const struct jvm_build *build)
+static bool
+is_started_by_framework(struct project *project, struct code module, const struct jvm_build *build)
 {
     const char *class = build->main_class_or_null;
     if (build->is_quarkus || class == NULL) {
@@ -35,20 +31,11 @@ static bool is_started_by_framework(struct project *project, const struct jvm_bu
     const char *name = strrchr(class, '.') == NULL ? class : strrchr(class, '.') + 1;
     const char *file = text_format(project->texts, "%s.java", name);
     bool is_own = path_ends_in(name, "Kt");
-    for (const char *const *path = project->paths; *path != NULL; path++) {
-        is_own |= strcmp(path_name(*path), file) == 0 ||
-                  (path_ends_in(*path, ".kt") && path_is_in(path_name(*path), name));
+    for (size_t i = 0; i < module.count; i++) {
+        const char *own = path_name(module.files[i].source.path);
+        is_own |= strcmp(own, file) == 0 || (path_ends_in(own, ".kt") && path_is_in(own, name));
     }
     return !is_own;
-}
-
-static bool has_declared(const struct program_list *programs, const char *module)
-{
-    bool has = false;
-    for (const struct project_program *at = programs->first; at != NULL; at = at->next) {
-        has |= at->is_declared && strcmp(at->module, module) == 0;
-    }
-    return has;
 }
 
 static void add_function(struct project *project,
@@ -56,7 +43,6 @@ static void add_function(struct project *project,
                          struct project_program program,
                          struct program_list *programs)
 {
-    program.is_function = true;
     program.function_or_null = program.main_class_or_null;
     program.origin = text_format(project->texts, "the function in %s", program.path);
     program.words = ARGV("java",
@@ -74,56 +60,92 @@ static void add_function(struct project *project,
     (void)program_list_add(project->texts, programs, program);
 }
 
-static void infer(struct project *project,
-                  const struct source *source,
-                  const char *module,
-                  struct program_list *programs)
+/* A route of Apache Camel may be written in YAML or XML. NULL if none reads messages. */
+static const char *camel_route_of(struct project *project, const char *module)
 {
-    struct text_pool *texts = project->texts;
-    const bool has_main = source_mentions(source, "void main|fun main") &&
-                          source_has(source, "^[^/*]*(void|fun) +main *\\(");
-    const bool is_function =
-        source_mentions(source, "com.google.cloud.functions") &&
-        source_has(source, "implements.*(Background|CloudEvents|Http)Function");
-    if (source_mentions(source, "StreamExecutionEnvironment|TableEnvironment|org.apache.beam") ||
-        !(has_main || is_function || source_mentions(source, READS "|Verticle|org.apache.camel"))) {
+    const char *folder = text_format(project->texts, "%ssrc/main/resources/", module);
+    for (const char *const *path = project->paths; *path != NULL; path++) {
+        if (path_is_in(*path, folder) && path_ends_in(*path, ".yaml .xml")) {
+            const struct source source = project_source(project, *path);
+            if (source_has(&source, "from:?" SPACE "+uri[:=] *\"?(kafka|google-pubsub)")) {
+                return *path;
+            }
+        }
+    }
+    return NULL;
+}
+
+static void add_main(struct project *project,
+                     const struct jvm_build *build,
+                     struct project_program program,
+                     struct program_list *programs)
+{
+    const bool runs_jar = program.is_declared && build->jar_runs;
+    const struct source manifest = project_source(project, build->manifest);
+    program.words = runs_jar ? ARGV("java", "-jar", build->jar)
+                             : ARGV("java", "-cp", build->class_path, program.main_class_or_null);
+    program.build_or_null = runs_jar ? build->jar_command : build->class_path_command;
+    program.origin = program.is_declared
+                         ? build->manifest
+                         : text_format(project->texts, "the main method in %s", program.path);
+    program.reader_or_null =
+        source_mentions(&manifest, "camel") ? camel_route_of(project, program.module) : NULL;
+    (void)program_list_add(project->texts, programs, program);
+}
+
+static void infer(struct project *project, struct code module, struct program_list *programs)
+{
+    const char *folder = module.files->module;
+    const struct jvm_build build = jvm_build_read(project, folder);
+    struct project_program program = {.kind = PROGRAM_WORKER, .module = folder, .folder = folder};
+    if (is_started_by_framework(project, module, &build)) {
+        program.path = code_reader(module, NULL) != NULL ? code_reader(module, NULL)
+                                                         : module.files->source.path;
+        program.main_class_or_null =
+            build.main_class_or_null != NULL ? build.main_class_or_null : "";
+        program.is_declared = true;
+        program.manifest_or_null = build.manifest;
+        add_main(project, &build, program, programs);
         return;
     }
-    const struct jvm_build build = jvm_build_read(project, module);
-    const bool has_no_main =
-        is_started_by_framework(project, &build) && (build.jar_runs || !has_main);
-    const char *class =
-        has_no_main && !build.is_quarkus ? build.main_class_or_null : class_of(source);
-    struct project_program program = {
-        .kind = PROGRAM_WORKER,
-        .path = source->path,
-        .module = module,
-        .folder = module,
-        .main_class_or_null = class,
-        .origin = build.manifest,
-        .is_declared =
-            has_no_main ? !has_declared(programs, module)
-            : build.main_class_or_null != NULL
-                ? strcmp(build.main_class_or_null, class) == 0
-                : has_main && source_mentions(source, "SpringApplication|runApplication"),
-        .reaches_all = build.finds_beans || has_no_main,
-    };
-    if (program.is_declared && build.jar_runs) {
-        program.words = argv_join(texts, ARGV("java", "-jar", build.jar), ARGV_NONE);
-        program.build_or_null = build.jar_command;
-    } else if (is_function) {
-        add_function(project, &build, program, programs);
-        return;
-    } else if (has_main || (has_no_main && program.is_declared)) {
-        program.words = argv_join(texts, ARGV("java", "-cp", build.class_path, class), ARGV_NONE);
-        program.build_or_null = build.class_path_command;
-        program.origin = program.is_declared
-                             ? build.manifest
-                             : text_format(texts, "the main method in %s", source->path);
-    } else {
-        return;
+    struct project_program *const before = programs->last;
+    for (const struct code_file *file = module.files; file < module.files + module.count; file++) {
+        const struct source *source = &file->source;
+        const bool has_main = source_mentions(source, "void main|fun main") &&
+                              source_has(source, "^[^/*]*(void|fun) +main *\\(");
+        const char *function =
+            source_mentions(source, "com.google.cloud.functions")
+                ? source_find(source, "implements.*(Background|CloudEvents|Http)Function")
+                : NULL;
+        if ((!has_main && function == NULL) ||
+            source_mentions(
+                source,
+                "StreamExecutionEnvironment|TableEnvironment|org.apache.beam|org.apache.spark")) {
+            continue;
+        }
+        const bool starts_beans = source_mentions(
+            source,
+            "SpringApplication|runApplication|Micronaut.|ApplicationContext|org.apache.camel.main");
+        program.path = source->path;
+        program.main_class_or_null = class_of(source);
+        program.is_declared = function != NULL || (build.main_class_or_null != NULL
+                                                       ? strcmp(build.main_class_or_null,
+                                                                program.main_class_or_null) == 0
+                                                       : starts_beans);
+        program.manifest_or_null = starts_beans ? build.manifest : NULL;
+        if (function != NULL) {
+            /* An HTTP function may serve anything. */
+            program.reader_or_null = strcmp(function, "Http") != 0 ? source->path : NULL;
+            add_function(project, &build, program, programs);
+        } else {
+            add_main(project, &build, program, programs);
+        }
     }
-    (void)program_list_add(texts, programs, program);
+    /* Classes are often loaded by name, so all of a module's code belongs to its only program. */
+    struct project_program *first = before != NULL ? before->next : programs->first;
+    if (first != NULL && first == programs->last && first->is_declared) {
+        first->manifest_or_null = build.manifest;
+    }
 }
 
 /* The program that a launch means: by its class, or else the declared one of the likeliest module. */
@@ -144,7 +166,7 @@ static const struct project_program *meant(struct project *project,
     return NULL;
 }
 
-/* The jar has another path in the image, so only the properties and arguments are taken. */
+/* The jar has another path in the image, so the build gives the words that name the code. */
 static void adopt(struct project *project,
                   const struct launch *launch,
                   const struct project_program *inferred_or_null,
@@ -160,8 +182,9 @@ static void adopt(struct project *project,
            (word[0][0] == '-' ||
             words_contain("-cp -classpath --class-path --add-opens", bytes_of_text(word[-1])));
          word++) {
-        if (strncmp(*word, "-D", 2) == 0 && strstr(*word, "=/") == NULL &&
-            strstr(*word, "=file:") == NULL && !path_ends_in(*word, "=")) {
+        const char *paths = "-jar -cp -classpath --class-path";
+        if (!words_contain(paths, bytes_of_text(*word)) &&
+            !words_contain(paths, bytes_of_text(word[-1]))) {
             words = argv_join(texts, words, ARGV(*word));
         }
     }
@@ -175,12 +198,42 @@ static void adopt(struct project *project,
     }
 }
 
+static const struct sign signs[] = {
+    {"@KafkaListener", NULL},
+    {"KafkaConsumer<", NULL},
+    {"KafkaConsumer(", NULL},
+    {"Consumer.create", "afka"},
+    {"KafkaStreams(", NULL},
+    {"StreamsBuilder", NULL},
+    {"KStream<", NULL},
+    {"@Incoming", NULL},
+    {"@StreamListener", NULL},
+    {"MessageReceiver", NULL},
+    {"Subscriber.newBuilder", NULL},
+    {"SubscriberStub", NULL},
+    {"InboundChannelAdapter", NULL},
+    {"MessageListenerContainer", NULL},
+    {"KafkaReceiver", NULL},
+    {"ConsumerConnector", NULL},
+    {"ConsumerRecord", NULL},
+    {"from(\"kafka:", NULL},
+    {"@RabbitListener", NULL},
+    {"@SqsListener", NULL},
+    {"@JmsListener", NULL},
+    {".subscribe(", "PubSubTemplate|PubSubSubscriber|onsumer.subscribe("},
+    {" Consumer<", "@Bean"},
+    {"Base64.getDecoder", "PubSub|Pubsub|getMessage().getData"},
+    {0},
+};
+
 const struct language language_jvm = {
     .endings = ".java .kt",
     .manifests = JVM_MANIFESTS,
-    .reads = READS,
-    .may_read = "Consumer<|Base64.getDecoder|Subscription",
-    .variables = {"getenv\\(\"(" IDENTIFIER ")\"\\)"},
+    .signs = signs,
+    .imports = " ", /* a class of the same package needs no import */
+    .arguments = "args[0]|picocli|JCommander|args.length|commons.cli",
+    .variable = "getenv\\(\"(" IDENTIFIER ")\"\\)",
+    .has_one_class_per_file = true,
     .infer = infer,
     .adopt = adopt,
 };

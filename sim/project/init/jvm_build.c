@@ -9,7 +9,6 @@
 #define SUBSTITUTIONS_MAX 20u
 #define PARENTS_MAX       8u
 #define QUOTE             "[\"']"
-#define BEANS             "spring|micronaut|quarkus|camel"
 
 /* --- Maven ------------------------------------------------------------------------------------- */
 
@@ -212,7 +211,6 @@ static struct jvm_build read_maven(struct project *project, const char *module)
     const char *name = resolved(&pom, BYTES_LITERAL("${build.finalName}"));
     struct jvm_build build = {
         .manifest = path_join(pom.texts, module, "pom.xml"),
-        .finds_beans = mentions(&pom, pom.projects[0], BEANS),
         .is_quarkus = plugin_of(&pom, "quarkus-maven-plugin") != NULL,
         .main_class_or_null = first_setting(
             &pom, pom.projects[0], "Main-Verticle mainClass Main-Class start-class exec.mainClass"),
@@ -232,7 +230,7 @@ static const char *either(const char *value_or_null, const char *otherwise)
     return value_or_null != NULL ? value_or_null : otherwise;
 }
 
-/* Of a file in Groovy or Kotlin, without the lines that are comments. */
+/* Of a file in Groovy or Kotlin, without the comments that begin a line. */
 static struct source gradle_script(struct project *project, const char *module, const char *name)
 {
     struct text_pool *texts = project->texts;
@@ -242,8 +240,10 @@ static struct source gradle_script(struct project *project, const char *module, 
         project_has(project, module, name) ? name : text_format(texts, "%s.kts", name));
     char *text = text_format(texts, "%s", script.text);
     for (char *line = text; *line != '\0'; line += strspn(line, "\n")) {
-        const size_t size = strcspn(line, "\n");
-        if (strncmp(line + strspn(line, " \t"), "//", 2) == 0) {
+        const char *start = line + strspn(line, " \t");
+        const char *end = path_is_in(start, "/*") ? strstr(start, "*/") : NULL;
+        const size_t size = end != NULL ? (size_t)(end + strlen("*/") - line) : strcspn(line, "\n");
+        if (end != NULL || path_is_in(start, "//")) {
             memset(line, ' ', size);
         }
         line += size;
@@ -286,14 +286,14 @@ static struct jvm_build read_gradle(struct project *project, const char *module)
     const bool is_shadow = !is_boot && source_mentions(&script, "shadow");
     struct jvm_build build = {
         .manifest = script.path,
-        .finds_beans = source_mentions(&script, BEANS),
         .is_quarkus = source_mentions(&script, "io.quarkus"),
         .main_class_or_null = gradle_setting(
             &script, "((mainClass|mainVerticle)(Name)?|Main-Class" QUOTE "]?( to)?)"),
         .class_path = text_format(texts, "build/install/%s/lib/*", name),
         .jar_command = text_format(texts, "%s %s", tool, is_shadow ? "shadowJar" : "assemble"),
         .class_path_command = text_format(texts, "%s installDist", tool),
-        .flink_or_null = gradle_setting(&script, "flinkVersion"),
+        .flink_or_null = either(gradle_setting(&script, "flinkVersion"),
+                                source_find(&properties, "^flinkVersion *= *([^ \n]+)")),
     };
     build.jar_runs = is_boot || (build.main_class_or_null != NULL &&
                                  (is_shadow || (source_mentions(&script, "zipTree") &&

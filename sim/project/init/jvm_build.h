@@ -10,9 +10,8 @@
 struct jvm_build {
     const char *manifest; /* this path is the project's */
     const char *jar;
-    bool jar_runs;    /* it holds its dependencies, and names its main class */
-    bool finds_beans; /* a framework starts the listeners, without any call from main */
-    bool is_quarkus;  /* it needs no main class */
+    bool jar_runs;   /* it holds its dependencies, and names its main class */
+    bool is_quarkus; /* it needs no main class */
     const char *main_class_or_null;
     const char *class_path;
     const char *jar_command;

@@ -4,22 +4,26 @@
 
 #include "sim/project/init/launches.h"
 
-struct language {
-    const char *endings;   /* of its source files */
-    const char *manifests; /* the files that mark a module's folder */
-    /* Parts of code that gets messages, separated by bars: sure signs, and likely ones. */
-    const char *reads;
-    const char *may_read;
-    /* A regular expression for the text by which a file names others; NULL if it may do so anywhere. */
-    const char *import_or_null;
-    /* Regular expressions whose group is a variable that the code reads without a default. */
-    const char *variables[2];
+/* A part of code that gets messages. */
+struct sign {
+    const char *call;
+    const char *
+        beside_or_null; /* its file must also have one of these parts, which are separated by bars */
+};
 
-    /* Adds the programs that begin in a file of this language, going by the code and the manifests. */
-    void (*infer)(struct project *project,
-                  const struct source *source,
-                  const char *module,
-                  struct program_list *programs);
+struct language {
+    const char *endings;      /* of its source files */
+    const char *manifests;    /* the files that mark a module's folder */
+    const struct sign *signs; /* the last has no call */
+    const char *imports;      /* parts, separated by bars, of a line that may name another file */
+    const char *arguments;    /* likewise, of a main program that may need arguments */
+    const char *
+        variable; /* a regular expression whose group ends in a variable that is read without a default */
+    bool has_one_class_per_file;
+    bool runs_from_source; /* so a start script works outside the image */
+
+    /* Adds the programs of a module, going by its code and its manifests. */
+    void (*infer)(struct project *project, struct code module, struct program_list *programs);
     /* Adds the program that a launch starts, with a command that works outside a container. It adds nothing
      * if that program is in another language, or unknown. */
     void (*adopt)(struct project *project,

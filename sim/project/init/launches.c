@@ -3,16 +3,20 @@
 #include "sim/os/files.h"
 #include "sim/os/words.h"
 #include "sim/project/init/dockerfile.h"
+#include "sim/project/init/environment.h"
 #include "sim/project/init/shell.h"
 
 #include <string.h>
-#include <strings.h>
 
 /* Scripts may call each other without end. */
 #define STEPS_MAX 2000u
 /* Programs that run the command which follows their own flags. */
 #define WRAPPERS                                                                                   \
     "exec env nohup tini dumb-init cross-env npx ddtrace-run opentelemetry-instrument time"
+/* Commands of a script that a check can do without: they print, wait for servers, or build the program. */
+#define IDLE_COMMANDS                                                                              \
+    "^(set|echo|printf|sleep|ls|pwd|chmod|tsc|rimraf|[^ ]*wait-?for[^ ]*|(npm|yarn|pnpm)( run)? "  \
+    "(build|compile|install|ci)|nest build)( |$)"
 
 struct reading {
     struct project *project;
@@ -36,6 +40,10 @@ static struct launch *insert(struct project *project, struct launch **place, str
 static void add(struct reading *reading, struct launch launch)
 {
     if (launch.words[0] != NULL) {
+        const bool is_line = argv_count(launch.words) == 3 && strcmp(launch.words[1], "-c") == 0;
+        launch.declared =
+            is_line ? text_copy(reading->project->texts, words_trim(bytes_of_text(launch.words[2])))
+                    : argv_line(reading->project->texts, launch.words);
         reading->last = &insert(reading->project, reading->last, launch)->next;
     }
 }
@@ -146,7 +154,7 @@ static const char *const *words_of(struct text_pool *texts,
         shell_next(&(struct shell){.texts = texts, .text = node_or_null->text});
     words = words != NULL ? words : argv_join(texts, ARGV_NONE, ARGV_NONE);
     for (const struct document_node *at = node_or_null->first; at != NULL; at = at->next) {
-        words = argv_join(texts, words, ARGV(at->text));
+        words = argv_join(texts, words, ARGV(shell_expand(texts, NULL, at->text)));
     }
     return words;
 }
@@ -166,23 +174,60 @@ static const struct project_variable *with_environment(struct text_pool *texts,
     return variables;
 }
 
+/* .env itself is not read, because it holds the secrets of whoever runs the project. */
+static void read_env_files(struct project *project,
+                           const struct document_node *files_or_null,
+                           const char *folder,
+                           struct launch *launch)
+{
+    const bool is_list = files_or_null != NULL && files_or_null->kind == DOCUMENT_LIST;
+    const char *unread = "";
+    for (const struct document_node *at = is_list ? files_or_null->first : files_or_null;
+         at != NULL;
+         at = is_list ? at->next : NULL) {
+        const struct source file =
+            project_source_in(project, folder, text_of(at, text_of(member(at, "path"), "")));
+        if (file.text[0] == '\0' || strcmp(path_name(file.path), ".env") == 0) {
+            unread = text_format(project->texts, "%s %s", unread, file.path);
+        } else {
+            environment_read(&file, &launch->variables, &unread);
+        }
+    }
+    if (unread[0] != '\0') {
+        launch->note_or_null = text_format(
+            project->texts,
+            "Of its env_file, these are missing or may be secret, and were not copied:%s",
+            unread);
+    }
+}
+
 /* A service of a Compose file may replace parts of the image's command. */
 static void add_image(struct reading *reading,
                       const char *path,
                       struct launch launch,
-                      const struct document_node *service_or_null)
+                      const struct document_node *service_or_null,
+                      const char *service_folder)
 {
     struct text_pool *texts = reading->project->texts;
+    const struct document_node *build = member(service_or_null, "build");
     const struct dockerfile image =
-        dockerfile_parse(texts, project_source(reading->project, path).text);
+        dockerfile_parse(texts,
+                         project_source(reading->project, path).text,
+                         shell_expand(texts, NULL, text_of(member(build, "target"), "")),
+                         with_environment(texts, NULL, member(build, "args")));
     const struct document_node *entry_point = member(service_or_null, "entrypoint");
     launch.words = argv_join(texts,
                              words_of(texts, entry_point, image.entry_point),
                              words_of(texts,
                                       member(service_or_null, "command"),
                                       entry_point == NULL ? image.command : ARGV_NONE));
+    launch.variables = image.variables;
+    read_env_files(reading->project, member(service_or_null, "env_file"), service_folder, &launch);
     launch.variables =
-        with_environment(texts, image.variables, member(service_or_null, "environment"));
+        with_environment(texts, launch.variables, member(service_or_null, "environment"));
+    launch.doubt_or_null = member(service_or_null, "extends") != NULL
+                               ? "its service extends another"
+                               : image.doubt_or_null;
     launch.folders = folders_of(reading->project, &image, launch.folders[0]);
     launch.builds = image.runs;
     add(reading, launch);
@@ -201,8 +246,12 @@ static void read_compose(struct reading *reading, const char *path)
             const char *file =
                 path_join(texts, context, text_of(member(build, "dockerfile"), "Dockerfile"));
             const char *origin = text_format(texts, "%s and %s", path, file);
-            add_image(
-                reading, file, (struct launch){.origin = origin, .folders = ARGV(context)}, at);
+            add_image(reading,
+                      file,
+                      (struct launch){
+                          .origin = origin, .name_or_null = at->key, .folders = ARGV(context)},
+                      at,
+                      path_folder(texts, path));
         }
     }
 }
@@ -210,16 +259,23 @@ static void read_compose(struct reading *reading, const char *path)
 static void read_dockerfile(struct reading *reading, const char *path)
 {
     const char *folder = path_folder(reading->project->texts, path);
-    add_image(reading, path, (struct launch){.origin = path, .folders = ARGV(folder)}, NULL);
+    add_image(
+        reading,
+        path,
+        (struct launch){.origin = path, .name_or_null = path_name(path), .folders = ARGV(folder)},
+        NULL,
+        "");
 }
 
 static void add_line(struct reading *reading,
                      const char *path,
+                     const char *name_or_null,
                      const char *line,
                      const struct project_variable *variables)
 {
     add(reading,
         (struct launch){.origin = path,
+                        .name_or_null = name_or_null,
                         .words = ARGV("sh", "-c", line),
                         .variables = variables,
                         .folders = ARGV(path_folder(reading->project->texts, path))});
@@ -233,7 +289,7 @@ static void read_procfile(struct reading *reading, const char *path)
         struct bytes line = words_split(&rest, '\n');
         struct bytes type = words_trim(words_split(&line, ':'));
         if (!words_equal(type, "release") && !words_skip(&type, "#")) {
-            add_line(reading, path, text_copy(texts, line), NULL);
+            add_line(reading, path, text_copy(texts, type), text_copy(texts, line), NULL);
         }
     }
 }
@@ -243,6 +299,7 @@ static void read_app_engine(struct reading *reading, const char *path)
     const struct document_node *app = document_at(reading->project, path);
     add_line(reading,
              path,
+             NULL,
              text_of(member(app, "entrypoint"), ""),
              with_environment(reading->project->texts, NULL, member(app, "env_variables")));
 }
@@ -259,7 +316,11 @@ static void read_package(struct reading *reading, const char *path)
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
         for (const struct document_node *at = first_of(scripts); at != NULL; at = at->next) {
             if (source_has(&(struct source){reading->project->texts, path, at->key}, names[i])) {
-                add_line(reading, path, at->text, NULL);
+                add(reading,
+                    (struct launch){.origin = path,
+                                    .name_or_null = at->key,
+                                    .words = ARGV("npm", "run", at->key),
+                                    .folders = ARGV(path_folder(reading->project->texts, path))});
             }
         }
     }
@@ -274,8 +335,10 @@ static void insert_script(struct project *project,
                           const char *const *arguments)
 {
     struct text_pool *texts = project->texts;
-    struct shell shell = {texts, script, launch->variables, arguments};
+    struct shell shell = {texts, script, launch->variables, arguments, false};
+    size_t count = 0;
     struct launch inner = *launch;
+    inner.script_or_null = NULL;
     struct launch **place = &launch->next;
     for (inner.words = shell_next(&shell); inner.words != NULL; inner.words = shell_next(&shell)) {
         const bool exports = strcmp(inner.words[0], "export") == 0;
@@ -292,9 +355,16 @@ static void insert_script(struct project *project,
             inner.entered = path_join(texts, inner.entered, folder);
             inner.folders =
                 argv_join(texts, ARGV(path_join(texts, inner.folders[0], folder)), inner.folders);
-        } else {
+        } else if (!source_has(&(struct source){texts, "", argv_line(texts, word)},
+                               IDLE_COMMANDS) ||
+                   strstr(argv_line(texts, word), " -- ") != NULL) {
             place = &insert(project, place, inner)->next;
+            count++;
         }
+    }
+    const bool does_more = launch->whole_or_null == NULL && (count > 1 || shell.is_complex);
+    for (struct launch *at = launch->next; does_more && count > 0; count--, at = at->next) {
+        at->whole_or_null = launch;
     }
 }
 
@@ -314,6 +384,11 @@ static bool follow_shell(struct project *project, struct launch *launch)
                            : launch_locate(project, launch, words[0], &folder);
     const struct source script = project_source(project, path != NULL ? path : "");
     if (path != NULL && (is_shell || path_ends_in(path, ".sh") || source_has(&script, "^#!.*sh"))) {
+        const char *shell = is_shell                           ? launch->words[0]
+                            : source_has(&script, "^#!.*bash") ? "bash"
+                                                               : "sh";
+        launch->words = argv_join(project->texts, ARGV(shell), words);
+        launch->script_or_null = path;
         insert_script(project, launch, script.text, words + 1);
         return true;
     }
@@ -333,19 +408,23 @@ static bool follow_package_manager(struct project *project, struct launch *launc
          words++) {
     }
     const char *path = launch_locate(project, launch, "package.json", &folder);
-    const struct document_node *script =
-        path == NULL || words[0] == NULL
-            ? NULL
-            : member(member(document_at(project, path), "scripts"), words[0]);
-    if (script != NULL) {
-        words += words[1] != NULL && strcmp(words[1], "--") == 0 ? 2 : 1;
-        launch->folders = argv_join(texts, ARGV(folder), launch->folders);
-        insert_script(project,
-                      launch,
-                      text_format(texts, "%s %s", script->text, argv_line(texts, words)),
-                      ARGV_NONE);
+    const struct document_node *scripts =
+        path == NULL || words[0] == NULL ? NULL : member(document_at(project, path), "scripts");
+    const char *name = words[0];
+    if (scripts == NULL || member(scripts, name) == NULL) {
+        return false;
     }
-    return script != NULL;
+    words += words[1] != NULL && strcmp(words[1], "--") == 0 ? 2 : 1;
+    launch->folders = argv_join(texts, ARGV(folder), launch->folders);
+    insert_script(project,
+                  launch,
+                  text_format(texts,
+                              "%s\n%s %s",
+                              text_of(member(scripts, text_format(texts, "pre%s", name)), ""),
+                              member(scripts, name)->text,
+                              argv_line(texts, words)),
+                  ARGV_NONE);
+    return true;
 }
 
 /* The words of the command that these words only wrap; else the same words. */
@@ -371,7 +450,7 @@ static const char *const *unwrapped(struct text_pool *texts, struct launch *laun
     return words;
 }
 
-const struct launch *launches_read(struct project *project)
+struct launch *launches_read(struct project *project)
 {
     static const struct {
         const char *name;

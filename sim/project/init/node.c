@@ -9,6 +9,7 @@
 #define ENDINGS   ".js .mjs .cjs .ts .mts"
 #define TOOLS     "node_modules/.bin/"
 #define FUNCTIONS "functions-framework"
+#define WATCHERS  "nodemon ts-node-dev tsnd pm2-runtime"
 #define QUOTE     "[\"'`]"
 
 static const char *setting_of(const struct source *json, const char *key)
@@ -63,14 +64,15 @@ add(struct project *project, struct program_list *programs, struct project_progr
     struct text_pool *texts = project->texts;
     const struct source package = project_source_in(project, program.module, "package.json");
     const char *compile = "";
+    const bool is_function = strstr(program.words[0], FUNCTIONS) != NULL;
     if (path_ends_in(program.path, ".ts .mts") &&
-        (program.is_function || strcmp(program.words[0], "node") == 0)) {
+        (is_function || strcmp(program.words[0], "node") == 0)) {
         compile = setting_of(&package, "build") != NULL ? " && npm run build" : " && npx tsc";
     }
     const char *tool = path_is_in(program.words[0], TOOLS) ? path_name(program.words[0]) : "";
     const char *lacking = source_mentions(&package, tool) || tool[0] == '\0' ? ""
-                          : program.is_function ? " --no-save @google-cloud/" FUNCTIONS
-                                                : text_format(texts, " --no-save %s", tool);
+                          : is_function ? " --no-save @google-cloud/" FUNCTIONS
+                                        : text_format(texts, " --no-save %s", tool);
     if (package.text[0] != '\0' && (compile[0] != '\0' || lacking[0] != '\0' ||
                                     !project_has(project, program.module, "node_modules"))) {
         program.build_or_null = text_format(texts, "npm install%s%s", lacking, compile);
@@ -91,13 +93,17 @@ static bool infer_functions(struct project *project,
     static const struct {
         const char *pattern;
         const char *flag_or_null;
+        bool takes_events; /* an HTTP function may serve anything */
     } kinds[] = {
-        {"(cloudEvent(<[^(]*>)?\\(" SPACE "*" QUOTE "[A-Za-z0-9_-]+)", NULL},
-        {"^((functions\\.|ff\\.)?http\\(" SPACE "*" QUOTE "[A-Za-z0-9_-]+)", NULL},
-        {AN_EXPORT "\\([^,()]+, *(_|_?context|_?ctx|callback|cb)[,:)]", "--signature-type=event"},
+        {"(cloudEvent(<[^(]*>)?\\(" SPACE "*" QUOTE "[A-Za-z0-9_-]+)", NULL, true},
+        {"^((functions\\.|ff\\.)?http\\(" SPACE "*" QUOTE "[A-Za-z0-9_-]+)", NULL, false},
+        {AN_EXPORT "\\([^,()]+, *(_|_?context|_?ctx|callback|cb)[,:)]",
+         "--signature-type=event",
+         true},
         {AN_EXPORT "\\(? *(event|pubSubEvent|pubsubMessage|pubSubMessage|message|data) *(\\)|=>)",
-         "--signature-type=event"},
-        {AN_EXPORT "\\( *req(uest)?[,:]", NULL},
+         "--signature-type=event",
+         true},
+        {AN_EXPORT "\\( *req(uest)?[,:]", NULL, false},
     };
     struct text_pool *texts = project->texts;
     for (size_t i = 0; i < ARRAY_COUNT(kinds) && program.function_or_null == NULL; i++) {
@@ -109,7 +115,8 @@ static bool infer_functions(struct project *project,
             const char *target = text_format(texts, "--target=%s", program.function_or_null);
             program.words =
                 argv_join(texts, ARGV(TOOLS FUNCTIONS, target), ARGV(kinds[i].flag_or_null));
-            program.is_function = true;
+            program.is_declared = i < 2; /* it is registered */
+            program.reader_or_null = kinds[i].takes_events ? source->path : NULL;
             program.origin = text_format(texts, "the function in %s", source->path);
             (void)add(project, programs, program);
         }
@@ -148,64 +155,40 @@ is_exported(struct project *project, const struct source *source, const char *ma
     return is;
 }
 
-static void infer(struct project *project,
-                  const struct source *source,
-                  const char *module,
-                  struct program_list *programs)
+static void infer(struct project *project, struct code module, struct program_list *programs)
 {
     struct text_pool *texts = project->texts;
-    const char *main = main_of(project, module);
-    const char *main_source = source_of(project, module, main);
-    const bool is_main = main_source != NULL && strcmp(main_source, source->path) == 0;
-    const char *file = source->path + strlen(module);
-    struct project_program program = {.path = source->path, .module = module};
-    if ((is_exported(project, source, main_source) &&
-         infer_functions(project, source, program, programs)) ||
-        path_ends_in(file, ".d.ts") || !is_script(source)) {
-        return;
+    const char *folder = module.files->module;
+    const struct source package = project_source_in(project, folder, "package.json");
+    const char *main = source_of(project, folder, main_of(project, folder));
+    for (const struct code_file *file = module.files; file < module.files + module.count; file++) {
+        const char *path = file->source.path;
+        struct project_program program = {.path = path, .module = folder};
+        if ((is_exported(project, &file->source, main) &&
+             infer_functions(project, &file->source, program, programs)) ||
+            file->reader_or_null == NULL || !is_script(&file->source)) {
+            continue;
+        }
+        const char *runner = !path_ends_in(path, ".ts .mts")            ? "node"
+                             : source_mentions(&package, "\"ts-node\"") ? TOOLS "ts-node"
+                                                                        : TOOLS "tsx";
+        program.words = argv_join(texts, ARGV(runner, path + strlen(folder)), ARGV_NONE);
+        program.origin = text_format(texts, "the main program in %s", path);
+        (void)add(project, programs, program);
     }
-    const bool is_typed = path_ends_in(file, ".ts .mts");
-    const struct source package = project_source_in(project, module, "package.json");
-    const char *runner = !is_typed                                  ? "node"
-                         : source_mentions(&package, "\"ts-node\"") ? TOOLS "ts-node"
-                                                                    : TOOLS "tsx";
-    program.words = argv_join(texts, ARGV(runner, file), ARGV_NONE);
-    program.is_declared = is_main && source_mentions(&package, "\"main\"");
-    program.origin = program.is_declared
-                         ? package.path
-                         : text_format(texts, "the main program in %s", source->path);
-    (void)add(project, programs, program);
 }
 
-/* The command without what restarts it when files change. NULL if it is none of Node's. */
+/* The command with the path of its tool. NULL if it is none of Node's. */
 static const char *const *runner_of(struct text_pool *texts, const char *const *words)
 {
     const char *tool = path_name(words[0]);
-    if (strcmp(tool, "nest") == 0 && words[1] != NULL && strcmp(words[1], "start") == 0) {
-        return argv_join(texts, ARGV("node", "dist/main.js"), ARGV_NONE);
-    }
     if (path_ends_in(tool, ENDINGS)) {
         return argv_join(texts, ARGV("node"), words);
     }
-    const bool only_watches =
-        words_contain("nodemon ts-node-dev tsnd pm2 pm2-runtime forever", bytes_of_text(tool));
-    const char *const *kept = argv_join(texts, ARGV_NONE, ARGV_NONE);
-    bool is_typed = false;
-    for (const char *const *word = words + 1; *word != NULL; word++) {
-        const bool is_dropped = only_watches
-                                    ? !path_ends_in(*word, ENDINGS) || strchr(*word, '*') != NULL
-                                    : words_contain("watch --watch --hot", bytes_of_text(*word)) ||
-                                          path_is_in(*word, "--inspect");
-        kept = is_dropped ? kept : argv_join(texts, kept, ARGV(*word));
-        is_typed |= !is_dropped && path_ends_in(*word, ".ts");
+    if (words_contain("ts-node tsx babel-node nest " FUNCTIONS " " WATCHERS, bytes_of_text(tool))) {
+        return argv_join(texts, ARGV(text_format(texts, TOOLS "%s", tool)), words + 1);
     }
-    if (only_watches) {
-        tool = is_typed ? "ts-node" : "node";
-    }
-    if (words_contain("ts-node tsx babel-node " FUNCTIONS, bytes_of_text(tool))) {
-        return argv_join(texts, ARGV(text_format(texts, TOOLS "%s", tool)), kept);
-    }
-    return words_contain("node bun", bytes_of_text(tool)) ? argv_join(texts, ARGV(tool), kept)
+    return words_contain("node bun", bytes_of_text(tool)) ? argv_join(texts, ARGV(tool), words + 1)
                                                           : NULL;
 }
 
@@ -214,10 +197,12 @@ static size_t file_index(const char *const *words)
 {
     size_t index = 1;
     while (words[index] != NULL &&
-           (words[index][0] == '-' || strcmp(words[index], "run") == 0 ||
-            words_contain("-r --require --import --loader -P --project --env-file --target "
-                          "--source --port --signature-type",
-                          bytes_of_text(words[index - 1])))) {
+           (words[index][0] == '-' ||
+            words_contain("run start watch", bytes_of_text(words[index])) ||
+            ((!path_ends_in(words[index], ENDINGS) || words[index + 1] != NULL) &&
+             words_contain("-r --require --import --loader -P --project --env-file --target "
+                           "--source --port --signature-type --watch -w --exec -e --ext",
+                           bytes_of_text(words[index - 1]))))) {
         index++;
     }
     return index;
@@ -238,9 +223,10 @@ static void adopt(struct project *project,
     const size_t index = file_index(runner);
     const char **words = text_memory(texts, argv_count(runner) + 2, sizeof(*words));
     program.words = memcpy(words, runner, argv_count(runner) * sizeof(*words));
-    program.is_function = strstr(words[0], FUNCTIONS) != NULL;
     const bool names_file = words[index] != NULL && path_join(texts, "", words[index])[0] != '\0';
-    const char *file = names_file ? words[index] : main_of(project, program.module);
+    const char *file = names_file                        ? words[index]
+                       : path_ends_in(words[0], "/nest") ? "src/main.ts"
+                                                         : main_of(project, program.module);
     if (names_file && is_built(texts, launch->entered)) {
         file = path_join(texts, launch->entered, file);
     }
@@ -264,19 +250,50 @@ static void adopt(struct project *project,
         strcmp(words[0], "node") == 0) {
         file = path_join(texts, text_format(texts, "%s/", output), file);
     }
-    words[index] = program.is_function ? words[index] : file;
+    words[index] = names_file ? file : words[index];
+    const struct source source = project_source(project, program.path);
+    if (strstr(words[0], FUNCTIONS) != NULL && (source_mentions(&source, "cloudEvent") ||
+                                                strstr(argv_line(texts, words), "event") != NULL)) {
+        program.reader_or_null = program.path;
+    }
+    if (words_contain(WATCHERS, bytes_of_text(path_name(words[0]))) ||
+        strstr(argv_line(texts, words), "watch") != NULL) {
+        program_note(texts,
+                     &program,
+                     "That tool outlives a crash of the program. If production runs node itself, "
+                     "do so here.");
+    }
     (void)add(project, programs, program);
 }
+
+static const struct sign signs[] = {
+    {".on('message'", "ubscri|afka"},
+    {".on(\"message\"", "ubscri|afka"},
+    {".on(`message`", "ubscri|afka"},
+    {"KafkaConsumer(", NULL},
+    {"ConsumerGroup(", NULL},
+    {"Consumer(", "afka"},
+    {"eachMessage", NULL},
+    {"eachBatch", NULL},
+    {"onsumer.run(", NULL},
+    {"onsumer.subscribe(", NULL},
+    {"@MessagePattern", NULL},
+    {"@EventPattern", NULL},
+    {".pull(", "SubscriberClient"},
+    {".consume(", NULL},
+    {"ReceiveMessage", NULL},
+    {"base64", "message.data|Message.data|message?.data"},
+    {0},
+};
 
 const struct language language_node = {
     .endings = ENDINGS,
     .manifests = MANIFESTS,
-    .reads = ".on('message'|.on(\"message\"|.on(`message`|.consumer(|KafkaConsumer(|ConsumerGroup(|"
-             "new Consumer(|eachMessage|eachBatch|@MessagePattern|@EventPattern|Transport.KAFKA|"
-             "SubscriberClient|.consume(|ReceiveMessage",
-    .may_read = "message.data|'base64'|\"base64\"|.subscribe(",
-    .import_or_null = "((from|import|require) *\\(? *" QUOTE "[^\"'`]+)",
-    .variables = {"process\\.env\\.(" IDENTIFIER ") *([;,)!}]|$)"},
+    .signs = signs,
+    .imports = "from |import|require",
+    .arguments = "process.argv|commander|yargs",
+    .variable = "process\\.env\\.(" IDENTIFIER ") *([;,)!}]|$)",
+    .runs_from_source = true,
     .infer = infer,
     .adopt = adopt,
 };

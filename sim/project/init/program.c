@@ -14,6 +14,12 @@ program_list_add(struct text_pool *texts, struct program_list *list, struct proj
     return added;
 }
 
+void program_note(struct text_pool *texts, struct project_program *program, const char *line)
+{
+    program->notes_or_null = text_format(
+        texts, "%s%s\n", program->notes_or_null != NULL ? program->notes_or_null : "", line);
+}
+
 size_t argv_count(const char *const *words)
 {
     size_t count = 0;
@@ -31,6 +37,15 @@ argv_join(struct text_pool *texts, const char *const *first, const char *const *
     memcpy(words, first, count * sizeof(*words));
     memcpy(words + count, second, argv_count(second) * sizeof(*words));
     return words;
+}
+
+const char *const *program_command(struct text_pool *texts, const struct project_program *program)
+{
+    return program->folder[0] == '\0'
+               ? program->words
+               : argv_join(texts,
+                           ARGV("env", "-C", path_join(texts, program->folder, ".")),
+                           program->words);
 }
 
 const char *argv_line(struct text_pool *texts, const char *const *words)

@@ -4,6 +4,7 @@
 
 #include "scenarios/read/project/config.h"
 #include "sim/os/text.h"
+#include "sim/project/init/code.h"
 
 enum program_kind {
     PROGRAM_NONE = 0,
@@ -24,16 +25,21 @@ struct project_program {
     const char *flink_or_null; /* the version that a Flink job is built for */
 
     /* Of a worker. */
+    const struct language *language;
+    struct code code;   /* of its module */
     const char *folder; /* in which its command runs */
     const char *origin; /* the file or the reason that gave the command */
-    bool is_declared;   /* that file names it; it is not merely inferred from code */
-    bool is_function;   /* a framework calls it with each message */
-    bool reaches_all;   /* a framework starts the code of its module, without any import */
-    const char *function_or_null;
-    const char *reader_or_null; /* the file in which it gets its messages */
-    const char *build_or_null;  /* a command that must run first, in the module */
+    bool is_declared;   /* a manifest or a registration names it; it is not merely a main program */
+    const char *declared_or_null; /* the command, as the launch that starts it has it */
+    const char *name_or_null;     /* that this launch has */
+    const char
+        *manifest_or_null; /* if a framework starts the code of its module, without any import */
+    const char *function_or_null; /* that a framework calls with each message */
+    const char *reader_or_null;   /* the file in which it gets its messages */
+    const char *build_or_null;    /* a command that must run first, in the module */
     const struct project_variable *variables;
-    const char *variables_origin_or_null;
+    const char *notes_or_null; /* lines for the user */
+    const char *doubt_or_null; /* why it gets no check */
     /* A file that the command needs and the project lacks. */
     const char *new_path_or_null;
     const char *new_text;
@@ -52,6 +58,8 @@ struct project_program *program_list_add(struct text_pool *texts,
                                          struct program_list *list,
                                          struct project_program program);
 
+void program_note(struct text_pool *texts, struct project_program *program, const char *line);
+
 /* Lists of words end with NULL. */
 #define ARGV(...) ((const char *const[]){__VA_ARGS__, NULL})
 #define ARGV_NONE ((const char *const[]){NULL})
@@ -59,6 +67,8 @@ struct project_program *program_list_add(struct text_pool *texts,
 size_t argv_count(const char *const *words);
 const char *const *
 argv_join(struct text_pool *texts, const char *const *first, const char *const *second);
+/* A worker's command, as it runs from the project's folder. */
+const char *const *program_command(struct text_pool *texts, const struct project_program *program);
 /* As a shell would need them. */
 const char *argv_line(struct text_pool *texts, const char *const *words);
 

@@ -113,6 +113,12 @@ in_settings(struct project *project, const struct source *source, struct program
     }
 }
 
+/* The class that describes a Flink sink lies among the tests. */
+static bool is_wanted(struct project *project, const char *path)
+{
+    return strstr(path, "src/test/") != NULL || !path_is_test(project->texts, path);
+}
+
 static bool declares_table(const struct source *source)
 {
     return source_has(source, "'(connector|CONNECTOR)' *=");
@@ -123,37 +129,39 @@ static bool inserts(const struct source *source)
     return source_has(source, "([Ii]nsert|INSERT)" SPACE "+([Ii]nto|INTO|[Oo]verwrite|OVERWRITE)");
 }
 
-/* Whether a file in a folder inserts into tables that it does not declare. The folder is then one job. */
-static bool is_one_job(struct project *project, const char *folder)
+/* A folder is one job if one of its files inserts into tables that it does not declare. */
+static void in_sql_folder(struct project *project,
+                          const char *const *paths,
+                          size_t count,
+                          struct program_list *programs)
 {
-    bool is = false;
-    for (const char *const *path = project->paths; *path != NULL && !is; path++) {
-        if (path_ends_in(*path, ".sql") &&
-            strcmp(path_folder(project->texts, *path), folder) == 0) {
-            const struct source other = project_source(project, *path);
-            is = inserts(&other) && !declares_table(&other);
+    struct program_list jobs = {0};
+    bool is_one_job = false;
+    for (size_t i = 0; i < count; i++) {
+        const struct source source = project_source(
+            project,
+            path_ends_in(paths[i], ".sql") && is_wanted(project, paths[i]) ? paths[i] : "");
+        if (source.text[0] != '\0' && declares_table(&source)) {
+            (void)add(project,
+                      &jobs,
+                      (struct project_program){.kind = PROGRAM_SQL, .path = paths[i]},
+                      paths[i]);
+        } else {
+            is_one_job |= source.text[0] != '\0' && inserts(&source);
         }
     }
-    return is;
-}
-
-static void
-in_sql(struct project *project, const struct source *source, struct program_list *programs)
-{
-    if (!declares_table(source)) {
-        return;
+    if (is_one_job && jobs.first != NULL) {
+        const char *folder = path_folder(project->texts, paths[0]);
+        const char *target = folder[0] == '\0' ? "." : path_join(project->texts, folder, ".");
+        (void)add(project,
+                  programs,
+                  (struct project_program){.kind = PROGRAM_SQL, .path = target},
+                  target);
     }
-    const char *folder = path_folder(project->texts, source->path);
-    const char *target = !is_one_job(project, folder) ? source->path
-                         : folder[0] == '\0'          ? "."
-                                                      : path_join(project->texts, folder, ".");
-    for (const struct project_program *at = programs->first; at != NULL; at = at->next) {
-        if (strcmp(at->path, target) == 0) {
-            return;
-        }
+    for (const struct project_program *at = is_one_job ? NULL : jobs.first; at != NULL;
+         at = at->next) {
+        (void)program_list_add(project->texts, programs, *at);
     }
-    (void)add(
-        project, programs, (struct project_program){.kind = PROGRAM_SQL, .path = target}, target);
 }
 
 void programs_find(struct project *project, struct program_list *programs)
@@ -163,18 +171,20 @@ void programs_find(struct project *project, struct program_list *programs)
         void (*look)(struct project *project,
                      const struct source *source,
                      struct program_list *programs);
-    } languages[] = {{".py", in_python},
-                     {".java", in_java},
-                     {".json .properties .yaml .yml", in_settings},
-                     {".sql", in_sql}};
+    } languages[] = {
+        {".py", in_python}, {".java", in_java}, {".json .properties .yaml .yml", in_settings}};
+    const char *const *first = project->paths; /* of the current folder */
     for (const char *const *path = project->paths; *path != NULL; path++) {
         for (size_t i = 0; i < ARRAY_COUNT(languages); i++) {
-            /* The class that describes a Flink sink lies among the tests. */
-            if (path_ends_in(*path, languages[i].endings) &&
-                (strstr(*path, "src/test/") != NULL || !path_is_test(project->texts, *path))) {
+            if (path_ends_in(*path, languages[i].endings) && is_wanted(project, *path)) {
                 const struct source source = project_source(project, *path);
                 languages[i].look(project, &source, programs);
             }
+        }
+        if (path[1] == NULL ||
+            strcmp(path_folder(project->texts, path[1]), path_folder(project->texts, *path)) != 0) {
+            in_sql_folder(project, first, (size_t)(path + 1 - first), programs);
+            first = path + 1;
         }
     }
 }

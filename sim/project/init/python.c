@@ -6,8 +6,9 @@
 #include <string.h>
 
 #define MANIFESTS "requirements.txt pyproject.toml setup.py Pipfile"
-#define SERVERS   "gunicorn uvicorn hypercorn waitress-serve flask fastapi faust faststream celery"
-#define QUOTE     "[\"']"
+#define SERVERS                                                                                    \
+    "gunicorn uvicorn hypercorn waitress-serve flask fastapi faust faststream celery daphne"
+#define QUOTE "[\"']"
 
 /* The words that run a program of the module's Python environment, from the program's folder. */
 static const char *const *
@@ -111,7 +112,6 @@ static void add_function(struct project *project,
                          const char *signature_or_null)
 {
     struct text_pool *texts = project->texts;
-    program.is_function = true;
     program.origin = text_format(texts, "the function in %s", program.path);
     program.words = argv_join(
         texts,
@@ -131,7 +131,7 @@ static void add_function(struct project *project,
 }
 
 /* A Cloud Run function needs no decorator; its parameters then tell its kind. Outside main.py, only the
- * first two kinds are sure enough. */
+ * first three kinds are sure enough. */
 static bool infer_functions(struct project *project,
                             const struct source *source,
                             struct project_program program,
@@ -140,25 +140,32 @@ static bool infer_functions(struct project *project,
     static const struct {
         const char *pattern;
         const char *signature_or_null;
+        bool takes_events; /* an HTTP function may serve anything */
     } kinds[] = {
-        {"^@functions_framework\\.[a-z_.]+" SPACE "+(async +def +" IDENTIFIER "|def +" IDENTIFIER
-         ")",
-         NULL},
+        {"^@functions_framework\\.[a-z.]*cloud_event" SPACE "+((async +)?def +" IDENTIFIER ")",
+         NULL,
+         true},
         {"^(def +[A-Za-z][A-Za-z0-9_]*) *\\([^,()]+, *(_|_?context|_?ctx)( *[:=][^,()]*)?\\)",
-         "event"},
-        {"^(def +[A-Za-z][A-Za-z0-9_]*) *\\( *cloud_?event( *:[^,()]*)?\\)", "cloudevent"},
-        {"^(def +[A-Za-z][A-Za-z0-9_]*) *\\( *request( *:[^,()]*)?\\)", NULL},
+         "event",
+         true},
+        {"^@functions_framework\\.[a-z.]*http" SPACE "+((async +)?def +" IDENTIFIER ")",
+         NULL,
+         false},
+        {"^(def +[A-Za-z][A-Za-z0-9_]*) *\\( *cloud_?event( *:[^,()]*)?\\)", "cloudevent", true},
+        {"^(def +[A-Za-z][A-Za-z0-9_]*) *\\( *request( *:[^,()]*)?\\)", NULL, false},
     };
     const bool is_main = strcmp(path_name(source->path), "main.py") == 0 &&
-                         !source_mentions(source, "Flask(|FastAPI(|django");
+                         !source_mentions(source, "Flask(|FastAPI(|django|__main__|lambda_handler");
     const size_t count = is_main ? ARRAY_COUNT(kinds)
-                         : source_mentions(source, "@functions_framework.|b64decode(") ? 2
+                         : source_mentions(source, "@functions_framework.|b64decode(") ? 3
                                                                                        : 0;
     for (size_t i = 0; i < count; i++) {
         struct source rest = *source;
         for (const char *found = source_take(&rest, kinds[i].pattern); found != NULL;
              found = source_take(&rest, kinds[i].pattern)) {
             program.function_or_null = strrchr(found, ' ') + 1;
+            program.is_declared = kinds[i].pattern[1] == '@';
+            program.reader_or_null = kinds[i].takes_events ? program.path : NULL;
             add_function(project, programs, program, kinds[i].signature_or_null);
         }
         if (program.function_or_null != NULL) {
@@ -166,122 +173,6 @@ static bool infer_functions(struct project *project,
         }
     }
     return false;
-}
-
-/* [project.scripts] and [tool.poetry.scripts] have lines such as: name = "package.module:main". */
-static bool infer_script(struct project *project,
-                         const char *module,
-                         struct project_program program,
-                         struct program_list *programs)
-{
-    struct text_pool *texts = project->texts;
-    struct source rest = project_source_in(project, module, "pyproject.toml");
-    if (!source_mentions(&rest, "scripts]") ||
-        source_take(&rest, "^\\[(project|tool\\.poetry)\\.scripts]") == NULL) {
-        return false;
-    }
-    for (const char *line = source_take(&rest, "^([^#\n].*)"); line != NULL && line[0] != '[';
-         line = source_take(&rest, "^([^#\n].*)")) {
-        const struct source entry = {texts, rest.path, line};
-        const char *name = source_find(&entry, "^ *" QUOTE "?([A-Za-z0-9_.-]+)");
-        const char *target = source_find(&entry, "= *" QUOTE "([A-Za-z0-9_.]+):");
-        const char *file = target == NULL ? "" : replaced(texts, bytes_of_text(target), '.', '/');
-        if (name != NULL && target != NULL &&
-            path_ends_in(text_format(texts, "/%s", program.path),
-                         text_format(texts, "/%s.py /%s/__init__.py", file, file))) {
-            program.words = ARGV_NONE;
-            program.origin = rest.path;
-            program.is_declared = true;
-            add(project, programs, name, program)->build_or_null = build_of(project, module, true);
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool infer_application(struct project *project,
-                              const struct source *source,
-                              struct project_program program,
-                              struct program_list *programs)
-{
-    static const struct {
-        const char *class;
-        const char *before[4];
-        const char *after[2];
-    } kinds[] = {
-        {"(flask\\.)?Flask", {"flask", "--app"}, {"run"}},
-        {"(fastapi\\.)?FastAPI", {"uvicorn"}, {NULL}},
-        {"faust\\.App", {"faust", "-A"}, {"worker"}},
-        {"FastStream", {"faststream", "run"}, {NULL}},
-    };
-    struct text_pool *texts = project->texts;
-    const bool may_have_one = source_mentions(source, "Flask(|FastAPI(|faust.App(|FastStream(");
-    for (size_t i = 0; i < ARRAY_COUNT(kinds) && may_have_one; i++) {
-        const char *variable =
-            source_find(source, text_format(texts, "^(" IDENTIFIER ") *= *%s\\(", kinds[i].class));
-        if (variable != NULL) {
-            const char *name = dotted(texts, program.folder, program.path);
-            program.words = argv_join(texts,
-                                      argv_join(texts, ARGV("-m"), kinds[i].before),
-                                      argv_join(texts,
-                                                ARGV(text_format(texts, "%s:%s", name, variable)),
-                                                kinds[i].after));
-            program.origin = text_format(texts, "the application in %s", program.path);
-            (void)add(project, programs, "python", program);
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Whether it does something when it is run, beyond defining things and setting up its logs. */
-static bool is_script(const struct source *source)
-{
-    struct source rest = *source;
-    const char *call = "";
-    do {
-        call = source_take(&rest, "^([a-z_][A-Za-z0-9_.]*)\\(.*");
-    } while (call != NULL && source_mentions(&(struct source){source->texts, "", call},
-                                             "log|load_|sys.path|environ|print|warnings"));
-    return call != NULL || source_has(source, "^(if +__name__ *==|while |for .*:|with .*:)") ||
-           (source_has(source, "^try:") && source_mentions(source, "KeyboardInterrupt|.result("));
-}
-
-static void infer(struct project *project,
-                  const struct source *source,
-                  const char *module,
-                  struct program_list *programs)
-{
-    struct text_pool *texts = project->texts;
-    const char *path = source->path;
-    const char *root = import_root(project, source);
-    struct project_program program = {.kind = PROGRAM_WORKER, .path = path, .folder = module};
-    if (path_ends_in(path, "setup.py manage.py") ||
-        infer_script(project, module, program, programs) ||
-        infer_functions(project, source, program, programs)) {
-        return;
-    }
-    if (strstr(path, "/management/commands/") != NULL && !path_ends_in(path, "__init__.py")) {
-        program.folder = project_module(project, path, "manage.py");
-        program.words = argv_join(texts, ARGV("manage.py", path_stem(texts, path)), ARGV_NONE);
-        program.origin = text_format(texts, "the Django command in %s", path);
-        (void)add(project, programs, "python", program);
-        return;
-    }
-    const bool runs_itself =
-        source_has(source, "^if +__name__ *==") && !source_mentions(source, "faust.App(");
-    program.folder = root != NULL ? root : path_folder(texts, path);
-    if (!runs_itself && infer_application(project, source, program, programs)) {
-        return;
-    }
-    if (is_script(source) || path_ends_in(path, "__main__.py")) {
-        program.folder = root != NULL ? root : module;
-        program.words = root != NULL
-                            ? argv_join(texts, ARGV("-m", dotted(texts, root, path)), ARGV_NONE)
-                            : argv_join(texts, ARGV(path + strlen(module)), ARGV_NONE);
-        program.origin = text_format(texts, "the main program in %s", path);
-        (void)add(project, programs, "python", program);
-    }
 }
 
 /* The file of "package.module" or "package.module:application". */
@@ -302,6 +193,71 @@ static const char *locate_module(struct project *project,
         }
     }
     return NULL;
+}
+
+/* [project.scripts] and [tool.poetry.scripts] have lines such as: name = "package.module:main". */
+static void
+infer_scripts(struct project *project, const char *module, struct program_list *programs)
+{
+    struct text_pool *texts = project->texts;
+    struct source rest = project_source_in(project, module, "pyproject.toml");
+    if (source_take(&rest, "^\\[(project|tool\\.poetry)\\.scripts]") == NULL) {
+        return;
+    }
+    for (const char *line = source_take(&rest, "^([^#\n].*)"); line != NULL && line[0] != '[';
+         line = source_take(&rest, "^([^#\n].*)")) {
+        const struct source entry = {texts, rest.path, line};
+        const char *name = source_find(&entry, "^ *" QUOTE "?([A-Za-z0-9_.-]+)");
+        const char *target = source_find(&entry, "= *" QUOTE "([A-Za-z0-9_.]+):");
+        struct project_program program = {
+            .kind = PROGRAM_WORKER, .words = ARGV_NONE, .origin = rest.path, .is_declared = true};
+        program.path =
+            name == NULL || target == NULL
+                ? NULL
+                : locate_module(
+                      project, &(struct launch){.folders = ARGV(module)}, target, &program.folder);
+        program.folder = module;
+        if (program.path != NULL) {
+            add(project, programs, name, program)->build_or_null = build_of(project, module, true);
+        }
+    }
+}
+
+/* Whether it does something when it is run, beyond defining things and setting up its logs. */
+static bool is_script(const struct source *source)
+{
+    struct source rest = *source;
+    const char *call = "";
+    do {
+        call = source_take(&rest, "^([a-z_][A-Za-z0-9_.]*)\\(.*");
+    } while (call != NULL && source_mentions(&(struct source){source->texts, "", call},
+                                             "log|load_|sys.path|environ|print|warnings"));
+    return call != NULL || source_has(source, "^(if +__name__ *==|while |for .*:|with .*:)") ||
+           (source_has(source, "^try:") && source_mentions(source, "KeyboardInterrupt|.result("));
+}
+
+static void infer(struct project *project, struct code module, struct program_list *programs)
+{
+    struct text_pool *texts = project->texts;
+    const char *folder = module.files->module;
+    infer_scripts(project, folder, programs);
+    for (const struct code_file *file = module.files; file < module.files + module.count; file++) {
+        const char *path = file->source.path;
+        struct project_program program = {.kind = PROGRAM_WORKER, .path = path, .folder = folder};
+        if (infer_functions(project, &file->source, program, programs) ||
+            file->reader_or_null == NULL ||
+            !(is_script(&file->source) || path_ends_in(path, "__main__.py"))) {
+            continue;
+        }
+        const char *root = import_root(project, &file->source);
+        program.folder = root != NULL ? root : folder;
+        program.words = argv_join(texts,
+                                  root != NULL ? ARGV("-m", dotted(texts, root, path))
+                                               : ARGV(path + strlen(folder)),
+                                  ARGV_NONE);
+        program.origin = text_format(texts, "the main program in %s", path);
+        (void)add(project, programs, "python", program);
+    }
 }
 
 /* The value of a flag, or else of a variable. */
@@ -326,7 +282,12 @@ static void adopt_server(struct project *project,
         const char *file = setting_of(launch, "--source", "FUNCTION_SOURCE");
         program->path =
             launch_locate(project, launch, file != NULL ? file : "main.py", &program->folder);
-        program->is_function = true;
+        program->function_or_null = setting_of(launch, "--target", "FUNCTION_TARGET");
+        const bool takes_events =
+            program->path != NULL &&
+            (strstr(project_source(project, program->path).text, "cloud_event") != NULL ||
+             setting_of(launch, "--signature-type", "FUNCTION_SIGNATURE_TYPE") != NULL);
+        program->reader_or_null = takes_events ? program->path : NULL;
         return;
     }
     const char *application = variables_value(launch->variables, "FLASK_APP");
@@ -354,17 +315,22 @@ static void adopt_interpreter(struct project *project,
                               struct project_program *program)
 {
     struct text_pool *texts = project->texts;
-    const char *const *words = program->words;
+    const char **words = text_memory(texts, argv_count(program->words) + 1, sizeof(*words));
+    program->words = memcpy(words, program->words, argv_count(program->words) * sizeof(*words));
     while (words[0] != NULL && words[0][0] == '-' && strcmp(words[0], "-m") != 0) {
-        words++;
+        words += words_contain("-X -W", bytes_of_text(words[0])) && words[1] != NULL ? 2 : 1;
     }
-    program->words = words;
     if (words[0] != NULL && words[0][0] != '-') {
         program->path = launch_locate(project, launch, words[0], &program->folder);
-        program->words =
-            program->path == NULL
-                ? words
-                : argv_join(texts, ARGV(program->path + strlen(program->folder)), words + 1);
+        words[0] = program->path == NULL ? words[0] : program->path + strlen(program->folder);
+        if (program->path != NULL && path_ends_in(program->path, "manage.py") && words[1] != NULL) {
+            const char *command =
+                launch_locate(project,
+                              launch,
+                              text_format(texts, "management/commands/%s.py", words[1]),
+                              &(const char *){NULL});
+            program->path = command != NULL ? command : program->path;
+        }
     } else if (argv_count(words) >= 2 && is_server(words[1])) {
         adopt_server(project, launch, words[1], program);
     } else if (argv_count(words) >= 2) {
@@ -398,26 +364,45 @@ static void adopt(struct project *project,
     if (program.path == NULL) {
         return;
     }
-    /* The image may have put the folder of its imports on PYTHONPATH. */
+    /* The PYTHONPATH of the image names the folder of its imports. */
     const struct source source = project_source(project, program.path);
     const char *root = import_root(project, &source);
-    if (root != NULL && program.words[0] != NULL && path_ends_in(program.words[0], ".py")) {
+    if (root != NULL && variables_value(launch->variables, "PYTHONPATH") != NULL) {
         const char *path = path_from(texts, program.folder, root);
         program.variables = variables_with(texts, NULL, "PYTHONPATH", path[0] == '\0' ? "." : path);
     }
     (void)add(project, programs, tool, program);
 }
 
+static const struct sign signs[] = {
+    {".subscribe(", NULL},
+    {".psubscribe(", NULL},
+    {"KafkaConsumer(", NULL},
+    {"Consumer(", "kafka"},
+    {".pull(", "ubscri"},
+    {".streaming_pull(", NULL},
+    {":pull\"", NULL},
+    {":pull'", NULL},
+    {"X-CloudTasks", NULL},
+    {".agent(", NULL},
+    {".subscriber(", NULL},
+    {".dataframe(", "quix"},
+    {"KafkaSource(", NULL},
+    {"basic_consume(", NULL},
+    {"receive_message(", NULL},
+    {"b64decode(", "\"message\"|'message'|message.data"},
+    {0},
+};
+
 const struct language language_python = {
     .endings = ".py",
     .manifests = MANIFESTS,
-    .reads = "SubscriberClient|Consumer(|:pull\"|:pull'|X-CloudTasks|faust.App(|.subscriber(|"
-             ".dataframe(|KafkaSource(|.subscribe(|.psubscribe(|basic_consume(|receive_message(",
-    .may_read = "\"message\"|'message'|b64decode",
-    .import_or_null = "^[ \t]*((from|import) .*)",
-    .variables = {"environ\\[" QUOTE "(" IDENTIFIER ")" QUOTE "]",
-                  "(getenv\\(" QUOTE IDENTIFIER "|environ\\.get\\(" QUOTE IDENTIFIER ")" QUOTE
-                  "\\)"},
+    .signs = signs,
+    .imports = "import ",
+    .arguments = "required=True|add_subparsers|sys.argv[|@click.|typer.|add_argument(",
+    .variable = "(environ\\[" QUOTE IDENTIFIER QUOTE
+                "]|(getenv|environ\\.get)\\(" QUOTE IDENTIFIER QUOTE "\\))",
+    .runs_from_source = true,
     .infer = infer,
     .adopt = adopt,
 };

@@ -14,7 +14,8 @@
 
 static const char *commands_of(struct text_pool *texts, const char *text)
 {
-    struct shell shell = {texts, text, variables_with(texts, NULL, "TWO", "a b"), ARGV("x y")};
+    struct shell shell = {
+        texts, text, variables_with(texts, NULL, "TWO", "a b"), ARGV("x y"), false};
     const char *all = "";
     for (const char *const *words = shell_next(&shell); words != NULL; words = shell_next(&shell)) {
         all = text_format(texts, "%s[%s]", all, argv_line(texts, words));
@@ -73,7 +74,9 @@ static void damage_before_an_instruction_does_not_hide_it(void **state)
         const struct dockerfile image = dockerfile_parse(
             &texts,
             text_format(
-                &texts, "FROM %s\nENV %s\nCOPY %s\nRUN a\nCMD [\"b\"]", damage, damage, damage));
+                &texts, "FROM %s\nENV %s\nCOPY %s\nRUN a\nCMD [\"b\"]", damage, damage, damage),
+            "",
+            NULL);
         assert_string_equal(argv_line(&texts, image.command), "b");
         text_pool_fini(&texts);
     }

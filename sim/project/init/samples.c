@@ -5,6 +5,7 @@
 #include "sim/os/words.h"
 #include "sinks/base/base64.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -245,7 +246,48 @@ static bool belongs_to(struct project *project, const char *path, const char *mo
                 strlen(module));
 }
 
-struct samples samples_find(struct project *project, const char *module)
+/* Adds each word in lower case and without underscores, since order_id in a message is orderId in a class. */
+static void add_words(json_t *words, const char *text, json_int_t weight)
+{
+    char word[64];
+    size_t size = 0;
+    for (const char *at = text; at == text || at[-1] != '\0'; at++) {
+        if (isalnum((unsigned char)*at) && size < sizeof(word)) {
+            word[size++] = (char)tolower((unsigned char)*at);
+        } else if (*at != '_' && size > 0) {
+            if (json_integer_value(json_object_getn(words, word, size)) < weight) {
+                (void)json_object_setn_new(words, word, size, json_integer(weight));
+            }
+            size = 0;
+        }
+    }
+}
+
+/* A field counts twice if the file that gets the messages names it, and against a fixture if no code does. */
+static json_int_t score_of(struct text_pool *texts, json_t *code, struct samples samples)
+{
+    json_t *fields = json_object();
+    struct source rest = {texts, "", samples.lines};
+    const char *field = "";
+    for (uint32_t i = 0;
+         i < FIELDS_MAX && (field = source_take(&rest, "\"([A-Za-z0-9_]+)\":")) != NULL;
+         i++) {
+        add_words(fields, field, 1);
+    }
+    json_int_t score = 0;
+    for (void *at = json_object_iter(fields); at != NULL; at = json_object_iter_next(fields, at)) {
+        const json_int_t weight =
+            json_integer_value(json_object_get(code, json_object_iter_key(at)));
+        score += weight > 0 ? 4 * weight : -1;
+    }
+    json_decref(fields);
+    return source_mentions(&(struct source){texts, "", samples.origin},
+                           "bad|invalid|malformed|broken")
+               ? score - FIELDS_MAX * 8
+               : score;
+}
+
+static struct samples best_in(struct project *project, const char *folder, json_t *code)
 {
     static const struct {
         const char *endings;
@@ -259,21 +301,56 @@ struct samples samples_find(struct project *project, const char *module)
         {".proto", SAMPLES_PROTOBUF, from_protobuf},
         {".json", SAMPLES_SCHEMA, from_schema},
     };
-    for (const char *const *folder = (const char *const[]){module, "", NULL}; *folder != NULL;
-         folder++) {
-        for (size_t i = 0; i < ARRAY_COUNT(readers); i++) {
-            for (const char *const *path = project->paths; *path != NULL; path++) {
-                if (belongs_to(project, *path, *folder) &&
-                    path_ends_in(*path, readers[i].endings) &&
-                    !path_ends_in(*path, "key.avsc Key.avsc")) {
-                    const struct source source = project_source(project, *path);
-                    const char *lines = readers[i].read(&source);
-                    if (lines[0] != '\0') {
-                        return (struct samples){readers[i].kind, *path, lines};
-                    }
-                }
+    struct samples best = {0};
+    json_int_t best_score = 0;
+    for (size_t i = 0; i < ARRAY_COUNT(readers) && best.kind != SAMPLES_READY; i++) {
+        for (const char *const *path = project->paths; *path != NULL; path++) {
+            if (!path_ends_in(*path, readers[i].endings) ||
+                path_ends_in(*path, "key.avsc Key.avsc") || !belongs_to(project, *path, folder)) {
+                continue;
+            }
+            const struct source source = project_source(project, *path);
+            const struct samples samples = {readers[i].kind, *path, readers[i].read(&source)};
+            const json_int_t score =
+                samples.lines[0] == '\0' ? 0 : score_of(project->texts, code, samples);
+            if (samples.lines[0] != '\0' && (best.kind == SAMPLES_NONE || score > best_score)) {
+                best = samples;
+                best_score = score;
             }
         }
     }
-    return (struct samples){SAMPLES_NONE, "", "{\"id\": \"order-{n}\", \"cents\": 1250}\n"};
+    return best;
+}
+
+struct samples samples_find(struct project *project, const struct project_program *program)
+{
+    json_t *code = json_object();
+    add_words(
+        code,
+        project_source(project,
+                       program->reader_or_null != NULL ? program->reader_or_null : program->path)
+            .text,
+        2);
+    for (size_t i = 0; i < program->code.count; i++) {
+        add_words(code, program->code.files[i].source.text, 1);
+    }
+    struct samples samples = best_in(project, program->module, code);
+    if (samples.kind == SAMPLES_NONE && program->module[0] != '\0') {
+        samples = best_in(project, "", code);
+    }
+    /* A topic with an Avro schema may carry JSON, and code that decodes Avro names it. */
+    const char *name = NULL;
+    json_t *weight = NULL;
+    bool names_avro = program->code.count == 0;
+    json_object_foreach(code, name, weight)
+    {
+        names_avro |= strstr(name, "avro") != NULL || strstr(name, "schemaregistry") != NULL ||
+                      strcmp(name, "specificrecord") == 0;
+    }
+    json_decref(code);
+    samples.kind =
+        samples.kind == SAMPLES_AVRO && !names_avro ? SAMPLES_AVRO_AS_JSON : samples.kind;
+    return samples.kind != SAMPLES_NONE
+               ? samples
+               : (struct samples){SAMPLES_NONE, "", "{\"id\": \"order-{n}\", \"cents\": 1250}\n"};
 }

@@ -2,13 +2,14 @@
 #ifndef SIM_PROJECT_INIT_SAMPLES_H
 #define SIM_PROJECT_INIT_SAMPLES_H
 
-#include "scenarios/read/project/sources.h"
+#include "sim/project/init/program.h"
 
 enum samples_kind {
     SAMPLES_NONE = 0, /* the lines are a placeholder */
     SAMPLES_READY,    /* the file has {n}, and can be used as it is */
     SAMPLES_FIXTURE,
     SAMPLES_AVRO,
+    SAMPLES_AVRO_AS_JSON, /* the code shows no sign of decoding Avro */
     SAMPLES_PROTOBUF,
     SAMPLES_SCHEMA, /* a JSON Schema, or that of a BigQuery table */
 };
@@ -19,7 +20,8 @@ struct samples {
     const char *lines;  /* JSON Lines with {n} */
 };
 
-/* Files of the module come first. */
-struct samples samples_find(struct project *project, const char *module);
+/* Files of the program's module come first, and among fixtures or schemas the one with the most fields that its
+ * code names. */
+struct samples samples_find(struct project *project, const struct project_program *program);
 
 #endif

@@ -41,7 +41,8 @@ take_variable(struct text_pool *texts, const struct project_variable *variables,
     }
     const char *sign = name + size + (name[size] == ':' ? 1 : 0);
     if (has_braces && (*sign == '-' || *sign == '=') && (value == NULL || value[0] == '\0')) {
-        value = text_format(texts, "%.*s", (int)strcspn(sign + 1, "}$"), sign + 1);
+        const char *fallback = sign + 1 + strspn(sign + 1, "\"");
+        value = text_format(texts, "%.*s", (int)strcspn(fallback, "}$\""), fallback);
     }
     /* sinkproof gives a worker this port. */
     value = value == NULL && size == strlen("PORT") && strncmp(name, "PORT", size) == 0 ? "8080"
@@ -93,8 +94,9 @@ static void end_word(struct command *command)
         return;
     }
     const uint32_t count = BUFFER_COUNT(&command->words, const char *);
-    if (!command->is_redirected && count < WORDS_MAX &&
-        (count > 0 || word.size == 0 || !words_contain(KEYWORDS, word))) {
+    const bool is_keyword = count == 0 && word.size > 0 && words_contain(KEYWORDS, word);
+    command->shell->is_complex |= is_keyword;
+    if (!command->is_redirected && count < WORDS_MAX && !is_keyword) {
         *BUFFER_ADD(&command->words, const char *) = text_copy(command->shell->texts, word);
     }
     *command = (struct command){command->shell, command->words, command->word, false, false};
@@ -136,6 +138,7 @@ static bool take_arguments(struct command *command)
 static void take_part(struct command *command, char quote)
 {
     const char **at = &command->shell->text;
+    command->shell->is_complex |= quote != '\'' && (**at == '`' || strncmp(*at, "$(", 2) == 0);
     if (quote != '\'' && **at == '$') {
         add_value(command,
                   take_variable(command->shell->texts, command->shell->variables, at),
@@ -180,7 +183,9 @@ const char *const *shell_next(struct shell *shell)
         const char next = *shell->text;
         if (strchr(BLANKS ENDS, next) != NULL) {
             end_word(&command);
-            shell->text++;
+            const bool is_and = strncmp(shell->text, "&&", 2) == 0;
+            shell->is_complex |= !is_and && strchr("&|()", next) != NULL;
+            shell->text += is_and ? 2 : 1;
             has_ended = strchr(ENDS, next) != NULL && command.words.size > 0;
         } else if (next == '#' && !command.has_word && command.word.size == 0) {
             shell->text += strcspn(shell->text, "\n");

@@ -12,6 +12,8 @@ struct shell {
     const char *text;                         /* what is still to be read */
     const struct project_variable *variables; /* may change between commands */
     const char *const *arguments_or_null;     /* for "$@" */
+    bool
+        is_complex; /* read: it has had a keyword, a pipe, a background job or the output of a command */
 };
 
 /* The words of the next command, of which there is at least one; NULL at the end. */

@@ -1,303 +1,342 @@
 #include "sim/project/init/workers.h"
 
 #include "sim/os/words.h"
-#include "sim/project/init/imports.h"
-#include "sim/project/init/shell.h"
+#include "sim/project/init/environment.h"
+#include "sim/project/init/language.h"
 
 #include <string.h>
 
-#define CANDIDATES_MAX 200u
-/* These describe the image, or sinkproof sets them. */
-#define NOT_THE_PROGRAMS                                                                           \
-    "^(PATH|HOME|PORT|LANG|LANGUAGE|LC_ALL|DEBIAN_FRONTEND|CGO_ENABLED|JAVA_.*|PYTHON.*|PIP_.*|"   \
-    "UV_.*|"                                                                                       \
-    "POETRY_.*|NPM_.*|GO[A-Z0-9]*(PATH|OS|ARCH|MODULE|PROXY|FLAGS)|GOOGLE_APPLICATION_"            \
-    "CREDENTIALS|"                                                                                 \
-    ".*_EMULATOR_HOST|.*_(PROXY|proxy))$"
+#define WORKER_NAMES   "onsum|ubscrib|orker|isten|rocessor|eceiver"
+#define SERVER_NAMES   "api|web|monitor|admin"
+#define PRODUCER_NAMES "roduce|ublish|Send|send|generat|migrat|seed"
+#define ASIDE_FOLDERS  "example/|examples/|scripts/|tools/|utils/|bench|e2e"
 
 static const struct language *const languages[] = {
     &language_python, &language_node, &language_jvm, &language_go};
 
-/* How sure it is that a program gets messages. */
-enum evidence {
-    EVIDENCE_NONE = 0,
-    EVIDENCE_DECLARED,  /* only that the project starts it */
-    EVIDENCE_IN_MODULE, /* code that it may load at run time does */
-    EVIDENCE_LIKELY,
-    EVIDENCE_SURE,
-};
-
-struct candidate {
-    struct project_program program;
-    enum evidence evidence;
-};
-
-struct search {
-    struct project *project;
-    const struct launch *launches;
-    struct candidate *candidates; /* those that launches start come first in each language */
-    size_t count;
-};
-
-static const struct language *language_of(const char *path)
+static bool equal(const char *a, const char *b)
 {
-    size_t index = 0;
-    while (index + 1 < ARRAY_COUNT(languages) && !path_ends_in(path, languages[index]->endings)) {
-        index++;
-    }
-    return languages[index];
+    return strcmp(a, b) == 0;
 }
 
-static const char *first_with(struct project *project, const char *const *paths, const char *parts)
+static bool mentions(const char *text, const char *parts)
 {
-    for (; *paths != NULL; paths++) {
-        const struct source source = project_source(project, *paths);
-        if (source_mentions(&source, parts)) {
-            return *paths;
-        }
-    }
-    return NULL;
+    return source_mentions(&(struct source){.text = text}, parts);
 }
 
-/* A route of Apache Camel may be written in YAML or XML. NULL if none reads messages. */
-static const char *camel_route_of(struct project *project, const char *module)
+/* --- a declared program ------------------------------------------------------------------------ */
+
+/* The first path in a text that exists only in the image, or NULL. */
+static const char *image_path_in(struct text_pool *texts, const char *text)
 {
-    const char *folder = text_format(project->texts, "%ssrc/main/resources/", module);
-    for (const char *const *path = project->paths; *path != NULL; path++) {
-        if (path_is_in(*path, folder) && path_ends_in(*path, ".yaml .xml")) {
-            const struct source source = project_source(project, *path);
-            if (source_has(&source, "from:?" SPACE "+uri[:=] *\"?(kafka|google-pubsub)")) {
-                return *path;
-            }
-        }
-    }
-    return NULL;
+    struct source rest = {texts, "", text_format(texts, " %s", text)};
+    const char *path = "";
+    do {
+        path = source_take(&rest, "[ =:\"'](/[A-Za-z][^ \"';\n]*)");
+    } while (path != NULL &&
+             source_has(&(struct source){texts, "", path}, "^/(dev|tmp|proc|bin|usr/bin)(/|$)"));
+    return path;
 }
 
-static enum evidence weigh(struct project *project, struct project_program *program)
-{
-    const struct language *language = language_of(program->path);
-    const char *const *reached = imports_reached(project, language, program);
-    program->reader_or_null = first_with(project, reached, language->reads);
-    if (program->reader_or_null == NULL && program->reaches_all) {
-        program->reader_or_null = camel_route_of(project, program->module);
-    }
-    if (program->reader_or_null == NULL && program->is_function) {
-        /* An HTTP function may serve anything. */
-        program->reader_or_null = program->path;
-        return first_with(project, reached, "essage|event|Event") != NULL ? EVIDENCE_SURE
-                                                                          : EVIDENCE_LIKELY;
-    }
-    if (program->reader_or_null != NULL) {
-        /* A producer often shares a file of clients with its consumer. */
-        const struct source name = {project->texts, "", program->path};
-        return strcmp(program->reader_or_null, program->path) != 0 && !program->reaches_all &&
-                       source_mentions(&name, "roduce|ublish|Send|send|generat|migrat") &&
-                       !source_mentions(&name, "onsum|ubscri")
-                   ? EVIDENCE_IN_MODULE
-                   : EVIDENCE_SURE;
-    }
-    program->reader_or_null = first_with(project, reached, language->may_read);
-    if (program->reader_or_null != NULL) {
-        return EVIDENCE_LIKELY;
-    }
-    program->reader_or_null =
-        first_with(project, imports_all(project, language, program->module), language->reads);
-    return program->reader_or_null != NULL ? EVIDENCE_IN_MODULE
-           : program->is_declared          ? EVIDENCE_DECLARED
-                                           : EVIDENCE_NONE;
-}
-
-/* Those that can hold outside the image go under the program's own. */
-static void add_variables(struct project *project,
-                          struct project_program *program,
-                          const struct project_variable *variables,
-                          const char *origin)
+/* A script that does more than start the program is run as it is, if nothing in it needs the image. */
+static void keep_script(struct project *project,
+                        const struct language *language,
+                        const struct launch *launch,
+                        struct project_program *program)
 {
     struct text_pool *texts = project->texts;
-    const struct project_variable *old = program->variables;
-    for (const struct project_variable *at = variables; at != NULL; at = at->next) {
-        const bool names_folder = at->value[0] == '/' && path_ends_in(at->name, "HOME DIR ENV");
-        if (variables_value(program->variables, at->name) == NULL && at->value[0] != '\0' &&
-            !names_folder && !source_has(&(struct source){texts, "", at->name}, NOT_THE_PROGRAMS)) {
-            program->variables = variables_with(texts, program->variables, at->name, at->value);
-        }
+    const struct launch *whole = launch->whole_or_null;
+    const char *script = whole->script_or_null == NULL
+                             ? argv_line(texts, whole->words)
+                             : project_source(project, whole->script_or_null).text;
+    if (!language->runs_from_source || launch->entered[0] != '\0' ||
+        image_path_in(texts, script) != NULL) {
+        program->doubt_or_null = text_format(texts,
+                                             "it is started by a script that needs its image: %s",
+                                             argv_line(texts, whole->words));
+        return;
     }
-    if (program->variables != old) {
-        const char *earlier = program->variables_origin_or_null;
-        program->variables_origin_or_null =
-            earlier == NULL ? origin : text_format(texts, "%s and %s", earlier, origin);
-    }
+    program->words = whole->script_or_null == NULL
+                         ? whole->words
+                         : argv_join(texts,
+                                     ARGV(whole->words[0],
+                                          path_from(texts, program->folder, whole->script_or_null)),
+                                     whole->words + 2);
+    program->variables = whole->variables;
+    program_note(texts,
+                 program,
+                 "That script runs as it is, so the programs that it calls must be on PATH.");
 }
 
-/* .env itself is not read, because it may hold secrets and sinkproof.yaml is committed. */
-static void add_example_variables(struct project *project, struct project_program *program)
+static void declare(struct project *project,
+                    const struct language *language,
+                    const struct launch *launch,
+                    struct project_program *program)
 {
-    for (const char *const *name = ARGV(".env.example", ".env.sample", ".env.template");
-         *name != NULL;
-         name++) {
-        const char *folder = project_module(project, program->path, *name);
-        const struct source example = project_source_in(project, folder, *name);
-        const struct project_variable *variables = NULL;
-        for (struct bytes rest = bytes_of_text(example.text); rest.size > 0;) {
-            const char *line = text_copy(project->texts, words_split(&rest, '\n'));
-            const char *const *words =
-                shell_next(&(struct shell){project->texts, line, variables, NULL});
-            for (; words != NULL && *words != NULL; words++) {
-                (void)shell_assign(project->texts, *words, &variables);
-            }
-        }
-        add_variables(project, program, variables, example.path);
+    struct text_pool *texts = project->texts;
+    const struct project_variable *own = program->variables;
+    program->origin = launch->origin;
+    program->name_or_null = launch->name_or_null;
+    program->declared_or_null = launch->declared;
+    program->is_declared = true;
+    program->variables = launch->variables;
+    if (launch->note_or_null != NULL) {
+        program_note(texts, program, launch->note_or_null);
+    }
+    if (launch->whole_or_null != NULL) {
+        keep_script(project, language, launch, program);
+    }
+    environment_leave_image(texts, program);
+    program->variables = variables_join(texts, program->variables, own);
+    const char *path = image_path_in(texts, argv_line(texts, program->words));
+    if (launch->doubt_or_null != NULL) {
+        program->doubt_or_null = launch->doubt_or_null;
+    } else if (path != NULL && program->doubt_or_null == NULL) {
+        program->doubt_or_null = text_format(texts, "%s may exist only in its image", path);
     }
 }
 
-/* One file may hold several functions, and a launch names its function in its own way. */
-static bool is_known(const struct search *search, const struct project_program *program)
+/* --- the candidates of a language -------------------------------------------------------------- */
+
+/* A framework also starts the code of the modules that the program's manifest names. */
+static const char *
+framework_reader(struct project *project, struct code all, const struct project_program *program)
+{
+    const char *reader = code_reader(code_of_module(all, program->module), NULL);
+    const struct source manifest = project_source(project, program->manifest_or_null);
+    const bool finds_beans = source_mentions(&manifest, "spring|quarkus|micronaut");
+    for (size_t i = 0; i < all.count && reader == NULL && finds_beans; i++) {
+        const char *name = all.files[i].reader_or_null == NULL
+                               ? ""
+                               : path_stem(project->texts, all.files[i].module);
+        if (name[0] != '\0' &&
+            (strstr(manifest.text, text_format(project->texts, ">%s</artifactId>", name)) != NULL ||
+             (strstr(manifest.text, "project(") != NULL &&
+              strstr(manifest.text, text_format(project->texts, ":%s", name)) != NULL))) {
+            reader = all.files[i].reader_or_null;
+        }
+    }
+    return reader;
+}
+
+static bool is_known(const struct program_list *candidates,
+                     const struct project_program *program,
+                     struct text_pool *texts)
 {
     bool is = false;
-    for (size_t i = 0; i < search->count; i++) {
-        const struct project_program *other = &search->candidates[i].program;
-        is |= strcmp(other->path, program->path) == 0 &&
-              (other->is_declared || program->function_or_null == NULL);
+    for (const struct project_program *at = candidates->first; at != NULL && !is; at = at->next) {
+        if (equal(at->path, program->path) &&
+            (at->doubt_or_null == NULL || program->declared_or_null == NULL ||
+             program->doubt_or_null != NULL)) {
+            /* One file may hold several functions, and one Compose file may start a program in several ways. */
+            const bool is_sibling =
+                (at->declared_or_null == NULL) == (program->declared_or_null == NULL) &&
+                (at->function_or_null != NULL || equal(at->origin, program->origin)) &&
+                !path_ends_in(at->origin, "package.json");
+            is =
+                !is_sibling || equal(argv_line(texts, at->words), argv_line(texts, program->words));
+        }
     }
     return is;
 }
 
-static void consider(struct search *search, const struct project_program *program)
+static void consider(struct project *project,
+                     const struct language *language,
+                     struct code all,
+                     struct project_program program,
+                     struct program_list *candidates)
 {
-    if (search->count < CANDIDATES_MAX && !is_known(search, program)) {
-        struct candidate *candidate = &search->candidates[search->count++];
-        candidate->program = *program;
-        candidate->evidence = weigh(search->project, &candidate->program);
+    program.code = code_of_module(all, program.module);
+    if (program.reader_or_null == NULL) {
+        program.reader_or_null = program.manifest_or_null != NULL
+                                     ? framework_reader(project, all, &program)
+                                     : code_reader(program.code, program.path);
+    }
+    if (program.reader_or_null == NULL &&
+        !(program.is_declared && code_reader(program.code, NULL) != NULL)) {
+        return;
+    }
+    const struct source source = project_source(project, program.path);
+    if (program.declared_or_null == NULL && program.function_or_null == NULL &&
+        program.doubt_or_null == NULL && source_mentions(&source, language->arguments)) {
+        program.doubt_or_null = "it may need arguments, and no file declares them";
+    }
+    if (!is_known(candidates, &program, project->texts)) {
+        program.language = language;
+        (void)program_list_add(project->texts, candidates, program);
     }
 }
 
-/* An image whose command is not understood still tells the variables of its module's program. */
-static void add_module_variables(const struct search *search, struct project_program *program)
+static void find_candidates(struct project *project,
+                            const struct language *language,
+                            struct launch *launches,
+                            struct program_list *candidates)
 {
-    const char *manifests = language_of(program->path)->manifests;
-    for (const struct launch *launch = search->launches; launch != NULL; launch = launch->next) {
-        const char *module = project_module(search->project, launch->folders[0], manifests);
-        if (strcmp(module, program->module) == 0 && launch->variables != NULL) {
-            add_variables(search->project, program, launch->variables, launch->origin);
-            return;
-        }
-    }
-}
-
-static void search_language(struct search *search, const struct language *language)
-{
-    struct project *project = search->project;
+    const struct code all = code_of_project(project, language);
     struct program_list inferred = {0};
-    const char *const *paths = imports_all(project, language, "");
-    for (const char *const *path = paths; *path != NULL; path++) {
-        const struct source source = project_source(project, *path);
-        const char *module = project_module(project, *path, language->manifests);
-        language->infer(project, &source, module, &inferred);
+    for (size_t i = 0; i < all.count;) {
+        const struct code module = code_of_module(all, all.files[i].module);
+        language->infer(project, module, &inferred);
+        i += module.count;
     }
-    for (const struct launch *at = search->launches; at != NULL && paths[0] != NULL;
-         at = at->next) {
+    for (struct launch *at = launches; at != NULL && all.count > 0; at = at->next) {
         struct program_list adopted = {0};
         language->adopt(project, at, inferred.first, &adopted);
         if (adopted.first != NULL) {
-            adopted.first->origin = at->origin;
-            adopted.first->is_declared = true;
-            add_variables(project, adopted.first, at->variables, at->origin);
-            consider(search, adopted.first);
+            at->is_understood = true;
+            declare(project, language, at, adopted.first);
+            consider(project, language, all, *adopted.first, candidates);
         }
     }
-    for (struct project_program *at = inferred.first; at != NULL; at = at->next) {
-        add_module_variables(search, at);
-        consider(search, at);
+    for (const struct project_program *at = inferred.first; at != NULL; at = at->next) {
+        consider(project, language, all, *at, candidates);
+    }
+    for (size_t i = 0; i < all.count;) {
+        const struct code module = code_of_module(all, all.files[i].module);
+        const char *reader = code_reader(module, NULL);
+        if (reader != NULL) {
+            (void)program_list_add(project->texts,
+                                   candidates,
+                                   (struct project_program){.path = reader,
+                                                            .module = module.files->module,
+                                                            .folder = "",
+                                                            .origin = reader,
+                                                            .words = ARGV_NONE,
+                                                            .doubt_or_null = "it reads messages"});
+        }
+        i += module.count;
     }
 }
 
-/* A declared program is better than an inferred one, unless there is less sign that it is the worker. */
-static bool is_beaten(const struct search *search, const struct candidate *candidate)
+/* --- choosing among them ----------------------------------------------------------------------- */
+
+static bool
+is_named(struct text_pool *texts, const struct project_program *program, const char *names)
 {
-    const struct project_program *program = &candidate->program;
-    bool is = false;
-    for (size_t i = 0; i < search->count; i++) {
-        const struct candidate *other = &search->candidates[i];
-        is |= other->program.is_declared && !program->is_declared &&
-              other->evidence >= candidate->evidence &&
-              strcmp(other->program.module, program->module) == 0;
-    }
-    return is;
+    const char *own = program->path + strlen(program->module);
+    const char *last =
+        program->words[0] == NULL ? "" : path_name(program->words[argv_count(program->words) - 1]);
+    return mentions(text_format(texts,
+                                "%s %s %s",
+                                own,
+                                last,
+                                program->name_or_null != NULL ? program->name_or_null : ""),
+                    names);
 }
 
-/* A file that another candidate imports is a part of that program, whatever it does when it is run. */
-static bool is_imported(const struct search *search, const struct candidate *candidate)
+/* Whether `other` leaves it open that `program` is the worker. Both lead to code that gets messages. */
+static bool is_rival(struct text_pool *texts,
+                     const struct project_program *program,
+                     const struct project_program *other)
 {
-    const struct project_program *program = &candidate->program;
+    const bool shares_reader = equal(program->reader_or_null, other->reader_or_null);
+    const bool is_part = !other->is_declared && equal(other->path, program->reader_or_null) &&
+                         !equal(other->path, program->path);
+    if (!program->is_declared) {
+        return other->is_declared ||
+               (!is_part && !mentions(other->path + strlen(other->module), ASIDE_FOLDERS) &&
+                !is_named(texts, other, PRODUCER_NAMES));
+    }
+    /* Programs that share that code cannot be told apart by it, but may be by their names. */
+    const bool reads_itself =
+        equal(program->path, program->reader_or_null) && !equal(program->path, other->path);
+    return shares_reader && !is_part && !reads_itself && program->function_or_null == NULL &&
+           (!is_named(texts, program, WORKER_NAMES) || is_named(texts, program, SERVER_NAMES)) &&
+           !(equal(program->path, other->path) && other->doubt_or_null != NULL) &&
+           ((other->is_declared && !is_named(texts, other, PRODUCER_NAMES)) ||
+            is_named(texts, other, WORKER_NAMES));
+}
+
+/* NULL if it gets a check. */
+static const char *doubt_of(struct text_pool *texts,
+                            const struct launch *launches,
+                            const struct program_list *candidates,
+                            const struct project_program *program)
+{
+    if (program->doubt_or_null != NULL) {
+        return program->doubt_or_null;
+    }
+    if (program->reader_or_null == NULL) {
+        return "its imports lead to no code that reads messages";
+    }
+    if (!equal(program->reader_or_null, program->path) && program->manifest_or_null == NULL &&
+        is_named(texts, program, PRODUCER_NAMES) && !is_named(texts, program, WORKER_NAMES)) {
+        return "it may only send messages";
+    }
+    if (!program->is_declared && mentions(program->path + strlen(program->module), ASIDE_FOLDERS)) {
+        return "no file declares it";
+    }
+    for (const struct launch *at = launches;
+         at != NULL && program->declared_or_null == NULL && !program->is_declared;
+         at = at->next) {
+        if (!at->is_understood && at->whole_or_null == NULL &&
+            equal(at->folders[0], program->module)) {
+            return text_format(texts,
+                               "%s declares a command that was not understood: %s",
+                               at->origin,
+                               at->declared);
+        }
+    }
+    for (const struct project_program *at = candidates->first; at != NULL; at = at->next) {
+        if (at != program && at->reader_or_null != NULL && equal(at->module, program->module) &&
+            is_rival(texts, program, at)) {
+            return program->is_declared ? text_format(texts,
+                                                      "it shares %s with other programs",
+                                                      program->reader_or_null)
+                                        : "no file declares it";
+        }
+    }
+    return NULL;
+}
+
+/* Whether a list says enough about a candidate: it has the same command, or a program that leads to the candidate's
+ * file. For one that leads to no messages, any program of its module does. */
+static bool is_covered(struct text_pool *texts,
+                       const struct program_list *programs,
+                       const struct project_program *program,
+                       bool by_module)
+{
     bool is = false;
-    for (size_t i = 0; i < search->count && !program->is_declared && !program->is_function; i++) {
-        const struct project_program *other = &search->candidates[i].program;
-        is |= other->reader_or_null != NULL && search->candidates[i].evidence == EVIDENCE_SURE &&
-              strcmp(other->reader_or_null, program->path) == 0 &&
-              strcmp(other->path, program->path) != 0 &&
-              words_contain("main index app server __main__ Main Application",
-                            bytes_of_text(path_stem(search->project->texts, other->path)));
+    for (const struct project_program *at = programs->first; at != NULL && !is; at = at->next) {
+        const bool is_near = equal(at->module, program->module);
+        is = (is_near && by_module) ||
+             (is_near && equal(argv_line(texts, at->words), argv_line(texts, program->words))) ||
+             (!program->is_declared && program->function_or_null == NULL &&
+              at->reader_or_null != NULL && equal(at->reader_or_null, program->path));
     }
     return is;
 }
 
 void workers_find(struct project *project,
                   struct program_list *programs,
-                  struct program_list *left_out)
-{
-    struct search search = {
-        .project = project,
-        .launches = launches_read(project),
-        .candidates = text_memory(project->texts, CANDIDATES_MAX, sizeof(struct candidate)),
-    };
-    for (size_t i = 0; i < ARRAY_COUNT(languages); i++) {
-        search_language(&search, languages[i]);
-    }
-    /* Beside a Flink job or a sink, only a sure worker gets a check. */
-    enum evidence best = programs->first == NULL ? EVIDENCE_DECLARED : EVIDENCE_SURE;
-    for (size_t i = 0; i < search.count; i++) {
-        best = search.candidates[i].evidence > best ? search.candidates[i].evidence : best;
-    }
-    for (size_t i = 0; i < search.count; i++) {
-        struct candidate *candidate = &search.candidates[i];
-        const char *reader = candidate->program.reader_or_null;
-        const bool is_notable =
-            candidate->evidence >= EVIDENCE_LIKELY &&
-            (candidate->program.is_declared || strcmp(reader, candidate->program.path) == 0);
-        if (candidate->evidence == best && !is_beaten(&search, candidate) &&
-            !is_imported(&search, candidate)) {
-            add_example_variables(project, &candidate->program);
-            (void)program_list_add(project->texts, programs, candidate->program);
-        } else if (is_notable) {
-            (void)program_list_add(project->texts, left_out, candidate->program);
-        }
-    }
-}
-
-const char *worker_unset_variables(struct project *project, const struct project_program *worker)
+                  struct program_list *doubtful)
 {
     struct text_pool *texts = project->texts;
-    const struct language *language = language_of(worker->path);
-    const char *names = "";
-    for (const char *const *path = imports_reached(project, language, worker); *path != NULL;
-         path++) {
-        for (size_t i = 0; i < ARRAY_COUNT(language->variables) && language->variables[i] != NULL;
-             i++) {
-            struct source rest = project_source(project, *path);
-            for (const char *found = source_take(&rest, language->variables[i]); found != NULL;
-                 found = source_take(&rest, language->variables[i])) {
-                const struct source name = {
-                    texts, "", source_find(&(struct source){texts, "", found}, "([A-Za-z0-9_]+)$")};
-                if (variables_value(worker->variables, name.text) == NULL &&
-                    !words_contain(names, bytes_of_text(name.text)) &&
-                    !words_contain("GOOGLE_CLOUD_PROJECT KAFKA_BOOTSTRAP_SERVERS",
-                                   bytes_of_text(name.text)) &&
-                    !source_has(&name, NOT_THE_PROGRAMS)) {
-                    names = text_format(texts, "%s %s", names, name.text);
-                }
+    struct launch *launches = launches_read(project);
+    struct program_list candidates = {0};
+    struct program_list rest = {0};
+    for (size_t i = 0; i < ARRAY_COUNT(languages); i++) {
+        find_candidates(project, languages[i], launches, &candidates);
+    }
+    for (const struct project_program *at = candidates.first; at != NULL; at = at->next) {
+        struct project_program program = *at;
+        program.doubt_or_null = doubt_of(texts, launches, &candidates, at);
+        if (program.doubt_or_null == NULL) {
+            environment_add_others(project, launches, &program);
+        }
+        (void)program_list_add(texts, program.doubt_or_null == NULL ? programs : &rest, program);
+    }
+    size_t count = 0;
+    /* The likelier ones come first. */
+    for (int is_likely = 1; is_likely >= 0; is_likely--) {
+        for (const struct project_program *at = rest.first; at != NULL && count <= DOUBTFUL_MAX;
+             at = at->next) {
+            if ((at->reader_or_null != NULL) == (is_likely == 1) &&
+                !is_covered(texts, programs, at, !is_likely) &&
+                !is_covered(texts, doubtful, at, at->words[0] == NULL)) {
+                (void)program_list_add(texts, doubtful, *at);
+                count++;
             }
         }
     }
-    return names;
 }

@@ -1,21 +1,19 @@
 /* Finds the workers of a project.
  *
- * The candidates are the commands that the project declares, and the programs that its manifests and code
- * show. A candidate is a worker if its imports lead to code that gets messages. If none does, weaker signs
- * count: such code elsewhere in its module, and at last a declaration alone. */
+ * A candidate is a program that the project declares, or else a main program. It gets a check if it leads to code
+ * that gets messages, its command is understood, and no other candidate is as likely. Otherwise the user is asked. */
 #ifndef SIM_PROJECT_INIT_WORKERS_H
 #define SIM_PROJECT_INIT_WORKERS_H
 
 #include "scenarios/read/project/sources.h"
 #include "sim/project/init/program.h"
 
-/* Adds them to `programs`, after the project's other programs. `left_out` gets those that read messages too,
- * but lose to a declared worker of their module. */
+#define DOUBTFUL_MAX 10u /* are shown; one more tells that there are more */
+
+/* Adds them to `programs`. `doubtful` gets the other candidates, each with its doubt; where no program was found
+ * for code that gets messages, it gets that file without a command. */
 void workers_find(struct project *project,
                   struct program_list *programs,
-                  struct program_list *left_out);
-
-/* The variables that a worker's code reads and that nothing sets, each after a space. */
-const char *worker_unset_variables(struct project *project, const struct project_program *worker);
+                  struct program_list *doubtful);
 
 #endif

@@ -1,5 +1,6 @@
 /* Any text can be read as a script, a Dockerfile and a pom.xml. */
 #include "sim/project/init/dockerfile.h"
+#include "sim/project/init/environment.h"
 #include "sim/project/init/shell.h"
 #include "sim/project/init/xml.h"
 #include "sim/tests/fuzz/target.h"
@@ -9,11 +10,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     struct text_pool texts = {0};
     const char *text = text_copy(&texts, (struct bytes){data, size});
-    const struct dockerfile image = dockerfile_parse(&texts, text);
-    struct shell shell = {&texts, text, image.variables, image.command};
+    const struct dockerfile image = dockerfile_parse(&texts, text, "", NULL);
+    struct shell shell = {&texts, text, image.variables, image.command, false};
     for (const char *const *words = shell_next(&shell); words != NULL; words = shell_next(&shell)) {
         CHECK(words[0] != NULL);
     }
+    const struct project_variable *variables = NULL;
+    environment_read(&(struct source){&texts, "", text}, &variables, &(const char *){""});
     const char *problem = NULL;
     const struct xml *xml = xml_parse(&texts, bytes_of_text(text), &problem);
     CHECK((xml == NULL) == (problem != NULL));
