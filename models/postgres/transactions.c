@@ -13,16 +13,24 @@
 
 #define GID_BYTES_MAX 199u
 
+/* A program compares the server's time with its own, so both must be those of the run. */
+static nanos wall_now(const struct postgres *model)
+{
+    const struct model_env *env = &model->target.env;
+    return env->world == NULL
+               ? CLOCK_BASE
+               : clock_wall(&env->world->nodes[env->node].clock, world_now(env->world));
+}
+
 struct pg_transaction *pg_begin(struct postgres *model, struct pg_session *session)
 {
     if (session->transaction_or_null == NULL) {
-        const struct world *world = model->target.env.world;
         session->transaction_or_null = pg_take(model, sizeof(struct pg_transaction));
         *session->transaction_or_null =
             (struct pg_transaction){.session_or_null = session,
                                     .settings = session->settings,
                                     .session_settings = session->settings,
-                                    .started = world == NULL ? 0 : world_now(world)};
+                                    .started = wall_now(model)};
     }
     return session->transaction_or_null;
 }
@@ -30,7 +38,7 @@ struct pg_transaction *pg_begin(struct postgres *model, struct pg_session *sessi
 struct pg_value pg_start_time(struct postgres *model, const struct pg_transaction *transaction)
 {
     return pg_instant(
-        &model->work, PG_TIMESTAMPTZ, (int64_t)((CLOCK_BASE + transaction->started) / 1000));
+        &model->work, PG_TIMESTAMPTZ, (int64_t)(transaction->started / NANOS_PER_US));
 }
 
 void pg_rollback(struct postgres *model, struct pg_session *session)

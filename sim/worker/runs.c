@@ -70,13 +70,14 @@ static void begin(void *context, struct world *world)
     }
     struct feed *feed = feed_of(world);
     const nanos start = feed_plan(feed)->clock_start;
-    for (uint32_t i = 0; i < world->service_count; i++) {
-        clock_jump(&world->nodes[world->services[i].node].clock, world_now(world), (int64_t)start);
-    }
     const nanos wall =
         worker->terms.is_in_real_time ? (nanos)time(NULL) * NANOS_PER_S : CLOCK_BASE + start;
     const nanos shift =
         worker_history_number(&worker->history, SIGHT_CLOCK, nanos_sub(wall, CLOCK_BASE));
+    /* The services share the worker's clock, even if that is the real one. */
+    for (uint32_t i = 0; i < world->service_count; i++) {
+        clock_jump(&world->nodes[world->services[i].node].clock, world_now(world), (int64_t)shift);
+    }
     holdings_destroy(worker_runs_take_holdings(worker));
     worker->holdings_or_null = auditor_attach(world, &worker->terms, worker_twins_or_null(worker));
     struct text_pool *texts = &hosted->run.texts;
