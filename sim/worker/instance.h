@@ -14,6 +14,7 @@
 #include "sim/hosted/attempts/driver.h"
 #include "sim/worker/call_log.h"
 #include "sim/worker/flink_job/channel.h"
+#include "sim/worker/go_program.h"
 #include "sim/worker/history.h"
 #include "sim/worker/outbox.h"
 #include "sim/worker/program.h"
@@ -65,6 +66,7 @@ struct worker {
     struct worker_history history;
     struct start_cache start_cache;
     struct real_time real_time;
+    struct go_command go;
     struct push *push; /* NULL until the command is known */
     pid_t process;     /* of sinkproof, which made the instances */
     struct instance instances[WORKER_INSTANCES_MAX];

@@ -12,6 +12,7 @@
 #include "sim/os/words.h"
 #include "sim/process/child/program.h"
 #include "sim/worker/databases/databases.h"
+#include "sim/worker/go_program.h"
 #include "sim/worker/isolation.h"
 #include "sim/worker/launcher.h"
 #include "sim/worker/learning.h"
@@ -66,7 +67,7 @@ static const char *isolate(struct worker *worker, const struct worker_flags *fla
             launch->folders.path,
             flags->avoids_namespaces || !is_live});
     return problem == NULL && is_live && port_map_is_used() &&
-                   (worker->terms.is_in_real_time ||
+                   (worker->terms.is_in_real_time || worker->go.is_rebuilt ||
                     program_is_foreign(&hosted->texts, flags->words[0]))
                ? worker_isolation_refuse_program(&hosted->texts, flags->words[0])
                : problem;
@@ -152,9 +153,16 @@ static const char *prepare(struct worker *worker, const struct worker_flags *fla
     if (bad_schema != NULL) {
         return text_format(pool, "--schema %s", bad_schema);
     }
-    worker->terms.is_in_real_time |= is_replay ||
-                                     engine_variable("SINKPROOF_REAL_TIME")[0] != '\0' ||
-                                     launcher_needs_real_time(pool, flags->words[0]);
+    const char *why = worker->terms.is_in_real_time
+                          ? "it starts a process that virtual time does not cover"
+                          : NULL;
+    worker->terms.is_in_real_time |= is_replay || engine_variable("SINKPROOF_REAL_TIME")[0] != '\0';
+    worker->go = worker->terms.is_in_real_time
+                     ? (struct go_command){flags->words, .refusal_or_null = why}
+                     : go_program_rebuild(pool, flags->words, !flags->avoids_probes);
+    worker->terms.is_in_real_time = worker->terms.is_in_real_time ||
+                                    worker->go.refusal_or_null != NULL ||
+                                    launcher_needs_real_time(pool, worker->go.words[0]);
     if (worker->terms.is_in_real_time && flags->job_or_null != NULL) {
         return "a Flink job runs only in virtual time, so it cannot start a Go or static program, "
                "or "
@@ -177,7 +185,7 @@ static const char *prepare(struct worker *worker, const struct worker_flags *fla
                            .schema_or_null = flags->schema == NULL ? NULL : text_copy(pool, schema),
                            .destination_or_null = flags->destination};
     worker->command = (struct worker_command){
-        .words = worker_history_command(&worker->history, pool, flags->words),
+        .words = worker_history_command(&worker->history, pool, worker->go.words),
         .shim_or_null = worker->terms.is_in_real_time ? NULL : launch_shim(pool),
         .folder = hosted->launch.folders.path,
         .hang_after = hosted->hang_after,
@@ -199,6 +207,9 @@ static void announce_surroundings(struct worker *worker)
                   text_format(pool,
                               "it %s, so each attempt runs it and imports all libraries again",
                               command->target.repeated_because_or_null));
+    }
+    if (worker->go.refusal_or_null != NULL) {
+        lines_say("time", text_format(pool, "real, because %s", worker->go.refusal_or_null));
     }
     for (const char *const *volume = command->volumes_or_null; *volume != NULL; volume++) {
         lines_say("volume",

@@ -52,6 +52,7 @@ install: $(BINARY) $(ARCHIVES) $$(SHIM) $$(WHEEL) $$(INSTALLED_JAVA) ## under PR
 	install -D -m 644 -t "$(ROOT)/lib/sinkproof/python" $(WHEEL)
 	install -D -m 644 -t "$(ROOT)/lib/sinkproof" $(SHIM) $(SERVER_CLOCK) $(INSTALLED_JAVA) $(INSTALLED_JAVA:.jar=.pom)
 	install -D -m 644 -t "$(ROOT)/lib/sinkproof" sim/guest/node/worker.cjs
+	cp -R sim/guest/go "$(ROOT)/lib/sinkproof"
 	install -D -m 755 $(BINARY) "$(ROOT)/bin/sinkproof"
 	install -D -m 644 docs/sinkproof.1 "$(ROOT)/share/man/man1/sinkproof.1"
 	install -D -m 644 tools/package/completion.bash "$(ROOT)/share/bash-completion/completions/sinkproof"

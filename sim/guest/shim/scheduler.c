@@ -648,6 +648,22 @@ void scheduler_preempt(void)
     await_turn();
 }
 
+uint32_t scheduler_choose(uint32_t count)
+{
+    if (all.order >= SHIM_ORDER_SHUFFLED) {
+        return (uint32_t)(next_rank(&self->ranks) % count);
+    }
+    return all.order == SHIM_ORDER_FIRST_READY ? 0 : count - 1;
+}
+
+void scheduler_need_real_time(void)
+{
+    all.stuck_children++;
+    for (;;) {
+        scheduler_sleep(SHIM_NEVER);
+    }
+}
+
 static void send_on_errand(struct thread *first_or_null)
 {
     for (struct thread *t = first_or_null; t != NULL; t = t->next) {

@@ -149,6 +149,12 @@ void scheduler_yield(bool is_hotspot);
 /* If the parent's order preempts, let the caller compete with the ready threads for the turn. */
 void scheduler_preempt(void);
 
+/* One of `count` ways in which a runtime may order its own tasks. 0 is its usual one. */
+uint32_t scheduler_choose(uint32_t count);
+
+/* Tell the parent that the process cannot go on in virtual time. The caller never runs again. */
+void scheduler_need_real_time(void);
+
 /* Let the other threads run until all wait. Each then calls `errand` inside its wait. False if one
  * does not wait. */
 bool scheduler_send_others(void (*errand)(void));

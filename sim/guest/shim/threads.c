@@ -136,6 +136,18 @@ int shim_sched_getcpu(void)
     return self != NULL ? 0 : REAL(sched_getcpu)();
 }
 
+uint32_t sinkproof_shim_choose(uint32_t count)
+{
+    return self != NULL ? scheduler_choose(count) : 0;
+}
+
+void sinkproof_shim_need_real_time(void)
+{
+    if (self != NULL) {
+        scheduler_need_real_time();
+    }
+}
+
 void sinkproof_shim_preempt(void)
 {
     if (self != NULL) {

@@ -15,6 +15,10 @@ void threads_note_name(const char *name);
  * that it starts meanwhile are the debugger's. */
 EXPORTED void sinkproof_shim_breakpoint(int is_stopped);
 
+/* For Go's runtime, which orders goroutines and starts processes itself; see scheduler.h. */
+EXPORTED uint32_t sinkproof_shim_choose(uint32_t count);
+EXPORTED void sinkproof_shim_need_real_time(void);
+
 /* For a host that marks the places in the sink's own code where another thread may take over. The
  * second is the native method of the Java host. */
 EXPORTED void sinkproof_shim_preempt(void);

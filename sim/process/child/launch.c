@@ -52,12 +52,23 @@ const char *launch_jar(struct text_pool *pool)
     return artifact(pool, LAUNCH_JAR_FILE);
 }
 
-const char *launch_node_script(struct text_pool *pool)
+/* What needs no build is used where it lies in a checkout. */
+static const char *unbuilt(struct text_pool *pool, const char *folder, const char *name)
 {
     const char *source = source_folder(pool);
     return installed_folder(pool) != NULL || source == NULL
-               ? artifact(pool, NODE_FILE)
-               : text_format(pool, "%s/sim/guest/node/" NODE_FILE, source);
+               ? artifact(pool, name)
+               : text_format(pool, "%s/%s/%s", source, folder, name);
+}
+
+const char *launch_node_script(struct text_pool *pool)
+{
+    return unbuilt(pool, "sim/guest/node", NODE_FILE);
+}
+
+const char *launch_go_tool(struct text_pool *pool)
+{
+    return unbuilt(pool, "sim/guest", "go");
 }
 
 const char *launch_kafka(struct text_pool *pool)

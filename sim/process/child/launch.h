@@ -40,6 +40,9 @@ const char *launch_python_package(struct text_pool *pool);
 /* The folder of Kafka's jars that `make kafka-jars` fetches in a checkout, or NULL. */
 const char *launch_kafka(struct text_pool *pool);
 
+/* The folder of the tool that builds a Go worker again, or NULL. */
+const char *launch_go_tool(struct text_pool *pool);
+
 /* What a Node worker loads first, or NULL. */
 const char *launch_node_script(struct text_pool *pool);
 

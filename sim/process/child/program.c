@@ -13,7 +13,7 @@ enum program_kind program_kind_of(struct bytes start)
     return program_kind_read(start.data, start.size);
 }
 
-static enum program_kind kind_of_file(struct text_pool *pool, const char *path_or_null)
+enum program_kind program_kind_of_file(struct text_pool *pool, const char *path_or_null)
 {
     FILE *file = path_or_null == NULL ? NULL : fopen(path_or_null, "rb");
     if (file == NULL) {
@@ -27,7 +27,7 @@ static enum program_kind kind_of_file(struct text_pool *pool, const char *path_o
 
 bool program_is_foreign(struct text_pool *pool, const char *name)
 {
-    return program_kind_is_foreign(kind_of_file(pool, program_on_path(pool, name)));
+    return program_kind_is_foreign(program_kind_of_file(pool, program_on_path(pool, name)));
 }
 
 const char *program_on_path(struct text_pool *pool, const char *name)
@@ -54,7 +54,7 @@ const char *program_refusal(struct text_pool *pool, const char *name)
         [PROGRAM_STATIC] = "is linked statically",
     };
     const char *path = program_on_path(pool, name);
-    const char *cause = causes[kind_of_file(pool, path)];
+    const char *cause = causes[program_kind_of_file(pool, path)];
     return cause == NULL
                ? NULL
                : text_format(

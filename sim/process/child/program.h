@@ -9,6 +9,8 @@
 /* From the first bytes of the file. */
 enum program_kind program_kind_of(struct bytes start);
 
+enum program_kind program_kind_of_file(struct text_pool *pool, const char *path_or_null);
+
 /* Whether the shim could not schedule the named file, if that were executed. */
 bool program_is_foreign(struct text_pool *pool, const char *name);
 

@@ -1,0 +1,18 @@
+/* Go's runtime calls the kernel directly, so a Go worker can run in virtual time only after it has been built
+ * again with the changes of sim/guest/go. The user's program and toolchain stay as they are. */
+#ifndef SIM_WORKER_GO_PROGRAM_H
+#define SIM_WORKER_GO_PROGRAM_H
+
+#include "sim/os/text.h"
+
+struct go_command {
+    const char *const *words; /* NULL last */
+    bool is_rebuilt;
+    const char *refusal_or_null; /* why a Go program in it needs real time */
+};
+
+/* Replace each Go program that a command names. If one cannot be built, the command stays whole. */
+struct go_command
+go_program_rebuild(struct text_pool *pool, const char *const *words, bool counts_lines);
+
+#endif
