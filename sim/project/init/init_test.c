@@ -275,6 +275,16 @@ static void in_doubt_it_lists_the_candidates_and_asks(void **state)
           "bus.py",
           PYTHON_READER},
          {"its imports lead to no code that reads messages"}},
+        {{"build.gradle", "plugins { id 'java' }\n", JAVA_FILES},
+         {"neither a jar that runs nor a class path"}},
+        {{"pom.xml",
+          POM("other-plugin", "<mainClass>shop.App</mainClass>"),
+          "Dockerfile",
+          "FROM j\nCMD java -jar a.jar\n",
+          JAVA_FILES},
+         {"how its build makes that jar"}},
+        {{"w.py", PYTHON_MAIN, "Dockerfile", "FROM p\nCMD python w.py\n", "compose.yaml", "a: ["},
+         {"compose.yaml may change it"}},
         {{"bus.py", PYTHON_READER}, {"whatever runs bus.py"}},
     };
     for (size_t i = 0; i < ARRAY_COUNT(examples); i++) {

@@ -84,6 +84,9 @@ static void add_main(struct project *project,
     const struct source manifest = project_source(project, build->manifest);
     program.words = runs_jar ? ARGV("java", "-jar", build->jar)
                              : ARGV("java", "-cp", build->class_path, program.main_class_or_null);
+    program.doubt_or_null = runs_jar || build->has_class_path
+                                ? NULL
+                                : "its build makes neither a jar that runs nor a class path";
     program.build_or_null = runs_jar ? build->jar_command : build->class_path_command;
     program.origin = program.is_declared
                          ? build->manifest
@@ -193,8 +196,12 @@ static void adopt(struct project *project,
         meant(project, launch, inferred_or_null, names_class ? *word : NULL);
     if (program != NULL) {
         words = argv_join(texts, words, program->words + 1);
-        program_list_add(texts, programs, *program)->words =
-            argv_join(texts, words, *word == NULL ? word : word + 1);
+        struct project_program *added = program_list_add(texts, programs, *program);
+        added->words = argv_join(texts, words, *word == NULL ? word : word + 1);
+        if (*word != NULL && path_ends_in(*word, ".jar") &&
+            strcmp(program->words[1], "-jar") != 0) {
+            added->doubt_or_null = "how its build makes that jar was not understood";
+        }
     }
 }
 

@@ -181,6 +181,15 @@ static void read_packaging(const struct pom *pom, const char *name, struct jvm_b
         build->jar_runs = names_main && mentions(pom, plugin, "single");
         classifier = is_plain ? NULL : "jar-with-dependencies";
     }
+    /* A plain jar runs too if its manifest lists the dependencies. */
+    const struct xml *plain = plugin_of(pom, "maven-jar-plugin");
+    if (!build->jar_runs && is_set(setting_in(pom, plain, "addClasspath"), "true") &&
+        setting_in(pom, plain, "mainClass") != NULL &&
+        mentions(pom, plugin_of(pom, "maven-dependency-plugin"), "copy-dependencies")) {
+        build->jar_runs = true;
+        own_name = NULL;
+        classifier = NULL;
+    }
     const char *file = setting_in(pom, shade, "outputFile");
     build->jar = file != NULL ? path_join(texts, "", file)
                               : text_format(texts,
@@ -215,6 +224,7 @@ static struct jvm_build read_maven(struct project *project, const char *module)
         .main_class_or_null = first_setting(
             &pom, pom.projects[0], "Main-Verticle mainClass Main-Class start-class exec.mainClass"),
         .class_path = "target/classes:target/dependency/*",
+        .has_class_path = true,
         .jar_command = "mvn package -DskipTests",
         .class_path_command = "mvn package dependency:copy-dependencies -DskipTests",
         .flink_or_null = flink_of(&pom),
@@ -282,7 +292,7 @@ static struct jvm_build read_gradle(struct project *project, const char *module)
             : "gradle";
     const bool is_boot = source_has(&script,
                                     "(id|plugin:)[ (]*" QUOTE "(org\\.springframework\\.boot|"
-                                    "spring-boot)" QUOTE "|alias\\(.*spring.?boot");
+                                    "spring-boot)" QUOTE "|alias[ (].*spring.?boot");
     const bool is_shadow = !is_boot && source_mentions(&script, "shadow");
     struct jvm_build build = {
         .manifest = script.path,
@@ -292,6 +302,7 @@ static struct jvm_build read_gradle(struct project *project, const char *module)
         .class_path = text_format(texts, "build/install/%s/lib/*", name),
         .jar_command = text_format(texts, "%s %s", tool, is_shadow ? "shadowJar" : "assemble"),
         .class_path_command = text_format(texts, "%s installDist", tool),
+        .has_class_path = source_mentions(&script, "application"),
         .flink_or_null = either(gradle_setting(&script, "flinkVersion"),
                                 source_find(&properties, "^flinkVersion *= *([^ \n]+)")),
     };

@@ -14,6 +14,7 @@ struct jvm_build {
     bool is_quarkus; /* it needs no main class */
     const char *main_class_or_null;
     const char *class_path;
+    bool has_class_path; /* Gradle makes that one only with its application plugin */
     const char *jar_command;
     const char *class_path_command;
     const char *flink_or_null; /* the version */

@@ -22,6 +22,7 @@ struct reading {
     struct project *project;
     struct launch *first;
     struct launch **last;
+    const char *unread_or_null; /* a Compose file, which may change what an image runs */
 };
 
 static struct launch *insert(struct project *project, struct launch **place, struct launch launch)
@@ -228,6 +229,11 @@ static void add_image(struct reading *reading,
     launch.doubt_or_null = member(service_or_null, "extends") != NULL
                                ? "its service extends another"
                                : image.doubt_or_null;
+    if (service_or_null == NULL && reading->unread_or_null != NULL &&
+        path_is_in(path, path_folder(texts, reading->unread_or_null))) {
+        launch.doubt_or_null =
+            text_format(texts, "%s may change it, but was not read", reading->unread_or_null);
+    }
     launch.folders = folders_of(reading->project, &image, launch.folders[0]);
     launch.builds = image.runs;
     add(reading, launch);
@@ -236,7 +242,9 @@ static void add_image(struct reading *reading,
 static void read_compose(struct reading *reading, const char *path)
 {
     struct text_pool *texts = reading->project->texts;
-    const struct document_node *services = member(document_at(reading->project, path), "services");
+    const struct document_node *root = document_at(reading->project, path);
+    const struct document_node *services = member(root, "services");
+    reading->unread_or_null = root == NULL ? path : reading->unread_or_null;
     for (const struct document_node *at = first_of(services); at != NULL; at = at->next) {
         const struct document_node *build = member(at, "build");
         if (build != NULL) {
