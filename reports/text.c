@@ -211,7 +211,10 @@ static void print_findings(FILE *file, const struct report_run *run, struct repo
         print_line(file, "", run->refusal);
     }
     if (run->limited > 0) {
-        (void)fprintf(file, "  a limit ended %" PRIu64 " runs: ", run->limited);
+        (void)fprintf(file,
+                      "  a limit ended %" PRIu64 " run%s: ",
+                      run->limited,
+                      run->limited == 1 ? "" : "s");
         print_line(file, "", run->limit);
     }
     for (size_t i = 0; i < run->shortfall_count; i++) {

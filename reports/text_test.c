@@ -168,7 +168,7 @@ static void what_is_missing_is_told(void **state)
     report_text_run(file, &run, REPORT_PLAIN);
     read_text(file, text);
     assert_non_null(strstr(text, "missing: fault crash"));
-    assert_non_null(strstr(text, "a limit ended 1 runs: seed 3: memory"));
+    assert_non_null(strstr(text, "a limit ended 1 run: seed 3: memory"));
     assert_non_null(strstr(text, "refused in 2 runs: option x"));
     assert_non_null(strstr(text, "shard 2 of 3"));
 }

@@ -9,7 +9,10 @@
 #include "sim/sweep/time_budget.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
+
+#define FAILURE_START_SIZE 64u /* a result's message may be cut short */
 
 #define SEEDS_SAMPLED    1000u /* samples are spread over this many at most */
 #define SAMPLE_EVERY_MIN 8u
@@ -194,6 +197,12 @@ enum status review_finish(const struct review *review, struct report_run *run, c
         return STATUS_OK;
     }
     board->awaits_review = false;
+    /* The runs after the one that ended the check were not made, and have only its message. */
+    char start[FAILURE_START_SIZE];
+    (void)snprintf(start, sizeof(start), "%.*s", (int)sizeof(start) - 1, board->failure);
+    if (start[0] != '\0' && run->limited > 1 && strstr(run->limit, start) != NULL) {
+        run->limited = 1;
+    }
     board_close(board);
     /* A finding shows its own exception, and other restarts would only distract from it. */
     const bool lists_restarts =

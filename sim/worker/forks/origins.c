@@ -81,13 +81,27 @@ static bool take_words(struct origins *origins)
     return has_exited;
 }
 
+static void give_up(struct origins *origins, const char *why)
+{
+    origins->end_or_null = origins->end_or_null != NULL ? origins->end_or_null : why;
+    process_tree_kill(&origins->servers[ORIGIN_REHEARSED].tree);
+}
+
 /* No time passes between two attempts. */
 static void await_next_start(struct origins *origins)
 {
     struct process_tree *tree = &origins->servers[ORIGIN_REHEARSED].tree;
-    if (process_tree_await(tree, patience_of(origins)) != PROCESS_IDLE ||
-        tree->idle.next_deadline != SHIM_AT_START) {
-        process_tree_kill(tree);
+    const enum process_stop stop = process_tree_await(tree, patience_of(origins));
+    if (stop == PROCESS_EXITED) {
+        give_up(origins, "the JVM that rehearses it ended between two attempts");
+    } else if (stop != PROCESS_IDLE) {
+        give_up(
+            origins,
+            "the JVM that rehearses it was busy for longer than --hang-after between two attempts");
+    } else if (tree->idle.next_deadline != SHIM_AT_START) {
+        give_up(
+            origins,
+            "the JVM that rehearses it waits for a lock that a thread of a killed attempt holds");
     }
     (void)take_words(origins);
 }
@@ -96,6 +110,7 @@ bool origins_begin_rehearsal(struct origins *origins, const struct spawn *spawn)
 {
     struct fork_server *server = &origins->servers[ORIGIN_REHEARSED];
     const struct fork_server *cold = &origins->servers[ORIGIN_COLD];
+    origins->log = spawn->log;
     if (server->control == 0) {
         const struct fork_server_branch branch = fork_server_request_branch(cold->control, spawn);
         *server = (struct fork_server){.time = cold->time, .control = branch.control};
@@ -125,9 +140,10 @@ void origins_end_rehearsal(struct origins *origins)
     struct fork_server *server = &origins->servers[ORIGIN_REHEARSED];
     server->tree.hooks = (struct process_hooks){0};
     server->time.asks_to_dial = 0;
-    if (attempt_is_live(server->tree.state) &&
-        (has_children(&server->tree) || server->time.monotonic >= SHIM_MONOTONIC_START)) {
-        process_tree_kill(&server->tree);
+    if (attempt_is_live(server->tree.state) && has_children(&server->tree)) {
+        give_up(origins, "it leaves a child process, which a fork of its JVM would share");
+    } else if (server->time.monotonic >= SHIM_MONOTONIC_START) {
+        give_up(origins, "its rehearsals take more than a hundred days of virtual time");
     }
     ask(server, SHIM_REQUEST_END);
     process_tree_resume(&server->tree, server->time);

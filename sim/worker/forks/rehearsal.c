@@ -2,7 +2,9 @@
 
 #include "sim/os/interrupt.h"
 #include "sim/os/port_map.h"
+#include "sim/os/words.h"
 #include "sim/process/child/engine.h"
+#include "sim/process/driver/log.h"
 #include "sim/run/reproducer.h"
 #include "sim/worker/forks/origins.h"
 #include "sim/worker/learning/trial.h"
@@ -10,6 +12,7 @@
 #include <inttypes.h>
 
 #define ROWS         13u
+#define LOG_LINES    2u
 #define BURSTS       5u
 #define NO_FAULTS    "\"order\""
 #define CRASH        "\"crash\""
@@ -79,7 +82,7 @@ static uint64_t play(struct hosted *hosted, const struct piece *piece)
     return digest;
 }
 
-static const char *why_it_ended(const struct origins *origins)
+static const char *why_it_ended(struct hosted *hosted, const struct origins *origins)
 {
     switch (origins->refusal) {
     case SHIM_REHEARSAL_HAS_NO_MAIN:
@@ -90,7 +93,16 @@ static const char *why_it_ended(const struct origins *origins)
     case SHIM_REHEARSAL_EXITED:
         break;
     }
-    return "it hangs, crashes or leaves a child process when it runs inside another JVM";
+    const char *cause = origins->end_or_null != NULL ? origins->end_or_null
+                        : hosted->board->failure[0] != '\0'
+                            ? hosted->board->failure
+                            : "the JVM that rehearsed it could not become a fork server";
+    const char *log = process_log_read(origins->log, &hosted->texts, LOG_LINES);
+    return text_format(&hosted->texts,
+                       "%s%s%s",
+                       cause,
+                       log[0] == '\0' ? "" : "; its last output: ",
+                       words_printable(&hosted->texts, words_trim(bytes_of_text(log))));
 }
 
 static const char *rehearse(struct hosted *hosted, struct origins *origins)
@@ -104,7 +116,7 @@ static const char *rehearse(struct hosted *hosted, struct origins *origins)
         (void)play(hosted, &pieces[i]);
     }
     if (hosted_has_failed(hosted) || !origins_end_rehearsals(origins)) {
-        return why_it_ended(origins);
+        return why_it_ended(hosted, origins);
     }
     origins->phase = ORIGINS_COMPARING;
     const uint64_t digest = play(hosted, &comparison);
