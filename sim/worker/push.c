@@ -10,7 +10,6 @@
 #include <stdlib.h>
 #include <time.h>
 
-#define USUAL_PORT            8080u
 #define FIRST_EPHEMERAL_PORT  32768u /* sinkproof has one of those too */
 #define CONCURRENCY_MAX       8u
 #define CONNECT_PAUSE         MS(250)
@@ -155,8 +154,9 @@ static bool is_served(const struct setup_file *setup, uint16_t port)
 
 static bool is_better_port(const struct push *push, uint16_t port, uint16_t best)
 {
-    return !is_served(&push->surroundings->setup, port) && port < FIRST_EPHEMERAL_PORT &&
-           best != USUAL_PORT && (best == 0 || port < best || port == USUAL_PORT);
+    const unsigned long given = strtoul(push->surroundings->port, NULL, 10);
+    return !is_served(&push->surroundings->setup, port) && (best == 0 || best != given) &&
+           (port == given || (port < FIRST_EPHEMERAL_PORT && (best == 0 || port < best)));
 }
 
 static uint16_t find_mapped_port(const struct push *push)

@@ -25,13 +25,15 @@
 
 #define BROKER_HOSTS "kafka broker redpanda"
 
-static const char *const *variables_of(struct text_pool *pool, const struct launch *launch)
+static const char *const *variables_of(struct text_pool *pool,
+                                       const struct launch *launch,
+                                       const struct surroundings *surroundings)
 {
     const struct tls *tls = launch->tls_or_null;
     const char *const own[] = {
         launch->has_coverage ? line_files_begin(pool, launch->folders.path) : "SINKPROOF_LINES",
-        "KAFKA_BOOTSTRAP_SERVERS=localhost:9092",
-        "PORT=8080",
+        text_format(pool, "KAFKA_BOOTSTRAP_SERVERS=%s", surroundings->brokers),
+        text_format(pool, "PORT=%s", surroundings->port),
         /* It must use production's addresses. */
         "PUBSUB_EMULATOR_HOST",
         "BIGQUERY_EMULATOR_HOST",
@@ -99,7 +101,8 @@ static const char *give_credentials(struct worker *worker, enum tls_key_bits bit
         folder_make(folder) == ERR_OK
             ? tls_create_for(folder, bits, worker->surroundings.hosts, &launch->tls_or_null)
             : "no temporary folder can be made";
-    worker->command.variables = problem != NULL ? NULL : variables_of(pool, launch);
+    worker->command.variables =
+        problem != NULL ? NULL : variables_of(pool, launch, &worker->surroundings);
     return problem;
 }
 

@@ -75,6 +75,11 @@ flatten(struct entries *entries, const struct document_node *mapping, const char
                                   at->line,
                                   KEY_COUNT_MAX,
                                   KEY_SIZE_MAX);
+        } else if (strstr(at->text, ":\xc2\xa0") !=
+                   NULL) { /* YAML takes such a setting for a text */
+            problem = text_format(entries->texts,
+                                  "line %zu: replace the no-break space after the colon",
+                                  at->text_line);
         } else if (at->kind == DOCUMENT_MAPPING) {
             problem = flatten(entries, at, text_format(entries->texts, "%s.", key));
         } else if (at->kind == DOCUMENT_LIST) {

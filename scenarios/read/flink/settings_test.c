@@ -51,6 +51,7 @@ static void settings_become_fields_or_a_cause(void **state)
         {"a: &a {default: !!int 2}\nparallelism: {<<: [*a]}", "\"subtasks\":2"},
         {"a: 1\n---\nb: 2", "line 3: expected one document"},
         {"a: b: c\nparallelism.default: 2", "line 1: column 5"},
+        {"parallelism:\n  default:\302\2403", "line 2: replace the no-break space"},
         {"", "no parallelism"},
         {"{apiVersion: v1, kind: Secret, parallelism.default: 9}\n---\n{apiVersion: a, kind: "
          "FlinkDeployment, spec: {job: {parallelism: 3}, flinkConfiguration: {parallelism.default: "

@@ -13,7 +13,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct document files[] = {parsed, parsed, parsed};
     struct described queue = described_default(true);
     (void)described_subscriptions(&files[0], all);
-    described_queue(&files[1], all, &queue);
+    described_queue(&files[1], all, "", &queue);
     /* No input may open a file. */
     if (strstr(document_json(&parsed, all), "\"file\"") == NULL) {
         (void)setup_file_read(&files[2], all, "p");

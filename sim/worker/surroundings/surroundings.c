@@ -2,6 +2,7 @@
 
 #include "scenarios/read/workers/binary/schema.h"
 #include "scenarios/read/workers/markers.h"
+#include "sim/os/files.h"
 #include "sim/os/masking.h"
 #include "sim/os/words.h"
 #include "sim/process/child/engine.h"
@@ -103,7 +104,11 @@ static const char *read_source(struct surroundings *surroundings,
     surroundings->pushed = described_default(is_queue);
     const char *problem = take_url(texts, "--tasks", flags->tasks, &surroundings->pushed.url);
     if (problem == NULL && flags->queue != NULL) {
-        described_queue(&file, document_read(&file), &surroundings->pushed);
+        const char *colon = file_exists(flags->queue) ? NULL : strrchr(flags->queue, ':');
+        file.path = colon == NULL ? file.path
+                                  : text_format(texts, "%.*s", (int)(colon - file.path), file.path);
+        described_queue(
+            &file, document_read(&file), colon == NULL ? "" : colon + 1, &surroundings->pushed);
     } else if (flags->subscription != NULL) {
         surroundings->subscriptions_or_null = described_subscriptions(&file, document_read(&file));
     }
@@ -118,14 +123,16 @@ static const char *read_source(struct surroundings *surroundings,
                            : take_url(texts, "--push", flags->push, &surroundings->pushed.url);
 }
 
-static const char *project_of(const struct worker_flags *flags)
+/* The value that the worker will see: that of an `env` in its command, the user's, or else the default. */
+static const char *
+variable_of(const struct worker_flags *flags, const char *name, const char *fallback)
 {
-    const char *project = engine_variable("GOOGLE_CLOUD_PROJECT");
+    const char *value = engine_variable(name);
     for (const char *const *word = flags->words; *word != NULL; word++) {
         struct bytes rest = bytes_of_text(*word);
-        project = words_skip(&rest, "GOOGLE_CLOUD_PROJECT=") ? (const char *)rest.data : project;
+        value = words_skip(&rest, name) && words_skip(&rest, "=") ? (const char *)rest.data : value;
     }
-    return project[0] == '\0' ? "p" : project;
+    return value[0] == '\0' ? fallback : value;
 }
 
 /* The trial run reports a --message-schema that cannot be read. */
@@ -171,7 +178,9 @@ const char *surroundings_read(struct surroundings *surroundings,
 {
     struct document file = {.texts = texts, .path = flags->setup};
     surroundings->has_message_schema = flags->message_schema != NULL;
-    surroundings->project = project_of(flags);
+    surroundings->project = variable_of(flags, "GOOGLE_CLOUD_PROJECT", "p");
+    surroundings->port = variable_of(flags, "PORT", "8080");
+    surroundings->brokers = variable_of(flags, "KAFKA_BOOTSTRAP_SERVERS", "localhost:9092");
     surroundings->setup = setup_file_read(
         &file, flags->setup == NULL ? NULL : document_read(&file), surroundings->project);
     learn_secrets(&surroundings->setup);

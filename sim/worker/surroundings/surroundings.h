@@ -14,6 +14,8 @@ struct surroundings {
     struct setup_file setup;
     const char *hosts; /* that resolve besides those of the models; each is followed by a space */
     const char *project;
+    const char *port;          /* the values of PORT */
+    const char *brokers;       /* and KAFKA_BOOTSTRAP_SERVERS */
     const char *event_or_null; /* the type of --event, unless it is Pub/Sub's */
     bool has_message_schema;
     struct schema_registry registry; /* as each run finds it */

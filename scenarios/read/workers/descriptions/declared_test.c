@@ -42,7 +42,7 @@ static const char *problem_of(struct text_pool *texts, enum file_kind kind, stru
     if (kind == OF_SUBSCRIPTION) {
         (void)described_subscriptions(&file, all);
     } else if (kind == OF_QUEUE) {
-        described_queue(&file, all, &queue);
+        described_queue(&file, all, "", &queue);
     } else if (kind == OF_FUNCTION) {
         described_function(&file, all, &queue);
     } else {
@@ -67,7 +67,7 @@ static void settings_are_read_with_googles_defaults(void **state)
     assert_string_equal(all->token_email, "");
     assert_true(all->subscription.is_unwrapped);
     struct described queue = described_default(true);
-    described_queue(&file, document_parse(&file, BYTES_LITERAL(QUEUE)), &queue);
+    described_queue(&file, document_parse(&file, BYTES_LITERAL(QUEUE)), "", &queue);
     assert_null(file.problem_or_null);
     assert_string_equal(described_summary(&texts, &queue),
                         "a deadline of 15 s, a backoff from 250 ms to 3600 s");
@@ -81,7 +81,7 @@ static struct described queue_of(struct text_pool *texts, const char *url, const
     struct document file = {.texts = texts, .path = "f"};
     struct described queue = described_default(true);
     assert_true(url_parse(texts, url, &queue.url));
-    described_queue(&file, document_parse(&file, bytes_of_text(text)), &queue);
+    described_queue(&file, document_parse(&file, bytes_of_text(text)), "", &queue);
     assert_string_equal(file.problem_or_null == NULL ? "" : file.problem_or_null, "");
     return queue;
 }
@@ -153,24 +153,64 @@ static void one_subscription_of_a_list_keeps_its_own_problem(void **state)
     text_pool_fini(&texts);
 }
 
-static void a_setting_that_is_not_applied_is_an_assumption(void **state)
+static void an_unknown_setting_is_refused_and_a_transform_is_a_question(void **state)
 {
     (void)state;
-    static const char *const cases[][2] = {
-        {"novelty: 1", "the unknown setting novelty"},
-        {"retryPolicy: {jitter: 1s}", "the unknown setting jitter"},
-        {"messageTransforms: [{javascriptUdf: {code: a}}]", "as the subscription's transforms"},
+    struct text_pool texts = {0};
+    struct document file = {.texts = &texts, .path = "f"};
+    const struct described *source = described_subscriptions(
+        &file,
+        document_parse(&file, BYTES_LITERAL("messageTransforms: [{javascriptUdf: {code: a}}]")));
+    assert_string_equal(source->questions->id, "setting/messageTransforms");
+    assert_null(described_subscriptions(
+        &file, document_parse(&file, BYTES_LITERAL("name: a\nretryPolicy: {jitter: 1s}"))));
+    assert_non_null(strstr(file.problem_or_null, "f:2: jitter: unknown setting"));
+    file = (struct document){.texts = &texts, .path = "orders.tf"};
+    (void)document_read(&file);
+    assert_non_null(strstr(file.problem_or_null, "terraform show -json"));
+    text_pool_fini(&texts);
+}
+
+static void app_engines_queue_yaml_keeps_its_limits(void **state)
+{
+    (void)state;
+#define TWO                                                                                        \
+    "total_storage_limit: 1G\nqueue:\n- {name: a, mode: pull}\n- name: b\n  rate: 30/m\n  "        \
+    "bucket_size: 7\n  max_concurrent_requests: 2\n  target: w\n  retry_parameters: "              \
+    "{task_retry_limit: 2, task_age_limit: 1.5h, min_backoff_seconds: 0.5, max_backoff_seconds: "  \
+    "9}\n"
+    static const char *const cases[][3] = {
+        {TWO, "b", "a backoff from 500 ms to 9 s, 3 attempts, retries for 5400 s"},
+        {"queue: [{name: a, rate: 1/s, retry_parameters: {task_retry_limit: 0}}]",
+         "",
+         "3600 s, 1 attempts"},
+        {TWO, "", "f:2: queue: choose one with --queue f:NAME; the file has: a b"},
+        {TWO, "a", "f:3: mode: only a push queue"},
+        {"queue:\n- rate: 0/s", "", "f:2: rate: expected a rate"},
+        {"queue:\n- retry_parameters: {task_age_limit: 5}",
+         "",
+         "f:2: task_age_limit: expected a number and"},
+        {"queue:\n- retry_parameters: {task_retry_limt: 5}",
+         "",
+         "f:2: task_retry_limt: unknown setting"},
+        {"name: a", "a", "allowed only for App Engine"},
     };
     struct text_pool texts = {0};
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct document file = {.texts = &texts, .path = "f"};
-        const struct described *source =
-            described_subscriptions(&file, document_parse(&file, bytes_of_text(cases[i][0])));
-        assert_non_null(strstr(source->questions->text, cases[i][1]));
-        assert_null(source->questions->next);
+        struct described queue = described_default(true);
+        described_queue(
+            &file, document_parse(&file, bytes_of_text(cases[i][0])), cases[i][1], &queue);
+        const char *result =
+            file.problem_or_null != NULL ? file.problem_or_null : described_summary(&texts, &queue);
+        if (strstr(result, cases[i][2]) == NULL) {
+            fail_msg("%s\ngave: %s", cases[i][0], result);
+        }
+        assert_true(i > 0 || (queue.queue.interval == SECONDS(2) && queue.queue.burst == 7 &&
+                              queue.queue.concurrency == 2));
     }
-    assert_non_null(queue_of(&texts, "/", "rateLimits: {novelty: 1}").questions);
-    assert_null(queue_of(&texts, "/", QUEUE).questions);
+    assert_int_equal(
+        queue_of(&texts, "/", "queue: [{name: a, rate: 1/s}]").queue.retry.attempts_max, 0);
     text_pool_fini(&texts);
 }
 
@@ -205,7 +245,6 @@ static void terraforms_state_and_plan_are_read(void **state)
         assert_string_equal(described_id(queue.name), "q");
         assert_string_equal(described_summary(&texts, &queue),
                             "a deadline of 600 s, a backoff from 100 ms to 3600 s, 7 attempts");
-        assert_null(queue.questions);
     }
     text_pool_fini(&texts);
 }
@@ -344,7 +383,8 @@ TEST_MAIN(declared,
           TEST(a_queue_overrides_the_parts_of_a_url),
           TEST(each_version_and_kind_of_queue_is_read),
           TEST(one_subscription_of_a_list_keeps_its_own_problem),
-          TEST(a_setting_that_is_not_applied_is_an_assumption),
+          TEST(an_unknown_setting_is_refused_and_a_transform_is_a_question),
+          TEST(app_engines_queue_yaml_keeps_its_limits),
           TEST(only_a_whole_task_gives_all_its_headers),
           TEST(terraforms_state_and_plan_are_read),
           TEST(each_generation_of_function_is_read),

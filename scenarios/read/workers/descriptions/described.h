@@ -77,9 +77,11 @@ struct described described_default(bool is_queue);
 const struct described *described_subscriptions(struct document *document,
                                                 const struct document_node *all);
 
-/* Add the settings of a queue, of one of its tasks, or of both. Its url is that of the tasks. */
+/* Add the settings of a queue, of one of its tasks, or of both. Its url is that of the tasks. `chosen` names
+ * an entry of App Engine's queue.yaml, or is empty. */
 void described_queue(struct document *document,
                      const struct document_node *all,
+                     const char *chosen,
                      struct described *queue);
 
 /* Add the settings of the function that the source invokes. */

@@ -3,6 +3,7 @@
 #include "models/wire/served.h"
 #include "scenarios/read/workers/descriptions/described.h"
 #include "scenarios/read/workers/descriptions/document_google.h"
+#include "scenarios/read/workers/descriptions/queue_yaml.h"
 #include "scenarios/read/workers/descriptions/settings.h"
 #include "sim/os/words.h"
 
@@ -280,10 +281,11 @@ read_limits(struct document *file, const struct document_node *limits, struct de
 
 void described_queue(struct document *document,
                      const struct document_node *all,
+                     const char *chosen,
                      struct described *queue)
 {
-    const struct document_node *first =
-        document_resources(document, all, "google_cloud_tasks_queue");
+    const struct document_node *first = document_resources(
+        document, queue_yaml_convert(document, all, chosen), "google_cloud_tasks_queue");
     for (const struct document_node *node = first; node != NULL; node = node->next) {
         const struct document_node *name = document_get(document, node, "name");
         struct bytes ids[4];
@@ -300,7 +302,7 @@ void described_queue(struct document *document,
             document,
             node,
             "name rateLimits retryConfig httpTarget taskTtl httpRequest appEngineHttpRequest "
-            "dispatchDeadline " WITHOUT_EFFECT);
+            "dispatchDeadline pullMessage " WITHOUT_EFFECT);
         read_limits(document, document_get(document, node, "rateLimits"), queue);
         read_retries(document, document_get(document, node, "retryConfig"), queue);
         read_task(document, node, queue);
@@ -325,5 +327,4 @@ void described_queue(struct document *document,
             override_url(document, document_get(document, target, "uriOverride"), &queue->url);
         }
     }
-    queue->questions = document->questions;
 }

@@ -12,6 +12,7 @@
 #include <jansson.h>
 #include <yaml.h>
 
+#include <fnmatch.h>
 #include <inttypes.h>
 
 /* Aliases can make a small file huge. A node weighs its text and its struct. */
@@ -305,6 +306,12 @@ const struct document_node *document_parse(struct document *document, struct byt
 struct bytes document_text(struct document *document)
 {
     struct text_file file;
+    if (fnmatch("*.tf", document->path, 0) == 0) {
+        document_refuse(document,
+                        NULL,
+                        "Terraform's own language is not read; give its plan instead: terraform "
+                        "plan -out plan && terraform show -json plan >plan.json");
+    }
     const enum err err = text_file_read(document->path, FILE_SIZE_MAX, &file);
     if (err != ERR_OK) {
         document_refuse(

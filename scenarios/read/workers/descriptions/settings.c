@@ -1,7 +1,6 @@
 #include "scenarios/read/workers/descriptions/settings.h"
 
 #include "models/wire/served.h"
-#include "sim/os/questions.h"
 #include "sim/os/words.h"
 
 bool settings_is_unset(const struct document_node *node_or_null)
@@ -32,18 +31,12 @@ void settings_allow(struct document *file, const struct document_node *mapping, 
          at != NULL;
          at = at->next) {
         if (!words_contain(keys, bytes_of_text(at->key)) && !settings_is_unset(at)) {
-            const char *key = words_printable(file->texts, bytes_of_text(at->key));
-            questions_add(
-                file->texts,
-                &file->questions,
-                (struct report_question){
-                    .id = text_format(file->texts, "setting/%s", key),
-                    .text = text_format(
-                        file->texts,
-                        "The unknown setting %s is not applied. Does it leave delivery as it is?",
-                        key),
-                    .remedy = text_format(
-                        file->texts, "correct or remove line %zu of %s", at->line, file->path)});
+            document_refuse(file,
+                            at,
+                            text_format(file->texts,
+                                        "unknown setting; correct it, or remove it if it does not "
+                                        "affect delivery; allowed: %s",
+                                        keys));
         }
     }
 }

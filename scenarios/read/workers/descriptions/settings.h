@@ -1,7 +1,7 @@
 /* What the readers of subscriptions and queues share.
  *
- * Each setting in Google's API is applied, or accepted because it cannot change a verdict. Only one that is
- * known to hide failures is refused. Google adds settings, so an unknown one becomes an assumption. */
+ * Each setting in Google's API is applied, or accepted because it cannot change a verdict. Any other is
+ * refused, since a misspelt limit would otherwise be dropped. */
 #ifndef SCENARIOS_READ_WORKERS_DESCRIPTIONS_SETTINGS_H
 #define SCENARIOS_READ_WORKERS_DESCRIPTIONS_SETTINGS_H
 
@@ -21,7 +21,7 @@ settings_get(struct document *file, const struct document_node *mapping, const c
 const struct document_node *
 settings_get_given(struct document *file, const struct document_node *mapping, const char *key);
 
-/* Add an assumption for each member that is set, unless it is among the keys, which are separated by spaces. */
+/* Refuse a member that is set, unless it is among the keys, which are separated by spaces. */
 void settings_allow(struct document *file, const struct document_node *mapping, const char *keys);
 
 /* A name that fits a pattern such as that of service_match, or only its id. */
