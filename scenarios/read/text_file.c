@@ -43,6 +43,7 @@ static const char *binary_format(struct bytes raw)
         {"\x1f\x8b", "gzip"},
         {"\x28\xb5\x2f\xfd", "zstd"},
         {"PK\x03\x04", "ZIP"},
+        {"PGDMP", "pg_dump's binary"},
         {"PAR1", "Parquet"},
         {"Obj\x01", "Avro"},
     };

@@ -53,17 +53,38 @@ const char *const *server_guard_words(struct server_pool *server, const char *co
         !provide_shim(server, shim)) {
         server_fail(server, "the shim that guards %s cannot be prepared", server->kind->name);
     }
-    struct buffer all = {0};
-    *BUFFER_ADD(&all, const char *) = "/usr/bin/env";
-    *BUFFER_ADD(&all, const char *) =
-        text_format(texts, "LD_PRELOAD=%s %s", server_clock_preload(server), shim);
-    *BUFFER_ADD(&all, const char *) = text_format(texts, SHIM_OPENED_VARIABLE "=%s", opened);
-    do {
-        *BUFFER_ADD(&all, const char *) = *words;
-    } while (*words++ != NULL);
-    words = server_words(texts, BUFFER_AT(&all, const char *, 0));
-    buffer_fini(&all);
-    return words;
+    const char *const first[] = {
+        "/usr/bin/env",
+        text_format(texts, "LD_PRELOAD=%s %s", server_clock_preload(server), shim),
+        text_format(texts, SHIM_OPENED_VARIABLE "=%s", opened),
+        NULL};
+    return server_join_words(texts, first, words);
+}
+
+const char *const *
+server_guard_client(struct server_pool *server, const char *folder, const char *const *words)
+{
+    struct text_pool *texts = &server->lease_texts;
+    const char *opened = opened_folder(server);
+    const char *shim = text_format(texts, "%s/guard.so", server->folder);
+    if (server->is_external) { /* no start has prepared these */
+        const char *host = server->address.is_ipv6 ? "::1" : "127.0.0.1";
+        const char *entry =
+            text_format(texts, "%s/" SHIM_OPENED_PORT, opened, "tcp", host, server->address.port);
+        if (folder_make(server->folder) != ERR_OK || folder_make(opened) != ERR_OK ||
+            !provide_shim(server, shim) || file_write(entry, BYTES_LITERAL("")) != ERR_OK) {
+            server_fail(server, "the shim that guards %s cannot be prepared", words[0]);
+        }
+    }
+    const char *const first[] = {"/usr/bin/env",
+                                 "--ignore-environment",
+                                 text_format(texts, "--chdir=%s", folder),
+                                 "PATH=/usr/bin:/bin",
+                                 text_format(texts, "HOME=%s", server->folder),
+                                 text_format(texts, "LD_PRELOAD=%s", shim),
+                                 text_format(texts, SHIM_OPENED_VARIABLE "=%s", opened),
+                                 NULL};
+    return server_join_words(texts, first, words);
 }
 
 /* The shim notes each socket that the server opens. */

@@ -8,6 +8,11 @@
 /* The command that starts the leased server with the shim, and with its clock. */
 const char *const *server_guard_words(struct server_pool *server, const char *const *words);
 
+/* The command that runs a client in a folder. It has none of the user's variables, and can reach only the
+ * leased server. */
+const char *const *
+server_guard_client(struct server_pool *server, const char *folder, const char *const *words);
+
 /* Once the server accepts connections: fail unless it has loaded the shim. */
 void server_guard_confirm(struct server_pool *server);
 

@@ -261,8 +261,9 @@ NORETURN static void keep(struct keeper *keeper, struct keeper_options options)
 static int make_folder(struct temporary_folder *folder)
 {
     const int error = temporary_folder_make(folder, NULL);
-    const bool suits_preload = strpbrk(folder->path, " :") == NULL; /* LD_PRELOAD splits at these */
-    if (error != 0 || (strlen(folder->path) <= FOLDER_SIZE_MAX && suits_preload)) {
+    /* LD_PRELOAD splits a path at the first two, and libpq at the third. */
+    const bool is_one_word = strpbrk(folder->path, " :,") == NULL;
+    if (error != 0 || (strlen(folder->path) <= FOLDER_SIZE_MAX && is_one_word)) {
         return error;
     }
     temporary_folder_remove(folder);

@@ -1,17 +1,19 @@
-/* MariaDB, for the service `mysql`. It runs without system tables and accounts, on a Unix socket. */
+/* MySQL or MariaDB, for the service `mysql`. Each runs without accounts, on a Unix socket. */
 #include "sim/os/words.h"
 #include "sim/servers/mariadb_tables.h"
 #include "sim/servers/mysql_client.h"
+#include "sim/servers/mysql_scripts.h"
 
 #include <inttypes.h>
-#include <poll.h>
 #include <signal.h>
 #include <unistd.h>
 
+#define INNODB_LOCK_WAIT_TIMEOUT SECONDS(50)
+
 enum {
-    ERROR_DATABASE_EXISTS = 1007,
     ERROR_ROLLED_BACK = 1402, /* a prepared transaction without changes */
     ERROR_CHECK_NOT_ALLOWED = 1901,
+    ERROR_CHECK_NOT_ALLOWED_IN_MYSQL = 3818,
 };
 
 /* A commit reaches the kernel before its response, so it survives a kill. No timer may fire. */
@@ -21,13 +23,10 @@ words_of(struct server_pool *server, struct text_pool *pool, const char *mode)
     const char *const words[] = {server->program,
                                  "--no-defaults",
                                  mode,
-                                 text_format(pool, "--datadir=%s", server->folder),
                                  text_format(pool, "--socket=%s", server->address.path_or_null),
                                  text_format(pool, "--secure-file-priv=%s", server->folder),
-                                 "--skip-grant-tables",
                                  "--character-set-server=utf8mb4",
                                  "--default-time-zone=+00:00",
-                                 "--enforce-storage-engine=InnoDB",
                                  "--max-allowed-packet=64M",
                                  "--max-connections=1000",
                                  "--innodb-flush-log-at-trx-commit=2",
@@ -35,10 +34,8 @@ words_of(struct server_pool *server, struct text_pool *pool, const char *mode)
                                  "--innodb-file-per-table=0",
                                  "--innodb-doublewrite=0",
                                  "--innodb-use-native-aio=0",
-                                 "--innodb-log-file-size=32M",
                                  "--innodb-stats-persistent=0",
                                  "--innodb-buffer-pool-load-at-startup=0",
-                                 "--debug-no-sync",
                                  "--innodb-lock-wait-timeout=100000000",
                                  "--lock-wait-timeout=31536000",
                                  "--connect-timeout=31536000",
@@ -49,24 +46,54 @@ words_of(struct server_pool *server, struct text_pool *pool, const char *mode)
     return server_words(pool, words);
 }
 
+static const char *const *
+mariadb_words_of(struct server_pool *server, struct text_pool *pool, const char *mode)
+{
+    const char *const words[] = {text_format(pool, "--datadir=%s", server->folder),
+                                 "--skip-grant-tables",
+                                 "--enforce-storage-engine=InnoDB",
+                                 "--innodb-log-file-size=32M",
+                                 "--debug-no-sync",
+                                 NULL};
+    return server_join_words(pool, words_of(server, pool, mode), words);
+}
+
 /* A data folder survives a kill only after a clean shutdown. */
-static const char *const *create_words(struct server_pool *server, struct text_pool *pool)
+static const char *const *mariadb_create_words(struct server_pool *server, struct text_pool *pool)
 {
-    return words_of(server, pool, "--bootstrap");
+    return mariadb_words_of(server, pool, "--bootstrap");
 }
 
-static const char *const *start_words(struct server_pool *server, struct text_pool *pool)
+static const char *const *mariadb_start_words(struct server_pool *server, struct text_pool *pool)
 {
-    return words_of(server, pool, "--skip-networking");
+    return mariadb_words_of(server, pool, "--skip-networking");
 }
 
-static bool log_in(struct server_pool *server)
+/* MySQL wants an empty data folder. It cannot do without system tables, but it ignores their accounts. */
+static const char *const *
+mysql_words_of(struct server_pool *server, struct text_pool *pool, const char *mode)
 {
-    if (!mysql_log_in(server)) {
-        return false;
-    }
-    mysql_run(server, "SET time_zone = '+00:00', lock_wait_timeout = 0");
-    return true;
+    const char *const words[] = {text_format(pool, "--datadir=%s/data", server->folder),
+                                 "--skip-networking",
+                                 "--loose-mysqlx=OFF",
+                                 "--skip-log-bin",
+                                 "--performance-schema=OFF",
+                                 "--auto-generate-certs=OFF",
+                                 "--tls-version=",
+                                 "--local-infile",
+                                 "--innodb-redo-log-capacity=32M",
+                                 NULL};
+    return server_join_words(pool, words_of(server, pool, mode), words);
+}
+
+static const char *const *mysql_create_words(struct server_pool *server, struct text_pool *pool)
+{
+    return mysql_words_of(server, pool, "--initialize-insecure");
+}
+
+static const char *const *mysql_start_words(struct server_pool *server, struct text_pool *pool)
+{
+    return mysql_words_of(server, pool, "--skip-grant-tables");
 }
 
 /* --- sessions ------------------------------------------------------------------------------------ */
@@ -111,37 +138,6 @@ static void cancel_statement(struct server_pool *server, uint64_t session)
     text_pool_fini(&pool);
 }
 
-/* SHOW takes a tenth of the time of a query of information_schema. 0: any in the database. */
-static uint64_t find_session(struct server_pool *server, uint64_t wanted)
-{
-    struct text_pool pool = {0};
-    uint64_t found = 0;
-    for (struct mysql_result list = mysql_select(server, &pool, "SHOW PROCESSLIST");
-         found == 0 && list.column_count > 3 && mysql_next_row(&list);) {
-        const uint64_t id = mysql_number(list.cells[0]);
-        const bool is_client = words_equal(list.cells[3], server->database) ||
-                               (!server->is_external && list.cells[3].size > 0);
-        found = id == wanted || (wanted == 0 && is_client) ? id : 0;
-    }
-    text_pool_fini(&pool);
-    return found;
-}
-
-static void await_end(struct server_pool *server, uint64_t session, bool kills)
-{
-    struct text_pool pool = {0};
-    if (kills) { /* it may have ended by itself */
-        (void)mysql_try(server, text_format(&pool, "KILL %" PRIu64, session));
-    }
-    for (int round = 0; find_session(server, session) != 0; round++) {
-        if (round > SERVER_PATIENCE_MS) {
-            server_fail(server, "%s does not end a session", server->kind->name);
-        }
-        (void)poll(NULL, 0, round < 4 ? 0 : 1);
-    }
-    text_pool_fini(&pool);
-}
-
 /* The server closes the socket before it rolls back. */
 static void end_session(struct server_pool *server, struct channel *channel)
 {
@@ -150,7 +146,7 @@ static void end_session(struct server_pool *server, struct channel *channel)
         channel_drain(channel, SERVER_PATIENCE_MS);
     }
     if (channel->dialogue.session != 0) {
-        await_end(server, channel->dialogue.session, is_busy);
+        mysql_await_end(server, channel->dialogue.session, is_busy);
     }
 }
 
@@ -209,8 +205,9 @@ static void clear(struct server_pool *server, struct text_pool *pool)
     if (server->is_external) {
         refuse_others(server, pool, server->database);
     }
-    for (uint64_t other = 0; server->is_taken_over && (other = find_session(server, 0)) != 0;) {
-        await_end(server, other, true);
+    for (uint64_t other = 0;
+         server->is_taken_over && (other = mysql_find_session(server, 0)) != 0;) {
+        mysql_await_end(server, other, true);
     }
     struct buffer names = {0};
     list_prepared(server, pool, &names);
@@ -261,36 +258,6 @@ static void vacate(struct server_pool *server)
     text_pool_fini(&pool);
 }
 
-/* In a session of its own, since a dump changes settings and locks tables. */
-static void run_schema(struct server_pool *server,
-                       struct text_pool *pool,
-                       struct server_script script,
-                       nanos wall)
-{
-    struct mysql_result own = mysql_select(server, pool, "SELECT CONNECTION_ID()");
-    const uint64_t session = mysql_next_row(&own) ? mysql_number(own.cells[0]) : 0;
-    const char *database = server_quote(pool, bytes_of_text(server->database), '`');
-    const char *statements =
-        text_format(pool,
-                    "USE %s; SET timestamp = %" PRIu64 ", lock_wait_timeout = DEFAULT; %s",
-                    database,
-                    wall / NANOS_PER_S,
-                    text_copy(pool, script.text));
-    uint32_t error = mysql_try(server, statements);
-    if (error == ERROR_DATABASE_EXISTS && !server->is_external) { /* it creates the worker's own */
-        (void)mysql_try(server, text_format(pool, "DROP DATABASE %s", database));
-        error = mysql_try(server, text_copy(pool, script.text));
-    }
-    if (error != 0) {
-        server->is_users_problem = true;
-        mysql_fail(server, script.name);
-    }
-    if (!server_has_failed(server) && !log_in(server)) {
-        server_fail(server, "%s does not accept connections", server->kind->name);
-    }
-    await_end(server, session, false);
-}
-
 /* Hexadecimal literals need no escapes. CHECK cannot name an AUTO_INCREMENT column. */
 static void reject_rows(struct server_pool *server,
                         struct text_pool *pool,
@@ -316,24 +283,23 @@ static void reject_rows(struct server_pool *server,
                                     column,
                                     keys);
     const uint32_t error = mysql_try(server, check);
-    if (error == ERROR_CHECK_NOT_ALLOWED) {
+    if (error == ERROR_CHECK_NOT_ALLOWED || error == ERROR_CHECK_NOT_ALLOWED_IN_MYSQL) {
         mysql_run(server,
                   text_format(pool,
                               "CREATE TRIGGER %s." SERVER_REJECTION "_%" PRIu32
-                              " BEFORE INSERT ON %s FOR EACH ROW IF NEW.%s IN (%s) THEN SIGNAL "
-                              "SQLSTATE '23000' SET MYSQL_ERRNO = 4025, MESSAGE_TEXT = 'CONSTRAINT "
-                              "`" SERVER_REJECTION "` failed'; END IF",
+                              " BEFORE INSERT ON %s FOR EACH ROW IF NEW.%s IN (%s) THEN %s; END IF",
                               server_table(pool, server->database, '`'),
                               index,
                               table,
                               column,
-                              keys));
+                              keys,
+                              mysql_rejection(server)));
     } else if (error != 0) {
         mysql_fail(server, "a constraint that rejects rows (see --set workload.poison.service=0)");
     }
 }
 
-static void reset(struct server_pool *server, const struct server_contents *contents)
+static void create_databases(struct server_pool *server, const struct server_contents *contents)
 {
     struct text_pool pool = {0};
     clear(server, &pool);
@@ -352,13 +318,17 @@ static void reset(struct server_pool *server, const struct server_contents *cont
             mysql_run(server, text_format(&pool, "CREATE DATABASE IF NOT EXISTS %s", database));
         }
     }
-    if (contents->schema.size > 0) {
-        run_schema(server, &pool, (struct server_script){"the schema", contents->schema}, 0);
-    }
-    for (uint32_t i = 0;
-         server->has_login && i < contents->script_count && !server_has_failed(server);
-         i++) {
-        run_schema(server, &pool, contents->scripts[i], contents->wall);
+    text_pool_fini(&pool);
+}
+
+/* A worker's scripts wait for its first login; see mariadb_see_request. */
+static void reset(struct server_pool *server, const struct server_contents *contents)
+{
+    struct text_pool pool = {0};
+    create_databases(server, contents);
+    while ((contents->script_count == 0 || server->has_login) && !server_has_failed(server) &&
+           !mysql_run_scripts(server)) {
+        create_databases(server, contents); /* at most once */
     }
     for (uint32_t i = 0; contents->expects_destinations && contents->destinations[i] != NULL; i++) {
         const char *name = contents->destinations[i];
@@ -401,33 +371,32 @@ static enum server_reading read_rows(struct server_pool *server,
                                                                     : SERVER_READ_ALL;
 }
 
+#define EITHER_SERVER                                                                              \
+    .service = "mysql", .protocol = &protocol_mysql,                                               \
+    .folders = "/usr/sbin /usr/libexec /usr/local/sbin",                                           \
+    .install_hint = "on Debian or Ubuntu, `apt-get install mariadb-server-core` installs it "      \
+                    "without a service",                                                           \
+    .socket_or_null = "socket", .schemes_or_null = "mysql mariadb", .default_port = 3306,          \
+    .process = {.stop_signal = SIGKILL}, .survives_kill = true,                                    \
+    .lock_timeout = INNODB_LOCK_WAIT_TIMEOUT, .log_in = mysql_log_in,                              \
+    .log_out_or_null = mysql_log_out, .reset = reset, .read = read_rows,                           \
+    .list_prepared = list_prepared, .is_blocked = is_blocked,                                      \
+    .cancel_statement = cancel_statement, .end_session = end_session, .claim = claim,              \
+    .vacate = vacate, .dump = mysql_dump, .scan = mariadb_scan,                                    \
+    .reject_texts = mariadb_reject_texts, .see_request = mariadb_see_request
+
 const struct server_kind server_mariadb = {
-    .service = "mysql",
     .name = "MariaDB",
-    .protocol = &protocol_mysql,
     .program = "mariadbd",
-    .folders = "/usr/sbin /usr/libexec /usr/local/sbin",
-    .install_hint =
-        "on Debian or Ubuntu, `apt-get install mariadb-server-core` installs it without a service",
-    .socket_or_null = "socket",
-    .schemes_or_null = "mysql mariadb",
-    .default_port = 3306,
-    .process = {.stop_signal = SIGKILL},
-    .survives_kill = true,
-    .lock_timeout = SECONDS(50), /* innodb_lock_wait_timeout */
-    .create_words_or_null = create_words,
-    .start_words = start_words,
-    .log_in = log_in,
-    .log_out_or_null = mysql_log_out,
-    .reset = reset,
-    .read = read_rows,
-    .list_prepared = list_prepared,
-    .is_blocked = is_blocked,
-    .cancel_statement = cancel_statement,
-    .end_session = end_session,
-    .claim = claim,
-    .vacate = vacate,
-    .scan = mariadb_scan,
-    .reject_texts = mariadb_reject_texts,
-    .see_request = mariadb_see_request,
+    .create_words_or_null = mariadb_create_words,
+    .start_words = mariadb_start_words,
+    EITHER_SERVER,
+};
+
+const struct server_kind server_mysql = {
+    .name = "MySQL",
+    .program = "mysqld",
+    .create_words_or_null = mysql_create_words,
+    .start_words = mysql_start_words,
+    EITHER_SERVER,
 };

@@ -91,19 +91,23 @@ static bool add_triggers(struct server_pool *server, const struct table *table, 
                             server_quote(&pool, mysql_column_name(&result, i), '`'));
     }
     for (size_t i = 0; i < ARRAY_COUNT(events) && is_done; i++) {
+        const char *name = text_format(&pool,
+                                       "%s." SERVER_REJECTION "_%" PRIx64 "_%zu",
+                                       table->quoted_database,
+                                       digest_bytes(table->name),
+                                       i);
+        /* MySQL matches no binary strings, and Latin-1 has a character for each byte. */
         const char *statement = text_format(
             &pool,
-            "CREATE OR REPLACE TRIGGER %s." SERVER_REJECTION "_%" PRIx64
-            "_%zu BEFORE %s ON %s FOR EACH ROW IF "
-            "CONCAT_WS(%s) REGEXP '%s' THEN SIGNAL SQLSTATE '23000' SET MYSQL_ERRNO = 4025, "
-            "MESSAGE_TEXT = 'CONSTRAINT `" SERVER_REJECTION "` failed'; END IF",
-            table->quoted_database,
-            digest_bytes(table->name),
-            i,
+            "DROP TRIGGER IF EXISTS %s; CREATE TRIGGER %s BEFORE %s ON %s FOR EACH ROW IF "
+            "CONVERT(CONCAT_WS(%s) USING latin1) REGEXP '%s' THEN %s; END IF",
+            name,
+            name,
             events[i],
             table->quoted,
             cells,
-            pattern);
+            pattern,
+            mysql_rejection(server));
         is_done = mysql_try(server, statement) == 0;
     }
     text_pool_fini(&pool);

@@ -1,4 +1,5 @@
-/* A standalone MongoDB server, on a Unix socket. A replica set would tell clients its own address. */
+/* A MongoDB server. For a sink it stands alone, on a Unix socket. For a worker it is a replica set of one node,
+ * which needs a port. */
 #include "models/wire/frames/mongodb.h"
 
 #include "models/values/json_span.h"
@@ -22,7 +23,11 @@ static const char *const *start_words(struct server_pool *server, struct text_po
 {
     const char *const words[] = {server->program,
                                  "--dbpath=.",
-                                 text_format(pool, "--bind_ip=%s", server->address.path_or_null),
+                                 text_format(pool,
+                                             "--bind_ip=%s",
+                                             server->address.path_or_null != NULL
+                                                 ? server->address.path_or_null
+                                                 : "127.0.0.1"),
                                  "--nounixsocket",
                                  "--networkMessageCompressors=disabled",
                                  "--wiredTigerCacheSizeGB=0.5",
@@ -139,6 +144,11 @@ static struct buffer list_databases(struct server_pool *server, struct text_pool
 static void reset(struct server_pool *server, const struct server_contents *contents)
 {
     struct text_pool pool = {0};
+    if (server->is_taken_over) { /* its last user may have left a transaction open */
+        const struct bytes all =
+            bson_keep(&pool, command_of("{'killAllSessions':[],'$db':'admin'}"));
+        (void)server_ask(server, mongodb_message(&pool, all));
+    }
     struct buffer names = list_databases(server, &pool);
     for (uint32_t i = 0; i < BUFFER_COUNT(&names, const char *); i++) {
         (void)run(server, *BUFFER_AT(&names, const char *, i), command_of("{'dropDatabase':1}"));
@@ -219,6 +229,7 @@ static struct bytes see_request(struct server_pool *server,
         tables->values_or_null =
             mongodb_values_create(&tables->texts, bson_member(hello, "topologyVersion.processId"));
     }
+    tables->has_transactions |= bson_has(mongodb_body(request), "startTransaction");
     mongodb_values_see_request(tables->values_or_null, request, wall);
     return (struct bytes){0};
 }
@@ -271,20 +282,113 @@ static enum server_scan scan(struct server_pool *server, struct mirror *mirror, 
     return server_has_failed(server) ? SERVER_SCANNED_NOTHING : SERVER_SCANNED_ALL;
 }
 
+/* --- the replica set ----------------------------------------------------------------------------- */
+
+/* No timer may end a transaction. */
+static const char *const *member_words(struct server_pool *server, struct text_pool *pool)
+{
+    const char *const words[] = {"--replSet=sinkproof",
+                                 text_format(pool, "--port=%u", server->address.port),
+                                 "--oplogSize=64",
+                                 "--setParameter=transactionLifetimeLimitSeconds=31536000",
+                                 "--setParameter=minSnapshotHistoryWindowInSeconds=5",
+                                 NULL};
+    return server_join_words(pool, start_words(server, pool), words);
+}
+
+static bool log_in_to_primary(struct server_pool *server)
+{
+    if (!log_in(server)) {
+        return false;
+    }
+    const struct bytes hello = run(server, "admin", command_of("{'isMaster':1}"));
+    const bool is_primary = bson_integer(hello, "ismaster") != 0;
+    if (bson_has(hello, "isreplicaset")) { /* but it has no configuration yet */
+        const char *host = text_format(&server->lease_texts, "127.0.0.1:%u", server->address.port);
+        bson_t *command = BCON_NEW("replSetInitiate",
+                                   "{",
+                                   "_id",
+                                   "sinkproof",
+                                   "writeConcernMajorityJournalDefault",
+                                   BCON_BOOL(false),
+                                   "members",
+                                   "[",
+                                   "{",
+                                   "_id",
+                                   BCON_INT32(0),
+                                   "host",
+                                   BCON_UTF8(host),
+                                   "}",
+                                   "]",
+                                   "}");
+        (void)run(server, "admin", command);
+    }
+    return is_primary;
+}
+
+/* The server repeats a write that conflicts with an open transaction until that has ended. */
+static bool is_blocked(struct server_pool *server, uint64_t session)
+{
+    if (!server->tables.has_transactions) {
+        return false;
+    }
+    const struct bytes reply =
+        run(server,
+            "admin",
+            command_of("{'aggregate':1,'cursor':{'batchSize':10000},'pipeline':[{'$currentOp':{'"
+                       "allUsers':true,'idleSessions':true}}]}"));
+    bool waits = false;
+    bool has_holder = false;
+    bson_iter_t element;
+    for (bson_elements(bson_member(reply, "cursor.firstBatch"), &element);
+         bson_iter_next(&element);) {
+        const struct bytes operation = bson_content(&element);
+        has_holder |= words_equal(bson_member(operation, "type"), "idleSession");
+        waits |= bson_integer(operation, "connectionId") == (int64_t)session &&
+                 (bson_integer(operation, "writeConflicts") > 0 ||
+                  bson_integer(operation, "waitingForLock") != 0);
+    }
+    return waits && has_holder;
+}
+
+/* A transaction outlives its connection by up to a minute of real time. It ends at once here, as after a
+ * failover. If it has ended already, the server refuses that. */
+static void end_session(struct server_pool *server, struct channel *channel)
+{
+    struct text_pool pool = {0};
+    if (channel->dialogue.transaction.is_begun) {
+        (void)server_ask(server, mongodb_abort(&pool, &channel->dialogue));
+    }
+    text_pool_fini(&pool);
+}
+
+/* They would wait in real time. */
+static const char *unserved_or_null(struct bytes request)
+{
+    return bson_has(mongodb_body(request), "pipeline.0.$changeStream") ? "change streams of MongoDB"
+                                                                       : NULL;
+}
+
+#define EITHER_SERVER                                                                              \
+    .service = "mongodb", .name = "MongoDB", .protocol = &protocol_mongodb, .program = "mongod",   \
+    .folders = "",                                                                                 \
+    .install_hint = "`micromamba create -p DIR -c conda-forge mongodb` installs it in DIR/bin",    \
+    .default_port = 27017, .process = {.stop_signal = SIGKILL}, .reset = reset, .read = read_rows
+
 const struct server_kind server_mongodb = {
-    .service = "mongodb",
-    .name = "MongoDB",
-    .protocol = &protocol_mongodb,
-    .program = "mongod",
-    .folders = "",
-    .install_hint = "`micromamba create -p DIR -c conda-forge mongodb` installs it in DIR/bin",
-    .socket_or_null = "socket.sock",
-    .default_port = 27017,
-    .process = {.stop_signal = SIGKILL},
     .start_words = start_words,
+    .socket_or_null = "socket.sock",
     .log_in = log_in,
-    .reset = reset,
-    .read = read_rows,
+    EITHER_SERVER,
+};
+
+const struct server_kind server_mongodb_replica_set = {
+    .start_words = member_words,
+    .log_in = log_in_to_primary,
+    .is_blocked = is_blocked,
+    .end_session = end_session,
     .scan = scan,
     .see_request = see_request,
+    .unserved_or_null = unserved_or_null,
+    EITHER_SERVER,
 };

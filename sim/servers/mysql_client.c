@@ -8,9 +8,11 @@
 #include "sinks/base/format.h"
 
 #include <fcntl.h>
+#include <inttypes.h>
 #include <mariadb/errmsg.h>
 #include <mariadb/mysql.h>
 #include <mariadb/mysql/plugin_auth.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -39,6 +41,7 @@
       unsigned long)                                                                               \
     X(char *, mysql_get_server_info, MYSQL *)                                                      \
     X(my_socket, mysql_get_socket, MYSQL *)                                                        \
+    X(unsigned long, mysql_thread_id, MYSQL *)                                                     \
     X(void, mysql_close, MYSQL *)                                                                  \
     X(int, mysql_query, MYSQL *, const char *)                                                     \
     X(MYSQL_RES *, mysql_store_result, MYSQL *)                                                    \
@@ -182,6 +185,7 @@ bool mysql_log_in(struct server_pool *server)
                    strstr(version, "MariaDB") != NULL ? "MariaDB" : "MySQL",
                    (int)strcspn(version, "-"),
                    version);
+    mysql_run(server, "SET time_zone = '+00:00', lock_wait_timeout = 0");
     return true;
 }
 
@@ -218,7 +222,7 @@ void mysql_fail(struct server_pool *server, const char *what)
     const struct mysql_client *client = server->client_or_null;
     struct text_pool pool = {0};
     server_fail(server,
-                "%s refuses %.100s: %s (error %u)",
+                "%s refuses %.200s: %s (error %u)",
                 server->kind->name,
                 what,
                 words_printable(&pool, bytes_of_text(client->mysql_error(client->connection))),
@@ -238,6 +242,82 @@ mysql_select(struct server_pool *server, struct text_pool *pool, const char *que
 {
     mysql_run(server, query);
     return mysql_result_of(pool, server);
+}
+
+/* SHOW takes a tenth of the time of a query of information_schema. */
+uint64_t mysql_find_session(struct server_pool *server, uint64_t wanted)
+{
+    struct text_pool pool = {0};
+    uint64_t found = 0;
+    for (struct mysql_result list = mysql_select(server, &pool, "SHOW PROCESSLIST");
+         found == 0 && list.column_count > 3 && mysql_next_row(&list);) {
+        const uint64_t id = mysql_number(list.cells[0]);
+        const bool is_client = words_equal(list.cells[3], server->database) ||
+                               (!server->is_external && list.cells[3].size > 0);
+        found = id == wanted || (wanted == 0 && is_client) ? id : 0;
+    }
+    text_pool_fini(&pool);
+    return found;
+}
+
+void mysql_await_end(struct server_pool *server, uint64_t session, bool kills)
+{
+    struct text_pool pool = {0};
+    if (kills) { /* it may have ended by itself */
+        (void)mysql_try(server, text_format(&pool, "KILL %" PRIu64, session));
+    }
+    for (int round = 0; mysql_find_session(server, session) != 0; round++) {
+        if (round > SERVER_PATIENCE_MS) {
+            server_fail(server, "%s does not end a session", server->kind->name);
+        }
+        (void)poll(NULL, 0, round < 4 ? 0 : 1);
+    }
+    text_pool_fini(&pool);
+}
+
+void mysql_renew_session(struct server_pool *server)
+{
+    if (server_has_failed(server)) {
+        return;
+    }
+    const struct mysql_client *client = server->client_or_null;
+    const uint64_t session = client->mysql_thread_id(client->connection);
+    if (!mysql_log_in(server)) {
+        server_fail(server, "%s does not accept connections", server->kind->name);
+    }
+    mysql_await_end(server, session, false);
+}
+
+bool mysql_is_mariadb(const struct server_pool *server)
+{
+    return strstr(server->version, "MariaDB") != NULL;
+}
+
+const char *const *
+mysql_tool_words(const struct server_pool *server, struct text_pool *pool, const char *program)
+{
+    const struct server_address address = server->address;
+    const char *const words[] = {program,
+                                 "--no-defaults",
+                                 "--default-character-set=utf8mb4",
+                                 text_format(pool, "--user=%s", server->user),
+                                 server->is_external
+                                     ? text_format(pool, "--port=%d", address.port)
+                                     : text_format(pool, "--socket=%s", address.path_or_null),
+                                 !server->is_external ? "--host=localhost"
+                                 : address.is_ipv6    ? "--host=::1"
+                                                      : "--host=127.0.0.1",
+                                 NULL};
+    return server_words(pool, words);
+}
+
+const char *mysql_rejection(const struct server_pool *server)
+{
+    return mysql_is_mariadb(server) ? "SIGNAL SQLSTATE '23000' SET MYSQL_ERRNO = 4025, "
+                                      "MESSAGE_TEXT = 'CONSTRAINT `" SERVER_REJECTION "` failed'"
+                                    : "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 3819, "
+                                      "MESSAGE_TEXT = 'Check constraint ''" SERVER_REJECTION
+                                      "'' is violated.'";
 }
 
 bool mysql_is_system_database(struct bytes name)

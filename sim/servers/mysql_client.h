@@ -41,6 +41,23 @@ struct mysql_result
 mysql_select(struct server_pool *server, struct text_pool *pool, const char *query);
 void mysql_fail(struct server_pool *server, const char *what);
 
+/* The number of this session if it exists, or with 0 that of any in the database; else 0. */
+uint64_t mysql_find_session(struct server_pool *server, uint64_t wanted);
+void mysql_await_end(struct server_pool *server, uint64_t session, bool kills);
+
+/* Replace sinkproof's own session, and wait until the old one's locks are gone. */
+void mysql_renew_session(struct server_pool *server);
+
+/* By its version, since a server at a URL may be either. */
+bool mysql_is_mariadb(const struct server_pool *server);
+
+/* The start of a command that runs the client or the dump tool on the leased server. */
+const char *const *
+mysql_tool_words(const struct server_pool *server, struct text_pool *pool, const char *program);
+
+/* The statement with which a trigger refuses a row, as a CHECK constraint of this server would. */
+const char *mysql_rejection(const struct server_pool *server);
+
 bool mysql_is_system_database(struct bytes name);
 
 /* Add the name of each database that is not the system's, as a `const char *`. */

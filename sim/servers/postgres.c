@@ -3,10 +3,10 @@
 #include "sim/os/words.h"
 #include "sim/servers/clock.h"
 #include "sim/servers/postgres_client.h"
+#include "sim/servers/postgres_scripts.h"
 #include "sim/servers/postgres_tables.h"
 #include "sinks/base/digest.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <poll.h>
@@ -15,7 +15,7 @@
 #include <stdlib.h>
 
 #define RESETS_PER_DATABASE 200u /* its catalogs keep every dropped table, without a vacuum */
-#define MISSING_ROLES_MAX   64u
+#define SCRIPT_ATTEMPTS_MAX 64u
 
 #define CURSOR_ROWS_MIN   64u /* fewer are read whole */
 #define CURSOR_MISSES_MAX 8u
@@ -224,10 +224,18 @@ static void vacate(struct server_pool *server)
     text_pool_fini(&pool);
 }
 
-static void create_database(struct server_pool *server, struct text_pool *pool)
+static void create_database(struct server_pool *server)
 {
     vacate(server);
+    (void)postgres_run(server, CREATE_DATABASE);
+    switch_to(server, server->database);
+}
+
+/* All databases and roles that are not the system's. */
+static void drop_others(struct server_pool *server, struct text_pool *pool)
+{
     if (!server->is_external) {
+        vacate(server);
         run_each(server,
                  pool,
                  "SELECT format('DROP DATABASE %I', datname) FROM pg_database WHERE oid >= 16384");
@@ -236,8 +244,6 @@ static void create_database(struct server_pool *server, struct text_pool *pool)
                  "SELECT format('DROP ROLE %I', rolname) FROM pg_authid WHERE oid >= 16384");
         (void)postgres_run(server, "ALTER ROLE CURRENT_USER RESET ALL");
     }
-    (void)postgres_run(server, CREATE_DATABASE);
-    switch_to(server, server->database);
 }
 
 /* A new database takes ten times as long. False if something outside the schemas has changed. */
@@ -259,95 +265,6 @@ static bool drop_schemas(struct server_pool *server, struct text_pool *pool)
              "AND nspname <> 'information_schema'");
     (void)postgres_run(server, "CREATE SCHEMA public; GRANT ALL ON SCHEMA public TO public");
     return true;
-}
-
-/* psql's own commands, such as the \restrict of pg_dump, become comments. There is only one database, so
- * statements that create or drop one are blanked. */
-static const char *without_commands(struct text_pool *pool, struct bytes schema)
-{
-    char *text = text_copy(pool, schema);
-    for (size_t i = 0; i + 1 < schema.size; i++) {
-        struct bytes line = frame_from(schema, i);
-        if (i > 0 && text[i - 1] != '\n') {
-            continue;
-        }
-        if (words_skip(&line, "\\")) {
-            if (words_contain("restrict unrestrict set echo c connect", words_split(&line, ' '))) {
-                text[i] = text[i + 1] = '-';
-            }
-        } else if (isalpha(line.data[0]) && (frame_skip_words(&line, "create database") ||
-                                             frame_skip_words(&line, "drop database"))) {
-            for (char *at = text + i; *at != '\0' && *at != ';'; at++) {
-                *at = *at == '\n' ? '\n' : ' ';
-            }
-        }
-    }
-    return text;
-}
-
-/* A script may name its owners and its database without creating them. False for any other error. */
-static bool create_missing(struct server_pool *server, struct text_pool *pool)
-{
-    struct bytes message = postgres_error(server, 'M');
-    const struct bytes what = words_split(&message, ' ');
-    if (server->is_external || !words_contain("42704 3D000", postgres_error(server, 'C')) ||
-        !words_contain("role database", what) || !words_skip(&message, "\"")) {
-        return false;
-    }
-    const char *statement = text_format(pool,
-                                        "CREATE %s %s",
-                                        text_copy(pool, what),
-                                        server_quote(pool, words_split(&message, '"'), '"'));
-    (void)postgres_run(server, "ROLLBACK");
-    (void)postgres_run(server, statement);
-    return true;
-}
-
-/* False after an error, which is then the session's last. */
-static bool run_schema(struct server_pool *server, struct text_pool *pool, struct bytes schema)
-{
-    const char *statements = without_commands(pool, schema);
-    for (uint32_t i = 0; !postgres_try(server, statements); i++) {
-        if (i == MISSING_ROLES_MAX || !create_missing(server, pool)) {
-            return false;
-        }
-    }
-    (void)postgres_run(server, "ROLLBACK");
-    (void)postgres_run(server,
-                       "RESET SESSION AUTHORIZATION; RESET ALL; SELECT pg_advisory_unlock_all()");
-    return true;
-}
-
-/* With the line of the schema, where the server gives a position. That counts characters. */
-static void
-refuse_schema(struct server_pool *server, struct text_pool *pool, struct server_script script)
-{
-    const struct bytes schema = script.text;
-    unsigned long left = strtoul(text_copy(pool, postgres_error(server, 'P')), NULL, 10);
-    unsigned line = left == 0 ? 0 : 1;
-    for (size_t i = 0; i < schema.size && left > 1; i++) {
-        left -= (schema.data[i] & 0xc0) != 0x80;
-        line += schema.data[i] == '\n';
-    }
-    server->is_users_problem = true;
-    postgres_fail(server,
-                  line == 0 ? script.name : text_format(pool, "line %u of %s", line, script.name));
-}
-
-/* Returns the first script that has an error; its name is NULL if none has. */
-static struct server_script run_scripts(struct server_pool *server,
-                                        struct text_pool *pool,
-                                        const struct server_contents *contents)
-{
-    for (uint32_t i = 0; i <= contents->script_count; i++) {
-        const struct server_script script =
-            i == 0 ? (struct server_script){"the schema", contents->schema}
-                   : contents->scripts[i - 1];
-        if (!run_schema(server, pool, script.text)) {
-            return script;
-        }
-    }
-    return (struct server_script){0};
 }
 
 /* The sink creates this table, so an event trigger adds the constraint once the key's column exists. */
@@ -403,20 +320,16 @@ static void reset(struct server_pool *server, const struct server_contents *cont
 {
     struct text_pool pool = {0};
     end_others(server, &pool);
-    const bool is_new =
-        server->reset_count % RESETS_PER_DATABASE == 0 || !drop_schemas(server, &pool);
-    if (is_new) {
-        create_database(server, &pool);
+    if (server->reset_count % RESETS_PER_DATABASE == 0 || !drop_schemas(server, &pool)) {
+        drop_others(server, &pool);
+        create_database(server);
     }
-    struct server_script refused = run_scripts(server, &pool, contents);
-    /* It may create a role, or something else outside schemas. */
-    if (refused.name != NULL && !is_new) {
-        switch_to(server, server->database);
-        create_database(server, &pool);
-        refused = run_scripts(server, &pool, contents);
-    }
-    if (refused.name != NULL && !server_has_failed(server)) {
-        refuse_schema(server, &pool, refused);
+    for (uint32_t i = 0; !server_has_failed(server) && !postgres_run_scripts(server); i++) {
+        if (i == SCRIPT_ATTEMPTS_MAX) {
+            server->is_users_problem = true;
+            server_fail(server, "the scripts name roles or databases that cannot be created");
+        }
+        create_database(server);
     }
     for (const char *const *name = contents->destinations; *name != NULL; name++) {
         const char *table = server_table(&pool, *name, '"');
@@ -567,7 +480,10 @@ const struct server_kind server_postgres = {
     .vacate = vacate,
     .scan = postgres_scan,
     .keep_start = postgres_keep_start,
+    .dump = postgres_dump,
     .rewind = postgres_rewind,
+    .forget = postgres_forget,
+    .restart_failure = "shutdown",
     .reject_texts = postgres_reject_texts,
     .takes_clock = true,
 };

@@ -8,7 +8,6 @@
 #include "sinks/base/digest.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <postgresql/libpq-fe.h>
 #include <stdio.h>
@@ -124,23 +123,46 @@ static void ignore_notice(void *context, const char *notice)
     (void)notice;
 }
 
+static const char *host_of(const struct server_pool *server)
+{
+    return !server->is_external ? server->folder : server->address.is_ipv6 ? "::1" : "127.0.0.1";
+}
+
+static const char *port_of(const struct server_pool *server, struct text_pool *pool)
+{
+    return text_format(
+        pool, "%d", server->is_external ? server->address.port : server->kind->default_port);
+}
+
+/* As variables, so that a client which the script starts in turn comes here too. */
+const char *const *
+postgres_tool_words(const struct server_pool *server, struct text_pool *pool, const char *program)
+{
+    const char *const words[] = {"/usr/bin/env",
+                                 text_format(pool, "PGHOST=%s", host_of(server)),
+                                 text_format(pool, "PGPORT=%s", port_of(server, pool)),
+                                 text_format(pool, "PGUSER=%s", server->user),
+                                 text_format(pool, "PGDATABASE=%s", server->database),
+                                 "PGCLIENTENCODING=UTF8",
+                                 "PGOPTIONS=-c lc_messages=C " SETTINGS,
+                                 program,
+                                 "--no-password",
+                                 NULL};
+    return server_words(pool, words);
+}
+
 /* Returns whether a server is there and ready, even if it refuses this login. The password file cannot
  * exist, and without encryption libpq reads no other file of the user's. */
 static bool connect_to(const struct server_pool *server, const char *database)
 {
     struct postgres_client *client = server->client_or_null;
     struct text_pool pool = {0};
-    const char *host = server->address.is_ipv6 ? "::1" : "127.0.0.1";
-    /* libpq would split the folder's own path at each comma. */
-    const int folder = server->is_external ? -1 : open(server->folder, O_RDONLY | O_CLOEXEC);
     const struct {
         const char *name;
         const char *value;
     } options[] = {
-        {"host", server->is_external ? host : text_format(&pool, "/proc/self/fd/%d", folder)},
-        {"port",
-         text_format(
-             &pool, "%d", server->is_external ? server->address.port : server->kind->default_port)},
+        {"host", host_of(server)},
+        {"port", port_of(server, &pool)},
         {"user", server->user},
         {"dbname", database},
         {"options", SETTINGS},
@@ -166,9 +188,6 @@ static bool connect_to(const struct server_pool *server, const char *database)
         is_ready = true;
     }
     server_restore_environment(environment);
-    if (folder >= 0) {
-        (void)close(folder);
-    }
     text_pool_fini(&pool);
     return is_ready;
 }
@@ -246,9 +265,7 @@ bool postgres_try(struct server_pool *server, const char *statements)
             client->PQclear(result);
         }
         if (status == PGRES_COPY_IN || status == PGRES_COPY_OUT) {
-            server->is_users_problem = true;
-            server_fail(server,
-                        "the schema has COPY data; dump it with --schema-only or --inserts");
+            server_fail(server, "sinkproof's own connection to PostgreSQL takes no COPY");
         }
     }
     if (!is_sent || client->PQstatus(client->connection) != CONNECTION_OK) {

@@ -20,6 +20,10 @@ struct postgres_rows {
 /* Replace the session, and set the version. False, without a problem, if the server is not ready. */
 MUST_USE bool postgres_log_in(struct server_pool *server, const char *database);
 
+/* The start of a command that runs psql or pg_dump on the leased server's database. */
+const char *const *
+postgres_tool_words(const struct server_pool *server, struct text_pool *pool, const char *program);
+
 /* Returns when the server has ended the session. */
 void postgres_log_out(struct server_pool *server);
 

@@ -309,6 +309,28 @@ bool postgres_rewind(struct server_pool *server)
     return is_same;
 }
 
+/* "An unlogged table is automatically truncated after a crash", and is empty after a failover.
+ * https://www.postgresql.org/docs/15/sql-createtable.html */
+bool postgres_forget(struct server_pool *server)
+{
+    struct text_pool pool = {0};
+    const char *tables =
+        postgres_first_cell(server,
+                            &pool,
+                            "SELECT string_agg(oid::regclass::text, ',') FROM pg_class WHERE "
+                            "relpersistence = 'u' AND relkind = 'r'");
+    /* A prepared transaction may hold a lock. */
+    const bool has_lost = tables[0] != '\0' &&
+                          postgres_try(server,
+                                       text_format(&pool,
+                                                   "SET LOCAL session_replication_role = replica; "
+                                                   "LOCK %s NOWAIT; TRUNCATE %s RESTART IDENTITY",
+                                                   tables,
+                                                   tables));
+    text_pool_fini(&pool);
+    return has_lost;
+}
+
 /* --- rejected rows ------------------------------------------------------------------------------- */
 
 /* The function has a schema of its own, since Flyway refuses a database whose schema is not empty. */

@@ -7,6 +7,7 @@
 enum server_scan postgres_scan(struct server_pool *server, struct mirror *mirror, bool is_first);
 void postgres_keep_start(struct server_pool *server);
 bool postgres_rewind(struct server_pool *server);
+bool postgres_forget(struct server_pool *server);
 bool postgres_reject_texts(struct server_pool *server, struct bytes table, struct port_texts texts);
 
 #endif

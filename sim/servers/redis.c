@@ -174,6 +174,14 @@ static enum server_scan scan(struct server_pool *server, struct mirror *mirror, 
     return server_has_failed(server) ? SERVER_SCANNED_NOTHING : SERVER_SCANNED_ALL;
 }
 
+/* The script cache may be cleared by a restart or a failover.
+ * https://redis.io/docs/latest/develop/programmability/eval-intro/ */
+static bool forget(struct server_pool *server)
+{
+    (void)run(server, (const char *const[]){"SCRIPT", "FLUSH", NULL});
+    return false;
+}
+
 static const char *unserved_or_null(struct bytes request)
 {
     return resp_may_wait(request) ? "subscriptions and blocking commands of Redis; declare that "
@@ -194,6 +202,8 @@ const struct server_kind server_redis = {
     .start_words = start_words,
     .log_in = log_in,
     .reset = reset,
+    .forget = forget,
+    .restart_failure = "loading",
     .scan = scan,
     .unserved_or_null = unserved_or_null,
     .takes_clock = true,

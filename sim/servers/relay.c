@@ -156,6 +156,24 @@ static void read_prepared(struct relay *relay, const struct session *session_or_
     relay->prepared = now;
 }
 
+static void note_weak_write(const struct relay *relay, const struct session *session)
+{
+    const struct model_env *env = &relay->target->env;
+    if (protocol_of(session) == &protocol_postgres) {
+        postgres_note_asynchronous_commit(env);
+        return;
+    }
+    /* https://www.mongodb.com/docs/manual/core/replica-set-rollbacks/ */
+    const struct bytes text = BYTES_LITERAL(
+        "the write concern is w=0 or w=1, but the delivery guarantee needs w=majority: a "
+        "failover of MongoDB rolls such writes back");
+    world_note(env->world,
+               (struct journal_entry){.kind = HOST_CONTRACT,
+                                      .code = CONTRACT_CONDITION_BROKEN,
+                                      .lane = env->world->nodes[env->node].lane,
+                                      .resource = world_resource(env->world, text)});
+}
+
 static bool read_back(struct relay *relay, struct progress progress)
 {
     const struct session *publisher = progress.publisher_or_null;
@@ -170,7 +188,7 @@ static bool read_back(struct relay *relay, struct progress progress)
             ? owner->read(relay->context, publisher == NULL ? NULL : publisher->server, cause)
             : (progress.may_publish || relay->is_stale) && read_rows(relay, cause);
     if (has_changed && publisher != NULL && publisher->channel.dialogue.exchange.is_asynchronous) {
-        postgres_note_asynchronous_commit(&relay->target->env);
+        note_weak_write(relay, publisher);
     }
     return has_changed;
 }
@@ -180,8 +198,9 @@ static bool read_back(struct relay *relay, struct progress progress)
 /* Once in a run, because a start takes as long as many runs. */
 static bool may_kill(const struct relay *relay, const struct server_pool *server)
 {
+    const bool can_stand_in = relay->owner_or_null != NULL && server->kind->forget != NULL;
     return relay->target->env.options[OPTION_KILLS].number != 0 && !relay->has_killed &&
-           server->kind->survives_kill && !server->is_external;
+           (server->kind->survives_kill || can_stand_in) && !server->is_external;
 }
 
 static void disconnect(struct session *session)
@@ -198,8 +217,7 @@ static void disconnect(struct session *session)
     session->wait = 0;
 }
 
-/* A worker's server only loses its sessions, which is far cheaper. Those that wait go first, so that they
- * do not get their locks. */
+/* Those that wait go first, so that they do not get their locks. */
 static void end_sessions(const struct relay *relay, const struct server_pool *server)
 {
     for (int takes_idle = 0; takes_idle <= 1; takes_idle++) {
@@ -212,11 +230,21 @@ static void end_sessions(const struct relay *relay, const struct server_pool *se
     }
 }
 
-static void kill_server(struct relay *relay, struct server_pool *server, struct progress *progress)
+static void forget(const struct session *cause, struct progress *progress)
 {
+    if (cause->server->kind->forget != NULL && cause->server->kind->forget(cause->server)) {
+        progress->publisher_or_null = cause;
+    }
+}
+
+/* A worker's server only loses its sessions and what a crash would take, which is far cheaper. */
+static void kill_server(struct relay *relay, const struct session *cause, struct progress *progress)
+{
+    struct server_pool *server = cause->server;
     relay->has_killed = true;
     if (relay->owner_or_null != NULL) {
         end_sessions(relay, server);
+        forget(cause, progress);
         return;
     }
     server_crash(server);
@@ -262,8 +290,16 @@ static void finish_request(struct relay *relay,
     }
     progress->committer_or_null =
         dialogue->exchange.is_two_phase ? session : progress->committer_or_null;
+    const struct server_kind *kind = session->server->kind;
+    if (relay->owner_or_null != NULL && kind->forget != NULL && attempt->failure_or_null != NULL &&
+        strcmp(attempt->failure_or_null->name, kind->restart_failure) == 0) {
+        if (session->is_over) {
+            disconnect(session); /* for its locks */
+        }
+        forget(session, progress);
+    }
     if (attempt->kills_after) {
-        kill_server(relay, session->server, progress);
+        kill_server(relay, session, progress);
     }
 }
 
@@ -280,6 +316,7 @@ static void connect_session(struct session *session)
     if (!channel_open(&session->channel, protocol, server->address)) {
         server_fail(server, "%s does not accept connections", server->kind->name);
     }
+    session->channel.dialogue.run = server->reset_count;
 }
 
 static void send_prelude(struct server_pool *server, struct channel *channel, struct bytes request)
@@ -323,7 +360,7 @@ static void start_request(struct relay *relay,
     const struct injection sent = attempt_start(attempt);
     session->is_over |= attempt->is_lost;
     if (attempt->kills_before) {
-        kill_server(relay, session->server, progress);
+        kill_server(relay, session, progress);
     }
     if (sent.prelude.size > 0 && !server_has_failed(server)) {
         send_prelude(server, &session->channel, sent.prelude);

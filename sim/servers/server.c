@@ -10,6 +10,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
+#include <limits.h>
 #include <poll.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -35,6 +36,18 @@ struct server_slots {
     } items[KEEPER_SLOTS];
 };
 
+/* MariaDB installs a link of that name. */
+static bool has_mysql(void)
+{
+    struct text_pool pool = {0};
+    const char *program = server_find_program(&pool, &server_mysql);
+    char path[PATH_MAX];
+    const bool has = program != NULL && realpath(program, path) != NULL &&
+                     strstr(strrchr(path, '/'), server_mariadb.program) == NULL;
+    text_pool_fini(&pool);
+    return has;
+}
+
 const struct server_kind *server_kind_of(const char *service)
 {
     static const struct server_kind *const kinds[] = {&server_elasticsearch,
@@ -42,6 +55,9 @@ const struct server_kind *server_kind_of(const char *service)
                                                       &server_mongodb,
                                                       &server_opensearch,
                                                       &server_postgres};
+    if (strcmp(service, server_mysql.service) == 0 && has_mysql()) {
+        return &server_mysql;
+    }
     for (size_t i = 0; i < ARRAY_COUNT(kinds); i++) {
         if (strcmp(kinds[i]->service, service) == 0) {
             return kinds[i];
@@ -52,13 +68,24 @@ const struct server_kind *server_kind_of(const char *service)
 
 /* --- for the kinds ------------------------------------------------------------------------------- */
 
+const char *const *
+server_join_words(struct text_pool *pool, const char *const *first, const char *const *rest)
+{
+    struct buffer all = {0};
+    for (; *first != NULL; first++) {
+        *BUFFER_ADD(&all, const char *) = *first;
+    }
+    do {
+        *BUFFER_ADD(&all, const char *) = *rest;
+    } while (*rest++ != NULL);
+    const char *const *words = memcpy(text_memory(pool, all.size, 1), all.data, all.size);
+    buffer_fini(&all);
+    return words;
+}
+
 const char *const *server_words(struct text_pool *pool, const char *const *words)
 {
-    size_t count = 1;
-    while (words[count - 1] != NULL) {
-        count++;
-    }
-    return memcpy(text_memory(pool, count, sizeof(*words)), words, count * sizeof(*words));
+    return server_join_words(pool, words, (const char *const[]){NULL});
 }
 
 const char *server_quote(struct text_pool *pool, struct bytes text, char quote)

@@ -21,6 +21,7 @@ struct shared_clock;
 struct server_script {
     const char *name; /* for errors, such as "the schema" */
     struct bytes text;
+    const char *path_or_null; /* of its file, beside which it finds those that it includes */
 };
 
 /* What a run starts with. */
@@ -57,7 +58,8 @@ struct server_tables {
     char layout[48]; /* a checksum of the catalog when they were listed */
     char snapshot[256];
     struct mongodb_values *values_or_null; /* in `texts`, which only a reset empties there */
-    char node_mark[9]; /* what the ids that OpenSearch generates have in common; or empty */
+    char node_mark[9];     /* what the ids that OpenSearch generates have in common; or empty */
+    bool has_transactions; /* a client of MongoDB has begun one */
     /* The state that `rewind` returns to. */
     struct text_pool start_texts;
     const char *rewind_or_null; /* the statements */
@@ -131,6 +133,12 @@ struct server_kind {
                                 const struct dialogue *dialogue,
                                 struct bytes request,
                                 nanos wall);
+    /* A script that makes the database as it is now. */
+    const char *(*dump)(struct server_pool *server, struct text_pool *pool);
+    /* In place of a crash, once the sessions have ended: lose what a crash may. True if rows may be gone. */
+    bool (*forget)(struct server_pool *server);
+    const char
+        *restart_failure; /* with `forget`: the one that a restart or failover shows itself by */
     /* What a request needs that the relay cannot do; NULL if it can be served. */
     const char *(*unserved_or_null)(struct bytes request);
     bool takes_clock; /* of clock.h */
@@ -143,6 +151,8 @@ struct server_kind {
 extern const struct server_kind server_elasticsearch;
 extern const struct server_kind server_mariadb;
 extern const struct server_kind server_mongodb;
+extern const struct server_kind server_mongodb_replica_set; /* only for workers */
+extern const struct server_kind server_mysql;
 extern const struct server_kind server_opensearch;
 extern const struct server_kind server_postgres;
 extern const struct server_kind server_redis; /* only for workers */
@@ -174,6 +184,7 @@ struct server_pool {
     void *client_or_null; /* that session, for a kind with one */
     struct server_tables tables;
     bool has_login; /* of a worker: MariaDB has seen one, or MongoDB has made a user for one */
+    uint64_t scripts_for_client; /* a digest of the last scripts that needed the client's program */
     const struct server_contents *contents; /* of the last reset, while its caller keeps them */
     /* private */
     struct shared_clock *clock_or_null;
@@ -187,7 +198,7 @@ struct server_pool {
     struct text_pool lease_texts;
 };
 
-/* NULL if the service is a model. */
+/* NULL if the service is a model. `mysql` is MySQL where that is installed, and else MariaDB. */
 const struct server_kind *server_kind_of(const char *service);
 
 /* The path of its program; NULL if that is not installed. */
@@ -237,6 +248,8 @@ void server_forget_tables(struct server_pool *server);
 
 /* A copy in the pool of words that end with NULL. */
 const char *const *server_words(struct text_pool *pool, const char *const *words);
+const char *const *
+server_join_words(struct text_pool *pool, const char *const *first, const char *const *rest);
 
 /* A text between quotes, with each such quote in it doubled. */
 const char *server_quote(struct text_pool *pool, struct bytes text, char quote);

@@ -157,6 +157,7 @@ enum status worker_learn(struct worker *worker, const struct worker_flags *flags
     problem = problem != NULL ? problem : reference_runs_declare(&learning);
     problem = problem != NULL ? problem : trial_make_type(&learning, &served_pubsub);
     problem = problem != NULL ? problem : follow_rows_or_stall(&learning);
+    problem = problem != NULL ? problem : database_needs_refusal(worker);
     worker->resources.is_learning = false;
     if (problem == NULL) {
         CHECK(learning.output_or_null != NULL);

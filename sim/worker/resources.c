@@ -4,6 +4,7 @@
 #include "models/kafka/kafka_feed.h"
 #include "models/pubsub/messages.h"
 #include "models/pubsub/pubsub.h"
+#include "models/wire/frames/protocol.h"
 #include "scenarios/read/workers/columns.h"
 #include "scenarios/read/workers/markers.h"
 #include "sim/core/engine/feed_plan.h"
@@ -13,6 +14,7 @@
 #include "sim/worker/surroundings/direct_calls.h"
 #include "sim/worker/surroundings/starting_state.h"
 #include "sinks/port/bigquery.h"
+#include "sinks/port/kafka.h"
 #include "sinks/port/storage.h"
 
 #include <stdio.h>
@@ -39,6 +41,23 @@ void resources_begin_run(struct resources *resources)
     surroundings_begin_run(resources->surroundings);
 }
 
+/* A worker may have two kinds of destination, so each gets --schema only in a form that it can read. */
+static const char *schema_for(struct resources *resources, const struct served_service *service)
+{
+    const char *schema = resources->schema_or_null;
+    if (schema == NULL || !(service == &served_bigquery || service == &served_bigtable ||
+                            service == &served_spanner)) {
+        return NULL;
+    }
+    const struct bytes text = words_trim(bytes_of_text(schema));
+    const bool is_json = text.size > 0 && strchr("[{", text.data[0]) != NULL;
+    const bool is_sql = !is_json && frame_find(text, "create table") < text.size;
+    const bool is_for_other =
+        service == &served_spanner ? is_json : is_sql || (is_json && service == &served_bigtable);
+    *(is_for_other ? &resources->has_withheld_schema : &resources->has_used_schema) = true;
+    return is_for_other ? NULL : schema;
+}
+
 /* Only with --schema is a table presumed to be the destination. Any other needs rows that only the user knows. */
 static void learn_queried_table(struct resources *resources, const struct world *world)
 {
@@ -50,7 +69,7 @@ static void learn_queried_table(struct resources *resources, const struct world 
     }
     surroundings_miss(resources->surroundings, SETUP_SCHEMA, name);
     const char *named = resources->destination_or_null;
-    if (resources->schema_or_null != NULL && resources->queried_or_null == NULL &&
+    if (schema_for(resources, &served_bigquery) != NULL && resources->queried_or_null == NULL &&
         json_object_get(resources->settled_or_null, name) == NULL &&
         (named == NULL || worker_routes_is_named(name, named))) {
         resources->queried_or_null = json_string(name);
@@ -229,7 +248,8 @@ static void create_table(struct need *need, const char *name)
     const char *named = resources->destination_or_null;
     json_t *columns = json_incref(json_object_get(resources->tables_or_null, name));
     if (columns == NULL) {
-        const bool is_users = resources->schema_or_null != NULL && resources->is_learning &&
+        const bool is_users = schema_for(resources, &served_bigquery) != NULL &&
+                              resources->is_learning &&
                               (named == NULL || worker_routes_is_named(name, named));
         columns = is_users ? json_null() : guess_columns(need);
     }
@@ -354,6 +374,7 @@ static void provide_postgres(struct need *need)
     if (!settle(need, "postgres")) {
         return;
     }
+    need->resources->has_used_schema |= sql != NULL;
     if (sql == NULL) {
         surroundings_miss(need->resources->surroundings, SETUP_SQL, "sql");
     }
@@ -378,6 +399,17 @@ static void look_for_object(struct need *need)
     }
 }
 
+/* A broker of the model creates a topic when a request names it. */
+static void offer_topics(struct need *need)
+{
+    const struct kafka_metadata_request *listing = need->request->payload;
+    const struct kafka_metadata_request offer = {.topics = need->resources->offered_topics};
+    need->resources->has_listed_topics |= listing->all_topics;
+    if (listing->all_topics && offer.topics.count > 0) {
+        (void)direct_call(need->world, &need->scratch, &kafka_metadata_method, &offer);
+    }
+}
+
 void resources_provide(struct resources *resources,
                        struct world *world,
                        const struct port_envelope *request,
@@ -389,17 +421,18 @@ void resources_provide(struct resources *resources,
     if (resources->is_learning && is_method(&need, "GetObject ReadObject")) {
         look_for_object(&need);
     }
-    if (need.service == &served_bigquery) {
+    if (request->method == &kafka_metadata_method) {
+        offer_topics(&need);
+    } else if (need.service == &served_bigquery) {
         provide_bigquery(&need, name);
     } else if (need.service == &served_postgres) {
         provide_postgres(&need);
     } else if (need.service->create != NULL && settle(&need, name)) {
-        const bool takes_schema =
-            need.service != &served_cloudtasks && resources->schema_or_null != NULL;
+        const char *schema = schema_for(resources, need.service);
         if (need.service == &served_pubsub) {
             provide_pubsub(&need, name);
         } else {
-            create(&need, name, takes_schema ? resources->schema_or_null : "");
+            create(&need, name, schema != NULL ? schema : "");
         }
     }
     text_pool_fini(&need.scratch);

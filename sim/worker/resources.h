@@ -22,12 +22,16 @@ struct resources {
     bool is_learning;
     /* A BigQuery table or dataset exists even if the worker first only asks for it. */
     bool presumes_tables;
+    struct port_texts offered_topics; /* they exist when the worker lists all topics */
     /* read: of the last run */
     bool has_learnt_columns; /* which a table lacked, so that the run must be repeated */
     bool has_withheld_table; /* which presumes_tables would have created */
     char problem[400];       /* why something could not be created; may be empty */
     char refused_sql[400];   /* why the model of PostgreSQL refused a script; may be empty */
     /* read: of all runs so far */
+    bool has_listed_topics;
+    bool has_used_schema;
+    bool has_withheld_schema; /* from a service that cannot read its form */
     bool has_late_acks;
     bool has_dead_letters;
     bool has_asked_for_end;          /* of a topic of Kafka, so it may start there */

@@ -111,6 +111,80 @@ static struct command command_of(struct bytes request)
                                                          : ((struct bytes){0})};
 }
 
+/* --- transactions ------------------------------------------------------------------------------ */
+
+/* https://github.com/mongodb/specifications/blob/master/source/transactions/transactions.md */
+static bool ends_transaction(struct bytes request)
+{
+    return words_contain("commitTransaction abortTransaction", command_of(request).name);
+}
+
+static bool is_in_transaction(struct bytes request)
+{
+    return bson_has(mongodb_body(request), "autocommit") && !ends_transaction(request);
+}
+
+static void see_transaction(struct dialogue *dialogue, struct bytes request)
+{
+    const struct bytes session = bson_member(mongodb_body(request), "lsid.id");
+    if (is_in_transaction(request) && session.size == sizeof(dialogue->transaction.session)) {
+        memcpy(dialogue->transaction.session, session.data, session.size);
+        dialogue->transaction.number = bson_integer(mongodb_body(request), "txnNumber");
+        dialogue->transaction.is_begun = true;
+    }
+}
+
+/* A worker's random ids repeat with the seed, and the server would remember their transactions. So it gets a
+ * copy of the request with another session in each run. */
+static uint8_t *with_session_of_run(struct text_pool *pool, struct bytes request, uint64_t run)
+{
+    uint8_t *copy = (uint8_t *)text_copy(pool, request);
+    const struct bytes id = bson_member(mongodb_body(request), "lsid.id");
+    for (size_t i = 0; i < id.size && i < sizeof(uint32_t); i++) {
+        copy[(size_t)(id.data - request.data) + i] ^= (uint8_t)(run >> 8 * i);
+    }
+    return copy;
+}
+
+struct bytes mongodb_abort(struct text_pool *pool, const struct dialogue *dialogue)
+{
+    bson_t *command =
+        BCON_NEW("abortTransaction", BCON_INT32(1), "$db", "admin", "autocommit", BCON_BOOL(false));
+    BCON_APPEND(command, "txnNumber", BCON_INT64(dialogue->transaction.number));
+    BCON_APPEND(command,
+                "lsid",
+                "{",
+                "id",
+                BCON_BIN(BSON_SUBTYPE_UUID,
+                         dialogue->transaction.session,
+                         sizeof(dialogue->transaction.session)),
+                "}");
+    const struct bytes message = mongodb_message(pool, bson_keep(pool, command));
+    return (struct bytes){with_session_of_run(pool, message, dialogue->run), message.size};
+}
+
+/* Any error of a statement ends its transaction. */
+static struct injection stand_in(struct text_pool *pool,
+                                 const struct dialogue *dialogue,
+                                 struct bytes request,
+                                 const struct failure *failure)
+{
+    (void)failure;
+    return (struct injection){.prelude = is_in_transaction(request) ? mongodb_abort(pool, dialogue)
+                                                                    : ((struct bytes){0})};
+}
+
+/* Drivers retry by these labels. Only a client of a replica set numbers its writes. */
+static void add_labels(bson_t *reply, struct bytes request, const struct failure *failure)
+{
+    if ((failure->traits & FAILURE_TRANSIENT) != 0 &&
+        bson_has(mongodb_body(request), "txnNumber")) {
+        const char *label =
+            is_in_transaction(request) ? "TransientTransactionError" : "RetryableWriteError";
+        BCON_APPEND(reply, "errorLabels", "[", BCON_UTF8(label), "]");
+    }
+}
+
 /* --- framing ----------------------------------------------------------------------------------- */
 
 static enum frame frame_message(struct framer *framer, struct bytes input)
@@ -143,9 +217,21 @@ static void classify(struct dialogue *dialogue, struct bytes request)
                      : is_read                   ? "read"
                                                  : "session";
     exchange->place = may_write ? AT_WRITE : is_read ? AT_READ : 0;
+    if (words_equal(name, "commitTransaction")) {
+        exchange->kind = REQUEST_COMMIT;
+        exchange->call = "commit";
+        exchange->place = AT_WRITE;
+    } else if (is_in_transaction(request) && exchange->place != 0) {
+        exchange->place = AT_READ; /* only the commit has a write concern that can fail */
+    }
+    see_transaction(dialogue, request);
+    const struct bytes body = mongodb_body(request);
+    exchange->is_asynchronous = bson_has(body, "writeConcern.w") &&
+                                bson_member(body, "writeConcern.w").size == 0 &&
+                                bson_integer(body, "writeConcern.w") <= 1;
     exchange->transient_or_null = "shutdown";
-    exchange->may_publish =
-        !exchange->command && !words_contain("ping find getMore endSessions buildInfo", name);
+    exchange->may_publish = !exchange->command && !is_in_transaction(request) &&
+                            !words_contain("ping find getMore endSessions buildInfo", name);
     exchange->is_unacknowledged =
         number_at(request, 12) == OP_MSG && (number_at(request, HEADER_SIZE) & MORE_TO_COME) != 0;
 }
@@ -159,11 +245,10 @@ static struct bytes redirect(struct text_pool *pool,
 {
     (void)user;
     (void)database;
-    if (!dialogue->exchange.is_unacknowledged || request.size <= HEADER_SIZE) {
-        return request;
+    uint8_t *copy = with_session_of_run(pool, request, dialogue->run);
+    if (dialogue->exchange.is_unacknowledged && request.size > HEADER_SIZE) {
+        copy[HEADER_SIZE] &= (uint8_t)~MORE_TO_COME;
     }
-    uint8_t *copy = (uint8_t *)text_copy(pool, request);
-    copy[HEADER_SIZE] &= (uint8_t)~MORE_TO_COME;
     return (struct bytes){copy, request.size};
 }
 
@@ -179,6 +264,9 @@ static enum frame frame_response(struct dialogue *dialogue, struct bytes input)
     const struct bytes reply = mongodb_body((struct bytes){input.data, dialogue->framer.at});
     const struct bytes error =
         bson_integer(reply, "ok") == 0 ? reply : bson_member(reply, "writeErrors.0");
+    if (dialogue->session == 0) {
+        dialogue->session = (uint64_t)bson_integer(reply, "connectionId");
+    }
     if (frame == FRAME_WHOLE && error.size > 0) {
         const int64_t code = bson_integer(error, "code");
         char name[sizeof("error -9223372036854775808")];
@@ -282,23 +370,59 @@ static void copy_others(bson_t *copy, struct bytes document, const char *names)
     }
 }
 
-/* An ordered write stops at its first error. */
+/* A replica set would tell clients its own address, so it poses as a router, which has the same transactions
+ * and retryable writes.
+ * https://github.com/mongodb/specifications/blob/master/source/server-discovery-and-monitoring/server-discovery-and-monitoring.md */
+static struct bytes as_router(struct text_pool *pool, struct bytes request, struct bytes response)
+{
+    const struct bytes reply = mongodb_body(response);
+    if (!words_contain("hello isMaster ismaster", command_of(request).name) ||
+        !bson_has(reply, "setName")) {
+        return response;
+    }
+    bson_t *changed = BCON_NEW("msg", "isdbgrid");
+    copy_others(
+        changed, reply, "setName setVersion hosts primary me secondary electionId lastWrite");
+    const struct bytes body = bson_keep(pool, changed);
+    const size_t head_size = (size_t)(reply.data - response.data);
+    struct byte_writer writer;
+    byte_writer_init(&writer, text_memory(pool, head_size + body.size, 1), head_size + body.size);
+    byte_writer_u32_le(&writer, narrow_u32(head_size + body.size));
+    byte_writer_bytes(&writer,
+                      frame_from((struct bytes){response.data, head_size}, sizeof(uint32_t)));
+    byte_writer_bytes(&writer, body);
+    return byte_writer_view(&writer);
+}
+
+/* An ordered write stops at its first error, and so does a transaction. */
 static struct bytes
 without_items(struct text_pool *pool, struct bytes request, struct item_list list)
 {
+    if (is_in_transaction(request)) {
+        struct dialogue dialogue = {0}; /* `redirect` adds the run */
+        see_transaction(&dialogue, request);
+        return mongodb_abort(pool, &dialogue);
+    }
     const char *name = list_name_of(request);
     const bool stops = is_ordered(request);
+    bson_t places = BSON_INITIALIZER;
     struct buffer sequence = {0};
     buffer_append(&sequence, (struct bytes){(const uint8_t *)name, strlen(name) + 1});
     uint32_t sent_count = 0;
     for (uint32_t i = 0; i < list.count && !(stops && sent_count < i); i++) {
         if (list.items[i].fate == ITEM_SENT) {
             buffer_append(&sequence, list.items[i].source);
-            sent_count++;
+            const char *place = text_format(pool, "%u", (unsigned)sent_count++);
+            (void)BSON_APPEND_INT32(&places, place, (int32_t)i);
         }
     }
     bson_t others = BSON_INITIALIZER;
     copy_others(&others, mongodb_body(request), name);
+    /* The server recognises the items of a retry by their places in the client's request. */
+    if (bson_has(mongodb_body(request), "txnNumber")) {
+        (void)BSON_APPEND_ARRAY(&others, "stmtIds", &places);
+    }
+    bson_destroy(&places);
     const struct bytes body = bson_keep(pool, &others);
     const struct bytes documents = frame_keep(pool, &sequence);
     return sent_count == 0 ? ((struct bytes){0})
@@ -352,6 +476,7 @@ static struct bytes with_item_errors(struct text_pool *pool,
                                      struct item_list list,
                                      struct bytes response)
 {
+    response = is_in_transaction(request) ? ((struct bytes){0}) : response; /* to the abort */
     const struct bytes reply = mongodb_body(response);
     if (response.size > 0 && bson_integer(reply, "ok") == 0) {
         return response;
@@ -360,7 +485,7 @@ static struct bytes with_item_errors(struct text_pool *pool,
     struct results upserts = {.array = BSON_INITIALIZER};
     bson_elements(bson_member(reply, "writeErrors"), &errors.place);
     bson_elements(bson_member(reply, "upserted"), &upserts.place);
-    const bool stops = is_ordered(request);
+    const bool stops = is_ordered(request) || is_in_transaction(request);
     for (uint32_t i = 0, sent = 0; i < list.count && !(stops && errors.count > 0); i++) {
         if (list.items[i].fate == ITEM_SENT) {
             move_result(pool, &errors, sent, i);
@@ -403,6 +528,7 @@ static struct bytes fail(struct text_pool *pool,
                              BCON_UTF8(failure->word));
     if (failure->shape != SHAPE_RESPONSE) {
         (void)BSON_APPEND_INT32(error, "ok", 0);
+        add_labels(error, request, failure);
         return reply_to(pool, request, bson_keep(pool, error));
     }
     bson_t reply = BSON_INITIALIZER;
@@ -412,6 +538,7 @@ static struct bytes fail(struct text_pool *pool,
     }
     (void)BSON_APPEND_DOCUMENT(&reply, "writeConcernError", error);
     bson_destroy(error);
+    add_labels(&reply, request, failure);
     return reply_to(pool, request, bson_keep(pool, &reply));
 }
 
@@ -424,6 +551,8 @@ const struct protocol protocol_mongodb = {
     .describe = describe,
     .redirect = redirect,
     .screen = screen,
+    .translate = as_router,
+    .stand_in = stand_in,
     .fail = fail,
     .items_of = items_of,
     .without_items = without_items,

@@ -8,6 +8,9 @@
 /* An OP_MSG with one document. */
 struct bytes mongodb_message(struct text_pool *pool, struct bytes body);
 
+/* The message that aborts dialogue.transaction. */
+struct bytes mongodb_abort(struct text_pool *pool, const struct dialogue *dialogue);
+
 /* The command of a request, or the reply of a response. */
 struct bytes mongodb_body(struct bytes message);
 

@@ -158,19 +158,6 @@ static void classify(struct dialogue *dialogue, struct bytes request)
 
 /* --- clients of Elasticsearch -------------------------------------------------------------------- */
 
-static struct bytes
-replaced(struct text_pool *pool, struct bytes text, const char *old, const char *new)
-{
-    struct buffer changed = {0};
-    for (size_t at = frame_find(text, old); at < text.size; at = frame_find(text, old)) {
-        buffer_append(&changed, (struct bytes){text.data, at});
-        buffer_append(&changed, bytes_of_text(new));
-        text = frame_from(text, at + strlen(old));
-    }
-    buffer_append(&changed, text);
-    return frame_keep(pool, &changed);
-}
-
 static struct bytes joined(struct text_pool *pool, struct bytes head, struct bytes rest)
 {
     struct buffer whole = {0};
@@ -191,7 +178,7 @@ static struct bytes with_plain_types(struct text_pool *pool,
     (void)database;
     const struct bytes head = {request.data, frame_find(request, "\r\n\r\n")};
     return joined(
-        pool, replaced(pool, head, "vnd.elasticsearch+", ""), frame_from(request, head.size));
+        pool, frame_replace(pool, head, "vnd.elasticsearch+", ""), frame_from(request, head.size));
 }
 
 /* Clients from 7.14 on refuse a node whose version is below 6. */
@@ -223,7 +210,7 @@ as_elasticsearch(struct text_pool *pool, struct bytes request, struct bytes resp
         response = http1_with_body(
             pool,
             response,
-            replaced(pool, body, "{\"_index\":", "{\"_type\":\"_doc\",\"_index\":"));
+            frame_replace(pool, body, "{\"_index\":", "{\"_type\":\"_doc\",\"_index\":"));
     }
     const struct bytes line = {response.data, frame_find(response, "\r\n")};
     return joined(pool,

@@ -100,19 +100,23 @@ static size_t slot_of_parse(struct postgres_message message)
     return slot_of(words_split(&message.body, '\0'));
 }
 
-/* From SET, or from the options of a login. */
+/* From SET, set_config, or the options of a login. */
 static void see_commit_mode(struct dialogue *dialogue, struct bytes text)
 {
     const size_t at = frame_find(text, "synchronous_commit");
     const struct bytes value = frame_from(text, at + sizeof("synchronous_commit") - 1);
     const struct bytes start = {
         value.data, value.size < sizeof(" TO 'off'") ? value.size : sizeof(" TO 'off'")};
-    if (value.size == 0 || (dialogue->session != 0 && !frame_skip_words(&text, "set"))) {
+    const bool is_call = frame_find(text, "set_config") < at;
+    if (value.size == 0 ||
+        (dialogue->session != 0 && !is_call && !frame_skip_words(&text, "set"))) {
         return;
     }
-    dialogue->commit_mode = frame_find(start, "off") == start.size ? COMMIT_SYNCHRONOUS
-                            : frame_skip_words(&text, "local")     ? COMMIT_ASYNCHRONOUS_ONCE
-                                                                   : COMMIT_ASYNCHRONOUS;
+    dialogue->commit_mode =
+        frame_find(start, "off") == start.size ? COMMIT_SYNCHRONOUS
+        : frame_skip_words(&text, "local") || (is_call && frame_find(value, "true") < value.size)
+            ? COMMIT_ASYNCHRONOUS_ONCE
+            : COMMIT_ASYNCHRONOUS;
 }
 
 static enum request_kind kind_of(uint8_t class)

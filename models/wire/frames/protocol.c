@@ -89,6 +89,19 @@ bool frame_skip_words(struct bytes *text, const char *words)
     return true;
 }
 
+struct bytes
+frame_replace(struct text_pool *pool, struct bytes text, const char *old, const char *new)
+{
+    struct buffer changed = {0};
+    for (size_t at = frame_find(text, old); at < text.size; at = frame_find(text, old)) {
+        buffer_append(&changed, (struct bytes){text.data, at});
+        buffer_append(&changed, bytes_of_text(new));
+        text = frame_from(text, at + strlen(old));
+    }
+    buffer_append(&changed, text);
+    return frame_keep(pool, &changed);
+}
+
 struct bytes frame_keep(struct text_pool *pool, struct buffer *buffer)
 {
     const struct bytes kept = {(const uint8_t *)text_copy(pool, buffer_bytes(buffer)),

@@ -97,8 +97,14 @@ struct dialogue {
     struct framer framer;
     struct exchange exchange;
     uint64_t session; /* the server's number for it; 0 before that is known */
+    uint64_t run;     /* may be set: a number that no earlier run on this server had */
     enum commit_mode commit_mode;
     struct sql_settings settings; /* in force */
+    struct {
+        uint8_t session[16];
+        int64_t number;
+        bool is_begun;
+    } transaction; /* of MongoDB: the last that this connection has worked for */
     /* private */
     struct sql_settings login_settings;
     struct sql_settings session_settings;
@@ -220,6 +226,10 @@ static inline struct bytes frame_from(struct bytes all, size_t offset)
 
 /* The offset of the first occurrence, whatever its case; text.size if there is none. */
 size_t frame_find(struct bytes text, const char *word);
+
+/* With each occurrence replaced, whatever its case. */
+struct bytes
+frame_replace(struct text_pool *pool, struct bytes text, const char *old, const char *new);
 
 /* Take words off a text, whatever their case, if it begins with them. */
 bool frame_skip_words(struct bytes *text, const char *words);

@@ -39,7 +39,7 @@ bool worker_is_judged_by(const struct worker_terms *terms, const char *oracle, b
         return words_equal(name, "liveness");
     }
     if (words_equal(name, "contract")) {
-        return terms->input.habits.job.has_conflict;
+        return terms->input.habits.job.has_conflict || terms->has_weak_writes;
     }
     if (words_contain("at-least-once effectively-once exactly-once-write liveness", name)) {
         return is_usual;

@@ -32,8 +32,9 @@ struct worker_terms {
     bool requires_order; /* as in the reference */
     bool requires_latest;
 
-    uint32_t batch_rows; /* that it needs before it writes any; 0: it also writes a few */
-    bool writes_singly;  /* each row in a request of its own */
+    uint32_t batch_rows;  /* that it needs before it writes any; 0: it also writes a few */
+    bool has_weak_writes; /* it asks a database to acknowledge writes that a crash may lose */
+    bool writes_singly;   /* each row in a request of its own */
     /* A bit per served service in which it keeps further copies of its rows. In any other, a row outside
      * the destination is a dead letter. */
     uint32_t copying_services;

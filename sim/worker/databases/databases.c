@@ -4,19 +4,13 @@
 #include "sim/os/complain.h"
 #include "sim/os/words.h"
 #include "sim/servers/clock.h"
+#include "sim/worker/databases/migration.h"
 #include "sim/worker/databases/state.h"
 #include "sim/worker/instance.h"
 #include "sinks/base/digest.h"
 
+#include <fnmatch.h>
 #include <stdlib.h>
-
-static const struct server_kind *const kinds[SETUP_DATABASE_COUNT] = {
-    [SETUP_POSTGRES] = &server_postgres,
-    [SETUP_MYSQL] = &server_mariadb,
-    [SETUP_MONGODB] = &server_mongodb,
-    [SETUP_REDIS] = &server_redis,
-    [SETUP_ELASTICSEARCH] = &server_elasticsearch,
-};
 
 /* A file may also be the schema of another service, if the database is only the worker's ledger. */
 static const char *take_schema(struct worker *worker, const struct worker_flags *flags)
@@ -27,13 +21,15 @@ static const char *take_schema(struct worker *worker, const struct worker_flags 
     const char *problem = NULL;
     if (flags->migrations != NULL) {
         resources->sql_or_null = setup_file_migrations(texts, flags->migrations, &problem);
-    } else if (schema != NULL && strchr(schema, '(') != NULL &&
+    } else if (schema != NULL &&
+               (strchr(schema, '(') != NULL || fnmatch("*.sql", flags->schema, 0) == 0) &&
                strchr("[{", words_trim(bytes_of_text(schema)).data[0]) == NULL) {
         resources->sql_or_null =
             POOL_NEW(texts,
                      struct setup_entry,
                      .kind = SETUP_SQL,
                      .part = words_printable(texts, bytes_of_text(flags->schema)),
+                     .path_or_null = flags->schema,
                      .content = bytes_of_text(schema));
     }
     return problem == NULL ? NULL : text_format(texts, "--schema %s", problem);
@@ -43,6 +39,13 @@ const char *databases_open(struct worker *worker, const struct worker_flags *fla
 {
     struct text_pool *texts = &worker->hosted->texts;
     struct setup_file *setup = &worker->surroundings.setup;
+    const struct server_kind *const kinds[SETUP_DATABASE_COUNT] = {
+        [SETUP_POSTGRES] = &server_postgres,
+        [SETUP_MYSQL] = server_kind_of(server_mysql.service),
+        [SETUP_MONGODB] = &server_mongodb_replica_set,
+        [SETUP_REDIS] = &server_redis,
+        [SETUP_ELASTICSEARCH] = &server_elasticsearch,
+    };
     struct databases *databases = memory_take(sizeof(*databases));
     databases->worker = worker;
     worker->resources.databases = databases;
@@ -64,6 +67,10 @@ const char *databases_open(struct worker *worker, const struct worker_flags *fla
         declared->is_real |= is_likely && worker->terms.is_in_real_time &&
                              !setup_file_has_port(setup, kinds[i]->default_port);
         declared->port = declared->port != 0 ? declared->port : kinds[i]->default_port;
+        const char *problem = migration_run(worker, &databases->all[i]);
+        if (problem != NULL) {
+            return problem;
+        }
     }
     return take_schema(worker, flags);
 }
@@ -123,18 +130,20 @@ const char *databases_service_of(const struct databases *databases, const char *
 /* --- the start of a run ------------------------------------------------------------------------ */
 
 /* Those of --setup, or else those of --schema. */
-static struct buffer scripts_of(const struct worker *worker, const struct database *database)
+static struct buffer scripts_of(struct worker *worker, const struct database *database)
 {
     struct buffer scripts = {0};
     const struct setup_entry *const lists[] = {worker->surroundings.setup.first,
                                                worker->resources.sql_or_null};
-    const bool takes_sql = database->kind == &server_postgres || database->kind == &server_mariadb;
+    const bool takes_sql =
+        database->kind == &server_postgres || database->kind->protocol == &protocol_mysql;
     for (size_t i = 0; takes_sql && i < ARRAY_COUNT(lists) && scripts.size == 0; i++) {
         for (const struct setup_entry *at = lists[i]; at != NULL; at = at->next) {
             if (at->kind == SETUP_SQL &&
                 (i > 0 || strcmp(at->name, database->kind->protocol->name) == 0)) {
                 *BUFFER_ADD(&scripts, struct server_script) =
-                    (struct server_script){at->part, at->content};
+                    (struct server_script){at->part, at->content, at->path_or_null};
+                worker->resources.has_used_schema |= i > 0;
             }
         }
     }

@@ -85,6 +85,16 @@ bool database_needs_learn(const struct learning *learning)
     return must_repeat;
 }
 
+/* The model of PostgreSQL and the relay both journal such a write as a broken condition. */
+void database_needs_see_writes(struct worker *worker, const struct world *world)
+{
+    for (uint32_t i = 0; i < world->journal->count; i++) {
+        const struct journal_entry *entry = journal_at(world->journal, i);
+        worker->terms.has_weak_writes |=
+            entry->kind == HOST_CONTRACT && entry->code == CONTRACT_CONDITION_BROKEN;
+    }
+}
+
 static const char *missing_text(struct text_pool *texts, const struct server_kind *kind)
 {
     return text_format(texts,
@@ -105,6 +115,20 @@ const char *database_needs_advice(const struct worker *worker)
         }
     }
     return lines;
+}
+
+/* A history was recorded with its servers, and needs none. */
+const char *database_needs_refusal(const struct worker *worker)
+{
+    const struct resources *resources = &worker->resources;
+    if (database_needs_advice(worker)[0] != '\0' && worker_history_is_live(&worker->history)) {
+        return "no verdict: it uses a database that is not installed, so those writes cannot be "
+               "judged";
+    }
+    return resources->has_withheld_schema && !resources->has_used_schema
+               ? "--schema: it is for none of the worker's destinations; allowed: JSON or YAML for "
+                 "BigQuery, SQL for Spanner, PostgreSQL or MySQL, or column families for Bigtable"
+               : NULL;
 }
 
 const char *database_needs_hint(struct bytes unserved)
@@ -136,9 +160,7 @@ void database_needs_announce(const struct learning *learning)
 {
     const struct database *all = learning->worker->resources.databases->all;
     for (const struct database *at = all; at < all + SETUP_DATABASE_COUNT; at++) {
-        if (at->is_missing) {
-            lines_limit(learning, "not served", missing_text(learning->texts, at->kind));
-        } else if (at->is_used) {
+        if (at->is_used) {
             lines_say("server",
                       text_format(learning->texts,
                                   "a real %s%s%s",

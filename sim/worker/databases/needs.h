@@ -11,6 +11,12 @@ bool database_needs_learn(const struct learning *learning);
 /* Lines for a refusal, each after a newline: how to install the servers that were missed. May be empty. */
 const char *database_needs_advice(const struct worker *worker);
 
+/* After each trial run: see whether a write was acknowledged weakly. */
+void database_needs_see_writes(struct worker *worker, const struct world *world);
+
+/* Why the trial run allows no verdict although it has stored its rows; or NULL. */
+const char *database_needs_refusal(const struct worker *worker);
+
 /* What to add to the name of a request that no model implements; may be empty. */
 const char *database_needs_hint(struct bytes unserved);
 

@@ -100,9 +100,16 @@ struct obstacle refusal_obstacle(const struct learning *learning)
                                  true};
     }
     if (routes->output_count == 0) {
+        const bool may_lack_topic =
+            learning->worker->resources.has_listed_topics && learning->flags->destination == NULL;
         return (struct obstacle){
             text_format(learning->texts, "it read %s, but stored no row", learning->source),
-            on_rows,
+            text_format(learning->texts,
+                        "%s%s",
+                        on_rows,
+                        may_lack_topic ? ". If it looks for its topic in the list of all topics, "
+                                         "name that with --destination"
+                                       : ""),
             learning->fields[0] != '\0'};
     }
     if (learning->output_or_null == NULL || routes->has_more_outputs) {

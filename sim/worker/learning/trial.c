@@ -10,6 +10,7 @@
 #include "sim/worker/databases/needs.h"
 #include "sim/worker/learning/evidence.h"
 #include "sim/worker/learning/job_trial.h"
+#include "sim/worker/learning/listed_topics.h"
 #include "sim/worker/learning/source.h"
 #include "sim/worker/runs.h"
 
@@ -113,6 +114,7 @@ static bool run_once(struct learning *learning, uint32_t rows, bool is_one_at_a_
     const struct result *result = reproducer_run(reproducer, &request);
     const struct world *world = reproducer_world(reproducer);
     source_observe(learning, world);
+    database_needs_see_writes(learning->worker, world);
     job_trial_see_commits(learning, world);
     learning->routes =
         worker_routes_read(learning->texts, world, learning->worker->holdings_or_null);
@@ -196,6 +198,9 @@ void trial_learn(struct learning *learning)
         const struct worker_routes *routes = learning->routes;
         if (job_trial_observe(learning) || resources->has_learnt_columns ||
             source_try_backlog(learning) || push_extend_timeout(worker->push)) {
+            continue;
+        }
+        if (listed_topics_offer(learning)) {
             continue;
         }
         if (resources->has_withheld_table && !worker_routes_reach(routes, &served_bigquery)) {

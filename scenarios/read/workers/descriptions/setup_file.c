@@ -329,6 +329,24 @@ static void read_spanner(struct setup_reader *reader, const struct document_node
     }
 }
 
+static const char *const *words_of(const struct setup_reader *reader,
+                                   const struct document_node *command)
+{
+    struct bytes rest = bytes_of_text(command->text);
+    const char **words = text_memory(reader->texts, command->count + rest.size + 1, sizeof(*words));
+    const char **next = words;
+    if (strpbrk(command->text, "'\"\\$|;&<>\n\t") != NULL || command->kind == DOCUMENT_MAPPING) {
+        document_refuse(reader->file, command, "no shell reads it, so give its words as a list");
+    }
+    for (struct bytes word = bytes_next_word(&rest); word.size > 0; word = bytes_next_word(&rest)) {
+        *next++ = text_copy(reader->texts, word);
+    }
+    for (const struct document_node *word = command->first; word != NULL; word = word->next) {
+        document_line(reader->file, word, next++);
+    }
+    return words;
+}
+
 /* --- databases --------------------------------------------------------------------------------- */
 
 const struct setup_entry *
@@ -343,6 +361,7 @@ setup_file_migrations(struct text_pool *texts, const char *folder, const char **
                          .kind = SETUP_SQL,
                          .place = name,
                          .part = name,
+                         .path_or_null = all.items[i - 1].path,
                          .content = all.items[i - 1].sql,
                          .next = first);
     }
@@ -362,11 +381,13 @@ read_migrations(struct setup_reader *reader, const struct document_node *node, c
                  : setup_file_migrations(reader->texts, beside_file(reader, folder), &problem);
          at != NULL;
          at = at->next) {
-        struct setup_entry *added =
-            add(reader,
-                node,
-                (struct setup_entry){
-                    .kind = SETUP_SQL, .name = database, .part = at->part, .content = at->content});
+        struct setup_entry *added = add(reader,
+                                        node,
+                                        (struct setup_entry){.kind = SETUP_SQL,
+                                                             .name = database,
+                                                             .part = at->part,
+                                                             .path_or_null = at->path_or_null,
+                                                             .content = at->content});
         added->place = at->place;
     }
     if (problem != NULL) {
@@ -399,14 +420,27 @@ static void read_database(struct setup_reader *reader,
                                      .name = name,
                                      .content = content_of(reader, node, file_read_text)});
         const char *path = path_of(reader, node);
+        entry->path_or_null = path;
         entry->part =
             path != NULL ? words_printable(reader->texts, bytes_of_text(path)) : entry->place;
     } else if (has_sql && strcmp(node->key, "migrations") == 0) {
         read_migrations(reader, node, name);
+    } else if (has_sql && strcmp(node->key, "migrate") == 0) {
+        const char *const *words = words_of(reader, node);
+        if (words[0] == NULL) {
+            document_refuse(reader->file, node, "expected a command");
+        }
+        struct setup_entry *entry =
+            add(reader,
+                node,
+                (struct setup_entry){.kind = SETUP_SQL, .name = name, .program.words = words});
+        entry->part = text_format(reader->texts, "the result of %s.migrate", name);
+        reader->setup.databases[kind].migrated_or_null = entry;
+        reader->setup.databases[kind].is_real = true;
     } else {
         document_refuse(reader->file,
                         node,
-                        has_sql ? "unknown key; allowed: sql migrations host port"
+                        has_sql ? "unknown key; allowed: sql migrations migrate host port"
                                 : "unknown key; allowed: host port");
     }
 }
@@ -654,24 +688,6 @@ static void read_registry(struct setup_reader *reader, const struct document_nod
         add_port(reader, node, url->port);
         reader->setup.registry_or_null = url;
     }
-}
-
-static const char *const *words_of(const struct setup_reader *reader,
-                                   const struct document_node *command)
-{
-    struct bytes rest = bytes_of_text(command->text);
-    const char **words = text_memory(reader->texts, command->count + rest.size + 1, sizeof(*words));
-    const char **next = words;
-    if (strpbrk(command->text, "'\"\\$|;&<>\n\t") != NULL || command->kind == DOCUMENT_MAPPING) {
-        document_refuse(reader->file, command, "no shell reads it, so give its words as a list");
-    }
-    for (struct bytes word = bytes_next_word(&rest); word.size > 0; word = bytes_next_word(&rest)) {
-        *next++ = text_copy(reader->texts, word);
-    }
-    for (const struct document_node *word = command->first; word != NULL; word = word->next) {
-        document_line(reader->file, word, next++);
-    }
-    return words;
 }
 
 static void read_program(struct setup_reader *reader, const struct document_node *node)

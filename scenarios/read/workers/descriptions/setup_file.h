@@ -36,6 +36,7 @@ struct setup_entry {
     /* Of a schema or row. `part` is a table of Spanner, or a row key of Bigtable. */
     const struct served_service *service;
     const char *part;
+    const char *path_or_null; /* of the file of SQL */
     struct {
         const char *method; /* empty: any */
         struct url url;     /* a star in its target stands for any text */
@@ -61,6 +62,8 @@ enum setup_database_kind {
 struct setup_database {
     uint16_t port; /* 0: the usual one */
     bool is_real;  /* a real server serves it; the check may decide so too */
+    /* A script whose content is what its `program` makes of an empty database. The check fills it in. */
+    struct setup_entry *migrated_or_null;
 };
 
 struct setup_file {
