@@ -383,6 +383,10 @@ const char *trace_sentence(const struct traced_run *run, uint32_t position)
     if (entry->kind == HOST_CONTRACT && entry->code == CONTRACT_LEAK && detail->text[0] != '\0') {
         return text_format(run->texts, "%s has grown at each count", detail->text);
     }
+    if (entry->kind == HOST_CONTRACT && entry->code == CONTRACT_CONDITION_BROKEN &&
+        lane_kind_of(entry->lane) == LANE_SERVICE) {
+        return "the database acknowledges a write that it could still lose";
+    }
     if (entry->kind == HOST_FLINK_JOB) {
         return engine_text_of_flink_job(run, position);
     }
