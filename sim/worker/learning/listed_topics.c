@@ -43,9 +43,11 @@ bool listed_topics_offer(struct learning *learning)
 {
     struct resources *resources = &learning->worker->resources;
     const struct bytes output = learning->furthest.output;
-    const bool has_missed =
-        learning->routes->output_count == 0 || frame_find(output, "unknown topic") < output.size;
-    if (!resources->has_listed_topics || !has_missed) {
+    const struct worker_routes *routes = learning->routes;
+    const bool has_missed = (routes->output_count == 0 && routes->unmarked_or_null == NULL) ||
+                            frame_find(output, "unknown topic") < output.size;
+    /* Flink's connector lists topics only to match a pattern. */
+    if (!resources->has_listed_topics || !has_missed || learning->flags->job_or_null != NULL) {
         return false;
     }
     struct offer offer = {

@@ -200,14 +200,11 @@ void trial_learn(struct learning *learning)
             source_try_backlog(learning) || push_extend_timeout(worker->push)) {
             continue;
         }
-        if (listed_topics_offer(learning)) {
-            continue;
-        }
         if (resources->has_withheld_table && !worker_routes_reach(routes, &served_bigquery)) {
             resources->presumes_tables = true;
         } else if (rows_to_fill_batch(learning, rows) > rows) {
             rows = whole_rounds(&worker->terms, rows_to_fill_batch(learning, rows));
-        } else {
+        } else if (!listed_topics_offer(learning)) {
             break;
         }
     }
