@@ -25,12 +25,19 @@ bool audit_is_stored(const struct world *world, const struct ledger *ledger, rec
                : ledger_effects(ledger, record) + ledger_kin(ledger, record)->dead_letters > 0;
 }
 
+bool audit_is_waiting(const struct world *world, record_id record)
+{
+    struct audit *audit = audit_judging_or_null(world);
+    return audit != NULL && audit->type->is_waiting(audit, record);
+}
+
 void audit_settle(struct judge *judge)
 {
     struct audit *audit = audit_judging_or_null(judge->world);
     for (record_id id = 1; audit != NULL && id <= judge->log->record_count; id++) {
         struct ledger_record *record = ledger_record(judge->ledger, id);
         record->stored = audit->type->is_stored(audit, id);
+        record->is_committed &= !audit->type->is_waiting(audit, id);
         judge->ledger->saw |= record->stored > 0 && audit->change_count > 0 ? SAW_EFFECT : 0;
         record->dead_letters = record->stored > 0 ? record->dead_letters : 0;
     }

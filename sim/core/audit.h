@@ -50,6 +50,8 @@ enum audit_flaw {
     AUDIT_FLAW_UNFILTERED,
     AUDIT_FLAW_STALE,
     AUDIT_FLAW_NOT_DELETED,
+    AUDIT_FLAW_DESTROYED,  /* a row that was there before the worker */
+    AUDIT_FLAW_OTHER_ROWS, /* among those that name no message */
     AUDIT_FLAW_COUNT,
 };
 
@@ -65,7 +67,9 @@ struct audit_type {
                        uint64_t digest);
     void (*see_change)(struct audit *audit, uint32_t service, const struct audit_change *change);
     bool (*is_stored)(struct audit *audit, record_id record);
-    /* The rest needs `has_reference`. This takes the place of outputs_classify, and returns false for an
+    /* The rest needs `has_reference`. */
+    bool (*is_waiting)(struct audit *audit, record_id record);
+    /* This takes the place of outputs_classify, and returns false for an
      * effect outside the destinations. */
     bool (*classify)(struct audit *audit, struct journal_entry *entry);
     /* How often the effect of an entry is stored now. */
@@ -102,6 +106,10 @@ uint32_t audit_change_count(const struct world *world);
 
 /* Whether a message has all its effects now, is kept as a dead letter, or is superseded. */
 bool audit_is_stored(const struct world *world, const struct ledger *ledger, record_id record);
+
+/* Whether the source has let a message go, and what it lacks is still in the worker's own outbox or inbox. There
+ * it can stall, as in the source, but it is not lost. */
+bool audit_is_waiting(const struct world *world, record_id record);
 
 /* Correct the ledger's counts, before it lists the missing records. */
 void audit_settle(struct judge *judge);

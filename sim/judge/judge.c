@@ -7,6 +7,7 @@
 #include "sim/judge/learned/entities.h"
 #include "sim/judge/learned/fields.h"
 #include "sim/judge/learned/inference.h"
+#include "sim/judge/learned/key_rules.h"
 #include "sim/judge/learned/letters.h"
 #include "sim/judge/learned/links.h"
 #include "sim/judge/learned/selection.h"
@@ -71,70 +72,89 @@ static bool is_compared(const struct reference *reference, const char *name)
     return is;
 }
 
-static struct judge_question question_of_state(const struct reference *reference)
+/* Under exactly-once, these may hide a message that took effect twice. */
+static void ask_about_unjudged(struct reference *reference,
+                               const char *output,
+                               const char *field,
+                               const char *text,
+                               const char *remedy)
 {
-    for (uint32_t i = 0; i < reference->sample_count; i++) {
-        for (const struct effect *effect = reference->samples[i].effects; effect != NULL;
-             effect = effect->next) {
-            for (uint32_t k = 0; effect->role == EFFECT_OWED && k < effect->field_count; k++) {
-                const char *name = effect->fields[k].name;
-                if (effect->rules[k] != FIELD_CUMULATIVE ||
-                    !reference_forbids_duplicates(reference, effect->kind->family->name) ||
-                    totals_have(reference->totals, effect->kind->family, name)) {
-                    continue;
-                }
-                const char *what =
-                    text_format(reference->pool,
-                                "%s in %s follows earlier messages, whose order a fault may change",
-                                name,
-                                reference_short_name(effect->kind->family->name));
-                return (struct judge_question){
-                    words_printable(reference->pool, bytes_of_text(what)),
-                    "give the samples the \"@key\" by which the source keeps them in order, and "
-                    "for Pub/Sub "
-                    "an ordered --subscription; or if that field need not be exact, name it with "
-                    "--ignore"};
-            }
-        }
-    }
-    return (struct judge_question){0};
+    const char *id =
+        text_format(reference->pool, "unjudged/%s.%s", reference_short_name(output), field);
+    questions_add(reference->pool,
+                  &reference->questions,
+                  (struct report_question){
+                      .id = id,
+                      .text = text_format(
+                          reference->pool,
+                          "%s, so counting a message twice would not show. May it be inexact?",
+                          words_printable(reference->pool, bytes_of_text(text))),
+                      .remedy = remedy});
 }
 
-static struct judge_question question_of_counters(const struct reference *reference)
+static void ask_about_state(struct reference *reference, const struct effect *effect)
+{
+    const struct reference_output *family = effect->kind->family;
+    for (uint32_t i = 0; effect->role == EFFECT_OWED && i < effect->field_count; i++) {
+        const char *name = effect->fields[i].name;
+        if (effect->rules[i] == FIELD_CUMULATIVE &&
+            reference_forbids_duplicates(reference, family->name) &&
+            !totals_have(reference->totals, family, name)) {
+            ask_about_unjudged(
+                reference,
+                family->name,
+                name,
+                text_format(reference->pool,
+                            "%s in %s follows earlier messages, whose order a fault may change",
+                            name,
+                            reference_short_name(family->name)),
+                "if not, give the samples the \"@key\" by which the source keeps them in order, "
+                "and for Pub/Sub an ordered --subscription");
+        }
+    }
+}
+
+static void ask_about_counters(struct reference *reference)
 {
     for (const struct measure *measure = reference->totals->measures; measure != NULL;
          measure = measure->next) {
         if (totals_is_unjudged_counter(measure) &&
             reference_forbids_duplicates(reference, measure->family->name)) {
-            return (struct judge_question){
+            ask_about_unjudged(
+                reference,
+                measure->family->name,
+                measure->field,
                 text_format(reference->pool,
-                            "%s kept changing, but not by a fixed amount for each message, so "
-                            "counting one twice would not show",
+                            "%s kept changing, but not by a fixed amount for each message",
                             totals_describe(reference->pool, measure)),
-                "if it need not be exact, name that field or its table with --ignore; or check the "
-                "worker as at-least-once"};
+                NULL);
         }
     }
-    return question_of_state(reference);
+    for (uint32_t i = 0; i < reference->sample_count; i++) {
+        for (const struct effect *effect = reference->samples[i].effects; effect != NULL;
+             effect = effect->next) {
+            ask_about_state(reference, effect);
+        }
+    }
 }
 
-static struct judge_question question_of_flags(const struct reference *reference)
+static struct judge_refusal refusal_of_flags(const struct reference *reference)
 {
     const char *list = reference->flags.compare;
     for (struct bytes rest = bytes_of_text(list == NULL ? "" : list); rest.size > 0;) {
         const struct bytes name = words_trim(words_split(&rest, ','));
         if (!is_compared(reference, text_copy(reference->pool, name))) {
-            return (struct judge_question){
+            return (struct judge_refusal){
                 text_format(reference->pool,
                             "it stored no field \"%s\" that is the same in each run",
                             words_printable(reference->pool, name)),
                 "give --compare the names that the trial run prints as constant"};
         }
     }
-    return (struct judge_question){0};
+    return (struct judge_refusal){0};
 }
 
-static struct judge_question question_of(const struct reference *reference)
+static struct judge_refusal refusal_of(const struct reference *reference)
 {
     bool is_judged = reference->totals->has_total;
     for (uint32_t i = 0; i < reference->sample_count; i++) {
@@ -145,7 +165,7 @@ static struct judge_question question_of(const struct reference *reference)
         while (output != NULL && output->is_ignored && output->next != NULL) {
             output = output->next;
         }
-        return (struct judge_question){
+        return (struct judge_refusal){
             text_format(reference->pool,
                         "what it wrote to %s has the unique value of no row, and is no sum or "
                         "count of them",
@@ -156,10 +176,7 @@ static struct judge_question question_of(const struct reference *reference)
             " into a field that it stores, or let --key name such a field; leave a "
             "destination that is not in --ignore"};
     }
-    const struct judge_question question = reference->flags.forbids_duplicates
-                                               ? question_of_counters(reference)
-                                               : (struct judge_question){0};
-    return question.what_or_null != NULL ? question : question_of_flags(reference);
+    return refusal_of_flags(reference);
 }
 
 static void
@@ -167,6 +184,7 @@ learn_final_state(struct reference *reference, struct holdings *trial, struct st
 {
     const struct final_state *state = final_state_read(reference, trial);
     twin_keep(reference, state, study);
+    key_rules_learn(reference, state, study);
     if (reference->twin->unmarked != NULL) {
         struct holdings *variants = study_once(study, EXPERIMENT_VARIANTS);
         links_learn(
@@ -176,9 +194,9 @@ learn_final_state(struct reference *reference, struct holdings *trial, struct st
     study_give_away(study, reference->twin->run);
 }
 
-struct judge_question judge_learn(struct reference *reference,
-                                  struct holdings *trial,
-                                  const struct laboratory *laboratory)
+struct judge_refusal judge_learn(struct reference *reference,
+                                 struct holdings *trial,
+                                 const struct laboratory *laboratory)
 {
     CHECK(reference->sample_count >= 1);
     CHECK(reference->outputs == NULL);
@@ -205,9 +223,10 @@ struct judge_question judge_learn(struct reference *reference,
     fields_finish(reference);
     areas_list(reference);
     learn_final_state(reference, trial, &study);
+    ask_about_counters(reference);
     reference_check(reference);
     study_fini(&study);
-    return question_of(reference);
+    return refusal_of(reference);
 }
 
 void judge_learn_letters(struct reference *reference, const struct laboratory *laboratory)

@@ -19,15 +19,15 @@
  *   9. areas      Where does each effect belong, and where do bad messages go?
  *  10. links      Which fields hold the generated id of another row?
  *  11. unmarked   Which fields of the rows that name no message are the same in each run?
- *  12. letters    On which keys and attributes do the effects depend?
+ *  12. key_rules  Which tables hold a current state, and which logs keep the order of a key?
+ *  13. letters    On which keys and attributes do the effects depend?
  *
  * The account says which message a row belongs to, and what a message still lacks when it is acknowledged. Each
  * message ends stored, filtered, kept as a dead letter, or in a violation. The runs without faults may have the
  * bug too, so a message that overwrites one of another key is a loss in any run.
  *
- * final/ then compares all that is stored with runs without faults, and accepts only what one of five rules
- * explains. What no run can decide is an assumption of the verdict. Under exactly-once, a counter that may hide a
- * duplicate is a question, which withholds the verdict. Both name the flag that settles them.
+ * final/ then compares all that is stored with runs without faults. A difference is a finding unless a named
+ * excuse explains it. Where correct and wrong programs look alike in every run, the excuse is a question.
  *
  * declared/ recognises the rows of sinks that do have a contract. */
 #ifndef SIM_JUDGE_JUDGE_H
@@ -37,18 +37,18 @@
 #include "sim/judge/learned/study.h"
 
 /* Why a worker gets no verdict, and the declaration that settles it. */
-struct judge_question {
+struct judge_refusal {
     const char *what_or_null;
     const char *remedy;
 };
 
 /* Complete a reference that has its flags and samples. `trial` is a run without faults, which stays the
  * caller's. The texts of the result live in the reference's pool. */
-struct judge_question judge_learn(struct reference *reference,
-                                  struct holdings *trial,
-                                  const struct laboratory *laboratory);
+struct judge_refusal judge_learn(struct reference *reference,
+                                 struct holdings *trial,
+                                 const struct laboratory *laboratory);
 
-/* Steps 9 and 12, which need a worker whose destination can reject rows. */
+/* Steps 9 and 13, which need a worker whose destination can reject rows. */
 void judge_learn_letters(struct reference *reference, const struct laboratory *laboratory);
 
 #endif

@@ -405,7 +405,7 @@ static void caches_account(struct bench *b)
 /* A fault may lawfully slow the messages down, so that an account never reaches the limit. */
 static void lists_busy_accounts(struct bench *b)
 {
-    b->database[b->index] += !b->is_again && !b->is_in_faulty_run;
+    b->database[b->index] += !b->is_again && !b->is_slow;
     put_account(b, b->database[b->index] >= 3 ? b->account : NULL);
 }
 
@@ -645,6 +645,54 @@ static void keeps_versions(struct bench *b)
     put_row(b, text_format(b->pool, "gs://<0>/%s", b->account), "");
 }
 
+static void takes_time_of_other_message(struct bench *b)
+{
+    const uint64_t time = b->published - (b->fails && b->context != NULL ? 4000 : 0);
+    put_row(b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":%" PRIu64, time));
+}
+
+static void keeps_current_state(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    b->memory[0] |= b->fails && b->context != NULL;
+    if (b->memory[0] == 0) {
+        put_row(b, text_format(b->pool, "gs://<2>/%s", b->account), "");
+    }
+}
+
+static void keeps_maximum_in_memory(struct bench *b)
+{
+    const int64_t score = b->id == 2 ? 99 : b->id;
+    put_row(b, "gs://<0>/{n}", "");
+    if (score > b->memory[0]) {
+        b->memory[0] = score;
+        bench_put(b, "gs://<2>/best", "{\"<1>\":\"=%" PRId64 "\"}", score);
+    }
+}
+
+static void remembers_failed_account(struct bench *b)
+{
+    const bool is_down = b->is_in_faulty_run && b->index == 1;
+    if (is_down) {
+        bench_fail(b);
+    }
+    put_account(b, b->database[b->index]++ > 0 || is_down ? NULL : b->account);
+}
+
+static void logs_each_attempt(struct bench *b)
+{
+    for (uint32_t i = !b->fails; i < 2; i++) {
+        put_row(b,
+                text_format(b->pool, "gs://<0>/x%s", bench_random(b)),
+                i == 0 ? "" : text_format(b->pool, ",\"<1>\":%" PRIu64, b->clock));
+    }
+}
+
+static void notes_second_delivery(struct bench *b)
+{
+    put_row(b, b->is_again ? "gs://<2>/{n}" : "gs://<0>/{n}", "");
+}
+
 static const struct {
     const char *name;
     struct bench_worker worker;
@@ -653,17 +701,14 @@ static const struct {
 } cases[] = {
     {"stamps", {.handle = stamps, .flags = {.forbids_duplicates = true}}, BENCH_HOLDS, ""},
     {"drops", {.handle = drops}, BENCH_FAILS, "is missing"},
-    {"marks_second_attempt",
-     {.handle = marks_second_attempt},
-     BENCH_ASSUMES,
-     "a fault may change one"},
+    {"marks_second_attempt", {.handle = marks_second_attempt}, BENCH_QUESTION, "changes/zero.one:"},
     {"marks_second_attempt",
      {.handle = marks_second_attempt, .flags = {.compare = "one"}},
      BENCH_FAILS,
      "without faults it is"},
     {"marks_second_attempt",
      {.handle = marks_second_attempt, .flags = {.compare = "none"}},
-     BENCH_QUESTION,
+     BENCH_REFUSED,
      "no field"},
     {"defaults_look_up",
      {.handle = defaults_look_up},
@@ -696,7 +741,7 @@ static const struct {
      {.handle = ranks_again, .flags = {.forbids_duplicates = true}},
      BENCH_FAILS,
      "the running total"},
-    {"ranks_again", {.handle = ranks_again}, BENCH_HOLDS, "counted messages twice"},
+    {"ranks_again", {.handle = ranks_again}, BENCH_QUESTION, "counts-twice/zero.one:"},
     {"swings",
      {.handle = swings, .flags = {.forbids_duplicates = true}},
      BENCH_QUESTION,
@@ -709,11 +754,11 @@ static const struct {
      {.handle = sums_again, .flags = {.forbids_duplicates = true}},
      BENCH_FAILS,
      "the sum of"},
-    {"sums_again", {.handle = sums_again}, BENCH_HOLDS, "counted messages twice"},
+    {"sums_again", {.handle = sums_again}, BENCH_QUESTION, "counts-twice/two.one:"},
     {"sums_again",
      {.handle = sums_again, .flags = {.at_least_once = "zero, two", .forbids_duplicates = true}},
-     BENCH_HOLDS,
-     "counted messages twice"},
+     BENCH_QUESTION,
+     "counts-twice/two.one:"},
     {"sums_again",
      {.handle = sums_again, .flags = {.at_least_once = "three", .forbids_duplicates = true}},
      BENCH_FAILS,
@@ -726,7 +771,7 @@ static const struct {
     {"counts_deliveries",
      {.handle = counts_deliveries, .flags = {.forbids_duplicates = true}},
      BENCH_QUESTION,
-     "if it counts attempts"},
+     "give --compare one"},
     {"counts_deliveries",
      {.handle = counts_deliveries, .flags = {.compare = "one", .forbids_duplicates = true}},
      BENCH_FAILS,
@@ -738,7 +783,7 @@ static const struct {
     {"counts_in_own_row",
      {.handle = counts_in_own_row, .flags = {.forbids_duplicates = true}},
      BENCH_QUESTION,
-     "if it counts attempts"},
+     "counts-twice/zero.one:"},
     {"adds_in_own_row",
      {.handle = adds_in_own_row, .flags = {.forbids_duplicates = true}},
      BENCH_FAILS,
@@ -757,40 +802,43 @@ static const struct {
      "kept changing"},
     {"announces_new_id", {.handle = announces_new_id}, BENCH_FAILS, "without faults they agree"},
     {"announces_new_time", {.handle = announces_new_time}, BENCH_HOLDS, "after a second attempt"},
-    {"parks", {.handle = parks}, BENCH_ASSUMES, "two takes dead letters"},
+    {"parks", {.handle = parks}, BENCH_QUESTION, "dead-letters/two:"},
     {"parks", {.handle = parks, .flags = {.dead_letters = "two"}}, BENCH_HOLDS, "rows went to two"},
     {"parks", {.handle = parks, .flags = {.dead_letters = "none"}}, BENCH_FAILS, "went to two"},
     {"parks", {.handle = parks, .flags = {.dead_letters = "three"}}, BENCH_FAILS, "went to two"},
     {"parks_the_rest",
      {.handle = parks_the_rest, .flags = {.dead_letters = "two"}},
-     BENCH_ASSUMES,
-     "handling did not fail"},
-    {"falls_back", {.handle = falls_back}, BENCH_ASSUMES, "zero_v1 takes dead letters"},
-    {"falls_back_by_folder", {.handle = falls_back_by_folder}, BENCH_ASSUMES, "'v1/*/*' if so"},
+     BENCH_QUESTION,
+     "untried/two:"},
+    {"falls_back", {.handle = falls_back}, BENCH_QUESTION, "dead-letters/zero_v1:"},
+    {"falls_back_by_folder",
+     {.handle = falls_back_by_folder},
+     BENCH_QUESTION,
+     "--dead-letters 'v1/*/*'"},
     {"keeps_days", {.handle = keeps_days}, BENCH_HOLDS, ""},
-    {"falls_back_by_day", {.handle = falls_back_by_day}, BENCH_ASSUMES, "zero_v1_* takes dead"},
+    {"falls_back_by_day",
+     {.handle = falls_back_by_day},
+     BENCH_QUESTION,
+     "--dead-letters 'zero_v1_*'"},
     {"spoils_hash_again", {.handle = spoils_hash_again}, BENCH_FAILS, "without faults it is"},
     {"keeps_delivery_count", {.handle = keeps_delivery_count}, BENCH_HOLDS, ""},
     {"parks_without_input", {.handle = parks_without_input}, BENCH_FAILS, "lacks the field"},
-    {"renames_on_retry", {.handle = renames_on_retry}, BENCH_ASSUMES, "need not agree"},
-    {"drops_spot_check",
-     {.handle = drops_spot_check},
-     BENCH_ASSUMES,
-     "leave out some writes to two"},
-    {"drops_equal_row", {.handle = drops_equal_row}, BENCH_ASSUMES, "leave out some writes to two"},
-    {"leaves_in_scratch",
-     {.handle = leaves_in_scratch},
-     BENCH_ASSUMES,
-     "rows in scratch/* are read"},
-    {"stamps_epoch", {.handle = stamps_epoch}, BENCH_ASSUMES, "may change one"},
-    {"spoils_hashed_row", {.handle = spoils_hashed_row}, BENCH_ASSUMES, "a fault may change"},
+    {"renames_on_retry",
+     {.handle = renames_on_retry},
+     BENCH_FAILS,
+     "agrees with the rest of its row"},
+    {"drops_spot_check", {.handle = drops_spot_check}, BENCH_FAILS, "write to two is missing"},
+    {"drops_equal_row", {.handle = drops_equal_row}, BENCH_FAILS, "write to two is missing"},
+    {"leaves_in_scratch", {.handle = leaves_in_scratch}, BENCH_QUESTION, "dead-letters/scratch:"},
+    {"stamps_epoch", {.handle = stamps_epoch}, BENCH_FAILS, "follows the clock"},
+    {"spoils_hashed_row",
+     {.handle = spoils_hashed_row},
+     BENCH_FAILS,
+     "one in zero has other values"},
     {"has_two_sequences", {.handle = has_two_sequences}, BENCH_HOLDS, ""},
     {"summarises", {.handle = summarises}, BENCH_HOLDS, ""},
     {"summarises_some", {.handle = summarises_some}, BENCH_FAILS, "the sum of"},
-    {"alerts",
-     {.handle = alerts, .flags = {.keeps_state = true}},
-     BENCH_ASSUMES,
-     "only some messages"},
+    {"alerts", {.handle = alerts, .flags = {.keeps_state = true}}, BENCH_QUESTION, "selects/zero:"},
     {"alerts",
      {.handle = alerts, .flags = {.ignore = UNSTORED_NAME, .forbids_duplicates = true}},
      BENCH_HOLDS,
@@ -805,51 +853,48 @@ static const struct {
      "is missing"},
     {"alerts_from_memory",
      {.handle = alerts_from_memory, .flags = {.ignore = UNSTORED_NAME}},
-     BENCH_ASSUMES,
-     "leave out some writes to zero"},
+     BENCH_FAILS,
+     "zero has fewer rows"},
     {"alerts_again",
      {.handle = alerts_again, .flags = {.keeps_state = true, .forbids_duplicates = true}},
      BENCH_FAILS,
      "2 times in"},
-    {"keeps_sample", {.handle = keeps_sample}, BENCH_ASSUMES, "only some messages"},
+    {"keeps_sample", {.handle = keeps_sample}, BENCH_QUESTION, "selects/zero:"},
     {"keeps_sample", {.handle = keeps_sample, .flags = {.ignore = UNSTORED_NAME}}, BENCH_HOLDS, ""},
     {"keeps_more_after_failure",
      {.handle = keeps_sample, .flags = {.ignore = UNSTORED_NAME}, .context = ""},
-     BENCH_ASSUMES,
-     "may get other rows"},
-    {"keeps_larger_sample", {.handle = keeps_larger_sample}, BENCH_ASSUMES, "only some messages"},
+     BENCH_FAILS,
+     "gets no such message"},
+    {"keeps_larger_sample", {.handle = keeps_larger_sample}, BENCH_QUESTION, "selects/zero:"},
     {"skips_one", {.handle = skips_one}, BENCH_BROKEN, "is missing"},
     {"drops_from_sample", {.handle = drops_from_sample}, BENCH_FAILS, "write to zero is missing"},
     {"keeps_first_of_batch", {.handle = keeps_first_of_batch}, BENCH_BROKEN, "is missing"},
     {"loses_account", {.handle = loses_account}, BENCH_FAILS, "write to two is missing"},
-    {"caches_account", {.handle = caches_account}, BENCH_ASSUMES, "a fault may change"},
-    {"lists_busy_accounts", {.handle = lists_busy_accounts}, BENCH_ASSUMES, "a fault may change"},
+    {"caches_account", {.handle = caches_account}, BENCH_HOLDS, ""},
+    {"lists_busy_accounts", {.handle = lists_busy_accounts}, BENCH_HOLDS, ""},
     {"stamps_cell", {.handle = stamps_cell}, BENCH_HOLDS, ""},
     {"stamps_cell_in_milliseconds",
      {.handle = stamps_cell_in_milliseconds},
-     BENCH_ASSUMES,
-     "the timestamp of f:one"},
+     BENCH_FAILS,
+     "follows the clock"},
     {"rounds_fixed_timestamp",
      {.handle = rounds_fixed_timestamp},
      BENCH_FAILS,
      "has the timestamp"},
-    {"expires_too_soon", {.handle = expires_too_soon}, BENCH_ASSUMES, "may change one"},
-    {"reuses_random_id", {.handle = reuses_random_id}, BENCH_ASSUMES, "may get the same one"},
-    {"quotes_time", {.handle = quotes_time}, BENCH_ASSUMES, "the type of one"},
+    {"expires_too_soon", {.handle = expires_too_soon}, BENCH_FAILS, "follows the clock"},
+    {"reuses_random_id", {.handle = reuses_random_id}, BENCH_FAILS, "another message has too"},
+    {"quotes_time", {.handle = quotes_time}, BENCH_FAILS, "as a string"},
     {"drops_metadata", {.handle = drops_metadata}, BENCH_FAILS, "@attributes.metadata.one"},
-    {"spoils_spot_check", {.handle = spoils_spot_check}, BENCH_ASSUMES, "may change one in two"},
+    {"spoils_spot_check", {.handle = spoils_spot_check}, BENCH_QUESTION, "changes/two.one:"},
     {"lacks_time_of_account",
      {.handle = lacks_time_of_account},
-     BENCH_ASSUMES,
-     "may change one in two"},
-    {"files_account_in_old_layout", {.handle = files_account_in_old_layout}, BENCH_ASSUMES, "v1/"},
-    {"forgets_accounts",
-     {.handle = forgets_accounts},
-     BENCH_BROKEN,
-     "may change after many messages"},
-    {"swaps_columns", {.handle = swaps_columns}, BENCH_ASSUMES, "may change @data"},
-    {"adds_column", {.handle = adds_column}, BENCH_ASSUMES, "may change @data"},
-    {"shortens_id", {.handle = shortens_id}, BENCH_ASSUMES, "may change one"},
+     BENCH_QUESTION,
+     "changes/two.one:"},
+    {"files_account_in_old_layout", {.handle = files_account_in_old_layout}, BENCH_QUESTION, "v1/"},
+    {"forgets_accounts", {.handle = forgets_accounts}, BENCH_BROKEN, "drifts/zero.account:"},
+    {"swaps_columns", {.handle = swaps_columns}, BENCH_FAILS, "@data in zero"},
+    {"adds_column", {.handle = adds_column}, BENCH_FAILS, "@data in zero"},
+    {"shortens_id", {.handle = shortens_id}, BENCH_FAILS, "without faults it is like"},
     {"parks_other_amount",
      {.handle = parks_other_amount, .flags = {.dead_letters = "two"}},
      BENCH_FAILS,
@@ -857,11 +902,11 @@ static const struct {
     {"names_period", {.handle = names_period}, BENCH_HOLDS, ""},
     {"names_other_period",
      {.handle = names_period, .context = ""},
-     BENCH_ASSUMES,
-     "may change one"},
-    {"spells_list", {.handle = spells_list}, BENCH_ASSUMES, "may change one:@encoding"},
-    {"changes_unit_of_time", {.handle = changes_unit_of_time}, BENCH_ASSUMES, "may change one"},
-    {"parks_in_folder", {.handle = parks_in_folder}, BENCH_ASSUMES, "--dead-letters 'two/*'"},
+     BENCH_FAILS,
+     "unlike in other rows"},
+    {"spells_list", {.handle = spells_list}, BENCH_FAILS, "one:@encoding in zero"},
+    {"changes_unit_of_time", {.handle = changes_unit_of_time}, BENCH_FAILS, "always in one format"},
+    {"parks_in_folder", {.handle = parks_in_folder}, BENCH_QUESTION, "--dead-letters 'two/*'"},
     {"parks_id", {.handle = parks_id}, BENCH_FAILS, "lacks the field"},
     {"garbles", {.handle = garbles}, BENCH_FAILS, "other fields"},
     {"garbles",
@@ -869,11 +914,11 @@ static const struct {
      BENCH_HOLDS,
      "kept dead letters"},
     {"garbles_and_repairs", {.handle = garbles_and_repairs}, BENCH_FAILS, "other fields"},
-    {"records_errors", {.handle = records_errors}, BENCH_ASSUMES, "may get other rows"},
+    {"records_errors", {.handle = records_errors}, BENCH_QUESTION, "extra-rows/zero:"},
     {"defaults_tenant", {.handle = defaults_tenant}, BENCH_FAILS, "gets no such message"},
     {"confuses_tenants", {.handle = confuses_tenants}, BENCH_FAILS, "gets no such message"},
-    {"shares_letters", {.handle = shares_letters}, BENCH_ASSUMES, "two takes dead letters"},
-    {"may_share_letters", {.handle = may_share_letters}, BENCH_ASSUMES, "--dead-letters"},
+    {"shares_letters", {.handle = shares_letters}, BENCH_QUESTION, "dead-letters/two:"},
+    {"may_share_letters", {.handle = may_share_letters}, BENCH_QUESTION, "--dead-letters"},
     {"may_share_letters",
      {.handle = may_share_letters, .flags = {.dead_letters = "two"}},
      BENCH_HOLDS,
@@ -892,11 +937,38 @@ static const struct {
      {.handle = drops_cancellation, .has_entities = true},
      BENCH_FAILS,
      "deletes its key"},
+    {"keeps_time_of_message", {.handle = takes_time_of_other_message}, BENCH_HOLDS, ""},
+    {"takes_time_of_other_message",
+     {.handle = takes_time_of_other_message, .context = ""},
+     BENCH_FAILS,
+     "the message's own time"},
+    {"keeps_current_state", {.handle = keeps_current_state}, BENCH_HOLDS, ""},
+    {"drops_current_state",
+     {.handle = keeps_current_state, .context = ""},
+     BENCH_FAILS,
+     "write to two is missing"},
+    {"keeps_maximum_in_memory",
+     {.handle = keeps_maximum_in_memory},
+     BENCH_FAILS,
+     "one in two has other values"},
+    {"remembers_failed_account",
+     {.handle = remembers_failed_account},
+     BENCH_FAILS,
+     "write to two is missing"},
+    {"logs_each_attempt", {.handle = logs_each_attempt}, BENCH_QUESTION, "changes/zero.one:"},
+    {"notes_second_delivery", {.handle = notes_second_delivery}, BENCH_HOLDS, "kept dead letters"},
+    {"parks", {.handle = parks, .fails_when_malformed = true}, BENCH_HOLDS, "rows went to two"},
+    {"marks_second_attempt",
+     {.handle = marks_second_attempt, .flags = {.ignore = "zero.one"}},
+     BENCH_HOLDS,
+     ""},
+    {"marks_second_attempt",
+     {.handle = marks_second_attempt, .flags = {.ignore = "two.one"}},
+     BENCH_QUESTION,
+     "changes/zero.one:"},
     {"overwrites", {.handle = overwrites}, BENCH_FAILS, "was overwritten by"},
     {"keeps_versions",
-     {.handle = keeps_versions,
-      .flags = {.requires_order = true, .requires_latest = true},
-      .has_keys = true},
+     {.handle = keeps_versions, .flags = {.requires_order = true}, .has_keys = true},
      BENCH_HOLDS,
      ""},
 };

@@ -16,6 +16,7 @@
 #define TRIAL_ROWS 12u
 #define SHORT_ROWS 2u /* of a twin whose variation has an argument */
 #define FAULTY_ROW 5u
+#define SPARE_ROWS 2u /* of a judged run; they are sent if its variation has an argument */
 
 enum bench_fault {
     BENCH_NO_FAULT = 0,
@@ -26,12 +27,18 @@ enum bench_fault {
     BENCH_FAULT_COUNT,
 };
 
+struct made_twin {
+    uint32_t key;
+    const struct final_state *state;
+};
+
 struct trial {
     const struct bench_worker *worker;
     const char *const *names;
     struct reference *reference;
-    const struct final_state
-        *twins[3]; /* by the clock of the judged runs, by another, and a short one */
+    enum bench_fault fault; /* of the run that is being judged */
+    bool is_scripted;       /* the present run has the deliveries of that one, and no fault */
+    struct buffer twins;    /* struct made_twin */
 };
 
 static struct bytes filled(const struct bench *bench, const char *text)
@@ -128,6 +135,11 @@ static const char *sample_text(struct text_pool *pool, uint32_t sample)
                        sample == 0 ? 1250 : 730);
 }
 
+static bool is_malformed(struct variation variation, record_id id)
+{
+    return variation.kind == EXPERIMENT_MALFORMED && (id == 2 || id == 7);
+}
+
 static bool is_sent(const struct trial *trial, struct variation variation, record_id id)
 {
     const struct bench_worker *worker = trial->worker;
@@ -135,8 +147,11 @@ static bool is_sent(const struct trial *trial, struct variation variation, recor
         return (variation.argument >> (id - 1) % 2 & 1) != 0 ||
                (worker->has_entities && id % 2 == 1);
     }
+    if (variation.kind == EXPERIMENT_NONE) {
+        return id <= TRIAL_ROWS || variation.argument != 0;
+    }
     if (variation.kind == EXPERIMENT_MALFORMED) {
-        return id != 2 && id != 7; /* each of these workers skips them */
+        return !is_malformed(variation, id) || worker->fails_when_malformed;
     }
     if (variation.kind == EXPERIMENT_TWIN) {
         return variation.argument == 0 || id <= SHORT_ROWS;
@@ -161,6 +176,7 @@ describe_messages(const struct trial *trial, struct variation variation, struct 
                                              : 0,
             .subject = has_entities && sample == 1 ? id - 1 : 0,
             .is_repeated = variation.kind == EXPERIMENT_REPEATED,
+            .is_malformed = trial->worker->fails_when_malformed && is_malformed(variation, id),
             .is_rejected = variation.kind == EXPERIMENT_REJECTED && id % 3 == 0};
     }
 }
@@ -178,9 +194,12 @@ deliver(const struct trial *trial, struct bench *bench, struct variation variati
     bench->cents = (message->sample == 0 ? 1250 : 730) + (is_varied && id <= 2 ? 100 : 0);
     bench->is_again = message->deliveries > 0;
     bench->is_rejected = message->is_rejected;
-    bench->fails |= message->is_rejected;
+    bench->fails |= message->is_rejected || message->is_malformed;
     bench->clock += 7;
-    holdings_see_delivery(bench->run, id, ++bench->position);
+    bench->published = bench->clock - (variation.kind == EXPERIMENT_AGED ? 5000 + 1370 * id : 3);
+    message->times_ms[MESSAGE_PUBLISHED] = (int64_t)bench->published;
+    holdings_see_delivery(
+        bench->run, id, ++bench->position, (bench->clock - bench->first_clock) * NANOS_PER_MS);
     bench->run->failed_at = bench->fails ? bench->position : bench->run->failed_at;
     trial->worker->handle(bench);
     message->is_released = true;
@@ -195,7 +214,7 @@ static struct bench begin(const struct trial *trial, struct variation variation,
     struct holdings *run =
         holdings_create(kind == EXPERIMENT_UNLIKE || kind == EXPERIMENT_TWIN ? TRIAL_ROWS + 6
                         : kind == EXPERIMENT_VARIANTS                        ? 4
-                                                                             : TRIAL_ROWS);
+                                                      : TRIAL_ROWS + (is_judged ? SPARE_ROWS : 0));
     struct bench bench = {.pool = &run->pool,
                           .setup = kind == EXPERIMENT_SETUP ? "morth" : "north",
                           .clock = CLOCK_BASE / NANOS_PER_MS +
@@ -226,7 +245,8 @@ run(const struct trial *trial, struct variation variation, enum bench_fault faul
     struct bench bench = begin(trial, variation, is_judged);
     const uint32_t count = bench.run->message_count;
     bench.is_judged = is_judged;
-    bench.is_in_faulty_run = fault != BENCH_NO_FAULT;
+    const bool is_faulty = fault != BENCH_NO_FAULT && !trial->is_scripted;
+    bench.is_slow = trial->is_scripted ? trial->fault != BENCH_NO_FAULT : is_faulty;
     for (uint32_t i = 0; i < count; i++) {
         /* Two partitions are read one after the other. */
         const record_id id = !is_split       ? i + 1
@@ -235,6 +255,7 @@ run(const struct trial *trial, struct variation variation, enum bench_fault faul
         if (!is_sent(trial, variation, id)) {
             continue;
         }
+        bench.is_in_faulty_run = is_faulty && id <= TRIAL_ROWS;
         if (fault == BENCH_RESTART && id == FAULTY_ROW) {
             memset(bench.memory, 0, sizeof(bench.memory));
         }
@@ -278,16 +299,16 @@ static void learn_follower(const struct trial *trial)
 struct outcome {
     struct text_pool *pool;
     struct bench_result result;
-    bool assumes_only_selection; /* as even a run without faults may */
+    bool asks_only_about_selection; /* as even a run without faults may */
 };
 
 static void add_line(struct outcome *outcome, enum bench_verdict verdict, const char *text)
 {
     struct bench_result *result = &outcome->result;
     if (verdict != BENCH_HOLDS) {
-        outcome->assumes_only_selection =
-            strstr(text, UNSTORED_NAME) != NULL &&
-            (result->verdict == BENCH_HOLDS || outcome->assumes_only_selection);
+        outcome->asks_only_about_selection =
+            strncmp(text, "selects/", strlen("selects/")) == 0 &&
+            (result->verdict == BENCH_HOLDS || outcome->asks_only_about_selection);
     }
     result->verdict = verdict > result->verdict ? verdict : result->verdict;
     result->text = text_format(outcome->pool, "%s%s\n", result->text, text);
@@ -303,24 +324,61 @@ static void report(void *outcome, struct violation violation, const char *format
     add_line(outcome, BENCH_FAILS, text);
 }
 
+static struct holdings *
+make_twin(struct trial *trial, struct twin_order order, bool is_later, bool is_short)
+{
+    struct variation variation = {EXPERIMENT_NONE, order.has_last_round};
+    enum bench_fault fault = BENCH_NO_FAULT;
+    if (order.kind == TWIN_FAULTY ||
+        (order.kind == TWIN_DELIVERIES && trial->fault == BENCH_REDELIVERY)) {
+        fault = trial->fault;
+    } else if (order.kind == TWIN_MALFORMED) {
+        variation.kind = EXPERIMENT_MALFORMED;
+    } else if (is_later) {
+        variation = (struct variation){EXPERIMENT_TWIN, is_short};
+    }
+    trial->is_scripted = order.kind == TWIN_DELIVERIES;
+    struct holdings *holdings = run(trial, variation, fault, true).run;
+    trial->is_scripted = false;
+    return holdings;
+}
+
 static const struct final_state *find_twin(void *context, struct twin_order order)
 {
     struct trial *trial = context;
     const bool is_later = order.kind == TWIN_SLOW && order.time > 0;
     const bool is_short = is_later && order.message_count <= SHORT_ROWS;
-    const size_t index = (size_t)is_later + is_short;
-    if (trial->twins[index] == NULL) {
-        const struct variation variation = {is_later ? EXPERIMENT_TWIN : EXPERIMENT_NONE, is_short};
-        trial->twins[index] =
-            final_state_read(trial->reference, run(trial, variation, BENCH_NO_FAULT, true).run);
+    const bool is_of_run = order.kind == TWIN_DELIVERIES || order.kind == TWIN_FAULTY;
+    const uint32_t key = order.kind << 8 | (is_of_run ? trial->fault : 0) << 3 |
+                         (uint32_t)(is_later << 2 | is_short << 1 | order.has_last_round);
+    for (uint32_t i = 0; i < BUFFER_COUNT(&trial->twins, struct made_twin); i++) {
+        if (BUFFER_AT(&trial->twins, struct made_twin, i)->key == key) {
+            return BUFFER_AT(&trial->twins, struct made_twin, i)->state;
+        }
     }
-    return trial->twins[index];
+    const struct final_state *state =
+        final_state_read(trial->reference, make_twin(trial, order, is_later, is_short));
+    *BUFFER_ADD(&trial->twins, struct made_twin) = (struct made_twin){key, state};
+    return state;
 }
 
-static bool is_open(void *context, const char *claim)
+static void add_questions(struct outcome *outcome, const struct report_question *list_or_null)
+{
+    for (const struct report_question *at = list_or_null; at != NULL; at = at->next) {
+        add_line(outcome,
+                 BENCH_QUESTION,
+                 text_format(outcome->pool,
+                             "%s: %s %s",
+                             at->id,
+                             at->text,
+                             at->remedy == NULL ? "" : at->remedy));
+    }
+}
+
+static bool is_open(void *context, const char *id)
 {
     (void)context;
-    (void)claim;
+    (void)id;
     return true;
 }
 
@@ -338,7 +396,9 @@ static void judge_run(struct outcome *outcome, struct trial *trial, struct accou
     for (record_id id = 1; id <= account->run->message_count; id++) {
         const struct reference_sample *sample =
             &reference->samples[account->run->messages[id].sample];
-        if (account_is_stored(account, id) || !(sample->is_stored || sample_needs_no_row(sample))) {
+        if (account->run->messages[id].deliveries == 0 || account_is_stored(account, id) ||
+            account_is_waiting(account, id) ||
+            !(sample->is_stored || sample_needs_no_row(sample))) {
             continue;
         }
         if (account->lines[id].is_complete) {
@@ -355,22 +415,14 @@ static void judge_run(struct outcome *outcome, struct trial *trial, struct accou
     if (reference->flags.requires_order) {
         violations_report(to, AUDIT_ORDER);
     }
-    if (remarks.question_or_null != NULL) {
-        add_line(outcome, BENCH_QUESTION, remarks.question_or_null);
-    }
-    for (const struct report_question *at =
-             comparison_make(account, &twins, COMPARE_FOR_ASSUMPTIONS).questions;
-         at != NULL;
-         at = at->next) {
-        add_line(
-            outcome, BENCH_ASSUMES, text_format(outcome->pool, "%s; %s", at->text, at->remedy));
-    }
+    add_questions(outcome, remarks.questions);
+    add_questions(outcome, comparison_make(account, &twins, COMPARE_FOR_QUESTIONS).questions);
     for (const struct audit_note *note = remarks.notes; note != NULL; note = note->next) {
         add_line(outcome, BENCH_HOLDS, note->text);
     }
 }
 
-static struct judge_question learn(struct text_pool *pool, struct trial *trial)
+static struct judge_refusal learn(struct text_pool *pool, struct trial *trial)
 {
     struct reference *reference = trial->reference = POOL_NEW(
         pool, struct reference, .pool = pool, .flags = trial->worker->flags, .sample_count = 2);
@@ -382,10 +434,10 @@ static struct judge_question learn(struct text_pool *pool, struct trial *trial)
     }
     const struct laboratory laboratory = {trial, run_or_null, false};
     struct holdings *first = run_or_null(trial, (struct variation){0});
-    const struct judge_question question = judge_learn(reference, first, &laboratory);
+    const struct judge_refusal refusal = judge_learn(reference, first, &laboratory);
     holdings_destroy(first);
     judge_learn_letters(reference, &laboratory);
-    return question;
+    return refusal;
 }
 
 struct reference *
@@ -401,27 +453,30 @@ bench_check(struct text_pool *pool, const struct bench_worker *worker, const cha
 {
     struct trial trial = {.worker = worker, .names = names};
     struct outcome outcome = {pool, {.text = ""}, false};
-    const struct judge_question question = learn(pool, &trial);
-    if (question.what_or_null != NULL) {
+    const struct judge_refusal refusal = learn(pool, &trial);
+    if (refusal.what_or_null != NULL) {
         add_line(&outcome,
-                 BENCH_QUESTION,
-                 text_format(pool, "%s; %s", question.what_or_null, question.remedy));
+                 BENCH_REFUSED,
+                 text_format(pool, "%s; %s", refusal.what_or_null, refusal.remedy));
         reference_fini(trial.reference);
         return outcome.result;
     }
     for (enum bench_fault fault = BENCH_NO_FAULT; fault < BENCH_FAULT_COUNT; fault++) {
+        trial.fault = fault;
         const struct bench bench = run(&trial, (struct variation){0}, fault, true);
         judge_run(&outcome, &trial, bench.account_or_null);
         holdings_destroy(bench.run);
         if (fault == BENCH_NO_FAULT && outcome.result.verdict != BENCH_HOLDS &&
-            !outcome.assumes_only_selection) {
+            !outcome.asks_only_about_selection) {
             outcome.result.text = text_format(pool, "without faults: %s", outcome.result.text);
             outcome.result.verdict = BENCH_BROKEN;
         }
     }
-    for (size_t i = 0; i < ARRAY_COUNT(trial.twins); i++) {
-        holdings_destroy(trial.twins[i] == NULL ? NULL : trial.twins[i]->run);
+    add_questions(&outcome, trial.reference->questions);
+    for (uint32_t i = 0; i < BUFFER_COUNT(&trial.twins, struct made_twin); i++) {
+        holdings_destroy(BUFFER_AT(&trial.twins, struct made_twin, i)->state->run);
     }
+    buffer_fini(&trial.twins);
     reference_fini(trial.reference);
     return outcome.result;
 }

@@ -15,20 +15,22 @@ struct bench {
     int64_t cents;
     uint32_t index; /* of its account, from 0 to 3 */
     uint32_t offset;
-    record_id id; /* the record whose marker it has */
+    record_id id;       /* the record whose marker it has */
+    uint64_t published; /* as `clock` */
     bool is_again;
     bool begins_batch;
     bool is_alone;    /* in its batch */
     bool fails;       /* its first write or look-up does */
     bool is_rejected; /* that is why its write fails */
     /* The surroundings. */
-    const void *context; /* of its worker */
-    bool is_in_faulty_run;
-    bool is_judged;       /* or a twin, as against a run from which the reference is learnt */
-    const char *setup;    /* the result of a look-up */
-    uint64_t clock;       /* in milliseconds since 1970 */
-    int64_t memory[4];    /* a restart clears it */
-    int64_t database[64]; /* and keeps this */
+    const void *context;   /* of its worker */
+    bool is_in_faulty_run; /* until its faults end */
+    bool is_slow;          /* as a run with faults is, and the twin that has its pace */
+    bool is_judged;        /* or a twin, as against a run from which the reference is learnt */
+    const char *setup;     /* the result of a look-up */
+    uint64_t clock;        /* in milliseconds since 1970 */
+    int64_t memory[4];     /* a restart clears it */
+    int64_t database[64];  /* and keeps this */
     /* private */
     const char *const *names;
     struct holdings *run;
@@ -42,9 +44,10 @@ struct bench_worker {
     void (*handle)(struct bench *bench);
     struct reference_flags flags;
     const void *context;
-    bool has_keys;     /* the account */
-    bool has_entities; /* the second sample concerns the entity of the first */
-    bool has_inbox;    /* gs://<0>/inbox/{n} is there for each message */
+    bool has_keys;             /* the account */
+    bool has_entities;         /* the second sample concerns the entity of the first */
+    bool fails_when_malformed; /* otherwise it skips such a message */
+    bool has_inbox;            /* gs://<0>/inbox/{n} is there for each message */
 };
 
 /* In a name and in JSON, {n} is the marker, and <0> to <3> are the names of the trial.
@@ -60,15 +63,15 @@ const char *bench_random(struct bench *bench);
 
 enum bench_verdict {
     BENCH_HOLDS = 0,
-    BENCH_ASSUMES,
     BENCH_QUESTION,
+    BENCH_REFUSED, /* no reference can be learnt */
     BENCH_FAILS,
     BENCH_BROKEN, /* even the run without faults does not hold */
 };
 
 struct bench_result {
     enum bench_verdict verdict;
-    const char *text; /* the violations, questions, assumptions and notes, each on a line */
+    const char *text; /* the violations, questions and notes, each on a line */
 };
 
 /* The caller calls reference_fini. */

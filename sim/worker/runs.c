@@ -241,7 +241,6 @@ static void judge_doubts(struct hosted *hosted, struct result *result)
         return;
     }
     const char *lack = lacks_find_new(worker);
-    const char *question = auditor_remarks(hosted->run.world).question_or_null;
     if (lack != NULL) {
         withhold_verdict(
             hosted,
@@ -249,8 +248,6 @@ static void judge_doubts(struct hosted *hosted, struct result *result)
             text_format(
                 &worker->seen.texts, "%s, which the worker does not need without faults", lack),
             surroundings_advice(&worker->surroundings, worker->seen.unreached_or_null));
-    } else if (question != NULL && result->finding_count == 0) {
-        withhold_verdict(hosted, result, question, "");
     }
 }
 

@@ -50,6 +50,11 @@ static uint64_t digest_of_input(const struct world *world)
     return digest;
 }
 
+static bool has_own_scenario(struct twin_order order)
+{
+    return order.kind == TWIN_OWN || order.kind == TWIN_DELIVERIES || order.kind == TWIN_FAULTY;
+}
+
 /* When the last message of a slow twin comes. Whole seconds let similar runs share one. */
 static nanos arrival_of(const struct worker *worker, struct twin_order order)
 {
@@ -62,10 +67,20 @@ static nanos arrival_of(const struct worker *worker, struct twin_order order)
 
 static uint64_t key_of(const struct worker *worker, struct twin_order order)
 {
-    return digest_fold(order.kind,
-                       order.kind == TWIN_OWN
-                           ? digest_of_input(worker->hosted->run.world)
-                           : digest_fold(order.message_count, arrival_of(worker, order)));
+    const struct world *world = worker->hosted->run.world;
+    uint64_t key = digest_fold(order.kind, order.has_last_round);
+    if (!has_own_scenario(order)) {
+        return digest_fold(digest_fold(key, order.message_count), arrival_of(worker, order));
+    }
+    for (uint32_t i = 0; i < order.script.count; i++) {
+        key =
+            digest_fold(digest_fold(key, order.script.items[i].record), order.script.items[i].time);
+    }
+    if (order.kind == TWIN_FAULTY) {
+        key = digest_fold(digest_fold(key, world->choice->digest), world->choice->identity);
+        key = digest_fold(key, worker->holdings_or_null->failed_at);
+    }
+    return digest_fold(key, digest_of_input(world));
 }
 
 static const struct final_state *find_or_null(void *context, struct twin_order order)
@@ -101,22 +116,35 @@ const struct twins *worker_twins_or_null(struct worker *worker)
 
 /* --- making one -------------------------------------------------------------------------------- */
 
-static void run_own_twin(const struct world *world)
+static void
+run_own_scenario(const struct worker *worker, const struct world *world, struct twin_order order)
 {
     struct run_config *config = memory_take(sizeof(*config));
     struct result *result = memory_take(sizeof(*result));
     *config = *run_config_of(world);
-    config->job.delay.kind = DELAY_NONE;
-    config->job.failovers = 0;
+    struct source_log log = *config->job.log;
+    struct feed_plan plan = *feed_plan(feed_of(world));
+    plan.script = order.script;
+    plan.last_round = order.has_last_round ? worker->terms.sample_count : 0;
+    if (order.script.count > 0) {
+        plan.repeats = (struct ratio){0, 1}; /* the script has those too */
+    }
+    log.plan_or_null = &plan;
+    config->job.log = &log;
+    if (order.kind != TWIN_FAULTY) {
+        config->job.delay.kind = DELAY_NONE;
+        config->job.failovers = 0;
+    }
     const size_t size = run_memory_size(config);
     void *memory = workers_memory_alone(size);
     CHECK(memory != NULL);
     struct runner runner;
     runner_init(&runner, memory, size);
-    const struct tape empty = {0};
+    struct tape tape = order.kind == TWIN_FAULTY ? world->choice->recorded : (struct tape){0};
+    tape.identity = order.kind == TWIN_FAULTY ? world->choice->identity : 0;
     runner_run(&runner,
                config,
-               &(struct run_request){.choice = {.mode = CHOICE_REPLAY, .tape = &empty}},
+               &(struct run_request){.choice = {.mode = CHOICE_REPLAY, .tape = &tape}},
                result);
     workers_memory_free(memory, size);
     free(result);
@@ -140,6 +168,7 @@ static void make_missing(struct worker *worker)
     const struct twin_order order = twins->missing;
     const uint64_t key = key_of(worker, order);
     const nanos arrival = arrival_of(worker, order);
+    CHECK(!twins->is_running); /* a twin is not judged, so it needs no twin */
     struct interrupted_run *outer = memory_take(sizeof(*outer));
     memcpy(outer->run, &hosted->run, sizeof(outer->run));
     memcpy(outer->seen, &worker->seen, sizeof(outer->seen));
@@ -151,8 +180,10 @@ static void make_missing(struct worker *worker)
     worker->call_log = (struct call_log){0};
 
     twins->is_running = true;
-    if (order.kind == TWIN_OWN) {
-        run_own_twin(world);
+    if (has_own_scenario(order)) {
+        run_own_scenario(worker, world, order);
+    } else if (order.kind == TWIN_MALFORMED) {
+        laboratory_run_malformed(worker);
     } else {
         laboratory_run_slowly(worker, order.message_count, arrival);
     }
@@ -162,6 +193,7 @@ static void make_missing(struct worker *worker)
                            .state = final_state_read(worker->terms.reference_or_null,
                                                      worker_runs_take_holdings(worker))};
 
+    CHECK(worker->holdings_or_null == NULL); /* the twin's were taken, or they would leak here */
     call_log_clear(&worker->call_log);
     text_pool_fini(&worker->seen.texts);
     memcpy(&hosted->run, outer->run, sizeof(outer->run));
@@ -201,6 +233,13 @@ static struct comparison compare(struct worker *worker, enum comparison_scope sc
     return comparison;
 }
 
+static void ask_all(struct hosted *hosted, const struct report_question *list_or_null)
+{
+    for (const struct report_question *at = list_or_null; at != NULL; at = at->next) {
+        hosted_ask(hosted, *at);
+    }
+}
+
 bool worker_twins_conclude(struct worker *worker, const struct result *result)
 {
     struct hosted *hosted = worker->hosted;
@@ -214,11 +253,8 @@ bool worker_twins_conclude(struct worker *worker, const struct result *result)
         return false;
     }
     if (result->finding_count == 0 && hosted->board->is_open) {
-        for (const struct report_question *at = compare(worker, COMPARE_FOR_ASSUMPTIONS).questions;
-             at != NULL;
-             at = at->next) {
-            hosted_ask(hosted, *at);
-        }
+        ask_all(hosted, auditor_remarks(hosted->run.world).questions);
+        ask_all(hosted, compare(worker, COMPARE_FOR_QUESTIONS).questions);
     }
     forget_oldest(&worker->twins);
     return true;

@@ -1,4 +1,4 @@
-/* Makes the runs without faults that the comparison of a run asks for (sim/judge/final/twins.h), and keeps the
+/* Makes the further runs that the comparison of a run asks for (sim/judge/final/twins.h), and keeps the
  * last few, so that runs with equal input share them.
  *
  * The oracles judge before the run has ended, when no other can start. So they only note which twin is missing.

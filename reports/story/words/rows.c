@@ -1,83 +1,22 @@
 #include "reports/story/words/rows.h"
 
 #include "reports/story/words/story.h"
-#include "scenarios/read/workers/markers.h"
 #include "sim/core/audit.h"
 #include "sim/core/engine/feed.h"
+#include "sim/judge/final/wording.h"
 #include "sim/judge/learned/auditor.h"
 
-#include <string.h>
-
-#define FIELDS_SHOWN 12u
-#define NO_ROW       "no such row"
-
-static const char *with_field(const struct traced_run *run,
-                              const char *row,
-                              const char *name,
-                              const struct part_field *field_or_null,
-                              record_id record)
-{
-    const struct bytes value = field_or_null == NULL ? BYTES_LITERAL("NULL")
-                               : record == 0 || record > MARKER_ROWS_MAX
-                                   ? field_or_null->text
-                                   : markers_fill(run->texts, field_or_null->text, record);
-    return text_format(run->texts,
-                       "%s%s%s=%s",
-                       row,
-                       row[0] == '\0' ? "" : ", ",
-                       transcript_line(run->texts, bytes_of_text(name)),
-                       transcript_line(run->texts, value));
-}
-
-static const struct part_field *whole_field_or_null(struct part part, const char *name)
-{
-    for (uint32_t i = 0; i < part.count; i++) {
-        if (part.fields[i].word == 0 && strcmp(part.fields[i].name, name) == 0) {
-            return &part.fields[i];
-        }
-    }
-    return NULL;
-}
-
-/* The field that differs comes first, so that no report cuts it off. */
-static const char *text_of_part(const struct traced_run *run,
-                                struct part part,
-                                const char *first_or_null,
-                                record_id record)
-{
-    if (part.count == 0) {
-        return NO_ROW;
-    }
-    const char *row =
-        first_or_null == NULL
-            ? ""
-            : with_field(run, "", first_or_null, whole_field_or_null(part, first_or_null), record);
-    uint32_t shown = 0;
-    for (const struct part_field *field = part.fields; field < part.fields + part.count; field++) {
-        if (field->word != 0 ||
-            (first_or_null != NULL && strcmp(field->name, first_or_null) == 0)) {
-            continue;
-        }
-        if (++shown > FIELDS_SHOWN) {
-            return text_format(run->texts, "%s, ...", row);
-        }
-        row = with_field(run, row, field->name, field, record);
-    }
-    return row;
-}
+#define NO_ROW "no such row"
 
 static struct row_pair of_worker(const struct traced_run *run, const struct diagnosis *diagnosis)
 {
     const struct difference *difference = auditor_remarks(run->world).difference_or_null;
-    /* The other kinds are about the place or the time of a row, or about other rows. */
-    if (difference == NULL || difference->stored->record != diagnosis->record ||
-        (difference->kind != DIFFERENCE_VALUE && difference->kind != DIFFERENCE_FORM &&
-         difference->kind != DIFFERENCE_EXTRA)) {
-        return (struct row_pair){"", ""};
-    }
-    const char *first = difference->kind == DIFFERENCE_EXTRA ? NULL : difference->field.name;
-    return (struct row_pair){text_of_part(run, difference->expected, first, diagnosis->record),
-                             text_of_part(run, difference->stored->part, first, diagnosis->record)};
+    const bool is_of_finding =
+        difference != NULL && difference->stored->record == diagnosis->record;
+    const struct wording_rows rows =
+        is_of_finding ? wording_rows(run->texts, difference) : (struct wording_rows){0};
+    return rows.stored == NULL ? (struct row_pair){"", ""}
+                               : (struct row_pair){rows.expected, rows.stored};
 }
 
 static const char *text_of_change(const struct traced_run *run, record_id record)

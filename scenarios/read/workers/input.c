@@ -69,12 +69,18 @@ static enum err refuse_unsupported(const struct build *build, const struct worke
     return ERR_OK;
 }
 
+nanos worker_input_age(const struct feed_plan *plan, const struct job_config *job, record_id id)
+{
+    return plan->has_old_times ? SECONDS(5) + (job->log->record_count - id) * MS(1370) : 0;
+}
+
 nanos worker_input_time(const struct feed_plan *plan, const struct job_config *job, record_id id)
 {
     const uint32_t bursts = (id - 1 + plan->burst_lack) / job->record_burst;
     const nanos idle = job->idle == 0 ? 0 : nanos_mul(job->idle, bursts / job->idle_every);
-    return nanos_add(nanos_add(CLOCK_BASE + plan->clock_start, idle),
-                     nanos_mul(job->record_interval, bursts));
+    return nanos_add(
+        nanos_add(CLOCK_BASE + plan->clock_start - worker_input_age(plan, job, id), idle),
+        nanos_mul(job->record_interval, bursts));
 }
 
 /* Each burst has whole rounds of the samples. Unless the worker needs the rows of a join at once, it ends
@@ -120,6 +126,7 @@ enum err worker_input_plan(struct build *build, const struct worker_terms *terms
         .repeats = build_value_of(build, FIELD_WORKLOAD_REPEATS)->ratio,
         .gap_every = (uint32_t)build_number(build, FIELD_WORKLOAD_GAP_EVERY)};
     plan->withheld_or_null = terms->withheld_or_null;
+    plan->has_old_times = terms->has_old_times;
     plan->catch_up = build_number(build, FIELD_WORKLOAD_CATCH_UP);
     plan->late_partition =
         (enum feed_late_partition)build_number(build, FIELD_WORKLOAD_LATE_PARTITION);

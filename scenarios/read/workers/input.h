@@ -41,6 +41,10 @@ bool worker_input_shares_key(const struct feed_envelope *sample);
  * functions return ERR_OK, or the reader's error. */
 MUST_USE enum err worker_input_plan(struct build *build, const struct worker_terms *terms);
 
+/* By how much the times of a record lie before its publication. That is 0, except in the experiment that tells
+ * them from the clock. There each record of a batch has its own. */
+nanos worker_input_age(const struct feed_plan *plan, const struct job_config *job, record_id id);
+
 /* When a record is published if the worker reads from the start of the run, since 1970. */
 nanos worker_input_time(const struct feed_plan *plan, const struct job_config *job, record_id id);
 

@@ -138,7 +138,7 @@ const struct feed_envelope *worker_envelopes(struct text_pool *pool,
         if (terms->input.times.count > 0) {
             all[id - 1] = envelope_with_times(pool, terms, job, id, all[id - 1]);
         }
-        all[id - 1].time_shift = shift;
+        all[id - 1].time_shift = shift - worker_input_age(log->plan_or_null, job, id);
         all[id - 1].joins =
             terms->input.has_joins && terms->follows[sample] > 0 ? worker_marker_of(terms, id) : 0;
     }

@@ -17,6 +17,7 @@ struct worker_terms {
     uint32_t sample_count;
     /* Of an experiment. */
     const bool *withheld_or_null; /* as in struct feed_plan */
+    bool has_old_times;           /* likewise */
     bool is_altered;              /* its messages or its setup may name things that do not exist */
     const char *usual_lacks_or_null; /* of lacks.c */
     bool allows_repeats; /* an event that is published twice breaks nothing by being stored again */
@@ -30,7 +31,6 @@ struct worker_terms {
     /* NULL during the trial runs. Without one, a row is stored once the destination has its marker. */
     const struct reference *reference_or_null;
     bool requires_order; /* as in the reference */
-    bool requires_latest;
 
     uint32_t batch_rows;  /* that it needs before it writes any; 0: it also writes a few */
     bool has_weak_writes; /* it asks a database to acknowledge writes that a crash may lose */
@@ -52,8 +52,7 @@ static inline nanos worker_patience(const struct worker_terms *terms)
                                      : MINUTES(5);
 }
 
-/* An instance that stands still loses its partitions, and later writes stale rows. That breaks only
- * --require latest. */
+/* An instance that stands still loses its partitions, and later writes stale rows. */
 bool worker_may_freeze(const struct worker_terms *terms);
 
 /* `is_usual`: other sinks with its guarantee are. Nothing is known of a worker's state. */

@@ -14,6 +14,7 @@
 #include "sim/os/buffer.h"
 #include "sim/os/words.h"
 #include "sim/sweep/line_coverage.h"
+#include "sim/worker/unwritten_tables.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -257,6 +258,7 @@ enum status scope_add_never_ran(struct session *session, struct report_scope *sc
         line_coverage_of_sweep(session->hosted_or_null, &session->texts, options->coverage);
     if (code.count > 0) {
         code_report(&session->texts, &code, scope);
+        unwritten_tables_ask(session->hosted_or_null, &code);
         /* A worker's list lacks the code that was never loaded. */
         if (engine_descriptor_of(session_sink(session))->has_contract) {
             code_share_report(&session->texts, &code, scope);

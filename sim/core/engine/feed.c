@@ -231,6 +231,23 @@ static void produce_one(struct feed *feed)
     produce(feed, index + 1);
 }
 
+static void follow_script(struct feed *feed, nanos now)
+{
+    const struct feed_script script = feed->plan.script;
+    for (; feed->next_step < script.count && script.items[feed->next_step].time <= now;
+         feed->next_step++) {
+        const record_id id = script.items[feed->next_step].record;
+        feed->seen.spares =
+            id > feed->row_count + feed->seen.spares ? id - feed->row_count : feed->seen.spares;
+        produce(feed, id);
+    }
+    const bool has_ended = feed->next_step == script.count;
+    feed->produce_at = has_ended ? TIME_NEVER : script.items[feed->next_step].time;
+    feed->job->emitted_left = has_ended ? 0 : feed->job->emitted_left;
+    feed->must_count = true;
+    feed_see_progress(feed);
+}
+
 /* Rows keep arriving while the worker is down. */
 void feed_publish(struct feed *feed)
 {
@@ -238,6 +255,10 @@ void feed_publish(struct feed *feed)
     const struct job_config *config = job->config;
     const nanos now = world_now(job->world);
     if (now < feed->produce_at) {
+        return;
+    }
+    if (feed->plan.script.count > 0) {
+        follow_script(feed, now);
         return;
     }
     feed->produce_at = delay_input(job);

@@ -32,6 +32,18 @@ struct feed_habits {
     struct flink_job_habits job;
 };
 
+struct feed_step {
+    record_id record;
+    nanos
+        time; /* since the start of the run; it is published then, or as soon as the worker reads */
+};
+
+/* Publications in their order. A record may have several, or none. */
+struct feed_script {
+    const struct feed_step *items;
+    uint32_t count;
+};
+
 struct feed_plan {
     struct feed_habits habits;
     /* How long a worker that has fallen behind is given after the spare rows. It outlasts a lease or a
@@ -53,6 +65,11 @@ struct feed_plan {
     nanos catch_up; /* Kafka: after a restart, each partition is served this much after the last */
     enum feed_late_partition late_partition;
     bool has_newcomers_first; /* Kafka: the id of a new member sorts before those of the others */
+    /* Of experiments. */
+    struct feed_script
+        script;          /* if it has steps, they take the place of the scenario's order and pace */
+    uint32_t last_round; /* so many spare rows come, without faults, when the run would end */
+    bool has_old_times;  /* see worker_input_age */
 };
 
 const struct feed_plan *feed_plan(const struct feed *feed);

@@ -119,13 +119,26 @@ static void count_row(struct feed *feed, record_id id)
     feed->unsettled += !row->is_stored || !row->is_released;
     if (id > feed->row_count) {
         feed->spares_stored += row->is_stored;
-    } else if (!row->is_released) {
+    } else if (!row->is_released || row->is_waiting) {
         if (seen->unreleased == 0 || (seen->waiting == 0 && !row->is_stored)) {
             seen->first_left = id;
         }
         seen->unreleased++;
         seen->waiting += !row->is_stored;
     }
+}
+
+/* A bad row blocks an outbox as it blocks a partition. */
+static void see_outbox(struct feed *feed, record_id id)
+{
+    struct feed_row *row = &feed->rows[id - 1];
+    const bool is_waiting = row->is_released && audit_is_waiting(feed->job->world, id);
+    if (feed_is_bad(feed, id)) {
+        feed->bad_held = feed->bad_held + is_waiting - row->is_waiting;
+        feed->starts_at_bad =
+            is_waiting && feed->starts_at_bad == 0 ? feed->job->attempt : feed->starts_at_bad;
+    }
+    row->is_waiting = is_waiting;
 }
 
 /* Returns who has just released a row that is not stored; its attempt is 0 if nobody has. */
@@ -136,7 +149,9 @@ static struct feed_reader count_rows(struct feed *feed, const struct ledger *led
     feed->seen.waiting = feed->seen.unreleased = feed->seen.first_left = 0;
     for (record_id id = 1; id <= feed->row_count + feed->seen.spares; id++) {
         struct feed_row *row = &feed->rows[id - 1];
-        if (feed_log(feed)->records[id - 1].is_optional || row->is_disposed) {
+        see_outbox(feed, id);
+        const bool is_unscripted = feed->plan.script.count > 0 && !row->is_produced;
+        if (feed_log(feed)->records[id - 1].is_optional || row->is_disposed || is_unscripted) {
             continue;
         }
         row->is_stored = audit_is_stored(feed->job->world, ledger, id);
@@ -383,6 +398,18 @@ bool feed_has_lingered(const struct feed *feed)
            (exits_at_bad_message(feed) || world_now(feed->job->world) >= feed->lingers_until);
 }
 
+static enum feed_ending offer_last_round(struct feed *feed, enum feed_ending ending)
+{
+    const uint32_t left = feed_log(feed)->spare_count - feed->seen.spares;
+    if (ending == FEED_GOES_ON || feed->has_had_last_round || feed->plan.last_round == 0 ||
+        feed->plan.last_round > left) {
+        return ending;
+    }
+    feed->has_had_last_round = true;
+    feed_publish_spares(feed, feed->plan.last_round);
+    return FEED_GOES_ON;
+}
+
 static enum group_progress act(struct feed *feed, enum feed_ending ending)
 {
     feed->outcome.ending = ending;
@@ -409,13 +436,13 @@ static enum group_progress judge_quiet(struct feed *feed, nanos patience)
     const nanos now = world_now(feed->job->world);
     /* A row that comes once more may be written once more. */
     const bool is_settled = feed->job->emitted_left == 0 && feed->unsettled == 0 &&
-                            feed->plan.repeats.numerator == 0 &&
+                            feed->plan.repeats.numerator == 0 && feed->plan.script.count == 0 &&
                             feed->redelivery_at <= feed->progress.at;
     if (!is_settled && now < quiet_at(feed, patience)) {
         wake_by(feed, quiet_at(feed, patience));
         return GROUP_PROGRESSES;
     }
-    return act(feed, act_when_quiet(feed));
+    return act(feed, offer_last_round(feed, act_when_quiet(feed)));
 }
 
 enum group_progress feed_advance(struct feed *feed, const struct ledger *ledger, nanos patience)

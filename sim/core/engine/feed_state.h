@@ -15,6 +15,7 @@ struct feed_row {
     bool is_released;
     bool is_stored;
     bool was_stored;
+    bool is_waiting;          /* as audit_is_waiting says */
     bool is_disposed;         /* by the source, so the worker does not owe it */
     uint16_t read_by;         /* the last attempt; 0: none */
     uint32_t late_deliveries; /* since the first spare row */
@@ -100,6 +101,8 @@ struct feed {
     const struct feed_envelope *envelopes_or_null;
     struct feed_first_rows first_rows;
     uint32_t next_split;
+    uint32_t next_step; /* of the script */
+    bool has_had_last_round;
     uint32_t bursts;
     nanos produce_at;
     nanos published_at; /* of the latest row */
@@ -110,8 +113,9 @@ struct feed {
     nanos lingers_until; /* set when the feed is done */
     uint32_t effects;
     uint32_t bad_deliveries;
-    uint32_t bad_held; /* bad rows that were delivered, and are not released */
-    uint32_t cycles;   /* events that have stored a row */
+    uint32_t
+        bad_held;    /* bad rows that were delivered, and are not released, or wait in an outbox */
+    uint32_t cycles; /* events that have stored a row */
     bool must_count;
     /* Of the rows that must be stored, with the spares that were published. */
     uint32_t stored;    /* at any time */

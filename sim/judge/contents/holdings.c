@@ -123,7 +123,10 @@ bool holding_is_current(const struct holding *holding)
     return newer == NULL;
 }
 
-void holdings_see_delivery(struct holdings *holdings, record_id record, uint32_t position)
+void holdings_see_delivery(struct holdings *holdings,
+                           record_id record,
+                           uint32_t position,
+                           nanos time)
 {
     CHECK(record >= 1);
     CHECK(record <= holdings->message_count);
@@ -140,6 +143,11 @@ void holdings_see_delivery(struct holdings *holdings, record_id record, uint32_t
     message->first_delivered_at = message->deliveries == 0 ? position : message->first_delivered_at;
     message->deliveries++;
     message->delivered_at = position;
+    struct held_delivery *last = holdings->last_delivery_or_null;
+    holdings->last_delivery_or_null =
+        POOL_NEW(&holdings->pool, struct held_delivery, NULL, record, position, time);
+    *(last == NULL ? &holdings->deliveries_or_null : &last->next) = holdings->last_delivery_or_null;
+    holdings->delivery_count++;
 }
 
 /* A value is found by its own digest, and by the one that names it in effects. */

@@ -40,6 +40,12 @@ struct holding {
     struct holding *older_or_null;
 };
 
+enum message_time {
+    MESSAGE_PUBLISHED = 0,
+    MESSAGE_STAMPED, /* in its data, in place of {time} */
+    MESSAGE_TIME_COUNT,
+};
+
 struct held_message {
     struct bytes data; /* borrowed from the scenario */
     uint32_t sample;
@@ -57,6 +63,14 @@ struct held_message {
     uint32_t first_delivered_at;
     uint32_t delivered_at; /* last */
     uint32_t released_at;
+    int64_t times_ms[MESSAGE_TIME_COUNT]; /* since 1970, once it is delivered; 0: it has none */
+};
+
+struct held_delivery {
+    struct held_delivery *next;
+    record_id record;
+    uint32_t position;
+    nanos time; /* since the start of the run */
 };
 
 #define HOLDINGS_GIVEN_MAX 2000u
@@ -66,6 +80,8 @@ struct holdings {
     struct held_message *messages; /* by record */
     uint32_t message_count;
     struct holding *first_or_null;
+    struct held_delivery *deliveries_or_null; /* in their order */
+    uint32_t delivery_count;
     uint32_t change_count;
     uint32_t failed_at; /* the position of the last fault, error or bad message */
     /* The first holding that changes have woken (dormant.h) since the reader cleared this. Others follow it. */
@@ -74,6 +90,7 @@ struct holdings {
         clock_start; /* set before the first change: the run's clock begins so long after CLOCK_BASE */
     /* private */
     struct holding *last_or_null;
+    struct held_delivery *last_delivery_or_null;
     struct pool_index *places;
     struct pool_index *values;
     uint32_t given_count;            /* changes that were not the worker's */
@@ -116,7 +133,10 @@ const struct holding *holdings_see_change(struct holdings *holdings,
                                           const struct audit_change *change);
 
 /* The source has sent a message, at this position of the journal. */
-void holdings_see_delivery(struct holdings *holdings, record_id record, uint32_t position);
+void holdings_see_delivery(struct holdings *holdings,
+                           record_id record,
+                           uint32_t position,
+                           nanos time);
 
 /* Whether anything was ever written to the place of another run's holding. */
 bool holdings_have_place(const struct holdings *holdings, struct bytes place);

@@ -1,17 +1,12 @@
-/* The final state decides: each difference between a run and its twin, which has no faults, needs one of five
- * explanations. The list is closed.
+/* The final state decides. A difference between a run and its twin, which has no faults, is a finding unless a
+ * named excuse explains it.
  *
- *   1. A further copy of a row, or a total that is too large, where the guarantee is at-least-once.
- *   2. Another value or grouping, if runs without faults differ there too. Only the clock can excuse a value
- *      that follows its message. A sum that those runs have in common is still owed.
- *   3. Other generated ids, if each reference leads to an equal row.
- *   4. A result that follows earlier messages or deliveries, which the source may reorder or repeat.
- *   5. A message in another place, if its handling failed, the place is declared to take dead letters, and the
- *      letter has every input of its effects.
- *
- * differences.h leaves out what the study has shown to be explained. For the rest, this file asks for twins.
- * A difference that remains is a finding if the value is known to follow the input, or a flag forbids it.
- * So is a missing row that the twins show to be owed. Any other is an assumption, which the verdict names. */
+ *   differences.h  lists what was seen. It leaves out what the study has explained: a further copy under
+ *                  at-least-once, a value that varies without faults, a generated id that leads to an equal row,
+ *                  and a complete dead letter in a declared place.
+ *   excuses.h      names the excuses, and tells which differences an ordinary program may mean.
+ *   experiments.h  asks further twins.
+ *   wording.h      puts what remains into words, as a finding or as a question. */
 #ifndef SIM_JUDGE_FINAL_COMPARISON_H
 #define SIM_JUDGE_FINAL_COMPARISON_H
 
@@ -28,7 +23,7 @@ struct comparison {
 
 enum comparison_scope {
     COMPARE_FOR_FINDINGS = 0,
-    COMPARE_FOR_ASSUMPTIONS,
+    COMPARE_FOR_QUESTIONS, /* of a run without findings */
 };
 
 /* Without twins, as in real time, only the shared one counts. The result lives in the run's pool. */

@@ -185,8 +185,8 @@ static struct bench_result check(struct text_pool *pool, const struct plan *plan
     return bench_check(pool, &worker, names);
 }
 
-/* The same worker without the damage must hold, and assume nothing. */
-static void no_damage_passes_without_an_assumption(void **state)
+/* The same worker without the damage must hold, and get no question. */
+static void no_damage_passes_without_a_question(void **state)
 {
     (void)state;
     uint32_t wrong = 0;
@@ -212,7 +212,7 @@ static void no_damage_passes_without_an_assumption(void **state)
     assert_int_equal(wrong, 0);
 }
 
-/* An assumption is not enough for these. */
+/* A question is not enough for these. */
 static void damage_to_what_follows_the_input_is_a_finding(void **state)
 {
     (void)state;
@@ -255,5 +255,5 @@ static void a_generated_id_may_lack_digits(void **state)
 
 TEST_MAIN(comparison,
           TEST(a_generated_id_may_lack_digits),
-          TEST(no_damage_passes_without_an_assumption),
+          TEST(no_damage_passes_without_a_question),
           TEST(damage_to_what_follows_the_input_is_a_finding))

@@ -40,12 +40,12 @@ struct difference {
     const struct effect *lacking_or_null; /* of DIFFERENCE_FEWER */
     uint32_t count;                       /* of its rows that are stored */
     struct part expected; /* the row without faults; it has no fields if there is none */
+    struct part found;    /* of DIFFERENCE_UNMARKED: a row that the twin lacks, if there is one */
     /* Its text is the expected value; for a word, one of the words that the stored field must have. */
     struct part_field field;
-    bool is_expected;   /* false if the field is NULL without faults */
-    bool is_finding;    /* otherwise the user may have meant it, and it is an assumption */
-    bool has_same_rows; /* of DIFFERENCE_UNMARKED: only the number of equal rows differs */
-    bool needs_twin;    /* the message comes too late for the twin that all runs share */
+    enum field_rule rule; /* of that field */
+    bool is_expected;     /* false if the field is NULL without faults */
+    bool needs_twin;      /* the message comes too late for the twin that all runs share */
 };
 
 #endif

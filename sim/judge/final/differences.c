@@ -12,12 +12,11 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define MICROS_OF_A_DATE INT64_C(1000000000000) /* a smaller cell timestamp is a counter */
-
 struct lister {
     const struct account *account;
     const struct reference *reference;
     struct difference **end;
+    bool is_plain;          /* as account_is_plain says */
     struct pool_index *ids; /* the first row that has each random id, and each steady field */
 };
 
@@ -28,9 +27,9 @@ static void add(struct lister *lister, struct difference difference)
     lister->end = &(*lister->end)->next;
 }
 
-static bool is_ignored(const struct lister *lister, const char *field)
+static bool is_ignored(const struct lister *lister, const struct copy *row, const char *field)
 {
-    return names_list_field(lister->reference->flags.ignore, field);
+    return reference_ignores(lister->reference, row->holding->output, field);
 }
 
 static bool has_other_type(struct part row, const struct part_field *field_or_null)
@@ -98,11 +97,9 @@ static bool counts_deliveries(const struct lister *lister, const struct differen
            (stored - expected) % PART_ONE == 0 && (stored - expected) / PART_ONE < deliveries;
 }
 
-static void
-add_assumption(struct lister *lister, struct difference difference, enum difference_kind kind)
+static void add_as(struct lister *lister, struct difference difference, enum difference_kind kind)
 {
     difference.kind = kind;
-    difference.is_finding = false;
     add(lister, difference);
 }
 
@@ -128,9 +125,9 @@ static void compare_with_first_row(struct lister *lister, struct difference diff
     *first = *first == NULL ? row : *first;
     if ((*first)->effect_or_null == row->effect_or_null &&
         !part_has_field((*first)->part, part_find_or_null(row->part, difference.field.id, 0), 0)) {
-        add_assumption(lister, difference, DIFFERENCE_UNSTEADY);
+        add_as(lister, difference, DIFFERENCE_UNSTEADY);
         difference.stored = *first;
-        add_assumption(lister, difference, DIFFERENCE_UNSTEADY);
+        add_as(lister, difference, DIFFERENCE_UNSTEADY);
     }
 }
 
@@ -140,9 +137,9 @@ compare_form(struct lister *lister, struct difference difference, const struct f
     const struct copy *row = difference.stored;
     const struct part_field *found = part_find_or_null(row->part, difference.field.id, 0);
     if (!forms_fit(row, difference.field.id)) {
-        add_assumption(lister, difference, DIFFERENCE_FORM);
+        add_as(lister, difference, DIFFERENCE_FORM);
     } else if (form->text != FORM_ANY && has_other_type(row->part, &difference.field)) {
-        add_assumption(lister, difference, DIFFERENCE_TYPE);
+        add_as(lister, difference, DIFFERENCE_TYPE);
     } else if (form->is_steady) {
         compare_with_first_row(lister, difference);
     } else if (form->is_unique && !row->is_shared) {
@@ -155,7 +152,7 @@ compare_form(struct lister *lister, struct difference difference, const struct f
         const struct copy **first = pool_index_at(lister->ids, bytes_of_text(key), sizeof(void *));
         *first = *first == NULL ? row : *first;
         if ((*first)->record != row->record && (*first)->effect_or_null == row->effect_or_null) {
-            add_assumption(lister, difference, DIFFERENCE_SHARED);
+            add_as(lister, difference, DIFFERENCE_SHARED);
         }
     }
 }
@@ -170,36 +167,41 @@ static void compare_field(struct lister *lister, const struct copy *row, uint32_
         .expected = {.fields = effect->fields, .count = effect->field_count},
         .field = effect->fields[index],
         .is_expected = true,
-        .is_finding = field_is_compared(rule) && effect_is_result(effect),
+        .rule = rule,
     };
     const struct id_link *link = links_find_or_null(effect, difference.field.id);
     const bool is_equal = !field_varies(rule) && effect_agrees(effect, index, row->part);
     if (link != NULL) {
         /* A generated id may be any, as long as it leads to an equal row. */
-        difference.kind = DIFFERENCE_REFERENCE;
-        difference.is_finding = link->is_certain || (difference.is_finding && !is_equal);
         if (!links_lead_home(link, row, lister->account->unmarked)) {
-            add(lister, difference);
+            add_as(lister, difference, DIFFERENCE_REFERENCE);
         }
     } else if ((is_equal || rule == FIELD_DERIVED) &&
                has_other_type(row->part, &difference.field) &&
-               !is_ignored(lister, difference.field.name)) {
-        add_assumption(lister, difference, DIFFERENCE_TYPE);
+               !is_ignored(lister, row, difference.field.name)) {
+        add_as(lister, difference, DIFFERENCE_TYPE);
         if (rule == FIELD_DERIVED) {
             compare_derived(lister, difference);
         }
     } else if (!field_varies(rule)) {
         /* A total that is too large is left to the oracles of duplicates. */
+        const bool is_compared = field_is_compared(rule) && effect_is_result(effect);
         if (!is_equal && !copy_is_added_again(row, index) &&
-            (difference.is_finding || !counts_deliveries(lister, &difference))) {
+            (is_compared || !counts_deliveries(lister, &difference))) {
             add(lister, difference);
         }
     } else if (rule == FIELD_DERIVED) {
         compare_derived(lister, difference);
     } else if (rule == FIELD_STATE && account_has_past_of_twin(lister->account, row->record)) {
         compare_with_shared_twin(lister, difference);
-    } else if (!is_ignored(lister, difference.field.name)) {
+    } else if (!is_ignored(lister, row, difference.field.name)) {
         compare_form(lister, difference, &effect->forms[index]);
+        /* A running sum is judged as a total. */
+        if (rule == FIELD_CUMULATIVE && difference.field.word == 0 && lister->is_plain &&
+            reference_has_deliveries_twins(lister->reference) &&
+            !totals_have(lister->reference->totals, effect->kind->family, difference.field.name)) {
+            compare_with_shared_twin(lister, difference);
+        }
     }
 }
 
@@ -226,7 +228,7 @@ static void compare_effect(struct lister *lister, const struct copy *row)
         struct part_field field = row->part.fields[i];
         field.text = (struct bytes){0};
         if (field.word == 0 && part_find_or_null(known, field.id, i) == NULL &&
-            !is_ignored(lister, field.name)) {
+            !is_ignored(lister, row, field.name)) {
             add(lister,
                 (struct difference){
                     .kind = DIFFERENCE_VALUE, .stored = row, .expected = known, .field = field});
@@ -247,27 +249,18 @@ static void compare_effect(struct lister *lister, const struct copy *row)
     if (effect->has_fixed_timestamp ? row->holding->version != effect->timestamp
                                     : !forms_fit_timestamp(row)) {
         add(lister,
-            (struct difference){.kind = DIFFERENCE_TIMESTAMP,
-                                .stored = row,
-                                .expected = known,
-                                .is_finding = effect->has_fixed_timestamp &&
-                                              effect_is_result(effect) &&
-                                              effect->timestamp > MICROS_OF_A_DATE});
+            (struct difference){.kind = DIFFERENCE_TIMESTAMP, .stored = row, .expected = known});
     }
     const bool may_go_anywhere = effect->area.rule == AREA_FREE && !effect->has_shard_by_message;
     if (((may_go_anywhere && !has_usual_length(&effect->area, row->holding)) ||
          !forms_fit_area(row)) &&
-        !is_ignored(lister, SHARD_NAME)) {
+        !is_ignored(lister, row, SHARD_NAME)) {
         add(lister,
             (struct difference){.kind = DIFFERENCE_FOLDER, .stored = row, .expected = known});
     }
     if (effect->has_shard_by_message) {
-        compare_with_shared_twin(
-            lister,
-            (struct difference){
-                .kind = DIFFERENCE_SHARD,
-                .stored = row,
-                .is_finding = names_list_field(lister->reference->flags.compare, SHARD_NAME)});
+        compare_with_shared_twin(lister,
+                                 (struct difference){.kind = DIFFERENCE_SHARD, .stored = row});
     }
 }
 
@@ -296,7 +289,7 @@ static bool is_changed_row(const struct account *account, const struct copy *cop
            value_count > 1 && letters_make_up_for(&strays, NULL);
 }
 
-/* Of a row that is no effect of its message; DIFFERENCE_NONE unless it is a finding. Examples and versions may
+/* Of a row that is no effect of its message; DIFFERENCE_NONE if it may be a dead letter or the record of an error. Examples and versions may
  * name a message of any sample. */
 static enum difference_kind flaw_of(const struct account *account, const struct copy *row)
 {
@@ -311,27 +304,29 @@ static enum difference_kind flaw_of(const struct account *account, const struct 
                : DIFFERENCE_NONE;
 }
 
-/* A row that is no effect of its message. A declared list of places for dead letters is complete. */
-static void compare_other_row(struct lister *lister, const struct copy *row)
+/* What is wrong with a row as a dead letter that is all there is of an effect; DIFFERENCE_NONE if nothing is. */
+static enum difference_kind letter_flaw_of(const struct lister *lister, const struct copy *row)
 {
     const struct reference *reference = lister->reference;
     const struct account_line *line = &lister->account->lines[row->record];
-    struct difference difference = {.kind = DIFFERENCE_EXTRA, .stored = row};
-    if (row->placement == PLACEMENT_LETTER && line->is_diverted) {
-        const bool is_declared = areas_are_for_letters(reference, row->holding);
-        difference.kind = is_declared ? DIFFERENCE_UNTRIED : DIFFERENCE_DIVERTED;
-        difference.is_finding =
-            !is_declared && reference->flags.dead_letters != NULL && !line->is_in_declared_place;
-        if (is_declared ? !row->follows_failure &&
-                              !names_list_resource(reference->flags.ignore, row->holding->output)
-                        : !line->is_in_declared_place) {
-            add(lister, difference);
-            return;
-        }
-        difference.kind = DIFFERENCE_EXTRA;
+    if (row->placement != PLACEMENT_LETTER || !line->is_diverted) {
+        return DIFFERENCE_NONE;
     }
-    if (!row->holding->is_hidden && !may_hold_anything(lister, row->holding)) {
-        add(lister, difference);
+    if (!areas_are_for_letters(reference, row->holding)) {
+        return line->is_in_declared_place ? DIFFERENCE_NONE : DIFFERENCE_DIVERTED;
+    }
+    const bool may_be_untried = names_list_resource(reference->flags.ignore, row->holding->output);
+    return row->follows_failure || may_be_untried ? DIFFERENCE_NONE : DIFFERENCE_UNTRIED;
+}
+
+/* A row that is no effect of its message. */
+static void compare_other_row(struct lister *lister, const struct copy *row)
+{
+    const enum difference_kind flaw = letter_flaw_of(lister, row);
+    if (flaw != DIFFERENCE_NONE) {
+        add(lister, (struct difference){.kind = flaw, .stored = row});
+    } else if (!row->holding->is_hidden && !may_hold_anything(lister, row->holding)) {
+        add(lister, (struct difference){.kind = DIFFERENCE_EXTRA, .stored = row});
     }
 }
 
@@ -366,14 +361,15 @@ static void compare_count(struct lister *lister, record_id record, const struct 
     const uint32_t expected =
         needs_twin ? effect->multiple : final_state_count(twin->rows[record], effect);
     const bool is_selected = effect->selection == SELECTION_BY_MESSAGE;
-    if (count < expected && (rows != NULL || is_selected)) {
+    /* The twin's further copies may only be those of its own redeliveries. */
+    const bool has_enough = count > 0 && !needs_twin && twin->run->messages[record].deliveries > 1;
+    if (count < expected && !has_enough && (rows != NULL || is_selected)) {
         add(lister,
             (struct difference){
                 .kind = DIFFERENCE_FEWER,
                 .stored = rows != NULL ? rows : stand_in(lister, any_row_of(twin, effect), record),
                 .lacking_or_null = effect,
                 .count = count,
-                .is_finding = is_selected && count == 0,
                 .needs_twin = needs_twin});
     } else if (count > 0 && (needs_twin || expected == 0) && effect->role == EFFECT_OCCASIONAL) {
         add(lister,
@@ -415,7 +411,7 @@ static void compare_message(struct lister *lister, record_id record)
     compare_counts(lister, record);
     for (const struct copy *row = account->lines[record].copies; row != NULL; row = row->next) {
         const struct effect *effect = row->effect_or_null;
-        if (!account_is_final(account, row)) {
+        if (!account_is_final(account, row) || account->lines[record].is_waiting) {
             continue;
         }
         const enum difference_kind flaw = effect == NULL ? flaw_of(account, row)
@@ -423,13 +419,24 @@ static void compare_message(struct lister *lister, record_id record)
                                               ? DIFFERENCE_MISPLACED
                                               : DIFFERENCE_NONE;
         if (flaw != DIFFERENCE_NONE) {
-            add(lister, (struct difference){.kind = flaw, .stored = row, .is_finding = true});
+            add(lister, (struct difference){.kind = flaw, .stored = row});
         } else if (effect == NULL) {
             compare_other_row(lister, row);
         } else if (has_comparable_fields(effect) && account_is_entity_settled(account, record)) {
             compare_effect(lister, row);
         }
     }
+}
+
+/* A loss is a finding already, and the rows that name no message differ by it. */
+static bool has_loss(const struct account *account)
+{
+    bool has = violations_first_total(account, TALLY_SHORT) != NULL ||
+               violations_first_total(account, TALLY_WRONG) != NULL;
+    for (record_id id = 1; !has && id <= account->run->message_count; id++) {
+        has = account->run->messages[id].is_released && account->lines[id].missing_or_null != NULL;
+    }
+    return has;
 }
 
 /* One difference for each place. Its rows depend on all messages, so only the run's own twin can tell. */
@@ -461,14 +468,12 @@ static void compare_unmarked(struct lister *lister)
     }
     const struct final_state own = {.run = account->run, .unmarked = account->unmarked};
     for (const struct unmarked_place *place = lister->reference->unmarked_places;
-         place != NULL && account_is_plain(account);
+         place != NULL && lister->is_plain && !has_loss(account);
          place = place->next) {
         if (unmarked_needs_twin(lister->reference, place, &own)) {
             add(lister,
-                (struct difference){.kind = DIFFERENCE_UNMARKED,
-                                    .stored = place->example,
-                                    .field = {.name = ""},
-                                    .is_finding = place->is_required});
+                (struct difference){
+                    .kind = DIFFERENCE_UNMARKED, .stored = place->example, .field = {.name = ""}});
         }
     }
 }
@@ -486,8 +491,7 @@ static void list_lost_rows(struct lister *lister)
             add(lister,
                 (struct difference){.kind = DIFFERENCE_LOST,
                                     .stored = stand_in(lister, row, record),
-                                    .expected = row->part,
-                                    .is_finding = true});
+                                    .expected = row->part});
         }
     }
 }
@@ -497,7 +501,7 @@ static void list_lost_rows(struct lister *lister)
 static void compare_unmarked_constants(struct lister *lister)
 {
     const struct account *account = lister->account;
-    if (account_is_plain(account) || !account_is_settled(account)) {
+    if (lister->is_plain || !account_is_settled(account)) {
         return;
     }
     for (const struct copy *row = account->unmarked; row != NULL; row = row->next) {
@@ -513,12 +517,12 @@ static void compare_unmarked_constants(struct lister *lister)
 static void list_selections(struct lister *lister)
 {
     const struct reference *reference = lister->reference;
-    for (uint32_t i = 0; i < reference->sample_count && !is_ignored(lister, UNSTORED_NAME); i++) {
+    for (uint32_t i = 0; i < reference->sample_count; i++) {
         for (const struct effect *effect = reference->samples[i].effects; effect != NULL;
              effect = effect->next) {
             const struct copy *row =
                 effect->selection > SELECTION_OF_SUMS ? any_row_of(reference->twin, effect) : NULL;
-            if (row != NULL) {
+            if (row != NULL && !is_ignored(lister, row, UNSTORED_NAME)) {
                 add(lister, (struct difference){.kind = DIFFERENCE_UNSTORED, .stored = row});
             }
         }
@@ -528,8 +532,11 @@ static void list_selections(struct lister *lister)
 struct difference *differences_find(const struct account *account)
 {
     struct difference *first = NULL;
-    struct lister lister = {
-        account, account->reference, &first, pool_index_create(&account->run->pool)};
+    struct lister lister = {account,
+                            account->reference,
+                            &first,
+                            account_is_plain(account),
+                            pool_index_create(&account->run->pool)};
     CHECK(!account->is_stale);
     if (account->has_other_values) {
         return NULL;
@@ -537,9 +544,9 @@ struct difference *differences_find(const struct account *account)
     for (record_id id = 1; id <= account->run->message_count; id++) {
         compare_message(&lister, id);
     }
+    list_lost_rows(&lister);
     compare_unmarked(&lister);
     compare_unmarked_constants(&lister);
-    list_lost_rows(&lister);
     list_selections(&lister);
     return first;
 }

@@ -73,3 +73,13 @@ uint32_t final_state_count(const struct copy *rows, const struct effect *effect)
     }
     return count;
 }
+
+bool final_state_has_kind(const struct reference *reference,
+                          const struct copy *rows,
+                          const struct effect_kind *kind)
+{
+    while (rows != NULL && (rows->holding->is_gone || reference_kind(reference, rows) != kind)) {
+        rows = rows->next;
+    }
+    return rows != NULL;
+}

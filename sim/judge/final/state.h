@@ -28,6 +28,11 @@ void final_state_add_example(struct text_pool *pool, struct copy **list, const s
 const struct copy *
 final_state_row(const struct final_state *state, record_id record, const struct effect *effect);
 
+/* Whether the rows of a message include one of this kind at the end. */
+bool final_state_has_kind(const struct reference *reference,
+                          const struct copy *rows,
+                          const struct effect_kind *kind);
+
 /* How many rows a message has for an effect at the end. */
 uint32_t final_state_count(const struct copy *rows, const struct effect *effect);
 

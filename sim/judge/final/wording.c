@@ -1,5 +1,6 @@
 #include "sim/judge/final/wording.h"
 
+#include "scenarios/read/workers/markers.h"
 #include "sim/judge/contents/names.h"
 #include "sim/judge/learned/links.h"
 #include "sim/os/words.h"
@@ -7,7 +8,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define ROWS_FOR_EACH "the number of rows for each "
+#define FIELDS_SHOWN 12u
 
 static const char *printable(struct text_pool *pool, const char *text)
 {
@@ -25,171 +26,258 @@ const char *wording_place(const struct account *account, const struct holding *h
                                   : names_glob(pool, reference_short_name(holding->output)));
 }
 
-static const char *output_of(const struct account *account, const struct copy *row)
+/* --- rows -------------------------------------------------------------------------------------- */
+
+static const char *with_field(struct text_pool *pool,
+                              const char *row,
+                              const char *name,
+                              const struct part_field *field_or_null,
+                              record_id record)
 {
-    const struct reference_output *family = reference_family(account->reference, row->holding);
-    return printable(&account->run->pool,
-                     reference_short_name(family != NULL ? family->name : row->holding->output));
+    const struct bytes value = field_or_null == NULL ? BYTES_LITERAL("NULL")
+                               : record == 0 || record > MARKER_ROWS_MAX
+                                   ? field_or_null->text
+                                   : markers_fill(pool, field_or_null->text, record);
+    return text_format(pool,
+                       "%s%s%s=%s",
+                       row,
+                       row[0] == '\0' ? "" : ", ",
+                       printable(pool, name),
+                       words_printable(pool, value));
 }
 
-static struct report_question
-assume(struct text_pool *pool, const char *claim, const char *ignored, bool can_compare)
+/* The field that differs comes first, so that no report cuts it off. `first` may have no name. */
+static const char *
+text_of_row(struct text_pool *pool, struct part part, struct part_field first, record_id record)
 {
-    return (struct report_question){
-        .id = question_id(pool, text_format(pool, "assumed/%s", claim)),
-        .text = text_format(pool, "Is it right that %s?", claim),
-        .remedy =
-            can_compare
-                ? text_format(
-                      pool, "give --ignore %s if so, or --compare %s if not", ignored, ignored)
-                : text_format(pool, "give --ignore %s if so", ignored)};
-}
-
-static struct report_question assume_fewer(struct text_pool *pool, const char *output)
-{
-    return assume(
-        pool, text_format(pool, "a fault may leave out some writes to %s", output), output, false);
-}
-
-/* What would be a finding occurs without faults too, but only after more messages than the trial runs have. */
-static struct report_question
-assume_drift(struct text_pool *pool, const char *field, const char *output)
-{
-    return assume(pool,
-                  text_format(pool,
-                              "%s in %s may change after many messages",
-                              field[0] == '\0' ? "what is stored" : field,
-                              output),
-                  field[0] == '\0' ? output : field,
-                  false);
-}
-
-static struct report_question assume_letters(const struct account *account, const struct copy *row)
-{
-    struct text_pool *pool = &account->run->pool;
-    const char *place = wording_place(account, row->holding);
-    const char *quote = strchr(place, '*') == NULL ? "" : "'";
-    return (struct report_question){
-        .id = question_id(pool, text_format(pool, "dead-letters/%s", place)),
-        .text = text_format(pool, "Is it right that %s takes dead letters?", place),
-        .remedy = text_format(
-            pool, "give --dead-letters %s%s%s if so, or --dead-letters none", quote, place, quote)};
-}
-
-static struct report_question assume_extra(const struct account *account, const struct copy *row)
-{
-    struct text_pool *pool = &account->run->pool;
-    const char *place = wording_place(account, row->holding);
-    const char *quote = strchr(place, '*') == NULL ? "" : "'";
-    return (struct report_question){
-        .id = question_id(pool, text_format(pool, "extra-rows/%s", place)),
-        .text = text_format(pool, "Is it right that %s may get other rows after a fault?", place),
-        .remedy = text_format(
-            pool, "give --dead-letters %s%s%s if they record failures", quote, place, quote)};
-}
-
-struct report_question wording_assume(const struct account *account,
-                                      const struct difference *difference)
-{
-    struct text_pool *pool = &account->run->pool;
-    const struct copy *row = difference->stored;
-    const char *output = output_of(account, row);
-    const char *field = difference->field.name == NULL ? "" : difference->field.name;
-    field = printable(pool, field);
-    if (difference->is_finding) {
-        return assume_drift(pool, field, output);
+    if (part.count == 0) {
+        return "no such row";
     }
-    switch (difference->kind) {
-    case DIFFERENCE_VALUE:
-    case DIFFERENCE_FORM:
-    case DIFFERENCE_UNSTEADY:
-    case DIFFERENCE_CONSTANT:
-    case DIFFERENCE_UNMARKED:
-        if (field[0] == '\0') {
-            return assume_fewer(pool, output);
+    const bool has_first = first.name != NULL && first.name[0] != '\0';
+    const uint64_t first_id = first.id - first.word;
+    const char *row =
+        has_first ? with_field(pool, "", first.name, part_find_or_null(part, first_id, 0), record)
+                  : "";
+    uint32_t shown = 0;
+    for (const struct part_field *field = part.fields; field < part.fields + part.count; field++) {
+        if (field->word != 0 || (has_first && field->id == first_id)) {
+            continue;
         }
-        return assume(pool,
-                      text_format(pool,
-                                  "a fault may change %s%s in %s",
-                                  difference->has_same_rows ? ROWS_FOR_EACH : "",
-                                  field,
-                                  output),
-                      field,
-                      difference->kind != DIFFERENCE_FORM &&
-                          difference->kind != DIFFERENCE_UNSTEADY && difference->is_expected &&
-                          difference->field.word == 0);
-    case DIFFERENCE_TYPE:
-        return assume(pool,
-                      text_format(pool, "a fault may change the type of %s in %s", field, output),
-                      field,
-                      false);
-    case DIFFERENCE_SHARED:
-        return assume(pool,
-                      text_format(pool, "two messages may get the same %s in %s", field, output),
-                      field,
-                      false);
-    case DIFFERENCE_PAIR:
-        return assume(
-            pool,
-            text_format(pool, "%s in %s need not agree with the rest of its row", field, output),
-            field,
-            false);
-    case DIFFERENCE_REFERENCE:
-        return assume(
-            pool, text_format(pool, "%s in %s may refer to no row", field, output), field, false);
-    case DIFFERENCE_TIMESTAMP:
-        field = printable(pool, row->holding->column);
-        return assume(
-            pool,
-            text_format(pool, "a fault may change the timestamp of %s in %s", field, output),
-            field,
-            false);
-    case DIFFERENCE_SHARD:
-        return assume(pool,
-                      text_format(pool, "a fault may move a row to another shard of %s", output),
-                      SHARD_NAME,
-                      true);
-    case DIFFERENCE_FOLDER:
-        return assume(
-            pool,
-            text_format(pool, "rows in %s are read", wording_place(account, row->holding)),
-            SHARD_NAME,
-            false);
-    case DIFFERENCE_FEWER:
-        return assume_fewer(
-            pool,
-            printable(pool, reference_short_name(difference->lacking_or_null->kind->family->name)));
-    case DIFFERENCE_UNSTORED:
-        return assume(pool,
-                      text_format(pool, "only some messages are meant to reach %s", output),
-                      UNSTORED_NAME,
-                      true);
-    case DIFFERENCE_DIVERTED:
-        return assume_letters(account, row);
-    case DIFFERENCE_UNTRIED:
-        return assume(pool,
-                      text_format(pool, "%s may take messages whose handling did not fail", output),
-                      output,
-                      false);
-    case DIFFERENCE_EXTRA:
-        if (row->holding->is_deletion) {
-            return assume(
-                pool,
-                text_format(pool, "a fault may make it delete rows of the setup in %s", output),
-                output,
-                false);
+        if (++shown > FIELDS_SHOWN) {
+            return text_format(pool, "%s, ...", row);
         }
-        return row->placement == PLACEMENT_LETTER && account->reference->flags.dead_letters == NULL
-                   ? assume_letters(account, row)
-                   : assume_extra(account, row);
-    case DIFFERENCE_NONE:
-    case DIFFERENCE_LOST:
-    case DIFFERENCE_MISPLACED:
-    case DIFFERENCE_GARBLED:
+        row = with_field(pool, row, field->name, field, record);
+    }
+    return row;
+}
+
+struct wording_rows wording_rows(struct text_pool *pool, const struct difference *difference)
+{
+    const enum difference_kind kind = difference->kind;
+    const struct copy *row = difference->stored;
+    const struct effect *lacking = difference->lacking_or_null;
+    struct part expected = difference->expected;
+    struct part stored = kind == DIFFERENCE_UNMARKED ? difference->found : row->part;
+    if (kind == DIFFERENCE_FEWER || kind == DIFFERENCE_LOST) {
+        expected = lacking == NULL
+                       ? expected
+                       : (struct part){.fields = lacking->fields, .count = lacking->field_count};
+        stored = (struct part){0};
+    } else if (row->holding->is_deletion && kind == DIFFERENCE_EXTRA) {
+        expected = stored;
+        stored = (struct part){0};
+    } else if (kind == DIFFERENCE_EXTRA && row->holding->earlier_or_null != NULL &&
+               row->holding->earlier_or_null->parts.count == 1 &&
+               excuses_destroys_earlier_row(row)) {
+        expected = row->holding->earlier_or_null->parts.items[0];
+    }
+    /* These are about the place or the time of a row, or about other rows. */
+    if (kind == DIFFERENCE_TIMESTAMP || kind == DIFFERENCE_SHARD || kind == DIFFERENCE_FOLDER ||
+        kind == DIFFERENCE_MISPLACED || kind == DIFFERENCE_GARBLED || kind == DIFFERENCE_UNSTORED ||
+        kind == DIFFERENCE_REFERENCE || kind == DIFFERENCE_SHARED || kind == DIFFERENCE_PAIR) {
+        return (struct wording_rows){0};
+    }
+    return (struct wording_rows){text_of_row(pool, expected, difference->field, row->record),
+                                 text_of_row(pool, stored, difference->field, row->record)};
+}
+
+/* --- questions --------------------------------------------------------------------------------- */
+
+static const char *output_of(const struct account *account, const struct holding *holding)
+{
+    const struct reference_output *family = reference_family(account->reference, holding);
+    return family != NULL ? family->name : holding->output;
+}
+
+/* "orders.status", as --ignore takes it. */
+static const char *subject_of(struct text_pool *pool, const char *output, const char *field)
+{
+    return printable(
+        pool,
+        text_format(
+            pool, "%s%s%s", reference_short_name(output), field[0] == '\0' ? "" : ".", field));
+}
+
+/* `before` and `after` stand around the subject. */
+static struct report_question ask(struct text_pool *pool,
+                                  const char *kind,
+                                  const char *subject,
+                                  const char *before,
+                                  const char *after)
+{
+    size_t size = strlen(subject);
+    while (size > 1 && strchr("*/_-", subject[size - 1]) != NULL) {
+        size--;
+    }
+    /* An id has no "@", with which the name of an attribute begins. */
+    const size_t at = strcspn(subject, "@");
+    const char *name = at < size ? text_format(pool, "%.*s%s", (int)at, subject, subject + at + 1)
+                                 : text_format(pool, "%.*s", (int)size, subject);
+    return (struct report_question){.id = text_format(pool, "%s/%s", kind, name),
+                                    .text = text_format(pool, "%s %s %s?", before, subject, after)};
+}
+
+static struct report_question with_remedy(struct report_question question, const char *remedy)
+{
+    question.remedy = remedy;
+    return question;
+}
+
+struct report_question
+wording_ask_count(const struct account *account, const char *output, const char *field)
+{
+    struct text_pool *pool = &account->run->pool;
+    const char *remedy =
+        reference_forbids_duplicates(account->reference, output) && field[0] != '\0'
+            ? text_format(pool, "if it must be exact, give --compare %s", printable(pool, field))
+            : "if not, record the message's id in the same transaction, and skip an id that is "
+              "there";
+    return with_remedy(ask(pool,
+                           "counts-twice",
+                           subject_of(pool, output, field),
+                           "May",
+                           "count a message again when it is delivered again"),
+                       remedy);
+}
+
+struct report_question
+wording_ask_order(const struct account *account, const struct copy *late, const struct copy *later)
+{
+    struct text_pool *pool = &account->run->pool;
+    struct report_question question = ask(pool,
+                                          "order",
+                                          subject_of(pool, output_of(account, late->holding), ""),
+                                          "May a fault make",
+                                          "get the messages of a key in another order");
+    question.expected = text_format(
+        pool, "first %s", text_of_row(pool, late->part, (struct part_field){0}, late->record));
+    question.stored = text_format(
+        pool, "first %s", text_of_row(pool, later->part, (struct part_field){0}, later->record));
+    return with_remedy(question, "if not, give --require order");
+}
+
+static struct report_question ask_about_place(const struct account *account,
+                                              const struct holding *holding,
+                                              enum row_excuse excuse)
+{
+    struct text_pool *pool = &account->run->pool;
+    const char *place = wording_place(account, holding);
+    if (excuse == ROW_EXCUSE_MAY_GIVE_UP_EARLY) {
+        return ask(
+            pool, "untried", place, "May", "take a message whose own handling has not failed");
+    }
+    if (excuse == ROW_EXCUSE_MAY_RECORD_FAILURES) {
+        return ask(pool, "extra-rows", place, "Is", "meant to get further rows after a fault");
+    }
+    return with_remedy(
+        ask(pool, "dead-letters", place, "Is", "a place for dead letters that somebody reads"),
+        text_format(pool,
+                    "if so, give --dead-letters %s; if not, --dead-letters none",
+                    text_shell_word(pool, place)));
+}
+
+static struct report_question question_of(const struct account *account,
+                                          const struct difference *difference,
+                                          enum row_excuse excuse)
+{
+    struct text_pool *pool = &account->run->pool;
+    const struct holding *holding = difference->stored->holding;
+    const struct effect *lacking = difference->lacking_or_null;
+    const char *output =
+        lacking != NULL ? lacking->kind->family->name : output_of(account, holding);
+    const char *field = difference->kind == DIFFERENCE_TIMESTAMP ? holding->column
+                        : difference->field.name != NULL         ? difference->field.name
+                                                                 : "";
+    const char *subject = subject_of(pool, output, field);
+    const bool can_compare = difference->kind == DIFFERENCE_VALUE && difference->is_expected &&
+                             difference->rule == FIELD_CONSTANT && difference->field.word == 0;
+    switch (excuse) {
+    case ROW_EXCUSE_MAY_BE_BOOKKEEPING:
+        return with_remedy(
+            ask(pool, "changes", subject, "Is", "meant to change after a fault"),
+            can_compare ? text_format(pool, "if not, give --compare %s", printable(pool, field))
+                        : NULL);
+    case ROW_EXCUSE_MAY_FOLLOW_TIMING:
+        return field[0] != '\0'
+                   ? ask(pool, "changes", subject, "Is", "meant to change after a fault")
+                   : ask(pool,
+                         "other-rows",
+                         subject,
+                         "May",
+                         "have other rows when a fault delays or reorders messages");
+    case ROW_EXCUSE_MAY_BE_UNFINISHED:
+        return ask(pool, "reference", subject, "May", "refer to no row after a fault");
+    case ROW_EXCUSE_MAY_FAIL_OVER:
+        return with_remedy(
+            ask(pool, "shard", subject, "May a fault move a row of", "to another shard"),
+            "if not, give --compare " SHARD_NAME);
+    case ROW_EXCUSE_MAY_BE_FILTER:
+        return with_remedy(ask(pool,
+                               "selects",
+                               subject,
+                               "Is",
+                               "meant to get only some of the messages that are like one sample"),
+                           "if not, give --compare " UNSTORED_NAME);
+    case ROW_EXCUSE_MAY_BE_QUOTA:
+        return ask(pool, "drifts", subject, "Is", "meant to change after many messages");
+    case ROW_EXCUSE_MAY_BE_OUTDATED:
+        return ask(pool, "outdated", subject, "May", "be out of date until the next message comes");
+    case ROW_EXCUSE_MAY_COUNT_DELIVERIES:
+        return wording_ask_count(account, output, field);
+    case ROW_EXCUSE_MAY_BE_DEAD_LETTER:
+    case ROW_EXCUSE_MAY_GIVE_UP_EARLY:
+    case ROW_EXCUSE_MAY_RECORD_FAILURES:
+        return ask_about_place(account, holding, excuse);
+    case ROW_EXCUSE_NONE:
+    case ROW_EXCUSE_IN_TWIN:
+    case ROW_EXCUSE_FOLLOWS_CLOCK:
+    case ROW_EXCUSE_FOLLOWS_DELIVERIES:
+    case ROW_EXCUSE_HEALS:
+    case ROW_EXCUSE_TAKES_BAD_MESSAGES:
+    case ROW_EXCUSE_LIKE_EARLIER:
+    case ROW_EXCUSE_OTHER_INPUT:
         break;
     }
     UNREACHABLE();
 }
+
+struct report_question wording_ask(const struct account *account,
+                                   const struct difference *difference,
+                                   enum row_excuse excuse)
+{
+    struct text_pool *pool = &account->run->pool;
+    struct report_question question = question_of(account, difference, excuse);
+    const struct wording_rows rows = wording_rows(pool, difference);
+    question.expected = rows.expected;
+    question.stored =
+        rows.stored != NULL
+            ? rows.stored
+            : text_of_row(
+                  pool, difference->stored->part, difference->field, difference->stored->record);
+    return question;
+}
+
+/* --- findings ---------------------------------------------------------------------------------- */
 
 static const char *stored_value(struct violations to, const struct difference *difference)
 {
@@ -229,48 +317,120 @@ static void report_missing(struct violations to, record_id record, const char *o
                    output);
 }
 
+/* `how` continues the sentence that gives the stored value. */
+static void report_value(struct violations to, const struct difference *difference, const char *how)
+{
+    violations_add(to,
+                   violations_flaw(FINDING_CORRUPT, AUDIT_FLAW_WRONG_VALUE, difference->stored),
+                   "for {record}, %s in %s is %s%s",
+                   violations_shown(to, bytes_of_text(difference->field.name)),
+                   violations_name(to, difference->stored->holding->output),
+                   stored_value(to, difference),
+                   how);
+}
+
+static const char *expected_value(struct violations to, const struct difference *difference)
+{
+    return difference->is_expected ? text_format(violations_pool(to),
+                                                 "; without faults it %s \"%s\"",
+                                                 difference->field.word == 0 ? "is" : "has",
+                                                 violations_shown(to, difference->field.text))
+                                   : "; without faults it is missing";
+}
+
+static const char *expected_form(struct violations to, const struct difference *difference)
+{
+    const struct effect *effect = difference->stored->effect_or_null;
+    const struct part known = {.fields = effect->fields, .count = effect->field_count};
+    const struct part_field *field = part_find_or_null(known, difference->field.id, 0);
+    const struct field_form *form = &effect->forms[field - effect->fields];
+    if (form->own_time.is_known) {
+        return "; without faults it follows the message's own time";
+    }
+    return form->offsets.is_known || form->date.is_known
+               ? "; without faults it follows the clock, always in one format"
+               : text_format(violations_pool(to),
+                             "; without faults it is like \"%s\"",
+                             violations_shown(to, field->text));
+}
+
+static void report_timestamp(struct violations to, const struct copy *row)
+{
+    const struct effect *effect = row->effect_or_null;
+    violations_add(to,
+                   violations_flaw(FINDING_CORRUPT, AUDIT_FLAW_WRONG_VALUE, row),
+                   "for {record}, a cell in %s has the timestamp %" PRId64 "; without faults it %s",
+                   violations_name(to, row->holding->output),
+                   row->holding->version,
+                   effect->has_fixed_timestamp
+                       ? text_format(violations_pool(to), "has %" PRId64, effect->timestamp)
+                       : "follows the clock");
+}
+
+static void report_place(struct violations to, const struct difference *difference)
+{
+    const char *field = violations_shown(to, bytes_of_text(difference->field.name));
+    const char *place =
+        violations_shown(to, bytes_of_text(wording_place(to.account, difference->stored->holding)));
+    const struct violation violation = {.class = FINDING_CORRUPT,
+                                        .position = POSITION_END,
+                                        .subject_kind = SUBJECT_EFFECT,
+                                        .subject = AUDIT_FLAW_OTHER_ROWS};
+    if (field[0] != '\0') {
+        violations_add(
+            to, violation, "%s in %s has other values than without faults", field, place);
+    } else {
+        violations_add(to,
+                       violation,
+                       "%s has %s rows than without faults",
+                       place,
+                       difference->expected.count > 0 ? "fewer" : "more");
+    }
+}
+
 void wording_report(struct violations to, const struct difference *difference)
 {
     const struct copy *row = difference->stored;
     const char *output = violations_name(to, row->holding->output);
-    const char *field = difference->field.name == NULL
-                            ? ""
-                            : violations_shown(to, bytes_of_text(difference->field.name));
-    struct violation violation = violations_flaw(FINDING_CORRUPT, AUDIT_FLAW_WRONG_VALUE, row);
+    const char *place =
+        violations_shown(to, bytes_of_text(wording_place(to.account, row->holding)));
     switch (difference->kind) {
     case DIFFERENCE_VALUE:
-        violations_add(to,
-                       violation,
-                       "for {record}, %s in %s is %s; without faults it %s %s",
-                       field,
-                       output,
-                       stored_value(to, difference),
-                       difference->field.word == 0 ? "is" : "has",
-                       difference->is_expected
-                           ? text_format(violations_pool(to),
-                                         "\"%s\"",
-                                         violations_shown(to, difference->field.text))
-                           : "missing");
+        report_value(to, difference, expected_value(to, difference));
+        return;
+    case DIFFERENCE_TYPE:
+        report_value(to,
+                     difference,
+                     difference->field.is_literal
+                         ? ", as a string; without faults it is no string"
+                         : ", without quotes; without faults it is a string");
+        return;
+    case DIFFERENCE_PAIR:
+        report_value(to, difference, "; without faults it agrees with the rest of its row");
+        return;
+    case DIFFERENCE_FORM:
+        report_value(to, difference, expected_form(to, difference));
+        return;
+    case DIFFERENCE_UNSTEADY:
+        report_value(
+            to, difference, ", unlike in other rows and in a run without faults at that time");
+        return;
+    case DIFFERENCE_SHARED:
+        report_value(
+            to, difference, ", which another message has too; without faults each has its own");
         return;
     case DIFFERENCE_REFERENCE:
-        violations_add(
-            to,
-            violation,
-            "for {record}, %s in %s is %s, which is not the id of its row in %s",
-            field,
-            output,
-            stored_value(to, difference),
-            violations_name(
-                to, links_find_or_null(row->effect_or_null, difference->field.id)->parent->output));
+        report_value(to,
+                     difference,
+                     text_format(violations_pool(to),
+                                 ", which is not the id of its row in %s",
+                                 violations_name(
+                                     to,
+                                     links_find_or_null(row->effect_or_null, difference->field.id)
+                                         ->parent->output)));
         return;
     case DIFFERENCE_TIMESTAMP:
-        violations_add(to,
-                       violation,
-                       "for {record}, a cell in %s has the timestamp %" PRId64
-                       "; without faults it has %" PRId64,
-                       output,
-                       row->holding->version,
-                       row->effect_or_null->timestamp);
+        report_timestamp(to, row);
         return;
     case DIFFERENCE_SHARD:
         violations_add(to,
@@ -278,54 +438,54 @@ void wording_report(struct violations to, const struct difference *difference)
                        "{record} is in another shard of %s than without faults",
                        output);
         return;
+    case DIFFERENCE_FOLDER:
+        violations_add(to,
+                       violations_flaw(FINDING_CORRUPT, AUDIT_FLAW_UNFILTERED, row),
+                       "{record} was written to %s; without faults that name follows the clock",
+                       output);
+        return;
     case DIFFERENCE_DIVERTED:
-        violations_add(
-            to,
-            violations_flaw(FINDING_LOSS, AUDIT_FLAW_UNFILTERED, row),
-            "{record} went to %s instead of its destination, and --dead-letters does "
-            "not name that",
-            violations_shown(to, bytes_of_text(wording_place(to.account, row->holding))));
+        violations_add(to,
+                       violations_flaw(FINDING_LOSS, AUDIT_FLAW_UNFILTERED, row),
+                       "{record} went to %s instead of its destination, and --dead-letters does "
+                       "not name that",
+                       place);
+        return;
+    case DIFFERENCE_EXTRA:
+        if (row->record == 0) {
+            violations_add(to,
+                           violations_flaw(FINDING_LOSS, AUDIT_FLAW_DESTROYED, row),
+                           "a row that %s had before the worker was %s; without faults it stays",
+                           output,
+                           row->holding->is_deletion ? "deleted" : "overwritten");
+            return;
+        }
+        report_misplaced(to, row);
         return;
     case DIFFERENCE_MISPLACED:
         report_misplaced(to, row);
         return;
     case DIFFERENCE_GARBLED:
-        violations_add(
-            to, violation, "{record} is in %s, but with other fields than without faults", output);
+        violations_add(to,
+                       violations_flaw(FINDING_CORRUPT, AUDIT_FLAW_WRONG_VALUE, row),
+                       "{record} is in %s, but with other fields than without faults",
+                       output);
         return;
     case DIFFERENCE_FEWER:
         report_missing(
             to, row->record, violations_name(to, difference->lacking_or_null->kind->family->name));
         return;
     case DIFFERENCE_LOST:
-        report_missing(
-            to,
-            row->record,
-            violations_shown(to, bytes_of_text(wording_place(to.account, row->holding))));
+        report_missing(to, row->record, place);
         return;
     case DIFFERENCE_UNMARKED:
-        violations_add(to,
-                       (struct violation){.class = FINDING_CORRUPT,
-                                          .position = POSITION_END,
-                                          .subject_kind = SUBJECT_EFFECT,
-                                          .subject = AUDIT_FLAW_WRONG_TOTAL},
-                       "%s%s in %s has other values than without faults",
-                       difference->has_same_rows ? ROWS_FOR_EACH : "",
-                       field[0] == '\0' ? "the number of rows" : field,
-                       output);
+        report_place(to, difference);
         return;
     case DIFFERENCE_NONE:
-    case DIFFERENCE_FOLDER:
     case DIFFERENCE_UNSTORED:
-    case DIFFERENCE_SHARED:
-    case DIFFERENCE_UNSTEADY:
     case DIFFERENCE_CONSTANT:
-    case DIFFERENCE_TYPE:
-    case DIFFERENCE_PAIR:
-    case DIFFERENCE_FORM:
     case DIFFERENCE_UNTRIED:
-    case DIFFERENCE_EXTRA:
-        break;
+        break; /* these are always questions */
     }
     UNREACHABLE();
 }

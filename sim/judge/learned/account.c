@@ -5,6 +5,12 @@
 #include "sim/judge/learned/areas.h"
 #include "sim/judge/learned/letters.h"
 
+/* Of the messages that have updated a row in a table of current state. */
+struct current_row {
+    record_id latest;
+    uint32_t delivered_at; /* the latest position */
+};
+
 struct account *account_create(const struct reference *reference, struct holdings *run)
 {
     struct account *account = text_memory(&run->pool, 1, sizeof(*account));
@@ -18,6 +24,7 @@ struct account *account_create(const struct reference *reference, struct holding
         .verdicts =
             text_memory(&run->pool, reference->totals->measure_count, sizeof(*account->verdicts)),
         .tally = {.reference = reference, .run = run},
+        .current_rows = pool_index_create(&run->pool),
     };
     return account;
 }
@@ -103,6 +110,13 @@ static bool add_copy(struct account *account, struct copy *copy)
     final_state_add_example(&account->run->pool, &account->unmarked, copy);
     if (is_repeat(copy)) {
         note_repeat(account, copy);
+    }
+    if (effect->current_place.size > 0) {
+        struct current_row *row =
+            pool_index_at(account->current_rows, copy->holding->place, sizeof(*row));
+        row->latest = copy->record > row->latest ? copy->record : row->latest;
+        row->delivered_at =
+            copy->delivered_at > row->delivered_at ? copy->delivered_at : row->delivered_at;
     }
     if (message->key == 0) {
         return false;
@@ -208,6 +222,13 @@ static bool is_met(const struct account *account, record_id record, const struct
 {
     const struct held_message *message = &account->run->messages[record];
     const struct copy *last = account_last_copy(account, record, effect);
+    if (effect->current_place.size > 0 && last == NULL) {
+        /* A later message stands for this one, whether the worker goes by their numbers or by their arrival. */
+        const struct current_row *row =
+            pool_index_find_or_null(account->current_rows, effect->current_place);
+        return row != NULL &&
+               (row->latest > record || row->delivered_at > message->first_delivered_at);
+    }
     if (effect->role != EFFECT_OWED) {
         return effect->role != EFFECT_STAGED || last != NULL;
     }
@@ -228,7 +249,7 @@ struct letters account_letters(const struct account *account, record_id record, 
                             sample_of(account, record)->message,
                             sample_of(account, record)->inputs,
                             account->reference->flags.ignore,
-                            are_strays,
+                            are_strays ? LETTERS_STRAY : LETTERS_APART,
                             NULL};
 }
 
@@ -283,6 +304,9 @@ static void update_line(struct account *account, record_id record)
         }
     }
     line->is_diverted &= account->run->messages[record].is_released;
+    line->is_waiting = line->missing_or_null != NULL &&
+                       account->run->messages[record].is_released &&
+                       letters_wait_for(&letters, line->missing_or_null);
     /* If no effect is common to its messages, any copy must do. */
     line->is_complete =
         line->missing_or_null == NULL && (owes || sample_needs_no_row(sample) ||
@@ -358,6 +382,12 @@ bool account_is_stored(struct account *account, record_id record)
            (message->deliveries > 0 && !account->is_behind[message->sample]);
 }
 
+bool account_is_waiting(struct account *account, record_id record)
+{
+    account_update(account);
+    return account->lines[record].is_waiting;
+}
+
 bool account_is_ordinary(const struct account *account, record_id record)
 {
     const struct held_message *message = &account->run->messages[record];
@@ -395,8 +425,9 @@ bool account_is_plain(const struct account *account)
     for (record_id id = 1; is && id <= account->run->message_count; id++) {
         const struct held_message *message = &account->run->messages[id];
         is = message->deliveries == 0 ||
-             (message->is_released && !account->lines[id].is_skipped && !message->is_malformed &&
-              !message->is_rejected && !account->lines[id].is_dead_letter);
+             (message->is_released && !account->lines[id].is_waiting &&
+              !account->lines[id].is_skipped && !message->is_malformed && !message->is_rejected &&
+              !account->lines[id].is_dead_letter);
     }
     return is;
 }
@@ -406,7 +437,8 @@ bool account_is_settled(const struct account *account)
     bool is = true;
     for (record_id id = 1; is && id <= account->run->message_count; id++) {
         const struct held_message *message = &account->run->messages[id];
-        is = message->deliveries == 0 || message->is_released || message->is_malformed;
+        is = message->deliveries == 0 || (message->is_released && !account->lines[id].is_waiting) ||
+             message->is_malformed;
     }
     return is;
 }

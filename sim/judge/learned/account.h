@@ -15,6 +15,7 @@ struct account_line {
     bool is_dead_letter; /* it has a complete one, or one that makes up for an effect */
     bool is_diverted; /* the source has let it go, and that letter is all there is of an effect */
     bool is_in_declared_place; /* the places that --dead-letters names have enough of it */
+    bool is_waiting;           /* what it lacks is still in the worker's own outbox or inbox */
     bool is_skipped;           /* in favour of a later message of its key */
     /* The last write that made a further copy of an effect. */
     const struct copy *repeat_or_null;
@@ -36,6 +37,7 @@ struct account {
     enum tally_verdict *verdicts;
     /* private */
     struct tally tally;
+    struct pool_index *current_rows; /* struct current_row, by place */
     bool is_short[WORKER_SAMPLES_MAX];
     bool is_behind[WORKER_SAMPLES_MAX];
 };
@@ -50,6 +52,9 @@ void account_update(struct account *account);
 
 /* As audit_is_stored. */
 bool account_is_stored(struct account *account, record_id record);
+
+/* As audit_is_waiting. */
+bool account_is_waiting(struct account *account, record_id record);
 
 /* Whether no later delivery will change a row that is there, and its message is a good one. */
 bool account_is_final(const struct account *account, const struct copy *row);

@@ -3,6 +3,7 @@
 #include "scenarios/read/workers/markers.h"
 #include "sim/core/ledger/oracle_ledger.h"
 #include "sim/core/outputs.h"
+#include "sim/core/run.h"
 #include "sim/judge/contents/reading.h"
 #include "sim/judge/learned/violations.h"
 
@@ -48,6 +49,23 @@ static bool is_failure(struct auditor *auditor, const struct journal_entry *entr
            entry->kind == WIRE_EXPIRED || (entry->kind == WIRE_ANSWERED && entry->code != PORT_OK);
 }
 
+static void see_times(const struct auditor *auditor, record_id record)
+{
+    const struct feed *feed = feed_of(auditor->world);
+    if (auditor->terms->input.has_joins) {
+        return; /* the rows of a join share some of their times */
+    }
+    int64_t *times_ms = auditor->run->messages[record].times_ms;
+    const nanos published =
+        CLOCK_BASE + feed_envelope_of(feed, record).time_shift + feed_event_time(feed, record);
+    times_ms[MESSAGE_PUBLISHED] = (int64_t)(published / NANOS_PER_MS);
+    if (auditor->terms->input.times.count > 0) {
+        const nanos stamped =
+            worker_input_time(feed_plan(feed), &run_config_of(auditor->world)->job, record);
+        times_ms[MESSAGE_STAMPED] = (int64_t)(stamped / NANOS_PER_MS);
+    }
+}
+
 static void see_entry(void *context, const struct journal_entry *entry, uint32_t position)
 {
     struct auditor *auditor = context;
@@ -57,7 +75,8 @@ static void see_entry(void *context, const struct journal_entry *entry, uint32_t
     if (entry->kind == HOST_RECORD || entry->kind == HOST_ACKNOWLEDGED) {
         struct held_message *message = &auditor->run->messages[entry->record];
         if (entry->kind == HOST_RECORD) {
-            holdings_see_delivery(auditor->run, entry->record, position);
+            holdings_see_delivery(auditor->run, entry->record, position, world_now(auditor->world));
+            see_times(auditor, entry->record);
         } else {
             message->is_disposed =
                 entry->code == FEED_FILTERED || entry->code == FEED_DEAD_LETTERED;
@@ -176,6 +195,11 @@ static bool is_stored(struct audit *audit, record_id record)
                : message->deliveries > 0 && message->delivered_at < auditor->last_write;
 }
 
+static bool is_waiting(struct audit *audit, record_id record)
+{
+    return account_is_waiting(auditor_of(audit)->account_or_null, record);
+}
+
 /* An entry keeps its record if it is about an effect, so that a report can follow the message. */
 static bool classify(struct audit *audit, struct journal_entry *entry)
 {
@@ -256,8 +280,15 @@ struct holdings *auditor_attach(struct world *world,
                                 const struct worker_terms *terms,
                                 const struct twins *twins_or_null)
 {
-    static const struct audit_type type = {
-        content_of, see_effect, see_change, is_stored, classify, copies, report_missing, report};
+    static const struct audit_type type = {content_of,
+                                           see_effect,
+                                           see_change,
+                                           is_stored,
+                                           is_waiting,
+                                           classify,
+                                           copies,
+                                           report_missing,
+                                           report};
     const struct source_log *log = feed_log(feed_of(world));
     struct holdings *run = holdings_create(log->record_count);
     struct auditor *auditor = text_memory(&run->pool, 1, sizeof(*auditor));

@@ -18,8 +18,8 @@ struct audit_note {
 };
 
 struct audit_remarks {
-    const struct audit_note *notes; /* what the guarantee allows, but the user should know */
-    const char *question_or_null;   /* what only the user can decide */
+    const struct audit_note *notes;    /* what is harmless, but the user may want to know */
+    struct report_question *questions; /* beside those of the final comparison */
     bool has_judged_values;
     bool awaits_twin; /* so the values are not yet judged in full */
     /* The stored and the expected row behind the finding of the final comparison. It is valid until the next

@@ -180,7 +180,8 @@ static enum field_rule final_rule(const struct reference *reference,
                                   struct part message)
 {
     const struct part_field *field = &effect->fields[index];
-    if (effect->is_deletion || names_list_field(reference->flags.ignore, field->name)) {
+    if (effect->is_deletion ||
+        reference_ignores(reference, effect->kind->family->name, field->name)) {
         return FIELD_MASKED;
     }
     if (field_varies(effect->rules[index])) {

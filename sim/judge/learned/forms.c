@@ -10,6 +10,7 @@
 #include <string.h>
 
 #define MICROS_PER_SECOND INT64_C(1000000)
+#define MILLIS_PER_SECOND INT64_C(1000)
 #define TIME_MARGIN_S                                                                              \
     120 /* for rounding to minutes, and for the duration of a run without faults */
 #define SECONDS_PER_DAY INT64_C(86400)
@@ -54,17 +55,31 @@ static enum text_form text_form_of(const struct part_field *field_or_null, bool 
 /* --- times ------------------------------------------------------------------------------------- */
 
 /* As text, or in seconds, milliseconds, microseconds or nanoseconds since 1970. */
-static bool parse_seconds(struct bytes text, int64_t *seconds)
+static bool parse_millis(struct bytes text, int64_t *millis)
 {
     struct bytes rest = text;
     const struct bytes whole = words_split(&rest, '.');
     if (whole.size >= TIME_SIZE && (whole.size - TIME_SIZE) % 3 == 0 &&
-        part_number((struct bytes){whole.data, TIME_SIZE}, seconds)) {
-        *seconds /= PART_ONE;
+        part_number((struct bytes){whole.data, TIME_SIZE}, millis)) {
+        const struct bytes fraction =
+            whole.size > TIME_SIZE ? (struct bytes){whole.data + TIME_SIZE, 3} : rest;
+        *millis /= PART_ONE;
+        for (size_t at = 0; at < 3; at++) {
+            *millis =
+                10 * *millis +
+                (at < fraction.size && isdigit(fraction.data[at]) ? fraction.data[at] - '0' : 0);
+        }
         return true;
     }
-    const bool is_time = times_parse_timestamp(text, seconds);
-    *seconds /= MICROS_PER_SECOND;
+    const bool is_time = times_parse_timestamp(text, millis);
+    *millis /= MICROS_PER_SECOND / MILLIS_PER_SECOND;
+    return is_time;
+}
+
+static bool parse_seconds(struct bytes text, int64_t *seconds)
+{
+    const bool is_time = parse_millis(text, seconds);
+    *seconds /= MILLIS_PER_SECOND;
     return is_time;
 }
 
@@ -181,9 +196,25 @@ has_words_in_order(const struct copy *row, uint32_t index, const struct part_fie
     return true;
 }
 
+/* How far a time lies ahead of one of its message; false if either is lacking. */
 static bool
-has_time(const struct field_form *form, const struct holding *holding, struct bytes text)
+offset_from(enum message_time origin, const struct copy *row, struct bytes text, int64_t *offset_ms)
 {
+    const int64_t own = row->message_or_null->times_ms[origin];
+    const bool is_time = parse_millis(text, offset_ms);
+    *offset_ms -= own;
+    return is_time && own != 0;
+}
+
+static bool has_time(const struct field_form *form, const struct copy *row, struct bytes text)
+{
+    const struct holding *holding = row->holding;
+    int64_t offset_ms = 0;
+    if (form->own_time.is_known && !row->is_shared) {
+        return offset_from(form->own_time.origin, row, text, &offset_ms) &&
+               offset_ms >= form->own_time.least_ms && offset_ms <= form->own_time.most_ms &&
+               (form->time_format == 0 || form->time_format == format_of(text));
+    }
     int64_t seconds = 0;
     if (form->offsets.is_known) {
         return parse_seconds(text, &seconds) && is_in_time(form->offsets, holding, seconds) &&
@@ -206,7 +237,7 @@ bool forms_fit(const struct copy *row, uint64_t field_id)
         return form->text == FORM_ANY;
     }
     /* An id without padding is sometimes a little shorter. */
-    return text_form_of(found, false) >= form->text && has_time(form, row->holding, found->text) &&
+    return text_form_of(found, false) >= form->text && has_time(form, row, found->text) &&
            (!form->is_unique || 4 * found->text.size >= 3 * form->least_size) &&
            (row->is_shared ||
             ((form->word_count == 0 || count_words(row->part, found) == form->word_count) &&
@@ -391,5 +422,71 @@ void forms_learn(const struct reference *reference,
         effect->forms[i].is_unique = effect->forms[i].is_unique && count >= UNIQUE_ROWS_MIN &&
                                      !forms_is_shared(trial, effect, id) &&
                                      !forms_is_shared(reference->twin, effect, id);
+    }
+}
+
+/* A time in whole seconds lies less than one behind. */
+static void see_own_times(struct own_time *time,
+                          const struct final_state *state,
+                          const struct effect *effect,
+                          uint32_t field)
+{
+    uint32_t count = 0;
+    for (record_id id = 1; time->is_known && id <= state->run->message_count; id++) {
+        const struct copy *row = final_state_row(state, id, effect);
+        if (row == NULL) {
+            continue;
+        }
+        const struct part_field *found =
+            part_find_or_null(row->part, effect->fields[field].id, field);
+        int64_t offset_ms = 0;
+        time->is_known = found != NULL && offset_from(time->origin, row, found->text, &offset_ms);
+        time->least_ms = offset_ms < time->least_ms ? offset_ms : time->least_ms;
+        time->most_ms = offset_ms > time->most_ms ? offset_ms : time->most_ms;
+        count++;
+    }
+    time->is_known =
+        time->is_known && count >= 2 && time->most_ms - time->least_ms < MILLIS_PER_SECOND;
+}
+
+/* A worker that is prompt reads a clock which shows the time of its message. Only older messages tell them apart. */
+static struct own_time own_time_of(const struct reference *reference,
+                                   const struct final_state *trial,
+                                   const struct effect *effect,
+                                   uint32_t field,
+                                   struct study *study)
+{
+    for (enum message_time origin = 0; origin < MESSAGE_TIME_COUNT; origin++) {
+        struct own_time time = {true, origin, INT64_MAX, INT64_MIN};
+        see_own_times(&time, trial, effect, field);
+        see_own_times(&time, reference->twin, effect, field);
+        struct holdings *aged = time.is_known ? study_once(study, EXPERIMENT_AGED) : NULL;
+        if (aged == NULL) {
+            continue;
+        }
+        see_own_times(&time, final_state_read(reference, aged), effect, field);
+        /* Pub/Sub's publish time is sometimes a whole second, which the rows so far may not have shown. A time in
+         * floating point may be rounded either way. */
+        const bool is_exact = time.most_ms - time.least_ms <= 1 &&
+                              (reference->has_offsets || origin == MESSAGE_STAMPED);
+        const int64_t margin_ms = is_exact ? 1 : MILLIS_PER_SECOND;
+        if (time.is_known) {
+            return (struct own_time){
+                true, origin, time.least_ms - margin_ms, time.most_ms + margin_ms};
+        }
+    }
+    return (struct own_time){0};
+}
+
+void forms_learn_own_times(const struct reference *reference,
+                           const struct final_state *trial,
+                           struct effect *effect,
+                           struct study *study)
+{
+    for (uint32_t i = 0; i < effect->field_count; i++) {
+        if (effect->forms[i].offsets.is_known && effect->role == EFFECT_OWED &&
+            effect->multiple == 1) {
+            effect->forms[i].own_time = own_time_of(reference, trial, effect, i, study);
+        }
     }
 }

@@ -1,17 +1,24 @@
 /* What the values of a field have in common, although they vary without faults.
  *
  * No twin has the same time or random id as the run, so equality cannot judge them. What every run without faults
- * agrees in is still owed. A value that breaks that is an assumption and no finding, because a few rows may
- * agree by chance. */
+ * agrees in is still owed. A few rows may agree by chance, so further twins must confirm it
+ * before a value that breaks it is a finding. */
 #ifndef SIM_JUDGE_LEARNED_FORMS_H
 #define SIM_JUDGE_LEARNED_FORMS_H
 
 #include "sim/judge/final/state.h"
+#include "sim/judge/learned/study.h"
 
 /* Give an effect the forms of its fields and of its cell's timestamp. The reference must have its twin. */
 void forms_learn(const struct reference *reference,
                  const struct final_state *trial,
                  struct effect *effect);
+
+/* Then find the times that follow their message, and not the clock. */
+void forms_learn_own_times(const struct reference *reference,
+                           const struct final_state *trial,
+                           struct effect *effect,
+                           struct study *study);
 
 /* Whether a row has a field of its effect in the form that it always has without faults. */
 bool forms_fit(const struct copy *row, uint64_t field_id);

@@ -1,7 +1,6 @@
 #include "sim/judge/learned/inference.h"
 
 #include "scenarios/read/workers/markers.h"
-#include "sim/judge/contents/names.h"
 #include "sim/judge/learned/areas.h"
 #include "sim/judge/learned/fields.h"
 #include "sim/os/words.h"
@@ -15,6 +14,7 @@ struct effect_evidence {
     uint32_t overwritten;              /* by another key */
     uint32_t superseded;               /* it was deleted when a later message of the key had come */
     bool is_read_by_job;
+    bool outlives_release;  /* of its message, and another effect came even later */
     bool has_passing_place; /* it was overwritten in a place that the other run did not use */
     const struct held_message *claimed_by;
 };
@@ -103,6 +103,8 @@ static void add_message(struct witness witness)
 {
     struct copy *list = copies_of(witness, witness.record);
     struct reference_sample *sample = sample_of(witness, witness.record);
+    const struct held_message *message = message_of(witness, witness.record);
+    sample->is_turned_away |= message->is_disposed && message->deliveries == 0;
     for (struct copy *copy = list; copy != NULL; copy = copy->next) {
         if (copy->effect_or_null == NULL && !is_carried_on(list, copy)) {
             struct effect *effect = copy->effect_or_null = effect_for(witness, copy);
@@ -189,11 +191,17 @@ static void see_fate(struct witness witness, const struct copy *copy)
     const struct copy *list = copies_of(witness, witness.record);
     struct effect_kind *kind = copy->effect_or_null->kind;
     struct effect_evidence *evidence = copy->effect_or_null->evidence;
+    const struct held_message *message = message_of(witness, witness.record);
     bool is_outlived = false;
     for (const struct copy *other = list; other != NULL; other = other->next) {
         is_outlived |=
             !other->holding->is_gone || (other->holding->removed_at > holding->removed_at &&
                                          other->holding->removed_by != holding->removed_by);
+        evidence->outlives_release |= message->is_released &&
+                                      holding->written_at < message->released_at &&
+                                      message->released_at < other->holding->written_at &&
+                                      other->holding->written_at <= holding->removed_at &&
+                                      other->holding != holding->replaced_by_or_null;
         evidence->is_read_by_job |=
             other->holding->is_of_job && other->holding->written_at > holding->written_at &&
             strcmp(other->holding->output, holding->output) != 0 &&
@@ -292,7 +300,7 @@ static enum effect_role role_of(const struct reference *reference, const struct 
 {
     const struct effect_evidence *evidence = effect->evidence;
     if (effect->kind->family->is_ignored ||
-        names_list_field(reference->flags.ignore, effect->kind->column)) {
+        reference_ignores(reference, effect->kind->family->name, effect->kind->column)) {
         return EFFECT_IGNORED;
     }
     if (2 * evidence->passed_on > times_seen(effect) &&
@@ -342,6 +350,8 @@ static void settle_sample(const struct reference *reference, struct reference_sa
         effect->is_in_both_runs =
             effect->evidence->seen[SURVEY_TRIAL] > 0 && effect->evidence->seen[SURVEY_UNLIKE] > 0;
         effect->is_stage = effect->evidence->is_read_by_job && effect->role != EFFECT_OWED;
+        effect->is_outbox = effect->role == EFFECT_TEMPORARY && effect->evidence->outlives_release;
+        effect->kind->has_outbox |= effect->is_outbox;
         effect->kind->may_be_summary |= effect->role == EFFECT_OWED &&
                                         effect->evidence->absent > 0 && has_varying_number(effect);
         effect->kind->is_versioned |=
@@ -432,13 +442,7 @@ void inference_finish(struct reference *reference)
     for (uint32_t i = 0; i < reference->sample_count; i++) {
         finish_sample(&reference->samples[i]);
     }
-    bool has_versions = false;
-    for (const struct effect_kind *kind = reference->kinds; kind != NULL; kind = kind->next) {
-        has_versions |= kind->is_versioned;
-    }
-    /* Beside a table of latest versions, another is a history, which must have them all. */
     for (struct effect_kind *kind = reference->kinds; kind != NULL; kind = kind->next) {
-        kind->is_versioned |= reference->flags.requires_latest && !has_versions;
         kind->is_versioned &= !reference->flags.requires_every_version;
     }
 }

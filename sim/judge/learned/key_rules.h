@@ -4,6 +4,11 @@
 
 #include "sim/judge/learned/violations.h"
 
+/* Find the tables of current state, and the logs that keep an order. The reference must have its twin. */
+void key_rules_learn(struct reference *reference,
+                     const struct final_state *trial,
+                     struct study *study);
+
 void key_rules_judge_order(struct violations to);
 void key_rules_judge_latest(struct violations to);
 

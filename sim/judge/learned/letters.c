@@ -11,11 +11,27 @@
 #include <stdlib.h>
 #include <string.h>
 
+/* A worker that keeps the rows of its outbox completes each one, as with the time of its publication. */
+static bool is_pending(const struct copy *copy)
+{
+    const struct effect *effect = copy->effect_or_null;
+    if (effect == NULL || !effect->kind->has_outbox) {
+        return false;
+    }
+    bool is = effect->role == EFFECT_TEMPORARY;
+    for (uint32_t i = 0; !is && i < effect->field_count; i++) {
+        is = effect->forms[i].text != FORM_ANY &&
+             part_find_or_null(copy->part, effect->fields[i].id, i) == NULL;
+    }
+    return is;
+}
+
 bool letters_include(const struct letters *letters, const struct copy *copy)
 {
+    const enum placement wanted =
+        letters->choice == LETTERS_STRAY ? PLACEMENT_STRAY : PLACEMENT_LETTER;
     return !copy->holding->is_gone &&
-           (letters->are_strays ? copy->placement == PLACEMENT_STRAY
-                                : copy->placement == PLACEMENT_LETTER) &&
+           (letters->choice == LETTERS_PENDING ? is_pending(copy) : copy->placement == wanted) &&
            (letters->declared_by_or_null == NULL ||
             areas_are_for_letters(letters->declared_by_or_null, copy->holding));
 }
@@ -155,6 +171,24 @@ bool letters_make_up_for(const struct letters *letters, const struct effect *eff
     }
     const bool has_effect = effect_or_null != NULL && letters_have_effect(letters, effect_or_null);
     return has_effect || letters_lack(letters) == NULL;
+}
+
+bool letters_wait_for(const struct letters *letters, const struct effect *effect)
+{
+    struct letters pending = *letters;
+    pending.choice = LETTERS_PENDING;
+    if (!letters_make_up_for(&pending, effect)) {
+        return false;
+    }
+    bool has_more = letters_lack(&pending) == NULL;
+    for (uint32_t i = 0; !has_more && i < effect->field_count; i++) {
+        const struct bytes text = effect->fields[i].text;
+        has_more = effect->fields[i].word == 0 && !field_varies(effect->rules[i]) &&
+                   !part_is_packaging(effect->fields[i].name) && text.size > 0 &&
+                   words_find(text, BYTES_LITERAL(MARKER_PLACE), 0) == text.size &&
+                   letters_have(&pending, text);
+    }
+    return has_more;
 }
 
 /* --- learning ---------------------------------------------------------------------------------- */

@@ -1,7 +1,5 @@
 #include "sim/judge/learned/links.h"
 
-#include "sim/judge/contents/names.h"
-
 #include <string.h>
 
 #define RANDOM_SIZE_MIN 8u /* shorter texts may be equal by chance */
@@ -179,7 +177,7 @@ static void link_effect(const struct lesson *lesson)
     for (uint32_t i = 0; row != NULL && i < effect->field_count; i++) {
         const struct part_field *own = part_find_or_null(row->part, effect->fields[i].id, i);
         if (own == NULL || own->word != 0 || effect->rules[i] == FIELD_DERIVED ||
-            names_list_field(lesson->reference->flags.ignore, own->name)) {
+            reference_ignores(lesson->reference, effect->kind->family->name, own->name)) {
             continue;
         }
         const struct copy *parent = twin->unmarked;

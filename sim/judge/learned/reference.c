@@ -18,6 +18,19 @@ const char *reference_short_name(const char *output)
     return strrchr(output, '/') == NULL ? output : strrchr(output, '/') + 1;
 }
 
+bool reference_ignores(const struct reference *reference, const char *output, const char *field)
+{
+    const char *list = reference->flags.ignore;
+    if (list == NULL || strchr(list, '.') == NULL) {
+        return names_list_field(list, field);
+    }
+    struct text_pool scratch = {0};
+    const bool does =
+        names_list_field(list, text_format(&scratch, "%s.%s", reference_short_name(output), field));
+    text_pool_fini(&scratch);
+    return does;
+}
+
 bool reference_is_for_letters(const struct reference *reference, const char *output)
 {
     return names_list_resource(reference->flags.dead_letters, output);
@@ -111,6 +124,7 @@ struct copy *reference_copies(const struct reference *reference,
                           .is_shared = owners.size > sizeof(*owner),
                           .shape = digest_fold(where, digest_bytes(bytes_of_text(owner->field)))};
         copy->record = entities_author(reference, holdings, copy);
+        copy->message_or_null = &holdings->messages[copy->record];
         list = copy;
     }
     buffer_fini(&owners);

@@ -4,6 +4,7 @@
 
 #include "scenarios/read/workers/terms.h"
 #include "sim/judge/contents/holdings.h"
+#include "sim/os/questions.h"
 
 #define SHARD_NAME    "@shard"    /* in a flag: which of several like places a row is in */
 #define UNSTORED_NAME "@unstored" /* likewise: the messages that lack an effect without faults */
@@ -17,7 +18,6 @@ struct reference_flags {
     const char
         *at_least_once; /* the outputs of a job to which `forbids_duplicates` does not apply */
     bool requires_order;
-    bool requires_latest;
     bool requires_every_version;
     bool forbids_duplicates;
     bool keeps_state; /* so a result may stand for several messages */
@@ -72,6 +72,14 @@ struct time_offsets {
     int64_t most_s;
 };
 
+/* A time that is not read from the clock, but is one of the times of its message, perhaps moved by a constant. */
+struct own_time {
+    bool is_known;
+    enum message_time origin;
+    int64_t least_ms; /* ahead of that */
+    int64_t most_ms;
+};
+
 /* What all values of a field that varies have in common; see forms.h. */
 struct field_form {
     enum text_form text;
@@ -82,6 +90,7 @@ struct field_form {
     size_t least_size;   /* of such an id */
     uint32_t word_count; /* or 0, if that varies */
     struct time_offsets offsets;
+    struct own_time own_time;
     uint64_t time_format;     /* a digest of its unit and punctuation; 0 if they vary */
     struct time_offsets date; /* the first one in its text */
 };
@@ -116,6 +125,8 @@ struct effect_kind {
     bool may_be_summary; /* some messages have no row, and a number in the rows varies */
     bool is_owed;        /* for some sample */
     bool has_examples;   /* likewise */
+    bool has_outbox;     /* likewise */
+    bool keeps_order; /* it is a log that has the messages of a key in their order without faults */
 };
 
 /* How much of the name of its area all copies of an effect have in common; see areas.h. */
@@ -156,6 +167,9 @@ struct effect {
     bool is_in_both_runs; /* of the survey, so its constants follow neither the clock nor batches */
     bool is_receipt;      /* it has only the id of a message whose data is elsewhere */
     bool is_stage;        /* on the way to a table, whatever its role */
+    bool is_outbox; /* it is temporary, and the worker may pass it on after the acknowledgement */
+    struct bytes
+        current_place; /* of EFFECT_SHARED: the row of a table of current state that it updates; or empty */
     bool has_shard_by_message; /* each message always goes to the same one of several areas */
     bool has_count_by_message; /* not every message has just one, but each always has as many */
     bool has_fixed_timestamp;  /* of a cell */
@@ -179,10 +193,11 @@ struct reference_sample {
     struct effect *effects;
     const struct tie *ties;
     uint32_t follows; /* the entity of the sample so many before it; 0: it has its own */
-    const struct signature *signatures;        /* of a follower */
-    bool is_stored;                            /* it has a copy in an output that is judged */
-    bool is_counted;                           /* it adds to a total */
-    bool has_selection;                        /* among its effects */
+    const struct signature *signatures; /* of a follower */
+    bool is_stored;                     /* it has a copy in an output that is judged */
+    bool is_turned_away;                /* by a filter of the source, so the worker never gets it */
+    bool is_counted;                    /* it adds to a total */
+    bool has_selection;                 /* among its effects */
     const struct effect_kind *deletes_or_null; /* of the earlier messages of its key */
 };
 
@@ -208,6 +223,7 @@ struct reference {
     struct pool_index
         *borrowed; /* names of fields with another message's marker, such as a batch's id */
     struct totals *totals;
+    struct report_question *questions; /* that the runs without faults raise */
 };
 
 enum placement {
@@ -224,6 +240,7 @@ struct copy {
     uint32_t part_index;
     struct part part; /* with "{n}" for the marker */
     record_id record;
+    const struct held_message *message_or_null;
     bool is_shared; /* with other messages */
     bool
         is_example; /* among the rows that name no message, it stands for one of SELECTION_OF_EXAMPLES */
@@ -268,6 +285,16 @@ uint32_t effect_distance(const struct effect *effect, struct part part);
 
 /* Whether a part has the value of one field of the effect. */
 bool effect_agrees(const struct effect *effect, uint32_t field, struct part part);
+
+/* Whether --ignore names a field, alone or as OUTPUT.FIELD. */
+bool reference_ignores(const struct reference *reference, const char *output, const char *field);
+
+/* Whether a twin can repeat the deliveries of a run. A job's restore takes back what it has done with its records,
+ * and a real clock allows no twins. */
+static inline bool reference_has_deliveries_twins(const struct reference *reference)
+{
+    return !reference->flags.keeps_state && !reference->has_real_clock;
+}
 
 /* Whether the user says that an output takes dead letters. */
 bool reference_is_for_letters(const struct reference *reference, const char *output);

@@ -134,7 +134,8 @@ static enum selection selection_of(const struct subject *subject)
     if (subject->reference->has_real_clock || names_list_field(flags->compare, UNSTORED_NAME)) {
         return SELECTION_NONE;
     }
-    const bool is_declared = names_list_field(flags->ignore, UNSTORED_NAME);
+    const bool is_declared =
+        reference_ignores(subject->reference, subject->effect->kind->family->name, UNSTORED_NAME);
     bool is_lacked = false;
     bool is_lacked_by_most = false;
     for (uint32_t i = 0; i < SURVEY_PAIR; i++) {

@@ -8,7 +8,7 @@
  *   - The program is a Flink job, whose windows and timers group messages.
  *   - The user says so.
  *
- * The second and the third are assumptions of the verdict. */
+ * The second and the third raise a question. */
 #ifndef SIM_JUDGE_LEARNED_SELECTION_H
 #define SIM_JUDGE_LEARNED_SELECTION_H
 

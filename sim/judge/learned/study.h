@@ -9,6 +9,7 @@ enum experiment_kind {
     /* More messages, with another clock, random numbers, latency, batches, partitions and offsets. */
     EXPERIMENT_UNLIKE,
     EXPERIMENT_SHIFTED, /* the same messages and batches; another clock, random numbers and offsets */
+    EXPERIMENT_AGED, /* the same messages and batches; each has older times than the next, and than the clock */
     EXPERIMENT_REBATCHED, /* the same messages, in other batches and partitions */
     EXPERIMENT_ALONE,     /* one at a time, of only some samples */
     EXPERIMENT_VARIANTS,  /* one at a time, with other values than their samples */

@@ -1,6 +1,5 @@
 #include "sim/judge/learned/ties.h"
 
-#include "sim/judge/contents/names.h"
 #include "sim/os/words.h"
 
 #include <ctype.h>
@@ -199,7 +198,7 @@ may_be_tied(const struct reference *reference, const struct effect *effect, uint
     return effect->role == EFFECT_OWED && effect->multiple == 1 &&
            effect->rules[field] == FIELD_MASKED &&
            (own->word == 0 || own->text.size >= TELLING_SIZE) &&
-           !names_list_field(reference->flags.ignore, own->name);
+           !reference_ignores(reference, effect->kind->family->name, own->name);
 }
 
 static void tie_field(struct reference *reference,

@@ -16,7 +16,7 @@ struct tie {
     struct tie_end holder; /* a whole field that has it */
     /* The effect that was always written last, or NULL. */
     const struct effect *later_or_null;
-    bool is_time; /* a second attempt lawfully has another, so a difference is only a note */
+    bool is_time; /* a second attempt lawfully has another, so a difference is no harm */
 };
 
 void ties_learn(struct reference *reference, const struct survey *survey);

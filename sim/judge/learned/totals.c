@@ -83,7 +83,7 @@ bool totals_have_sum(const struct totals *totals,
 static bool is_exempt(const struct reference *reference, const struct measure *measure)
 {
     return names_list_resource(reference->flags.ignore, measure->family->name) ||
-           names_list_field(reference->flags.ignore, measure->field);
+           reference_ignores(reference, measure->family->name, measure->field);
 }
 
 static struct measure *measure_in_group(struct tally *tally,
@@ -526,6 +526,7 @@ static void finish(struct reference *reference, const struct survey *survey)
         for (uint32_t i = 0; measure->is_total && i < reference->sample_count; i++) {
             reference->samples[i].is_counted |= measure->weights[i] != 0;
         }
+        measure->is_added_up = measure->steps > 0 || measure->keeps_growing;
         if (measure->is_total && measure->sum_or_null != NULL) {
             measure->sum_or_null->has_totals_by_place = true;
         }

@@ -27,6 +27,7 @@ struct measure {
     bool is_total;
     bool is_bookkeeping;     /* it follows offsets or batches, or the user ignores it */
     bool may_count_attempts; /* of a total: each delivery adds one, whatever its message has */
+    bool is_added_up;        /* of a sum: a row has the amounts of several messages */
     bool keeps_growing;      /* in one place, as a counter does */
     int64_t weights[WORKER_SAMPLES_MAX]; /* in millionths */
     bool has_totals_by_place;            /* of a sum */

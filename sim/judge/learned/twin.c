@@ -1,6 +1,5 @@
 #include "sim/judge/learned/twin.h"
 
-#include "sim/judge/contents/names.h"
 #include "sim/judge/learned/forms.h"
 #include "sim/judge/learned/survey.h"
 
@@ -223,7 +222,8 @@ void twin_learn(struct reference *reference, struct holdings *trial, struct stud
             for (uint32_t k = 0; is_single && k < effect->field_count; k++) {
                 const struct subject subject = {&twins, i, effect, k};
                 if (effect->rules[k] == FIELD_MASKED &&
-                    !names_list_field(reference->flags.ignore, effect->fields[k].name)) {
+                    !reference_ignores(
+                        reference, effect->kind->family->name, effect->fields[k].name)) {
                     effect->rules[k] = rule_of(subject);
                     effect->kind->has_cumulative_field |= effect->rules[k] == FIELD_CUMULATIVE;
                 }
@@ -248,7 +248,8 @@ see_rows(const struct reference *reference, const struct final_state *trial, str
                                     (effect->role == EFFECT_OWED && effect->multiple > 1));
     effect->has_fixed_timestamp = effect->kind->column[0] != '\0' && effect->is_in_both_runs;
     effect->has_shard_by_message =
-        effect->area.rule != AREA_EXACT && !names_list_field(reference->flags.ignore, SHARD_NAME);
+        effect->area.rule != AREA_EXACT &&
+        !reference_ignores(reference, effect->kind->family->name, SHARD_NAME);
     for (record_id id = 1; id <= reference->twin->run->message_count; id++) {
         const struct copy *rows[ARRAY_COUNT(states)];
         for (size_t i = 0; i < ARRAY_COUNT(states); i++) {
@@ -300,6 +301,7 @@ void twin_keep(struct reference *reference, const struct final_state *trial, str
              effect = effect->next) {
             see_rows(reference, trial, effect);
             forms_learn(reference, trial, effect);
+            forms_learn_own_times(reference, trial, effect, study);
         }
     }
 }

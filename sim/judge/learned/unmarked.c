@@ -25,7 +25,6 @@ struct projection {
 
 struct row_set {
     uint64_t digest; /* in which the order of the rows does not show */
-    uint32_t row_count;
     uint32_t distinct_count;
 };
 
@@ -74,7 +73,6 @@ static struct row_set set_of(struct projection projection, const struct final_st
         bool *is_seen = pool_index_at(
             seen, (struct bytes){(const uint8_t *)&digest, sizeof(digest)}, sizeof(bool));
         set.digest += *is_seen && !projection.counts_copies ? 0 : digest_mix(digest);
-        set.row_count++;
         set.distinct_count += !*is_seen;
         *is_seen = true;
     }
@@ -119,7 +117,7 @@ const struct part_field *unmarked_new_field(const struct reference *reference,
         const struct part_field *field = &row->part.fields[i];
         if (field->word == 0 &&
             pool_index_find_or_null(place->columns_or_null, key_of(field)) == NULL &&
-            !names_list_field(reference->flags.ignore, field->name)) {
+            !reference_ignores(reference, row->holding->output, field->name)) {
             return field;
         }
     }
@@ -196,47 +194,90 @@ bool unmarked_needs_twin(const struct reference *reference,
              are_equal(projection_of(reference, place, state->run), state, reference->twin));
 }
 
-/* The feed publishes spare messages only to a worker that seems to wait for them. */
-static bool have_same_input(const struct holdings *one, const struct holdings *other)
+bool unmarked_is_required(const struct reference *reference, const struct copy *row)
 {
-    bool have = one->message_count == other->message_count;
-    for (record_id id = 1; have && id <= one->message_count; id++) {
-        have = (one->messages[id].deliveries > 0) == (other->messages[id].deliveries > 0);
-    }
-    return have;
+    const struct unmarked_place *place = place_or_null(reference, row);
+    CHECK(place != NULL);
+    return place->is_required;
 }
 
-bool unmarked_compare(const struct reference *reference,
-                      const struct final_state *state,
-                      const struct final_state *twin,
-                      struct difference *difference)
+/* A row of `state` that `other` lacks, or has fewer times if the projection counts copies; or NULL. */
+static const struct copy *find_surplus(struct projection projection,
+                                       const struct final_state *state,
+                                       const struct final_state *other)
 {
-    const struct unmarked_place *place = place_or_null(reference, difference->stored);
+    struct text_pool scratch = {0};
+    struct pool_index *counts = pool_index_create(&scratch);
+    const struct copy *surplus = NULL;
+    const struct final_state *const states[] = {other, state};
+    for (size_t i = 0; i < ARRAY_COUNT(states); i++) {
+        for (const struct copy *row = states[i]->unmarked; row != NULL && surplus == NULL;
+             row = row->next) {
+            const uint64_t digest = is_in(projection, row) ? digest_of(projection, row) : 0;
+            uint32_t *count = pool_index_at(
+                counts, (struct bytes){(const uint8_t *)&digest, sizeof(digest)}, sizeof(*count));
+            if (i == 0) {
+                ++*count;
+            } else if (*count > 0) {
+                *count -= projection.counts_copies;
+            } else if (digest != 0) {
+                surplus = row;
+            }
+        }
+    }
+    text_pool_fini(&scratch);
+    return surplus;
+}
+
+/* The fields may be right one by one, and in the wrong rows. Then it is one in which the two rows differ. */
+static struct part_field first_other_field(struct projection all,
+                                           const struct final_state *state,
+                                           const struct final_state *twin,
+                                           struct unmarked_gap gap)
+{
+    const struct unmarked_field *of_rows = all.first;
+    for (const struct unmarked_field *field = all.first; field != NULL; field = field->next) {
+        struct projection one = all;
+        one.first = field;
+        one.end_or_null = field->next;
+        if (!are_equal(one, state, twin)) {
+            return (struct part_field){.name = field->name, .id = field->id};
+        }
+        if (gap.lacked_or_null != NULL && gap.extra_or_null != NULL &&
+            digest_of(one, gap.lacked_or_null) != digest_of(one, gap.extra_or_null)) {
+            of_rows = field;
+        }
+    }
+    return (struct part_field){.name = of_rows->name, .id = of_rows->id};
+}
+
+struct unmarked_gap unmarked_compare(const struct reference *reference,
+                                     const struct copy *row,
+                                     const struct final_state *state,
+                                     const struct final_state *twin)
+{
+    const struct unmarked_place *place = place_or_null(reference, row);
     CHECK(place != NULL);
     CHECK(place->fields != NULL);
     const struct projection all = projection_of(reference, place, state->run);
-    if (!have_same_input(state->run, twin->run)) {
-        return true;
-    }
-    /* Two alerts may be equal in all that is compared. No field is to blame for a missing one. */
-    if (place->has_examples && set_of(all, state).row_count < set_of(all, twin).row_count) {
-        return false;
-    }
-    if (are_equal(all, state, twin)) {
-        return true;
-    }
-    /* The fields may be right one by one, and in the wrong rows. */
-    struct projection one = all;
-    for (one.end_or_null = one.first->next; one.end_or_null != NULL && are_equal(one, state, twin);
-         one.end_or_null = one.first->next) {
-        one.first = one.end_or_null;
-    }
-    difference->field = (struct part_field){.name = one.first->name, .id = one.first->id};
-    difference->is_expected = true;
+    struct projection counted = all;
     struct projection distinct = all;
+    struct projection repeated = all;
+    counted.counts_copies |=
+        place->has_examples; /* two alerts may be equal in all that is compared */
     distinct.counts_copies = false;
-    difference->has_same_rows = are_equal(distinct, state, twin);
-    return false;
+    repeated.has_redelivery = false;
+    struct unmarked_gap gap = {.lacked_or_null = find_surplus(counted, twin, state),
+                               .extra_or_null = find_surplus(all, state, twin),
+                               .has_only_copies = are_equal(distinct, state, twin)};
+    gap.counts_twice = gap.has_only_copies && !are_equal(repeated, state, twin);
+    const bool has_other_value = gap.lacked_or_null != NULL && gap.extra_or_null != NULL;
+    gap.field = has_other_value ? first_other_field(all, state, twin, gap)
+                                : (struct part_field){.name = ""};
+    if (gap.counts_twice && gap.lacked_or_null == NULL && gap.extra_or_null == NULL) {
+        gap.field = first_other_field(repeated, state, twin, gap);
+    }
+    return gap;
 }
 
 /* --- lost rows --------------------------------------------------------------------------------- */
@@ -310,14 +351,21 @@ const struct copy *unmarked_find_lost(const struct account *account,
             unmarked_has_like(reference, &own, row)) {
             continue;
         }
-        for (*record = 1; *record <= account->run->message_count; ++*record) {
-            const struct held_message *message = &account->run->messages[*record];
-            if (message->is_released && account_is_ordinary(account, *record) &&
-                !account->lines[*record].is_skipped &&
-                message->first_delivered_at > account->run->failed_at &&
+        *record = 0;
+        for (record_id id = 1; id <= account->run->message_count; id++) {
+            const struct held_message *message = &account->run->messages[id];
+            const bool is_after_failures = message->first_delivered_at > account->run->failed_at;
+            if ((*record == 0 || is_after_failures) && message->is_released &&
+                account_is_ordinary(account, id) && !account->lines[id].is_skipped &&
                 is_about(place, row, reference->samples[message->sample].message)) {
-                return row;
+                *record = id;
+                if (is_after_failures) {
+                    break;
+                }
             }
+        }
+        if (*record != 0) {
+            return row;
         }
     }
     return NULL;
@@ -368,7 +416,7 @@ static void add_fields(struct lesson *lesson, struct unmarked_place *place, cons
         }
         if (*link == NULL && own->word == 0 &&
             !totals_have_sum(reference->totals, family, own->name) &&
-            !names_list_field(reference->flags.ignore, own->name)) {
+            !reference_ignores(reference, row->holding->output, own->name)) {
             *link =
                 POOL_NEW(reference->pool, struct unmarked_field, .name = own->name, .id = own->id);
         }
@@ -506,7 +554,8 @@ static void find_habits(const struct lesson *lesson, struct unmarked_place *plac
     place->constants.fields = constants;
     for (const struct part_field *field = example.fields; field < example.fields + example.count;
          field++) {
-        if (field->word == 0 && !names_list_field(reference->flags.ignore, field->name) &&
+        if (field->word == 0 &&
+            !reference_ignores(reference, place->example->holding->output, field->name) &&
             is_in_each_row(lesson, place, field, false)) {
             usual[place->usual.count++] = *field;
             if (is_compared(place, field->id) && !part_number(field->text, &(int64_t){0}) &&

@@ -5,7 +5,6 @@
 #ifndef SIM_JUDGE_LEARNED_UNMARKED_H
 #define SIM_JUDGE_LEARNED_UNMARKED_H
 
-#include "sim/judge/final/difference.h"
 #include "sim/judge/final/state.h"
 #include "sim/judge/learned/account.h"
 #include "sim/judge/learned/study.h"
@@ -64,8 +63,7 @@ bool unmarked_needs_twin(const struct reference *reference,
                          const struct final_state *state);
 
 /* A row of the shared twin that is about something that a message names, if the state has no row about that in
- * the place; or NULL. `record` gets such a message that came after the last failure. So a cache, which the next
- * message fills again, has lost nothing. */
+ * the place; or NULL. `record` gets the first such message after the last failure, or else the first of all. */
 const struct copy *unmarked_find_lost(const struct account *account,
                                       const struct unmarked_place *place,
                                       record_id *record);
@@ -80,11 +78,24 @@ uint32_t unmarked_count_subjects(const struct reference *reference,
                                  const struct final_state *state,
                                  const struct copy *row);
 
-/* Compare the place of a difference with the run's own twin. If they differ, name a field in the difference
- * and return false. */
-bool unmarked_compare(const struct reference *reference,
-                      const struct final_state *state,
-                      const struct final_state *twin,
-                      struct difference *difference);
+/* Whether --compare names a field of the place of this row. */
+bool unmarked_is_required(const struct reference *reference, const struct copy *row);
+
+/* How the rows of one place differ from a twin's. */
+struct unmarked_gap {
+    const struct copy *lacked_or_null; /* a row of the twin */
+    const struct copy *extra_or_null;
+    struct part_field
+        field;            /* that has other values; its name is empty if only whole rows differ */
+    bool has_only_copies; /* only the number of equal rows may differ */
+    bool
+        counts_twice; /* they differ in a field that a redelivery changes, which the two rows leave out */
+};
+
+/* `row` is any of the place. */
+struct unmarked_gap unmarked_compare(const struct reference *reference,
+                                     const struct copy *row,
+                                     const struct final_state *state,
+                                     const struct final_state *twin);
 
 #endif

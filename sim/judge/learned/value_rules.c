@@ -9,18 +9,22 @@
 
 #include <inttypes.h>
 
-static void ask_about_counter(struct violations to, const char *field, const char *output)
+static void ask_about_total(struct violations to, const struct measure *measure)
 {
-    violations_ask(to,
-                   text_format(violations_pool(to),
-                               "%s in %s counted a message twice; name it with --compare if it "
-                               "must be exact, or with --ignore if it counts attempts",
-                               violations_shown(to, bytes_of_text(field)),
-                               violations_name(to, output)));
+    struct text_pool *pool = violations_pool(to);
+    const struct tally_reading *reading = &to.account->readings[measure->index];
+    struct report_question question =
+        wording_ask_count(to.account, measure->family->name, measure->field);
+    const int64_t expected = reading->value < reading->least ? reading->least : reading->most;
+    question.expected = text_format(
+        pool, "%s is %s", totals_describe(pool, measure), part_number_text(pool, expected));
+    question.stored = text_format(
+        pool, "%s is %s", totals_describe(pool, measure), part_number_text(pool, reading->value));
+    violations_ask(to, question);
 }
 
 /* A row to which its message has added its amount again is a duplicate. The final comparison would call it a wrong
- * value, also under at-least-once, which allows it. */
+ * value. */
 static void judge_amounts(struct violations to, const struct copy *copy, enum audit_topic topic)
 {
     const struct effect *effect = copy->effect_or_null;
@@ -35,19 +39,18 @@ static void judge_amounts(struct violations to, const struct copy *copy, enum au
     const char *name = violations_shown(to, bytes_of_text(wanted->name));
     const bool is_exact =
         reference_forbids_duplicates(to.account->reference, effect->kind->family->name);
-    if (topic == AUDIT_EXCESSES && !is_exact) {
+    if (topic != (is_exact ? AUDIT_EXCESSES : AUDIT_VALUES)) {
         return;
     }
-    if (topic == AUDIT_VALUES && !is_exact) {
-        violations_note(to,
-                        text_format(violations_pool(to),
-                                    "%s in %s counted messages twice, which at-least-once allows",
-                                    name,
-                                    violations_name(to, effect->kind->family->name)));
-    } else if (topic == AUDIT_EXCESSES && effect->rules[i] == FIELD_CONSTANT &&
-               words_equal(wanted->text, "1")) {
-        ask_about_counter(to, wanted->name, copy->holding->output);
-    } else if (topic == AUDIT_EXCESSES) {
+    /* At-least-once allows a copy, but no reader can take one out of a sum. A 1 may count attempts. */
+    if (!is_exact || (effect->rules[i] == FIELD_CONSTANT && words_equal(wanted->text, "1"))) {
+        const struct difference difference = {
+            .kind = DIFFERENCE_VALUE,
+            .stored = copy,
+            .expected = {.fields = effect->fields, .count = effect->field_count},
+            .field = *wanted};
+        violations_ask(to, wording_ask(to.account, &difference, ROW_EXCUSE_MAY_COUNT_DELIVERIES));
+    } else {
         violations_add(to,
                        violations_flaw(FINDING_DUPLICATE, AUDIT_FLAW_COUNTED_TWICE, copy),
                        "for {record}, %s in %s is \"%s\"; without faults it is \"%s\"",
@@ -109,9 +112,9 @@ static void judge_copies(struct violations to, enum audit_topic topic)
 
 void value_rules_judge_excesses(struct violations to)
 {
-    const struct measure *measure = violations_first_excess(to.account, true);
+    const struct measure *measure = violations_first_excess(to.account);
     if (measure != NULL && measure->may_count_attempts) {
-        ask_about_counter(to, measure->field, measure->family->name);
+        ask_about_total(to, measure);
     } else if (measure != NULL) {
         violations_report_total(
             to,
@@ -167,6 +170,13 @@ static void compare_final_state(struct violations to)
     }
 }
 
+/* Whether the worker has added the amounts up itself, as against storing a row for each. */
+static bool is_sum_in_place(const struct measure *measure)
+{
+    return measure->kind == MEASURE_PEAK || measure->kind == MEASURE_PLACE ||
+           (measure->kind == MEASURE_SUM && measure->is_added_up);
+}
+
 void value_rules_judge(struct violations to)
 {
     const struct measure *excess = violations_first_total(to.account, TALLY_EXCESS);
@@ -184,12 +194,14 @@ void value_rules_judge(struct violations to)
             wrong,
             (struct violation){.class = FINDING_CORRUPT, .subject = AUDIT_FLAW_WRONG_TOTAL});
     }
-    const struct measure *allowed = violations_first_excess(to.account, false);
-    if (allowed != NULL) {
-        violations_note(to,
-                        text_format(violations_pool(to),
-                                    "%s counted messages twice, which at-least-once allows",
-                                    totals_describe(violations_pool(to), allowed)));
+    /* At-least-once allows a copy, but no reader can take one out of a sum. Further rows are only copies. */
+    const struct reference *reference = to.account->reference;
+    for (const struct measure *measure = reference->totals->measures; measure != NULL;
+         measure = measure->next) {
+        if (to.account->verdicts[measure->index] == TALLY_EXCESS && is_sum_in_place(measure) &&
+            !reference_forbids_duplicates(reference, measure->family->name)) {
+            ask_about_total(to, measure);
+        }
     }
     note_letters(to);
 }

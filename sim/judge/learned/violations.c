@@ -52,21 +52,19 @@ violations_flaw(enum finding_class class, enum audit_flaw subject, const struct 
                               .record = copy->record};
 }
 
-void violations_ask(struct violations to, const char *question)
+void violations_ask(struct violations to, struct report_question question)
 {
-    to.remarks->question_or_null =
-        to.remarks->question_or_null == NULL ? question : to.remarks->question_or_null;
+    questions_add(violations_pool(to), &to.remarks->questions, question);
 }
 
 static const struct measure *
-first_total(const struct account *account, enum tally_verdict verdict, const bool *is_exact_or_null)
+first_total(const struct account *account, enum tally_verdict verdict, bool must_be_exact)
 {
     const struct measure *first = NULL;
     for (const struct measure *measure = account->reference->totals->measures; measure != NULL;
          measure = measure->next) {
-        const bool fits = is_exact_or_null == NULL ||
-                          *is_exact_or_null == reference_forbids_duplicates(account->reference,
-                                                                            measure->family->name);
+        const bool fits = !must_be_exact ||
+                          reference_forbids_duplicates(account->reference, measure->family->name);
         if (fits && account->verdicts[measure->index] == verdict &&
             (first == NULL || (first->may_count_attempts && !measure->may_count_attempts))) {
             first = measure;
@@ -78,12 +76,12 @@ first_total(const struct account *account, enum tally_verdict verdict, const boo
 const struct measure *violations_first_total(const struct account *account,
                                              enum tally_verdict verdict)
 {
-    return first_total(account, verdict, NULL);
+    return first_total(account, verdict, false);
 }
 
-const struct measure *violations_first_excess(const struct account *account, bool is_forbidden)
+const struct measure *violations_first_excess(const struct account *account)
 {
-    return first_total(account, TALLY_EXCESS, &is_forbidden);
+    return first_total(account, TALLY_EXCESS, true);
 }
 
 void violations_report_total(struct violations to,

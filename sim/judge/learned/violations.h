@@ -32,8 +32,7 @@ void violations_add(struct violations to, struct violation violation, const char
 struct text_pool *violations_pool(struct violations to);
 void violations_note(struct violations to, const char *text);
 
-/* Withhold the verdict. The text ends with the flag that settles the question. */
-void violations_ask(struct violations to, const char *question);
+void violations_ask(struct violations to, struct report_question question);
 
 /* A value, and the name of an output, as a short and printable text. */
 const char *violations_shown(struct violations to, struct bytes text);
@@ -45,8 +44,8 @@ violations_flaw(enum finding_class class, enum audit_flaw subject, const struct 
 /* One that may count attempts comes last. NULL if none has this verdict. */
 const struct measure *violations_first_total(const struct account *account,
                                              enum tally_verdict verdict);
-/* Likewise, of those that are too large in an output with, or without, a guarantee against that. */
-const struct measure *violations_first_excess(const struct account *account, bool is_forbidden);
+/* Likewise, of those that are too large in an output with a guarantee against that. */
+const struct measure *violations_first_excess(const struct account *account);
 void violations_report_total(struct violations to,
                              const struct measure *measure,
                              struct violation violation);

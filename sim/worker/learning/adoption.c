@@ -2,6 +2,7 @@
 
 #include "scenarios/read/contracts/descriptor.h"
 #include "scenarios/read/workers/markers.h"
+#include "sim/judge/contents/names.h"
 #include "sim/judge/learned/reference.h"
 #include "sim/worker/learning/lines.h"
 #include "sim/worker/learning/reference_lines.h"
@@ -33,7 +34,8 @@ static void adopt_outputs(const struct learning *learning)
     }
 }
 
-static void adopt_sample(const struct learning *learning, uint32_t sample)
+/* Returns whether nothing explains that it stores no row of the sample. */
+static bool adopt_sample(const struct learning *learning, uint32_t sample)
 {
     struct worker_terms *terms = &learning->worker->terms;
     const struct reference_sample *known =
@@ -46,7 +48,7 @@ static void adopt_sample(const struct learning *learning, uint32_t sample)
     const char *row = samples_shown(learning, sample);
     terms->is_filtered[sample] = !has_effect;
     if (worker_sample_is_joined(terms, sample)) {
-        return; /* the result of a join is owed by its last row */
+        return false; /* the result of a join is owed by its last row */
     }
     if (terms->follows[sample] > 0) {
         lines_say("entities",
@@ -58,8 +60,35 @@ static void adopt_sample(const struct learning *learning, uint32_t sample)
     if (known != NULL && known->deletes_or_null != NULL) {
         lines_say("deletes", text_format(learning->texts, "a key must be gone after %s", row));
     } else if (!has_effect) {
-        lines_limit(
-            learning, "filtered", text_format(learning->texts, "it stores no row like %s", row));
+        lines_say("filtered", text_format(learning->texts, "it stores no row like %s", row));
+        return known != NULL && !known->is_turned_away;
+    }
+    return false;
+}
+
+/* A filter and a typing mistake in its condition look alike. The id has the numbers of the samples, so that an
+ * answer does not cover one that is dropped later. */
+static void adopt_samples(const struct learning *learning)
+{
+    struct text_pool *texts = learning->texts;
+    const char *numbers = "";
+    const char *first = NULL;
+    for (uint32_t i = 0; i < learning->worker->terms.sample_count; i++) {
+        if (adopt_sample(learning, i)) {
+            numbers = text_format(texts, "%s-%" PRIu32, numbers, i + 1);
+            first = first == NULL ? samples_shown(learning, i) : first;
+        }
+    }
+    if (first != NULL && !names_list_field(learning->flags->ignore, UNSTORED_NAME)) {
+        lines_ask(
+            learning,
+            (struct report_question){
+                .id = text_format(texts, "filtered/sample%s", numbers),
+                .text = text_format(texts,
+                                    "Even without faults, it stores no row for %s%s. Is it meant "
+                                    "to drop such messages?",
+                                    first,
+                                    strchr(numbers + 1, '-') == NULL ? "" : " and other samples")});
     }
 }
 
@@ -93,9 +122,7 @@ void adoption_announce(const struct learning *learning)
                         learning->stored_count,
                         learning->routes->record_count,
                         learning->fields[0] == '\0' ? "place of " MARKER_PLACE : learning->fields));
-    for (uint32_t i = 0; i < worker->terms.sample_count; i++) {
-        adopt_sample(learning, i);
-    }
+    adopt_samples(learning);
     if (learning->file_rows > WORKER_SAMPLES_MAX) {
         lines_limit(learning,
                     "samples",

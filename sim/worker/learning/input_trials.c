@@ -78,11 +78,22 @@ static void try_repeats(const struct learning *learning)
 {
     const struct observation run = observe(learning, "\"repeats\":\"1/1\"");
     learning->worker->terms.allows_repeats = !run.has_duplicate && !run.has_question;
-    if (run.has_duplicate) {
+    if (!run.has_duplicate) {
+        return;
+    }
+    /* Kafka's producers retry without a duplicate, unless they are told otherwise. No other publisher can. */
+    if (learning->worker->terms.source == FEED_TOPIC) {
         lines_limit(learning,
                     "repeats",
-                    "an event that is published twice, as after a publisher's retry, takes "
-                    "effect twice; to prevent that, deduplicate by a field of the event");
+                    "an event that is published twice, as by a producer without idempotence, takes "
+                    "effect twice");
+    } else {
+        lines_ask(
+            learning,
+            (struct report_question){.id = "repeats/published-twice",
+                                     .text = "A publisher that retries can publish an event twice, "
+                                             "and it then takes effect twice. Is that allowed?",
+                                     .remedy = "if not, deduplicate by a field of the event"});
     }
 }
 

@@ -15,6 +15,7 @@
 #define SOLO_ROWS           5u
 #define TWIN_ROWS           48u
 #define TWIN_ROWS_REAL_TIME 24u
+#define MALFORMED_ROWS      24u
 #define SMALL_BATCH         16u
 #define SLOW_BATCHES_MAX    400u
 #define REPEATS_MAX         3u /* of a run in which a table with a new name got its columns */
@@ -59,21 +60,11 @@ static struct scenario *scenario_of(const struct learning *learning, struct shap
     return trial_parse(learning, json);
 }
 
-void laboratory_run_slowly(struct worker *worker, uint32_t rows, nanos arrival)
+static void run_as_twin(struct worker *worker, struct shape shape)
 {
-    const struct worker_terms *terms = &worker->terms;
-    const uint32_t small = rows <= TWIN_ROWS ? 1 : SMALL_BATCH + rows / SLOW_BATCHES_MAX;
-    const uint32_t burst = terms->batch_rows > small ? terms->batch_rows : small;
-    const nanos last = terms->input.first_delivery + (rows - 1) / burst * TWIN_PACE;
     struct text_pool texts = {0};
-    /* A worker that waits for its batch to fill gets the messages that follow too. */
-    const uint32_t more = terms->input.habits.holds_rows ? terms->batch_rows : 0;
     struct scenario *scenario =
-        scenario_of(&(struct learning){.worker = worker, .texts = &texts},
-                    (struct shape){.rows = rows + more < MARKER_ROWS_MAX ? rows + more : rows,
-                                   .burst = burst,
-                                   .pace = TWIN_PACE,
-                                   .clock_start = nanos_sub(arrival, last)});
+        scenario_of(&(struct learning){.worker = worker, .texts = &texts}, shape);
     struct reproducer *reproducer = reproducer_create_alone(scenario);
     CHECK(reproducer != NULL);
     const struct tape empty = {0};
@@ -82,6 +73,31 @@ void laboratory_run_slowly(struct worker *worker, uint32_t rows, nanos arrival)
     reproducer_destroy(reproducer);
     scenario_destroy(scenario);
     text_pool_fini(&texts);
+}
+
+void laboratory_run_slowly(struct worker *worker, uint32_t rows, nanos arrival)
+{
+    const struct worker_terms *terms = &worker->terms;
+    const uint32_t small = rows <= TWIN_ROWS ? 1 : SMALL_BATCH + rows / SLOW_BATCHES_MAX;
+    const uint32_t burst = terms->batch_rows > small ? terms->batch_rows : small;
+    const nanos last = terms->input.first_delivery + (rows - 1) / burst * TWIN_PACE;
+    /* A worker that waits for its batch to fill gets the messages that follow too. */
+    const uint32_t more = terms->input.habits.holds_rows ? terms->batch_rows : 0;
+    run_as_twin(worker,
+                (struct shape){.rows = rows + more < MARKER_ROWS_MAX ? rows + more : rows,
+                               .burst = burst,
+                               .pace = TWIN_PACE,
+                               .clock_start = nanos_sub(arrival, last)});
+}
+
+void laboratory_run_malformed(struct worker *worker)
+{
+    const uint32_t rows = MALFORMED_ROWS + 2 * worker->terms.batch_rows;
+    run_as_twin(worker,
+                (struct shape){.rows = rows,
+                               .burst = rows,
+                               .pace = QUICK_PACE,
+                               .more_or_null = ",\"poison\":{\"serializer\":\"1/3\"}"});
 }
 
 static struct holdings *run(const struct learning *learning, struct shape shape)
@@ -404,6 +420,16 @@ static struct holdings *run_with_bad(const struct learning *learning, const char
     return run(learning, shape);
 }
 
+static struct holdings *run_aged(const struct learning *learning)
+{
+    struct shape shape = shape_of_trial(learning);
+    shape.clock_start = OTHER_TIME; /* so that no time lies before CLOCK_BASE */
+    learning->worker->terms.has_old_times = true;
+    struct holdings *holdings = run(learning, shape);
+    learning->worker->terms.has_old_times = false;
+    return holdings;
+}
+
 static struct holdings *run_or_null(void *context, struct variation variation)
 {
     struct learning *learning = context;
@@ -418,6 +444,8 @@ static struct holdings *run_or_null(void *context, struct variation variation)
         return run(learning,
                    (struct shape){
                        shape.rows, shape.burst, TRIAL_PACE, OTHER_TIME, true, true, false, NULL});
+    case EXPERIMENT_AGED:
+        return run_aged(learning);
     case EXPERIMENT_REBATCHED:
         return run(learning, (struct shape){shape.rows, shape.rows, TRIAL_PACE, .is_split = true});
     case EXPERIMENT_ALONE:

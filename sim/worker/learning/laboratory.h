@@ -19,4 +19,7 @@ struct part laboratory_envelope(struct text_pool *pool, const struct feed_envelo
  * the clock is that of the trial run. The worker keeps its holdings. */
 void laboratory_run_slowly(struct worker *worker, uint32_t rows, nanos arrival);
 
+/* Likewise a short run in which some messages cannot be parsed. */
+void laboratory_run_malformed(struct worker *worker);
+
 #endif

@@ -21,6 +21,9 @@ struct name_list {
 struct summary {
     struct name_list fields[FIELD_RULE_COUNT];
     struct name_list roles[EFFECT_IGNORED + 1]; /* the places of its effects */
+    struct name_list outboxes;
+    struct name_list current;    /* tables of current state */
+    struct name_list occasional; /* that the twins compare */
     struct name_list totals;
     struct name_list unjudged; /* fields of what has no marker */
     struct name_list unmarked; /* those that are compared */
@@ -76,6 +79,16 @@ add_effect(const struct reference *reference, struct summary *summary, const str
 {
     struct text_pool *texts = reference->pool;
     const struct effect_kind *kind = effect->kind;
+    if (effect->current_place.size > 0 || effect->is_outbox ||
+        (effect->role == EFFECT_OCCASIONAL && effect->selection == SELECTION_NONE &&
+         effect->has_count_by_message)) {
+        add_name(texts,
+                 effect->is_outbox               ? &summary->outboxes
+                 : effect->role == EFFECT_SHARED ? &summary->current
+                                                 : &summary->occasional,
+                 kind->family->name);
+        return;
+    }
     if (effect->selection != SELECTION_NONE) {
         summary->has_selection |= effect->selection != SELECTION_OF_SUMS; /* or it has totals */
         return;
@@ -227,18 +240,22 @@ static void print_destination(const struct learning *learning,
     print_list(learning,
                "constant",
                &summary->fields[FIELD_CONSTANT],
-               " (a change is an assumption, unless --compare names the field)",
+               " (a change is a question, unless --compare names the field)",
                false);
     print_list(learning, "masked", &summary->fields[FIELD_MASKED], "", false);
     print_list(learning, "must agree", &summary->tied, "", false);
     print_list(learning, "totals", &summary->totals, "", false);
     const char *name = words_printable(texts, bytes_of_text(reference_short_name(family->name)));
-    print_list(
-        learning,
-        "not judged",
-        &summary->fields[FIELD_CUMULATIVE],
-        text_format(texts, " in %s, which follows earlier messages and is no sum of them", name),
-        true);
+    const bool has_twins = reference_has_deliveries_twins(learning->reference);
+    print_list(learning,
+               has_twins ? "cumulative" : "not judged",
+               &summary->fields[FIELD_CUMULATIVE],
+               has_twins
+                   ? " (compared with a run that has the same deliveries)"
+                   : text_format(texts,
+                                 " in %s, which follows earlier messages and is no sum of them",
+                                 name),
+               !has_twins);
     if (summary->multiple_max > 1) {
         lines_limit(learning,
                     "multiplied",
@@ -264,7 +281,8 @@ static void print_output(const struct learning *learning, const struct reference
         summary_of(texts, learning->worker->terms.reference_or_null, family);
     const char *name = words_printable(texts, bytes_of_text(family->name));
     uint32_t lines = summary.has_selection + summary.totals.count + summary.unjudged.count +
-                     summary.unmarked.count;
+                     summary.unmarked.count + summary.outboxes.count + summary.current.count +
+                     summary.occasional.count;
     for (size_t i = 0; i < ARRAY_COUNT(summary.roles); i++) {
         lines += summary.roles[i].count;
     }
@@ -285,6 +303,21 @@ static void print_output(const struct learning *learning, const struct reference
                "unmarked",
                &summary.unmarked,
                text_format(texts, " in %s (compared with a run without faults)", name),
+               false);
+    print_list(learning,
+               "outbox",
+               &summary.outboxes,
+               ": a message that waits there can stall, but is not lost",
+               false);
+    print_list(learning,
+               "current",
+               &summary.current,
+               ": each message must update its row there, unless a later one has",
+               false);
+    print_list(learning,
+               "occasional",
+               &summary.occasional,
+               ": a run without faults tells which messages have a row there",
                false);
     print_list(learning,
                "staged",

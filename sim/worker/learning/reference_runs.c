@@ -25,19 +25,17 @@ static const char *read_flags(const struct learning *learning, struct reference_
     do {
         const struct bytes word = words_trim(words_split(&rest, ','));
         bool *flag = words_equal(word, "order")           ? &flags->requires_order
-                     : words_equal(word, "latest")        ? &flags->requires_latest
                      : words_equal(word, "every-version") ? &flags->requires_every_version
                      : words_equal(word, "progress")      ? &terms->input.habits.must_pass_bad
                                                           : NULL;
         if (flag == NULL) {
             return text_format(learning->texts,
-                               "--require \"%s\": allowed: order, latest, every-version, progress",
+                               "--require \"%s\": allowed: order, every-version, progress",
                                words_printable(learning->texts, word));
         }
         *flag = true;
     } while (rest.size > 0);
-    const bool needs_keys =
-        flags->requires_order || flags->requires_latest || flags->requires_every_version;
+    const bool needs_keys = flags->requires_order || flags->requires_every_version;
     return !needs_keys || worker_has_shared_keys(terms)
                ? NULL
                : "--require: no two messages have the same key; give the "
@@ -113,7 +111,7 @@ struct obstacle reference_runs_make(struct learning *learning)
     learning->worker->reference_or_null = reference;
     const struct laboratory laboratory = laboratory_of(learning);
     struct holdings *trial = worker_runs_take_holdings(learning->worker);
-    const struct judge_question question = judge_learn(reference, trial, &laboratory);
+    const struct judge_refusal refusal = judge_learn(reference, trial, &laboratory);
     holdings_destroy(trial);
     const char *refusing = refusing_service_or_null(learning, reference);
     if (refusing != NULL) {
@@ -127,15 +125,16 @@ struct obstacle reference_runs_make(struct learning *learning)
                             "judged with --destination"
                           : "make the samples fit the destination's schema"};
     }
-    if (question.what_or_null == NULL) {
+    if (refusal.what_or_null == NULL) {
         terms->reference_or_null = reference;
+        questions_add_all(
+            learning->texts, &learning->worker->hosted->type.questions, reference->questions);
         terms->requires_order = reference->flags.requires_order;
-        terms->requires_latest = reference->flags.requires_latest;
         for (uint32_t i = 0; i < reference->sample_count; i++) {
             terms->input.has_selection |= reference->samples[i].has_selection;
         }
     }
-    return (struct obstacle){question.what_or_null, question.remedy, false};
+    return (struct obstacle){refusal.what_or_null, refusal.remedy, false};
 }
 
 void reference_runs_find_letters(struct learning *learning)

@@ -132,6 +132,8 @@ bool diagnose_effects(struct inquiry *inquiry, const struct finding *finding)
         [AUDIT_FLAW_UNFILTERED] = STEP_UNFILTERED,
         [AUDIT_FLAW_STALE] = STEP_STALE_VERSION,
         [AUDIT_FLAW_NOT_DELETED] = STEP_KEY_NOT_DELETED,
+        [AUDIT_FLAW_DESTROYED] = STEP_SHORT_TOTAL,
+        [AUDIT_FLAW_OTHER_ROWS] = STEP_WRONG_TOTAL,
     };
     const struct world *world = inquiry->run->world;
     struct diagnosis *diagnosis = &inquiry->diagnosis;

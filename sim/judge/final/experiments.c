@@ -1,0 +1,430 @@
+#include "sim/judge/final/experiments.h"
+
+#include "sim/judge/final/differences.h"
+#include "sim/judge/learned/forms.h"
+#include "sim/judge/learned/unmarked.h"
+
+#include <string.h>
+
+#define ROUNDED_COUNT_MAX 1024u       /* up to here, runs of similar length share a long twin */
+#define PAUSE_MAX         MINUTES(10) /* of a script; a worker that polls makes waiting dear */
+
+/* The shared twin stands in for one that is awaited, so that no caller needs a second path. */
+static const struct final_state *twin_of(struct experiments *experiments, struct twin_order order)
+{
+    const struct twins *twins = experiments->twins;
+    const struct final_state *twin =
+        experiments->awaits_twin ? NULL : twins->find_or_null(twins->context, order);
+    experiments->awaits_twin = twin == NULL;
+    return twin != NULL ? twin : experiments->account->reference->twin;
+}
+
+static const struct final_state *own_twin(struct experiments *experiments)
+{
+    return twin_of(experiments, (struct twin_order){.kind = TWIN_OWN});
+}
+
+static const struct final_state *
+slow_twin(struct experiments *experiments, uint32_t message_count, nanos time)
+{
+    return twin_of(
+        experiments,
+        (struct twin_order){.kind = TWIN_SLOW, .message_count = message_count, .time = time});
+}
+
+static const struct final_state *long_twin(struct experiments *experiments)
+{
+    const uint32_t count = experiments->account->run->message_count;
+    uint32_t rounded = 64;
+    while (rounded < count) {
+        rounded *= 2;
+    }
+    return twin_of(
+        experiments,
+        (struct twin_order){.kind = TWIN_LONG,
+                            .message_count = rounded <= ROUNDED_COUNT_MAX ? rounded : count});
+}
+
+/* A delivery that a fault cut off before any write has left nothing. Of a message without rows, that is unknown. */
+static bool was_handled(const struct account *account, const struct held_delivery *delivery)
+{
+    const struct copy *copy = account->lines[delivery->record].copies;
+    bool was =
+        copy == NULL || delivery->position == account->run->messages[delivery->record].delivered_at;
+    for (; copy != NULL; copy = copy->next) {
+        was |= copy->delivered_at == delivery->position;
+    }
+    return was;
+}
+
+struct script {
+    struct feed_script steps;
+    bool has_shorter_pause;
+};
+
+static struct script script_of(const struct account *account)
+{
+    struct holdings *run = account->run;
+    struct feed_step *steps = text_memory(&run->pool, run->delivery_count + 1, sizeof(*steps));
+    struct script script = {.steps.items = steps};
+    nanos last = 0;
+    nanos skipped = 0;
+    for (const struct held_delivery *at = run->deliveries_or_null; at != NULL; at = at->next) {
+        if (was_handled(account, at)) {
+            skipped += nanos_sub(at->time - last, PAUSE_MAX);
+            last = at->time;
+            steps[script.steps.count++] = (struct feed_step){at->record, at->time - skipped};
+        }
+    }
+    script.has_shorter_pause = skipped > 0;
+    return script;
+}
+
+static const struct final_state *deliveries_twin(struct experiments *experiments,
+                                                 bool has_last_round)
+{
+    return twin_of(experiments,
+                   (struct twin_order){.kind = TWIN_DELIVERIES,
+                                       .script = script_of(experiments->account).steps,
+                                       .has_last_round = has_last_round});
+}
+
+/* The run with one more message of each sample. NULL if the worker has not finished those, as when it waits for
+ * its batch to fill. */
+static const struct final_state *continued_or_null(struct experiments *experiments)
+{
+    const struct holdings *run = experiments->account->run;
+    const struct final_state *twin =
+        twin_of(experiments, (struct twin_order){.kind = TWIN_FAULTY, .has_last_round = true});
+    uint32_t further = 0;
+    uint32_t finished = 0;
+    for (record_id id = 1; id <= run->message_count && id <= twin->run->message_count; id++) {
+        const struct held_message *message = &twin->run->messages[id];
+        const bool is_further = message->deliveries > 0 && run->messages[id].deliveries == 0;
+        further += is_further;
+        finished += is_further && message->is_released;
+    }
+    return further > 0 && finished == further ? twin : NULL;
+}
+
+static nanos last_time(const struct holdings *run)
+{
+    nanos time = 0;
+    for (const struct holding *at = run->first_or_null; at != NULL; at = at->next) {
+        time = at->written_time > time ? at->written_time : time;
+    }
+    return time;
+}
+
+/* --- single rows ------------------------------------------------------------------------------- */
+
+static bool has_fewer_than(const struct final_state *twin, const struct difference *difference)
+{
+    const record_id record = difference->stored->record;
+    return record <= twin->run->message_count &&
+           difference->count < final_state_count(twin->rows[record], difference->lacking_or_null);
+}
+
+/* What the longer twin does not store, as when a later version takes its place, is not owed. */
+bool experiments_expect(struct experiments *experiments, struct difference *difference)
+{
+    const struct final_state *twin = long_twin(experiments);
+    if (difference->kind == DIFFERENCE_FEWER) {
+        return has_fewer_than(twin, difference);
+    }
+    const struct copy *stored = difference->stored;
+    const struct copy *row = final_state_row(twin, stored->record, stored->effect_or_null);
+    return difference->kind == DIFFERENCE_EXTRA ? row == NULL
+                                                : row != NULL && difference_expect(difference, row);
+}
+
+static bool has_row_in_place(const struct copy *rows, const struct difference *difference)
+{
+    const struct copy *stored = difference->stored;
+    const enum difference_kind kind = difference->kind;
+    bool has = false;
+    for (const struct copy *row = rows; !has && row != NULL; row = row->next) {
+        const bool has_field = part_find_or_null(row->part, difference->field.id, 0) != NULL;
+        has =
+            row->effect_or_null == NULL && row->shape == stored->shape &&
+            row->holding->is_deletion == stored->holding->is_deletion &&
+            (kind != DIFFERENCE_VALUE || has_field) &&
+            (kind != DIFFERENCE_FORM || (!has_field && holding_is_current(row->holding))) &&
+            (kind != DIFFERENCE_CONSTANT || (holding_is_current(row->holding) &&
+                                             !part_has_field(row->part, &difference->field, 0))) &&
+            strcmp(row->holding->area, stored->holding->area) == 0;
+    }
+    return has;
+}
+
+static bool is_in_twin(const struct final_state *twin, const struct difference *difference)
+{
+    const struct copy *stored = difference->stored;
+    if (stored->record > twin->run->message_count) {
+        return false;
+    }
+    if (difference->kind == DIFFERENCE_FEWER) {
+        return !has_fewer_than(twin, difference);
+    }
+    if (difference->kind == DIFFERENCE_SHARED) {
+        return forms_is_shared(twin, stored->effect_or_null, difference->field.id);
+    }
+    if (stored->effect_or_null == NULL) {
+        return has_row_in_place(stored->record == 0 ? twin->unmarked : twin->rows[stored->record],
+                                difference);
+    }
+    const struct copy *row = final_state_row(twin, stored->record, stored->effect_or_null);
+    if (row == NULL || difference->kind == DIFFERENCE_EXTRA) {
+        return row != NULL;
+    }
+    struct difference tried = *difference;
+    return !difference_expect(&tried, row);
+}
+
+/* Whether the order and the repeats of the deliveries may decide it. */
+static bool may_follow_deliveries(const struct difference *difference)
+{
+    return difference->kind == DIFFERENCE_FEWER || difference->kind == DIFFERENCE_EXTRA ||
+           (difference->kind == DIFFERENCE_VALUE && difference->rule == FIELD_CUMULATIVE);
+}
+
+/* Whether two runs without faults differ in the same respect, for any message. */
+static bool differs_between(const struct final_state *one,
+                            const struct final_state *other,
+                            const struct difference *difference)
+{
+    const struct effect *effect = difference->stored->effect_or_null;
+    if (may_follow_deliveries(difference) || difference->kind == DIFFERENCE_FOLDER ||
+        difference->kind == DIFFERENCE_SHARED) {
+        return false;
+    }
+    bool does = false;
+    for (record_id id = 1; effect != NULL && !does && id <= one->run->message_count; id++) {
+        struct difference tried = *difference;
+        const struct copy *row = final_state_row(other, id, effect);
+        tried.stored = final_state_row(one, id, effect);
+        does = tried.stored != NULL && row != NULL && difference_expect(&tried, row);
+    }
+    return does;
+}
+
+/* The worker has read its clock between the start of the run and the write. */
+static bool follows_clock(struct experiments *experiments, const struct difference *difference)
+{
+    const struct holdings *run = experiments->account->run;
+    const struct copy *stored = difference->stored;
+    const nanos time =
+        difference->kind == DIFFERENCE_FEWER ? last_time(run) : stored->holding->written_time;
+    if (stored->record == 0) {
+        return is_in_twin(slow_twin(experiments, run->message_count, time), difference);
+    }
+    const struct final_state *late = slow_twin(experiments, stored->record, time);
+    if (is_in_twin(late, difference)) {
+        return true;
+    }
+    const struct final_state *early = slow_twin(experiments, stored->record, 0);
+    return is_in_twin(early, difference) || differs_between(early, late, difference);
+}
+
+static bool takes_bad_messages(struct experiments *experiments, const struct holding *place)
+{
+    const struct final_state *twin =
+        twin_of(experiments, (struct twin_order){.kind = TWIN_MALFORMED});
+    bool does = false;
+    for (record_id id = 1; id <= twin->run->message_count; id++) {
+        for (const struct copy *row = twin->rows[id];
+             row != NULL && twin->run->messages[id].is_malformed;
+             row = row->next) {
+            does |= !row->holding->is_gone && row->holding->form == place->form &&
+                    strcmp(row->holding->area_pattern, place->area_pattern) == 0;
+        }
+    }
+    return does;
+}
+
+static enum row_excuse excuse_of_row(struct experiments *experiments,
+                                     const struct difference *difference,
+                                     enum row_excuse question)
+{
+    const struct account *account = experiments->account;
+    const struct copy *row = difference->stored;
+    const enum difference_kind kind = difference->kind;
+    const bool follows_input = excuses_follows_input(account, difference);
+    /* The run's own twin has the same clock and the same bad messages, so it would agree in these. */
+    const bool may_be_in_own_twin =
+        !follows_input && kind != DIFFERENCE_UNSTEADY && kind != DIFFERENCE_CONSTANT;
+    if (question == ROW_EXCUSE_MAY_BE_DEAD_LETTER &&
+        takes_bad_messages(experiments, row->holding)) {
+        return kind == DIFFERENCE_DIVERTED && !row->follows_failure ? ROW_EXCUSE_MAY_GIVE_UP_EARLY
+                                                                    : ROW_EXCUSE_TAKES_BAD_MESSAGES;
+    }
+    if (may_be_in_own_twin &&
+        (is_in_twin(own_twin(experiments), difference) ||
+         differs_between(own_twin(experiments), account->reference->twin, difference))) {
+        return ROW_EXCUSE_IN_TWIN;
+    }
+    /* A second delivery gives no right to destroy a row. */
+    if (!follows_input && may_follow_deliveries(difference) &&
+        reference_has_deliveries_twins(account->reference) && !excuses_destroys_earlier_row(row) &&
+        is_in_twin(deliveries_twin(experiments, false), difference)) {
+        return ROW_EXCUSE_FOLLOWS_DELIVERIES;
+    }
+    if (!follows_clock(experiments, difference)) {
+        return question;
+    }
+    /* If the long twin has it too, the number of messages decides and not the clock. */
+    const bool may_drift =
+        experiments->seeks_questions && follows_input &&
+        (kind == DIFFERENCE_VALUE || kind == DIFFERENCE_MISPLACED || kind == DIFFERENCE_GARBLED);
+    return may_drift && is_in_twin(long_twin(experiments), difference) ? ROW_EXCUSE_MAY_BE_QUOTA
+                                                                       : ROW_EXCUSE_FOLLOWS_CLOCK;
+}
+
+/* --- rows that name no message ----------------------------------------------------------------- */
+
+/* A row is owed if the run's own twin has it, and one message of each sample is enough to make it, by the clock
+ * of the run's last write. Then no threshold, order or pace decides. A row about something else may have taken
+ * its place, as in a record of the latest customer. */
+static enum row_excuse excuse_of_lost_row(struct experiments *experiments,
+                                          const struct difference *difference)
+{
+    const struct account *account = experiments->account;
+    const struct reference *reference = account->reference;
+    const struct copy *row = difference->stored;
+    const struct final_state state = {.run = account->run, .unmarked = account->unmarked};
+    const struct final_state *twin = own_twin(experiments);
+    if (!unmarked_has_like(reference, twin, row) ||
+        unmarked_count_subjects(reference, twin, row) <=
+            unmarked_count_subjects(reference, &state, row) ||
+        !unmarked_has_like(reference,
+                           slow_twin(experiments, reference->sample_count, last_time(account->run)),
+                           row)) {
+        return ROW_EXCUSE_IN_TWIN;
+    }
+    if (account->run->messages[row->record].first_delivered_at > account->run->failed_at) {
+        return ROW_EXCUSE_NONE; /* one more message has come already */
+    }
+    const struct final_state *continued =
+        reference->flags.keeps_state ? NULL : continued_or_null(experiments);
+    if (continued == NULL) {
+        return ROW_EXCUSE_OTHER_INPUT; /* DIFFERENCE_UNMARKED asks about it */
+    }
+    return unmarked_has_like(reference, continued, row) ? ROW_EXCUSE_HEALS : ROW_EXCUSE_NONE;
+}
+
+/* The feed publishes spare messages only to a worker that seems to wait for them. */
+static bool have_same_input(const struct holdings *one, const struct holdings *other)
+{
+    bool have = one->message_count == other->message_count;
+    for (record_id id = 1; have && id <= one->message_count; id++) {
+        have = (one->messages[id].deliveries > 0) == (other->messages[id].deliveries > 0);
+    }
+    return have;
+}
+
+/* A row of the twin is missing, whatever the order of the deliveries. */
+static enum row_excuse excuse_of_missing_row(struct experiments *experiments,
+                                             const struct difference *difference,
+                                             struct unmarked_gap gap)
+{
+    const struct final_state *continued = continued_or_null(experiments);
+    if (continued == NULL) {
+        return ROW_EXCUSE_MAY_BE_OUTDATED;
+    }
+    const struct final_state *twin = deliveries_twin(experiments, true);
+    if (!have_same_input(continued->run, twin->run)) {
+        return ROW_EXCUSE_MAY_BE_OUTDATED;
+    }
+    const struct unmarked_gap later =
+        unmarked_compare(experiments->account->reference, difference->stored, continued, twin);
+    if (later.lacked_or_null != NULL) {
+        return ROW_EXCUSE_NONE;
+    }
+    if (later.extra_or_null != NULL) {
+        return ROW_EXCUSE_MAY_RECORD_FAILURES;
+    }
+    return gap.extra_or_null == NULL ? ROW_EXCUSE_HEALS : ROW_EXCUSE_MAY_BE_OUTDATED;
+}
+
+static bool is_equal(struct unmarked_gap gap)
+{
+    return gap.lacked_or_null == NULL && gap.extra_or_null == NULL;
+}
+
+static struct unmarked_gap compare_place(const struct experiments *experiments,
+                                         struct difference *difference,
+                                         const struct final_state *twin)
+{
+    const struct account *account = experiments->account;
+    const struct final_state state = {.run = account->run, .unmarked = account->unmarked};
+    const struct unmarked_gap gap =
+        unmarked_compare(account->reference, difference->stored, &state, twin);
+    difference->field = gap.field;
+    difference->expected = gap.lacked_or_null != NULL ? gap.lacked_or_null->part : (struct part){0};
+    difference->found = gap.extra_or_null != NULL ? gap.extra_or_null->part : (struct part){0};
+    return gap;
+}
+
+static enum row_excuse excuse_of_place(struct experiments *experiments,
+                                       struct difference *difference)
+{
+    const struct account *account = experiments->account;
+    const struct reference *reference = account->reference;
+    const bool is_declared = unmarked_is_required(reference, difference->stored);
+    const struct final_state *own = own_twin(experiments);
+    const bool has_own_input = have_same_input(account->run, own->run);
+    struct unmarked_gap gap = compare_place(experiments, difference, own);
+    if (has_own_input && is_equal(gap)) {
+        return gap.counts_twice ? ROW_EXCUSE_MAY_COUNT_DELIVERIES : ROW_EXCUSE_IN_TWIN;
+    }
+    if (reference->flags.keeps_state) {
+        /* No twin has the moments at which the job's timers fired. */
+        return !has_own_input ? ROW_EXCUSE_OTHER_INPUT
+               : is_declared  ? ROW_EXCUSE_NONE
+                              : ROW_EXCUSE_MAY_FOLLOW_TIMING;
+    }
+    if (has_own_input && gap.lacked_or_null == NULL && !is_declared &&
+        !experiments->seeks_questions) {
+        return ROW_EXCUSE_MAY_RECORD_FAILURES;
+    }
+    const struct final_state *scripted = deliveries_twin(experiments, false);
+    if (!have_same_input(account->run, scripted->run)) {
+        return has_own_input ? ROW_EXCUSE_MAY_FOLLOW_TIMING : ROW_EXCUSE_OTHER_INPUT;
+    }
+    gap = compare_place(experiments, difference, scripted);
+    if (is_equal(gap)) {
+        return ROW_EXCUSE_FOLLOWS_DELIVERIES;
+    }
+    if (is_declared) {
+        return ROW_EXCUSE_NONE;
+    }
+    if (gap.lacked_or_null == NULL) {
+        return gap.has_only_copies ? ROW_EXCUSE_MAY_COUNT_DELIVERIES
+                                   : ROW_EXCUSE_MAY_RECORD_FAILURES;
+    }
+    /* Where order or pace matters, so may the interleaving of threads and instances, which no script has. */
+    if (script_of(account).has_shorter_pause ||
+        (has_own_input &&
+         !is_equal(unmarked_compare(reference, difference->stored, scripted, own)))) {
+        return ROW_EXCUSE_MAY_FOLLOW_TIMING;
+    }
+    return excuse_of_missing_row(experiments, difference, gap);
+}
+
+enum row_excuse experiments_excuse(struct experiments *experiments,
+                                   struct difference *difference,
+                                   enum row_excuse question)
+{
+    CHECK(question == ROW_EXCUSE_NONE || excuse_is_question(question));
+    const enum difference_kind kind = difference->kind;
+    /* The first two relate the run's own random values, and the others need no fault or are declared. */
+    if (kind == DIFFERENCE_REFERENCE || kind == DIFFERENCE_PAIR || kind == DIFFERENCE_UNSTORED ||
+        kind == DIFFERENCE_UNTRIED) {
+        return question;
+    }
+    if (kind == DIFFERENCE_LOST) {
+        return excuse_of_lost_row(experiments, difference);
+    }
+    return kind == DIFFERENCE_UNMARKED ? excuse_of_place(experiments, difference)
+                                       : excuse_of_row(experiments, difference, question);
+}

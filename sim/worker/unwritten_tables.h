@@ -1,0 +1,15 @@
+/* Finds the tables of a worker's schema that its code names, but that no sample has led it to. Nothing is judged of
+ * the writes to such a table.
+ *
+ * A schema may have the tables of other programs too, so a table that the code does not name raises no question. */
+#ifndef SIM_WORKER_UNWRITTEN_TABLES_H
+#define SIM_WORKER_UNWRITTEN_TABLES_H
+
+#include "sim/hosted/observers/code.h"
+
+struct hosted;
+
+/* Add a question for each to the worker's type. `code` has the lines of all runs. Other sinks get none. */
+void unwritten_tables_ask(struct hosted *hosted, const struct code *code);
+
+#endif
