@@ -143,7 +143,7 @@ print_summary(const struct served_report *report, enum report_verdict verdict, c
     (void)printf("\n");
     print_oracles(example, &report->session->texts);
     print_lines("", report->coverage);
-    print_lines("note: ", report->notes);
+    print_lines("scope: ", report->notes);
     if (served_report_has_failure(report) ||
         (example->may_stop && verdict != REPORT_NO_VIOLATION)) {
         (void)printf("\n%s: %s\n",

@@ -403,7 +403,7 @@ const char *verdict_text(const struct served_verdict *verdict, struct text_pool 
         lines_add(&lines, pool, verdict->story.items[i]);
     }
     for (size_t i = 0; i < verdict->notes.count; i++) {
-        lines_add(&lines, pool, text_format(pool, "note: %s", verdict->notes.items[i]));
+        lines_add(&lines, pool, text_format(pool, "scope: %s", verdict->notes.items[i]));
     }
     return lines_join(lines, pool, "\n  ");
 }

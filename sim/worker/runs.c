@@ -198,22 +198,38 @@ const char *worker_runs_lack(struct worker *worker)
                                                                 worker->seen.unreached_or_null);
 }
 
-static void note_ending(struct hosted *hosted)
+/* The source still holds these rows, so nothing is lost. Some teams prefer a worker that stops or waits. */
+static void ask_about_waiting_rows(struct hosted *hosted, struct feed_outcome outcome)
 {
-    static const char *const notes[FEED_STUCK + 1] = {
-        [FEED_LEFT_UNACKNOWLEDGED] =
-            "it left stored rows unacknowledged, so its next start writes them again",
-        [FEED_LEFT_WAITING] =
-            "its last rows stayed unwritten while no more came; the source still holds them",
-        [FEED_BLOCKED] = "a bad message blocked it; the source still holds the rows behind that",
-    };
+    if (outcome.ending == FEED_BLOCKED) {
+        hosted_ask(hosted,
+                   (struct report_question){
+                       .id = "blocked/bad-message",
+                       .text = "A bad message blocked it, and good ones waited behind that one. Is "
+                               "it meant to stop there?",
+                       .remedy = "if not, send a message that cannot be parsed, or whose row is "
+                                 "rejected, to a dead-letter topic, and go on"});
+    } else if (outcome.ending == FEED_LEFT_WAITING ||
+               (outcome.needed_restart && outcome.ending != FEED_STUCK)) {
+        hosted_ask(hosted,
+                   (struct report_question){
+                       .id = "waiting/last-rows",
+                       .text = "Its last rows stayed unwritten until more messages came, or until "
+                               "a restart. May they wait that long?",
+                       .remedy = "if not, also write a partial batch after some time"});
+    }
+}
+
+static void note_ending(struct hosted *hosted, const struct result *result)
+{
     const struct world *world = hosted->run.world;
     const struct feed_outcome outcome = feed_outcome(feed_of(world));
-    if (notes[outcome.ending] != NULL) {
-        hosted_note(hosted, notes[outcome.ending]);
+    if (outcome.ending == FEED_LEFT_UNACKNOWLEDGED) {
+        hosted_note(hosted,
+                    "it left stored rows unacknowledged, so its next start writes them again");
     }
-    if (outcome.needed_restart && outcome.ending != FEED_STUCK) {
-        hosted_note(hosted, "some rows were written only after a restart; the source held them");
+    if (result->finding_count == 0 && result->verdict != RUN_LIMIT) {
+        ask_about_waiting_rows(hosted, outcome);
     }
     for (const struct audit_note *note = auditor_remarks(world).notes; note != NULL;
          note = note->next) {
@@ -281,7 +297,7 @@ static void finish(void *context, struct result *result)
                     "messages ran out of attempts, and count as kept by the subscription's "
                     "dead-letter topic");
     }
-    note_ending(hosted);
+    note_ending(hosted, result);
     if (worker_history_number(&worker->history, SIGHT_DIGEST, result->digest) != result->digest) {
         (void)board_fail(hosted->board, WORKER_HISTORY_MISFIT);
     }

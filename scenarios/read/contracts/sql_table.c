@@ -1,5 +1,7 @@
 #include "scenarios/read/contracts/sql_table.h"
 
+#include "sim/os/words.h"
+
 #include <string.h>
 
 static const char *text_of(struct text_pool *pool, json_t *json)
@@ -96,6 +98,31 @@ static void read_jobs(struct text_pool *pool, json_t *list, struct sql_table *ta
     table->job_count = json_array_size(list);
 }
 
+/* A line that begins with "?KIND " is a question (Cautions.java), and any other is a limit. */
+static void read_cautions(struct text_pool *pool,
+                          struct sql_texts lines,
+                          const char *name,
+                          struct sql_table *table)
+{
+    const char **limits = text_memory(pool, lines.count + 1, sizeof *limits);
+    table->limits.items = limits;
+    for (size_t i = 0; i < lines.count; i++) {
+        struct bytes rest = bytes_of_text(lines.items[i]);
+        if (words_skip(&rest, "?")) {
+            const char *kind = text_copy(pool, words_split(&rest, ' '));
+            questions_add(pool,
+                          &table->questions,
+                          (struct report_question){
+                              .id = text_format(pool, "%s/%s", kind, name),
+                              .text = text_format(pool,
+                                                  "Is this acceptable? By the job's plan, %s.",
+                                                  text_copy(pool, rest))});
+        } else {
+            limits[table->limits.count++] = lines.items[i];
+        }
+    }
+}
+
 const struct sql_table *sql_table_read(struct text_pool *pool, json_t *hello)
 {
     json_t *sql = json_object_get(hello, "sql");
@@ -111,10 +138,11 @@ const struct sql_table *sql_table_read(struct text_pool *pool, json_t *hello)
         .is_transactional = json_is_true(json_object_get(sql, "transactional")),
         .may_have_long_keys = json_is_true(json_object_get(sql, "long_keys")),
         .covers = member(pool, sql, "covers"),
-        .limits = texts_of(pool, json_object_get(sql, "cautions")),
         .pins = texts_of(pool, json_object_get(sql, "pins")),
         .without_checkpoints = member(pool, sql, "without_checkpoints"),
     };
+    read_cautions(
+        pool, texts_of(pool, json_object_get(sql, "cautions")), member(pool, hello, "name"), table);
     read_settings(pool, json_object_get(sql, "settings"), table);
     read_findings(pool, json_object_get(sql, "findings"), table);
     read_jobs(pool, json_object_get(sql, "jobs"), table);

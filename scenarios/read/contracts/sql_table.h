@@ -2,6 +2,7 @@
 #ifndef SCENARIOS_READ_CONTRACTS_SQL_TABLE_H
 #define SCENARIOS_READ_CONTRACTS_SQL_TABLE_H
 
+#include "sim/os/questions.h"
 #include "sim/os/text.h"
 
 #include <jansson.h>
@@ -67,6 +68,7 @@ struct sql_table {
     bool is_published;        /* sinkproof knows the connector, so its code is not the user's */
     const char *covers;       /* which part of the job runs, in words */
     struct sql_texts limits;
+    struct report_question *questions;
     struct sql_texts pins; /* as for --set; they follow from the query and the connector */
     const char *without_checkpoints; /* what then becomes of rows; empty for a batch job */
     const struct sql_setting *settings;

@@ -53,6 +53,8 @@ static void ordinary_yaml_means_what_it_says(void **state)
         {"command: A=1 b :$PORT ${C}s '$C'\n    env: [C=d]", "x <env> <A=1> <b> <:8080> <ds> <$C>"},
         {"command:\n    - sh\n    - |\n      a\n      b\n", "x <sh> <a\nb\n>"},
         {"target: >\n      t\n    ignore: [a, b]\n    require: []", "x --ignore=a,b <t>"},
+        {"target: t\n    require: [latest, order, progress]", "x --require=order <t>"},
+        {"target: t\n    require: progress\n    strict: true\n    library-stalls: true", "x <t>"},
         {"target: t\n    classpath: [a, b/*]\n    quick: yes", "x --classpath=a:b/* --quick= <t>"},
         {"target: t\n    field-types: {a: date, b: int32}", "x --field-types=a=date,b=int32 <t>"},
         {"target: t\n    sample-row: {a: 1}", "x --sample-row={\"a\":1} <t>"},

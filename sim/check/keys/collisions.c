@@ -249,12 +249,16 @@ enum status collisions_stage(struct stages *stages)
         return search.status;
     }
     if (find_collision(&search, true)) {
-        generator->limits =
-            text_format(search.texts,
-                        "%srows with %s are taken for one row; if your data can have such keys, "
-                        "derive names and ids from the whole key, unchanged\n",
-                        generator->limits,
-                        search.name);
+        questions_add(
+            search.texts,
+            &generator->questions,
+            (struct report_question){
+                .id = "collision/similar-keys",
+                .text = text_format(
+                    search.texts,
+                    "Rows with %s are taken for one row. Does your data rule such keys out?",
+                    search.name),
+                .remedy = "if not, derive names and ids from the whole key, unchanged"});
     }
     search.name = "consecutive keys";
     (void)run(&search,
@@ -263,14 +267,19 @@ enum status collisions_stage(struct stages *stages)
     if (search.sight.bits > 0) {
         char count[REPORT_NUMBER_SIZE];
         report_number(short_names_collide_within(search.sight.bits), count);
-        generator->limits =
-            text_format(search.texts,
-                        "%snames such as \"%s\" have about %" PRIu32 " bits, so two of %s rows "
-                        "probably get the same name, and one is lost; use at least 128 bits\n",
-                        generator->limits,
-                        search.sight.example,
-                        search.sight.bits,
-                        count);
+        questions_add(
+            search.texts,
+            &generator->questions,
+            (struct report_question){
+                .id = "collision/short-names",
+                .text = text_format(search.texts,
+                                    "Names such as \"%s\" have about %" PRIu32
+                                    " bits, so two of %s rows probably get the same name, and one "
+                                    "is lost. Are there always far fewer rows?",
+                                    search.sight.example,
+                                    search.sight.bits,
+                                    count),
+                .remedy = "if not, use at least 128 bits"});
     }
     return search.status;
 }

@@ -21,6 +21,9 @@ static struct report_question *all_of(struct generator *generator)
             (struct report_question){at->id, at->text, at->expected, at->stored, at->remedy, NULL});
     }
     questions_add_all(texts, &all, type == NULL ? NULL : type->questions);
+    if (type != NULL && type->sql_or_null != NULL) {
+        questions_add_all(texts, &all, type->sql_or_null->questions);
+    }
     questions_add_all(texts, &all, generator->questions);
     return all;
 }

@@ -124,21 +124,26 @@ void adoption_announce(const struct learning *learning)
                         learning->fields[0] == '\0' ? "place of " MARKER_PLACE : learning->fields));
     adopt_samples(learning);
     if (learning->file_rows > WORKER_SAMPLES_MAX) {
-        lines_limit(learning,
-                    "samples",
-                    text_format(texts,
-                                "%u of the file's %" PRIu32 " rows are used",
-                                WORKER_SAMPLES_MAX,
-                                learning->file_rows));
+        lines_ask(learning,
+                  (struct report_question){
+                      .id = "samples/unused",
+                      .text = text_format(texts,
+                                          "Only the first %u of the file's %" PRIu32
+                                          " rows are used. Do they have every kind of message?",
+                                          WORKER_SAMPLES_MAX,
+                                          learning->file_rows),
+                      .remedy = "if not, keep one row of each kind"});
     }
     source_lines_announce(learning);
     if (worker->terms.source == FEED_FUNCTION && !worker->terms.has_no_retries &&
         !worker->surroundings.pushed.function.retries) {
-        lines_limit(
-            learning,
-            "retries",
-            "the verdict assumes that the function is deployed with --retry; otherwise each "
-            "failure loses its event (--no-retry checks that)");
+        lines_ask(learning,
+                  (struct report_question){
+                      .id = "function/retries",
+                      .text = "The runs delivered a failed event again, which Google does only on "
+                              "request. Is the function deployed with --retry?",
+                      .remedy = "give its settings with --function; without retries, each failure "
+                                "loses its event, which --no-retry checks"});
     }
     if (learning->lack_or_null != NULL) {
         lines_limit(learning, "not served", learning->lack_or_null);

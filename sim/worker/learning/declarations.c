@@ -117,6 +117,31 @@ static bool has_content_type(const struct described *settings)
     return at != NULL;
 }
 
+/* A sample may be meant to fail, and the real deadline may be longer than the one that the check took. */
+static void ask_about_deliveries(const struct learning *learning)
+{
+    const struct resources *resources = &learning->worker->resources;
+    if (resources->has_dead_letters) {
+        lines_ask(learning,
+                  (struct report_question){
+                      .id = "given-up/without-faults",
+                      .text = "Messages went to the subscription's dead-letter topic without any "
+                              "fault. Are those samples meant to fail?"});
+    }
+    if (resources->has_late_acks) {
+        lines_ask(
+            learning,
+            (struct report_question){
+                .id = "late-acks/without-faults",
+                .text = "It acknowledged messages after their deadline without any fault, so "
+                        "Pub/Sub may keep delivering them. Is it faster in production?",
+                .remedy =
+                    learning->flags->subscription == NULL
+                        ? "if not, extend the leases, or give your deadline with --subscription"
+                        : "if not, extend the leases, or raise ackDeadlineSeconds"});
+    }
+}
+
 void declarations_announce(const struct learning *learning)
 {
     const struct resources *resources = &learning->worker->resources;
@@ -131,7 +156,7 @@ void declarations_announce(const struct learning *learning)
         lines_limit(learning,
                     "function",
                     text_format(texts,
-                                "the verdict assumes %s; --function gives your settings",
+                                "settings other than %s; --function gives yours",
                                 described_summary(texts, settings)));
     }
     if (settings != NULL && settings->queue.has_part_of_request && !settings->queue.has_request &&
@@ -147,22 +172,7 @@ void declarations_announce(const struct learning *learning)
                               "what it sends to %s; that is no output or dead letter",
                               learning->worker->surroundings.unjudged_services));
     }
-    if (resources->has_dead_letters) {
-        lines_limit(learning,
-                    "given up",
-                    "messages went to the subscription's dead-letter topic without any fault");
-    }
-    if (resources->has_late_acks) {
-        lines_limit(learning,
-                    "late acks",
-                    text_format(texts,
-                                "it acknowledged messages after their deadline without any "
-                                "fault, so Pub/Sub may keep "
-                                "delivering them; extend the leases, or %s",
-                                learning->flags->subscription == NULL
-                                    ? "give your deadline with --subscription"
-                                    : "raise ackDeadlineSeconds"));
-    }
+    ask_about_deliveries(learning);
     if (resources_queried_table(resources) != NULL) {
         lines_say(
             "created",

@@ -4,6 +4,14 @@ package io.sinkproof.flink.job;
 public final class Cautions {
   private Cautions() {}
 
+  /**
+   * Marks a line about a SQL table as a question of this kind. It names a harm that depends on data
+   * or jobs that no run has. Any other line is a limit.
+   */
+  public static String asked(String kind, String text) {
+    return "?" + kind + " " + text;
+  }
+
   /** Takes the source's name, and the setting that makes it start at the end. */
   public static String startsAtLatest(String source, String setting) {
     return ("%s starts at the latest offset (%s), so a restart before the first checkpoint, or"

@@ -26,11 +26,13 @@ final class JobRules {
       Option start = startAtLatest(source.options());
       if (start != null && source != target.definition()) {
         String setting = "'%s', %s".formatted(start.value(), start.key().place());
-        cautions.add(Cautions.startsAtLatest(source.name.table(), setting));
+        String text = Cautions.startsAtLatest(source.name.table(), setting);
+        cautions.add(Cautions.asked("starts-at-latest", text));
       }
     }
     if (commits && MODES.stream().anyMatch(it -> target.setting(it).matches("(?i)at.least.once"))) {
-      cautions.add(Cautions.modeContradicts(target.name().table()));
+      cautions.add(
+          Cautions.asked("checkpoint-mode", Cautions.modeContradicts(target.name().table())));
     }
     for (QueryPlan.Insert insert : plan.inserts) {
       if (insert.query().submission().plan == null && hasKeyedState(insert.rows())) {

@@ -1,6 +1,7 @@
 package io.sinkproof.flink.sql;
 
 import io.sinkproof.Guarantee;
+import io.sinkproof.flink.job.Cautions;
 import io.sinkproof.jvm.Refusal;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -65,7 +66,7 @@ final class KeyRules {
     }
     if (query.inserts.isEmpty()
         || !query.inserts.stream().allMatch(it -> query.hasKey(it.rows()))) {
-      advice.cautions.add(fact + "; " + remedy);
+      advice.cautions.add(Cautions.asked("key-not-enforced", fact + "; " + remedy));
     }
   }
 
@@ -93,10 +94,12 @@ final class KeyRules {
             : "give the table a 'sequence.field' that grows with each update";
     if (fork.isEmpty()) {
       advice.cautions.add(
-          ("Flink cannot prove that the query at %s keeps the changes of a key in order, and %s"
-                  + " switches its SinkMaterializer off; the runs assumed that order. If in doubt,"
-                  + " %s")
-              .formatted(insert.place(), where, remedy));
+          Cautions.asked(
+              "unproven-order",
+              ("Flink cannot prove that the query at %s keeps the changes of a key in order,"
+                      + " and %s switches its SinkMaterializer off; the runs assumed that order. If"
+                      + " in doubt, %s")
+                  .formatted(insert.place(), where, remedy)));
       return;
     }
     String message =
@@ -148,8 +151,11 @@ final class KeyRules {
 
   private void warnOfUpdates(QueryPlan.Insert insert, String why) {
     advice.cautions.add(
-        "a retraction in the query at %s may not match its row. Flink's planner says: %s"
-            .formatted(insert.place(), why));
+        Cautions.asked(
+            "unequal-retraction",
+            ("a retraction in the query at %s may not match its row. Flink's planner says:"
+                    + " %s")
+                .formatted(insert.place(), why)));
   }
 
   private boolean isParallel() {

@@ -2,6 +2,7 @@ package io.sinkproof.flink.sql;
 
 import static java.util.stream.Collectors.joining;
 
+import io.sinkproof.flink.job.Cautions;
 import io.sinkproof.flink.sql.Target.Query;
 import io.sinkproof.jvm.Refusal;
 import java.util.ArrayList;
@@ -207,9 +208,12 @@ final class QueryPlan {
       Optional<String> wider = widerKey(rows);
       if (wider.isPresent()) {
         cautions.add(
-            ("the query at %s has a row for each (%s), but the table keeps one for each (%s), so"
-                    + " its rows overwrite each other; use PRIMARY KEY (%2$s), or group by (%3$s)")
-                .formatted(place, wider.get(), namesOf(key)));
+            Cautions.asked(
+                "rows-overwrite",
+                ("the query at %s has a row for each (%s), but the table keeps one for each"
+                        + " (%s), so its rows overwrite each other; use PRIMARY KEY (%2$s), or"
+                        + " group by (%3$s)")
+                    .formatted(place, wider.get(), namesOf(key))));
       }
     }
     inserts.add(new Insert(query, sink, lacksMaterializer));
@@ -249,9 +253,12 @@ final class QueryPlan {
         unstableValues.putIfAbsent(column, call);
       } else if (call != null && unstableKeys.putIfAbsent(column, call) == null) {
         cautions.add(
-            ("the query at %s computes the key column %s from %s, so a replay after a failure gives"
-                    + " a row another key; compute the key from the row's own values")
-                .formatted(place, column, call));
+            Cautions.asked(
+                "unstable-key",
+                ("the query at %s computes the key column %s from %s, so a replay after a"
+                        + " failure gives a row another key; compute the key from the row's own"
+                        + " values")
+                    .formatted(place, column, call)));
       }
     }
   }

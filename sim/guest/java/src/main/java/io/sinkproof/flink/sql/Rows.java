@@ -4,6 +4,7 @@ import io.sinkproof.Changelog;
 import io.sinkproof.Contract;
 import io.sinkproof.FailurePolicy;
 import io.sinkproof.Guarantee;
+import io.sinkproof.flink.job.Cautions;
 import io.sinkproof.jvm.Json;
 import io.sinkproof.jvm.Refusal;
 import java.nio.charset.StandardCharsets;
@@ -188,8 +189,11 @@ final class Rows {
     contract.routeBy(name, by.routes());
     if (isChangelog) {
       cautions.add(
-          "%s names the destination; if it changes for a key, the row in the old one stays"
-              .formatted(name));
+          Cautions.asked(
+              "changing-destination",
+              ("%s names the destination; if it changes for a key, the row in the old one"
+                      + " stays")
+                  .formatted(name)));
     }
   }
 
@@ -211,8 +215,11 @@ final class Rows {
         row.put(column.getName(), null);
         bad.add(json(row));
         cautions.add(
-            "%s can be NULL, and a row without a '%s' stops the job for good; filter such rows out"
-                .formatted(column.getName(), Columns.metadataKey(column)));
+            Cautions.asked(
+                "null-stops-job",
+                ("%s can be NULL, and a row without a '%s' stops the job for good; filter"
+                        + " such rows out")
+                    .formatted(column.getName(), Columns.metadataKey(column))));
       }
     }
     if (!bad.isEmpty() && columns.rank(key) == 0) { // Bad rows get keys of six digits.
@@ -232,8 +239,11 @@ final class Rows {
     Optional<String> call = query.unstableCall(column);
     cautions.add(
         call.isPresent()
-            ? "the query computes %s from %s, so it does not prevent duplicates after a replay"
-                .formatted(column.getName(), call.get())
+            ? Cautions.asked(
+                "unstable-name",
+                ("the query computes %s from %s, so it does not prevent duplicates after a"
+                        + " replay")
+                    .formatted(column.getName(), call.get()))
             : "each row had its own %s, also in a replay; of rows that share one, only one is kept"
                 .formatted(column.getName()));
   }

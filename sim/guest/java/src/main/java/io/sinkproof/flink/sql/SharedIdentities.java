@@ -2,6 +2,7 @@ package io.sinkproof.flink.sql;
 
 import static java.util.stream.Collectors.joining;
 
+import io.sinkproof.flink.job.Cautions;
 import io.sinkproof.flink.sql.Target.Query;
 import java.util.Map;
 import java.util.Objects;
@@ -56,17 +57,22 @@ record SharedIdentities(Wiring wiring, QueryPlan plan, Advice advice) {
       advice.findings.add(new PlanFinding("shared-prefix", own, fact + harm, remedy));
     } else {
       advice.cautions.add(
-          "%s, and fail if they ever run together on one Kafka cluster or TaskManager; %s"
-              .formatted(fact, remedy));
+          Cautions.asked(
+              "shared-prefix",
+              ("%s, and fail if they ever run together on one Kafka cluster or TaskManager;"
+                      + " %s")
+                  .formatted(fact, remedy)));
     }
   }
 
   private void judgeKeys(Query query, Submission.Insert other) {
     if (target().definition() == other.target().definition() && plan.deletes) {
       advice.cautions.add(
-          ("%s write to one table. If their keys overlap, a delete from one removes the other's"
-                  + " row; add a column to the primary key that tells them apart")
-              .formatted(both(query, other)));
+          Cautions.asked(
+              "shared-table",
+              ("%s write to one table. If their keys overlap, a delete from one removes the"
+                      + " other's row; add a column to the primary key that tells them apart")
+                  .formatted(both(query, other))));
     }
   }
 
