@@ -31,6 +31,7 @@ static void every_format_has_the_id_and_the_rows(void **state)
                              .verdict = REPORT_HOLDS,
                              .as_expected = true,
                              .shard_count = 1,
+                             .crashes.name = "crashes",
                              .scope_or_null = &scope};
     questions_add(&texts,
                   &run.questions,

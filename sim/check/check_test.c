@@ -162,7 +162,8 @@ static void a_saved_failure_holds_its_records(void **state)
                              "--ignore-unknown-values --without latest-state --out table",
                   1);
     workshop_must(*state, "rm schema.json rows.jsonl && \"$SINKPROOF\" replay table/*.json", 1);
-    workshop_must(*state, "touch file && " CHECK_SINK "wrong-eager-commit --out file/folder", 2);
+    workshop_must(
+        *state, "touch file && TMPDIR=$PWD " CHECK_SINK "wrong-eager-commit --out file/folder", 1);
     workshop_says(*state, "broken: ");
 }
 

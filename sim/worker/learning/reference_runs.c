@@ -26,11 +26,10 @@ static const char *read_flags(const struct learning *learning, struct reference_
         const struct bytes word = words_trim(words_split(&rest, ','));
         bool *flag = words_equal(word, "order")           ? &flags->requires_order
                      : words_equal(word, "every-version") ? &flags->requires_every_version
-                     : words_equal(word, "progress")      ? &terms->input.habits.must_pass_bad
                                                           : NULL;
         if (flag == NULL) {
             return text_format(learning->texts,
-                               "--require \"%s\": allowed: order, every-version, progress",
+                               "--require \"%s\": allowed: order, every-version",
                                words_printable(learning->texts, word));
         }
         *flag = true;
