@@ -132,11 +132,11 @@ static void add_input_rules(struct ruleset *rules, const struct worker_terms *te
         add_rule(rules, "$bad=message", "workload.empty=-|1/6");
         add_rule(rules, "engine.subtasks=2", "workload.newcomers_first=-|true");
     }
-    ruleset_add(
-        rules,
-        &(struct wiring_rule){.scope = "bad-messages",
-                              .condition = "a message that is not JSON, or whose row is rejected, "
-                                           "may be dropped or come again for ever"});
+    ruleset_add(rules,
+                &(struct wiring_rule){.scope = "bad-messages",
+                                      .condition =
+                                          "a message that is not JSON, or whose row is rejected, "
+                                          "may be dropped or come again for ever"});
     if (terms->allows_repeats && allows_duplicates) {
         add_rule(rules, "$plan=requests|backlog", "workload.repeats=-*3|1/3");
     }
