@@ -1,4 +1,4 @@
-/* Answers HTTP requests that are for no model. They reach neither the link nor a history. */
+/* Answers HTTP requests that are for no model.  */
 #ifndef MODELS_WIRE_RESPONDER_H
 #define MODELS_WIRE_RESPONDER_H
 
@@ -13,11 +13,17 @@ struct responder_request {
     const char *authority; /* the Host header */
     const char *target;    /* with its query, not decoded */
     struct bytes body;     /* inflated */
+    struct bytes headers;  /* each as "Name: value\n" */
+    bool is_https;
     bool has_metadata_flavor;
     /* For a response that comes later. The call may be cancelled until then, as any other. */
     struct peer *peer;
     uint64_t call;
 };
+
+/* The data of an INPUT_REFUSED for a connection whose first bytes are of no known protocol. */
+#define RESPONDER_UNKNOWN_PROTOCOL                                                                 \
+    "a connection was closed: it is not plaintext HTTP (TLS needs --tls)"
 
 #define RESPONDER_LATER 1u
 

@@ -1,5 +1,6 @@
 /* --tls: a certificate authority, a certificate for Google's host names and a service account, all
- * made for one command. The authority's key is never stored, and the server's stays in memory. */
+ * made for one command. Any other name gets a certificate when a client asks for it. The keys of the
+ * authority and the server stay in memory. */
 #ifndef MODELS_WIRE_TLS_H
 #define MODELS_WIRE_TLS_H
 

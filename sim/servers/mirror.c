@@ -66,7 +66,7 @@ static uint32_t number_of(struct map *numbers, struct bytes key)
 
 /* A slash or a parenthesis ends the name of a table within that of a resource, and Google's resources
  * begin with "projects". */
-static const char *plain_name(struct text_pool *texts, struct bytes name)
+const char *mirror_plain_name(struct text_pool *texts, struct bytes name)
 {
     char *plain = text_copy(texts, name);
     for (char *at = plain; (at = strpbrk(at, "/(")) != NULL; at++) {
@@ -80,7 +80,7 @@ uint32_t mirror_table(struct mirror *mirror, struct bytes name)
     const uint32_t number = number_of(&mirror->table_numbers, name);
     if (number == BUFFER_COUNT(&mirror->tables, struct table)) {
         *BUFFER_ADD(&mirror->tables, struct table) =
-            (struct table){.name = plain_name(&mirror->texts, name)};
+            (struct table){.name = mirror_plain_name(&mirror->texts, name)};
     }
     return number;
 }

@@ -38,6 +38,9 @@ void mirror_fini(struct mirror *mirror);
 /* A scan that is not finished has no effect. */
 void mirror_begin_scan(struct mirror *mirror);
 
+/* The name that a table has in the journal. */
+const char *mirror_plain_name(struct text_pool *texts, struct bytes name);
+
 /* The number of a table. */
 uint32_t mirror_table(struct mirror *mirror, struct bytes name);
 bool mirror_has_table(const struct mirror *mirror, struct bytes name);

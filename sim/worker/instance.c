@@ -121,13 +121,15 @@ static void note_call(void *context, const char *text)
     }
 }
 
-/* A history could not repeat a draw that is made for it, so nothing fails in real time. */
+/* A history could not repeat a draw that is made for it, so nothing fails in real time. Calls of APIs
+ * make their draws in the relay. */
 static struct asker asker_of(struct instance *instance, struct text_pool *texts)
 {
     const struct hosted *hosted = hosted_of(instance);
     struct asker asker = {.surroundings = &instance->worker->surroundings,
                           .texts = texts,
                           .fixed_calls = &instance->run.fixed_calls,
+                          .is_job = instance->worker->command.is_flink_job,
                           .now = hosted->run.now,
                           .wall =
                               clock_true_wall(hosted->run.now) + instance->run.clock.wall_shift};
@@ -145,8 +147,29 @@ static void respond(void *context,
                     struct text_pool *texts,
                     struct http_response *response)
 {
-    const struct asker asker = asker_of(context, texts);
-    *response = responses_find(&asker, request);
+    struct instance *instance = context;
+    const struct asker asker = asker_of(instance, texts);
+    struct api_request call = {0};
+    *response = responses_find(&asker, request, &call);
+    if (call.method == NULL) {
+        return;
+    }
+    const char *foreign = api_request_foreign_protocol(&call);
+    if (foreign != NULL) {
+        note_call(instance,
+                  text_format(texts,
+                              "UNIMPLEMENTED: %s (at %s)",
+                              foreign,
+                              words_printable(texts, bytes_of_text(call.host))));
+        *response = asker_error(&asker, PORT_UNIMPLEMENTED, "sinkproof does not model this API");
+        return;
+    }
+    const struct bytes head =
+        bytes_of_text(text_format(texts, "%s\n%s\n", call.method, call.target));
+    call_log_take_input(&instance->run.call_log,
+                        &(struct input){.kind = INPUT_HTTP, .call = request.call, .data = head});
+    api_calls_start_http(&instance->run.api_calls, request.call, request.peer, &call);
+    response->status = RESPONDER_LATER;
 }
 
 static void count_instant_call(struct instance *instance)
@@ -164,13 +187,10 @@ static bool gets_responses(const struct instance *instance)
            instance->run.clock.now >= instance->run.instant_at + INSTANT_CALLS_PAUSE;
 }
 
-static void take_input(void *context, const struct input *input)
+/* An input for the models or the relay. */
+static void pass_input(void *context, const struct input *input)
 {
     struct instance *instance = context;
-    const struct asker asker = asker_of(instance, &hosted_of(instance)->scratch);
-    if (fixed_calls_take_input(&asker, input)) {
-        return;
-    }
     worker_history_keep_input(history_of(instance), input);
     if (input->kind != INPUT_REFUSED) {
         call_log_take_input(&instance->run.call_log, input);
@@ -180,8 +200,21 @@ static void take_input(void *context, const struct input *input)
             instance->run.outbox.items.size == unsent) {
             count_instant_call(instance);
         }
+    } else if (is_alive(instance) && words_equal(input->data, RESPONDER_UNKNOWN_PROTOCOL)) {
+        instance->worker->seen.unreached_or_null = "a host that speaks neither HTTP nor gRPC";
     } else if (is_alive(instance)) {
         note_call(instance, words_printable(&hosted_of(instance)->scratch, input->data));
+    }
+}
+
+static void take_input(void *context, const struct input *input)
+{
+    struct instance *instance = context;
+    const struct asker asker = asker_of(instance, &hosted_of(instance)->scratch);
+    if (api_calls_take_input(&instance->run.api_calls, input)) {
+        call_log_take_input(&instance->run.call_log, input);
+    } else if (!fixed_calls_take_input(&asker, input)) {
+        pass_input(instance, input);
     }
 }
 
@@ -191,13 +224,14 @@ static void take_input(void *context, const struct input *input)
 static void end_inputs(struct instance *instance)
 {
     for (struct input input = {0}; worker_history_next_input(history_of(instance), &input);) {
-        take_input(instance, &input);
+        pass_input(instance, &input);
     }
 }
 
 static void write_responses(struct instance *instance)
 {
     if (is_real(instance) && gets_responses(instance)) {
+        api_calls_close_ended(&instance->run.api_calls);
         endpoint_write(instance->endpoint);
     }
     end_inputs(instance);
@@ -435,6 +469,8 @@ static void start(struct instance *instance, const struct sink_env *env)
     instance->run.calls.kafka_clusters_or_null =
         instance->worker->command.is_flink_job ? &instance->worker->graph.clusters : NULL;
     calls_init(&instance->run.calls, &hosted->allocator);
+    instance->run.api_calls =
+        (struct api_calls){&instance->worker->surroundings.setup, pass_input, instance, {0}};
     push_add(instance->worker->push, env, instance->network, hosted->run.now);
     instance->run.call_log =
         call_log_open(&instance->worker->call_log,
@@ -490,6 +526,7 @@ void instance_kill(struct instance *instance)
     end_inputs(instance);
     calls_fini(&instance->run.calls);
     side_programs_drop(instance->worker->sides_or_null, index_of(instance));
+    api_calls_fini(&instance->run.api_calls);
     buffer_fini(&instance->run.fixed_calls);
     outbox_fini(&instance->run.outbox);
     flink_channel_close(&instance->run.channel);

@@ -12,6 +12,7 @@
 #define SIM_WORKER_INSTANCE_H
 
 #include "sim/hosted/attempts/driver.h"
+#include "sim/worker/apis/calls.h"
 #include "sim/worker/call_log.h"
 #include "sim/worker/flink_job/channel.h"
 #include "sim/worker/go_program.h"
@@ -50,6 +51,7 @@ struct instance {
         nanos instant_at;
         struct calls calls;
         struct outbox outbox;
+        struct api_calls api_calls;
         struct buffer fixed_calls;
         struct call_log_reader call_log;
         struct flink_channel channel;

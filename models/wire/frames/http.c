@@ -4,6 +4,7 @@
 #include "models/wire/frames/http.h"
 
 #include "models/wire/failures.h"
+#include "sim/core/link/call_site.h"
 #include "sim/os/words.h"
 
 #include <stdio.h>
@@ -65,15 +66,19 @@ bool http1_next_header(struct bytes *lines, struct bytes *name, struct bytes *va
     return name->size > 0;
 }
 
-struct bytes http1_header(struct bytes message, const char *name)
+struct bytes http1_header_among(struct bytes lines, const char *name)
 {
-    struct bytes lines = http1_headers(message);
     for (struct bytes found = {0}, value = {0}; http1_next_header(&lines, &found, &value);) {
         if (is_named(found, name)) {
             return value;
         }
     }
     return (struct bytes){0};
+}
+
+struct bytes http1_header(struct bytes message, const char *name)
+{
+    return http1_header_among(http1_headers(message), name);
 }
 
 static bool is_chunked(struct bytes message)
@@ -198,12 +203,13 @@ enum frame http1_frame_request(struct framer *framer, struct bytes input)
 
 void http1_classify(struct dialogue *dialogue, struct bytes request)
 {
-    const bool is_safe = words_contain("GET HEAD OPTIONS", http1_word(request, 0));
+    const bool is_safe = words_contain("GET HEAD OPTIONS", http1_word(request, 0)) ||
+                         http1_header(request, HTTP_READS_HEADER).size > 0;
     dialogue->exchange.kind = is_safe ? REQUEST_OTHER : REQUEST_WRITE;
     dialogue->exchange.may_publish = !is_safe;
     dialogue->exchange.place = is_safe ? AT_READ : AT_WRITE;
     dialogue->exchange.call = "request";
-    static const char *const methods[] = {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"};
+    static const char *const methods[] = {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "gRPC"};
     for (size_t i = 0; i < ARRAY_COUNT(methods); i++) {
         if (words_equal(http1_word(request, 0), methods[i])) {
             dialogue->exchange.call = methods[i];
@@ -217,6 +223,13 @@ static void classify(struct dialogue *dialogue, struct bytes request)
     http1_classify(dialogue, request);
     dialogue->exchange.may_publish = true;
     dialogue->exchange.transient_or_null = "http_503";
+    struct sql_shape *site = &dialogue->exchange.seen;
+    const struct bytes name = http1_header(request, HTTP_CALL_HEADER);
+    if (name.size > 0) {
+        (void)snprintf(
+            site->text, sizeof(site->text), "%.*s", (int)name.size, (const char *)name.data);
+        dialogue->exchange.statement = call_site_number(site->text);
+    }
 }
 
 void http1_expect(struct dialogue *dialogue, struct bytes request)
@@ -224,7 +237,7 @@ void http1_expect(struct dialogue *dialogue, struct bytes request)
     dialogue->is_skipping = words_equal(http1_word(request, 0), "HEAD");
 }
 
-static void see_status(struct exchange *exchange, uint64_t status)
+static void see_status(struct exchange *exchange, uint64_t status, struct bytes why)
 {
     char name[sizeof("HTTP 18446744073709551615")];
     (void)snprintf(name, sizeof(name), "HTTP %u", (unsigned)(status % 1000));
@@ -239,7 +252,7 @@ static void see_status(struct exchange *exchange, uint64_t status)
                   : status < 500  ? PORT_INVALID_ARGUMENT
                                   : PORT_UNAVAILABLE,
                   name,
-                  (struct bytes){0});
+                  why);
 }
 
 enum frame http1_frame_response(struct dialogue *dialogue, struct bytes input)
@@ -260,7 +273,7 @@ enum frame http1_frame_response(struct dialogue *dialogue, struct bytes input)
             framer->phase = PHASE_HEAD;
             continue;
         }
-        see_status(&dialogue->exchange, status);
+        see_status(&dialogue->exchange, status, http1_header(head, HTTP_WHY_HEADER));
         if (dialogue->is_skipping || status == 204 || status == 304) {
             framer->phase = PHASE_DONE;
         }

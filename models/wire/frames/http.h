@@ -4,6 +4,13 @@
 
 #include "models/wire/frames/protocol.h"
 
+/* sinkproof adds these to a worker's call of an API: the name of its call site, and whether it only reads. */
+#define HTTP_CALL_HEADER  "Sinkproof-Call"
+#define HTTP_READS_HEADER "Sinkproof-Reads"
+
+/* A response of that API may say why it is an error, for traces. */
+#define HTTP_WHY_HEADER "Sinkproof-Why"
+
 /* Word 0 or 1 of the first line: a request's method and target, or a response's version and status. */
 struct bytes http1_word(struct bytes message, uint32_t index);
 
@@ -13,6 +20,7 @@ bool http1_next_header(struct bytes *lines, struct bytes *name, struct bytes *va
 
 /* The value of a header, whatever the case of its name; empty if there is none. */
 struct bytes http1_header(struct bytes message, const char *name);
+struct bytes http1_header_among(struct bytes lines, const char *name);
 
 /* The body, joined from its chunks. */
 struct bytes http1_body(struct text_pool *pool, struct bytes message);

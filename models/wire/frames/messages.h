@@ -11,6 +11,8 @@
 #include "sinks/port/as_end.def"
 /* clang-format on */
 
+#define RELAY_PATH "/server/RoundTrip"
+
 extern const struct port_service relay_service;
 
 #endif

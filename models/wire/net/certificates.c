@@ -1,7 +1,11 @@
 #include "models/wire/net/certificates.h"
 
 #include "sim/guest/shim/google_hosts.h"
+#include "sim/os/text.h"
 
+#include <stdlib.h>
+
+#define NAME_SIZE    256u
 #define EXPORTED_MAX 4096u
 #define SHA1_SIZE    20u
 
@@ -144,10 +148,69 @@ append_java_store(const struct gnutls *gnutls, const struct party *authority, st
     return first(error, hash_error);
 }
 
+struct issuer {
+    struct party authority;
+    struct buffer issued; /* struct issued */
+};
+
+struct issued {
+    char name[NAME_SIZE];
+    gnutls_certificate_credentials_t credentials;
+};
+
+void certificates_destroy(const struct gnutls *gnutls, struct issuer *issuer)
+{
+    for (uint32_t i = 0; i < BUFFER_COUNT(&issuer->issued, struct issued); i++) {
+        gnutls->certificate_free_credentials(
+            BUFFER_AT(&issuer->issued, struct issued, i)->credentials);
+    }
+    buffer_fini(&issuer->issued);
+    party_fini(gnutls, &issuer->authority);
+    free(issuer);
+}
+
+static int issue(const struct gnutls *gnutls, struct issuer *issuer, struct issued *issued)
+{
+    struct party own = {0};
+    int error = gnutls->certificate_allocate_credentials(&issued->credentials);
+    if (error < 0) {
+        return error;
+    }
+    error = party_init(gnutls, &own, "CN=sinkproof");
+    error = error < 0
+                ? error
+                : certify_server(gnutls, &issuer->authority, &own, bytes_of_text(issued->name));
+    error =
+        error < 0
+            ? error
+            : gnutls->certificate_set_x509_key(issued->credentials, &own.certificate, 1, own.key);
+    party_fini(gnutls, &own);
+    *BUFFER_ADD(&issuer->issued, struct issued) = *issued;
+    return error;
+}
+
+int certificates_cover(const struct gnutls *gnutls, struct issuer *issuer, gnutls_session_t session)
+{
+    struct issued wanted = {0};
+    if (gnutls->server_name_get(
+            session, wanted.name, &(size_t){sizeof(wanted.name)}, &(unsigned){0}, 0) < 0 ||
+        google_hosts_contain(wanted.name, strlen(wanted.name))) {
+        return 0;
+    }
+    for (uint32_t i = 0; i < BUFFER_COUNT(&issuer->issued, struct issued); i++) {
+        const struct issued *known = BUFFER_AT(&issuer->issued, struct issued, i);
+        wanted = strcmp(known->name, wanted.name) == 0 ? *known : wanted;
+    }
+    const int error = wanted.credentials != NULL ? 0 : issue(gnutls, issuer, &wanted);
+    return error < 0 ? error
+                     : gnutls->credentials_set(session, GNUTLS_CRD_CERTIFICATE, wanted.credentials);
+}
+
 int certificates_make(const struct gnutls *gnutls,
                       gnutls_certificate_credentials_t server,
                       const char *hosts,
-                      struct trust_stores *stores)
+                      struct trust_stores *stores,
+                      struct issuer **issuer)
 {
     struct party authority = {0};
     struct party own = {0};
@@ -162,7 +225,8 @@ int certificates_make(const struct gnutls *gnutls,
         error = first(error, append_java_store(gnutls, &authority, &stores->java));
     }
     party_fini(gnutls, &own);
-    party_fini(gnutls, &authority);
+    *issuer = memory_take(sizeof(**issuer));
+    **issuer = (struct issuer){.authority = authority};
     return error;
 }
 

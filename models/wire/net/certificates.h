@@ -6,6 +6,8 @@
 #include "sim/os/buffer.h"
 
 /* The certificate of an authority, in the two forms that clients read. */
+struct issuer; /* keeps the authority, for names that clients ask for later */
+
 struct trust_stores {
     struct buffer pem;
     struct buffer java;
@@ -15,7 +17,13 @@ struct trust_stores {
 MUST_USE int certificates_make(const struct gnutls *gnutls,
                                gnutls_certificate_credentials_t server,
                                const char *hosts,
-                               struct trust_stores *stores);
+                               struct trust_stores *stores,
+                               struct issuer **issuer);
+void certificates_destroy(const struct gnutls *gnutls, struct issuer *issuer);
+
+/* After the client's hello: give the session a certificate for the name that it asks for. */
+MUST_USE int
+certificates_cover(const struct gnutls *gnutls, struct issuer *issuer, gnutls_session_t session);
 
 /* Append a new RSA key as PEM, which is what a service account has. */
 MUST_USE int

@@ -168,7 +168,7 @@ static void choose_protocol(struct connection *connection, struct edge *edge, st
         connection->tunnel_address = local_address(connection->socket);
         connection->socket = tunnels_adopt(edge, connection->socket);
     } else {
-        edge_refused(edge, "a connection was closed: it is not plaintext HTTP (TLS needs --tls)");
+        edge_refused(edge, RESPONDER_UNKNOWN_PROTOCOL);
         connection_close(connection);
     }
 }

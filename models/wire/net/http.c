@@ -155,6 +155,26 @@ static bool is_compressed(const struct exchange *exchange)
            strcasecmp(header(exchange, "Content-Encoding", "identity"), "identity") != 0;
 }
 
+static enum MHD_Result
+append_any_header(void *data, enum MHD_ValueKind kind, const char *name, const char *value)
+{
+    (void)kind;
+    buffer_append(data, bytes_of_text(name));
+    buffer_append(data, BYTES_LITERAL(": "));
+    append_line(data, bytes_of_text(value == NULL ? "" : value));
+    return MHD_YES;
+}
+
+/* The plaintext of a TLS tunnel comes through a pair of Unix sockets. */
+static bool is_tunnelled(const struct exchange *exchange)
+{
+    const union MHD_ConnectionInfo *info = exchange->http->mhd.get_connection_info(
+        exchange->connection, MHD_CONNECTION_INFO_CONNECTION_FD);
+    struct sockaddr_storage address = {0};
+    (void)getsockname(info->connect_fd, (struct sockaddr *)&address, &(socklen_t){sizeof(address)});
+    return address.ss_family == AF_UNIX;
+}
+
 /* False if the request is for a model. */
 static bool send_fixed_response(struct exchange *exchange, const char *verb)
 {
@@ -162,7 +182,10 @@ static bool send_fixed_response(struct exchange *exchange, const char *verb)
     struct text_pool texts = {0};
     struct http_response response = {0};
     struct buffer inflated = {0};
+    struct buffer headers = {0};
     if (edge->responder_or_null != NULL) {
+        (void)exchange->http->mhd.get_connection_values(
+            exchange->connection, MHD_HEADER_KIND, append_any_header, &headers);
         const bool is_inflated = is_compressed(exchange) &&
                                  edge_inflate(buffer_bytes(&exchange->body), &inflated) == ERR_OK;
         const struct responder_request request = {
@@ -170,6 +193,8 @@ static bool send_fixed_response(struct exchange *exchange, const char *verb)
             header(exchange, "Host", ""),
             text_copy(&texts, buffer_bytes(&exchange->target)),
             buffer_bytes(is_inflated ? &inflated : &exchange->body),
+            buffer_bytes(&headers),
+            is_tunnelled(exchange),
             strcmp(header(exchange, "Metadata-Flavor", ""), "Google") == 0,
             &exchange->peer,
             edge->call_count + 1};
@@ -180,6 +205,7 @@ static bool send_fixed_response(struct exchange *exchange, const char *verb)
     } else if (response.status != 0) {
         queue_end(&exchange->peer, response.status, response.body, response.headers);
     }
+    buffer_fini(&headers);
     buffer_fini(&inflated);
     text_pool_fini(&texts);
     return response.status != 0;

@@ -109,7 +109,9 @@ tls_init(struct tls *tls, const char *folder_or_null, enum tls_key_bits key_bits
     struct trust_stores stores = {0};
     struct buffer key = {0};
     int error = gnutls->certificate_allocate_credentials(&tls->credentials);
-    error = error < 0 ? error : certificates_make(gnutls, tls->credentials, hosts, &stores);
+    error = error < 0
+                ? error
+                : certificates_make(gnutls, tls->credentials, hosts, &stores, &tls->issuer_or_null);
     error = error < 0 ? error : certificates_make_account_key(gnutls, key_bits, &key);
     const char *problem = error < 0 ? gnutls->strerror(error) : NULL;
     if (problem == NULL && !publish_all(tls, folder_or_null, &stores, buffer_bytes(&key))) {
@@ -146,6 +148,9 @@ void tls_destroy(struct tls *tls_or_null)
     struct tls *tls = tls_or_null;
     if (tls == NULL) {
         return;
+    }
+    if (tls->issuer_or_null != NULL) {
+        certificates_destroy(&tls->gnutls, tls->issuer_or_null);
     }
     if (tls->credentials != NULL) {
         tls->gnutls.certificate_free_credentials(tls->credentials);

@@ -1,7 +1,9 @@
 #define _DEFAULT_SOURCE /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming): TCP_QUICKACK */
 #include "models/wire/net/tunnels.h"
 
+#include "models/wire/net/certificates.h"
 #include "models/wire/net/draining.h"
+#include "models/wire/net/library.h"
 #include "models/wire/net/tls_state.h"
 #include "sinks/base/list.h"
 
@@ -32,6 +34,7 @@ struct side {
 
 struct tunnel {
     struct list_link link;
+    const struct tls *tls;
     gnutls_session_t session;
     struct side client;
     struct side server;
@@ -77,6 +80,17 @@ static struct tunnel *oldest(const struct tunnels *tunnels)
     return LIST_ITEM(list_first(&tunnels->open), struct tunnel, link);
 }
 
+/* The hook has no argument for its context, and even the function that returns one must be looked up. */
+static int see_hello(gnutls_session_t session)
+{
+    void *(*context_of)(gnutls_session_t) = NULL;
+    if (!library_find(library_open(GNUTLS_LIBRARY), "gnutls_session_get_ptr", &context_of)) {
+        return GNUTLS_E_INTERNAL_ERROR;
+    }
+    const struct tls *tls = ((const struct tunnel *)context_of(session))->tls;
+    return certificates_cover(&tls->gnutls, tls->issuer_or_null, session);
+}
+
 /* gRPC clients offer only h2. REST clients that offer both get HTTP/1.1, which is what is served. */
 static bool start_session(const struct tls *tls, struct tunnel *tunnel)
 {
@@ -92,6 +106,9 @@ static bool start_session(const struct tls *tls, struct tunnel *tunnel)
     gnutls_session_t session = tunnel->session;
     gnutls->transport_set_int2(session, tunnel->client.socket, tunnel->client.socket);
     gnutls->handshake_set_timeout(session, 0); /* the plaintext connection stalls instead */
+    tunnel->tls = tls;
+    gnutls->session_set_ptr(session, tunnel);
+    gnutls->handshake_set_post_client_hello_function(session, see_hello);
     /* A larger group costs a client several milliseconds for each connection. */
     const char *priority = "NORMAL:-GROUP-ALL:+GROUP-X25519:+GROUP-SECP256R1";
     return gnutls->priority_set_direct(session, priority, NULL) >= 0 &&

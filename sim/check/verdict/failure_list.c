@@ -81,7 +81,8 @@ const char *failure_list_untested(struct text_pool *pool, const struct hosted_ty
 /* Of the protocols of a custom destination, HTTP is the usual one. */
 static const char *protocol_of(const struct hosted_type *type)
 {
-    return strcmp(destination_of(type), "custom") == 0 ? "http" : destination_of(type);
+    const char *name = destination_of(type);
+    return strcmp(name, "custom") == 0 || strcmp(name, "api") == 0 ? "http" : name;
 }
 
 uint32_t failure_list_codes(const struct hosted_type *type)

@@ -19,7 +19,8 @@ enum {
     HOSTS_MAX = 64,
     KAFKA_PORT = 9092,
     KAFKA_PORT_LAST = 9099,
-    HTTP_PORT = 80
+    HTTP_PORT = 80,
+    API_PORT = 443 /* where sinkproof tells TLS, HTTP and gRPC apart by their first bytes */
 };
 
 static struct {
@@ -84,8 +85,42 @@ static bool is_database(uint16_t port)
     return port == 5432 || port == 3306 || port == 27017 || port == 6379 || port == 9200;
 }
 
-const struct sockaddr *
-remote_hosts_route(const struct sockaddr *address, socklen_t size, union socket_address *broker)
+/* The client of another protocol would wait for a greeting, or fail without saying where. So its usual ports
+ * stay refused, which names them. */
+static bool is_of_other_protocol(uint16_t port)
+{
+    static const uint16_t ranges[][2] = {
+        {1, 79},        {81, 442}, {444, 1023}, /* SMTP, SSH, LDAP and the like */
+        {1433, 1433},                           /* SQL Server */
+        {1521, 1521},                           /* Oracle */
+        {1883, 1883},                           /* MQTT */
+        {2181, 2181},                           /* ZooKeeper */
+        {2525, 2525},                           /* SMTP */
+        {3300, 3399},                           /* MySQL */
+        {4222, 4222},                           /* NATS */
+        {5671, 5672},                           /* AMQP */
+        {6370, 6399},                           /* Redis */
+        {6650, 6651},                           /* Pulsar */
+        {7687, 7687},                           /* Neo4j */
+        {8020, 8020},                           /* HDFS */
+        {8883, 8883},                           /* MQTT */
+        {9042, 9042},                           /* Cassandra */
+        {11211, 11211},                         /* memcached */
+        {26379, 26379},                         /* Redis Sentinel */
+        {27000, 27099},                         /* MongoDB */
+        {61613, 61617},                         /* ActiveMQ */
+    };
+    bool is = false;
+    for (size_t i = 0; i < sizeof ranges / sizeof *ranges; i++) {
+        is |= port >= ranges[i][0] && port <= ranges[i][1];
+    }
+    return is;
+}
+
+const struct sockaddr *remote_hosts_route(int fd,
+                                          const struct sockaddr *address,
+                                          socklen_t size,
+                                          union socket_address *broker)
 {
     const uint16_t port = read_address(address, size, broker);
     if (port == 0) {
@@ -99,6 +134,9 @@ remote_hosts_route(const struct sockaddr *address, socklen_t size, union socket_
     /* The stand-in does not listen at port 80, which the worker may need. */
     if (port == HTTP_PORT && name != NULL && hosts_contain(METADATA_HOSTS, name, strlen(name))) {
         return on_loopback(broker, METADATA_PORT);
+    }
+    if (name != NULL && socket_is_stream(fd) && !is_of_other_protocol(port)) {
+        return on_loopback(broker, API_PORT);
     }
     if (name != NULL || decision.reach == REACH_OUTSIDE) {
         isolation_note_unreached("%s:%u", name != NULL ? name : decision.host, port);

@@ -1,7 +1,7 @@
 /* The hosts in a worker's own configuration. Only the port shows which of them is a Kafka broker, and
  * Java looks a name up without its port. So each name gets a loopback address that stands for it, and
- * `connect` decides: a broker or the metadata server is sinkproof, and any other host is refused and
- * recorded. */
+ * `connect` decides: a broker, a database, the metadata server or an API is sinkproof. Anything else is
+ * refused and recorded. */
 #ifndef SIM_GUEST_SHIM_REMOTE_HOSTS_H
 #define SIM_GUEST_SHIM_REMOTE_HOSTS_H
 
@@ -13,8 +13,10 @@
 const char *remote_hosts_resolve(const char *name);
 
 /* Return the address to connect to: the given one, `broker`, or NULL with errno set. */
-const struct sockaddr *
-remote_hosts_route(const struct sockaddr *address, socklen_t size, union socket_address *broker);
+const struct sockaddr *remote_hosts_route(int fd,
+                                          const struct sockaddr *address,
+                                          socklen_t size,
+                                          union socket_address *broker);
 
 /* If the address is a database's usual Unix socket, make `fd` a TCP socket and set `relay` to that
  * database's port. Otherwise return false. */

@@ -266,7 +266,7 @@ int shim_connect(int fd, const struct sockaddr *address, socklen_t size)
     if (remote_hosts_route_socket(fd, address, size, &broker)) {
         return connect_if_allowed(fd, &broker.any, sizeof broker.ipv4);
     }
-    const struct sockaddr *target = remote_hosts_route(address, size, &broker);
+    const struct sockaddr *target = remote_hosts_route(fd, address, size, &broker);
     if (target == NULL) {
         return -1;
     }

@@ -45,7 +45,7 @@ void writes_start(void)
     settings.fork_server = getenv(SHIM_FORK_SERVER_VARIABLE) != NULL ? real_pid() : 0;
     settings.bytecode = setting_of("PYTHONPYCACHEPREFIX");
     settings.writable = setting_of(SHIM_WRITABLE_VARIABLE);
-    settings.authority = settings.writable == NULL ? NULL : setting_of("SSL_CERT_FILE");
+    settings.authority = settings.breach == NULL ? NULL : setting_of("SSL_CERT_FILE");
 }
 
 void writes_record_breach(enum shim_breach breach, const char *path)
@@ -155,9 +155,20 @@ static bool allows(int folder, const char *path, enum write_kind kind)
            allows_shared(real);
 }
 
+/* The system's, or the copy that a client such as Stripe's brings along. */
+static bool is_trust_bundle(const char *path)
+{
+    static const char *const bundles[] = {SHIM_TRUST_BUNDLES, "/cacert.pem"};
+    const char *name = strrchr(path, '/');
+    bool is = false;
+    for (size_t i = 0; name != NULL && i < sizeof bundles / sizeof *bundles; i++) {
+        is |= strcmp(name, strrchr(bundles[i], '/')) == 0;
+    }
+    return is;
+}
+
 const char *writes_path_to_open(int folder, const char *path, int flags)
 {
-    static const char *const bundles[] = {SHIM_TRUST_BUNDLES};
     if (path == NULL) {
         errno = EFAULT;
         return NULL;
@@ -166,12 +177,7 @@ const char *writes_path_to_open(int folder, const char *path, int flags)
         return allows(folder, path, (flags & O_CREAT) != 0 ? CHANGE_OR_CREATE : CHANGE) ? path
                                                                                         : NULL;
     }
-    for (size_t i = 0; settings.authority != NULL && i < sizeof bundles / sizeof *bundles; i++) {
-        if (strcmp(path, bundles[i]) == 0) {
-            return settings.authority;
-        }
-    }
-    return path;
+    return settings.authority != NULL && is_trust_bundle(path) ? settings.authority : path;
 }
 
 /* --- The calls ------------------------------------------------------------------------------ */

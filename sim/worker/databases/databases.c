@@ -48,6 +48,7 @@ const char *databases_open(struct worker *worker, const struct worker_flags *fla
     };
     struct databases *databases = memory_take(sizeof(*databases));
     databases->worker = worker;
+    api_server_open(&databases->apis, worker);
     worker->resources.databases = databases;
     if (flags->server != NULL && strcmp(flags->server, "private") != 0) {
         return "--server: allowed: private, because a worker reaches only sinkproof's own servers";
@@ -82,6 +83,7 @@ void databases_close(struct databases *databases_or_null)
         for (size_t i = 0; i < SETUP_DATABASE_COUNT; i++) {
             database_close(&databases_or_null->all[i]);
         }
+        api_server_close(&databases_or_null->apis);
         free(databases_or_null);
     }
 }
@@ -123,8 +125,10 @@ const char *databases_service_of(const struct databases *databases, const char *
             found = at;
         }
     }
-    CHECK(found != NULL);
-    return found->kind->service;
+    const struct api_server *apis = &databases->apis;
+    return found == NULL || mirror_has_table(&apis->mirror, bytes_of_text(table))
+               ? apis->pool.kind->service
+               : found->kind->service;
 }
 
 /* --- the start of a run ------------------------------------------------------------------------ */
@@ -195,6 +199,9 @@ static struct server_pool *server_or_null(void *context, struct bytes protocol)
     struct databases *databases = context;
     struct worker *worker = databases->worker;
     struct database *database = database_of(databases, protocol);
+    if (words_equal(protocol, protocol_http.name)) {
+        return &databases->apis.pool;
+    }
     if (database == NULL) {
         return NULL;
     }
@@ -225,6 +232,9 @@ admit(void *context, struct server_pool *server, struct attempt *attempt, struct
 {
     struct databases *databases = context;
     const struct server_kind *kind = server->kind;
+    if (server == &databases->apis.pool) {
+        return true;
+    }
     const char *unserved =
         kind->unserved_or_null == NULL ? NULL : kind->unserved_or_null(attempt->request);
     if (unserved != NULL) {
@@ -253,7 +263,7 @@ static bool read_rows(void *context,
                       const struct model_request *cause_or_null)
 {
     struct databases *databases = context;
-    bool has_changed = false;
+    bool has_changed = api_server_read(&databases->apis, cause_or_null);
     for (struct database *at = databases->all; at < databases->all + SETUP_DATABASE_COUNT; at++) {
         const bool is_cause = &at->server == server_or_null;
         if (at->run.is_ready && at->run.is_scanned && (is_cause || at->run.is_stale)) {
@@ -275,6 +285,7 @@ void databases_begin_run(struct databases *databases, struct world *world, nanos
     databases->shift = shift;
     databases->request_count = 0;
     databases->env = relay_begin_owned(&databases->relay, world, &owner, databases);
+    api_server_begin_run(&databases->apis, databases->env);
     for (struct database *at = databases->all; at < databases->all + SETUP_DATABASE_COUNT; at++) {
         mirror_fini(&at->mirror);
         if (at->is_used) {

@@ -3,6 +3,7 @@
 #include "sim/judge/contents/names.h"
 #include "sim/os/words.h"
 #include "sim/servers/clock.h"
+#include "sim/worker/apis/announcement.h"
 #include "sim/worker/databases/state.h"
 #include "sim/worker/learning/lines.h"
 
@@ -158,6 +159,7 @@ static void announce_limits(const struct learning *learning, const struct databa
 
 void database_needs_announce(const struct learning *learning)
 {
+    api_announce(learning, &learning->worker->resources.databases->apis);
     const struct database *all = learning->worker->resources.databases->all;
     for (const struct database *at = all; at < all + SETUP_DATABASE_COUNT; at++) {
         if (at->is_used) {

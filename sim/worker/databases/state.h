@@ -3,11 +3,13 @@
 #define SIM_WORKER_DATABASES_STATE_H
 
 #include "sim/servers/relay.h"
+#include "sim/worker/apis/server.h"
 #include "sim/worker/databases/database.h"
 
 struct databases {
     struct worker *worker;
     struct database all[SETUP_DATABASE_COUNT];
+    struct api_server apis; /* the relay serves them too */
     struct relay relay;
     struct world *world;
     const struct model_env *env; /* the relay's */

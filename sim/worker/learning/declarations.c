@@ -96,14 +96,6 @@ static void announce_setup(const struct learning *learning)
                 learning,
                 "not judged",
                 text_format(texts, "what it keeps in %s, which never fails or forgets", at->name));
-        } else if (at->kind == SETUP_GRPC ||
-                   (at->kind == SETUP_RESPONSE &&
-                    !words_contain("GET HEAD", bytes_of_text(at->response.method)))) {
-            lines_limit(learning,
-                        "not judged",
-                        text_format(texts,
-                                    "its requests to %s, which it may repeat or leave out",
-                                    at->name));
         }
     }
 }

@@ -1,6 +1,5 @@
 #include "sim/worker/learning/trial_cause.h"
 
-#include "sim/guest/shim/google_hosts.h"
 #include "sim/os/files.h"
 #include "sim/os/words.h"
 #include "sim/worker/learning/state.h"
@@ -177,7 +176,7 @@ static struct trial_cause cause_of_no_rows(const struct learning *learning)
 {
     struct text_pool *texts = learning->texts;
     const char *foreign = foreign_service_or_null(learning);
-    const char *declared = learning->worker->surroundings.run.written_or_null;
+    const char *declared = learning->worker->surroundings.run.hidden_or_null;
     if (foreign != NULL) {
         return (struct trial_cause){
             text_format(
@@ -188,22 +187,13 @@ static struct trial_cause cause_of_no_rows(const struct learning *learning)
     if (learning->routes->released_count == 0) {
         return (struct trial_cause){0};
     }
-    if (declared != NULL && google_hosts_contain(declared, strlen(declared))) {
+    if (declared != NULL) {
         return (struct trial_cause){
             text_format(
                 texts,
                 "its requests to %s got a response from --setup, so they did not reach the model",
                 declared),
             "remove that response from the file of --setup"};
-    }
-    if (declared != NULL) {
-        return (struct trial_cause){
-            text_format(
-                texts,
-                "it sent its requests to %s, which sinkproof does not support as a destination",
-                declared),
-            "a declared response stores nothing, so such a worker cannot be "
-            "checked; " DESTINATIONS};
     }
     const char *program = side_program_or_null(learning);
     const char *unjudged = learning->worker->surroundings.unjudged_services;

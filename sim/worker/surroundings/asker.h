@@ -12,6 +12,7 @@ struct asker {
     struct text_pool *texts;     /* for the response */
     struct world *world_or_null; /* NULL: nothing may fail */
     struct buffer *fixed_calls;  /* of that process; see fixed_calls.h */
+    bool is_job;
     struct feed_reader reader;
     nanos now;
     nanos wall; /* its time since 1970 */
@@ -36,7 +37,7 @@ enum declared_fate {
 #define DECLARED_DELAY                                                                             \
     SECONDS(75) /* it outlasts the usual timeouts of clients and of Flink's async I/O */
 
-/* Draw what becomes of a response that --setup declares. */
+/* Draw what becomes of a request to the schema registry, or of a look-up of a job. */
 enum declared_fate asker_draw_declared(const struct asker *asker);
 
 /* Take a query or form up to the next parameter of this name, and decode its value; empty if there is none. */

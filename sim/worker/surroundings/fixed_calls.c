@@ -13,15 +13,6 @@ struct fixed_call {
     struct http_response response; /* its status is 0 in a call of gRPC */
 };
 
-static const struct setup_entry *declared_or_null(const struct asker *asker, const char *method)
-{
-    const struct setup_entry *at = asker->surroundings->setup.first;
-    while (at != NULL && (at->kind != SETUP_GRPC || strcmp(at->response.url.target, method) != 0)) {
-        at = at->next;
-    }
-    return at;
-}
-
 static void end_call(const struct fixed_call *call)
 {
     const struct fixed_reply reply = call->reply;
@@ -39,24 +30,6 @@ static void end_call(const struct fixed_call *call)
                     (struct bytes){0});
 }
 
-static void prepare_reply(const struct asker *asker, struct fixed_call *call, struct bytes request)
-{
-    const struct setup_entry *declared = declared_or_null(asker, call->method);
-    if (declared == NULL) {
-        call->reply = operations_serve(call->method)
-                          ? operations_reply(asker, call->method, request)
-                          : secrets_reply(asker, request);
-        return;
-    }
-    asker->surroundings->run.written_or_null = declared->name;
-    const enum declared_fate fate = asker_draw_declared(asker);
-    call->due = fate == DECLARED_SLOW ? asker->now + DECLARED_DELAY : 0;
-    call->reply =
-        fate == DECLARED_UNAVAILABLE
-            ? (struct fixed_reply){PORT_UNAVAILABLE, BYTES_LITERAL("the service is unavailable")}
-            : (struct fixed_reply){(enum port_code)declared->response.status, declared->content};
-}
-
 static struct fixed_call take_out(struct buffer *calls, uint32_t index)
 {
     const struct fixed_call call = *BUFFER_AT(calls, struct fixed_call, index);
@@ -66,7 +39,7 @@ static struct fixed_call take_out(struct buffer *calls, uint32_t index)
     return call;
 }
 
-static bool open_call(const struct asker *asker, struct buffer *calls, const struct input *input)
+static bool open_call(struct buffer *calls, const struct input *input)
 {
     struct bytes rest = input->data;
     const struct bytes path = words_split(&rest, '\n');
@@ -75,8 +48,7 @@ static bool open_call(const struct asker *asker, struct buffer *calls, const str
         return false;
     }
     memcpy(call.method, path.data, path.size);
-    const bool is_served = declared_or_null(asker, call.method) != NULL ||
-                           operations_serve(call.method) || words_equal(path, SECRETS_METHOD);
+    const bool is_served = operations_serve(call.method) || words_equal(path, SECRETS_METHOD);
     if (is_served) {
         *BUFFER_ADD(calls, struct fixed_call) = call;
     }
@@ -87,7 +59,7 @@ bool fixed_calls_take_input(const struct asker *asker, const struct input *input
 {
     struct buffer *calls = asker->fixed_calls;
     if (input->kind == INPUT_OPEN) {
-        return open_call(asker, calls, input);
+        return open_call(calls, input);
     }
     for (uint32_t i = 0; i < BUFFER_COUNT(calls, struct fixed_call); i++) {
         struct fixed_call *open = BUFFER_AT(calls, struct fixed_call, i);
@@ -97,11 +69,11 @@ bool fixed_calls_take_input(const struct asker *asker, const struct input *input
         if (input->kind == INPUT_CANCEL) {
             (void)take_out(calls, i);
         } else if (open->due == 0) {
-            prepare_reply(asker, open, input->data);
-            if (open->due == 0) {
-                const struct fixed_call call = take_out(calls, i);
-                end_call(&call);
-            }
+            open->reply = operations_serve(open->method)
+                              ? operations_reply(asker, open->method, input->data)
+                              : secrets_reply(asker, input->data);
+            const struct fixed_call call = take_out(calls, i);
+            end_call(&call);
         }
         return true;
     }

@@ -1,5 +1,5 @@
-/* The gRPC calls that a worker's surroundings answer without a model: those of --setup, its secrets, and the
- * services of operations.h. Each gets one response to its first request, and no history has them. */
+/* The gRPC calls that a worker's surroundings answer without a model: its secrets, and the services
+ * of operations.h. Each gets one response to its first request, and no history has them. */
 #ifndef SIM_WORKER_SURROUNDINGS_FIXED_CALLS_H
 #define SIM_WORKER_SURROUNDINGS_FIXED_CALLS_H
 

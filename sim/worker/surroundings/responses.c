@@ -1,9 +1,12 @@
 #include "sim/worker/surroundings/responses.h"
 
 #include "models/wire/failures.h"
+#include "models/wire/frames/http.h"
 #include "scenarios/read/workers/markers.h"
 #include "sim/guest/shim/google_hosts.h"
+#include "sim/guest/shim/metadata_hosts.h"
 #include "sim/os/words.h"
+#include "sim/worker/apis/body.h"
 #include "sim/worker/surroundings/fixed_calls.h"
 #include "sim/worker/surroundings/identity.h"
 #include "sim/worker/surroundings/operations.h"
@@ -93,6 +96,7 @@ of_registry(const struct asker *asker, struct responder_request request, const c
     return fate == DECLARED_SLOW ? fixed_calls_hold(asker, request, response) : response;
 }
 
+/* A job's checklist aims these faults at the moments of its checkpoints. */
 static struct http_response of_declared(const struct asker *asker,
                                         struct responder_request request,
                                         const struct setup_entry *entry,
@@ -111,50 +115,96 @@ static struct http_response of_declared(const struct asker *asker,
     return fate == DECLARED_SLOW ? fixed_calls_hold(asker, request, response) : response;
 }
 
-struct http_response responses_find(const struct asker *asker, struct responder_request request)
+/* A regional endpoint has the service's name in its own, as in europe-west1-pubsub.googleapis.com. */
+static bool is_served_otherwise(const struct surroundings *surroundings,
+                                struct text_pool *texts,
+                                const char *host)
+{
+    static const char *const services[] = {"bigquery",
+                                           "bigtable",
+                                           "cloudtasks",
+                                           "datastore",
+                                           "firestore",
+                                           "pubsub",
+                                           "secretmanager",
+                                           "spanner",
+                                           "storage"};
+    bool is =
+        host[0] == '\0' || host[0] == '[' || strncmp(host, "127.", strlen("127.")) == 0 ||
+        hosts_contain(
+            text_format(texts, "localhost " METADATA_HOSTS GOOGLE_HOSTS "%s", surroundings->hosts),
+            host,
+            strlen(host));
+    for (size_t i = 0; i < ARRAY_COUNT(services) && strstr(host, "." GOOGLE_DOMAIN) != NULL; i++) {
+        is |= strstr(host, services[i]) != NULL;
+    }
+    return is;
+}
+
+static struct api_request api_request_of(struct text_pool *texts,
+                                         struct responder_request request,
+                                         const struct setup_entry *entry_or_null)
+{
+    return (struct api_request){
+        .method = request.method,
+        .host = words_printable(texts, bytes_of_text(request.authority)),
+        .is_https = request.is_https,
+        .target = request.target,
+        .headers = request.headers,
+        .body = api_body_of_http(
+            texts, http1_header_among(request.headers, "content-type"), request.body),
+        .entry_or_null = entry_or_null};
+}
+
+struct http_response responses_find(const struct asker *asker,
+                                    struct responder_request request,
+                                    struct api_request *call)
 {
     struct surroundings *surroundings = asker->surroundings;
     struct text_pool *texts = asker->texts;
     const char *in_registry = registry_target_or_null(asker, &request);
+    const char *host =
+        text_format(texts, "%.*s", (int)strcspn(request.authority, ":"), request.authority);
+    const bool has_model = google_hosts_contain(host, strlen(host));
     struct bytes rest = bytes_of_text(request.target);
     const uint32_t row = markers_next(&rest);
-    const struct url *known = NULL;
+    bool is_declared_host = false;
     for (const struct setup_entry *at = surroundings->setup.first; at != NULL; at = at->next) {
         if (at->kind != SETUP_RESPONSE || !is_at(&at->response.url, texts, request.authority)) {
             continue;
         }
-        known = &at->response.url;
-        if ((at->response.method[0] == '\0' || strcmp(at->response.method, request.method) == 0) &&
-            has_target(texts,
-                       text_copy(texts, filled(texts, bytes_of_text(known->target), row)),
-                       request.target)) {
-            if (!words_contain("GET HEAD", bytes_of_text(request.method))) {
-                surroundings->run.written_or_null = known->host;
-            }
+        is_declared_host = true;
+        const char *target =
+            text_copy(texts, filled(texts, bytes_of_text(at->response.url.target), row));
+        if ((at->response.method[0] != '\0' && strcmp(at->response.method, request.method) != 0) ||
+            !has_target(texts, target, request.target)) {
+            continue;
+        }
+        if (has_model && !words_contain("GET HEAD", bytes_of_text(request.method))) {
+            surroundings->run.hidden_or_null = at->response.url.host;
+        }
+        const struct api_request declared = api_request_of(texts, request, at);
+        if (asker->is_job && api_request_role(texts, &declared) == API_READS) {
             return of_declared(asker, request, at, row);
         }
+        *call = declared;
+        return (struct http_response){0};
     }
     const struct http_response response =
         in_registry != NULL ? of_registry(asker, request, in_registry) : of_google(asker, request);
-    (void)snprintf(surroundings->run.last_host,
-                   sizeof(surroundings->run.last_host),
-                   "%.*s",
-                   (int)strcspn(request.authority, ":"),
-                   request.authority);
-    if (response.status != 0 || known == NULL ||
-        google_hosts_contain(known->host, strlen(known->host))) {
+    (void)snprintf(surroundings->run.last_host, sizeof(surroundings->run.last_host), "%s", host);
+    if (response.status != 0 || has_model ||
+        (!is_declared_host && is_served_otherwise(surroundings, texts, host))) {
         return response;
     }
-    surroundings_miss(surroundings,
-                      SETUP_RESPONSE,
-                      text_format(texts,
-                                  "%s %s://%s%.*s",
-                                  request.method,
-                                  known->is_https ? "https" : "http",
-                                  known->authority,
-                                  (int)strcspn(request.target, "?"),
-                                  request.target));
-    return (struct http_response){
-        .status = 501,
-        .body = BYTES_LITERAL("{\"error\":\"sinkproof has no response for this request\"}")};
+    if (fnmatch("/subjects/*", request.target, 0) == 0 ||
+        fnmatch("/schemas/ids/*", request.target, 0) == 0) {
+        surroundings_miss(
+            surroundings,
+            SETUP_SUBJECT,
+            text_format(texts, "%s://%s", request.is_https ? "https" : "http", request.authority));
+        return asker_error(asker, PORT_UNIMPLEMENTED, "--setup declares no schema registry here");
+    }
+    *call = api_request_of(texts, request, NULL);
+    return response;
 }

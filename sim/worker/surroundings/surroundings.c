@@ -243,6 +243,11 @@ void surroundings_miss_call(struct surroundings *surroundings, struct bytes call
 
 const char *surroundings_lack(struct surroundings *surroundings)
 {
+    const char *registry = surroundings->run.missing[SETUP_SUBJECT];
+    if (registry != NULL) {
+        return text_format(
+            &surroundings->run.texts, "--setup declares no schema registry at %s", registry);
+    }
     const char *secret = surroundings->run.missing[SETUP_SECRET];
     const char *response = surroundings->run.missing[SETUP_RESPONSE];
     if (surroundings->run.problem_or_null != NULL || (secret == NULL && response == NULL)) {
@@ -299,7 +304,10 @@ const char *surroundings_advice(struct surroundings *surroundings, const char *u
                         : unreached_or_null != NULL     ? lines_for_host(texts, unreached_or_null)
                                                         : "";
     for (size_t kind = 0; kind < ARRAY_COUNT(forms); kind++) {
-        if (missing[kind] != NULL) {
+        if (kind == SETUP_SUBJECT && missing[kind] != NULL) {
+            lines = text_format(
+                texts, "%s" LINE "schema_registry:" LINE "  url: %s", lines, missing[kind]);
+        } else if (missing[kind] != NULL) {
             lines = text_format(texts,
                                 "%s" LINE "%s:" LINE "  %s: %s",
                                 lines,

@@ -28,7 +28,7 @@ struct surroundings {
         /* By enum setup_kind: the last thing that the worker asked for in vain; may be NULL. */
         const char *missing[SETUP_PROGRAM + 1];
         const char *unserved_or_null; /* the lines that would declare a call that no model has */
-        const char *written_or_null;  /* the last declared host or API that got more than a GET */
+        const char *hidden_or_null;   /* a host of a model, whose writes got a declared response */
         char last_host[256];          /* of an HTTP request */
         const char *problem_or_null;  /* of an entry of the setup file */
     } run;

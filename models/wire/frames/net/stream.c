@@ -58,7 +58,7 @@ static void send_request(struct relay_stream *stream, struct bytes data)
         edge_input(edge,
                    (struct input){.kind = INPUT_OPEN,
                                   .call = stream->open_call,
-                                  .data = BYTES_LITERAL("/server/RoundTrip"),
+                                  .data = BYTES_LITERAL(RELAY_PATH),
                                   .peer_or_null = &stream->peer});
     }
     struct text_pool scratch = {0};

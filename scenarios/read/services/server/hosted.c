@@ -151,6 +151,10 @@ static const struct hosted_server servers[] = {
      "elasticsearch",
      UNTESTED_ON_SEARCH "Elasticsearch itself, where it differs from OpenSearch\n",
      NULL},
+    {OTHER_SERVICE("URL", true),
+     "api",
+     "what the API itself would check, and errors of single items in a batch\n",
+     NULL},
     {OTHER_SERVICE("[PATH]", false),
      "custom",
      UNTESTED_WITHOUT_KILLS "rows that the server rejects, and waits for locks\nerrors of single "

@@ -516,6 +516,25 @@ static const char *headers_of(const struct setup_reader *reader,
     return lines;
 }
 
+/* What an entry of `http` or `grpc` says about its calls, besides their response. */
+static void read_meaning(const struct setup_reader *reader,
+                         const struct document_node *node,
+                         struct setup_entry *entry)
+{
+    const struct document_node *read = document_get(reader->file, node, "read");
+    const struct document_node *key = document_get(reader->file, node, "key");
+    bool only_reads = false;
+    document_flag(reader->file, read, &only_reads);
+    document_line(reader->file, key, &entry->response.key_or_null);
+    if (only_reads && key != NULL) {
+        document_refuse(reader->file, key, "a call that only reads has no idempotency key");
+    }
+    entry->response.effect = only_reads                    ? SETUP_EFFECT_READS
+                             : read != NULL || key != NULL ? SETUP_EFFECT_WRITES
+                                                           : SETUP_EFFECT_UNKNOWN;
+    entry->response.is_given = node->count > (read != NULL ? 1u : 0u) + (key != NULL ? 1u : 0u);
+}
+
 static void read_response(struct setup_reader *reader, const struct document_node *node)
 {
     struct document *file = reader->file;
@@ -528,7 +547,8 @@ static void read_response(struct setup_reader *reader, const struct document_nod
         document_refuse(
             file, node, "expected a method and a URL, as in GET https://example.com/rates/*");
     }
-    document_allow(file, node, "status headers body");
+    document_allow(file, node, "status headers body read key");
+    read_meaning(reader, node, &entry);
     document_integer(file, document_get(file, node, "status"), 200, 599, &entry.response.status);
     entry.response.headers = headers_of(reader, document_get(file, node, "headers"));
     entry.content = content_of(reader, document_get(file, node, "body"), file_read);
@@ -598,10 +618,12 @@ static void read_grpc(struct setup_reader *reader, const struct document_node *n
                         "expected HOST/SERVICE/METHOD, as in rates.example/shop.Rates/GetRate");
         return;
     }
-    document_allow(reader->file, node, "status schema body");
+    document_allow(reader->file, node, "status schema body read key");
+    read_meaning(reader, node, &entry);
     const struct document_node *status = document_get(reader->file, node, "status");
     entry.response.status = code_of(reader, status);
-    if (entry.response.status != PORT_OK && node->count > 1) {
+    if (entry.response.status != PORT_OK && (document_get(reader->file, node, "schema") != NULL ||
+                                             document_get(reader->file, node, "body") != NULL)) {
         document_refuse(reader->file, status, "an error has no schema or body");
     }
     entry.content = entry.response.status == PORT_OK ? message_of(reader, node)

@@ -26,6 +26,12 @@ enum setup_kind {
     SETUP_PROGRAM,
 };
 
+enum setup_effect {
+    SETUP_EFFECT_UNKNOWN = 0,
+    SETUP_EFFECT_READS,
+    SETUP_EFFECT_WRITES,
+};
+
 struct setup_entry {
     enum setup_kind kind;
     const char *place; /* in the file, to begin a message with */
@@ -42,6 +48,9 @@ struct setup_entry {
         struct url url;     /* a star in its target stands for any text */
         int32_t status;
         const char *headers; /* each as "Name: value\n" */
+        bool is_given;       /* otherwise a write gets the usual response */
+        enum setup_effect effect;
+        const char *key_or_null; /* the header or field with its idempotency key */
     } response;
     struct {
         const char *const *words; /* NULL last */

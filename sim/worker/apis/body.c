@@ -1,0 +1,205 @@
+#include "sim/worker/apis/body.h"
+
+#include "models/values/json_span.h"
+#include "models/wire/frames/protocol.h"
+#include "models/wire/rest/http_route.h"
+#include "sim/os/buffer.h"
+#include "sim/os/words.h"
+#include "sinks/base/base64.h"
+
+#include <jansson.h>
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#define NESTING_MAX 32u
+
+static json_t *string_of(struct text_pool *texts, struct bytes text)
+{
+    json_t *string = json_stringn(text.size == 0 ? "" : (const char *)text.data, text.size);
+    if (string != NULL) {
+        return string;
+    }
+    char *encoded = text_memory(texts, base64_size(text.size) + 1, 1);
+    (void)base64_encode(text, (uint8_t *)encoded);
+    return json_string(encoded);
+}
+
+/* Releases the value. */
+static const char *text_of(struct text_pool *texts, json_t *value)
+{
+    char *dumped = json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY);
+    CHECK(dumped != NULL);
+    const char *text = text_copy(texts, bytes_of_text(dumped));
+    free(dumped);
+    json_decref(value);
+    return text;
+}
+
+const char *api_body_quote(struct text_pool *texts, struct bytes text)
+{
+    return text_of(texts, string_of(texts, text));
+}
+
+const char *
+api_body_with(struct text_pool *texts, const char *object, const char *name, const char *value)
+{
+    CHECK(object[0] == '{');
+    const bool is_empty = words_trim(bytes_of_text(object + 1)).data[0] == '}';
+    return text_format(texts,
+                       "{%s:%s%s%s",
+                       api_body_quote(texts, bytes_of_text(name)),
+                       value,
+                       is_empty ? "" : ",",
+                       object + 1);
+}
+
+/* A field that is repeated becomes a list. Takes over the value. */
+static void add_field(json_t *object, const char *name, json_t *value, bool is_list)
+{
+    json_t *known = json_object_get(object, name);
+    if (json_is_array(known)) {
+        (void)json_array_append_new(known, value);
+    } else if (known != NULL) {
+        (void)json_object_set_new(object, name, json_pack("[Oo]", known, value));
+    } else {
+        (void)json_object_set_new(object, name, is_list ? json_pack("[o]", value) : value);
+    }
+}
+
+static struct bytes decoded(struct text_pool *texts, struct bytes text)
+{
+    return http_parameter(
+        texts, bytes_of_text(text_format(texts, "x=%s", text_copy(texts, text))), "x");
+}
+
+const char *api_body_of_form(struct text_pool *texts, struct bytes form)
+{
+    json_t *fields = json_object();
+    while (form.size > 0) {
+        struct bytes value = words_split(&form, '&');
+        const char *name = words_printable(texts, decoded(texts, words_split(&value, '=')));
+        add_field(fields, name, string_of(texts, decoded(texts, value)), false);
+    }
+    return text_of(texts, fields);
+}
+
+/* --- protobuf ---------------------------------------------------------------------------------- */
+
+enum wire_type {
+    WIRE_VARINT = 0,
+    WIRE_FIXED64 = 1,
+    WIRE_SIZED = 2,
+    WIRE_FIXED32 = 5,
+};
+
+struct field {
+    uint64_t number; /* 0: it is malformed */
+    bool is_sized;
+    uint64_t value;
+    struct bytes content;
+};
+
+static struct field read_field(struct byte_reader *reader)
+{
+    const uint64_t tag = byte_reader_varint(reader);
+    const uint64_t type = tag & 7;
+    struct field field = {.number = tag >> 3, .is_sized = type == WIRE_SIZED};
+    if (type == WIRE_VARINT || type == WIRE_SIZED) {
+        field.value = byte_reader_varint(reader);
+    } else if (type == WIRE_FIXED64 || type == WIRE_FIXED32) {
+        field.value =
+            type == WIRE_FIXED64 ? byte_reader_u64_le(reader) : byte_reader_u32_le(reader);
+    } else {
+        return (struct field){0};
+    }
+    field.content = byte_reader_bytes(reader, field.is_sized ? (size_t)field.value : 0);
+    return reader->failed ? (struct field){0} : field;
+}
+
+/* The wire format does not tell a message from a string. A text without control characters is a string. */
+static bool is_message(struct bytes content)
+{
+    bool has_control = false;
+    for (size_t i = 0; i < content.size; i++) {
+        has_control |= content.data[i] < ' ';
+    }
+    struct byte_reader reader;
+    byte_reader_init(&reader, content);
+    bool is = has_control || !bytes_is_utf8(content);
+    while (is && byte_reader_left(&reader) > 0) {
+        is = read_field(&reader).number != 0;
+    }
+    return is;
+}
+
+/* A nested message is always in a list, so that a batch of one has the shape of a larger batch. */
+const char *api_body_of_protobuf(struct text_pool *texts, struct bytes message)
+{
+    struct level {
+        json_t *object;
+        struct byte_reader reader;
+    } levels[NESTING_MAX] = {{.object = json_object()}};
+    byte_reader_init(&levels[0].reader, message);
+    for (uint32_t depth = 1; depth > 0;) {
+        struct level *level = &levels[depth - 1];
+        const struct field field = read_field(&level->reader);
+        const char *name = text_format(texts, "%" PRIu64, field.number);
+        if (field.number == 0) {
+            depth--;
+        } else if (!field.is_sized) {
+            add_field(level->object, name, json_integer((json_int_t)field.value), false);
+        } else if (depth < NESTING_MAX && is_message(field.content)) {
+            levels[depth].object = json_object();
+            byte_reader_init(&levels[depth].reader, field.content);
+            add_field(level->object, name, levels[depth++].object, true);
+        } else {
+            add_field(level->object, name, string_of(texts, field.content), false);
+        }
+    }
+    return text_of(texts, levels[0].object);
+}
+
+/* --- HTTP -------------------------------------------------------------------------------------- */
+
+/* A list of the values if each line has one; else NULL. */
+static const char *list_of_lines(struct text_pool *texts, struct bytes body)
+{
+    struct buffer list = {0};
+    bool is_json = true;
+    while (is_json && body.size > 0) {
+        const struct bytes line = words_trim(words_split(&body, '\n'));
+        if (line.size > 0) {
+            is_json = span_parse(line).size > 0;
+            buffer_append(&list, bytes_of_text(list.size == 0 ? "" : ","));
+            buffer_append(&list, line);
+        }
+    }
+    const char *items = text_copy(texts, frame_keep(texts, &list));
+    return is_json ? text_format(texts, "[%s]", items) : NULL;
+}
+
+static bool names(struct bytes content_type, const char *word)
+{
+    return frame_find(content_type, word) < content_type.size;
+}
+
+/* JSON comes first, because urllib and curl label any body as a form. */
+const char *api_body_of_http(struct text_pool *texts, struct bytes content_type, struct bytes body)
+{
+    const struct bytes json = span_parse(body);
+    const bool has_lines = names(content_type, "ndjson") || names(content_type, "jsonl");
+    if (body.size == 0 || (span_is(json, '{') && !has_lines)) {
+        return body.size == 0 ? "{}" : text_copy(texts, json);
+    }
+    if (names(content_type, "protobuf") && is_message(body)) {
+        return api_body_of_protobuf(texts, body);
+    }
+    const char *value =
+        json.size > 0 && !has_lines ? text_copy(texts, json) : list_of_lines(texts, body);
+    if (value == NULL && names(content_type, "x-www-form-urlencoded") &&
+        memchr(body.data, '=', body.size) != NULL) {
+        return api_body_of_form(texts, body);
+    }
+    return api_body_with(texts, "{}", "body", value != NULL ? value : api_body_quote(texts, body));
+}

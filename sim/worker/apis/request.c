@@ -1,0 +1,289 @@
+#include "sim/worker/apis/request.h"
+
+#include "models/values/json_span.h"
+#include "models/wire/frames/http.h"
+#include "scenarios/read/workers/markers.h"
+#include "sim/guest/shim/google_hosts.h"
+#include "sim/os/words.h"
+#include "sim/worker/apis/body.h"
+
+#include <ctype.h>
+#include <fnmatch.h>
+#include <inttypes.h>
+#include <strings.h>
+
+#define ID_SIZE_MIN 8u /* of a segment with letters and digits, so that v2beta1 is none */
+
+/* Google's standard methods: https://google.aip.dev/131, 132 and 231. */
+#define GRPC_READS "Get List BatchGet"
+#define LIKELY_READS                                                                               \
+    "search query lookup find fetch get list read check validate verify score predict classify "   \
+    "detect translate embed embeddings completions geocode quote estimate calculate evaluate "     \
+    "resolve"
+
+static bool is_grpc(const struct api_request *request)
+{
+    return strcmp(request->method, "gRPC") == 0;
+}
+
+static bool has_text(struct bytes text, const char *part)
+{
+    return frame_find(text, part) < text.size;
+}
+
+static struct bytes path_of(const struct api_request *request)
+{
+    return (struct bytes){(const uint8_t *)request->target, strcspn(request->target, "?")};
+}
+
+static bool
+has_path(struct text_pool *texts, const struct api_request *request, const char *patterns)
+{
+    const char *path = text_copy(texts, path_of(request));
+    bool has = false;
+    for (struct bytes rest = bytes_of_text(patterns); rest.size > 0;) {
+        has |= fnmatch(text_copy(texts, words_split(&rest, ' ')), path, 0) == 0;
+    }
+    return has;
+}
+
+/* --- keys -------------------------------------------------------------------------------------- */
+
+struct key {
+    struct bytes name;
+    struct bytes value; /* empty: there is none */
+};
+
+/* Idempotency-Key is Stripe's and the IETF draft's name, and webhook-id that of Standard Webhooks. */
+static bool is_key_name(struct bytes name, const char *declared_or_null)
+{
+    if (declared_or_null != NULL) {
+        return name.size == strlen(declared_or_null) && frame_find(name, declared_or_null) == 0;
+    }
+    return has_text(name, "idempoten") || frame_find(name, "webhook-id") == 0;
+}
+
+static struct key key_of(const struct api_request *request)
+{
+    const char *declared =
+        request->entry_or_null == NULL ? NULL : request->entry_or_null->response.key_or_null;
+    struct key key = {0};
+    for (struct bytes lines = request->headers; http1_next_header(&lines, &key.name, &key.value);) {
+        if (is_key_name(key.name, declared)) {
+            return key;
+        }
+    }
+    struct bytes name = {0};
+    for (struct bytes rest = bytes_of_text(request->body);
+         span_next_member(&rest, &name, &key.value);) {
+        key.name = span_is(name, '"') ? span_raw(name) : name;
+        if (is_key_name(key.name, declared) && !span_is(key.value, 'n')) {
+            return key;
+        }
+    }
+    return (struct key){0};
+}
+
+/* --- roles ------------------------------------------------------------------------------------- */
+
+/* The first word of the path's last name: "Get" of /shop.Rates/GetRate, or "search" of /v1/items:search. */
+static const char *verb_of(struct text_pool *texts, const struct api_request *request)
+{
+    const struct bytes path = path_of(request);
+    size_t end = path.size - (path.size > 1 && path.data[path.size - 1] == '/');
+    size_t start = end;
+    while (start > 0 && strchr("/:._", path.data[start - 1]) == NULL) {
+        start--;
+    }
+    end = start + 1;
+    while (end < path.size && islower(path.data[end])) {
+        end++;
+    }
+    char *verb =
+        text_copy(texts, (struct bytes){path.data + start, end > path.size ? 0 : end - start});
+    verb[0] = (char)tolower((unsigned char)verb[0]);
+    return verb;
+}
+
+static bool is_standard_read(const struct api_request *request)
+{
+    const char *name = strrchr(request->target, '/') + 1;
+    bool is = strstr(request->target, "/grpc.health.") == request->target;
+    for (struct bytes rest = BYTES_LITERAL(GRPC_READS); rest.size > 0;) {
+        const struct bytes verb = words_split(&rest, ' ');
+        is |= strncmp(name, (const char *)verb.data, verb.size) == 0 &&
+              !islower((unsigned char)name[verb.size]);
+    }
+    return is;
+}
+
+static bool is_graphql_query(struct text_pool *texts, const struct api_request *request)
+{
+    const struct bytes query = span_raw(span_member(bytes_of_text(request->body), "query"));
+    return query.size > 0 && has_path(texts, request, "*graphql*") && !has_text(query, "mutation");
+}
+
+static enum api_role role_of_write(const struct api_request *request)
+{
+    if (strcmp(request->method, "PUT") == 0 || strcmp(request->method, "DELETE") == 0) {
+        return request->method[0] == 'P' ? API_REPLACES : API_DELETES;
+    }
+    /* The receiver of a webhook drops a repeated id without a look at the body. */
+    return has_text(key_of(request).name, "idempoten") ? API_ADDS_CHECKED : API_ADDS;
+}
+
+enum api_role api_request_role(struct text_pool *texts, const struct api_request *request)
+{
+    /* Sentry, OpenTelemetry, Zipkin, Datadog's agent and Prometheus' Pushgateway. */
+    static const char telemetry[] =
+        "/api/[0-9]*/envelope/ /api/[0-9]*/store/ /v1/traces /v1/metrics /v1/logs "
+        "/opentelemetry.proto.collector.* /api/v2/spans /v0.[0-9]/traces /metrics/job/*";
+    const struct setup_entry *entry = request->entry_or_null;
+    if (entry != NULL && entry->response.effect != SETUP_EFFECT_UNKNOWN) {
+        return entry->response.effect == SETUP_EFFECT_READS ? API_READS : role_of_write(request);
+    }
+    /* A declared response in place of a model's stores nothing. */
+    if (is_grpc(request) ? is_standard_read(request)
+                         : words_contain("GET HEAD OPTIONS", bytes_of_text(request->method)) ||
+                               google_hosts_contain(request->host, strcspn(request->host, ":"))) {
+        return API_READS;
+    }
+    /* RFC 6749, section 4. */
+    if (span_member(bytes_of_text(request->body), "grant_type").size > 0 ||
+        has_path(texts, request, "*/oauth*/token /token")) {
+        return API_GETS_TOKEN;
+    }
+    if (has_path(texts, request, telemetry)) {
+        return API_REPORTS;
+    }
+    const enum api_role role = role_of_write(request);
+    const bool is_named_so = words_contain(LIKELY_READS, bytes_of_text(verb_of(texts, request))) ||
+                             is_graphql_query(texts, request);
+    return role == API_ADDS && is_named_so ? API_SEEMS_TO_READ : role;
+}
+
+const char *api_request_foreign_protocol(const struct api_request *request)
+{
+    const char *port = strchr(request->host, ':');
+    if (request->entry_or_null != NULL) {
+        return NULL;
+    }
+    if (has_text(http1_header_among(request->headers, "authorization"), "AWS4-") ||
+        strstr(request->target, "X-Amz-Signature=") != NULL) {
+        return "the APIs of AWS";
+    }
+    if (has_text(request->headers, "x-clickhouse-") ||
+        has_text(http1_header_among(request->headers, "user-agent"), "clickhouse") ||
+        (port != NULL && strcmp(port, ":8123") == 0)) {
+        return "ClickHouse";
+    }
+    return strstr(request->target, "/_bulk") != NULL
+               ? "Elasticsearch at another port than 9200 or that of --setup"
+               : NULL;
+}
+
+/* --- rows -------------------------------------------------------------------------------------- */
+
+static bool is_id(struct bytes segment)
+{
+    size_t digits = 0;
+    for (size_t i = 0; i < segment.size; i++) {
+        digits += isdigit(segment.data[i]) != 0;
+    }
+    return digits > 0 && (digits == segment.size || segment.size >= ID_SIZE_MIN);
+}
+
+struct place {
+    const char *table;
+    bool has_id;
+};
+
+/* The last segment of a resource's URL is its name, unless it is a part of a resource with an id. */
+static struct place
+place_of(struct text_pool *texts, const struct api_request *request, bool is_resource)
+{
+    if (is_grpc(request)) {
+        return (struct place){request->target + 1, false};
+    }
+    struct place place = {
+        text_format(texts, "%.*s", (int)strcspn(request->host, ":"), request->host), false};
+    for (struct bytes rest = path_of(request); rest.size > 0;) {
+        const struct bytes segment = words_split(&rest, '/');
+        if (is_resource && rest.size == 0 && (is_id(segment) || !place.has_id)) {
+            return (struct place){place.table, true};
+        }
+        if (segment.size > 0) {
+            place.table = text_format(texts,
+                                      "%s/%s",
+                                      place.table,
+                                      is_id(segment) ? "{id}" : words_printable(texts, segment));
+            place.has_id |= is_id(segment);
+        }
+    }
+    return place;
+}
+
+/* Only a header that names a message is content. Others count retries, or carry credentials. */
+static const char *
+row_of(struct text_pool *texts, const struct api_request *request, struct place place)
+{
+    const char *row = request->body;
+    struct bytes lines = request->headers;
+    for (struct bytes name = {0}, value = {0}; http1_next_header(&lines, &name, &value);) {
+        struct bytes rest = value;
+        if (markers_next(&rest) != 0) {
+            row = api_body_with(texts, row, text_copy(texts, name), api_body_quote(texts, value));
+        }
+    }
+    const char *query = strchr(request->target, '?');
+    if (query != NULL) {
+        row = api_body_with(
+            texts, row, "url_query", api_body_of_form(texts, bytes_of_text(query + 1)));
+    }
+    return place.has_id
+               ? api_body_with(texts, row, "url_path", api_body_quote(texts, path_of(request)))
+               : row;
+}
+
+static uint32_t position_of(const struct setup_file *setup, const struct setup_entry *entry_or_null)
+{
+    uint32_t position = 1;
+    for (const struct setup_entry *at = setup->first; entry_or_null != NULL && at != entry_or_null;
+         at = at->next) {
+        position++;
+    }
+    return entry_or_null == NULL ? 0 : position;
+}
+
+struct bytes api_request_encode(struct text_pool *texts,
+                                const struct api_request *request,
+                                const struct setup_file *setup)
+{
+    const enum api_role role = api_request_role(texts, request);
+    const struct place place =
+        place_of(texts, request, role == API_REPLACES || role == API_DELETES);
+    const char *row = row_of(texts, request, place);
+    const struct bytes key = key_of(request).value;
+    /* The server of HTTP leaves the body out of the response to HEAD. */
+    const char *method = strcmp(request->method, "HEAD") == 0 ? "GET" : request->method;
+    return bytes_of_text(text_format(texts,
+                                     "%s %s%s%s HTTP/1.1\r\n" HTTP_CALL_HEADER
+                                     ": %s %s\r\n%s" API_TABLE_HEADER ": %s\r\n" API_KEY_HEADER
+                                     ": %s\r\n" API_ENTRY_HEADER ": %" PRIu32 "\r\n" API_ROLE_HEADER
+                                     ": %d\r\nContent-Length: %zu\r\n\r\n%s",
+                                     method,
+                                     is_grpc(request)    ? ""
+                                     : request->is_https ? "https://"
+                                                         : "http://",
+                                     request->host,
+                                     request->target,
+                                     method,
+                                     place.table,
+                                     api_role_writes(role) ? "" : HTTP_READS_HEADER ": true\r\n",
+                                     place.table,
+                                     key.size == 0 ? "" : api_body_quote(texts, key),
+                                     position_of(setup, request->entry_or_null),
+                                     (int)role,
+                                     strlen(row),
+                                     row));
+}

@@ -1,0 +1,367 @@
+#include "sim/worker/apis/server.h"
+
+#include "models/values/json_span.h"
+#include "models/wire/frames/http.h"
+#include "scenarios/read/workers/markers.h"
+#include "sim/core/outputs.h"
+#include "sim/os/words.h"
+#include "sim/worker/apis/body.h"
+#include "sim/worker/instance.h"
+#include "sinks/base/digest.h"
+
+#include <inttypes.h>
+
+#define KEY_LIFE      HOURS(24)
+#define ENDPOINTS_MAX 64u
+#define TOKEN         "{\"access_token\":\"sinkproof\",\"token_type\":\"Bearer\",\"expires_in\":3600}"
+
+/* A request in the form of request.h. */
+struct call {
+    enum api_role role;
+    bool is_grpc;
+    struct bytes name;
+    struct bytes target;
+    struct bytes url; /* without its query */
+    struct bytes table;
+    struct bytes key;
+    struct bytes row;
+    const struct setup_entry *entry_or_null;
+};
+
+struct stored_call {
+    const char *table;
+    const char *url_or_null; /* of a resource, which a later request replaces */
+    uint64_t key;            /* a digest of its table and its idempotency key; 0: it has none */
+    const char *row;
+    uint64_t row_digest;
+    uint64_t id;
+    uint64_t version;
+    nanos at;
+    bool is_deleted;
+};
+
+static struct call
+call_of(const struct api_server *server, struct text_pool *texts, struct bytes request)
+{
+    struct call call = {.is_grpc = words_equal(http1_word(request, 0), "gRPC"),
+                        .name = http1_header(request, HTTP_CALL_HEADER),
+                        .target = http1_word(request, 1),
+                        .table = http1_header(request, API_TABLE_HEADER),
+                        .key = http1_header(request, API_KEY_HEADER),
+                        .row = http1_body(texts, request)};
+    struct bytes rest = call.target;
+    call.url = words_split(&rest, '?');
+    uint64_t number = 0;
+    const bool has_role = frame_number(http1_header(request, API_ROLE_HEADER), 10, &number) &&
+                          number <= API_REPORTS && span_is(span_parse(call.row), '{');
+    call.role = has_role ? (enum api_role)number : API_ROLE_NONE; /* a history may be damaged */
+    if (frame_number(http1_header(request, API_ENTRY_HEADER), 10, &number) && number > 0) {
+        call.entry_or_null = server->worker->surroundings.setup.first;
+        for (; number > 1 && call.entry_or_null != NULL; number--) {
+            call.entry_or_null = call.entry_or_null->next;
+        }
+    }
+    return call;
+}
+
+static uint32_t effect_count(const struct api_server *server)
+{
+    return BUFFER_COUNT(&server->effects, struct stored_call);
+}
+
+static struct stored_call *effect_at(const struct api_server *server, uint32_t index)
+{
+    return BUFFER_AT(&server->effects, struct stored_call, index);
+}
+
+static void note_endpoint(struct api_server *server, const struct call *call)
+{
+    const uint32_t count = BUFFER_COUNT(&server->endpoints, struct api_endpoint);
+    for (uint32_t i = 0; i < count; i++) {
+        if (words_equal(call->name, BUFFER_AT(&server->endpoints, struct api_endpoint, i)->call)) {
+            return;
+        }
+    }
+    if (count < ENDPOINTS_MAX) {
+        struct text_pool *texts = &server->worker->hosted->texts;
+        *BUFFER_ADD(&server->endpoints, struct api_endpoint) =
+            (struct api_endpoint){text_copy(texts, call->name),
+                                  text_copy(texts, call->table),
+                                  call->role,
+                                  call->key.size > 0};
+    }
+}
+
+/* --- responses --------------------------------------------------------------------------------- */
+
+/* Each of the headers ends with a newline. */
+static struct bytes
+respond(struct text_pool *texts, uint32_t status, const char *headers, struct bytes body)
+{
+    const char *head = text_format(texts, "HTTP/1.1 %" PRIu32 " \r\n", status);
+    for (struct bytes rest = bytes_of_text(headers); rest.size > 0;) {
+        head = text_format(texts, "%s%s\r\n", head, text_copy(texts, words_split(&rest, '\n')));
+    }
+    struct buffer whole = {0};
+    buffer_append(
+        &whole,
+        bytes_of_text(text_format(texts, "%sContent-Length: %zu\r\n\r\n", head, body.size)));
+    buffer_append(&whole, body);
+    return frame_keep(texts, &whole);
+}
+
+static struct bytes
+respond_error(struct text_pool *texts, uint32_t status, const char *type, const char *message)
+{
+    const char *body =
+        text_format(texts, "{\"error\":{\"type\":\"%s\",\"message\":\"%s\"}}", type, message);
+    return respond(
+        texts, status, text_format(texts, HTTP_WHY_HEADER ": %s\n", message), bytes_of_text(body));
+}
+
+static bool has_response(const struct call *call)
+{
+    return call->entry_or_null != NULL && call->entry_or_null->response.is_given;
+}
+
+static uint32_t declared_status(const struct call *call)
+{
+    const int32_t status = call->entry_or_null->response.status;
+    return call->is_grpc ? service_http_status((enum port_code)status) : (uint32_t)status;
+}
+
+static struct bytes respond_as_declared(struct text_pool *texts, const struct call *call)
+{
+    const struct setup_entry *entry = call->entry_or_null;
+    if (call->is_grpc) {
+        const char *header =
+            text_format(texts, API_GRPC_HEADER ": %" PRId32 "\n", entry->response.status);
+        return respond(texts, declared_status(call), header, entry->content);
+    }
+    struct bytes rest = call->target;
+    const uint32_t row = markers_next(&rest);
+    return respond(texts,
+                   declared_status(call),
+                   entry->response.headers,
+                   row == 0 ? entry->content : markers_fill(texts, entry->content, row));
+}
+
+/* The usual response has the request's own fields, and an id. */
+static struct bytes
+respond_with(struct text_pool *texts, const struct call *call, const struct stored_call *effect)
+{
+    if (has_response(call)) {
+        return respond_as_declared(texts, call);
+    }
+    const char *body = effect->row;
+    if (span_member(bytes_of_text(body), "id").size == 0) {
+        body =
+            api_body_with(texts, body, "id", text_format(texts, "\"%016" PRIx64 "\"", effect->id));
+    }
+    return respond(texts, 200, "", bytes_of_text(call->is_grpc ? "" : body));
+}
+
+/* --- reads ------------------------------------------------------------------------------------- */
+
+static struct stored_call *resource_at(const struct api_server *server, struct bytes url)
+{
+    for (uint32_t i = 0; i < effect_count(server); i++) {
+        struct stored_call *effect = effect_at(server, i);
+        if (effect->url_or_null != NULL && words_equal(url, effect->url_or_null)) {
+            return effect;
+        }
+    }
+    return NULL;
+}
+
+static struct bytes
+respond_to_read(struct api_server *server, struct text_pool *texts, const struct call *call)
+{
+    const struct stored_call *resource = resource_at(server, call->url);
+    if (resource != NULL) {
+        return resource->is_deleted ? respond_error(texts, 404, "not_found", "it was deleted")
+                                    : respond(texts, 200, "", bytes_of_text(resource->row));
+    }
+    if (has_response(call) || (call->entry_or_null != NULL && call->role != API_GETS_TOKEN)) {
+        return respond_as_declared(texts, call);
+    }
+    if (call->role == API_GETS_TOKEN) {
+        return respond(texts, 200, "", BYTES_LITERAL(TOKEN));
+    }
+    if (call->role != API_READS) {
+        return respond(texts, 200, "", bytes_of_text(call->is_grpc ? "" : "{}"));
+    }
+    struct bytes name = call->name;
+    surroundings_miss(&server->worker->surroundings,
+                      SETUP_RESPONSE,
+                      text_format(texts,
+                                  "%s %s",
+                                  text_copy(texts, words_split(&name, ' ')),
+                                  text_copy(texts, call->url)));
+    return respond_error(texts, 501, "not_declared", "--setup has no response for it");
+}
+
+/* --- writes ------------------------------------------------------------------------------------ */
+
+static const struct stored_call *
+effect_with_key(const struct api_server *server, uint64_t key, nanos now)
+{
+    for (uint32_t i = effect_count(server); key != 0 && i > 0; i--) {
+        const struct stored_call *effect = effect_at(server, i - 1);
+        if (effect->key == key) {
+            return now < effect->at + KEY_LIFE ? effect : NULL;
+        }
+    }
+    return NULL;
+}
+
+/* The id follows from the request, so it is the same in a run's twin. A copy gets another. */
+static uint64_t id_of(const struct api_server *server, uint64_t row_digest)
+{
+    uint64_t id = row_digest;
+    for (uint32_t i = 0; i < effect_count(server); i++) {
+        id = effect_at(server, i)->row_digest == row_digest ? digest_mix(id) : id;
+    }
+    return id;
+}
+
+static struct stored_call effect_of(struct api_server *server, const struct call *call)
+{
+    const uint64_t table = digest_bytes(call->table);
+    const uint64_t row_digest = digest_fold(table, digest_bytes(call->row));
+    return (struct stored_call){
+        .table = text_copy(&server->texts, call->table),
+        .key = call->key.size == 0 ? 0 : digest_fold(table, digest_bytes(call->key)) | 1,
+        .row = text_copy(&server->texts, call->row),
+        .row_digest = row_digest,
+        .id = id_of(server, row_digest),
+        .version = 1,
+        .at = world_now(server->env->world)};
+}
+
+/* A deletion leaves a row, so that a worker which only deletes can be judged. */
+static struct bytes
+replace(struct api_server *server, struct text_pool *texts, const struct call *call)
+{
+    struct stored_call effect = effect_of(server, call);
+    struct stored_call *known = resource_at(server, call->url);
+    effect.key = 0;
+    effect.url_or_null = text_copy(&server->texts, call->url);
+    effect.id = digest_bytes(call->url);
+    effect.version += known == NULL ? 0 : known->version;
+    effect.is_deleted = call->role == API_DELETES;
+    if (effect.is_deleted) {
+        effect.row = api_body_with(&server->texts, effect.row, "deleted", "true");
+    }
+    *(known != NULL ? known : BUFFER_ADD(&server->effects, struct stored_call)) = effect;
+    server->has_news = true;
+    return respond_with(texts, call, &effect);
+}
+
+/* The trial runs show what each message is meant to cause. So there, two messages may share a key. */
+static struct bytes add(struct api_server *server, struct text_pool *texts, const struct call *call)
+{
+    const struct stored_call effect = effect_of(server, call);
+    const struct stored_call *known = effect_with_key(server, effect.key, effect.at);
+    if (effect.key != 0) {
+        time_limits_note(&server->env->world->limits, TIME_LIMIT_MUTATION_TOKEN, KEY_LIFE);
+    }
+    const bool differs = known != NULL && known->row_digest != effect.row_digest;
+    if (known != NULL && differs && server->worker->resources.is_learning) {
+        struct bytes first = bytes_of_text(known->row);
+        struct bytes second = call->row;
+        known = markers_next(&first) == markers_next(&second) ? known : NULL;
+    }
+    if (known != NULL && differs && call->role == API_ADDS_CHECKED) {
+        return respond_error(texts, 400, "idempotency_error", "its key was used with another body");
+    }
+    if (known != NULL) {
+        return respond_with(texts, call, known);
+    }
+    *BUFFER_ADD(&server->effects, struct stored_call) = effect;
+    server->has_news = true;
+    return respond_with(texts, call, &effect);
+}
+
+static struct bytes handle(struct server_pool *pool, struct text_pool *texts, struct bytes request)
+{
+    struct api_server *server = pool->context;
+    const struct call call = call_of(server, texts, request);
+    note_endpoint(server, &call);
+    if (!has_response(&call) && (api_role_writes(call.role) || call.role == API_SEEMS_TO_READ)) {
+        trial_record_note(&server->worker->trial_record,
+                          text_format(texts,
+                                      "%s got sinkproof's usual response; --setup can give another",
+                                      words_printable(texts, call.name)));
+    }
+    if (!api_role_writes(call.role)) {
+        return respond_to_read(server, texts, &call);
+    }
+    if (has_response(&call) && declared_status(&call) >= 300) {
+        return respond_as_declared(texts, &call);
+    }
+    if (outputs_may_reject(server->env) &&
+        outputs_rejects(
+            server->env, bytes_of_text(mirror_plain_name(texts, call.table)), call.row)) {
+        return respond_error(
+            texts, 400, "invalid_request_error", "the message is rejected for good");
+    }
+    return (call.role == API_REPLACES || call.role == API_DELETES ? replace
+                                                                  : add)(server, texts, &call);
+}
+
+/* --- runs -------------------------------------------------------------------------------------- */
+
+bool api_server_read(struct api_server *server, const struct model_request *cause_or_null)
+{
+    if (!server->has_news) {
+        return false;
+    }
+    server->has_news = false;
+    struct mirror *mirror = &server->mirror;
+    mirror_begin_scan(mirror);
+    for (uint32_t i = 0; i < effect_count(server); i++) {
+        const struct stored_call *effect = effect_at(server, i);
+        const char *url = effect->url_or_null;
+        const struct bytes key =
+            url != NULL ? bytes_of_text(strstr(url, "//") == NULL ? url : strstr(url, "//") + 2)
+                        : (struct bytes){(const uint8_t *)&i, sizeof(i)};
+        const bool is_seen = mirror_see(
+            mirror,
+            (struct mirror_row){.table = mirror_table(mirror, bytes_of_text(effect->table)),
+                                .key = key,
+                                .has_primary_key = url != NULL,
+                                .version = effect->version,
+                                .json = bytes_of_text(effect->row)});
+        CHECK(is_seen);
+    }
+    return mirror_finish_scan(mirror, server->env, cause_or_null);
+}
+
+static void forget_run(struct api_server *server)
+{
+    mirror_fini(&server->mirror);
+    buffer_fini(&server->effects);
+    text_pool_fini(&server->texts);
+    server->has_news = false;
+}
+
+void api_server_begin_run(struct api_server *server, const struct model_env *env)
+{
+    forget_run(server);
+    server->env = env;
+}
+
+void api_server_open(struct api_server *server, struct worker *worker)
+{
+    static const struct server_kind kind = {
+        .service = "api", .name = "an API", .protocol = &protocol_http, .handle = handle};
+    *server = (struct api_server){.pool = {.kind = &kind, .context = server, .lease = -1},
+                                  .worker = worker};
+}
+
+void api_server_close(struct api_server *server)
+{
+    forget_run(server);
+    buffer_fini(&server->endpoints);
+}

@@ -1,0 +1,50 @@
+/* Every API that has no model, as one server behind the relay. It has no process.
+ *
+ *   POST, PATCH, gRPC   add a row, unless their idempotency key was seen within 24 hours
+ *   PUT, DELETE         replace the row of their URL, which GET then returns
+ *   a look-up           gets the response that --setup declares
+ *
+ * The rules of keys are Stripe's (https://docs.stripe.com/api/idempotent_requests): a repeat gets the first
+ * response, and the same key with other parameters is an error. Not modelled: what else the API would
+ * check, and the failure of single items of a batch. */
+#ifndef SIM_WORKER_APIS_SERVER_H
+#define SIM_WORKER_APIS_SERVER_H
+
+#include "sim/servers/mirror.h"
+#include "sim/servers/server.h"
+#include "sim/worker/apis/request.h"
+
+struct worker;
+
+/* A method at a URL with any ids. */
+struct api_endpoint {
+    const char *call;  /* "POST pay.example/v1/charges" */
+    const char *table; /* of its rows */
+    enum api_role role;
+    bool has_key;
+};
+
+/* Zeroed, it has not been opened. */
+struct api_server {
+    /* read */
+    struct server_pool pool; /* for the relay */
+    struct mirror mirror;    /* of the last run */
+    struct buffer endpoints; /* struct api_endpoint: those of the trial runs */
+    /* private */
+    struct worker *worker;
+    const struct model_env *env;
+    struct buffer effects;
+    bool has_news;
+    struct text_pool texts;
+};
+
+void api_server_open(struct api_server *server, struct worker *worker);
+void api_server_close(struct api_server *server);
+
+/* `env` is the relay's. */
+void api_server_begin_run(struct api_server *server, const struct model_env *env);
+
+/* Journal what the last request has stored. True if there was anything. */
+bool api_server_read(struct api_server *server, const struct model_request *cause_or_null);
+
+#endif
