@@ -1,5 +1,6 @@
 #include "sim/worker/instance.h"
 
+#include "models/wire/mail.h"
 #include "reports/story/journal/stack_trace.h"
 #include "scenarios/read/contracts/sites.h"
 #include "sim/hosted/observers/senders.h"
@@ -423,6 +424,11 @@ static bool prepare(struct instance *instance)
     bool is_listening = side_programs_listen(worker->sides_or_null, index_of(instance));
     for (size_t i = 0; i < worker->surroundings.setup.port_count; i++) {
         is_listening &= endpoint_listen(instance->endpoint, worker->surroundings.setup.ports[i]);
+    }
+    static const uint16_t mail_ports[] = {MAIL_PORTS};
+    for (size_t i = 0; i < ARRAY_COUNT(mail_ports); i++) {
+        is_listening &= setup_file_has_port(&worker->surroundings.setup, mail_ports[i]) ||
+                        endpoint_listen_for_mail(instance->endpoint, mail_ports[i]);
     }
     for (uint16_t i = 1; worker->command.is_flink_job && i < KAFKA_CLUSTERS_MAX; i++) {
         const uint16_t port = KAFKA_CLUSTER_PORT + i;

@@ -209,7 +209,8 @@ void http1_classify(struct dialogue *dialogue, struct bytes request)
     dialogue->exchange.may_publish = !is_safe;
     dialogue->exchange.place = is_safe ? AT_READ : AT_WRITE;
     dialogue->exchange.call = "request";
-    static const char *const methods[] = {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "gRPC"};
+    static const char *const methods[] = {
+        "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "gRPC", "MAIL"};
     for (size_t i = 0; i < ARRAY_COUNT(methods); i++) {
         if (words_equal(http1_word(request, 0), methods[i])) {
             dialogue->exchange.call = methods[i];

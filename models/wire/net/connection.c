@@ -19,14 +19,39 @@ static void set_option(int socket, int level, int name, int value)
     (void)setsockopt(socket, level, name, &value, sizeof(value));
 }
 
+static void adopt(struct connection *connection, const struct edge *edge, int socket)
+{
+    *connection = (struct connection){.socket = socket, .active_at = edge->now};
+    (void)fcntl(socket, F_SETFL, O_NONBLOCK);
+    set_option(socket, IPPROTO_TCP, TCP_NODELAY, 1);
+}
+
+static void encrypt_mail(struct connection *connection, struct edge *edge)
+{
+    connection->socket = tunnels_adopt(edge, connection->socket);
+    if (connection->socket < 0) {
+        connection_close(connection);
+    }
+}
+
+void connection_open_mail(struct connection *connection,
+                          struct edge *edge,
+                          int socket,
+                          bool starts_with_tls)
+{
+    adopt(connection, edge, socket);
+    connection->smtp_or_null = smtp_create(edge, starts_with_tls);
+    if (starts_with_tls) {
+        encrypt_mail(connection, edge);
+    }
+}
+
 void connection_open(struct connection *connection,
                      struct edge *edge,
                      int socket,
                      const struct protocol *protocol_or_null)
 {
-    *connection = (struct connection){.socket = socket, .active_at = edge->now};
-    (void)fcntl(socket, F_SETFL, O_NONBLOCK);
-    set_option(socket, IPPROTO_TCP, TCP_NODELAY, 1);
+    adopt(connection, edge, socket);
     if (protocol_or_null != NULL) {
         connection->relay_or_null = relay_stream_create(edge, protocol_or_null);
         return;
@@ -56,6 +81,9 @@ void connection_close(struct connection *connection)
         }
         relay_stream_destroy(connection->relay_or_null);
     }
+    if (connection->smtp_or_null != NULL) {
+        smtp_destroy(connection->smtp_or_null);
+    }
     buffer_fini(&connection->output);
     (void)close(connection->socket);
     *connection = (struct connection){.socket = -1};
@@ -69,12 +97,14 @@ short connection_events(const struct connection *connection)
 static bool has_protocol(const struct connection *connection)
 {
     return connection->grpc_or_null != NULL || connection->kafka_or_null != NULL ||
-           connection->postgres_or_null != NULL || connection->relay_or_null != NULL;
+           connection->postgres_or_null != NULL || connection->relay_or_null != NULL ||
+           connection->smtp_or_null != NULL;
 }
 
 static bool protocol_receive(struct connection *connection, struct bytes data)
 {
-    return connection->grpc_or_null != NULL ? grpc_receive(connection->grpc_or_null, data)
+    return connection->grpc_or_null != NULL   ? grpc_receive(connection->grpc_or_null, data)
+           : connection->smtp_or_null != NULL ? smtp_receive(connection->smtp_or_null, data)
            : connection->relay_or_null != NULL
                ? relay_stream_receive(connection->relay_or_null, data)
            : connection->kafka_or_null != NULL
@@ -84,7 +114,8 @@ static bool protocol_receive(struct connection *connection, struct bytes data)
 
 static bool protocol_send(struct connection *connection, struct buffer *output)
 {
-    return connection->grpc_or_null != NULL ? grpc_send(connection->grpc_or_null, output)
+    return connection->grpc_or_null != NULL   ? grpc_send(connection->grpc_or_null, output)
+           : connection->smtp_or_null != NULL ? smtp_send(connection->smtp_or_null, output)
            : connection->relay_or_null != NULL
                ? relay_stream_send(connection->relay_or_null, output)
            : connection->kafka_or_null != NULL
@@ -94,7 +125,8 @@ static bool protocol_send(struct connection *connection, struct buffer *output)
 
 static bool protocol_awaits_client(const struct connection *connection)
 {
-    return connection->grpc_or_null != NULL ? grpc_awaits_client(connection->grpc_or_null)
+    return connection->grpc_or_null != NULL   ? grpc_awaits_client(connection->grpc_or_null)
+           : connection->smtp_or_null != NULL ? false
            : connection->relay_or_null != NULL
                ? relay_stream_awaits_client(connection->relay_or_null)
            : connection->kafka_or_null != NULL
@@ -233,6 +265,9 @@ void connection_write(struct connection *connection, struct edge *edge)
 {
     if (has_protocol(connection) && !send_output(connection, edge)) {
         connection_close(connection);
+    } else if (connection->smtp_or_null != NULL && connection->output.size == 0 &&
+               smtp_take_upgrade(connection->smtp_or_null)) {
+        encrypt_mail(connection, edge);
     } else if (is_stalled(connection, edge)) {
         edge_refused(edge, "a connection was closed: it stalled for longer than --stall-after");
         connection_close(connection);

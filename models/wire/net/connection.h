@@ -7,6 +7,7 @@
 #include "models/wire/kafka/net/stream.h"
 #include "models/wire/net/grpc.h"
 #include "models/wire/net/http.h"
+#include "models/wire/net/smtp.h"
 #include "models/wire/net/tunnels.h"
 #include "models/wire/postgres/net/stream.h"
 
@@ -17,6 +18,7 @@ struct connection {
     struct kafka_stream *kafka_or_null;
     struct postgres_stream *postgres_or_null;
     struct relay_stream *relay_or_null;
+    struct smtp *smtp_or_null;
     uint64_t tunnel_address; /* where it came in, if its socket has become that of a TLS tunnel */
     bool awaits_start;       /* its first four bytes did not decide */
     struct buffer output;
@@ -29,6 +31,11 @@ void connection_open(struct connection *connection,
                      struct edge *edge,
                      int socket,
                      const struct protocol *protocol_or_null);
+/* In its place, for SMTP. */
+void connection_open_mail(struct connection *connection,
+                          struct edge *edge,
+                          int socket,
+                          bool starts_with_tls);
 void connection_close(struct connection *connection);
 
 /* The poll events to wait for. */

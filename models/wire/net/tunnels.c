@@ -158,7 +158,11 @@ static bool shake_hands(struct edge *edge, struct tunnel *tunnel)
     if (result == GNUTLS_E_AGAIN) {
         const bool sends = gnutls->record_get_direction(tunnel->session) == 1;
         watch(edge, tunnel, &tunnel->client, sends ? EPOLLOUT : EPOLLIN);
-        return recv(tunnel->server.socket, &(char){0}, 1, MSG_PEEK) < 0 && errno == EAGAIN;
+        const ssize_t size = recv(tunnel->server.socket, &(char){0}, 1, MSG_PEEK);
+        if (size > 0) { /* a greeting, which must wait for the end of the handshake */
+            watch(edge, tunnel, &tunnel->server, 0);
+        }
+        return size > 0 || (size < 0 && errno == EAGAIN);
     }
     const bool has_left = result == GNUTLS_E_PREMATURE_TERMINATION ||
                           result == GNUTLS_E_PULL_ERROR || result == GNUTLS_E_PUSH_ERROR;

@@ -90,12 +90,11 @@ static bool is_database(uint16_t port)
 static bool is_of_other_protocol(uint16_t port)
 {
     static const uint16_t ranges[][2] = {
-        {1, 79},        {81, 442}, {444, 1023}, /* SMTP, SSH, LDAP and the like */
+        {1, 79},        {81, 442}, {444, 1023}, /* FTP, SSH, LDAP and the like */
         {1433, 1433},                           /* SQL Server */
         {1521, 1521},                           /* Oracle */
         {1883, 1883},                           /* MQTT */
         {2181, 2181},                           /* ZooKeeper */
-        {2525, 2525},                           /* SMTP */
         {3300, 3399},                           /* MySQL */
         {4222, 4222},                           /* NATS */
         {5671, 5672},                           /* AMQP */
@@ -134,6 +133,9 @@ const struct sockaddr *remote_hosts_route(int fd,
     /* The stand-in does not listen at port 80, which the worker may need. */
     if (port == HTTP_PORT && name != NULL && hosts_contain(METADATA_HOSTS, name, strlen(name))) {
         return on_loopback(broker, METADATA_PORT);
+    }
+    if (name != NULL && (port == 25 || port == 465 || port == 587 || port == 2525)) { /* SMTP */
+        return on_loopback(broker, port == 2525 ? 587 : port);
     }
     if (name != NULL && socket_is_stream(fd) && !is_of_other_protocol(port)) {
         return on_loopback(broker, API_PORT);

@@ -18,6 +18,9 @@ struct endpoint *endpoint_create(const struct tls *tls_or_null,
 /* Also accept connections on this port. False if it cannot be had. */
 bool endpoint_listen(struct endpoint *endpoint, uint16_t port);
 
+/* The same for SMTP. It must have a responder. */
+bool endpoint_listen_for_mail(struct endpoint *endpoint, uint16_t port);
+
 bool endpoint_listens_at(const struct endpoint *endpoint, uint16_t port);
 
 /* From now on, its connections are those of a real server. */

@@ -18,6 +18,11 @@ bool endpoint_listen(struct endpoint *endpoint, uint16_t port)
     return false;
 }
 
+bool endpoint_listen_for_mail(struct endpoint *endpoint, uint16_t port)
+{
+    return endpoint_listen(endpoint, port);
+}
+
 void endpoint_destroy(struct endpoint *endpoint)
 {
     (void)endpoint;

@@ -1,8 +1,12 @@
 /* Any HTTP request is a call of BigQuery or Cloud Storage that can be sent, an error, or neither's.
+ * As a call of another API, or as an e-mail, its body becomes a JSON object.
  * The input has the verb, the target and the headers on a line each, then the body. */
+#include "models/values/json_span.h"
+#include "models/wire/mail.h"
 #include "scenarios/read/services/service.h"
 #include "sim/os/words.h"
 #include "sim/tests/fuzz/target.h"
+#include "sim/worker/apis/body.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
@@ -19,6 +23,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
             (void)service_encode(&scratch, call.method->request, call.payload);
         }
     }
+    const char *row = api_body_of_http(&scratch, request.headers, request.body);
+    CHECK(span_is(span_parse(bytes_of_text(row)), '{'));
+    CHECK(span_is(span_parse(mail_as_json(&scratch, request.verb, request.body)), '{'));
     text_pool_fini(&scratch);
     return 0;
 }

@@ -1,9 +1,18 @@
 #include "sim/worker/apis/announcement.h"
 
+#include "models/wire/mail.h"
 #include "sim/worker/learning/lines.h"
+
+static bool is_mail(const struct api_endpoint *endpoint)
+{
+    return strncmp(endpoint->call, MAIL_METHOD " ", strlen(MAIL_METHOD " ")) == 0;
+}
 
 static const char *meaning_of(const struct api_endpoint *endpoint)
 {
+    if (is_mail(endpoint)) {
+        return "sends an e-mail each time";
+    }
     switch (endpoint->role) {
     case API_ADDS:
     case API_ADDS_CHECKED:
@@ -28,11 +37,47 @@ static const char *meaning_of(const struct api_endpoint *endpoint)
     UNREACHABLE();
 }
 
+struct report_question api_question_of_read(struct text_pool *texts,
+                                            const struct api_endpoint *endpoint)
+{
+    return (struct report_question){
+        .id = text_format(
+            texts, "only-reads/%s", mirror_plain_name(texts, bytes_of_text(endpoint->table))),
+        .text = text_format(
+            texts,
+            "By its name, %s is a look-up, so its calls were not judged. Does it only read?",
+            endpoint->call),
+        .remedy = "give its entry in --setup `read: true`, or `read: false` if it has an effect"};
+}
+
+struct report_question api_question_of_repeat(struct text_pool *texts,
+                                              const struct api_endpoint *endpoint,
+                                              const char *row)
+{
+    return (struct report_question){
+        .id = text_format(
+            texts, "called-twice/%s", mirror_plain_name(texts, bytes_of_text(endpoint->table))),
+        .text =
+            text_format(texts,
+                        "After a fault, %s took effect twice for one message%s. May that happen?",
+                        endpoint->call,
+                        endpoint->has_key ? ", because its idempotency key had changed" : ""),
+        .stored = row,
+        .remedy =
+            is_mail(endpoint)
+                ? "if not, use an API for e-mail that has idempotency keys, since SMTP has none"
+                : "if not, send an idempotency key that follows from the message; if the call only "
+                  "reads, give its entry in --setup `read: true`"};
+}
+
 void api_announce(const struct learning *learning, const struct api_server *server)
 {
     for (uint32_t i = 0; i < BUFFER_COUNT(&server->endpoints, struct api_endpoint); i++) {
         const struct api_endpoint *endpoint = BUFFER_AT(&server->endpoints, struct api_endpoint, i);
         lines_say("api",
                   text_format(learning->texts, "%s %s", endpoint->call, meaning_of(endpoint)));
+        if (endpoint->role == API_SEEMS_TO_READ) {
+            lines_ask(learning, api_question_of_read(learning->texts, endpoint));
+        }
     }
 }

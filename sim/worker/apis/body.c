@@ -2,43 +2,20 @@
 
 #include "models/values/json_span.h"
 #include "models/wire/frames/protocol.h"
+#include "models/wire/json_bytes.h"
 #include "models/wire/rest/http_route.h"
 #include "sim/os/buffer.h"
 #include "sim/os/words.h"
-#include "sinks/base/base64.h"
 
 #include <jansson.h>
 
 #include <inttypes.h>
-#include <stdlib.h>
 
 #define NESTING_MAX 32u
 
-static json_t *string_of(struct text_pool *texts, struct bytes text)
-{
-    json_t *string = json_stringn(text.size == 0 ? "" : (const char *)text.data, text.size);
-    if (string != NULL) {
-        return string;
-    }
-    char *encoded = text_memory(texts, base64_size(text.size) + 1, 1);
-    (void)base64_encode(text, (uint8_t *)encoded);
-    return json_string(encoded);
-}
-
-/* Releases the value. */
-static const char *text_of(struct text_pool *texts, json_t *value)
-{
-    char *dumped = json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY);
-    CHECK(dumped != NULL);
-    const char *text = text_copy(texts, bytes_of_text(dumped));
-    free(dumped);
-    json_decref(value);
-    return text;
-}
-
 const char *api_body_quote(struct text_pool *texts, struct bytes text)
 {
-    return text_of(texts, string_of(texts, text));
+    return json_to_text(texts, json_of_bytes(texts, text));
 }
 
 const char *
@@ -79,9 +56,9 @@ const char *api_body_of_form(struct text_pool *texts, struct bytes form)
     while (form.size > 0) {
         struct bytes value = words_split(&form, '&');
         const char *name = words_printable(texts, decoded(texts, words_split(&value, '=')));
-        add_field(fields, name, string_of(texts, decoded(texts, value)), false);
+        add_field(fields, name, json_of_bytes(texts, decoded(texts, value)), false);
     }
-    return text_of(texts, fields);
+    return json_to_text(texts, fields);
 }
 
 /* --- protobuf ---------------------------------------------------------------------------------- */
@@ -154,10 +131,10 @@ const char *api_body_of_protobuf(struct text_pool *texts, struct bytes message)
             byte_reader_init(&levels[depth].reader, field.content);
             add_field(level->object, name, levels[depth++].object, true);
         } else {
-            add_field(level->object, name, string_of(texts, field.content), false);
+            add_field(level->object, name, json_of_bytes(texts, field.content), false);
         }
     }
-    return text_of(texts, levels[0].object);
+    return json_to_text(texts, levels[0].object);
 }
 
 /* --- HTTP -------------------------------------------------------------------------------------- */

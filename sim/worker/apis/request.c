@@ -2,6 +2,7 @@
 
 #include "models/values/json_span.h"
 #include "models/wire/frames/http.h"
+#include "models/wire/mail.h"
 #include "scenarios/read/workers/markers.h"
 #include "sim/guest/shim/google_hosts.h"
 #include "sim/os/words.h"
@@ -272,7 +273,7 @@ struct bytes api_request_encode(struct text_pool *texts,
                                      ": %s\r\n" API_ENTRY_HEADER ": %" PRIu32 "\r\n" API_ROLE_HEADER
                                      ": %d\r\nContent-Length: %zu\r\n\r\n%s",
                                      method,
-                                     is_grpc(request)    ? ""
+                                     is_grpc(request) || strcmp(method, MAIL_METHOD) == 0 ? ""
                                      : request->is_https ? "https://"
                                                          : "http://",
                                      request->host,

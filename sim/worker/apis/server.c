@@ -4,7 +4,10 @@
 #include "models/wire/frames/http.h"
 #include "scenarios/read/workers/markers.h"
 #include "sim/core/outputs.h"
+#include "sim/judge/contents/names.h"
+#include "sim/judge/learned/reference.h"
 #include "sim/os/words.h"
+#include "sim/worker/apis/announcement.h"
 #include "sim/worker/apis/body.h"
 #include "sim/worker/instance.h"
 #include "sinks/base/digest.h"
@@ -34,6 +37,7 @@ struct stored_call {
     uint64_t key;            /* a digest of its table and its idempotency key; 0: it has none */
     const char *row;
     uint64_t row_digest;
+    uint32_t message; /* the first that its row names; 0: none */
     uint64_t id;
     uint64_t version;
     nanos at;
@@ -74,22 +78,27 @@ static struct stored_call *effect_at(const struct api_server *server, uint32_t i
     return BUFFER_AT(&server->effects, struct stored_call, index);
 }
 
-static void note_endpoint(struct api_server *server, const struct call *call)
+/* NULL if there are too many. */
+static struct api_endpoint *endpoint_of(struct api_server *server, const struct call *call)
 {
     const uint32_t count = BUFFER_COUNT(&server->endpoints, struct api_endpoint);
     for (uint32_t i = 0; i < count; i++) {
-        if (words_equal(call->name, BUFFER_AT(&server->endpoints, struct api_endpoint, i)->call)) {
-            return;
+        struct api_endpoint *known = BUFFER_AT(&server->endpoints, struct api_endpoint, i);
+        if (words_equal(call->name, known->call)) {
+            return known;
         }
     }
-    if (count < ENDPOINTS_MAX) {
+    struct api_endpoint *added =
+        count < ENDPOINTS_MAX ? BUFFER_ADD(&server->endpoints, struct api_endpoint) : NULL;
+    if (added != NULL) {
         struct text_pool *texts = &server->worker->hosted->texts;
-        *BUFFER_ADD(&server->endpoints, struct api_endpoint) =
-            (struct api_endpoint){text_copy(texts, call->name),
-                                  text_copy(texts, call->table),
-                                  call->role,
-                                  call->key.size > 0};
+        *added = (struct api_endpoint){text_copy(texts, call->name),
+                                       text_copy(texts, call->table),
+                                       call->role,
+                                       call->key.size > 0,
+                                       0};
     }
+    return added;
 }
 
 /* --- responses --------------------------------------------------------------------------------- */
@@ -234,6 +243,7 @@ static struct stored_call effect_of(struct api_server *server, const struct call
         .key = call->key.size == 0 ? 0 : digest_fold(table, digest_bytes(call->key)) | 1,
         .row = text_copy(&server->texts, call->row),
         .row_digest = row_digest,
+        .message = markers_next(&(struct bytes){call->row.data, call->row.size}),
         .id = id_of(server, row_digest),
         .version = 1,
         .at = world_now(server->env->world)};
@@ -258,6 +268,35 @@ replace(struct api_server *server, struct text_pool *texts, const struct call *c
     return respond_with(texts, call, &effect);
 }
 
+/* A stronger guarantee makes a repeat a finding. One after its key has expired bounds the recovery window. */
+static void see_repeats(struct api_server *server,
+                        struct text_pool *texts,
+                        const struct call *call,
+                        const struct stored_call *added)
+{
+    struct worker *worker = server->worker;
+    const struct reference *reference = worker->terms.reference_or_null;
+    struct api_endpoint *endpoint = added->message == 0 ? NULL : endpoint_of(server, call);
+    uint32_t count = 1;
+    for (uint32_t i = 0; endpoint != NULL && i < effect_count(server); i++) {
+        const struct stored_call *other = effect_at(server, i);
+        count += other->message == added->message && other->url_or_null == NULL &&
+                 strcmp(other->table, added->table) == 0 &&
+                 (added->key == 0 || other->key != added->key);
+    }
+    if (endpoint == NULL || count <= endpoint->usual_count || worker->terms.is_altered) {
+        return;
+    }
+    const char *table = mirror_plain_name(texts, call->table);
+    if (worker->resources.is_learning) {
+        endpoint->usual_count = reference == NULL ? count : endpoint->usual_count;
+    } else if (reference != NULL && endpoint->usual_count > 0 &&
+               !reference_forbids_duplicates(reference, table) &&
+               !names_list_resource(reference->flags.ignore, table)) {
+        hosted_ask(worker->hosted, api_question_of_repeat(texts, endpoint, added->row));
+    }
+}
+
 /* The trial runs show what each message is meant to cause. So there, two messages may share a key. */
 static struct bytes add(struct api_server *server, struct text_pool *texts, const struct call *call)
 {
@@ -268,9 +307,7 @@ static struct bytes add(struct api_server *server, struct text_pool *texts, cons
     }
     const bool differs = known != NULL && known->row_digest != effect.row_digest;
     if (known != NULL && differs && server->worker->resources.is_learning) {
-        struct bytes first = bytes_of_text(known->row);
-        struct bytes second = call->row;
-        known = markers_next(&first) == markers_next(&second) ? known : NULL;
+        known = known->message == effect.message ? known : NULL;
     }
     if (known != NULL && differs && call->role == API_ADDS_CHECKED) {
         return respond_error(texts, 400, "idempotency_error", "its key was used with another body");
@@ -278,6 +315,7 @@ static struct bytes add(struct api_server *server, struct text_pool *texts, cons
     if (known != NULL) {
         return respond_with(texts, call, known);
     }
+    see_repeats(server, texts, call, &effect);
     *BUFFER_ADD(&server->effects, struct stored_call) = effect;
     server->has_news = true;
     return respond_with(texts, call, &effect);
@@ -287,7 +325,11 @@ static struct bytes handle(struct server_pool *pool, struct text_pool *texts, st
 {
     struct api_server *server = pool->context;
     const struct call call = call_of(server, texts, request);
-    note_endpoint(server, &call);
+    const struct api_endpoint *endpoint = endpoint_of(server, &call);
+    if (endpoint != NULL && call.role == API_SEEMS_TO_READ &&
+        !server->worker->resources.is_learning) {
+        hosted_ask(server->worker->hosted, api_question_of_read(texts, endpoint));
+    }
     if (!has_response(&call) && (api_role_writes(call.role) || call.role == API_SEEMS_TO_READ)) {
         trial_record_note(&server->worker->trial_record,
                           text_format(texts,

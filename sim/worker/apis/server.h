@@ -22,6 +22,7 @@ struct api_endpoint {
     const char *table; /* of its rows */
     enum api_role role;
     bool has_key;
+    uint32_t usual_count; /* the most rows that one message adds without faults */
 };
 
 /* Zeroed, it has not been opened. */

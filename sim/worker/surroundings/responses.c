@@ -2,6 +2,7 @@
 
 #include "models/wire/failures.h"
 #include "models/wire/frames/http.h"
+#include "models/wire/mail.h"
 #include "scenarios/read/workers/markers.h"
 #include "sim/guest/shim/google_hosts.h"
 #include "sim/guest/shim/metadata_hosts.h"
@@ -162,6 +163,10 @@ struct http_response responses_find(const struct asker *asker,
 {
     struct surroundings *surroundings = asker->surroundings;
     struct text_pool *texts = asker->texts;
+    if (strcmp(request.method, MAIL_METHOD) == 0) {
+        *call = api_request_of(texts, request, NULL);
+        return (struct http_response){0};
+    }
     const char *in_registry = registry_target_or_null(asker, &request);
     const char *host =
         text_format(texts, "%.*s", (int)strcspn(request.authority, ":"), request.authority);

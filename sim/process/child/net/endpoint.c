@@ -1,6 +1,7 @@
 #define _DEFAULT_SOURCE /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming): TCP_QUICKACK */
 #include "sim/process/child/endpoint.h"
 
+#include "models/wire/mail.h"
 #include "models/wire/net/connection.h"
 #include "models/wire/net/draining.h"
 #include "sim/os/port_map.h"
@@ -17,7 +18,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define LISTENERS_MAX   18
+#define LISTENERS_MAX   21
 #define HTTP_ROUNDS_MAX 1000u
 #define DELIVERY_MS_MAX 300 /* above TCP's delayed ACK and its first window probe */
 
@@ -34,6 +35,7 @@ struct endpoint {
     int listeners[LISTENERS_MAX];
     uint16_t known_ports[LISTENERS_MAX];             /* as endpoint_listen was given them */
     const struct protocol *protocols[LISTENERS_MAX]; /* of endpoint_relay; or NULL */
+    bool takes_mail[LISTENERS_MAX];
     uint32_t listener_count;
     uint16_t port;
     uint16_t client_port;      /* of the connection that is being read or written */
@@ -100,6 +102,13 @@ bool endpoint_listen(struct endpoint *endpoint, uint16_t port)
     endpoint->known_ports[endpoint->listener_count] = port;
     endpoint->listeners[endpoint->listener_count++] = listener;
     return listener >= 0 && (!port_map_is_used() || port_map_publish(port, real));
+}
+
+bool endpoint_listen_for_mail(struct endpoint *endpoint, uint16_t port)
+{
+    const bool is_listening = endpoint_listen(endpoint, port);
+    endpoint->takes_mail[endpoint->listener_count - 1] = true;
+    return is_listening;
 }
 
 bool endpoint_listens_at(const struct endpoint *endpoint, uint16_t port)
@@ -286,10 +295,15 @@ static bool accept_connection(struct endpoint *endpoint, uint32_t listener)
     }
     struct connection *connection = BUFFER_ADD(&endpoint->connections, struct connection);
     const struct protocol *protocol = endpoint->protocols[listener];
-    connection_open(connection,
-                    &endpoint->edge,
-                    socket,
-                    protocol != NULL ? protocol : endpoint->edge.protocol_or_null);
+    const uint16_t port = endpoint->known_ports[listener];
+    if (endpoint->takes_mail[listener]) {
+        connection_open_mail(connection, &endpoint->edge, socket, port == MAIL_TLS_PORT);
+    } else {
+        connection_open(connection,
+                        &endpoint->edge,
+                        socket,
+                        protocol != NULL ? protocol : endpoint->edge.protocol_or_null);
+    }
     remember_socket(endpoint, socket);
     connection->client_port = ntohs(client.sin_port);
     return true;

@@ -85,6 +85,10 @@ def _http(arguments: tuple[Any, ...], _: dict[str, Any]) -> None:
     _record(arguments[2].partition("?")[0], _frames())
 
 
+def _mail(*_: object) -> None:
+    _record("/mail", _frames())
+
+
 def _read(*_: object) -> None:
     _record("read", _frames())
 
@@ -144,6 +148,7 @@ _NOTES: dict[str, dict[str, _Note]] = {
     "grpc._channel": {f"_{name}": _grpc for name in _GRPC_CALLS},
     "grpc.aio._channel": dict.fromkeys(_GRPC_CALLS, _grpc),
     "http.client": {"HTTPConnection.putrequest": _http},
+    "smtplib": {"SMTP.data": _mail},
     "http.server": {"BaseHTTPRequestHandler.send_response": _respond},
     "google.cloud.pubsub_v1.publisher.client": {"Client.publish": _write},
     "google.cloud.pubsub_v1.subscriber.client": {"Client.subscribe": _read},
