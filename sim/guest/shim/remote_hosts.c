@@ -103,6 +103,7 @@ static bool is_of_other_protocol(uint16_t port)
         {7687, 7687},                           /* Neo4j */
         {8020, 8020},                           /* HDFS */
         {8883, 8883},                           /* MQTT */
+        {9000, 9000},                           /* ClickHouse, HDFS and MinIO */
         {9042, 9042},                           /* Cassandra */
         {11211, 11211},                         /* memcached */
         {26379, 26379},                         /* Redis Sentinel */

@@ -7,6 +7,7 @@
 #include "sim/guest/shim/google_hosts.h"
 #include "sim/os/words.h"
 #include "sim/worker/apis/body.h"
+#include "sinks/port/port.h"
 
 #include <ctype.h>
 #include <fnmatch.h>
@@ -109,7 +110,8 @@ static const char *verb_of(struct text_pool *texts, const struct api_request *re
 static bool is_standard_read(const struct api_request *request)
 {
     const char *name = strrchr(request->target, '/') + 1;
-    bool is = strstr(request->target, "/grpc.health.") == request->target;
+    bool is =
+        strstr(request->target, "/grpc.health.") == request->target || strcmp(name, "Ping") == 0;
     for (struct bytes rest = BYTES_LITERAL(GRPC_READS); rest.size > 0;) {
         const struct bytes verb = words_split(&rest, ' ');
         is |= strncmp(name, (const char *)verb.data, verb.size) == 0 &&
@@ -140,6 +142,11 @@ enum api_role api_request_role(struct text_pool *texts, const struct api_request
         "/api/[0-9]*/envelope/ /api/[0-9]*/store/ /v1/traces /v1/metrics /v1/logs "
         "/opentelemetry.proto.collector.* /api/v2/spans /v0.[0-9]/traces /metrics/job/*";
     const struct setup_entry *entry = request->entry_or_null;
+    /* A call that is declared to fail has no effect. */
+    if (entry != NULL &&
+        (is_grpc(request) ? entry->response.status != PORT_OK : entry->response.status >= 300)) {
+        return API_READS;
+    }
     if (entry != NULL && entry->response.effect != SETUP_EFFECT_UNKNOWN) {
         return entry->response.effect == SETUP_EFFECT_READS ? API_READS : role_of_write(request);
     }
@@ -265,7 +272,8 @@ struct bytes api_request_encode(struct text_pool *texts,
         place_of(texts, request, role == API_REPLACES || role == API_DELETES);
     const char *row = row_of(texts, request, place);
     const struct bytes key = key_of(request).value;
-    /* The server of HTTP leaves the body out of the response to HEAD. */
+    /* Traces show the first line, so it has no query, which may hold credentials.
+     * The server of HTTP leaves the body out of the response to HEAD. */
     const char *method = strcmp(request->method, "HEAD") == 0 ? "GET" : request->method;
     return bytes_of_text(text_format(texts,
                                      "%s %s%s%s HTTP/1.1\r\n" HTTP_CALL_HEADER
@@ -277,7 +285,7 @@ struct bytes api_request_encode(struct text_pool *texts,
                                      : request->is_https ? "https://"
                                                          : "http://",
                                      request->host,
-                                     request->target,
+                                     text_copy(texts, path_of(request)),
                                      method,
                                      place.table,
                                      api_role_writes(role) ? "" : HTTP_READS_HEADER ": true\r\n",

@@ -1,5 +1,5 @@
 /* What a call to an API means. HTTP and gRPC calls both go through the relay in one form, which a history
- * keeps. It has no credentials:
+ * keeps. It has no header with credentials:
  *
  *   POST https://pay.example/v1/orders/order-17/charges HTTP/1.1
  *   Sinkproof-Call: POST pay.example/v1/orders/{id}/charges     (see models/wire/frames/http.h)

@@ -23,8 +23,7 @@ struct call {
     enum api_role role;
     bool is_grpc;
     struct bytes name;
-    struct bytes target;
-    struct bytes url; /* without its query */
+    struct bytes url; /* without its query, which is in the row */
     struct bytes table;
     struct bytes key;
     struct bytes row;
@@ -49,12 +48,10 @@ call_of(const struct api_server *server, struct text_pool *texts, struct bytes r
 {
     struct call call = {.is_grpc = words_equal(http1_word(request, 0), "gRPC"),
                         .name = http1_header(request, HTTP_CALL_HEADER),
-                        .target = http1_word(request, 1),
+                        .url = http1_word(request, 1),
                         .table = http1_header(request, API_TABLE_HEADER),
                         .key = http1_header(request, API_KEY_HEADER),
                         .row = http1_body(texts, request)};
-    struct bytes rest = call.target;
-    call.url = words_split(&rest, '?');
     uint64_t number = 0;
     const bool has_role = frame_number(http1_header(request, API_ROLE_HEADER), 10, &number) &&
                           number <= API_REPORTS && span_is(span_parse(call.row), '{');
@@ -147,8 +144,10 @@ static struct bytes respond_as_declared(struct text_pool *texts, const struct ca
             text_format(texts, API_GRPC_HEADER ": %" PRId32 "\n", entry->response.status);
         return respond(texts, declared_status(call), header, entry->content);
     }
-    struct bytes rest = call->target;
-    const uint32_t row = markers_next(&rest);
+    struct bytes path = call->url;
+    struct bytes query = span_member(call->row, "url_query");
+    const uint32_t in_path = markers_next(&path);
+    const uint32_t row = in_path != 0 ? in_path : markers_next(&query);
     return respond(texts,
                    declared_status(call),
                    entry->response.headers,
@@ -338,9 +337,6 @@ static struct bytes handle(struct server_pool *pool, struct text_pool *texts, st
     }
     if (!api_role_writes(call.role)) {
         return respond_to_read(server, texts, &call);
-    }
-    if (has_response(&call) && declared_status(&call) >= 300) {
-        return respond_as_declared(texts, &call);
     }
     if (outputs_may_reject(server->env) &&
         outputs_rejects(
