@@ -21,6 +21,12 @@ void html_timeline(FILE *file,
                    const char *id,
                    const char *mark);
 
+/* The same, with the rows folded that lie well before the decisive one. */
+void html_timeline_folded(FILE *file,
+                          const struct report_timeline *timeline,
+                          const char *id,
+                          const char *mark);
+
 /* The page's style and script, and the picture that explains the lanes. */
 void html_style(FILE *file);
 void html_script(FILE *file);

@@ -22,11 +22,14 @@
 #define MARGIN       10
 #define ROWS_MAX     80
 #define NOTE_SIZE    64
+#define ROWS_BEFORE  5 /* that stay in view above the decisive row */
+#define FOLDED_MIN   4
 
 struct picture {
     FILE *file;
     const struct report_timeline *timeline;
-    size_t rows;
+    size_t first;          /* of its rows */
+    size_t rows;           /* the end of them */
     int top[ROWS_MAX + 1]; /* of each row */
     int width;
     int words_x;
@@ -93,7 +96,7 @@ static bool has_gap(const struct report_timeline *timeline, size_t row)
 static void lay_out(struct picture *picture)
 {
     int y = HEAD_HEIGHT;
-    for (size_t i = 0; i < picture->rows; i++) {
+    for (size_t i = picture->first; i < picture->rows; i++) {
         y += has_gap(picture->timeline, i) ? GAP_HEIGHT : 0;
         y += i == picture->timeline->parting ? GAP_HEIGHT : 0;
         picture->top[i] = y;
@@ -124,6 +127,7 @@ static int lane_x(const struct picture *picture, uint32_t lane)
 /* The middle of the first line of a row. */
 static int row_y(const struct picture *picture, size_t row)
 {
+    CHECK(row >= picture->first);
     CHECK(row < picture->rows);
     return picture->top[row] + (ROW_PADDING + LINE_HEIGHT) / 2;
 }
@@ -176,8 +180,11 @@ static void draw_lanes(const struct picture *picture)
     }
     for (size_t i = 0; i < timeline->life_count; i++) {
         const struct report_life *life = &timeline->lives[i];
-        const int from = row_y(picture, life->from);
-        const int to = row_y(picture, life->to);
+        if (life->from >= picture->rows || life->to < picture->first) {
+            continue;
+        }
+        const int from = row_y(picture, life->from > picture->first ? life->from : picture->first);
+        const int to = row_y(picture, life->to < picture->rows ? life->to : picture->rows - 1);
         (void)fprintf(picture->file,
                       "<path class=\"%s\" d=\"M%d %dV%d\"/>",
                       life->is_zombie ? "li zo" : "li",
@@ -187,7 +194,7 @@ static void draw_lanes(const struct picture *picture)
     }
     for (size_t i = 0; i < timeline->life_count; i++) {
         const struct report_life *life = &timeline->lives[i];
-        if (life->is_killed) {
+        if (life->is_killed && life->to >= picture->first && life->to < picture->rows) {
             const int x = lane_x(picture, life->lane);
             const int y = row_y(picture, life->to);
             (void)fprintf(picture->file,
@@ -384,7 +391,7 @@ static void draw_time(const struct picture *picture, size_t row)
 {
     char text[REPORT_DURATION_SIZE];
     const uint64_t time = picture->timeline->rows[row].time_ns;
-    if (row > 0 && silence_before(picture->timeline, row) < UINT64_C(1000000)) {
+    if (row > picture->first && silence_before(picture->timeline, row) < UINT64_C(1000000)) {
         return;
     }
     (void)snprintf(text,
@@ -465,7 +472,7 @@ static void draw_gaps(const struct picture *picture, size_t row)
 static void draw(const struct picture *picture, const char *mark)
 {
     const struct report_timeline *timeline = picture->timeline;
-    for (size_t i = 0; i < picture->rows; i++) {
+    for (size_t i = picture->first; i < picture->rows; i++) {
         if (timeline->rows[i].is_decisive) {
             draw_band(picture, i, "de");
         } else if (timeline->rows[i].kind == REPORT_ROW_END) {
@@ -473,15 +480,18 @@ static void draw(const struct picture *picture, const char *mark)
         }
     }
     draw_lanes(picture);
-    for (size_t i = 0; i < picture->rows; i++) {
+    for (size_t i = picture->first; i < picture->rows; i++) {
         draw_gaps(picture, i);
         draw_time(picture, i);
         draw_pin(picture, i);
     }
     for (size_t i = 0; i < timeline->request_count; i++) {
-        draw_request(picture, &timeline->requests[i]);
+        const struct report_request *request = &timeline->requests[i];
+        if (request->sent >= picture->first && request->sent < picture->rows) {
+            draw_request(picture, request);
+        }
     }
-    for (size_t i = 0; i < picture->rows; i++) {
+    for (size_t i = picture->first; i < picture->rows; i++) {
         draw_sign(picture, i);
         draw_words(picture, i);
     }
@@ -512,17 +522,65 @@ static void list_rows(FILE *file, const struct report_timeline *timeline)
     (void)fputs("</ol></details>", file);
 }
 
-void html_timeline(FILE *file,
-                   const struct report_timeline *timeline,
-                   const char *id,
-                   const char *mark)
+static bool divides_request(const struct report_timeline *timeline, size_t row)
 {
-    struct picture picture = {.file = file, .timeline = timeline, .rows = timeline->row_count};
-    CHECK(picture.rows <= ROWS_MAX);
-    picture.words_x = TIME_WIDTH + lane_width(timeline) * (int)timeline->lane_count + MARGIN;
-    picture.width = picture.words_x + WORDS_WIDTH;
-    lay_out(&picture);
-    const int height = picture.top[picture.rows] + MARGIN;
+    bool does = false;
+    for (size_t i = 0; i < timeline->request_count; i++) {
+        const struct report_request *request = &timeline->requests[i];
+        does |=
+            request->sent < row && ((request->effect != REPORT_NO_ROW && request->effect >= row) ||
+                                    (request->heard != REPORT_NO_ROW && request->heard >= row));
+    }
+    return does;
+}
+
+/* The rows that lie well before the decisive one are folded. A run that passes has none, and begins before the row at
+ * which it parts from the other. */
+static size_t first_in_view(const struct report_timeline *timeline)
+{
+    size_t focus = timeline->parting < timeline->row_count ? timeline->parting : 0;
+    for (size_t i = 0; i < timeline->row_count; i++) {
+        focus = timeline->rows[i].is_decisive ? i : focus;
+    }
+    size_t first = focus > ROWS_BEFORE ? focus - ROWS_BEFORE : 0;
+    while (first > 0 && divides_request(timeline, first)) {
+        first--;
+    }
+    return first < FOLDED_MIN ? 0 : first;
+}
+
+static void write_picture(struct picture *picture, const char *id, const char *mark)
+{
+    FILE *file = picture->file;
+    const struct report_timeline *timeline = picture->timeline;
+    picture->words_x = TIME_WIDTH + lane_width(timeline) * (int)timeline->lane_count + MARGIN;
+    picture->width = picture->words_x + WORDS_WIDTH;
+    lay_out(picture);
+    const int height = picture->top[picture->rows] + MARGIN;
+    (void)fputs("<div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"", file);
+    html_text(file, timeline->title);
+    (void)fprintf(file,
+                  "\"><svg role=\"img\" aria-labelledby=\"%s\" width=\"%d\" height=\"%d\" "
+                  "viewBox=\"0 0 %d %d\"><title id=\"%s\">",
+                  id,
+                  picture->width,
+                  height,
+                  picture->width,
+                  height,
+                  id);
+    html_text(file, timeline->title);
+    (void)fputs("; the same follows as a list</title>", file);
+    draw(picture, mark);
+    (void)fputs("</svg></div>", file);
+}
+
+static void write_figure(FILE *file,
+                         const struct report_timeline *timeline,
+                         size_t first,
+                         const char *id,
+                         const char *mark)
+{
+    CHECK(timeline->row_count <= ROWS_MAX);
     (void)fprintf(file, "<figure class=\"lanes %s\"><figcaption>", mark);
     html_text(file, timeline->title);
     if (timeline->requests_left_out > 0) {
@@ -532,22 +590,36 @@ void html_timeline(FILE *file,
                       timeline->requests_left_out == 1 ? "" : "s",
                       timeline->requests_left_out == 1 ? "is" : "are");
     }
-    (void)fputs("</figcaption><div class=\"scroll\" tabindex=\"0\" role=\"region\" aria-label=\"",
-                file);
-    html_text(file, timeline->title);
-    (void)fprintf(file,
-                  "\"><svg role=\"img\" aria-labelledby=\"%s\" width=\"%d\" height=\"%d\" "
-                  "viewBox=\"0 0 %d %d\"><title id=\"%s\">",
-                  id,
-                  picture.width,
-                  height,
-                  picture.width,
-                  height,
-                  id);
-    html_text(file, timeline->title);
-    (void)fputs("; the same follows as a list</title>", file);
-    draw(&picture, mark);
-    (void)fputs("</svg></div>", file);
+    (void)fputs("</figcaption>", file);
+    if (first > 0) {
+        char earlier[NOTE_SIZE];
+        (void)snprintf(earlier, sizeof earlier, "%s-earlier", id);
+        (void)fprintf(file, "<details><summary>%zu earlier steps</summary>", first);
+        write_picture(
+            &(struct picture){.file = file, .timeline = timeline, .rows = first}, earlier, mark);
+        (void)fputs("</details>", file);
+    }
+    write_picture(
+        &(struct picture){
+            .file = file, .timeline = timeline, .first = first, .rows = timeline->row_count},
+        id,
+        mark);
     list_rows(file, timeline);
     (void)fputs("</figure>", file);
+}
+
+void html_timeline(FILE *file,
+                   const struct report_timeline *timeline,
+                   const char *id,
+                   const char *mark)
+{
+    write_figure(file, timeline, 0, id, mark);
+}
+
+void html_timeline_folded(FILE *file,
+                          const struct report_timeline *timeline,
+                          const char *id,
+                          const char *mark)
+{
+    write_figure(file, timeline, first_in_view(timeline), id, mark);
 }

@@ -97,18 +97,56 @@ static void write_diagrams(FILE *file, const struct report_violation *violation,
     }
     (void)fputs("<div class=\"pair\">", file);
     (void)snprintf(id, sizeof id, "fails-%zu", index);
-    html_timeline(file, violation->failing_or_null, id, "fails");
+    html_timeline_folded(file, violation->failing_or_null, id, "fails");
     if (violation->passing_or_null != NULL) {
         (void)snprintf(id, sizeof id, "passes-%zu", index);
-        html_timeline(file, violation->passing_or_null, id, "passes");
+        html_timeline_folded(file, violation->passing_or_null, id, "passes");
     } else {
         (void)fputs("<p class=\"aside\">No similar run that passes was found.</p>", file);
     }
     (void)fputs("</div>\n", file);
 }
 
+struct quotation {
+    FILE *file;
+    size_t count;
+};
+
+/* The first line names the place, which the page has already done. */
+static void write_quoted_line(void *context, enum failure_part part, const char *line)
+{
+    struct quotation *quotation = context;
+    (void)part;
+    if (quotation->count++ == 0) {
+        (void)fputs("<pre tabindex=\"0\">", quotation->file);
+        return;
+    }
+    line += strlen("  ");
+    (void)fputs(line[0] == '>' ? "<mark>" : "", quotation->file);
+    html_text(quotation->file, line);
+    (void)fputs(line[0] == '>' ? "</mark>\n" : "\n", quotation->file);
+}
+
+static void
+write_code(FILE *file, const struct report_violation *violation, report_quoter *quote_or_null)
+{
+    if (violation->source_or_null == NULL) {
+        return;
+    }
+    struct quotation quotation = {file, 0};
+    (void)fputs("<dt>Look at</dt><dd>", file);
+    write_element(file, "div", violation->source_or_null->words);
+    if (quote_or_null != NULL) {
+        quote_or_null(&(struct report_violation){.source_or_null = violation->source_or_null},
+                      &quotation,
+                      write_quoted_line);
+    }
+    (void)fputs(quotation.count > 0 ? "</pre></dd>\n" : "</dd>\n", file);
+}
+
 /* The same as the first lines of the text report. */
-static void write_summary(FILE *file, const struct report_violation *violation)
+static void
+write_summary(FILE *file, const struct report_violation *violation, report_quoter *quote_or_null)
 {
     const struct report_summary *summary = &violation->summary;
     const struct report_outline *outline = violation->outline_or_null;
@@ -138,6 +176,7 @@ static void write_summary(FILE *file, const struct report_violation *violation)
                    ? "the check was interrupted before it could repeat this run"
                    : NULL);
     write_fact(file, "Why", summary->why);
+    write_code(file, violation, quote_or_null);
     write_fact(file, "A library's bug", summary->library);
     write_fact(file, "Expected row", summary->expected);
     write_fact(file, "Stored row", summary->stored);
@@ -147,7 +186,6 @@ static void write_summary(FILE *file, const struct report_violation *violation)
     write_fact(file, "Remedy", summary->remedy);
     write_fact(file, "Input", summary->row);
     write_fact(file, "The call", violation->harm_or_null);
-    write_sources(file, "Look at", violation->source_or_null, violation->source_or_null != NULL);
     write_sources(file, "In the code", violation->related, violation->related_count);
     write_sources(
         file, "Ran only in the failing run", violation->suspects, violation->suspect_count);
@@ -159,10 +197,13 @@ static void write_summary(FILE *file, const struct report_violation *violation)
                 summary->history_count);
 }
 
-static void write_violation(FILE *file, const struct report_violation *violation, size_t index)
+static void write_violation(FILE *file,
+                            const struct report_violation *violation,
+                            size_t index,
+                            report_quoter *quote_or_null)
 {
     (void)fputs("<section class=\"story\">\n", file);
-    write_summary(file, violation);
+    write_summary(file, violation, quote_or_null);
     write_diagrams(file, violation, index);
     write_block(file,
                 violation->summary.is_injected ? "The exception, after an injected error"
@@ -246,7 +287,7 @@ static void write_verdict(FILE *file, const char *tag, const struct report_run *
     (void)fprintf(file, ": %s</%s>\n", report_verdict_words(run), tag);
 }
 
-bool report_html_result(FILE *file, const struct report_run *run)
+bool report_html_result(FILE *file, const struct report_run *run, report_quoter *quote_or_null)
 {
     (void)fputs("<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
                 "<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n",
@@ -270,7 +311,7 @@ bool report_html_result(FILE *file, const struct report_run *run)
     (void)fputs("</p></header>\n<main>\n", file);
     for (size_t i = 0; i < run->violation_count; i++) {
         if (!failure_repeats(run->violations, i)) {
-            write_violation(file, &run->violations[i], i);
+            write_violation(file, &run->violations[i], i, quote_or_null);
         }
     }
     for (const struct report_question *at = run->questions; at != NULL; at = at->next) {

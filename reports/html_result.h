@@ -2,11 +2,16 @@
 #ifndef REPORTS_HTML_RESULT_H
 #define REPORTS_HTML_RESULT_H
 
+#include "reports/failure.h"
 #include "reports/records.h"
 
 #include <stdio.h>
 
+/* Gives the lines of source code that a finding names. */
+typedef void
+report_quoter(const struct report_violation *violation, void *context, failure_line *take);
+
 /* False if the file could not be written. */
-bool report_html_result(FILE *file, const struct report_run *run);
+bool report_html_result(FILE *file, const struct report_run *run, report_quoter *quote_or_null);
 
 #endif

@@ -10,6 +10,56 @@
 #include <stdlib.h>
 #include <string.h>
 
+static void
+quote_two_lines(const struct report_violation *violation, void *context, failure_line *take)
+{
+    take(context, FAILURE_PART_PLAIN, violation->source_or_null->words);
+    take(context, FAILURE_PART_PLAIN, "       6 | if a < b:");
+    take(context, FAILURE_PART_PLAIN, "  >    7 |     ack()");
+}
+
+static void the_line_to_look_at_is_quoted_as_text(void **state)
+{
+    (void)state;
+    struct report_violation violation = kit_violations[0];
+    violation.source_or_null = &(struct report_source){"w.py", 7, 7, "w.py:7 (handle)"};
+    struct report_run run = kit_failing();
+    run.violations = &violation;
+    run.violation_count = 1;
+    FILE *file = tmpfile();
+    assert_true(report_html_result(file, &run, quote_two_lines));
+    char *page = kit_read(file);
+    assert_non_null(
+        strstr(page, "     6 | if a &lt; b:\n<mark>&gt;    7 |     ack()</mark>\n</pre>"));
+    free(page);
+}
+
+/* Five rows stay above the decisive one, and a sixth because its request ends among them. */
+static void rows_well_before_the_decisive_one_are_folded(void **state)
+{
+    (void)state;
+    const char *const lanes[] = {"source"};
+    struct report_row rows[14];
+    for (size_t i = 0; i < 14; i++) {
+        rows[i] = (struct report_row){.words = i == 6 ? "sixth" : "step", .is_decisive = i == 12};
+    }
+    const struct report_request request = {.sent = 6, .effect = REPORT_NO_ROW, .heard = 8};
+    const struct report_timeline timeline = {.title = "t",
+                                             .lanes = lanes,
+                                             .lane_count = 1,
+                                             .rows = rows,
+                                             .row_count = 14,
+                                             .requests = &request,
+                                             .request_count = 1,
+                                             .parting = 14};
+    FILE *file = tmpfile();
+    html_timeline_folded(file, &timeline, "id", "fails");
+    char *page = kit_read(file);
+    assert_non_null(strstr(page, "<summary>6 earlier steps</summary>"));
+    assert_true(strstr(page, ">sixth</text>") > strstr(page, "</details>"));
+    free(page);
+}
+
 static void a_long_list_is_folded_and_keeps_every_item(void **state)
 {
     (void)state;
@@ -21,7 +71,7 @@ static void a_long_list_is_folded_and_keeps_every_item(void **state)
     run.violations = &violation;
     run.violation_count = 1;
     FILE *file = tmpfile();
-    assert_true(report_html_result(file, &run));
+    assert_true(report_html_result(file, &run, quote_two_lines));
     char *page = kit_read(file);
     assert_non_null(strstr(page,
                            "<div>f</div>\n<details><summary>2 more</summary><div>g</div>\n"
@@ -67,6 +117,8 @@ static void a_label_breaks_between_words(void **state)
 }
 
 TEST_MAIN(html_result,
+          TEST(the_line_to_look_at_is_quoted_as_text),
+          TEST(rows_well_before_the_decisive_one_are_folded),
           TEST(a_label_breaks_between_words),
           TEST(a_long_list_is_folded_and_keeps_every_item),
           TEST(a_band_covers_its_row_and_not_the_gap_after_it))

@@ -141,6 +141,7 @@ static const char *const style[] = {
     ".result section{display:grid;gap:1.25rem;grid-template-columns:minmax(0,1fr);margin-top:2rem}",
     ".result h2{font-size:1.25rem;margin:0;overflow-wrap:anywhere;text-wrap:wrap}",
     ".result .facts{margin-top:0}",
+    ".result dd pre{margin-top:.35rem}mark{background:var(--fails-bg);color:inherit}",
     ".result .pair figcaption{min-height:4.6rem;overflow-wrap:anywhere}",
     /* foot */
     "footer{padding-bottom:5rem;margin-top:4rem;border-top:1px solid var(--line)}",

@@ -50,7 +50,7 @@ static void every_format_has_the_id_and_the_rows(void **state)
         &(struct report_sarif){.version = "", .clauses = "", .runs = &run, .run_count = 1}));
     assert_true(report_junit_runs(files[3], &run, 1));
     assert_true(report_step_summary_runs(files[4], &run, 1, NULL));
-    assert_true(report_html_result(files[5], &run));
+    assert_true(report_html_result(files[5], &run, NULL));
     for (size_t i = 0; i < ARRAY_COUNT(files); i++) {
         char *text = kit_read(files[i]);
         assert_non_null(strstr(text, "changes/orders.a-b"));

@@ -3,6 +3,7 @@
 #include "reports/html_result.h"
 #include "sim/os/escape.h"
 #include "sim/os/files.h"
+#include "sim/sweep/excerpt.h"
 #include "sim/sweep/output.h"
 
 #include <string.h>
@@ -34,7 +35,7 @@ enum status result_page_check(struct session *session)
 
 static bool write_page(const void *run, FILE *file)
 {
-    return report_html_result(file, run);
+    return report_html_result(file, run, excerpt_lines);
 }
 
 enum status result_page_write(struct session *session, const struct report_run *run)

@@ -3,6 +3,7 @@
 #include "reports/story/facts/worker_steps.h"
 #include "reports/story/words/swimlane_words.h"
 #include "scenarios/read/services/catalogue.h"
+#include "sim/core/engine/feed.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -90,7 +91,8 @@ static void follow_requests(struct maker *maker)
     maker->writes = text_memory(maker->texts, (size_t)maker->request_count + 1, sizeof(bool));
     const struct traced_run *run = maker->run;
     maker->is_sender = text_memory(maker->texts, (size_t)maker->journal->count + 1, sizeof(bool));
-    uint32_t early = is_about_record || maker->is_focused ? 0 : REQUESTS_SHOWN;
+    const bool is_of_worker = maker->options->chain_or_null != NULL && feed_of(run->world) != NULL;
+    uint32_t early = is_about_record || is_of_worker || maker->is_focused ? 0 : REQUESTS_SHOWN;
     for (uint32_t i = 0; i < maker->journal->count; i++) {
         const struct journal_entry *entry = journal_at(maker->journal, i);
         const bool is_named = is_of_subject(maker, i) && entry->request != 0;

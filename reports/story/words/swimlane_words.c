@@ -1,5 +1,6 @@
 #include "reports/story/words/swimlane_words.h"
 
+#include "reports/story/facts/chain.h"
 #include "reports/story/journal/phrase.h"
 #include "reports/story/journal/trace_text.h"
 #include "reports/story/words/operator_label.h"
@@ -10,6 +11,7 @@
 #include "sim/core/engine/feed.h"
 #include "sim/core/model.h"
 #include "sim/core/tape/fault.h"
+#include "sim/os/words.h"
 #include "sinks/port/port.h"
 #include "sinks/sink.h"
 
@@ -35,14 +37,59 @@ static bool has_only_client(const struct traced_run *run)
     return run->world->served && run->world->kind_counts[HOST_JOB_STARTED] == 0;
 }
 
-/* "Cloud Tasks" is what a model's sentence calls it before its colon; else its name. */
-static const char *service_name(struct text_pool *texts, const struct model_type *type)
+/* The name of the product behind a model or a protocol; or the word itself. */
+static const char *product_of(struct text_pool *texts, struct bytes word)
 {
-    const char *colon = strchr(type->sentence, ':');
-    const size_t size = colon == NULL ? 0 : (size_t)(colon - type->sentence);
-    return size == 0 || size > 16
-               ? type->name
-               : text_copy(texts, (struct bytes){(const uint8_t *)type->sentence, size});
+    static const char *const names[][2] = {
+        {"bigquery", "BigQuery"},
+        {"bigtable", "Bigtable"},
+        {"cloudtasks", "Cloud Tasks"},
+        {"elasticsearch", "Elasticsearch"},
+        {"firestore", "Firestore"},
+        {"http", "HTTP"},
+        {"kafka", "Kafka"},
+        {"mongodb", "MongoDB"},
+        {"mysql", "MySQL"},
+        {"opensearch", "OpenSearch"},
+        {"postgres", "PostgreSQL"},
+        {"pubsub", "Pub/Sub"},
+        {"resp", "Redis"},
+        {"spanner", "Spanner"},
+        {"storage", "Cloud Storage"},
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
+        if (words_equal(word, names[i][0])) {
+            return names[i][1];
+        }
+    }
+    return text_copy(texts, word);
+}
+
+/* All real servers are one service. The first text of each of its requests is the protocol. */
+static const char *service_name(const struct traced_run *run, uint32_t service)
+{
+    const char *model = run->world->services[service].type->name;
+    const char *names = "";
+    for (uint32_t at = 0; strcmp(model, "server") == 0 && at < run->world->journal->count; at++) {
+        if (trace_entry(run, at)->kind == WIRE_ISSUED && trace_entry(run, at)->service == service) {
+            const char *name = product_of(run->texts, chain_target_of(trace_message(run, at)));
+            names =
+                strstr(names, name) != NULL
+                    ? names
+                    : text_format(run->texts, "%s%s%s", names, names[0] == '\0' ? "" : ", ", name);
+        }
+    }
+    return names[0] != '\0' ? names : product_of(run->texts, bytes_of_text(model));
+}
+
+/* The model of the service that delivers a worker's messages; empty if there is none. */
+static const char *source_model(const struct traced_run *run)
+{
+    const enum feed_kind kind = phrase_source(run);
+    return kind == FEED_NONE    ? ""
+           : kind == FEED_TOPIC ? "kafka"
+           : kind == FEED_TASKS ? "cloudtasks"
+                                : "pubsub";
 }
 
 /* The lane that stands for several. */
@@ -72,7 +119,11 @@ static const char *name_of(const struct traced_run *run, lane who)
 {
     const enum lane_kind kind = lane_kind_of(who);
     if (kind == LANE_SERVICE) {
-        return service_name(run->texts, run->world->services[lane_index_of(who)].type);
+        return service_name(run, lane_index_of(who));
+    }
+    if (kind == LANE_SOURCE && source_model(run)[0] != '\0' &&
+        phrase_source(run) != FEED_FUNCTION) {
+        return product_of(run->texts, bytes_of_text(source_model(run)));
     }
     if (!is_part_of_subtask(kind)) {
         return kind == LANE_SOURCE  ? "source"
@@ -117,8 +168,14 @@ static lane lane_of_entry(const struct traced_run *run, uint32_t position)
                                                   : lane_make(LANE_WRITER, lane_index_of(who));
 }
 
+/* The service that is the source has no second column. */
 static uint32_t find(const struct swimlane_columns *columns, lane who, const char *sender)
 {
+    if (lane_kind_of(who) == LANE_SERVICE && phrase_source(&columns->run) != FEED_FUNCTION &&
+        strcmp(columns->run.world->services[lane_index_of(who)].type->name,
+               source_model(&columns->run)) == 0) {
+        who = lane_make(LANE_SOURCE, 0);
+    }
     for (uint32_t i = 0; i < columns->count; i++) {
         if (columns->lanes[i] == who && strcmp(columns->senders[i], sender) == 0) {
             return i;
@@ -158,7 +215,10 @@ void swimlane_columns_init(struct swimlane_columns *columns,
     };
     if (!has_only_client(&run)) {
         add(columns, lane_make(LANE_SOURCE, 0), "");
-        add(columns, lane_make(LANE_SERVICE, 0), "");
+        if (feed_of(run.world) ==
+            NULL) { /* a worker's first service may be one that it never uses */
+            add(columns, lane_make(LANE_SERVICE, 0), "");
+        }
     }
 }
 

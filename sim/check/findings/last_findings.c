@@ -4,7 +4,6 @@
 #include "reports/question.h"
 #include "reports/screen.h"
 #include "scenarios/read/project/config.h"
-#include "sim/check/findings/excerpt.h"
 #include "sim/os/buffer.h"
 #include "sim/os/escape.h"
 #include "sim/os/files.h"
@@ -12,6 +11,7 @@
 #include "sim/os/out_folder.h"
 #include "sim/os/words.h"
 #include "sim/sweep/accepted.h"
+#include "sim/sweep/excerpt.h"
 #include "sim/sweep/result_page.h"
 
 #include <stdlib.h>

@@ -4,7 +4,6 @@
 #include "reports/pass.h"
 #include "reports/text.h"
 #include "scenarios/read/workers/terms.h"
-#include "sim/check/findings/excerpt.h"
 #include "sim/check/findings/findings.h"
 #include "sim/check/hosted.h"
 #include "sim/check/plan/plan.h"
@@ -16,6 +15,7 @@
 #include "sim/check/windows/stage.h"
 #include "sim/os/interrupt.h"
 #include "sim/os/words.h"
+#include "sim/sweep/excerpt.h"
 #include "sim/sweep/inputs.h"
 #include "sim/sweep/output.h"
 

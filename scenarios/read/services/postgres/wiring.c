@@ -111,7 +111,8 @@ summarize(const struct port_message *type, const void *value, struct byte_writer
 static void
 print_effect(const struct journal_entry *entry, const char *resource, struct byte_writer *writer)
 {
-    if (entry->value == 0 && (entry->kind == WORLD_CREATED || entry->code != TARGET_CAUSE_NONE)) {
+    if (entry->value == 0 && entry->kind != WORLD_REFUSED &&
+        (entry->kind == WORLD_CREATED || entry->code != TARGET_CAUSE_NONE)) {
         format_append(writer,
                       "%s was %s",
                       resource,

@@ -1,4 +1,4 @@
-#include "sim/check/findings/excerpt.h"
+#include "sim/sweep/excerpt.h"
 
 #include "scenarios/read/project/sources.h"
 #include "scenarios/read/text_file.h"

@@ -1,6 +1,6 @@
 /* The text of the source lines that a finding names. */
-#ifndef SIM_CHECK_FINDINGS_EXCERPT_H
-#define SIM_CHECK_FINDINGS_EXCERPT_H
+#ifndef SIM_SWEEP_EXCERPT_H
+#define SIM_SWEEP_EXCERPT_H
 
 #include "reports/failure.h"
 #include "sim/os/text.h"
