@@ -5,6 +5,7 @@
 #include "sim/check/findings/last_findings.h"
 #include "sim/check/findings/minimize.h"
 #include "sim/check/findings/remedies.h"
+#include "sim/check/findings/seed_trace.h"
 #include "sim/check/findings/unconfirmed.h"
 #include "sim/check/sql_job.h"
 #include "sim/check/stages/rehearsals.h"
@@ -141,6 +142,10 @@ static enum status check_sink(struct generator *generator, const struct caller *
     }
     if (status == STATUS_OK && session->options->baseline != NULL) {
         status = baseline_read(session, session->options->baseline, &baseline);
+    }
+    if (status == STATUS_OK && session->options->given[OPTION_TRACE] &&
+        caller->trial_or_null == NULL) {
+        status = seed_trace_print(check);
     }
     return status == STATUS_OK ? run_check(check, baseline, caller) : status;
 }
