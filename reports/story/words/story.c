@@ -2,6 +2,7 @@
 
 #include "reports/failure.h"
 #include "reports/story/facts/key_history.h"
+#include "reports/story/facts/preconditions.h"
 #include "reports/story/journal/phrase.h"
 #include "sim/core/engine/feed.h"
 #include "sinks/base/digest.h"
@@ -348,8 +349,9 @@ const char *story_names(const struct traced_run *run, const struct diagnosis *di
 {
     const uint32_t count = run->world->journal->count;
     const struct transcript_detail *holder = transcript_at(run->transcript_or_null, count);
-    const char *names =
-        holder->text[0] == '\0' ? "" : with_name(run, "", text_copy(run->texts, holder->data));
+    const char *names = preconditions_met(run, diagnosis->record);
+    names = holder->text[0] == '\0' ? names
+                                    : with_name(run, names, text_copy(run->texts, holder->data));
     names = with_name(run, names, diagnosis->call_or_null != NULL ? diagnosis->call_or_null : "");
     for (uint32_t at = 0; at < count; at++) {
         const struct journal_entry *entry = trace_entry(run, at);

@@ -1,5 +1,6 @@
 #include "sim/check/findings/known_bugs.h"
 
+#include "reports/story/facts/preconditions.h"
 #include "scenarios/read/text_file.h"
 #include "sim/os/files.h"
 #include "sim/os/words.h"
@@ -176,6 +177,7 @@ bool known_bug_matches(const struct known_bug *bug,
                          matches_any(&texts, bug->models, subject->model) &&
                          shows_code(&texts, bug->code, subject, violation) &&
                          (!bug->needs_upgrade || violation->has_upgrade) &&
+                         has_all(&texts, violation->names_or_null, bug->events) &&
                          has_all(&texts, subject->sql, bug->sql) &&
                          has_all(&texts, violation->settings_or_null, bug->settings) &&
                          has_all(&texts, names_of(&texts, violation), bug->names) &&

@@ -31,6 +31,7 @@ struct known_bug {
     const char *settings; /* in the settings that the failure needs */
     const char
         *names; /* in the sink's exception, stack or lines, or among the names of the run's steps */
+    const char *events;  /* in the journal; see reports/story/facts/preconditions.h */
     const char *oracles; /* among those that the run broke */
     bool needs_upgrade;
 };

@@ -4,6 +4,7 @@
  */
 #include "sim/check/findings/known_bugs.h"
 
+#include "reports/story/facts/preconditions.h"
 #include "sim/os/files.h"
 #include "sim/os/words.h"
 #include "sim/os/workshop_testkit.h"
@@ -102,6 +103,11 @@ static void a_match_needs_the_settings_oracles_and_upgrade(void **state)
     assert_false(known_bug_matches(&rule, &subject, &violation));
     violation.has_upgrade = true;
     assert_true(known_bug_matches(&rule, &subject, &violation));
+    rule.events = AFTER_RESTART AFTER_ZOMBIE;
+    violation.names_or_null = AFTER_FAILURE AFTER_RESTART "\nShopWriter";
+    assert_false(known_bug_matches(&rule, &subject, &violation));
+    violation.names_or_null = AFTER_RESTART AFTER_ZOMBIE "\nShopWriter";
+    assert_true(known_bug_matches(&rule, &subject, &violation));
     rule.oracles = "checkpoint-durable";
     assert_false(known_bug_matches(&rule, &subject, &violation));
     rule.oracles = "checkpoint-durable|at-least-once";
@@ -130,7 +136,7 @@ static void no_planted_bug_is_taken_for_a_known_one(void **state)
             struct known_bug rule = known_bugs[i];
             if (rule.jars != NULL && rule.code[0] != '\0') {
                 const struct known_subject subject = {"any.jar", "", rule.models};
-                rule.sql = rule.settings = rule.names = rule.oracles = NULL;
+                rule.sql = rule.settings = rule.names = rule.oracles = rule.events = NULL;
                 rule.needs_upgrade = false;
                 rule.jars = "*";
                 assert_false(known_bug_matches(&rule, &subject, &violation));
