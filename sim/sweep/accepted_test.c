@@ -259,6 +259,14 @@ static void a_line_accepts_only_what_was_split_off_its_id(void **state)
         {"duplicates/Put/replayed[restart]", "duplicates/Put/replayed", "none", "no"},
         {"duplicates/Put/replayed[restart]", "duplicates/Put/retried", "failed-request", "no"},
         {"duplicates/Put/replayed[rescale]", "duplicates/Put/replayed", "failed-request", "no"},
+        {"duplicates/Put/retried", "duplicates/Put/resent-whole-batch", "failed-request", "yes"},
+        {"duplicates/Put/replayed[none]",
+         "duplicates/Put/resent-whole-batch",
+         "failed-request",
+         "yes"},
+        {"duplicates/Put/replayed", "duplicates/Put/resent-whole-batch", "failed-request", "no"},
+        {"loss/short-total[none]", "loss/lost-update", "none", "yes"},
+        {"loss/short-total[failed-request]", "loss/lost-update", "none", "no"},
         {"stall/task-dies", "stall/Put/task-dies", "timeout", "no"},
     };
     struct text_pool texts = {0};

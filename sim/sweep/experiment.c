@@ -2,6 +2,7 @@
 
 #include "reports/story/facts/chain.h"
 #include "scenarios/read/services/catalogue.h"
+#include "sim/core/engine/feed.h"
 #include "sim/os/interrupt.h"
 
 #define STEPS_MAX    64u
@@ -11,6 +12,7 @@
 struct row_step {
     uint8_t kind;
     bool is_error;
+    bool has_stored; /* of a response */
     const struct port_method *method_or_null;
     const char *sentence;
 };
@@ -24,6 +26,14 @@ static bool is_compared(const struct traced_run *run, const struct chain *chain,
             entry->kind == HOST_CHECKPOINT_COMPLETED);
 }
 
+static bool has_stored(const struct traced_run *run, uint32_t at)
+{
+    const struct journal_entry *entry = trace_entry(run, at);
+    return entry->kind == WIRE_ANSWERED && feed_of(run->world) != NULL &&
+           (trace_find(run, WORLD_CREATED, entry->request, at) != NO_POSITION ||
+            trace_find(run, WORLD_REPLACED, entry->request, at) != NO_POSITION);
+}
+
 struct row_path experiment_path(const struct traced_run *run, record_id record)
 {
     const struct chain chain = chain_of_record(run, record);
@@ -32,6 +42,7 @@ struct row_path experiment_path(const struct traced_run *run, record_id record)
         if (is_compared(run, &chain, at)) {
             path.steps[path.count++] = (struct row_step){trace_entry(run, at)->kind,
                                                          trace_is_error(run, at),
+                                                         has_stored(run, at),
                                                          trace_message(run, at)->method,
                                                          trace_sentence(run, at)};
         }
@@ -44,6 +55,7 @@ static const char *parting_of(struct text_pool *texts, struct row_path own, stru
     uint32_t at = 0;
     while (at < own.count && at < twin.count && own.steps[at].kind == twin.steps[at].kind &&
            own.steps[at].is_error == twin.steps[at].is_error &&
+           own.steps[at].has_stored == twin.steps[at].has_stored &&
            own.steps[at].method_or_null == twin.steps[at].method_or_null) {
         at++;
     }
@@ -56,6 +68,10 @@ static const char *parting_of(struct text_pool *texts, struct row_path own, stru
     }
     if (at == twin.count) {
         return text_format(texts, "%s; without faults, it is done by then", here);
+    }
+    if (at < own.count && !own.steps[at].is_error && twin.steps[at].has_stored &&
+        own.steps[at].kind == WIRE_ANSWERED && !own.steps[at].has_stored) {
+        here = text_format(texts, "%s, which stores nothing", here);
     }
     const bool is_same_call = at < own.count && own.steps[at].is_error &&
                               !twin.steps[at].is_error &&
@@ -99,8 +115,7 @@ static bool is_needed(const struct experiment *experiment, uint32_t index)
     return outcome_of(experiment, &rest) == OUTCOME_PASSES;
 }
 
-/* The twin is known to pass. */
-static const char *needs_of(const struct experiment *experiment)
+const char *experiment_needs(const struct experiment *experiment)
 {
     const struct tape *tape = experiment->tape;
     const char *list = "";
@@ -127,7 +142,7 @@ static const char *needs_of(const struct experiment *experiment)
                                     count == 1 ? "that" : "any one of these");
 }
 
-void experiment_run(const struct experiment *experiment, struct report_summary *summary)
+bool experiment_run_twin(const struct experiment *experiment, struct report_summary *summary)
 {
     const struct tape empty = {experiment->tape->entries, 0, 0, experiment->tape->identity};
     const enum outcome twin =
@@ -138,6 +153,6 @@ void experiment_run(const struct experiment *experiment, struct report_summary *
         const struct traced_run run = reproducer_traced(experiment->reproducer, experiment->texts);
         summary->parting = parting_of(
             experiment->texts, experiment->path, experiment_path(&run, experiment->path.record));
-        summary->needs = needs_of(experiment);
     }
+    return twin == OUTCOME_PASSES;
 }

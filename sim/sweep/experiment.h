@@ -25,7 +25,10 @@ struct experiment {
     bool removes_each; /* also make one run for each fault of a short tape */
 };
 
-/* Fill summary->needs and summary->parting, as far as the runs show them. */
-void experiment_run(const struct experiment *experiment, struct report_summary *summary);
+/* Fill summary->parting, or summary->needs if the twin fails too. True if it passes; the reproducer then holds it. */
+bool experiment_run_twin(const struct experiment *experiment, struct report_summary *summary);
+
+/* The faults that a run needs whose twin passes, or NULL if the runs do not show that. */
+const char *experiment_needs(const struct experiment *experiment);
 
 #endif

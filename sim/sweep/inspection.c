@@ -361,6 +361,30 @@ static struct code code_of_node(const struct inspection *inspection, const struc
     return code_of_last_run(session);
 }
 
+/* The reproducer must hold the failing run. */
+static void compare_with_twin(const struct inspection *inspection,
+                              const struct diagnosis *diagnosis,
+                              const struct experiment *experiment,
+                              struct report_violation *violation)
+{
+    const struct hosted *hosted = inspection->session->hosted_or_null;
+    /* A message that has none of its writes lacks the first, which the report already names. */
+    const record_id record = diagnosis->class == FINDING_LOSS &&
+                                     (diagnosis->was_visible || diagnosis->step == STEP_OWN_MARK)
+                                 ? diagnosis->record
+                                 : 0;
+    const struct traced_run run = reproducer_traced(inspection->reproducer, experiment->texts);
+    const char *writes = own_lines_of_writes(hosted, &run, record);
+    if (experiment_run_twin(experiment, &violation->summary)) {
+        const struct traced_run twin = reproducer_traced(inspection->reproducer, experiment->texts);
+        if (diagnosis->step != STEP_PART_IGNORED) {
+            own_lines_add_missing(
+                experiment->texts, writes, own_lines_of_writes(hosted, &twin, record), violation);
+        }
+        violation->summary.needs = experiment_needs(experiment);
+    }
+}
+
 void inspection_add(struct session *session,
                     struct reproducer *reproducer,
                     const struct culprit *culprit,
@@ -399,13 +423,15 @@ void inspection_add(struct session *session,
                              !worker_is_in_real_time(session->hosted_or_null) &&
                              (has_time || !reproducer_was_slow(reproducer));
     if (experiments) {
-        experiment_run(&(struct experiment){texts,
-                                            reproducer,
-                                            &inspection.tape,
-                                            culprit->cause_or_null,
-                                            experiment_path(&run, diagnosis.record),
-                                            has_time},
-                       &violation->summary);
+        compare_with_twin(&inspection,
+                          &diagnosis,
+                          &(struct experiment){texts,
+                                               reproducer,
+                                               &inspection.tape,
+                                               culprit->cause_or_null,
+                                               experiment_path(&run, diagnosis.record),
+                                               has_time},
+                          violation);
     }
     if (experiments && is_worker && ran.count == 0) {
         ran = code_of_node(&inspection, culprit);

@@ -13,6 +13,8 @@ enum change {
     MOVED_BEFORE_TRIGGERS,
     /* All findings with the new id and triggers had the former ones. */
     SPLIT,
+    /* The same of an id that only a line with triggers stands for; see cause_covers. */
+    SPLIT_OF_VARIANT,
 };
 
 #define EARLY_ACK "loss/acknowledged-before-stored"
@@ -29,7 +31,10 @@ static const struct renaming {
 } renamings[] = {
     {SPLIT, EARLY_ACK, "loss/worker/not-connected", TRIGGER_NONE, ""},
     {SPLIT, EARLY_ACK, "loss/left-by-rewind", TRIGGER_NONE, ""},
+    {SPLIT, "loss/short-total", "loss/lost-update", TRIGGER_NONE, ""},
     {SPLIT, "loss/*/not-stored", "</staged-not-used", "", ""},
+    {SPLIT, "duplicates/*/retried", "</resent-whole-batch", "", ""},
+    {SPLIT_OF_VARIANT, "duplicates/*/replayed", "</resent-whole-batch", TRIGGER_FAILED_REQUEST, ""},
     {SPLIT, "duplicates/*/replayed", "</>", TRIGGER_RESTART, TRIGGER_FAILED_REQUEST},
 
     {MOVED, EARLY_ACK, "loss/*/*error-ignored", "", ""}, /* a timeout, or a binary SQL parameter */
@@ -37,6 +42,16 @@ static const struct renaming {
     {MOVED, "loss/*/*error-ignored", EARLY_ACK, "", ""}, /* the client had queued the call */
     {MOVED, "loss/worker/not-connected", EARLY_ACK, "", ""},
     {MOVED, "loss/worker/not-connected", "loss/left-by-rewind", "", ""},
+    {MOVED, "corruption/wrong-total", "loss/lost-update", "", ""},
+    {MOVED, "loss/*partly-stored", "loss/taken-for-done", "", ""}, /* it met its own lock */
+    {MOVED, "loss/*/not-stored", "loss/taken-for-done", "", ""},
+    {MOVED, "loss/*/conflict-ignored", "loss/taken-for-done", "", ""},
+    {MOVED, EARLY_ACK, "loss/taken-for-done", "", ""},
+    {MOVED,
+     "loss/*partly-stored",
+     EARLY_ACK,
+     "",
+     ""}, /* the write failed after the acknowledgement */
     {MOVED, "loss/*partly-stored", "loss/*partly-stored", "", ""}, /* another call was blamed */
     {MOVED, "loss/*/*-ignored", "loss/WriteObject/overwritten", "", ""}, /* a staged file */
     {MOVED, "loss/*/discarded*", "loss/WriteObject/overwritten", "", ""},
@@ -48,8 +63,9 @@ static const struct renaming {
     {MOVED, "loss/put/never-sent", "loss/preCommit/offset-of-refused-batch", "", ""},
     {MOVED, CAUSE_UNDETERMINED, "loss/restore/not-restored", "", ""},
     {MOVED, "loss/*", "corruption/*/older-timestamp", "", ""},
-    {MOVED, "loss/*/removed", "corruption/*/reordered", "", ""}, /* within one request */
-    {MOVED, "duplicates/*/retried", "</replayed", "", ""},       /* from restored state */
+    {MOVED, "corruption/write/*", "loss/*/wrong-destination", "", ""}, /* of a delete */
+    {MOVED, "loss/*/removed", "corruption/*/reordered", "", ""},       /* within one request */
+    {MOVED, "duplicates/*/retried", "</replayed", "", ""},             /* from restored state */
     {MOVED, "duplicates/*/re*", "duplicates/aborted-input", "", ""},
     {MOVED, "stall/task-dies", "stall/*/task-dies", "", ""}, /* after a retry */
 
@@ -108,8 +124,9 @@ struct successors successors_of(struct text_pool *texts, struct cause_key stored
             .pattern = pattern_of(texts, row->now, stored.id),
             .triggers = row->former_trigger[0] != '\0' ? row->triggers : stored.triggers,
             .former_trigger = row->former_trigger,
-            .is_heir = row->change == SPLIT &&
-                       (!has_triggers || triggers_cover(stored.triggers, row->former_trigger)),
+            .is_heir =
+                (row->change == SPLIT || (row->change == SPLIT_OF_VARIANT && has_triggers)) &&
+                (!has_triggers || triggers_cover(stored.triggers, row->former_trigger)),
         };
     }
     struct successor *items = text_memory(texts, count + 1, sizeof *items);

@@ -18,6 +18,7 @@ enum call_role {
     CALL_ROLE_REQUEST = 0,
     CALL_ROLE_READ,    /* subscribes, or makes a consumer */
     CALL_ROLE_WRITE,   /* hands rows to a client; its word is "execute" if it waits for them */
+    CALL_ROLE_QUERY,   /* sends a statement or command that only reads */
     CALL_ROLE_RELEASE, /* acknowledges, commits offsets, or responds to a push */
     CALL_ROLE_HANDLER, /* no call: the function whose return responds to a push */
     CALL_ROLE_LIBRARY, /* a function with a known hazard, whose name stands for the numbers */

@@ -1,5 +1,7 @@
 #include "sim/worker/own_lines.h"
 
+#include "reports/story/facts/history.h"
+#include "reports/story/journal/message_text.h"
 #include "reports/story/journal/phrase.h"
 #include "reports/story/journal/stack_trace.h"
 #include "scenarios/read/workers/markers.h"
@@ -53,7 +55,8 @@ static struct report_source
 with_callers(struct text_pool *texts, const char *label, const char *frames)
 {
     struct report_source source = read_frame(texts, frames);
-    source.words = text_format(texts, "the %s: %s", label, source.words);
+    source.words =
+        label[0] == '\0' ? source.words : text_format(texts, "the %s: %s", label, source.words);
     const char *tab = strchr(frames, '\t');
     for (uint32_t i = 0; i < CALLERS_SHOWN && tab != NULL; i++, tab = strchr(tab + 1, '\t')) {
         const char *caller = read_frame(texts, tab + 1).words;
@@ -92,7 +95,13 @@ static bool begin_alike(const char *first, const char *second)
 static const char *find_helper(const struct search *search)
 {
     struct text_pool *texts = search->run->texts;
-    const char *write = search->log->last_write;
+    const char *write =
+        search->log->last_write; /* which may be a statement, and so not the helper's */
+    for (uint32_t i = 0; i < search->count && i < CALLS_COMPARED; i++) {
+        write = search->calls[i].is_write && search->calls[i].frames[0] != '\0'
+                    ? search->calls[i].frames
+                    : write;
+    }
     const char *file = read_frame(texts, write).file;
     const char *caller = frames_outside(texts, write, file);
     for (uint32_t i = 0; caller != write && i < search->count && i < CALLS_COMPARED; i++) {
@@ -157,9 +166,35 @@ find_last(const struct search *search, enum call_role role, uint32_t from, uint3
     return frames;
 }
 
+/* A statement or command has no path by which to find its call. It is that of the last one which its process made with
+ * the same messages, or likewise with none. */
+static const char *find_statement(const struct search *search, uint32_t issued)
+{
+    const struct printed_message *request = trace_message(search->run, issued);
+    const enum call_role role =
+        history_is_read(search->run, issued) ? CALL_ROLE_QUERY : CALL_ROLE_WRITE;
+    const uint32_t made = history_call_of(search->run, issued);
+    const char *found[2] = {NULL, NULL}; /* by whether it is known to have the same */
+    for (const struct logged_call *call = search->calls;
+         call < search->calls + search->count && call->position <= made;
+         call++) {
+        const bool is_same = request->record_count > 0
+                                 ? rows_of(call, request->records[0]) == ROWS_OWN
+                                 : call->numbers[0] == '\0';
+        if (call->role == role && !call->is_queued && is_of_process(search, call, issued)) {
+            found[is_same] = call->frames;
+        }
+    }
+    return found[true] != NULL ? found[true] : found[false];
+}
+
 static const char *find_sender(const struct search *search, uint32_t issued)
 {
     const char *frame = trace_frame(search->run, issued);
+    const struct port_method *method = trace_message(search->run, issued)->method;
+    if (frame[0] == '\0' && method != NULL && message_print_of(method->service)->has_sessions) {
+        return find_statement(search, issued);
+    }
     if (frame[0] == '\0') {
         return trace_is_release(search->run, issued) || trace_is_read(search->run, issued)
                    ? NULL
@@ -186,7 +221,7 @@ static uint32_t find_write_request(const struct search *search)
          at++) {
         const struct journal_entry *entry = trace_entry(search->run, at);
         if (entry->kind == WIRE_ISSUED && diagnosis->chain.carries[entry->request] &&
-            !trace_is_read(search->run, at) &&
+            !history_is_read(search->run, at) &&
             (found == NO_POSITION || at <= diagnosis->position)) {
             found = at;
             if (at == diagnosis->request) {
@@ -234,9 +269,9 @@ static struct named_call find_write(const struct search *search)
 static struct named_call find_next_write(const struct search *search)
 {
     const struct diagnosis *diagnosis = search->diagnosis;
-    const bool is_of_total = diagnosis->step == STEP_COUNTED_TWICE ||
-                             diagnosis->step == STEP_SHORT_TOTAL ||
-                             diagnosis->step == STEP_WRONG_TOTAL;
+    const bool is_of_total =
+        diagnosis->step == STEP_COUNTED_TWICE || diagnosis->step == STEP_SHORT_TOTAL ||
+        diagnosis->step == STEP_WRONG_TOTAL || diagnosis->step == STEP_OTHER_ROWS;
     for (uint32_t i = 0; is_of_total && i < search->count; i++) {
         const struct logged_call *call = &search->calls[i];
         if (call->position > diagnosis->position &&
@@ -244,7 +279,8 @@ static struct named_call find_next_write(const struct search *search)
             return (struct named_call){"next write", call->frames};
         }
     }
-    return (struct named_call){0};
+    return is_of_total ? (struct named_call){"usual write", search->log->last_write}
+                       : (struct named_call){0};
 }
 
 static struct named_call find_release(const struct search *search)
@@ -355,26 +391,46 @@ static void skip_shared_frames(const char **first, const char **second)
     }
 }
 
+static const char *first_two(struct text_pool *texts, const char *frames)
+{
+    const size_t first = strcspn(frames, "\t");
+    return frames[first] == '\0'
+               ? frames
+               : text_format(
+                     texts, "%.*s", (int)(first + 1 + strcspn(frames + first + 1, "\t")), frames);
+}
+
+static struct search search_of(const struct hosted *hosted_or_null,
+                               const struct traced_run *run,
+                               const struct diagnosis *diagnosis)
+{
+    struct search search = {.run = run, .diagnosis = diagnosis};
+    if (hosted_or_null == NULL || hosted_or_null->worker_or_null == NULL ||
+        hosted_or_null->worker_or_null->call_log.calls.size == 0) {
+        return search;
+    }
+    search.log = &hosted_or_null->worker_or_null->call_log;
+    search.calls = BUFFER_AT(&search.log->calls, struct logged_call, 0);
+    search.count = BUFFER_COUNT(&search.log->calls, struct logged_call);
+    search.helper_or_null = find_helper(&search);
+    return search;
+}
+
 const char *own_lines_add(const struct hosted *hosted_or_null,
                           const struct traced_run *run,
                           const struct diagnosis *diagnosis,
                           struct report_violation *violation)
 {
-    const struct call_log *log = hosted_or_null == NULL || hosted_or_null->worker_or_null == NULL
-                                     ? NULL
-                                     : &hosted_or_null->worker_or_null->call_log;
-    if (log == NULL || log->calls.size == 0 || diagnosis->position >= run->world->journal->count) {
+    const struct search search = search_of(hosted_or_null, run, diagnosis);
+    if (search.count == 0 || diagnosis->position >= run->world->journal->count) {
         return "";
     }
-    struct search search = {run,
-                            diagnosis,
-                            log,
-                            BUFFER_AT(&log->calls, struct logged_call, 0),
-                            BUFFER_COUNT(&log->calls, struct logged_call),
-                            NULL};
-    search.helper_or_null = find_helper(&search);
     struct named_call write =
-        diagnosis->record == 0 ? find_next_write(&search) : find_write(&search);
+        diagnosis->other_request != 0
+            ? (struct named_call){diagnosis->other_role,
+                                  find_sender(&search, diagnosis->other_request)}
+        : diagnosis->record == 0 ? find_next_write(&search)
+                                 : find_write(&search);
     struct named_call release = find_release(&search);
     const char *request =
         diagnosis->request == NO_POSITION ? NULL : find_sender(&search, diagnosis->request);
@@ -387,7 +443,10 @@ const char *own_lines_add(const struct hosted *hosted_or_null,
     skip_shared_frames(&write.frames_or_null, &release.frames_or_null);
     request = is_write ? write.frames_or_null : request;
     const struct named_call calls[] = {
-        write, {"deciding request", is_named ? NULL : request}, release};
+        write,
+        {diagnosis->step == STEP_LOST_UPDATE ? "stale read" : "deciding request",
+         is_named ? NULL : request},
+        release};
     struct report_source *related =
         text_memory(run->texts, ARRAY_COUNT(calls) + 1, sizeof *related);
     violation->related = related;
@@ -421,8 +480,71 @@ const char *own_lines_add(const struct hosted *hosted_or_null,
     for (size_t i = 0; i < ARRAY_COUNT(choices) && violation->source_or_null == NULL; i++) {
         violation->source_or_null = place_or_null(run->texts, choices[i]);
     }
+    if (diagnosis->step == STEP_LOST_UPDATE && violation->source_or_null != NULL &&
+        request != NULL) {
+        /* What is wrong with a read is where it is made, so its caller matters. */
+        struct report_source *read = text_memory(run->texts, 1, sizeof *read);
+        *read = with_callers(run->texts, "", first_two(run->texts, request));
+        violation->source_or_null = read;
+    }
     return request == NULL ? "" : text_copy(run->texts, bytes_of_text(request));
 }
+
+/* --- the write that is missing ----------------------------------------------------------------- */
+
+const char *own_lines_of_writes(const struct hosted *hosted_or_null,
+                                const struct traced_run *run,
+                                record_id record)
+{
+    const struct diagnosis of_record = {.record = record};
+    const struct search search = search_of(hosted_or_null, run, &of_record);
+    const struct chain chain = chain_of_record(run, record);
+    const char *lines = "";
+    for (uint32_t at = 0; search.count > 0 && record != 0 && at < run->world->journal->count;
+         at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        const uint32_t issued = entry->kind == WIRE_ANSWERED && chain.carries[entry->request] &&
+                                        !trace_is_error(run, at)
+                                    ? trace_find(run, WIRE_ISSUED, entry->request, at)
+                                    : NO_POSITION;
+        const char *frames = issued == NO_POSITION || history_is_read(run, issued)
+                                 ? NULL
+                                 : find_sender(&search, issued);
+        lines = frames == NULL
+                    ? lines
+                    : text_format(run->texts, "%s%s\n", lines, without_helper(&search, frames));
+    }
+    return lines;
+}
+
+void own_lines_add_missing(struct text_pool *texts,
+                           const char *own,
+                           const char *of_twin,
+                           struct report_violation *violation)
+{
+    for (struct bytes rest = bytes_of_text(of_twin); rest.size > 0;) {
+        const char *frames = text_copy(texts, words_split(&rest, '\n'));
+        if (strstr(own, text_format(texts, "%s\n", frames)) != NULL ||
+            place_or_null(texts, frames) == NULL) {
+            continue;
+        }
+        struct report_source *related =
+            text_memory(texts, violation->related_count + 1, sizeof *related);
+        related[0] = with_callers(texts, "missing write", frames);
+        size_t count = 1;
+        for (size_t i = 0; i < violation->related_count; i++) {
+            const struct report_source *other = &violation->related[i];
+            if (other->first != related[0].first || strcmp(other->file, related[0].file) != 0) {
+                related[count++] = *other;
+            }
+        }
+        violation->related = related;
+        violation->related_count = count;
+        return;
+    }
+}
+
+/* --- where a response was misread -------------------------------------------------------------- */
 
 /* Whether a line that ran only in the failing run follows a frame's line, in the same function. */
 static bool parts_after(const struct code *ran,

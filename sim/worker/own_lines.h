@@ -16,6 +16,17 @@ const char *own_lines_add(const struct hosted *hosted_or_null,
                           const struct diagnosis *diagnosis,
                           struct report_violation *violation);
 
+/* The frames of each successful write of a record in the last run of this process, as lines. */
+const char *own_lines_of_writes(const struct hosted *hosted_or_null,
+                                const struct traced_run *run,
+                                record_id record);
+
+/* Given those of a failing run and of its twin, add the first write that only the twin has made. */
+void own_lines_add_missing(struct text_pool *texts,
+                           const char *own,
+                           const char *of_twin,
+                           struct report_violation *violation);
+
 /* An error is dropped where it is caught. If that is in another file than the request, look there instead. The
  * violation must have its suspects, and `ran` has the methods of its run. */
 void own_lines_follow_error(struct text_pool *texts,

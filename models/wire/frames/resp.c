@@ -161,8 +161,12 @@ static enum frame frame_response(struct dialogue *dialogue, struct bytes input)
 {
     const enum frame frame = scan(&dialogue->framer, input);
     struct bytes line = {0};
-    if (frame == FRAME_WHOLE && dialogue->exchange.command == 0 &&
-        take_line(&input, &line) == FRAME_WHOLE && words_skip(&line, "-")) {
+    const bool has_line = frame == FRAME_WHOLE && dialogue->exchange.command == 0 &&
+                          take_line(&input, &line) == FRAME_WHOLE;
+    if (has_line && words_contain("_ $-1 *-1", line)) {
+        /* This is how SET NX and EXEC say that they did nothing. */
+        memcpy(dialogue->exchange.result, "nil", sizeof "nil");
+    } else if (has_line && words_skip(&line, "-")) {
         struct bytes rest = line;
         exchange_fail(&dialogue->exchange,
                       words_contain("BUSY LOADING TRYAGAIN OOM", words_split(&rest, ' '))

@@ -48,6 +48,8 @@ struct diagnosis {
     const char *logged_or_null; /* a warning of the sink while it handled the record */
     struct bytes logged_trace;  /* the stack trace of that, if a worker printed one */
     enum hazard hazard;
+    uint32_t other_request;   /* a second request whose line matters, or 0 */
+    const char *other_role;   /* of that request, such as "write" */
     premise_set premises;     /* of its step, which hold */
     uint32_t end;             /* the entries count up to the one at which the oracle decided */
     const char *chain_of;     /* which of these, in words; empty: of its one record */

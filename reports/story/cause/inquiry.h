@@ -146,6 +146,14 @@ void diagnose_odd_record(struct inquiry *inquiry);
 /* In rules/effects.c. False unless the audit of a worker knows the kind of the violation. */
 bool diagnose_effects(struct inquiry *inquiry, const struct finding *finding);
 
+/* In rules/history.c. Each is false unless the history of a worker's message has that step: a request that met what
+ * the message had left itself, before a position; or a write after a stale read, of one resource or with 0 of any. */
+bool diagnose_own_mark(struct inquiry *inquiry, uint32_t end);
+bool diagnose_lost_update(struct inquiry *inquiry, uint32_t resource);
+/* Also there: only show such a step and give it as the reason, where the finding has a step of its own. */
+void diagnose_add_own_mark(struct inquiry *inquiry, record_id record);
+void diagnose_add_stale_read(struct inquiry *inquiry);
+
 /* In rules/order.c: `newer` is the record that the diagnosed one came after. */
 void diagnose_order(struct inquiry *inquiry, record_id newer);
 bool diagnose_older_kept(struct inquiry *inquiry);

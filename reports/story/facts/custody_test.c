@@ -324,6 +324,10 @@ static const struct example {
      FINDING_FINAL_VALUE,
      "none",
      "read1 send1 store1 ok read3 send3 ok" END},
+    {STEP_MISPLACED,
+     FINDING_FINAL_VALUE,
+     "none",
+     "read1 send1 store1 ok read3 send +elsewhere remove ok" END},
     {STEP_OLDER_KEPT, FINDING_FINAL_VALUE, "none", "read1 read2 send1 store1 ok" END},
     {STEP_OLDER_TIMESTAMP,
      FINDING_FINAL_VALUE,
@@ -396,6 +400,7 @@ struct script {
     uint16_t attempt;
     enum remedy remedy; /* that is expected, if not that of the step */
     bool is_committing;
+    bool is_elsewhere;     /* than the key's row */
     bool has_offsets;      /* all are 0 */
     bool is_impossible[2]; /* by whether the job still holds the record */
 };
@@ -452,7 +457,10 @@ static void add_entry(struct script *script, const struct word *word, struct byt
         .attempt = script->attempt,
         .record = is_wire || has_checkpoint ? 0 : number,
         .request = is_effect || is_wire ? script->world.kind_counts[WIRE_ISSUED] : 0,
-        .resource = is_effect ? world_resource(&script->world, BYTES_LITERAL("place")) : 0,
+        .resource = is_effect
+                        ? world_resource(&script->world,
+                                         bytes_of_text(script->is_elsewhere ? "other" : "place"))
+                        : 0,
         .checkpoint = kind == HOST_BARRIER_DONE && number == 0 ? UINT32_MAX
                       : has_checkpoint                         ? number
                                                                : 0,
@@ -491,6 +499,8 @@ static void add_word(struct script *script, struct bytes text)
         script->transcript->details[script->transcript->count - 1].message.generation = 1;
     } else if (words_equal(text, "+committer")) {
         script->is_committing = true;
+    } else if (words_equal(text, "+elsewhere")) {
+        script->is_elsewhere = true;
     } else if (words_equal(text, "+old")) {
         script->attempt--;
     } else if (words_equal(text, "+place")) {
@@ -571,6 +581,11 @@ static void every_kind_of_step_has_a_journal(void **state)
     /* These follow from a worker's reference runs, which no journal has. tools/cases covers them. */
     bool has_journal[STEP_KIND_COUNT] = {
         [STEP_TAKEN_FOR_DONE] = true,
+        [STEP_OWN_MARK] = true,
+        [STEP_RESENT_BATCH] = true,
+        [STEP_EARLIER_ROW] = true,
+        [STEP_OTHER_ROWS] = true,
+        [STEP_LOST_UPDATE] = true,
         [STEP_PART_IGNORED] = true,
         [STEP_PARTLY_STORED] = true,
         [STEP_BARE_LETTER] = true,

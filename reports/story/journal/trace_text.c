@@ -200,6 +200,10 @@ static const char *default_effect(const struct traced_run *run, const struct jou
         return entry->record == 0
                    ? text_format(texts, "%s was replaced", name)
                    : text_format(texts, "%s was replaced with %s", name, record_name(run, entry));
+    case WORLD_OVERWRITTEN:
+        return entry->record == 0
+                   ? text_format(texts, "the earlier value of %s was discarded", name)
+                   : "";
     case WORLD_REMOVED:
         return remarked(run, text_format(texts, "%s was removed", what), cause);
     case WORLD_EXPIRED:

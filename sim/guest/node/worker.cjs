@@ -131,6 +131,15 @@ function watch(owner, name, note) {
   });
 }
 
+/**
+ * @param {unknown} _
+ * @param {any[]} parameters a text or an object with one, and the values
+ */
+function recordStatement(_, parameters) {
+  const text = typeof parameters[0] === "string" ? parameters[0] : parameters[0].text;
+  record(/^\s*select\b/i.test(text) ? "query" : "execute", parameters);
+}
+
 /** By the end of a file's path: what to watch in its exports. */
 const LIBRARIES = {
   "/@google-cloud/pubsub/build/src/subscriber.js": ({ Message }) => {
@@ -142,6 +151,17 @@ const LIBRARIES = {
     watch(Topic?.prototype, "publishMessage", (_, [message]) => record("write", message)),
   "/@google-cloud/bigquery/build/src/table.js": ({ Table }) =>
     watch(Table?.prototype, "insert", (_, [rows]) => record("write", rows)),
+  "/pg/lib/client.js": (Client) => watch(Client.prototype, "query", recordStatement),
+  "/pg-pool/index.js": (Pool) => watch(Pool.prototype, "query", recordStatement),
+  "/kafkajs/src/index.js": (Kafka) => {
+    watch(Kafka.prototype, "consumer", (_, __, consumer) => {
+      record("read");
+      for (const name of ["commitOffsets", "seek"]) watch(consumer, name, () => record("release"));
+    });
+    watch(Kafka.prototype, "producer", (_, __, producer) =>
+      watch(producer, "send", (_, [batch]) => record("write", batch)),
+    );
+  },
 };
 
 if (LOG) {

@@ -1,6 +1,8 @@
 /* A record that was stored twice: how the second request came to repeat the first. */
 #include "reports/story/cause/inquiry.h"
+#include "reports/story/facts/history.h"
 #include "reports/story/journal/message_text.h"
+#include "reports/timeline.h"
 #include "sim/core/engine/feed.h"
 #include "sim/core/engine/flink_job.h"
 
@@ -21,20 +23,60 @@ static const char *compare_commits(struct inquiry *inquiry, uint32_t first, uint
                : phrase(inquiry->run, "after a {restore}");
 }
 
-/* Whether a worker got the record twice in one instant, as two copies of a push or task. */
-static bool was_delivered_twice_at_once(const struct inquiry *inquiry)
+/* False unless a worker sent the two requests for two deliveries, and got the second before it had sent the first. */
+static bool decide_overlap(struct inquiry *inquiry, uint32_t first, uint32_t second)
 {
-    nanos last = TIME_NEVER;
-    for (uint32_t at = 0; feed_of(inquiry->run->world) != NULL && at < inquiry->end; at++) {
-        const struct journal_entry *entry = trace_entry(inquiry->run, at);
-        if (entry->kind == HOST_RECORD && entry->record == inquiry->diagnosis.record) {
-            if (entry->time == last) {
-                return true;
-            }
-            last = entry->time;
-        }
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const struct history_deliveries both =
+        terms_of(run->world)->engine == TERMS_WORKER
+            ? history_deliveries_of(run, &diagnosis->chain, first, second)
+            : (struct history_deliveries){0};
+    if (both.second == 0 || both.second > first) {
+        return false;
     }
-    return false;
+    const nanos gap = trace_entry(run, both.second)->time - trace_entry(run, both.first)->time;
+    inquiry_show(inquiry, both.first);
+    inquiry_show(inquiry, both.second);
+    diagnosis->step = STEP_REPLAYED;
+    diagnosis->triggers = TRIGGER_NONE;
+    if (gap == 0) {
+        diagnosis->remedy = REMEDY_CLAIM_IN_TRANSACTION;
+        return true;
+    }
+    char later[REPORT_DURATION_SIZE];
+    report_duration(gap, later);
+    diagnosis->why_or_null = text_format(run->texts,
+                                         "%s had not yet written the message when %s got it again, "
+                                         "%s later; a source does that when a deadline passes",
+                                         trace_lane(run, both.first),
+                                         trace_lane(run, both.second),
+                                         later);
+    return true;
+}
+
+/* Whether a worker's request stored only some of its records, its response said so, and the next has them all. */
+static bool repeats_partial_failure(const struct inquiry *inquiry, uint32_t first, uint32_t second)
+{
+    const struct traced_run *run = inquiry->run;
+    const struct printed_message *batch = trace_message(run, first);
+    const uint32_t response = inquiry_response(inquiry, first);
+    if (terms_of(run->world)->engine != TERMS_WORKER || response > second ||
+        trace_entry(run, response)->code != PORT_OK || !trace_is_error(run, response) ||
+        trace_message(run, second)->record_count != batch->record_count ||
+        memcmp(trace_message(run, second)->records,
+               batch->records,
+               batch->record_count * sizeof *batch->records) != 0) {
+        return false;
+    }
+    uint32_t stored = 0;
+    for (uint32_t at = first; at < second; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        stored += entry->kind == WORLD_CREATED && entry->request == trace_entry(run, first)->request
+                      ? 1
+                      : 0;
+    }
+    return stored > 0 && stored < batch->record_count;
 }
 
 /* How a second request came to repeat the first. */
@@ -61,10 +103,7 @@ static const char *decide_repeat(struct inquiry *inquiry, uint32_t first, uint32
                            "after attempt %u read it again",
                            (unsigned)trace_entry(run, diagnosis->handed)->attempt);
     }
-    if (was_delivered_twice_at_once(inquiry)) {
-        diagnosis->step = STEP_REPLAYED;
-        diagnosis->triggers = TRIGGER_NONE;
-        diagnosis->remedy = REMEDY_CLAIM_IN_TRANSACTION;
+    if (decide_overlap(inquiry, first, second)) {
         return "while two deliveries of it were handled at once";
     }
     if (trace_entry(run, first)->attempt != again->attempt) {
@@ -79,6 +118,14 @@ static const char *decide_repeat(struct inquiry *inquiry, uint32_t first, uint32
         diagnosis->triggers = diagnosis->step == STEP_ZOMBIE ? TRIGGER_ZOMBIE : TRIGGER_RESTART;
         return diagnosis->step == STEP_RESTORED ? compare_commits(inquiry, first, second)
                                                 : phrase(inquiry->run, "after a {restore}");
+    }
+    if (repeats_partial_failure(inquiry, first, second)) {
+        inquiry_show(inquiry, inquiry_response(inquiry, first));
+        diagnosis->step = STEP_RESENT_BATCH;
+        diagnosis->triggers = TRIGGER_FAILED_REQUEST;
+        diagnosis->why_or_null =
+            "the response says which rows failed, so only those need to be sent again";
+        return "after the first had stored a part of its rows";
     }
     const bool has_succeeded =
         response < second && strcmp(triggers_of_response(run, response), TRIGGER_NONE) == 0;

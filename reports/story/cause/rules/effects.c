@@ -4,7 +4,7 @@
 #include "sim/core/engine/feed.h"
 #include "sim/os/words.h"
 
-#include <inttypes.h>
+#include <string.h>
 
 static bool has_failed(const struct traced_run *run, uint32_t position)
 {
@@ -24,7 +24,6 @@ struct antecedents {
     uint32_t restart;
     uint32_t redelivery;
     uint32_t release;
-    uint32_t effect;
 };
 
 static struct antecedents antecedents_of(const struct inquiry *inquiry, record_id record)
@@ -41,8 +40,6 @@ static struct antecedents antecedents_of(const struct inquiry *inquiry, record_i
             is_delivered[entry->record] = is_delivered[0] = true;
         } else if (entry->kind == HOST_ACKNOWLEDGED && is_own) {
             found.release = at;
-        } else if ((entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED) && is_own) {
-            found.effect = at;
         } else if ((entry->kind == HOST_JOB_STARTED || entry->kind == HOST_REGION_STARTED) &&
                    is_delivered[0]) {
             found.restart = at;
@@ -53,56 +50,6 @@ static struct antecedents antecedents_of(const struct inquiry *inquiry, record_i
         }
     }
     return found;
-}
-
-/* A write of the record between its redelivery and its release that was made to fail, and was not repeated;
- * or 0. The worker then did not skip that write. */
-static uint32_t find_dropped_write(const struct inquiry *inquiry, struct antecedents before)
-{
-    const struct traced_run *run = inquiry->run;
-    uint32_t dropped = 0;
-    for (uint32_t at = before.redelivery; at < before.release; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if ((entry->kind != WIRE_ISSUED && entry->kind != WIRE_ANSWERED) ||
-            !inquiry->diagnosis.chain.carries[entry->request] ||
-            !trace_is_same_operator(entry, trace_entry(run, before.release))) {
-            continue;
-        }
-        if (entry->code != PORT_ALREADY_EXISTS && trace_is_injected(run, at)) {
-            dropped = at;
-        } else if (entry->kind == WIRE_ISSUED && dropped != 0 &&
-                   strcmp(trace_message(run, at)->text,
-                          trace_message(run, inquiry_request_of(inquiry, dropped))->text) == 0) {
-            dropped = 0;
-        }
-    }
-    return dropped;
-}
-
-static void explain_partial(struct inquiry *inquiry, struct antecedents before)
-{
-    const struct traced_run *run = inquiry->run;
-    struct diagnosis *diagnosis = &inquiry->diagnosis;
-    const bool is_repeat = before.redelivery > before.effect && before.effect != 0;
-    const uint32_t dropped = is_repeat ? find_dropped_write(inquiry, before) : 0;
-    before.failure = dropped != 0 ? dropped : before.failure;
-    if (is_repeat && dropped == 0) {
-        inquiry_decide(inquiry, STEP_TAKEN_FOR_DONE, before.release);
-        diagnosis->why_or_null = "the message was delivered again after its first writes, and was "
-                                 "acknowledged without the rest";
-    } else if (before.failure > before.redelivery) {
-        inquiry_decide(inquiry, STEP_PART_IGNORED, before.failure);
-        diagnosis->triggers = triggers_of_response(run, before.failure);
-        diagnosis->why_or_null =
-            text_format(run->texts,
-                        "request %" PRIu32 " failed, and the message was acknowledged all the same",
-                        trace_entry(run, before.failure)->request);
-    } else {
-        inquiry_decide(inquiry,
-                       before.restart > before.release ? STEP_ACKNOWLEDGED_EARLY
-                                                       : STEP_PARTLY_STORED,
-                       before.release);
-    }
 }
 
 /* A total has no record, so its story is that of the message or the request that came twice or failed. */
@@ -132,8 +79,8 @@ bool diagnose_effects(struct inquiry *inquiry, const struct finding *finding)
         [AUDIT_FLAW_UNFILTERED] = STEP_UNFILTERED,
         [AUDIT_FLAW_STALE] = STEP_STALE_VERSION,
         [AUDIT_FLAW_NOT_DELETED] = STEP_KEY_NOT_DELETED,
-        [AUDIT_FLAW_DESTROYED] = STEP_SHORT_TOTAL,
-        [AUDIT_FLAW_OTHER_ROWS] = STEP_WRONG_TOTAL,
+        [AUDIT_FLAW_DESTROYED] = STEP_EARLIER_ROW,
+        [AUDIT_FLAW_OTHER_ROWS] = STEP_OTHER_ROWS,
     };
     const struct world *world = inquiry->run->world;
     struct diagnosis *diagnosis = &inquiry->diagnosis;
@@ -149,14 +96,24 @@ bool diagnose_effects(struct inquiry *inquiry, const struct finding *finding)
                           : before.redelivery != 0 ? TRIGGER_FAILED_REQUEST
                                                    : TRIGGER_NONE;
     diagnosis->was_visible = true; /* so that no other violation is taken for its origin */
-    if (finding->record == 0) {
-        explain_total(inquiry, before);
+    if (finding->subject == AUDIT_FLAW_DESTROYED) {
+        inquiry_show(inquiry, before.failure > before.restart ? before.failure : before.restart);
+        inquiry_show(inquiry, diagnosis->position);
+    } else if (finding->record == 0) {
+        const bool may_be_undone = diagnosis->step != STEP_COUNTED_TWICE;
+        if (!may_be_undone || !diagnose_lost_update(inquiry, finding->resource)) {
+            explain_total(inquiry, before);
+        }
     } else if (finding->subject == AUDIT_FLAW_PARTLY_STORED) {
-        explain_partial(inquiry, before);
+        inquiry_decide(
+            inquiry, STEP_PARTLY_STORED, before.release); /* rules/faults.c finds the write */
     } else if (finding->subject == AUDIT_FLAW_OVERWRITTEN) {
         diagnosis->remedy = REMEDY_DISTINCT_KEYS;
     } else if (finding->subject == AUDIT_FLAW_WRONG_VALUE) {
         diagnosis->remedy = REMEDY_UNCHANGED_MESSAGE;
+        diagnose_add_stale_read(inquiry);
+    } else if (finding->subject == AUDIT_FLAW_STALE) {
+        diagnose_add_stale_read(inquiry);
     } else if (diagnosis->class == FINDING_DUPLICATE) {
         (void)diagnose_aborted_input(inquiry);
     }

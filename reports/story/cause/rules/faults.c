@@ -3,6 +3,7 @@
  * what the service answers by its own rules, it also answers in the run without faults. */
 #include "reports/story/cause/inquiry.h"
 #include "reports/story/cause/rules/stall.h"
+#include "reports/story/facts/history.h"
 #include "reports/story/journal/asides.h"
 #include "reports/story/journal/message_text.h"
 #include "sim/core/engine/feed.h"
@@ -11,6 +12,7 @@
 #include "sim/os/words.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #define LOST_WRITES_SHOWN 3u
 #define RELEASES_SEARCHED 1000u
@@ -326,26 +328,84 @@ static void explain_unsent(struct inquiry *inquiry, struct handling handling)
     }
 }
 
+/* The last error of a write of the message since a position, unless an equal request then succeeded; or 0. It may be
+ * the service's own, and may follow the release. */
+static uint32_t find_failed_write(const struct inquiry *inquiry, struct handling handling)
+{
+    const struct traced_run *run = inquiry->run;
+    for (uint32_t at = inquiry->end; at-- > handling.delivered;) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if ((entry->kind == WIRE_CANCELLED || trace_is_error(run, at)) &&
+            is_of(run, handling, at) && inquiry->diagnosis.chain.carries[entry->request] &&
+            !history_is_read(run, inquiry_request_of(inquiry, at)) &&
+            !is_overcome(inquiry,
+                         (struct handling){handling.delivered, inquiry->end},
+                         inquiry_request_of(inquiry, at))) {
+            return at;
+        }
+    }
+    return 0;
+}
+
+/* Whether the message was last delivered after all the effects that it has. */
+static bool came_again(const struct inquiry *inquiry, struct handling handling)
+{
+    uint32_t effect = 0;
+    for (uint32_t at = 0; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(inquiry->run, at);
+        const bool stores = entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED;
+        effect = stores && entry->record == inquiry->diagnosis.record ? at : effect;
+    }
+    return effect != 0 && effect < handling.delivered;
+}
+
+/* A client of a server repeats a command on a new connection, so only its text is the same. */
+static bool is_sent_again(const struct inquiry *inquiry, struct handling handling, uint32_t failure)
+{
+    const struct traced_run *run = inquiry->run;
+    const char *text = trace_message(run, inquiry_request_of(inquiry, failure))->text;
+    for (uint32_t at = failure; at < handling.released; at++) {
+        if (trace_entry(run, at)->kind == WIRE_ISSUED && is_of(run, handling, at) &&
+            strcmp(trace_message(run, at)->text, text) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void blame_part(struct inquiry *inquiry, uint32_t failure)
+{
+    const struct traced_run *run = inquiry->run;
+    inquiry_settle(inquiry, STEP_PART_IGNORED, failure);
+    inquiry->diagnosis.triggers = triggers_of_response(run, failure);
+    inquiry->diagnosis.why_or_null =
+        text_format(run->texts,
+                    "request %" PRIu32 " failed, and the message was acknowledged all the same",
+                    trace_entry(run, failure)->request);
+}
+
+/* A message lacks one of its writes. The cause is the step at which its last delivery went another way than usual. */
 static void explain_part(struct inquiry *inquiry, struct handling handling)
 {
     const struct traced_run *run = inquiry->run;
     struct diagnosis *diagnosis = &inquiry->diagnosis;
-    const uint32_t failure = find_failure(inquiry, handling);
-    const bool is_blamed = diagnosis->step == STEP_PART_IGNORED;
-    if (failure != 0 && failure != diagnosis->position) {
-        inquiry_decide(inquiry, STEP_PART_IGNORED, failure);
-        inquiry_show(inquiry, failure);
-        diagnosis->triggers = triggers_of_response(run, failure);
-        diagnosis->why_or_null =
-            text_format(run->texts,
-                        "request %" PRIu32 " failed, and the message was acknowledged all the same",
-                        trace_entry(run, failure)->request);
-    } else if (failure == 0 && is_blamed && !inquiry_is_faulted(run, diagnosis->position) &&
-               trace_entry(run, diagnosis->position)->code == PORT_NOT_FOUND &&
-               !diagnosis->chain.carries[trace_entry(run, diagnosis->position)->request]) {
-        inquiry_decide(inquiry, STEP_PARTLY_STORED, handling.released);
-        diagnosis->triggers = TRIGGER_NONE;
-        diagnosis->why_or_null = NULL;
+    const uint32_t fault = find_failure(inquiry, handling);
+    const uint32_t error = find_failed_write(inquiry, handling);
+    const bool is_of_message =
+        fault != 0 && diagnosis->chain.carries[trace_entry(run, fault)->request];
+    if (is_of_message && !is_sent_again(inquiry, handling, fault)) {
+        blame_part(inquiry, fault);
+    } else if (diagnose_own_mark(inquiry, handling.released)) {
+        return;
+    } else if (!is_of_message && came_again(inquiry, handling)) {
+        inquiry_settle(inquiry, STEP_TAKEN_FOR_DONE, handling.released);
+        diagnosis->why_or_null = "the message was delivered again after its first writes, and was "
+                                 "acknowledged without the rest";
+    } else if (fault != 0 || (error != 0 && error < handling.released)) {
+        blame_part(inquiry, fault != 0 ? fault : error);
+    } else if (error != 0 || diagnose_early_end(inquiry, handling.released) != 0) {
+        inquiry_show(inquiry, error != 0 ? error : diagnose_early_end(inquiry, handling.released));
+        inquiry_settle(inquiry, STEP_ACKNOWLEDGED_EARLY, handling.released);
     }
 }
 
@@ -405,8 +465,14 @@ static void explain_record(struct inquiry *inquiry)
     const struct handling handling = handling_before(run, released);
     const enum step_kind step = diagnosis->step;
     const bool is_early = step == STEP_ACKNOWLEDGED_EARLY || step == STEP_ACKNOWLEDGED_UNSENT;
-    if (step == STEP_PART_IGNORED || step == STEP_PARTLY_STORED) {
+    const bool seems_skipped = step == STEP_ACKNOWLEDGED_UNSENT ||
+                               step == STEP_SKIPPED_AT_REDELIVERY || step == STEP_NOT_STORED ||
+                               step == STEP_CONFLICT_IGNORED;
+    if (step == STEP_PARTLY_STORED) {
         explain_part(inquiry, handling);
+    } else if (seems_skipped && find_failure(inquiry, handling) == 0 &&
+               diagnose_own_mark(inquiry, released)) {
+        return;
     } else if (is_early && inquiry->custody.last_write == 0 && !diagnosis->was_visible) {
         explain_unsent(inquiry, handling);
     } else if (is_early && inquiry->hold.place == CUSTODY_REQUEST && !diagnosis->was_visible) {

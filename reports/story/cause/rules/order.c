@@ -4,6 +4,7 @@
 #include "sim/core/outputs.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 /* Whether two writers of one attempt sent the requests, so that nothing orders them. */
 static bool are_of_two_writers(const struct traced_run *run, uint32_t a, uint32_t b)
@@ -132,6 +133,59 @@ static void add_history(struct inquiry *inquiry, const struct key_history *histo
     }
 }
 
+static bool are_rows_of_one_table(const struct traced_run *run, uint32_t a, uint32_t b)
+{
+    const struct bytes first = world_resource_name(run->world, a);
+    const struct bytes second = world_resource_name(run->world, b);
+    size_t size = first.size;
+    while (size > 0 && first.data[size - 1] != '/' && first.data[size - 1] != '(') {
+        size--;
+    }
+    return size <= second.size && memcmp(first.data, second.data, size) == 0;
+}
+
+/* False unless a delete left its key's row, and its writer removed another row while it held no delete of another key. */
+static bool diagnose_misdirected_delete(struct inquiry *inquiry, const struct key_history *history)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const struct source_record *records = run->transcript_or_null->log->records;
+    const struct sink_record *own = &records[diagnosis->record - 1].record;
+    if (own->change != SINK_DELETE || history->count == 0) {
+        return false;
+    }
+    const uint32_t row = trace_entry(run, history->effects[history->count - 1].position)->resource;
+    bool holds_other = false;
+    for (uint32_t at = 0; at < inquiry->end; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind == HOST_RECORD) {
+            const struct sink_record *other = &records[entry->record - 1].record;
+            holds_other |= other->change == SINK_DELETE && !bytes_equal(other->key, own->key);
+        }
+        const uint32_t issued =
+            entry->kind == WORLD_REMOVED ? inquiry_request_of(inquiry, at) : NO_POSITION;
+        if (issued == NO_POSITION || !are_rows_of_one_table(run, row, entry->resource)) {
+            continue;
+        }
+        if (issued < diagnosis->handed) {
+            holds_other = false;
+        } else if (holds_other || entry->resource == row ||
+                   !trace_is_same_operator(trace_entry(run, issued),
+                                           trace_entry(run, diagnosis->handed))) {
+            return false;
+        } else {
+            inquiry_settle(inquiry, STEP_MISPLACED, at);
+            diagnosis->why_or_null =
+                text_format(run->texts,
+                            "the delete went to %s, but the row of its key is %s",
+                            trace_resource(run, entry->resource),
+                            trace_resource(run, row));
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A sink that buffers one change for each key can keep the wrong one. The record then looks unsent,
  * or sent in the request of the older one, whatever else happens in the run. */
 bool diagnose_older_kept(struct inquiry *inquiry)
@@ -148,6 +202,9 @@ bool diagnose_older_kept(struct inquiry *inquiry)
         if (history.effects[i].record >= diagnosis->record) {
             return false;
         }
+    }
+    if (diagnose_misdirected_delete(inquiry, &history)) {
+        return true;
     }
     const struct key_effect *last = &history.effects[history.count == 0 ? 0 : history.count - 1];
     const uint32_t request =

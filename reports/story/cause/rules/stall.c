@@ -212,6 +212,9 @@ bool diagnose_stalled_worker(struct inquiry *inquiry)
         inquiry_decide(
             inquiry, seen.has_rejoined ? STEP_POLL_INTERVAL : STEP_NEVER_COMMITS, delivery);
         inquiry_add_request(inquiry, release);
+        if (release == NO_POSITION && !seen.has_rejoined) {
+            diagnose_add_own_mark(inquiry, seen.looping);
+        }
     } else if (error.count >= REPEATS_MIN) {
         inquiry_decide(inquiry, STEP_KEEPS_THROWING, error.response);
         inquiry_add_request(inquiry, diagnosis->request);
@@ -273,6 +276,36 @@ static void add_own_delete(struct inquiry *inquiry)
                             trace_message(run, at)->records[0],
                             trace_entry(run, at)->request);
             diagnosis->remedy = REMEDY_SKIP_WHAT_IS_GONE;
+            return;
+        }
+    }
+}
+
+/* BigQuery looks for a job in the US and the EU, unless the request has its location. */
+static void add_job_elsewhere(struct inquiry *inquiry)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    const uint32_t lookup = diagnosis->request;
+    if (lookup == NO_POSITION || !trace_is_call(run, lookup, "GetJob") ||
+        trace_entry(run, diagnosis->position)->code != PORT_NOT_FOUND) {
+        return;
+    }
+    for (uint32_t at = lookup; at-- > 0;) {
+        const uint32_t response =
+            trace_is_call(run, at, "InsertJob") &&
+                    trace_message(run, at)->job == trace_message(run, lookup)->job
+                ? inquiry_response(inquiry, at)
+                : NO_POSITION;
+        if (response != NO_POSITION && trace_entry(run, response)->code == PORT_ALREADY_EXISTS) {
+            inquiry_show(inquiry, response);
+            diagnosis->why_or_null =
+                text_format(run->texts,
+                            "request %" PRIu32
+                            " was told that this job exists, but GetJob looks in another location; "
+                            "a job on a regional dataset is found only if GetJob has its location",
+                            trace_entry(run, at)->request);
+            diagnosis->remedy = REMEDY_NONE;
             return;
         }
     }
@@ -369,5 +402,6 @@ void diagnose_stall_output(struct inquiry *inquiry)
     if (diagnosis->step == STEP_KEEPS_THROWING && diagnosis->hazard == HAZARD_NONE &&
         terms_of(run->world)->engine == TERMS_WORKER) {
         add_own_delete(inquiry);
+        add_job_elsewhere(inquiry);
     }
 }

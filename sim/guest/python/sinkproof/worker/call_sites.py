@@ -6,10 +6,11 @@ The other side is hosted/worker/call_log.h, which describes the format. No reque
 import contextlib
 import functools
 import inspect
+import itertools
 import os
 import re
 import sys
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from importlib.machinery import ExtensionFileLoader, ModuleSpec, SourceFileLoader
 from types import CodeType, FrameType, ModuleType
 from typing import Any
@@ -25,6 +26,7 @@ _PLATFORM = (
     "<",
 )
 _CLIENTS = {"aiokafka", "confluent_kafka", "google", "grpc", "kafka", "requests", "urllib3"}
+_READ = re.compile(r"(?i)\s*(select|m?get|hm?get|hgetall|exists|sismember|smembers|lrange)\b")
 _LOG = os.environ.get("SINKPROOF_CALLS", "")
 
 # Gets the arguments of a call.
@@ -98,7 +100,30 @@ def _write(arguments: tuple[Any, ...], keywords: dict[str, Any]) -> None:
 
 
 def _execute(arguments: tuple[Any, ...], keywords: dict[str, Any]) -> None:
-    _record("execute", _frames(), [*arguments, *keywords.values()])
+    """The arguments are a cursor or a client, a statement or a command, and its values."""
+    is_read = isinstance(arguments[1], str) and _READ.match(arguments[1])
+    _record("query" if is_read else "execute", _frames(), _plain([*arguments, *keywords.values()]))
+
+
+def _find(arguments: tuple[Any, ...], _: dict[str, Any]) -> None:
+    _record("query", _frames(), _plain(arguments))
+
+
+def _change(arguments: tuple[Any, ...], _: dict[str, Any]) -> None:
+    _record("execute", _frames(), _plain(arguments))
+
+
+def _plain(values: Iterable[object], depth: int = 3) -> list[object]:
+    """Unpack only built-in containers, so that no code of the worker runs."""
+    found: list[object] = []
+    for value in itertools.islice(values, _NUMBERS_MAX):
+        if type(value) is dict and depth > 0:
+            found += _plain(value.values(), depth - 1)
+        elif (type(value) is list or type(value) is tuple) and depth > 0:
+            found += _plain(value, depth - 1)
+        else:
+            found.append(str(value) if type(value) is int else value)
+    return found
 
 
 def _release(*_: object) -> None:
@@ -143,6 +168,11 @@ _GRPC_CALLS = [
     for response in ("Unary", "Stream")
     for method in ("__call__", "with_call", "future")
 ]
+_ASYNCPG_CALLS = ["execute", "executemany", "fetch", "fetchrow", "fetchval"]
+_MONGODB_WRITES = [
+    *(f"{verb}_{count}" for verb in ("insert", "update", "delete") for count in ("one", "many")),
+    *("replace_one", "find_one_and_update", "bulk_write"),
+]
 # By module. A name that a release of its library lacks is left out.
 _NOTES: dict[str, dict[str, _Note]] = {
     "grpc._channel": {f"_{name}": _grpc for name in _GRPC_CALLS},
@@ -178,6 +208,15 @@ _NOTES: dict[str, dict[str, _Note]] = {
         "AIOKafkaProducer.send": _write,
     },
     "psycopg": {"Cursor.execute": _execute, "Cursor.executemany": _execute},
+    "psycopg.cursor_async": {"AsyncCursor.execute": _execute, "AsyncCursor.executemany": _execute},
+    "asyncpg.connection": {f"Connection.{name}": _execute for name in _ASYNCPG_CALLS},
+    "pymysql.cursors": {"Cursor.execute": _execute},
+    "redis.client": {"Redis.execute_command": _execute, "Pipeline.execute_command": _execute},
+    "redis.asyncio.client": {"Redis.execute_command": _execute},
+    "pymongo.synchronous.collection": {
+        "Collection.find": _find,
+        **{f"Collection.{name}": _change for name in _MONGODB_WRITES},
+    },
     "flask.app": {"Flask.dispatch_request": _flask},
     "starlette.routing": {"Route.handle": _starlette},
     "functions_framework._function_registry": {"get_user_function": _function},

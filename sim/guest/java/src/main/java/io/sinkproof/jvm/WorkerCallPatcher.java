@@ -21,6 +21,13 @@ final class WorkerCallPatcher implements ClassFileTransformer {
   private static final String CLOUD = "com/google/cloud/";
   private static final Map<String, String> ACK = Map.of("ack", "release");
   private static final Map<String, String> APPEND = Map.of("append", "write");
+  private static final Map<String, String> JDBC =
+      Map.of(
+          "execute", "execute",
+          "executeUpdate", "execute",
+          "executeLargeUpdate", "execute",
+          "executeBatch", "execute",
+          "executeQuery", "query");
 
   /** The role of each method, by class. "grpc" and "http" stand for the request's path. */
   private static final Map<String, Map<String, String>> ROLES =
@@ -34,6 +41,11 @@ final class WorkerCallPatcher implements ClassFileTransformer {
           entry(CLOUD + "pubsub/v1/AckReplyConsumerWithResponseImpl", ACK),
           entry(CLOUD + "bigquery/storage/v1/StreamWriter", APPEND),
           entry(CLOUD + "bigquery/storage/v1/JsonStreamWriter", APPEND),
+          entry("org/postgresql/jdbc/PgStatement", JDBC),
+          entry("org/postgresql/jdbc/PgPreparedStatement", JDBC),
+          entry("org/mariadb/jdbc/ClientPreparedStatement", JDBC),
+          entry("org/mariadb/jdbc/ServerPreparedStatement", JDBC),
+          entry("com/mysql/cj/jdbc/ClientPreparedStatement", JDBC),
           entry(
               "org/apache/kafka/clients/consumer/KafkaConsumer",
               Map.of("<init>", "read", "commitSync", "release", "commitAsync", "release")),

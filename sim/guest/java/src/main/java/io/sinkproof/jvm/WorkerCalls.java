@@ -11,6 +11,7 @@ import java.lang.instrument.Instrumentation;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * Records the lines of a worker that send requests, hand rows to a client, and acknowledge them.
@@ -18,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class WorkerCalls {
   private static final int FRAMES_MAX = 3;
+  private static final String FRAMEWORK = "org.springframework.";
   private static final List<String> LIBRARIES =
       List.of(
           "java.",
@@ -28,6 +30,8 @@ public final class WorkerCalls {
           "kotlin",
           "scala.",
           "com.google.",
+          "com.mysql.",
+          "com.zaxxer.",
           "io.grpc.",
           "io.micrometer.",
           "io.netty.",
@@ -36,7 +40,11 @@ public final class WorkerCalls {
           "io.sinkproof.flink.",
           "io.sinkproof.jvm.",
           "org.apache.",
-          "org.springframework.",
+          "org.hibernate.",
+          "org.jooq.",
+          "org.mariadb.",
+          "org.postgresql.",
+          FRAMEWORK,
           "reactor.");
   private static final String LOG = System.getenv("SINKPROOF_CALLS");
   private static final Map<String, String> FILES = new ConcurrentHashMap<>();
@@ -62,9 +70,14 @@ public final class WorkerCalls {
   /** Called with a request's path, or with the role of another call. */
   public static void note(String what) {
     StringBuilder line = new StringBuilder(what).append('\t');
+    // If a framework makes the consumer, the line that started the framework says nothing about it.
+    Predicate<StackFrame> counts =
+        frame -> !what.equals("read") || !frame.getClassName().startsWith(FRAMEWORK);
     List<StackFrame> frames =
         StackWalker.getInstance()
-            .walk(all -> all.filter(WorkerCalls::isOwn).limit(FRAMES_MAX).toList());
+            .walk(
+                all ->
+                    all.takeWhile(counts).filter(WorkerCalls::isOwn).limit(FRAMES_MAX).toList());
     for (StackFrame frame : frames) {
       line.append('\t').append(fileOf(frame)).append(':').append(frame.getLineNumber());
       line.append(" (").append(frame.getMethodName()).append(')');
