@@ -61,7 +61,7 @@ static void add(struct entries *entries, const char *key, const char *value_or_n
     entries->last = flink_entry_add(entries->texts, entries->last, entry);
 }
 
-/* NOLINTNEXTLINE(misc-no-recursion): a document's depth is bounded */
+/* NOLINTBEGIN(misc-no-recursion): a document's depth is bounded. */
 static const char *
 flatten(struct entries *entries, const struct document_node *mapping, const char *prefix)
 {
@@ -90,6 +90,7 @@ flatten(struct entries *entries, const struct document_node *mapping, const char
     }
     return problem;
 }
+/* NOLINTEND(misc-no-recursion) */
 
 static const struct flink_entry *find(const struct flink_entry *entry, const char *key)
 {

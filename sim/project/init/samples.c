@@ -9,9 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SAMPLES_MAX 5u
-#define DEPTH_MAX   6u
-#define FIELDS_MAX  500u
+#define SAMPLES_MAX  5u
+#define DEPTH_MAX    6u
+#define FIELDS_MAX   500u
+#define NAMED_AS_BAD 10000 /* more than any fixture's fields can score */
 /* JSON cannot hold a bare {n}, so this string stands for it until the line is printed. */
 #define NUMBER_MARK "<{n}>"
 #define FIXTURE     "[Ss]ample|[Ff]ixture|[Ee]xample|testdata|[Mm]essage|[Ee]vent|[Pp]ayload"
@@ -283,7 +284,7 @@ static json_int_t score_of(struct text_pool *texts, json_t *code, struct samples
     json_decref(fields);
     return source_mentions(&(struct source){texts, "", samples.origin},
                            "bad|invalid|malformed|broken")
-               ? score - FIELDS_MAX * 8
+               ? score - NAMED_AS_BAD
                : score;
 }
 
