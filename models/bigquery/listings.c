@@ -1,6 +1,7 @@
 /* datasets.list, tables.list and datasets.delete (BQT-09). */
 #include "models/bigquery/state.h"
 #include "models/clause_probe.h"
+#include "models/freedoms.h"
 
 #define PAGE_ITEMS_DEFAULT 50u
 
@@ -62,6 +63,7 @@ void bigquery_list(struct bigquery *state,
     for (uint64_t i = list->start_index; i < found.count && listing->items.count < wanted; i++) {
         items[listing->items.count++] = found.references[i];
     }
+    listing->items.count = freedom_draw(&state->env, listing->items.count).count;
     model_reply(replies, PORT_OK, listing);
 }
 

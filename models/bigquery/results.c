@@ -4,6 +4,7 @@
 #include "models/bigquery/select.h"
 #include "models/bigquery/state.h"
 #include "models/clause_probe.h"
+#include "models/freedoms.h"
 #include "sinks/base/digest.h"
 
 #include <inttypes.h>
@@ -177,6 +178,7 @@ static void reply_results(struct bigquery *state,
         if (job->result_or_null != NULL && job->result_or_null->exists) {
             data = bigquery_page_of(state, job->result_or_null, start, count_max);
         }
+        data.rows.count = freedom_draw(&state->env, data.rows.count).count;
         state->query_answer.rows = data.rows;
         state->query_answer.schema = data.schema;
         state->query_answer.total_rows = data.total_rows;

@@ -4,6 +4,7 @@
 #include "models/bigquery/values/cell.h"
 #include "models/bigquery/values/row_json.h"
 #include "models/clause_probe.h"
+#include "models/freedoms.h"
 #include "sim/core/outputs.h"
 
 #define NUMERIC_NAMES_MAX 4096u /* bytes; further columns are compared as text */
@@ -184,6 +185,7 @@ void bigquery_list_table_data(struct bigquery *state,
     struct bigquery_table_data *data = scratch_take(&state->scratch, sizeof(*data));
     *data = bigquery_page_of(
         state, partition.is_set ? &part : table, list->start_index, list->max_results);
+    data->rows.count = freedom_draw(&state->env, data->rows.count).count;
     bigquery_contents_release(state, &part.rows);
     model_reply(replies, PORT_OK, data);
 }

@@ -1,5 +1,6 @@
 /* The methods of BigtableTableAdmin (BT-32). */
 #include "models/bigtable/state.h"
+#include "models/freedoms.h"
 #include "models/provided.h"
 #include "sim/core/link/failure.h"
 
@@ -165,14 +166,20 @@ struct bt_error bt_list_tables(struct bt_call *call)
             tables[count++] = bt_named(state, (uint32_t)resource)->table;
         }
     }
-    if (request->page_size > 0) {
-        scratch_sort(&state->scratch, tables, count, compare_names);
-    }
+    const bool is_limited = request->page_size > 0 && count > (uint32_t)request->page_size;
+    const uint32_t kept =
+        freedom_draw(&state->env, is_limited ? (uint32_t)request->page_size : count).count;
     struct bigtable_list_tables_response *response =
         SCRATCH_NEW(&state->scratch, struct bigtable_list_tables_response, 1);
-    if (request->page_size > 0 && count > (uint32_t)request->page_size) {
-        count = (uint32_t)request->page_size;
-        response->next_page_token = ((const struct bt_table *)tables[count - 1])->name;
+    if (request->page_size > 0 || kept < count) {
+        scratch_sort(&state->scratch, tables, count, compare_names);
+    }
+    if (kept < count) {
+        const struct bytes start =
+            request->page_token.size > 0 ? request->page_token : request->parent;
+        response->next_page_token =
+            kept > 0 ? ((const struct bt_table *)tables[kept - 1])->name : start;
+        count = kept;
     }
     const void **items = SCRATCH_NEW(&state->scratch, const void *, count);
     for (uint32_t i = 0; i < count; i++) {

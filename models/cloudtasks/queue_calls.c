@@ -1,5 +1,6 @@
 /* Calls about queues: what they are answered. queues.c does what they ask for. */
 #include "models/cloudtasks/state.h"
+#include "models/freedoms.h"
 #include "models/provided.h"
 #include "sim/core/engine/feed.h"
 
@@ -97,9 +98,14 @@ void cloudtasks_call_list_queues(struct cloudtasks *state,
     CLAUSE_APPLIES("CT-31");
     scratch_sort(scratch, found, count, compare_names);
     struct cloudtasks_list_queues_response *response = scratch_take(scratch, sizeof(*response));
-    if (asked->page_size > 0 && count > (uint32_t)asked->page_size) {
-        count = (uint32_t)asked->page_size;
-        response->next_page_token = ((const struct cloudtasks_queue *)found[count - 1])->name;
+    const bool is_limited = asked->page_size > 0 && count > (uint32_t)asked->page_size;
+    const uint32_t kept =
+        freedom_draw(&state->env, is_limited ? (uint32_t)asked->page_size : count).count;
+    if (kept < count) {
+        const struct bytes start = asked->page_token.size > 0 ? asked->page_token : prefix;
+        response->next_page_token =
+            kept > 0 ? ((const struct cloudtasks_queue *)found[kept - 1])->name : start;
+        count = kept;
     }
     response->queues = (struct port_list){(const void *const *)found, count};
     model_reply(replies, PORT_OK, response);

@@ -97,8 +97,11 @@ static bool aggregate_all(struct firestore *model,
                           struct port_list *fields)
 {
     uint32_t unnamed = 0;
-    if (aggregations.count == 0 || aggregations.count > AGGREGATIONS_MAX) {
-        return FS_INVALID(model, "A query needs 1 to %u aggregations.", AGGREGATIONS_MAX);
+    if (aggregations.count == 0) {
+        return FS_INVALID(model, "Aggregations can not be empty.");
+    }
+    if (aggregations.count > AGGREGATIONS_MAX) {
+        return FS_INVALID(model, "A query can have at most %u aggregations.", AGGREGATIONS_MAX);
     }
     for (uint32_t i = 0; i < aggregations.count; i++) {
         const struct firestore_aggregation *aggregation = aggregations.items[i];
@@ -109,7 +112,8 @@ static bool aggregate_all(struct firestore *model,
         const struct fs_path path = {&alias, 1};
         struct firestore_value *result = FS_NEW(model, struct firestore_value, 1);
         if (fs_field(*fields, path) != NULL) {
-            return FS_INVALID(model, "Two aggregations have the alias %.*s.", FORMAT_BYTES(alias));
+            return FS_INVALID(
+                model, "Aggregation aliases contain duplicate alias: %.*s.", FORMAT_BYTES(alias));
         }
         if (!aggregate(model, aggregation, documents, result)) {
             return false;

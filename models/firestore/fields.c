@@ -106,8 +106,7 @@ static bool accept(struct firestore *model, struct firestore_value *value, uint3
                FS_INVALID(model, "A geo point is out of range.");
     }
     if (value->has_reference_value) {
-        return fs_read_name(
-            model, value->reference_value, FS_NAME_OF_DOCUMENT, &(struct fs_name){0});
+        return fs_read_name(model, value->reference_value, FS_NAME_IN_VALUE, &(struct fs_name){0});
     }
     value->double_value = fs_is_nan(value) ? FS_NAN_BITS : value->double_value;
     return true;

@@ -3,9 +3,10 @@
  *
  * Guarantees: atomic commits with preconditions and transforms; strong reads and reads in the past;
  * queries and aggregations; serializable transactions with locks and time limits. Freedoms: which side
- * of a conflict waits or fails (transactions.c). Faults: those of any call, contention with other
+ * of a conflict waits or fails (transactions.c); the order and the pages of reads (models/freedoms.h).
+ * Faults: those of any call, contention with other
  * clients, transactions that expire early, single writes of a BatchWrite that fail. Not modelled:
- * indexes, TTL policies, listeners, security rules, vector search, pipelines, Datastore mode. */
+ * composite indexes, exemptions from indexing, TTL policies, listeners, security rules, vector search, pipelines, Datastore mode. */
 #include "models/firestore/state.h"
 #include "sim/core/link/link.h"
 

@@ -349,6 +349,115 @@ static void queries_sort_by_their_inequality_and_aggregate(void **state)
     tear_down(f);
 }
 
+static enum port_code write_array(struct fixture *f, uint32_t count, uint32_t distinct)
+{
+    struct firestore_value *values = calloc(distinct, sizeof(*values));
+    const void **items = calloc(count, sizeof(*items));
+    CHECK(values != NULL && items != NULL);
+    for (uint32_t i = 0; i < count; i++) {
+        values[i % distinct] = *INTEGER(i % distinct);
+        items[i] = &values[i % distinct];
+    }
+    const struct firestore_value array = {.array_value =
+                                              &(struct firestore_array_value){{items, count}}};
+    const struct firestore_document document = {.name = NAME("c/a"),
+                                                .fields = LIST(FIELD("n", &array))};
+    const enum port_code code =
+        fs_check_limits(f->kit->state, &document) ? PORT_OK : PORT_INVALID_ARGUMENT;
+    free(items);
+    free(values);
+    return code;
+}
+
+/* The name has 20 bytes, the field's name 2, each number 8, and the document 32 more. */
+static void a_document_is_limited_by_storage_size_and_index_entries(void **state)
+{
+    struct fixture *f = set_up();
+    (void)state;
+    assert_int_equal(write_array(f, 131064, 1), PORT_OK);
+    assert_int_equal(write_array(f, 131065, 1), PORT_INVALID_ARGUMENT);
+    assert_int_equal(write_array(f, 40001, 40000), PORT_OK);
+    assert_int_equal(write_array(f, 40001, 40001), PORT_INVALID_ARGUMENT);
+    tear_down(f);
+}
+
+static void a_list_has_pages_of_twenty_by_default(void **state)
+{
+    struct fixture *f = set_up();
+    (void)state;
+    for (uint8_t i = 0; i < 21; i++) {
+        uint8_t name[] = ROOT "/c/?";
+        name[sizeof(name) - 2] = (uint8_t)('a' + i);
+        const struct firestore_document document = {.name = {name, sizeof(name) - 1}};
+        assert_int_equal(write_one(f, &(struct firestore_write){.update = &document}), PORT_OK);
+    }
+    const struct firestore_list_documents_request request = {.parent = BYTES_LITERAL(ROOT),
+                                                             .collection_id = BYTES_LITERAL("c")};
+    assert_int_equal(testkit_call(f->kit, &firestore_list_documents_method, &request), PORT_OK);
+    const struct firestore_list_documents_response *page = f->kit->payload;
+    assert_int_equal(page->documents.count, 20);
+    assert_bytes_equal(page->next_page_token, NAME("c/t"));
+    tear_down(f);
+}
+
+static void two_filters_multiply_their_disjunctions(void **state)
+{
+    static const struct {
+        uint32_t ops[2];
+        uint32_t count;
+        enum port_code code;
+    } cases[] = {
+        {{FIRESTORE_IN, FIRESTORE_ARRAY_CONTAINS_ANY}, 5, PORT_OK},
+        {{FIRESTORE_IN, FIRESTORE_IN}, 6, PORT_INVALID_ARGUMENT},
+        {{FIRESTORE_IN, FIRESTORE_NOT_IN}, 1, PORT_INVALID_ARGUMENT},
+        {{FIRESTORE_ARRAY_CONTAINS_ANY, FIRESTORE_ARRAY_CONTAINS_ANY}, 1, PORT_INVALID_ARGUMENT},
+    };
+    struct fixture *f = set_up();
+    (void)state;
+    const struct port_list six =
+        LIST(INTEGER(1), INTEGER(2), INTEGER(3), INTEGER(4), INTEGER(5), INTEGER(6));
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        const struct firestore_value values = {
+            .array_value = &(struct firestore_array_value){{six.items, cases[i].count}}};
+        const struct firestore_field_filter first = {&field_n, cases[i].ops[0], &values};
+        const struct firestore_field_filter second = {&field_n, cases[i].ops[1], &values};
+        const struct firestore_composite_filter both = {
+            .op = FIRESTORE_AND,
+            .filters = LIST(&(struct firestore_filter){.field_filter = &first},
+                            &(struct firestore_filter){.field_filter = &second})};
+        const struct firestore_structured_query query = {
+            .where = &(struct firestore_filter){.composite_filter = &both}};
+        const struct firestore_run_query_request request = {.parent = BYTES_LITERAL(ROOT),
+                                                            .structured_query = &query};
+        assert_int_equal(testkit_call(f->kit, &firestore_run_query_method, &request),
+                         cases[i].code);
+    }
+    tear_down(f);
+}
+
+/* As the clients ask for all that lies in or below a collection. */
+static void numeric_ids_bound_a_recursive_query(void **state)
+{
+    struct fixture *f = set_up();
+    (void)state;
+    const struct firestore_value bounds[] = {
+        {.reference_value = NAME("c/__id-9223372036854775808__"), .has_reference_value = true},
+        {.reference_value = NAME("c\0/__id-9223372036854775808__"), .has_reference_value = true}};
+    const struct firestore_field_reference name = {BYTES_LITERAL("__name__")};
+    assert_int_equal(commit(f,
+                            NO_TRANSACTION,
+                            LIST(SET("b/a", 1), SET("c/1", 1), SET("c/a/d/e", 1), SET("cc/f", 1))),
+                     PORT_OK);
+    const struct firestore_structured_query query = {
+        .from = LIST(&(struct firestore_collection_selector){.all_descendants = true}),
+        .order_by = LIST(&(struct firestore_order){.field = &name}),
+        .start_at = &(struct firestore_cursor){LIST(&bounds[0]), true},
+        .end_at = &(struct firestore_cursor){LIST(&bounds[1]), true}};
+    assert_query(f, NO_TRANSACTION, query, "1e");
+    assert_int_equal(write_one(f, SET("c/__id1__", 1)), PORT_INVALID_ARGUMENT);
+    tear_down(f);
+}
+
 static void a_read_only_transaction_has_a_snapshot_and_no_locks(void **state)
 {
     struct fixture *f = set_up();
@@ -465,4 +574,8 @@ TEST_MAIN(firestore,
           TEST_CLAUSES("FS-17", a_write_waits_for_a_lock_until_its_deadline_or_that_of_the_lock),
           TEST_CLAUSES("FS-15", transactions_expire_when_idle_or_old),
           TEST_CLAUSES("FS-14 FS-16", a_commit_may_meet_contention_or_find_its_transaction_expired),
+          TEST_CLAUSES("FS-23", a_document_is_limited_by_storage_size_and_index_entries),
+          TEST_CLAUSES("FS-24", a_list_has_pages_of_twenty_by_default),
+          TEST_CLAUSES("FS-25", two_filters_multiply_their_disjunctions),
+          TEST(numeric_ids_bound_a_recursive_query),
           TEST(tables_are_consistent))

@@ -66,6 +66,7 @@ bool fs_read_name(struct firestore *model,
         [FS_NAME_OF_DATABASE] = "",
         [FS_NAME_OF_PARENT] = "/documents[/COLLECTION/DOCUMENT...]",
         [FS_NAME_OF_DOCUMENT] = "/documents/COLLECTION/DOCUMENT[/COLLECTION/DOCUMENT...]",
+        [FS_NAME_IN_VALUE] = "/documents/COLLECTION/DOCUMENT[/COLLECTION/DOCUMENT...]",
     };
     struct bytes rest = text;
     bool fits = take_word(&rest, "projects") && fs_next_segment(&rest).size > 0 &&
@@ -78,12 +79,14 @@ bool fs_read_name(struct firestore *model,
     name->path = rest;
     uint32_t count = 0;
     for (; fits && rest.size > 0; count++) {
-        if (!fs_check_id(model, fs_next_segment(&rest))) {
+        const struct bytes id = fs_next_segment(&rest);
+        if (!(kind == FS_NAME_IN_VALUE && fs_begins_with_numeric_id(id)) &&
+            !fs_check_id(model, id)) {
             return false;
         }
     }
     return (fits && count % 2 == 0 && count / 2 <= LEVELS_MAX &&
-            (kind != FS_NAME_OF_DOCUMENT || count > 0)) ||
+            (kind < FS_NAME_OF_DOCUMENT || count > 0)) ||
            FS_INVALID(model,
                       "Expected projects/PROJECT/databases/DATABASE%s, but got \"%.*s\".",
                       forms[kind],

@@ -4,6 +4,7 @@
 
 #define NOT_IN_VALUES_MAX 10u
 #define IN_VALUES_MAX     30u
+#define DISJUNCTIONS_MAX  30u
 
 /* A composite filter has parts. A unary one is the field filter that means the same. */
 struct filter {
@@ -12,6 +13,9 @@ struct filter {
     uint32_t op;
     struct fs_path path;
     const struct firestore_value *operand;
+    /* Of its disjunctive normal form: the terms, and the most ARRAY_CONTAINS_ANY filters in one. */
+    uint32_t disjunction_count;
+    uint32_t any_count;
 };
 
 struct ordering {
@@ -28,6 +32,8 @@ struct fs_query {
     void **inequalities; /* struct fs_path */
     uint32_t inequality_count;
     uint32_t negation_count;
+    bool has_not_in;
+    bool has_disjunction; /* OR, IN or ARRAY_CONTAINS_ANY */
     struct ordering *order;
     uint32_t order_count;
     struct port_list start; /* the values of the cursors */
@@ -94,6 +100,11 @@ static bool prepare_comparison(struct firestore *model,
     filter->op = op;
     filter->operand =
         takes_list ? FS_MAKE(model, struct firestore_value, .array_value = list) : accepted[0];
+    const bool is_disjunction = takes_list && op != FIRESTORE_NOT_IN;
+    filter->disjunction_count = is_disjunction ? operands.count : 1;
+    filter->any_count = op == FIRESTORE_ARRAY_CONTAINS_ANY;
+    query->has_disjunction |= is_disjunction;
+    query->has_not_in |= op == FIRESTORE_NOT_IN;
     const bool negates = op == FIRESTORE_NOT_EQUAL || op == FIRESTORE_NOT_IN;
     if (negates || op < FIRESTORE_EQUAL) {
         query->inequalities =
@@ -123,6 +134,26 @@ static struct firestore_field_filter as_comparison(const struct firestore_unary_
     return filter;
 }
 
+static bool add_part(struct firestore *model, struct filter *filter, const struct filter *part)
+{
+    if (filter->op == FIRESTORE_AND) {
+        filter->disjunction_count *= part->disjunction_count;
+        filter->any_count += part->any_count;
+    } else {
+        filter->disjunction_count += part->disjunction_count;
+        filter->any_count =
+            part->any_count > filter->any_count ? part->any_count : filter->any_count;
+    }
+    CLAUSE_APPLIES("FS-25");
+    if (filter->any_count > 1) {
+        return FS_INVALID(model, "A disjunction can have only one ARRAY_CONTAINS_ANY filter.");
+    }
+    return filter->disjunction_count <= DISJUNCTIONS_MAX ||
+           FS_INVALID(model,
+                      "A query can have at most %u disjunctions after normalization.",
+                      DISJUNCTIONS_MAX);
+}
+
 /* NOLINTNEXTLINE(misc-no-recursion): PORT_NESTING_MAX bounds it. */
 static bool prepare_filter(struct firestore *model,
                            struct fs_query *query,
@@ -144,12 +175,17 @@ static bool prepare_filter(struct firestore *model,
     filter->op = composite->op;
     filter->part_count = composite->filters.count;
     filter->parts = FS_NEW(model, struct filter, filter->part_count);
+    filter->disjunction_count = filter->op == FIRESTORE_AND;
+    query->has_disjunction |= filter->op == FIRESTORE_OR && filter->part_count > 1;
     for (uint32_t i = 0; i < filter->part_count; i++) {
-        if (!prepare_filter(model, query, composite->filters.items[i], &filter->parts[i])) {
+        if (!prepare_filter(model, query, composite->filters.items[i], &filter->parts[i]) ||
+            !add_part(model, filter, &filter->parts[i])) {
             return false;
         }
     }
-    return true;
+    return !(query->has_not_in && query->has_disjunction) ||
+           FS_INVALID(model,
+                      "NOT_IN cannot be used in the same query as IN, ARRAY_CONTAINS_ANY or OR.");
 }
 
 /* False if the query is ordered by that field already. */

@@ -1,5 +1,9 @@
 /* The methods that return documents: by name, by a query, or as the pages of a list. */
 #include "models/firestore/state.h"
+#include "models/freedoms.h"
+
+#define PAGE_SIZE_DEFAULT 20
+#define PAGE_SIZE_MAX     300
 
 static void stream(struct firestore *model, const void *response)
 {
@@ -49,8 +53,9 @@ bool fs_handle_batch_get_documents(struct firestore *model, const void *payload)
             &(struct firestore_batch_get_documents_response){.transaction = view.new_transaction});
     }
     struct tree seen = {0};
-    for (uint32_t i = 0; i < request->documents.count; i++) {
-        const struct bytes name = request->documents.items[i];
+    const struct freedom freedom = freedom_draw(&model->env, request->documents.count);
+    for (uint32_t i = 0; i < freedom.count; i++) {
+        const struct bytes name = request->documents.items[freedom_index(freedom, i)];
         if (tree_find(&seen, name) != NULL) {
             continue;
         }
@@ -162,6 +167,12 @@ static struct page page_of(struct firestore *model, struct page_request request)
             page.names[page.count++] = last = name;
         }
     }
+    const uint32_t count = freedom_draw(&model->env, page.count).count;
+    if (count < page.count) {
+        const struct bytes start = request.token.size > 0 ? request.token : request.parent;
+        page.next_token = count > 0 ? page.names[count - 1] : start;
+        page.count = count;
+    }
     return page;
 }
 
@@ -181,11 +192,13 @@ bool fs_handle_list_documents(struct firestore *model, const void *payload)
         return false;
     }
     fs_lock_query(model, &view, request->parent, &query);
+    CLAUSE_APPLIES("FS-24");
+    const int32_t asked = request->page_size > 0 ? request->page_size : PAGE_SIZE_DEFAULT;
     const struct page page = page_of(
         model,
         (struct page_request){id.size == 0 ? request->parent : fs_child(model, request->parent, id),
                               request->page_token,
-                              request->page_size,
+                              asked < PAGE_SIZE_MAX ? asked : PAGE_SIZE_MAX,
                               id.size == 0 ? 2 : 1,
                               request->show_missing,
                               view.time});

@@ -44,6 +44,7 @@ struct fs_change {
     const struct firestore_document *before_or_null;
     const struct firestore_document *after_or_null;
     struct fs_change *next;
+    uint32_t transform_count;
 };
 
 struct fs_path {
@@ -148,6 +149,7 @@ enum fs_name_kind {
     FS_NAME_OF_DATABASE = 0,
     FS_NAME_OF_PARENT, /* a document, or the root of all documents */
     FS_NAME_OF_DOCUMENT,
+    FS_NAME_IN_VALUE, /* of a document, which may have numeric ids */
 };
 
 bool fs_read_name(struct firestore *model,
@@ -215,6 +217,10 @@ struct port_list fs_descendants(struct firestore *model, struct bytes parent, in
 
 /* Store the changes, and journal them. */
 void fs_apply(struct firestore *model, const struct fs_change *changes_or_null, int64_t time);
+
+/* --- limits.c ---------------------------------------------------------------------------------- */
+
+bool fs_check_limits(struct firestore *model, const struct firestore_document *document);
 
 /* --- transforms.c ------------------------------------------------------------------------------ */
 

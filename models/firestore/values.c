@@ -116,14 +116,55 @@ static int compare_points(const struct firestore_lat_lng *a, const struct firest
     return order != 0 ? order : ORDER(double_of_bits(a->longitude), double_of_bits(b->longitude));
 }
 
+bool fs_begins_with_numeric_id(struct bytes path)
+{
+    if (path.size < 7 || memcmp(path.data, "__id", 4) != 0) {
+        return false;
+    }
+    const size_t first = path.data[4] == '-' ? 5 : 4;
+    size_t end = first;
+    while (end < path.size && path.data[end] >= '0' && path.data[end] <= '9') {
+        end++;
+    }
+    return end > first && end + 2 <= path.size && memcmp(path.data + end, "__", 2) == 0 &&
+           (end + 2 == path.size || path.data[end + 2] == '/');
+}
+
+/* Numeric ids come before all others. No stored document has one, so their own order does not matter. */
 int fs_compare_names(struct bytes a, struct bytes b)
 {
     for (size_t i = 0; i < a.size && i < b.size; i++) {
+        if (i > 0 && a.data[i - 1] == '/' && (a.data[i] == '_' || b.data[i] == '_')) {
+            const int order =
+                ORDER(fs_begins_with_numeric_id((struct bytes){b.data + i, b.size - i}),
+                      fs_begins_with_numeric_id((struct bytes){a.data + i, a.size - i}));
+            if (order != 0) {
+                return order;
+            }
+        }
         if (a.data[i] != b.data[i]) {
             return ORDER(a.data[i] == '/' ? -1 : a.data[i], b.data[i] == '/' ? -1 : b.data[i]);
         }
     }
     return ORDER(a.size, b.size);
+}
+
+/* Only a vector may have the field __type__, which sorts before its other one. */
+const struct firestore_array_value *fs_vector_or_null(const struct firestore_value *value)
+{
+    if (value->map_value == NULL || value->map_value->fields.count != 2) {
+        return NULL;
+    }
+    const struct firestore_field *type = value->map_value->fields.items[0];
+    const struct firestore_field *elements = value->map_value->fields.items[1];
+    return bytes_equal(type->key, BYTES_LITERAL("__type__")) ? elements->value->array_value : NULL;
+}
+
+/* Vectors come before other maps, and shorter ones first. */
+static uint64_t rank_of_map(const struct firestore_value *value)
+{
+    const struct firestore_array_value *vector = fs_vector_or_null(value);
+    return vector == NULL ? UINT64_MAX : vector->values.count;
 }
 
 /* NOLINTBEGIN(misc-no-recursion): fs_accept_value bounds the depth of a value. */
@@ -176,7 +217,9 @@ int fs_compare(const struct firestore_value *a, const struct firestore_value *b)
     case FS_ARRAY:
         return compare_arrays(a->array_value->values, b->array_value->values);
     case FS_MAP:
-        return compare_maps(a->map_value->fields, b->map_value->fields);
+        return rank_of_map(a) != rank_of_map(b)
+                   ? ORDER(rank_of_map(a), rank_of_map(b))
+                   : compare_maps(a->map_value->fields, b->map_value->fields);
     }
     UNREACHABLE();
 }

@@ -32,6 +32,12 @@ int fs_compare(const struct firestore_value *a, const struct firestore_value *b)
 /* The same for the names of documents, which are compared segment by segment. */
 int fs_compare_names(struct bytes a, struct bytes b);
 
+/* Such as __id-7__, from Datastore. The clients bound a recursive query with the least of them. */
+bool fs_begins_with_numeric_id(struct bytes path);
+
+/* The elements of a map that stands for a vector. */
+const struct firestore_array_value *fs_vector_or_null(const struct firestore_value *value);
+
 bool fs_contains(struct port_list values, const struct firestore_value *wanted);
 
 /* The elements of an array; none for any other value. */

@@ -3,9 +3,8 @@
 #include "models/firestore/state.h"
 #include "sinks/base/digest.h"
 
-#define DOCUMENT_SIZE_MAX (((size_t)1 << 20) - 4)
-#define TRANSFORMS_MAX    500u
-#define NEW_ID_SIZE       20u
+#define TRANSFORMS_MAX 500u
+#define NEW_ID_SIZE    20u
 
 /* The changes of one atomic commit. */
 struct commit {
@@ -22,7 +21,7 @@ change_of(struct firestore *model, struct commit *commit, struct bytes name)
     struct fs_change *change = tree_find(&commit->by_name, name);
     if (change == NULL) {
         const struct firestore_document *stored = fs_find(model, name, INT64_MAX);
-        change = FS_MAKE(model, struct fs_change, {.key = name}, stored, stored, NULL);
+        change = FS_MAKE(model, struct fs_change, {.key = name}, stored, stored, NULL, 0);
         tree_insert(&commit->by_name, &change->node);
         *(commit->last_or_null == NULL ? &commit->first_or_null : &commit->last_or_null->next) =
             change;
@@ -33,7 +32,8 @@ change_of(struct firestore *model, struct commit *commit, struct bytes name)
 
 static bool check_precondition(struct firestore *model,
                                const struct firestore_precondition *condition,
-                               const struct fs_change *change)
+                               const struct fs_change *change,
+                               int64_t now)
 {
     const struct firestore_document *current = change->after_or_null;
     const struct bytes name = change->node.key;
@@ -44,6 +44,9 @@ static bool check_precondition(struct firestore *model,
     if (condition->has_exists && !condition->exists && current != NULL) {
         return FS_FAIL(
             model, PORT_ALREADY_EXISTS, "Document already exists: %.*s", FORMAT_BYTES(name));
+    }
+    if (condition->update_time != NULL && condition->update_time->seconds > now / FS_MICROS_PER_S) {
+        return FS_INVALID(model, "The update time of a precondition cannot be in the future.");
     }
     return condition->update_time == NULL ||
            (current != NULL &&
@@ -65,9 +68,6 @@ check_form(struct firestore *model, struct bytes database, const struct firestor
     if (write->update == NULL &&
         (write->update_mask != NULL || write->update_transforms.count > 0)) {
         return FS_INVALID(model, "Only an update can have an update mask or update transforms.");
-    }
-    if (transforms_of(write).count > TRANSFORMS_MAX) {
-        return FS_INVALID(model, "A write has more than %u field transforms.", TRANSFORMS_MAX);
     }
     return fs_check_document(model, database, firestore_name_of(write));
 }
@@ -126,6 +126,11 @@ static bool stage(struct firestore *model,
         return false;
     }
     struct fs_change *change = change_of(model, commit, firestore_name_of(write));
+    change->transform_count += transforms_of(write).count;
+    if (change->transform_count > TRANSFORMS_MAX) {
+        return FS_INVALID(
+            model, "A commit has more than %u field transforms of one document.", TRANSFORMS_MAX);
+    }
     const struct firestore_document *document = NULL;
     if (!write->has_delete) {
         struct port_list fields =
@@ -137,16 +142,12 @@ static bool stage(struct firestore *model,
         }
         document = document_with(model, change, fields, commit->time);
         result->update_time = document->update_time;
-        if (port_encoded_size(&firestore_document_message, document) > DOCUMENT_SIZE_MAX) {
-            CLAUSE_APPLIES("FS-07");
-            return FS_INVALID(model,
-                              "Document '%.*s' cannot be written because it exceeds the maximum "
-                              "allowed size of 1,048,576 bytes.",
-                              FORMAT_BYTES(document->name));
+        if (!fs_check_limits(model, document)) {
+            return false;
         }
     }
     if (write->current_document != NULL &&
-        !check_precondition(model, write->current_document, change)) {
+        !check_precondition(model, write->current_document, change, commit->time)) {
         return false;
     }
     change->after_or_null = document;

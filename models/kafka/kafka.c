@@ -466,7 +466,7 @@ static void respond_later(void *context,
 static void join_or_sync(struct kafka *kafka, const struct model_request *request)
 {
     const uint64_t ticket = link_defer(kafka->groups.env->world->link);
-    kafka_feed_see_join(kafka);
+    kafka_feed_see_join(kafka, request->payload);
     const enum broker_error error =
         request->method == &kafka_join_method
             ? kafka_groups_join(&kafka->groups, ticket, request->payload)

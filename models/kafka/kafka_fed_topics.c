@@ -2,6 +2,8 @@
 
 #include "sim/core/link/later_steps.h"
 
+#include <string.h>
+
 #define UPSTREAM_PRODUCER_ID UINT64_C(1000000000) /* beyond any that the cluster assigns */
 
 static struct world *world_of(const struct kafka *kafka)
@@ -44,16 +46,52 @@ static struct port_list headers_of(struct model_scratch *scratch, struct feed_en
     return (struct port_list){items, envelope.attribute_count};
 }
 
-/* The producer has failed once, so a consumer with read_uncommitted gets the record twice (KP-07). */
-static void draw_aborted_copy(struct kafka *kafka,
-                              struct broker_log *log,
-                              struct kafka_stored_batch batch,
-                              record_id record)
+static const struct bytes *
+encode(struct kafka *kafka, struct feed_envelope envelope, struct bytes data)
+{
+    struct model_scratch *scratch = &kafka->groups.scratch;
+    const struct kafka_record message = {.key = envelope.key,
+                                         .has_key = envelope.has_key,
+                                         .headers = headers_of(scratch, envelope),
+                                         .value = data,
+                                         .has_value = data.size > 0};
+    struct bytes *encoded = SCRATCH_NEW(scratch, struct bytes, 1);
+    *encoded = scratch_encode(scratch, &kafka_record_message, &message);
+    return encoded;
+}
+
+/* The last spare record of the same topic, which a worker that keeps up never gets. Else `record` itself. */
+static record_id unpublished_like(const struct feed *feed, record_id record)
+{
+    const struct source_log *log = feed_log(feed);
+    const struct bytes topic = feed_envelope_of(feed, record).topic;
+    for (record_id id = log->record_count; id > log->record_count - log->spare_count; id--) {
+        if (bytes_equal(feed_envelope_of(feed, id).topic, topic)) {
+            return id;
+        }
+    }
+    return record;
+}
+
+/* A transaction of the producer has failed. A consumer with read_uncommitted gets the record twice if the
+ * producer tries again, or else one that never was (KP-07). */
+static void draw_aborted(struct kafka *kafka,
+                         struct broker_log *log,
+                         struct kafka_stored_batch batch,
+                         record_id record)
 {
     struct world *world = world_of(kafka);
     const struct source_step step = {"input", lane_make(LANE_RUN, 0), 0, world_now(world), record};
-    if (!kafka->feeds_aborts || failure_draw_at_source(world, step) == NULL) {
+    const struct failure *failure =
+        kafka->feeds_aborts ? failure_draw_at_source(world, step) : NULL;
+    if (failure == NULL) {
         return;
+    }
+    if (strcmp(failure->name, "aborted_only") == 0) {
+        const struct feed *feed = feed_of(world);
+        const record_id other = unpublished_like(feed, record);
+        batch.records.items = encode(
+            kafka, feed_envelope_of(feed, other), feed_log(feed)->records[other - 1].record.value);
     }
     batch.base_offset = log->end_offset++;
     batch.producer_id = UPSTREAM_PRODUCER_ID;
@@ -78,17 +116,13 @@ struct arrival {
 static void append(struct kafka *kafka, struct broker_log *log, struct arrival arrival)
 {
     struct model_scratch *scratch = &kafka->groups.scratch;
-    const struct kafka_record message = {.key = arrival.envelope.key,
-                                         .has_key = arrival.envelope.has_key,
-                                         .headers = headers_of(scratch, arrival.envelope),
-                                         .value = arrival.data,
-                                         .has_value = arrival.data.size > 0};
-    const struct bytes encoded = scratch_encode(scratch, &kafka_record_message, &message);
     const int64_t timestamp =
         (int64_t)((CLOCK_BASE + arrival.envelope.time_shift + arrival.time) / NANOS_PER_MS);
-    struct kafka_stored_batch batch = {.records = {&encoded, 1}, .timestamps = {&timestamp, 1}};
+    struct kafka_stored_batch batch = {
+        .records = {encode(kafka, arrival.envelope, arrival.data), 1},
+        .timestamps = {&timestamp, 1}};
     if (arrival.record != 0) {
-        draw_aborted_copy(kafka, log, batch, arrival.record);
+        draw_aborted(kafka, log, batch, arrival.record);
     }
     batch.base_offset = log->end_offset++;
     kafka_store(kafka, log, scratch_keep_message(scratch, &kafka_stored_batch_message, &batch));

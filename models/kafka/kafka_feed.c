@@ -142,11 +142,17 @@ int64_t kafka_feed_earlier_commit(const struct kafka *kafka, struct bytes topic)
     return feed != NULL && flink_job_needs_group_offsets(feed) ? 0 : -1;
 }
 
-void kafka_feed_see_join(struct kafka *kafka)
+void kafka_feed_see_join(struct kafka *kafka, const struct kafka_group_request *request)
 {
     struct feed *feed = feed_of(world_of(kafka));
     if (feed != NULL) {
         feed_note_group(feed);
+        feed_note_session_timeout(
+            feed,
+            MS((uint64_t)(request->session_timeout_ms > 0 ? request->session_timeout_ms : 0)));
+        feed_note_hold_max(
+            feed,
+            MS((uint64_t)(request->rebalance_timeout_ms > 0 ? request->rebalance_timeout_ms : 0)));
         kafka->groups.has_newcomers_first = feed_plan(feed)->has_newcomers_first;
     }
 }

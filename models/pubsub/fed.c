@@ -44,6 +44,8 @@ publish(struct pubsub *model, struct feed_envelope envelope, struct bytes data, 
                                          (int32_t)(wall % NANOS_PER_S)};
     model->last_id++;
     model->fed_at = now;
+    feed_note_hold_max(feed_of(model->env.world),
+                       SECONDS((uint64_t)subscription->settings->ack_deadline_seconds));
     const struct pubsub_message message = {
         .data = data,
         .attributes = attributes_of(model, envelope),

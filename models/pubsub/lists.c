@@ -1,5 +1,6 @@
 /* The lists of topics and subscriptions (PS-26), by name. A page token is the last name of the page
  * before. */
+#include "models/freedoms.h"
 #include "models/pubsub/state.h"
 
 #define PAGE_MAX 1000u
@@ -47,6 +48,12 @@ static bool fill(struct pubsub *model,
         page->names[page->count] = node->key;
         page->items[page->count++] = subscription != NULL ? (const void *)subscription->settings
                                                           : ((const struct topic *)node)->settings;
+    }
+    const uint32_t count = freedom_draw(&model->env, page->count).count;
+    if (count < page->count) {
+        const struct bytes start = list->page_token.size > 0 ? list->page_token : prefix;
+        page->next_token = count > 0 ? page->names[count - 1] : start;
+        page->count = count;
     }
     return true;
 }

@@ -5,6 +5,7 @@
  *   SELECT EXISTS(such a query)
  *
  * A condition that fixes the first parts of the key reads only that range; any other reads the table. */
+#include "models/freedoms.h"
 #include "models/spanner/sql.h"
 
 struct query {
@@ -396,9 +397,12 @@ bool sql_run_select(struct sql_parser *parser,
     }
     struct result_rows rows = {0};
     bool succeeded = sort_rows(model, &query, found);
+    const struct freedom freedom = query.order_count == 0 && !is_view && !model->is_in_dml
+                                       ? freedom_draw(&model->env, found.count)
+                                       : (struct freedom){.count = found.count};
     for (int64_t i = query.offset; succeeded && i < found.count && rows.count < query.limit; i++) {
-        succeeded =
-            sql_emit(model, &query.outputs, ((const struct row *)found.items[i])->cells, &rows);
+        const struct row *row = found.items[freedom_index(freedom, (uint32_t)i)];
+        succeeded = sql_emit(model, &query.outputs, row->cells, &rows);
     }
     if (succeeded && query.asks_existence) {
         const struct expression *exists =

@@ -1,5 +1,6 @@
 /* Buckets, and the listing of their objects (GCS-13, GCS-17). */
 #include "models/clause_probe.h"
+#include "models/freedoms.h"
 #include "models/storage/state.h"
 #include "sinks/base/digest.h"
 
@@ -97,23 +98,14 @@ static struct bytes folder_of(struct bytes name, const struct storage_list_objec
     return (struct bytes){0};
 }
 
-/* A page token is the last entry of the page before. */
-void storage_list_objects(struct storage *state,
-                          const struct model_request *request,
-                          struct model_replies *replies)
+/* A page token is the last entry of the page before. That of an empty first page precedes all names. */
+static const struct storage_list_objects_response *
+page_of(struct storage *state, const struct storage_list_objects_request *list, uint32_t size)
 {
-    const struct storage_list_objects_request *list = request->payload;
-    if (!storage_has_bucket(state, list->bucket)) {
-        storage_refuse(state, request, PORT_NOT_FOUND, replies);
-        return;
-    }
-    CLAUSE_APPLIES("GCS-17");
     uint32_t count = 0;
     void **found = find_all(state, list->bucket, list->prefix, &count);
-    const uint32_t size =
-        list->page_size > 0 && list->page_size < PAGE_ITEMS_MAX ? list->page_size : PAGE_ITEMS_MAX;
-    const void **objects = SCRATCH_NEW(&state->scratch, const void *, size);
-    struct bytes *folders = SCRATCH_NEW(&state->scratch, struct bytes, size);
+    const void **objects = SCRATCH_NEW(&state->scratch, const void *, size + 1);
+    struct bytes *folders = SCRATCH_NEW(&state->scratch, struct bytes, size + 1);
     struct storage_list_objects_response *page = scratch_take(&state->scratch, sizeof(*page));
     page->objects.items = objects;
     page->prefixes.items = folders;
@@ -129,7 +121,7 @@ void storage_list_objects(struct storage *state,
             continue;
         }
         if (page->objects.count + page->prefixes.count >= size) {
-            page->next_page_token = last;
+            page->next_page_token = last.size > 0 ? last : BYTES_LITERAL("\x01");
         } else if (folder.size > 0) {
             folders[page->prefixes.count++] = folder;
             if (list->include_trailing_delimiter && folder.size == object->name.size) {
@@ -140,7 +132,25 @@ void storage_list_objects(struct storage *state,
         }
         last = entry;
     }
-    model_reply(replies, PORT_OK, page);
+    return page;
+}
+
+void storage_list_objects(struct storage *state,
+                          const struct model_request *request,
+                          struct model_replies *replies)
+{
+    const struct storage_list_objects_request *list = request->payload;
+    if (!storage_has_bucket(state, list->bucket)) {
+        storage_refuse(state, request, PORT_NOT_FOUND, replies);
+        return;
+    }
+    CLAUSE_APPLIES("GCS-17");
+    const uint32_t size =
+        list->page_size > 0 && list->page_size < PAGE_ITEMS_MAX ? list->page_size : PAGE_ITEMS_MAX;
+    const struct storage_list_objects_response *page = page_of(state, list, size);
+    const uint32_t count = page->objects.count + page->prefixes.count;
+    const uint32_t kept = freedom_draw(&state->env, count).count;
+    model_reply(replies, PORT_OK, kept < count ? page_of(state, list, kept) : page);
 }
 
 static enum port_code bucket_error(struct storage *state, const struct model_request *request)

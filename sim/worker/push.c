@@ -49,7 +49,6 @@ struct push {
         dropped; /* numbers of messages: their process has ended, and the next step settles them */
     struct receiver receivers[WORKER_INSTANCES_MAX];
     bool has_succeeded;
-    bool has_missed_deadline;
     bool has_timed_out; /* the last request */
     uint32_t last_status;
 };
@@ -106,15 +105,6 @@ struct push *push_create(const struct worker_command *command,
     return push;
 }
 
-bool push_extend_timeout(struct push *push)
-{
-    struct described *settings = &push->surroundings->pushed;
-    const bool must = push->has_missed_deadline && !settings->function.is_described &&
-                      settings->function.timeout == FUNCTION_TIMEOUT_DEFAULT;
-    settings->function.timeout = must ? FUNCTION_TIMEOUT_LONG : settings->function.timeout;
-    return must;
-}
-
 void push_destroy(struct push *push)
 {
     push_queue_fini(&push->queue);
@@ -134,7 +124,6 @@ void push_begin_run(struct push *push, struct world *world)
                                       .is_protobuf = push->surroundings->has_message_schema},
                             .is_in_real_time = push->history->mode != WORKER_HISTORY_OFF};
     push->has_timed_out = false;
-    push->has_missed_deadline = false;
     push->dropped.size = 0;
     push->has_succeeded = false;
     push->last_status = 0;
@@ -354,7 +343,6 @@ finish(struct push *push, const struct sink_env *env, struct delivery *delivery,
     push->has_succeeded |= succeeded;
     push->last_status = status == 0 ? PUSH_NO_RESPONSE : status;
     push->has_timed_out = status == 0;
-    push->has_missed_deadline |= status == 0;
     const bool is_lost = status == PUSH_NO_RESPONSE || (succeeded && feed_draw_lost_response(env));
     const uint32_t seen = is_lost ? 0 : status == 0 ? PUSH_TIMED_OUT : status;
     push_queue_settle(&push->queue, feed_reader_of(env), delivery->message, seen, now);

@@ -16,10 +16,6 @@ struct push;
 struct push *push_create(const struct worker_command *command,
                          struct surroundings *surroundings,
                          struct worker_history *history);
-/* After a run without faults. A function that missed Google's default timeout in it must be deployed with a longer
- * one, and gets that. True if so. */
-bool push_extend_timeout(struct push *push);
-
 void push_destroy(struct push *push);
 void push_begin_run(struct push *push, struct world *world);
 

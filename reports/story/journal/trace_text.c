@@ -277,7 +277,12 @@ static const char *fault_sentence(const struct traced_run *run, const struct jou
         text = text_format(run->texts, "%s on request %" PRIu32, text, entry->request);
     }
     if (failure != NULL && entry->record != 0 && feed_of(run->world) != NULL) {
-        text = phrase(run, "%s, with a copy of {record} %" PRIu32, text, entry->record);
+        const bool is_copy = strcmp(failure->name, "aborted_only") != 0;
+        text = phrase(run,
+                      "%s, %s {record} %" PRIu32,
+                      text,
+                      is_copy ? "with a copy of" : "before",
+                      entry->record);
     }
     char lasting[REPORT_DURATION_SIZE];
     report_duration(entry->a, lasting);

@@ -7,6 +7,7 @@
 #include "sim/core/link/later_steps.h"
 #include "sim/os/words.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 static const char *const moment_names[] = {
@@ -62,7 +63,7 @@ static const struct event {
     {"pubsub.ack", "redelivered_despite_ack", "redelivery after an acknowledgement", EVENT_OTHER},
     {"worker.http", "status_503", "status 503 from a declared host", EVENT_OTHER},
     {"worker.http", "slow_75s", "slow response from a declared host", EVENT_OTHER},
-    {"worker.freeze", "frozen_90s", "instance that is suspended for 90 s", EVENT_PROOF},
+    {"worker.freeze", "frozen_90s", "instance that is suspended after a write", EVENT_PROOF},
     {"worker.freeze",
      "frozen_90s_before",
      "instance that is suspended before a write",
@@ -310,6 +311,10 @@ add_failures(const struct origin *origin, const struct point *point, const struc
                             is_first     ? RANK_FIRST
                             : is_telling ? RANK_TELLING
                                          : RANK_ELSEWHERE);
+        /* No client library hides the order or the pages of a successful read. */
+        if (is_first && failure->code == PORT_OK && cells_call_only_reads(&point->call)) {
+            cell.rank = RANK_FIRST;
+        }
         /* Most mistakes with a connection also show with a request, whose finding says more. At further
          * moments, the first of these failures stands for all. */
         const bool is_step = failure_precedes_request(failure);
@@ -401,6 +406,38 @@ static void add_for_kept_input(const struct origin *origin,
             cell.is_last = true;
             add(origin, &cell);
         }
+    }
+}
+
+/* A client that resumes a stream must know how much of it has arrived, and its buffers make that hardest
+ * for a long one. A later job gets cells too if its stream is about ten times as long. */
+static void
+add_cuts(const struct origin *origin, const struct point *point, const struct known_site *site)
+{
+    static const struct {
+        const char *outcome;
+        const char *words;
+    } cuts[] = {{"all", "after the last"}, {"half", "after half"}, {"nothing", "before the first"}};
+    const uint32_t outcome = script_outcome(&point->table_or_null->sites[0], point->mask, "cut");
+    if (outcome == 0) {
+        return;
+    }
+    struct cell cell = cell_of_failure(origin, point, site, outcome);
+    const size_t digits =
+        strlen(text_format(origin->scratch, "%" PRIu32, 5 * point->stream_length));
+    if (!is_new(origin->cells,
+                text_format(
+                    origin->scratch, "cut %zu|%s|%s", digits, cell.shown.call, cell.shown.site))) {
+        return;
+    }
+    /* The usual cell of this failure cuts a single message off. */
+    for (size_t i = 0; i < (point->stream_length == 1 ? 1 : ARRAY_COUNT(cuts)); i++) {
+        cell.script.cut_or_null = cuts[i].outcome;
+        cell.shown.variant = text_format(
+            origin->scratch, "%s of %" PRIu32 " messages", cuts[i].words, point->stream_length);
+        cell.rank = RANK_FIRST;
+        cell.is_last = true;
+        add(origin, &cell);
     }
 }
 
@@ -553,6 +590,9 @@ add_request(const struct origin *origin, const struct sighting *sighting, const 
     }
     const struct site_label label = sighting_label(sighting, point);
     const struct known_site *site = sites_add(&cells->sites, cells->texts, &label);
+    if (is_of_job && point->stream_length > 0) {
+        add_cuts(origin, point, site);
+    }
     if (is_of_job && origin->job->has_bad_neighbours) {
         add_beside_bad_row(origin, point, site);
     }

@@ -16,6 +16,7 @@
 #define LEAD          MS(5)    /* of a row before a barrier; less than a round trip of that job */
 #define SMALL_COUNT   2u
 #define LONG_DOWNTIME MINUTES(5)
+#define USUAL_SESSION SECONDS(45)
 /* Kafka Connect's default. Flink has none, but few jobs take checkpoints much more often. */
 #define USUAL_PERIOD SECONDS(60)
 
@@ -228,6 +229,23 @@ static void add_growth(const struct lister *lister, const struct worker_terms *t
     }
 }
 
+/* The times suit Kafka's default session, and stretch with a longer one. */
+static const char *late_return(struct text_pool *texts,
+                               const struct worker_terms *terms,
+                               const char *rows,
+                               uint32_t delay_s)
+{
+    const nanos session = terms->input.session_timeout;
+    const uint32_t factor =
+        session > USUAL_SESSION ? narrow_u32((session - 1) / USUAL_SESSION + 1) : 1;
+    return text_format(texts,
+                       "engine.subtasks=2 workload.splits=2 %s engine.record_interval=%" PRIu32
+                       "s engine.restart.delay=%" PRIu32 "s",
+                       rows,
+                       15 * factor,
+                       delay_s * factor);
+}
+
 static void
 list_for_worker(struct generator *generator, const struct worker_terms *terms, struct buffer *jobs)
 {
@@ -256,7 +274,7 @@ list_for_worker(struct generator *generator, const struct worker_terms *terms, s
         {"with a rejected row",
          .settings = "workload.poison.service=1/4 engine.record_interval=10ms",
          .has_bad_neighbours = true},
-        {"with a backlog", .settings = worker_rules_backlog(texts, terms)},
+        {"with a backlog", worker_rules_backlog(texts, terms), .events = EVENTS_EARLY_ACKS},
     };
     for (size_t i = 0; i < ARRAY_COUNT(list); i++) {
         if (list[i].events != EVENTS_AT_CHECKPOINTS || !terms->input.runs_alone) {
@@ -271,21 +289,21 @@ list_for_worker(struct generator *generator, const struct worker_terms *terms, s
                                .events = EVENTS_SUSPENSIONS});
     }
     /* The other instance takes the partitions over, and must give them back with messages in hand. The delay
-     * outlasts the default session, and messages keep coming until after a batch of one minute and that delay. */
+     * outlasts its session, and messages keep coming until after a batch of one minute and that delay. */
     if (terms->source == FEED_TOPIC && !terms->is_in_real_time && !terms->input.runs_alone) {
         add(&lister,
-            (struct small_job){
-                "with an instance that comes back late",
-                "engine.subtasks=2 workload.splits=2 workload.records=24 engine.burst=2 "
-                "engine.record_interval=15s engine.restart.delay=70s",
-                PRELUDE_CRASH_AFTER_CHECKPOINT,
-                .events = EVENTS_EARLY_ACKS});
+            (struct small_job){"with an instance that comes back late",
+                               late_return(texts, terms, "workload.records=24 engine.burst=2", 70),
+                               PRELUDE_CRASH_AFTER_CHECKPOINT,
+                               .events = EVENTS_EARLY_ACKS});
         /* Now the other instance keeps the last partition. It has one message in hand, of the partition that moves. */
         add(&lister,
             (struct small_job){
                 "with an instance that comes back for the first partition",
-                "engine.subtasks=2 workload.splits=2 workload.records=11 engine.burst=1 "
-                "engine.record_interval=15s engine.restart.delay=80s workload.newcomers_first=true",
+                late_return(texts,
+                            terms,
+                            "workload.records=11 engine.burst=1 workload.newcomers_first=true",
+                            80),
                 PRELUDE_CRASH_AFTER_CHECKPOINT,
                 .events = EVENTS_EARLY_ACKS});
     }

@@ -170,6 +170,9 @@ static uint32_t choose_circumstance(const struct script *script, const struct st
         const uint32_t sharing = script_outcome(draw->site, draw->mask, "two_sharing");
         return sharing != 0 ? sharing : script_outcome(draw->site, draw->mask, "two");
     }
+    if (script->cut_or_null != NULL && strcmp(draw->site->name, "link.cut") == 0) {
+        return script_outcome(draw->site, draw->mask, script->cut_or_null);
+    }
     if (script->polls_singly && outcome_at(draw, "group.poll", "one_record") != 0) {
         return outcome_at(draw, "group.poll", "one_record");
     }

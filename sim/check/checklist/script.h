@@ -55,6 +55,7 @@ struct point {
     bool is_followed;       /* by input, so that an error in the background can surface */
     bool has_company;       /* another request of its call is in flight at the same time */
     uint32_t call_count;    /* requests of this call in the whole run */
+    uint32_t stream_length; /* of its response, if that is the longest of its call site; else 0 */
     char destination[40];   /* of a write of a whole Flink job */
 };
 
@@ -66,8 +67,9 @@ struct aim {
 
 struct script {
     enum prelude prelude;
-    bool rescales;         /* at the first restore */
-    uint32_t thread_order; /* outcome of host.threads */
+    bool rescales;           /* at the first restore */
+    uint32_t thread_order;   /* outcome of host.threads */
+    const char *cut_or_null; /* outcome of link.cut */
     bool has_two_instances;
     bool polls_singly; /* so that a task gets several batches at the same time */
     uint32_t aim_count;

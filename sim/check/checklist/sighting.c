@@ -134,6 +134,10 @@ static void place_call(const struct history *history, struct point *point)
     point->is_followed = history->last_row > (answered > 0 ? answered : point->position);
     point->has_company = has_company(history, point);
     point->call_count = count_requests(history, &point->call);
+    const struct call_site *site = call_site_of(history->world, point->call.request);
+    if (site != NULL && site->longest_request == point->call.request) {
+        point->stream_length = site->longest_stream;
+    }
 }
 
 static void place_step(const struct history *history, struct point *point)

@@ -131,6 +131,17 @@ void feed_note_group(struct feed *feed)
                                feed->restarted_after == 0;
 }
 
+void feed_note_session_timeout(struct feed *feed, nanos timeout)
+{
+    feed->seen.session_timeout =
+        timeout > feed->seen.session_timeout ? timeout : feed->seen.session_timeout;
+}
+
+void feed_note_hold_max(struct feed *feed, nanos length)
+{
+    feed->seen.hold_max = length > feed->seen.hold_max ? length : feed->seen.hold_max;
+}
+
 void feed_note_relay(struct feed *feed)
 {
     feed->seen.has_relayed = true;

@@ -1,6 +1,10 @@
 /* The faults that only a worker meets: signals, slow writes and lost responses to pushes. */
 #include "sim/core/engine/feed_state.h"
 
+#define FREEZE_LEAST SECONDS(90) /* twice Kafka's default session */
+/* A longer limit is meant never to be reached, and each heartbeat until then would be simulated. */
+#define LIMIT_OUTLASTED_MAX MINUTES(30)
+
 /* The outcomes of worker.signal. */
 enum {
     SIGNAL_NONE = 0,
@@ -81,7 +85,8 @@ void feed_offer_proof(struct feed *feed, struct feed_reader suspect)
 
 nanos feed_draw_write_delay(const struct sink_env *env, bool must_be_short)
 {
-    /* They outlast auto.commit.interval.ms, a lease and a grace period, and max.poll.interval.ms. */
+    /* They outlast auto.commit.interval.ms, a lease and a grace period, and max.poll.interval.ms. The
+     * first is not on the wire, and the longest grows with the worker's own limits. */
     static const nanos delays[] = {0, SECONDS(7), SECONDS(40), MINUTES(6), SECONDS(7)};
     struct half *half = half_of(env);
     if (flink_job_exists(half->job->world)) {
@@ -90,10 +95,16 @@ nanos feed_draw_write_delay(const struct sink_env *env, bool must_be_short)
     const uint32_t wanted =
         must_be_short ? ~(1u << WRITE_SLOWER | 1u << WRITE_SLOWEST) : CHOICE_ALL;
     const uint32_t outcome = engine_pick(half->job, ENGINE_SITE_WORKER_WRITE, half->lane, wanted);
-    const nanos delay = delays[outcome];
+    struct feed *feed = half->job->feed_or_null;
+    nanos delay = delays[outcome];
+    if (outcome == WRITE_SLOWEST && feed->seen.hold_max + MINUTES(1) > delay &&
+        feed->seen.hold_max <= LIMIT_OUTLASTED_MAX) {
+        delay = feed->seen.hold_max + MINUTES(1);
+        feed_expect_redelivery(feed, world_now(half->job->world) + delay);
+    }
     if (outcome == WRITE_WITH_SIGTERM && !half->closing) {
         feed_note_fault(half, (struct journal_entry){.code = FAULT_CRASH, .b = FEED_SIGTERM});
-        half->job->feed_or_null->to_restart_or_null = half;
+        feed->to_restart_or_null = half;
     }
     if (delay > 0) {
         feed_note_fault(half, (struct journal_entry){.code = FAULT_LATENCY, .a = delay});
@@ -122,7 +133,9 @@ struct feed_freeze feed_draw_freeze(const struct sink_env *env)
     if (outcome == FREEZE_NONE) {
         return (struct feed_freeze){0};
     }
-    const nanos length = SECONDS(90);
+    const nanos session = half->job->feed_or_null->seen.session_timeout;
+    const nanos length =
+        2 * session > FREEZE_LEAST && session <= LIMIT_OUTLASTED_MAX ? 2 * session : FREEZE_LEAST;
     feed_note_fault(half,
                     (struct journal_entry){.code = FAULT_LATENCY, .a = length, .b = FEED_SIGSTOP});
     /* The run must last until it has written the rows that it still holds. */

@@ -101,6 +101,8 @@ struct feed_sightings {
     nanos first_delivery;
     nanos time_per_row;    /* at its fastest; 0 until it has written twice */
     nanos quiet_since;     /* the last progress before the spares; 0 if none were needed */
+    nanos session_timeout; /* the longest that a member of a Kafka group has asked for */
+    nanos hold_max; /* how long it may keep a message: max.poll.interval.ms, or the ack deadline */
     bool has_joined_group; /* of Kafka */
     bool has_relayed;      /* it has committed an offset of another topic than its source */
     bool has_rejoined;     /* after the first spare, without a restart */
@@ -133,6 +135,10 @@ bool feed_wants(struct feed *feed, enum feed_kind kind, struct bytes name);
 
 void feed_note_measured(struct feed *feed, struct bytes topic);
 void feed_note_group(struct feed *feed);
+
+/* Limits that the worker declares. Faults must outlast them. */
+void feed_note_session_timeout(struct feed *feed, nanos timeout);
+void feed_note_hold_max(struct feed *feed, nanos length);
 void feed_note_relay(struct feed *feed);
 
 uint32_t feed_partition_of(const struct feed *feed, record_id record);

@@ -40,6 +40,16 @@ const struct call_site *call_site_first(const struct world *world)
     return world->link->sites.first_or_null;
 }
 
+void call_site_see_stream(struct world *world, uint32_t request, uint32_t message_count)
+{
+    struct call_site *const *site =
+        arena_array_find(&world->link->sites.by_request, request, sizeof(struct call_site *));
+    if (site != NULL && *site != NULL && message_count > (*site)->longest_stream) {
+        (*site)->longest_stream = message_count;
+        (*site)->longest_request = request;
+    }
+}
+
 uint32_t call_site_number(const char *shape)
 {
     return (uint32_t)fold_text(0, shape);

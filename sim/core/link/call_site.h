@@ -21,6 +21,8 @@ struct call_site {
     const char *statement;    /* the shape of its SQL, or "" */
     const char *code;         /* the frames of the user's code, or "" */
     uint32_t choice_count;    /* on the tape before the first request */
+    uint32_t longest_stream;  /* the most messages in one of its responses */
+    uint32_t longest_request; /* the first that got so many */
     struct call_site *next_or_null;
 };
 
@@ -32,6 +34,9 @@ const struct call_site *call_site_of(const struct world *world, uint32_t request
 
 /* The list of a run's sites, in the order of their first requests; or NULL. */
 const struct call_site *call_site_first(const struct world *world);
+
+/* For the link: a request gets a stream of so many messages. */
+void call_site_see_stream(struct world *world, uint32_t request, uint32_t message_count);
 
 /* A number that stands for the shape of a statement; 0 for an empty one. */
 uint32_t call_site_number(const char *shape);

@@ -1,4 +1,5 @@
 /* Unary and server-streaming calls: the way to the service, the effect, the way back. */
+#include "sim/core/link/call_site.h"
 #include "sim/core/link/link_internal.h"
 
 /* --- the way there ----------------------------------------------------------------------------- */
@@ -218,13 +219,19 @@ void link_respond(struct link *link, uint64_t ticket, struct model_reply *reply)
     }
 }
 
-/* Lose the rest of a server stream from some message on. */
-static void cut_parts(struct link *link, struct link_call *call)
+static uint32_t count_parts(const struct link_call *call)
 {
     uint32_t count = 0;
     for (const struct model_part *part = call->parts; part != NULL; part = part->next) {
         count++;
     }
+    return count;
+}
+
+/* Lose the rest of a server stream from some message on. */
+static void cut_parts(struct link *link, struct link_call *call)
+{
+    const uint32_t count = count_parts(call);
     const uint32_t cut =
         count == 0
             ? CUT_AT_START
@@ -284,6 +291,9 @@ static void take_effect(struct link *link, struct link_call *call)
         } else if (has_reply && wants_answer) {
             link_reply_copy(link, call->known->method->response, &replies.items[0], &call->reply);
             take_parts(call, &replies);
+            if (call->parts != NULL) {
+                call_site_see_stream(link->world, call->request, count_parts(call));
+            }
             after = replies.items[0].after;
         }
         link_replies_drop(link, &replies);

@@ -33,6 +33,7 @@ struct written_row {
 struct value_intact {
     struct oracle_table rows;                 /* struct written_row by resource */
     const struct world_stray *last_explained; /* the newest stray then; explaining is slow */
+    bool has_aborted_input;
 };
 
 /* Report the field that is wrong, where the scenario can tell. */
@@ -130,9 +131,36 @@ static void judge_row(void *context, uint32_t resource, struct bytes value)
                     (const char *)text);
 }
 
+/* An aborted transaction of a worker's input may hold a spare record, which the source has not published. */
+static bool is_uncommitted(const struct value_intact *oracle,
+                           const struct judge *judge,
+                           const struct journal_entry *entry)
+{
+    return oracle->has_aborted_input && entry->request != 0 &&
+           entry->record > judge->log->record_count - judge->log->spare_count &&
+           ledger_record(judge->ledger, entry->record)->outcome == OUTCOME_NONE;
+}
+
 static void
 on_entry(void *state, struct judge *judge, const struct journal_entry *entry, uint32_t position)
 {
+    struct value_intact *oracle = state;
+    if (entry->kind == HOST_INJECTED) {
+        oracle->has_aborted_input |= entry->record != 0 && lane_kind_of(entry->lane) == LANE_RUN;
+        return;
+    }
+    if (UNLIKELY(is_uncommitted(oracle, judge, entry))) {
+        judge_violation(
+            judge,
+            (struct violation){.class = FINDING_CORRUPT,
+                               .position = position,
+                               .subject_kind = SUBJECT_EFFECT,
+                               .subject = entry->value,
+                               .resource = entry->resource},
+            "{resource} holds a record of an aborted transaction, which was never committed; "
+            "set the consumer's isolation.level to read_committed");
+        return;
+    }
     if (UNLIKELY(readback_of(judge) != NULL) && entry->service == judge->facts->target_service &&
         entry->resource != 0) {
         note_write(state, judge, entry, position);
@@ -187,8 +215,8 @@ const struct oracle_type oracle_value_intact = {
     .state_size = sizeof(struct value_intact),
     .mutants = mutants,
     .marks = marks,
-    .kinds = KINDS(WORLD_CREATED, WORLD_REPLACED, WORLD_VISIBLE),
-    .kinds_unusual = KINDS(WORLD_CREATED, WORLD_REPLACED, WORLD_VISIBLE),
+    .kinds = KINDS(WORLD_CREATED, WORLD_REPLACED, WORLD_VISIBLE, HOST_INJECTED),
+    .kinds_unusual = KINDS(WORLD_CREATED, WORLD_REPLACED, WORLD_VISIBLE, HOST_INJECTED),
     .on_entry = on_entry,
     .at_end = at_end,
 };

@@ -197,7 +197,7 @@ void trial_learn(struct learning *learning)
         }
         const struct worker_routes *routes = learning->routes;
         if (job_trial_observe(learning) || resources->has_learnt_columns ||
-            source_try_backlog(learning) || push_extend_timeout(worker->push)) {
+            source_try_backlog(learning)) {
             continue;
         }
         if (resources->has_withheld_table && !worker_routes_reach(routes, &served_bigquery)) {

@@ -3,6 +3,7 @@
 #include "models/wire/rest/http_route.h"
 #include "sim/os/seeds.h"
 #include "sim/os/words.h"
+#include "sim/worker/surroundings/avro_resolution.h"
 #include "sinks/base/digest.h"
 
 #include <stdlib.h>
@@ -13,6 +14,7 @@
 
 /* The first three digits are the HTTP status. */
 enum registry_error {
+    ERROR_INCOMPATIBLE = 409,
     ERROR_NO_PATH = 40400,
     ERROR_NO_SUBJECT = 40401,
     ERROR_NO_VERSION = 40402,
@@ -38,7 +40,7 @@ static struct http_response
 refuse(struct text_pool *texts, enum registry_error code, const char *message)
 {
     return http_json(texts,
-                     (uint32_t)code / 100,
+                     code == ERROR_INCOMPATIBLE ? code : (uint32_t)code / 100,
                      json_pack("{s:i,s:s}", "error_code", (int)code, "message", message));
 }
 
@@ -100,7 +102,8 @@ void schema_registry_add(struct schema_registry *registry,
                                       text_format(pool, "%s", schema.subject),
                                       text_format(pool, "%s", schema.text),
                                       text_format(pool, "%s", schema.type),
-                                      id);
+                                      id,
+                                      schema.is_declared);
 }
 
 /* Of the schemas from this one back, those of a subject; or all. */
@@ -130,30 +133,116 @@ static json_t *describe(const struct registered_schema *schema)
 
 /* --- requests ---------------------------------------------------------------------------------- */
 
-static struct http_response take_schema(const struct exchange *exchange, bool wants_only_id)
+static const char *compatibility_of(const struct schema_registry *registry)
+{
+    return registry->compatibility_or_null == NULL ? "BACKWARD" : registry->compatibility_or_null;
+}
+
+/* Whether the versions of its subject are known, and can be compared with it. */
+static bool is_checked(const struct schema_registry *registry,
+                       const struct registered_schema *given)
+{
+    const struct registered_schema *at = registry->last_or_null;
+    while (at != NULL && !(at->is_declared && equal(at->subject, given->subject))) {
+        at = at->earlier;
+    }
+    return at != NULL && equal(at->type, "AVRO") && equal(given->type, "AVRO");
+}
+
+static bool is_compatible(const struct schema_registry *registry,
+                          const struct registered_schema *given)
+{
+    const char *level = compatibility_of(registry);
+    const bool is_full = strstr(level, "FULL") != NULL;
+    for (const struct registered_schema *at = registry->last_or_null; at != NULL;
+         at = at->earlier) {
+        if (!equal(at->subject, given->subject)) {
+            continue;
+        }
+        if (((is_full || strstr(level, "BACKWARD") != NULL) &&
+             !avro_can_read((struct avro_pair){.reader = given->text, .writer = at->text})) ||
+            ((is_full || strstr(level, "FORWARD") != NULL) &&
+             !avro_can_read((struct avro_pair){.reader = at->text, .writer = given->text}))) {
+            return false;
+        }
+        if (strstr(level, "TRANSITIVE") == NULL) {
+            break;
+        }
+    }
+    return true;
+}
+
+/* Clients print a schema in their own ways, so its text need not be that of --setup. */
+static bool has_shape_of(const struct schema_registry *registry,
+                         const struct registered_schema *given)
+{
+    const struct registered_schema *at = registry->last_or_null;
+    while (at != NULL && !(equal(at->subject, given->subject) &&
+                           avro_has_same_shape((struct avro_pair){at->text, given->text}))) {
+        at = at->earlier;
+    }
+    return at != NULL;
+}
+
+enum action {
+    ACTION_LOOK_UP = 0,
+    ACTION_REGISTER,
+    ACTION_TEST,
+};
+
+static struct http_response
+act(const struct exchange *exchange, enum action action, const struct registered_schema *given)
 {
     struct schema_registry *registry = exchange->registry;
-    json_t *body = json_loadb((const char *)exchange->body.data, exchange->body.size, 0, NULL);
-    const char *type = json_string_value(json_object_get(body, "schemaType"));
-    const struct registered_schema given = {.subject = exchange->segments[1],
-                                            .text =
-                                                json_string_value(json_object_get(body, "schema")),
-                                            .type = type == NULL ? "AVRO" : type};
     const struct registered_schema *schema =
-        given.text == NULL ? NULL : like_or_null(registry, given.subject, digest_of(given.text));
-    if (schema == NULL && given.text != NULL &&
-        count_of(registry->last_or_null, NULL) < SCHEMAS_MAX) {
-        schema_registry_add(registry, exchange->pool, given);
-        schema = registry->last_or_null;
+        like_or_null(registry, given->subject, digest_of(given->text));
+    const bool is_new =
+        schema == NULL && is_checked(registry, given) && !has_shape_of(registry, given);
+    if (action == ACTION_TEST) {
+        return http_json(
+            exchange->texts,
+            200,
+            json_pack("{s:b}", "is_compatible", !is_new || is_compatible(registry, given)));
     }
-    json_decref(body);
+    if (is_new && action == ACTION_LOOK_UP) {
+        return refuse(exchange->texts, ERROR_NO_SCHEMA, "Schema not found");
+    }
+    if (is_new && !is_compatible(registry, given)) {
+        return refuse(
+            exchange->texts,
+            ERROR_INCOMPATIBLE,
+            text_format(
+                exchange->texts,
+                "Schema being registered is incompatible with an earlier schema for subject \"%s\"",
+                given->subject));
+    }
+    if (schema == NULL && count_of(registry->last_or_null, NULL) >= SCHEMAS_MAX) {
+        return refuse(exchange->texts, ERROR_INVALID_SCHEMA, "Too many schemas");
+    }
     if (schema == NULL) {
-        return refuse(exchange->texts, ERROR_INVALID_SCHEMA, "Invalid schema, or too many");
+        schema_registry_add(registry, exchange->pool, *given);
+        schema = registry->last_or_null;
     }
     return http_json(exchange->texts,
                      200,
-                     wants_only_id ? json_pack("{s:I}", "id", (json_int_t)schema->id)
-                                   : describe(schema));
+                     action == ACTION_REGISTER ? json_pack("{s:I}", "id", (json_int_t)schema->id)
+                                               : describe(schema));
+}
+
+static struct http_response
+take_schema(const struct exchange *exchange, enum action action, const char *subject)
+{
+    json_t *body = json_loadb((const char *)exchange->body.data, exchange->body.size, 0, NULL);
+    const char *type = json_string_value(json_object_get(body, "schemaType"));
+    const struct registered_schema given = {.subject = subject,
+                                            .text =
+                                                json_string_value(json_object_get(body, "schema")),
+                                            .type = type == NULL ? "AVRO" : type};
+    const struct http_response response =
+        given.text == NULL ? refuse(exchange->texts, ERROR_INVALID_SCHEMA, "Invalid schema")
+                           : act(exchange, action, &given);
+    json_decref(body);
+    return response;
 }
 
 static struct http_response get_by_id(const struct exchange *exchange)
@@ -181,6 +270,9 @@ static struct http_response get_by_id(const struct exchange *exchange)
         return http_json(exchange->texts, 200, uses);
     }
     json_decref(uses);
+    if (found != NULL && equal(part, "schema")) {
+        return (struct http_response){.status = 200, .body = bytes_of_text(found->text)};
+    }
     if (found == NULL || part[0] != '\0') {
         return refuse(exchange->texts, ERROR_NO_SCHEMA, "Schema not found");
     }
@@ -273,13 +365,15 @@ struct http_response schema_registry_respond(struct schema_registry *registry,
     }
     if (is_post && has_subject && path[3][0] == '\0' &&
         (path[2][0] == '\0' || equal(path[2], "versions"))) {
-        return take_schema(&exchange, path[2][0] != '\0');
+        return take_schema(
+            &exchange, path[2][0] != '\0' ? ACTION_REGISTER : ACTION_LOOK_UP, path[1]);
     }
     if (is_post && equal(path[0], "compatibility")) {
-        return http_json(texts, 200, json_pack("{s:b}", "is_compatible", true));
+        return take_schema(&exchange, ACTION_TEST, path[2]);
     }
     if (is_get && equal(path[0], "config")) {
-        return http_json(texts, 200, json_pack("{s:s}", "compatibilityLevel", "NONE"));
+        return http_json(
+            texts, 200, json_pack("{s:s}", "compatibilityLevel", compatibility_of(registry)));
     }
     return refuse(texts, ERROR_NO_PATH, "sinkproof's registry does not serve this request");
 }

@@ -1,11 +1,12 @@
 /* A schema registry with Confluent's REST API:
  * https://docs.confluent.io/platform/current/schema-registry/develop/api.html
  *
- * It has the Avro schema of --message-schema under its id, the subjects of --setup, and what a run registers. It
- * takes every schema for compatible, and one that a client looks up for registered. An id follows from its
- * schema, so the order in which a run registers them changes no message.
+ * It has the Avro schema of --message-schema under its id, the subjects of --setup, and what a run registers. A
+ * subject of --setup is taken to be complete: an Avro schema that it lacks is not found, and is registered only if it
+ * is compatible. Other subjects may exist in production, so they take any schema, even by a look-up. An id follows from
+ * its schema, so the order in which a run registers them changes no message.
  *
- * Not modelled: references between schemas, contexts, deletion, modes and authentication. */
+ * Not modelled: the compatibility of Protobuf and JSON schemas, references between schemas, contexts, deletion, modes and authentication. */
 #ifndef SIM_WORKER_SURROUNDINGS_SCHEMA_REGISTRY_H
 #define SIM_WORKER_SURROUNDINGS_SCHEMA_REGISTRY_H
 
@@ -19,11 +20,13 @@ struct registered_schema {
     const char *text;
     const char *type; /* AVRO, PROTOBUF or JSON */
     uint32_t id;
+    bool is_declared; /* by --setup */
 };
 
 /* A plain value; zeroed, it is empty. A copy can grow without changing the original. */
 struct schema_registry {
     const struct registered_schema *last_or_null;
+    const char *compatibility_or_null; /* such as FULL_TRANSITIVE; NULL: BACKWARD */
 };
 
 /* The texts are copied. An id of 0 stands for the one that the schema has already, or else a new one. */

@@ -8,6 +8,7 @@
 #include "sinks/base/test.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define FIRST  "{\"schema\":\"{\\\"type\\\":\\\"long\\\"}\"}"
@@ -70,9 +71,10 @@ static void the_schema_of_the_messages_keeps_its_id(void **state)
 {
     (void)state;
     struct client client = {0};
-    schema_registry_add(&client.registry,
-                        &client.pool,
-                        (struct registered_schema){NULL, "", "{\"type\": \"long\"}", "AVRO", 7});
+    schema_registry_add(
+        &client.registry,
+        &client.pool,
+        (struct registered_schema){NULL, "", "{\"type\": \"long\"}", "AVRO", 7, false});
     assert_string_equal(ask(&client, "GET", "/subjects", ""), "[]");
     assert_string_equal(ask(&client, "POST", "/subjects/a/versions", FIRST), "{\"id\":7}");
     assert_string_equal(ask(&client, "GET", "/schemas/ids/7/subjects", ""), "[\"a\"]");
@@ -96,6 +98,64 @@ static void what_is_missing_has_the_error_code_of_the_api(void **state)
         assert_memory_equal(text_format(&client.pool, "%" PRIu32, client.status), cases[i][3], 3);
     }
     text_pool_fini(&client.pool);
+}
+
+#define INVOICE(fields)   "{'type':'record','name':'a.Invoice','fields':[" fields "]}"
+#define FIELD(name, type) "{'name':'" name "','type':" type "}"
+#define STATE(symbols)    FIELD("state", "{'type':'enum','name':'State','symbols':[" symbols "]}")
+#define NEXT              FIELD("next", "['null','Invoice']")
+#define OLD               STATE("'A','B'") "," NEXT "," FIELD("cents", "'int'")
+
+static const char *with_quotes(struct client *client, const char *text)
+{
+    char *copy = text_copy(&client->pool, bytes_of_text(text));
+    for (char *at = strchr(copy, '\''); at != NULL; at = strchr(at, '\'')) {
+        *at = '"';
+    }
+    return copy;
+}
+
+static void a_declared_subject_refuses_what_it_lacks_or_cannot_resolve(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *schema;
+        const char *compatibility;
+        uint32_t looked_up;
+        uint32_t registered;
+    } cases[] = {
+        {INVOICE(STATE("'A','B'") "," NEXT "," FIELD("cents", "{'type':'int'}")), NULL, 200, 200},
+        {INVOICE(FIELD("cents", "'long'")), NULL, 404, 200},
+        {INVOICE(FIELD("cents", "'long'")), "FULL", 404, 409},
+        {INVOICE(FIELD("cents", "'string'")), NULL, 404, 409},
+        {INVOICE(FIELD("cents", "'string'")), "NONE", 404, 200},
+        {INVOICE(FIELD("sum", "'int','aliases':['cents']")), NULL, 404, 200},
+        {INVOICE(OLD "," FIELD("note", "'string'")), NULL, 404, 409},
+        {INVOICE(OLD "," FIELD("note", "'string'")), "FORWARD", 404, 200},
+        {INVOICE(OLD "," FIELD("note", "'string','default':''")), "FULL", 404, 200},
+        {INVOICE(STATE("'A'")), NULL, 404, 409},
+        {INVOICE(FIELD("next", "'Invoice'")), NULL, 404, 409},
+        {"{'type':'record','name':'Other','fields':[]}", NULL, 404, 409},
+    };
+    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
+        struct client client = {.registry.compatibility_or_null = cases[i].compatibility};
+        schema_registry_add(&client.registry,
+                            &client.pool,
+                            (struct registered_schema){
+                                NULL, "a", with_quotes(&client, INVOICE(OLD)), "AVRO", 0, true});
+        json_t *json = json_pack("{s:s}", "schema", with_quotes(&client, cases[i].schema));
+        char *body = json_dumps(json, 0);
+        assert_string_equal(ask(&client, "POST", "/compatibility/subjects/a/versions/latest", body),
+                            cases[i].registered == 200 ? "{\"is_compatible\":true}"
+                                                       : "{\"is_compatible\":false}");
+        (void)ask(&client, "POST", "/subjects/a", body);
+        assert_int_equal(client.status, cases[i].looked_up);
+        (void)ask(&client, "POST", "/subjects/a/versions", body);
+        assert_int_equal(client.status, cases[i].registered);
+        free(body);
+        json_decref(json);
+        text_pool_fini(&client.pool);
+    }
 }
 
 static void any_request_gets_json(void **state)
@@ -124,4 +184,5 @@ TEST_MAIN(schema_registry,
           TEST(an_id_follows_from_the_schema_alone),
           TEST(the_schema_of_the_messages_keeps_its_id),
           TEST(what_is_missing_has_the_error_code_of_the_api),
+          TEST(a_declared_subject_refuses_what_it_lacks_or_cannot_resolve),
           TEST(any_request_gets_json))

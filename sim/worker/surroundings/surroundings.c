@@ -141,6 +141,7 @@ static void fill_registry(struct surroundings *surroundings,
                           const struct worker_flags *flags)
 {
     struct message_schema schema = {0};
+    surroundings->registry.compatibility_or_null = surroundings->setup.compatibility_or_null;
     if (flags->message_schema != NULL &&
         message_schema_load(texts, flags->message_schema, &schema) == NULL &&
         schema.format == MESSAGE_AVRO && schema.prefix.size > 0) {
@@ -148,15 +149,15 @@ static void fill_registry(struct surroundings *surroundings,
             &surroundings->registry,
             texts,
             (struct registered_schema){
-                NULL, "", text_copy(texts, schema.root.body), "AVRO", schema.registry_id});
+                NULL, "", text_copy(texts, schema.root.body), "AVRO", schema.registry_id, false});
     }
     for (const struct setup_entry *at = surroundings->setup.first; at != NULL; at = at->next) {
         if (at->kind == SETUP_SUBJECT) {
             const char *text = text_copy(texts, at->content);
-            schema_registry_add(
-                &surroundings->registry,
-                texts,
-                (struct registered_schema){NULL, at->name, text, schema_registry_type_of(text), 0});
+            schema_registry_add(&surroundings->registry,
+                                texts,
+                                (struct registered_schema){
+                                    NULL, at->name, text, schema_registry_type_of(text), 0, true});
         }
     }
 }

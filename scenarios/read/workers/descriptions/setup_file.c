@@ -689,6 +689,9 @@ static void read_subject(struct setup_reader *reader, const struct document_node
               (struct setup_entry){.kind = SETUP_SUBJECT, .name = node->key, .content = schema});
 }
 
+#define COMPATIBILITIES                                                                            \
+    "BACKWARD BACKWARD_TRANSITIVE FORWARD FORWARD_TRANSITIVE FULL FULL_TRANSITIVE NONE"
+
 static void read_registry(struct setup_reader *reader, const struct document_node *node)
 {
     struct document *file = reader->file;
@@ -700,9 +703,16 @@ static void read_registry(struct setup_reader *reader, const struct document_nod
         }
         return;
     }
+    if (strcmp(node->key, "compatibility") == 0) {
+        reader->setup.compatibility_or_null = text_copy(reader->texts, bytes_of_text(node->text));
+        if (!words_contain(COMPATIBILITIES, bytes_of_text(node->text))) {
+            document_refuse(file, node, "expected one of " COMPATIBILITIES);
+        }
+        return;
+    }
     struct url *url = text_memory(reader->texts, 1, sizeof(*url));
     if (strcmp(node->key, "url") != 0) {
-        document_refuse(file, node, "unknown key; allowed: url subjects");
+        document_refuse(file, node, "unknown key; allowed: url subjects compatibility");
     } else if (!url_parse(reader->texts, node->text, url) || url->host[0] == '\0') {
         document_refuse(file, node, "expected a URL, as in http://registry:8081");
     } else {

@@ -83,6 +83,7 @@ struct setup_file {
     uint32_t port_count;
     bool has_entry_per_message;
     const struct url *registry_or_null; /* the address of the schema registry */
+    const char *compatibility_or_null;  /* its level */
     struct {
         nanos retention; /* this and the next: 0 if it is not given, TIME_NEVER for no limit */
         nanos offsets_retention;

@@ -40,7 +40,12 @@ class Table(sinkproof.Sink, sinkproof.Writer, sinkproof.Committer, sinkproof.Des
         return self.call("GET", f"{OBJECTS}/{quote(name, safe='')}?alt=media")
 
     def names(self, prefix: str) -> list[str]:
-        return [o["name"] for o in self.call("GET", f"{OBJECTS}?prefix={prefix}").get("items", [])]
+        page = self.call("GET", f"{OBJECTS}?prefix={prefix}")
+        items = page.get("items", [])
+        while token := page.get("nextPageToken"):
+            page = self.call("GET", f"{OBJECTS}?prefix={prefix}&pageToken={quote(token, safe='')}")
+            items += page.get("items", [])
+        return [item["name"] for item in items]
 
     def create_writer(self, context: sinkproof.Context) -> sinkproof.Writer:
         self.endpoint = context.endpoint

@@ -1,0 +1,22 @@
+#include "models/freedoms.h"
+
+#include "sim/core/link/failure.h"
+
+#include <string.h>
+
+static bool is_named(const struct failure *failure_or_null, const char *name)
+{
+    return failure_or_null != NULL && strcmp(failure_or_null->name, name) == 0;
+}
+
+struct freedom freedom_draw(const struct model_env *env, uint32_t count)
+{
+    struct freedom freedom = {.count = count};
+    if (env->world->served && count > 0) {
+        const struct failure *drawn = failure_draw(env->world, count == 1 ? AT_READ : AT_ITEMS);
+        freedom.count = is_named(drawn, "short_page") ? count / 2 : freedom.count;
+        freedom.count = is_named(drawn, "empty_page") ? 0 : freedom.count;
+        freedom.is_reversed = drawn != NULL && freedom.count == count;
+    }
+    return freedom;
+}

@@ -1,0 +1,25 @@
+/* What a service may do with a response that has several items. The entries of the catalogue say which
+ * calls have which freedom (failures/responses.def), so each call site gets a cell for it.
+ *
+ * Only real clients meet them. The sinks in C have the sites of their models. */
+#ifndef MODELS_FREEDOMS_H
+#define MODELS_FREEDOMS_H
+
+#include "sim/core/model.h"
+
+struct freedom {
+    uint32_t count; /* of the items to return. If that is fewer, the page needs a token. */
+    bool is_reversed;
+};
+
+/* Draw while a request is handled. `count` is how many items its response would have. */
+struct freedom freedom_draw(const struct model_env *env, uint32_t count);
+
+/* The index of the item that comes at a place of the response. */
+static inline uint32_t freedom_index(struct freedom freedom, uint32_t place)
+{
+    CHECK(place < freedom.count);
+    return freedom.is_reversed ? freedom.count - 1 - place : place;
+}
+
+#endif
