@@ -125,7 +125,8 @@ run_own_scenario(const struct worker *worker, const struct world *world, struct 
     struct source_log log = *config->job.log;
     struct feed_plan plan = *feed_plan(feed_of(world));
     plan.script = order.script;
-    plan.last_round = order.has_last_round ? worker->terms.sample_count : 0;
+    /* Each round of the samples begins with another one, and the spare rows may begin within a round. */
+    plan.last_round = order.has_last_round ? 2 * worker->terms.sample_count - 1 : 0;
     if (order.script.count > 0) {
         plan.repeats = (struct ratio){0, 1}; /* the script has those too */
     }

@@ -96,15 +96,15 @@ static const struct final_state *continued_or_null(struct experiments *experimen
     const struct holdings *run = experiments->account->run;
     const struct final_state *twin =
         twin_of(experiments, (struct twin_order){.kind = TWIN_FAULTY, .has_last_round = true});
-    uint32_t further = 0;
-    uint32_t finished = 0;
+    uint64_t delivered = 0; /* a bit for each sample */
+    uint64_t finished = 0;
     for (record_id id = 1; id <= run->message_count && id <= twin->run->message_count; id++) {
         const struct held_message *message = &twin->run->messages[id];
-        const bool is_further = message->deliveries > 0 && run->messages[id].deliveries == 0;
-        further += is_further;
-        finished += is_further && message->is_released;
+        const uint64_t sample = UINT64_C(1) << message->sample;
+        delivered |= run->messages[id].deliveries > 0 ? sample : 0;
+        finished |= run->messages[id].deliveries == 0 && message->is_released ? sample : 0;
     }
-    return further > 0 && finished == further ? twin : NULL;
+    return finished != 0 && (delivered & ~finished) == 0 ? twin : NULL;
 }
 
 static nanos last_time(const struct holdings *run)
