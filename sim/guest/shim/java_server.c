@@ -57,8 +57,8 @@ bool java_server_serve(void *jni, void *type)
     const bool is_attempt = request.asked.kind == SHIM_REQUEST_FORK;
     cloning_resume();
     process_attach_copy(request.descriptors[0]);
+    enter_directory(); /* a rehearsal opens the command's jar before its first attempt */
     if (is_attempt) {
-        enter_directory();
         scheduler_await_start();
     } else {
         last_own_thread = scheduler_last_serial();
