@@ -3,13 +3,27 @@
 
 #include "sim/core/clock.h"
 #include "sim/guest/server_clock/shared_clock.h"
+#include "sim/os/files.h"
+#include "sim/process/child/launch.h"
 
 #include <fcntl.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #define LIBRARY_LINK "clock.so" /* LD_PRELOAD cannot have a path with a space */
+
+void server_clock_find(struct server_pool *server)
+{
+    const char *shim = server->kind->takes_clock ? launch_shim(&server->texts) : NULL;
+    const char *library = shim == NULL ? NULL
+                                       : text_format(&server->texts,
+                                                     "%.*s/" SHARED_CLOCK_LIBRARY,
+                                                     (int)(strrchr(shim, '/') - shim),
+                                                     shim);
+    server->clock_library_or_null = library != NULL && file_exists(library) ? library : NULL;
+}
 
 void server_clock_close(struct server_pool *server)
 {

@@ -5,6 +5,9 @@
 
 #include "sim/servers/server.h"
 
+/* Before server_pool_open: set that library, if the kind of server can take it. */
+void server_clock_find(struct server_pool *server);
+
 /* After a slot is leased, and before its server starts. */
 void server_clock_open(struct server_pool *server);
 void server_clock_close(struct server_pool *server);

@@ -7,7 +7,8 @@
  *   a list                          {key, value} for each element
  *   a stream                        {key, FIELD...} for each entry
  *
- * Keys that expire are leases, caches and windows, of which nothing is owed. */
+ * Keys that expire make no rows. Those that the program reads back are its own leases, marks and caches: the
+ * recovery windows let them expire, and judge what that does to the rows. */
 #include "models/values/json_span.h"
 #include "models/wire/frames/resp.h"
 #include "sim/judge/contents/names.h"
@@ -18,10 +19,14 @@
 
 #include <signal.h>
 #include <stdio.h>
+#include <string.h>
 
-/* First 1 if a key expires, or else 0. Then for each row: its key, its name (empty if it has none), the number of further texts, and those. */
+#define EXPIRING_KINDS_MAX 64u /* keys that begin with a hash would make ever more */
+
+/* For each row: its key, its name (empty if it has none), the number of further texts, and those. They come in
+ * pairs, except that a key which expires has only its time to live. */
 static const char scan_script[] =
-    "local out = {'0'} "
+    "local out = {} "
     "local function add(key, name, texts) "
     "  for _, t in ipairs{key, name, tostring(#texts)} do out[#out + 1] = t end "
     "  for _, t in ipairs(texts) do out[#out + 1] = t end "
@@ -30,8 +35,9 @@ static const char scan_script[] =
     "for db in string.gmatch(redis.call('INFO', 'keyspace'), 'db(%d+):') do "
     "  redis.call('SELECT', db) "
     "  for _, key in ipairs(sorted('KEYS', '*')) do "
-    "    local kind = redis.call('PTTL', key) == -1 and redis.call('TYPE', key).ok "
-    "    if not kind then out[1] = '1' end "
+    "    local ttl = redis.call('PTTL', key) "
+    "    local kind = ttl == -1 and redis.call('TYPE', key).ok "
+    "    if ttl >= 0 then add(key, '', {string.format('%d', ttl)}) end "
     "    local name = db == '0' and key or db .. ':' .. key "
     "    if kind == 'string' then add(key, name, {'value', redis.call('GET', key)}) "
     "    elseif kind == 'hash' then "
@@ -143,6 +149,46 @@ static uint32_t table_of(struct mirror *mirror, struct bytes key)
     return table;
 }
 
+static void see_expiring(struct server_pool *server, struct bytes key, struct bytes ttl_ms)
+{
+    struct expiring_keys *all = &server->expiring;
+    uint64_t ttl = 0;
+    (void)frame_number(ttl_ms, 10, &ttl);
+    ttl = nanos_mul(NANOS_PER_MS, ttl);
+    all->longest_ttl = ttl > all->longest_ttl ? ttl : all->longest_ttl;
+    struct bytes prefix = {key.data, 0};
+    while (prefix.size < key.size && strchr(":0123456789", key.data[prefix.size]) == NULL) {
+        prefix.size++;
+    }
+    prefix.size += prefix.size < key.size && key.data[prefix.size] == ':';
+    struct expiring_kind **end = &all->kinds;
+    uint32_t count = 0;
+    for (; *end != NULL && !words_equal(prefix, (*end)->prefix); end = &(*end)->next) {
+        count++;
+    }
+    if (*end == NULL && count < EXPIRING_KINDS_MAX) {
+        *end = text_memory(&server->texts, 1, sizeof **end);
+        (*end)->prefix = text_copy(&server->texts, prefix);
+    }
+}
+
+/* A script builds its keys itself, so the prefix may stand anywhere in the request. */
+static struct bytes see_request(struct server_pool *server,
+                                struct text_pool *pool,
+                                const struct dialogue *dialogue,
+                                struct bytes request,
+                                nanos wall)
+{
+    (void)pool;
+    (void)dialogue;
+    (void)wall;
+    struct expiring_kind *kind = resp_only_writes(request) ? NULL : server->expiring.kinds;
+    for (; kind != NULL; kind = kind->next) {
+        kind->is_read |= frame_find(request, kind->prefix) < request.size;
+    }
+    return (struct bytes){0};
+}
+
 static enum server_scan scan(struct server_pool *server, struct mirror *mirror, bool is_first)
 {
     (void)is_first;
@@ -151,11 +197,14 @@ static enum server_scan scan(struct server_pool *server, struct mirror *mirror, 
     struct buffer row = {0};
     mirror_begin_scan(mirror);
     (void)resp_take(&rest, &text); /* the size of the array */
-    server->has_skipped_rows |= resp_take(&rest, &text) && words_equal(text, "1");
     for (struct bytes key = {0}, name = {0};
          resp_take(&rest, &key) && resp_take(&rest, &name) && resp_take(&rest, &text);) {
         uint64_t left = 0;
         (void)frame_number(text, 10, &left);
+        if (left == 1 && resp_take(&rest, &text)) {
+            see_expiring(server, key, text);
+            continue;
+        }
         row.size = 0;
         add_member(&row, BYTES_LITERAL("key"), key);
         for (struct bytes field = {0};
@@ -206,5 +255,6 @@ const struct server_kind server_redis = {
     .restart_failure = "loading",
     .scan = scan,
     .unserved_or_null = unserved_or_null,
+    .see_request = see_request,
     .takes_clock = true,
 };

@@ -348,6 +348,12 @@ static void start_request(struct relay *relay,
                                 .origin = &session->request,
                                 .request = request,
                                 .may_kill = may_kill(relay, server)};
+    if (relay->owner_or_null == NULL) {
+        const struct world *world = relay->target->env.world;
+        server_clock_set(server,
+                         clock_true_wall(world_now(world)),
+                         digest_mix(digest_fold(world->choice->identity, world->journal->count)));
+    }
     struct bytes prelude = {0};
     if (relay->owner_or_null != NULL &&
         !relay->owner_or_null->admit(relay->context, server, attempt, &prelude)) {

@@ -159,6 +159,18 @@ extern const struct server_kind server_redis; /* only for workers */
 
 struct server_slots;
 
+/* Keys are of one kind if they agree up to their first colon or digit. */
+struct expiring_kind {
+    struct expiring_kind *next;
+    const char *prefix;
+    bool is_read; /* by a command of the program whose response tells of such a key */
+};
+
+struct expiring_keys {
+    struct expiring_kind *kinds; /* in the server's texts */
+    nanos longest_ttl;
+};
+
 struct server_pool {
     /* set before server_pool_open */
     const struct server_kind *kind;
@@ -176,9 +188,9 @@ struct server_pool {
         *user; /* with the database: to which every login leads; both NULL for a user's server */
     const char *database;
     bool is_external;
-    bool has_skipped_rows; /* some scan has left out keys of Redis, because they expire */
-    bool is_taken_over;    /* another process has used it since this one's last run */
-    uint32_t reset_count;  /* since it was started, by all processes */
+    struct expiring_keys expiring; /* of Redis, which scans leave out */
+    bool is_taken_over;            /* another process has used it since this one's last run */
+    uint32_t reset_count;          /* since it was started, by all processes */
     /* the kind's */
     struct channel admin; /* sinkproof's own session, for a kind without a client library */
     void *client_or_null; /* that session, for a kind with one */

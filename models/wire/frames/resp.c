@@ -111,6 +111,16 @@ bool resp_may_wait(struct bytes request)
             frame_find(request, "\nblock\r") < request.size);
 }
 
+bool resp_only_writes(struct bytes request)
+{
+    const bool is_conditional = frame_find(request, "\nnx\r") < request.size ||
+                                frame_find(request, "\nxx\r") < request.size ||
+                                frame_find(request, "\nget\r") < request.size;
+    return !is_conditional && is_command(request,
+                                         "set setex psetex mset hset hmset lpush rpush zadd xadd "
+                                         "expire pexpire expireat pexpireat del unlink");
+}
+
 static void classify(struct dialogue *dialogue, struct bytes request)
 {
     struct exchange *exchange = &dialogue->exchange;

@@ -15,7 +15,8 @@ struct worker_input {
     struct sample_times times;
     bool has_joins;            /* samples of several sources share their number */
     bool joins_at_once;        /* it may give up on a row whose partner comes a little later */
-    bool topic_may_grow;       /* by a partition */
+    bool topic_may_grow;       /* by a partition, as the user says */
+    bool topic_is_fixed;       /* the user says the opposite */
     bool has_event_time;       /* it is a whole Flink job that makes watermarks */
     bool has_selection;        /* a result names only some messages, as an alert does */
     nanos state_ttl;           /* the shortest of such a job; 0: its state does not expire */

@@ -218,10 +218,14 @@ static void add_company(const struct lister *lister)
     }
 }
 
-/* Clients look for new partitions every five minutes by default. */
+/* Any topic can get another partition, unless the user rules that out. Clients look for one only every five
+ * minutes by default, so a shortened check waits for that only on request. */
 static void add_growth(const struct lister *lister, const struct worker_terms *terms)
 {
-    if (terms->input.topic_may_grow && !terms->is_in_real_time) {
+    const struct options *options = lister->generator->session->options;
+    const bool is_whole = stages_include_all(options) && !options->given[OPTION_QUICK];
+    const bool grows = terms->input.topic_may_grow || (is_whole && !terms->input.topic_is_fixed);
+    if (grows && terms->source == FEED_TOPIC && !terms->is_in_real_time) {
         add(lister,
             (struct small_job){
                 "with a partition that is added",

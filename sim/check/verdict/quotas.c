@@ -3,15 +3,19 @@
 #include "models/bigquery/bigquery.h"
 #include "models/bigquery/usage.h"
 #include "models/wire/served.h"
+#include "reports/findings.h"
 #include "reports/matrix.h"
 #include "scenarios/read/contracts/descriptor.h"
 #include "scenarios/read/contracts/type.h"
 #include "sim/check/generator/pace.h"
+#include "sim/check/plan/plan.h"
 #include "sim/check/windows/words.h"
+#include "sim/sweep/accepted.h"
 
 #include <inttypes.h>
 #include <string.h>
 
+#define FINDING          "stall/quota"
 #define INTERVAL         "engine.checkpoint.interval"
 #define INTERVAL_DEFAULT MINUTES(1) /* longer than a job takes */
 #define INTERVAL_MAX     HOURS(1)   /* which keeps a run within a day */
@@ -196,16 +200,38 @@ enum status quotas_project(struct stages *stages, struct quota_projection *proje
     return status;
 }
 
+void quotas_judge(struct text_pool *texts,
+                  struct quota_projection projection,
+                  struct report_run *run)
+{
+    static const char *const oracles[] = {REPORT_ORACLE_PLAN};
+    if (!projection.runs_out) {
+        return;
+    }
+    plan_add_finding(texts,
+                     run,
+                     &(struct report_violation){
+                         .is_of_plan = true,
+                         .oracles = oracles,
+                         .oracle_count = 1,
+                         .subject = "job",
+                         .tape = "",
+                         .decisive = "",
+                         .command = "",
+                         .run_or_null = "a steady run without faults",
+                         .message = projection.text_or_null,
+                         .cause_or_null = FINDING,
+                         .severity = SEVERITY_STALL,
+                         .summary = {.title = "the sink uses up a quota of BigQuery",
+                                     .remedy = "lengthen the interval, or use fewer subtasks"},
+                         .accept_or_null = FINDING "  " ACCEPTED_NO_REASON});
+}
+
 void quotas_report(struct text_pool *texts,
                    struct quota_projection projection,
                    struct report_scope *scope)
 {
-    if (projection.runs_out) {
-        const char **limits = text_memory(texts, scope->limit_count + 1, sizeof *limits);
-        memcpy(limits, scope->limits, scope->limit_count * sizeof *limits);
-        limits[scope->limit_count++] = projection.text_or_null;
-        scope->limits = limits;
-    } else if (projection.text_or_null != NULL) {
+    if (!projection.runs_out && projection.text_or_null != NULL) {
         struct report_count *notes = text_memory(texts, scope->note_count + 1, sizeof *notes);
         memcpy(notes, scope->notes, scope->note_count * sizeof *notes);
         notes[scope->note_count++] = (struct report_count){.name = projection.text_or_null};

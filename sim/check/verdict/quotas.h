@@ -17,9 +17,14 @@ struct quota_projection {
 /* The runs do not count towards the verdict. */
 MUST_USE enum status quotas_project(struct stages *stages, struct quota_projection *projection);
 
-/* Add it as a caution if the quota runs out, and otherwise as a note. */
+/* Say how much of a quota that suffices is used. */
 void quotas_report(struct text_pool *texts,
                    struct quota_projection projection,
                    struct report_scope *scope);
+
+/* A quota that runs out at the user's own interval is a finding, which has no run. */
+void quotas_judge(struct text_pool *texts,
+                  struct quota_projection projection,
+                  struct report_run *run);
 
 #endif

@@ -237,6 +237,7 @@ void check_result_assemble(struct check *check,
     findings_finish(check, result->summary, run);
     windows_narrow_acceptance(check, evidence->windows_or_null, result->summary, run);
     source_bound_report(evidence->windows_or_null, run);
+    quotas_judge(&generator->session->texts, evidence->quotas, run);
     plan_report(generator, run);
     if (baseline_or_null != NULL) {
         baseline_compare(baseline_or_null, NULL, run);

@@ -61,10 +61,6 @@ const char *window_job_obstacle(const struct generator *generator)
 {
     const struct job_config *config = &generator->simplest->config.job;
     const struct hosted_type *type = hosted_type_of(config->sink);
-    if (engine_of(generator)->has_dear_windows &&
-        !generator->session->options->given[OPTION_SURVIVE]) {
-        return "that of a whole job is measured only by check --survive";
-    }
     if (engine_of(generator)->keeps_state &&
         worker_terms_of(config->sink)->input.checkpoint_interval == 0) {
         return "the job takes no checkpoints";

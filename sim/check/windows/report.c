@@ -97,6 +97,9 @@ fault_line(struct text_pool *texts, const struct window_job *job, const struct w
         return "if the sink stops on purpose, declare the age at which it does: "
                "--recovery-window "
                "DURATION, or the recovery window of its contract";
+    case WINDOW_FAULT_OWN_EXPIRY:
+        return "this is a finding, because the program itself lets that state expire; --survive "
+               "declares that delays are shorter";
     case WINDOW_FAULT_TOO_SHORT:
         return text_format(texts,
                            "this is less than the %s of --survive",

@@ -6,6 +6,7 @@
 #include "sim/check/windows/source_bound.h"
 #include "sim/check/windows/words.h"
 
+#include <ctype.h>
 #include <string.h>
 
 enum status windows_stage_open(struct stages *stages, struct windows **windows)
@@ -63,6 +64,10 @@ remedy_of(struct text_pool *texts, const struct window_job *job, const struct wi
     if (limit->fault == WINDOW_FAULT_UNDECLARED) {
         return "if this stop is intended, declare the sink's recovery window; see below";
     }
+    if (limit->fault == WINDOW_FAULT_OWN_EXPIRY) {
+        return "keep what a later result needs in state that does not expire, or lengthen its "
+               "time to live and declare your longest delay with --survive";
+    }
     if (limit->cause == TIME_LIMIT_NONE) {
         return NULL;
     }
@@ -97,12 +102,76 @@ advise(struct text_pool *texts, const struct windows *windows, struct report_vio
     }
 }
 
+/* Beyond that, the source has dropped the rows anyway. */
+static nanos horizon_of(const struct window *window)
+{
+    return window->source.id_or_null != NULL ? window->source.length : WINDOW_SOURCE_KEEPS;
+}
+
+static const char *question_id_of(struct text_pool *texts, enum time_limit cause)
+{
+    static const char *const names[TIME_LIMIT_COUNT] = {
+        [TIME_LIMIT_NONE] = "EXPIRY",
+#define TIME_LIMIT(id, name, setting, flag) [TIME_LIMIT_##id] = #id,
+#include "sim/core/time_limits.def"
+#undef TIME_LIMIT
+    };
+    char *id = text_format(texts, "window/%s", names[cause]);
+    for (char *at = id; *at != '\0'; at++) {
+        *at = (char)(*at == '_' ? '-' : tolower((unsigned char)*at));
+    }
+    return id;
+}
+
+/* No program can prevent what a service forgets, and only its user knows how long it may be delayed. */
+static void ask_about_limit(const struct windows *windows,
+                            const struct window *window,
+                            const struct window_limit *limit)
+{
+    struct generator *generator = windows->job.generator;
+    struct text_pool *texts = &generator->session->texts;
+    const nanos expiry = limit->cause == TIME_LIMIT_NONE
+                             ? limit->trial.delay.length
+                             : windows->job.limits.lengths[limit->cause];
+    if (limit->fault != WINDOW_FAULT_NONE || limit->outcome <= WINDOW_STOPS ||
+        expiry >= horizon_of(window)) {
+        return;
+    }
+    questions_add(
+        texts,
+        &generator->questions,
+        (struct report_question){
+            .id = question_id_of(texts, limit->cause),
+            .text = text_format(texts,
+                                "After %s of %s, %s. Is every delay shorter than that?",
+                                window_duration_text(texts, limit->before),
+                                window_kind_text(window->kind, windows->job.has_checkpoints),
+                                window_outcome_sentence(limit->outcome)),
+            .remedy = "give your longest delay with --survive DURATION"});
+}
+
+/* A built-in sink is nobody's deployment, and its claims state its windows. */
+static void ask_about_limits(const struct windows *windows)
+{
+    const struct session *session = windows->job.generator->session;
+    if (session->options->given[OPTION_SURVIVE] || session_sink(session) == NULL) {
+        return;
+    }
+    for (uint32_t i = 0; i < WINDOW_COUNT; i++) {
+        for (uint32_t k = 0; k < windows->items[i].limit_count; k++) {
+            ask_about_limit(windows, &windows->items[i], &windows->items[i].limits[k]);
+        }
+    }
+}
+
 void windows_conclude(struct windows *windows, struct report_run *run, struct report_scope *scope)
 {
     struct session *session = windows->job.generator->session;
-    if (run->verdict == REPORT_FAILS && !depends_on_time(windows)) {
+    if ((run->verdict == REPORT_FAILS && !depends_on_time(windows)) ||
+        windows_know_no_expiry(windows)) {
         return;
     }
+    ask_about_limits(windows);
     struct report_violation *advised =
         text_memory(&session->texts, run->violation_count + 1, sizeof *advised);
     for (size_t i = 0; i < run->violation_count; i++) {

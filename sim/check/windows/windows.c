@@ -1,5 +1,6 @@
 #include "sim/check/windows/windows.h"
 
+#include "scenarios/read/contracts/descriptor.h"
 #include "sim/check/windows/margins.h"
 #include "sim/check/windows/source_bound.h"
 
@@ -40,6 +41,7 @@ struct window_search {
     struct curve_hints hints;
     nanos required;
     bool is_thorough;
+    bool is_frugal; /* each run is dear, so it looks only where something is known to expire */
 };
 
 /* --- probes ------------------------------------------------------------------------------------ */
@@ -66,6 +68,21 @@ probe_within_range(const struct window_search *search, struct curve *curve, nano
     }
 }
 
+/* Only the shortest of the program's own expiries is known. The last probe outlasts any other that matters. */
+static void probe_expiries(const struct window_search *search, struct curve *curve)
+{
+    probe_within_range(search, curve, search->required);
+    for (uint32_t limit = 1; time_limit_is_expiry(limit); limit++) {
+        const nanos length = curve->job->limits.lengths[limit];
+        if (length < WINDOW_SOURCE_KEEPS) {
+            probe_within_range(search, curve, curve_just_above(length));
+        }
+        if (length > 0 && time_limit_is_own(limit)) {
+            probe_within_range(search, curve, curve_just_below(WINDOW_SOURCE_KEEPS));
+        }
+    }
+}
+
 static void probe(const struct window_search *search, struct window *window)
 {
     struct curve *curve = &window->curve;
@@ -73,6 +90,10 @@ static void probe(const struct window_search *search, struct window *window)
     curve->count = 0;
     window->applies = curve_probe(curve, SHORTEST) != WINDOW_NOT_REACHED;
     if (curve_outcome(curve, 0) != WINDOW_SAFE) {
+        return;
+    }
+    if (search->is_frugal) {
+        probe_expiries(search, curve);
         return;
     }
     const bool is_dear = curve_probe(curve, search->windows->longest) == WINDOW_UNKNOWN;
@@ -194,7 +215,7 @@ rests_on(const struct window_job *job, const struct window_run *run, enum time_l
 {
     return time_limit_is_expiry(limit) && run->limits.lengths[limit] != 0 &&
            (job->generator->settings.sink->guarantee > SINK_AT_LEAST_ONCE ||
-            run->limits.lengths[limit] == run->limits.staged_rows);
+            time_limit_is_own(limit) || run->limits.lengths[limit] == run->limits.staged_rows);
 }
 
 /* The shortest expiry from `least` on that has passed in a run. */
@@ -210,6 +231,17 @@ expiry_of(const struct window_job *job, const struct window_run *run, nanos leas
         }
     }
     return found;
+}
+
+/* Only the shortest of each kind is known, so a longer one may be what has done the harm. */
+static bool has_own_expiry_passed(const struct window_run *run, nanos age)
+{
+    bool has = false;
+    for (uint32_t limit = 1; limit < TIME_LIMIT_COUNT; limit++) {
+        const nanos length = run->limits.lengths[limit];
+        has |= time_limit_is_own(limit) && length != 0 && length <= age;
+    }
+    return has;
 }
 
 static struct window_limit limit_at(const struct window_search *search,
@@ -239,6 +271,9 @@ static struct window_limit limit_at(const struct window_search *search,
                                                                            : WINDOW_FAULT_NONE;
     } else if (run->has_violation && job->generator->simplest->config.facts.declared_window != 0) {
         limit.fault = WINDOW_FAULT_DECLARED;
+    } else if (run->has_violation && search->required == 0 && has_own_expiry_passed(run, age) &&
+               (limit.cause == TIME_LIMIT_NONE || time_limit_is_own(limit.cause))) {
+        limit.fault = WINDOW_FAULT_OWN_EXPIRY;
     } else if (run->has_violation && expiry_of(job, run, 0, age) == TIME_LIMIT_NONE) {
         const struct window *downtime = &search->windows->items[0];
         const bool comes_with_age =
@@ -298,8 +333,12 @@ static void try_margins(const struct window_search *search, struct window *windo
 {
     const struct window_job *job = window->curve.job;
     const struct window_run any = {.limits = job->limits};
+    if (search->is_frugal) {
+        return;
+    }
     for (uint32_t limit = 1; limit < TIME_LIMIT_COUNT; limit++) {
-        if (rests_on(job, &any, limit)) {
+        /* A store applies the program's own expiry by its own clock. */
+        if (rests_on(job, &any, limit) && limit != TIME_LIMIT_REDIS_KEY) {
             add_breach(
                 search, window, margins_at_expiry(&window->curve, any.limits.lengths[limit]));
         }
@@ -315,9 +354,12 @@ struct windows *windows_begin(struct stages *stages, bool is_thorough)
     struct window_search *search =
         text_memory(&stages->generator->session->texts, 1, sizeof *search);
     windows->search = search;
-    *search = (struct window_search){.windows = windows,
-                                     .required = stages->generator->session->options->survive,
-                                     .is_thorough = is_thorough};
+    *search = (struct window_search){
+        .windows = windows,
+        .required = stages->generator->session->options->survive,
+        .is_thorough = is_thorough,
+        .is_frugal = !is_thorough &&
+                     engine_descriptor_of(stages->generator->settings.sink)->has_dear_windows};
     window_job_init(&windows->job, stages);
     const nanos past_declared =
         curve_just_above(windows->job.limits.lengths[TIME_LIMIT_RECOVERY_WINDOW]);
@@ -359,6 +401,12 @@ struct windows *windows_measure(struct stages *stages, bool is_thorough)
         (void)windows_measure_next(windows);
     }
     return windows;
+}
+
+bool windows_know_no_expiry(const struct windows *windows)
+{
+    return windows->search->is_frugal && windows->search->required == 0 &&
+           windows->items[0].curve.count <= 1;
 }
 
 bool windows_fall_short_of(const struct windows *windows, nanos delay)

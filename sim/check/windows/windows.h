@@ -5,7 +5,8 @@
 #include "sim/check/windows/curve.h"
 #include "sim/worker/source_limits.h"
 
-#define WINDOW_COUNT 5u
+#define WINDOW_COUNT        5u
+#define WINDOW_SOURCE_KEEPS DAYS(7) /* an unread row, by default, in Kafka and in Pub/Sub */
 
 /* Why a limit fails the check. */
 enum window_fault {
@@ -14,6 +15,7 @@ enum window_fault {
     WINDOW_FAULT_DECLARED,    /* it breaks the declared window */
     WINDOW_FAULT_UNEXPLAINED, /* nothing at the service has expired yet */
     WINDOW_FAULT_UNDECLARED,  /* likewise, but it is a stop that comes with age alone */
+    WINDOW_FAULT_OWN_EXPIRY,  /* the program lets state expire that it still needs */
     WINDOW_FAULT_TOO_SHORT,   /* for --survive */
 };
 
@@ -52,6 +54,9 @@ struct windows *windows_measure(struct stages *stages, bool is_thorough);
 /* The same, one window at a time. */
 struct windows *windows_begin(struct stages *stages, bool is_thorough);
 const struct window *windows_measure_next(struct windows *windows);
+
+/* Whether the search has had nothing to try, since it looks only at known expiries. */
+bool windows_know_no_expiry(const struct windows *windows);
 
 /* Whether a window without a shorter limit was not measured up to this delay. */
 bool windows_fall_short_of(const struct windows *windows, nanos delay);

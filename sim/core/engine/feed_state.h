@@ -83,6 +83,7 @@ struct flink_job_state {
 
     nanos progress_at;
     uint32_t failures_at_progress; /* with the starts of its process */
+    uint32_t rejections_at_progress;
     enum flink_job_drain drain;
     nanos drained_at;
     uint32_t effects_at_drain;

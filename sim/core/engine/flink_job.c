@@ -337,6 +337,15 @@ static struct standing standing_of(const struct feed *feed)
     return standing;
 }
 
+/* A rejected row may wait in the job's state, long after the source has passed it. It blocks the job as it
+ * would at the source. */
+static enum feed_ending ending_of_stop(const struct feed *feed, struct standing standing)
+{
+    const bool is_rejected_again =
+        feed->job->world->outputs_seen.rejections > feed->flink.rejections_at_progress;
+    return standing.has_bad || is_rejected_again ? FEED_BLOCKED : FEED_STUCK;
+}
+
 static enum feed_ending settle(struct feed *feed, struct standing standing)
 {
     struct flink_job_sightings *seen = &feed->seen.job;
@@ -394,7 +403,7 @@ struct flink_job_verdict flink_job_judge_quiet(struct feed *feed, nanos patience
     const nanos now = now_of(feed);
     if (flink->is_down) {
         feed->seen.quiet_since = feed->progress.at;
-        return (struct flink_job_verdict){.ending = standing.has_bad ? FEED_BLOCKED : FEED_STUCK};
+        return (struct flink_job_verdict){.ending = ending_of_stop(feed, standing)};
     }
     if (flink->drain == DRAIN_DONE) {
         return (struct flink_job_verdict){.ending = settle(feed, standing)};
@@ -402,6 +411,7 @@ struct flink_job_verdict flink_job_judge_quiet(struct feed *feed, nanos patience
     if (flink->progress_at != feed->progress.at) {
         flink->progress_at = feed->progress.at;
         flink->failures_at_progress = flink->failures + feed->progress.starts;
+        flink->rejections_at_progress = feed->job->world->outputs_seen.rejections;
     }
     const nanos since =
         later(later(feed->progress.at, feed->job->world->fault->last_at),
@@ -413,7 +423,7 @@ struct flink_job_verdict flink_job_judge_quiet(struct feed *feed, nanos patience
         now >= feed->job->world->fault->last_at;
     if (loops || now >= stuck_at || (feed->source.kind == FEED_NONE && now >= quiet_at)) {
         feed->seen.quiet_since = feed->progress.at;
-        return (struct flink_job_verdict){.ending = standing.has_bad ? FEED_BLOCKED : FEED_STUCK};
+        return (struct flink_job_verdict){.ending = ending_of_stop(feed, standing)};
     }
     const bool is_healthy =
         flink->is_running && (flink->interval == 0 || flink->saved_since >= since);

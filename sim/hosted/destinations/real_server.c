@@ -7,6 +7,7 @@
 #include "sim/hosted/destinations/user_server.h"
 #include "sim/os/complain.h"
 #include "sim/os/words.h"
+#include "sim/servers/clock.h"
 #include "sim/servers/relay.h"
 
 #include <stdlib.h>
@@ -97,6 +98,9 @@ enum status real_server_attach(struct hosted *hosted, const struct options *opti
                                  .destinations = type->declared.destinations,
                                  .is_changelog = type->declared.changelog != CHANGELOG_NONE};
     const bool is_private = options->server == NULL || strcmp(options->server, "private") == 0;
+    if (is_private) {
+        server_clock_find(&real->server);
+    }
     server_pool_open(&real->server, is_private ? NULL : options->server);
     try_schema(&real->server, type);
     return !real_server_has_failed(hosted) ? STATUS_OK

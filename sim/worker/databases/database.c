@@ -2,11 +2,8 @@
 
 #include "scenarios/read/workers/markers.h"
 #include "sim/core/outputs.h"
-#include "sim/guest/server_clock/shared_clock.h"
-#include "sim/os/files.h"
 #include "sim/os/offline.h"
 #include "sim/os/port_map.h"
-#include "sim/process/child/launch.h"
 #include "sim/servers/clock.h"
 #include "sinks/base/digest.h"
 
@@ -18,13 +15,7 @@ static void open_server(struct database *database)
 {
     struct server_pool *server = &database->server;
     server->kind = database->kind;
-    const char *shim = server->kind->takes_clock ? launch_shim(&server->texts) : NULL;
-    const char *library = shim == NULL ? NULL
-                                       : text_format(&server->texts,
-                                                     "%.*s/" SHARED_CLOCK_LIBRARY,
-                                                     (int)(strrchr(shim, '/') - shim),
-                                                     shim);
-    server->clock_library_or_null = library != NULL && file_exists(library) ? library : NULL;
+    server_clock_find(server);
     /* A port needs a network of its own, because this process moves between those of the instances. */
     const bool needs_network = server->kind->socket_or_null == NULL && !port_map_is_used();
     const int current = needs_network ? offline_open_network() : -1;

@@ -137,17 +137,40 @@ const char *database_needs_hint(struct bytes unserved)
     return words_skip(&unserved, GAP_OF_MODEL) ? " (--server private uses a real PostgreSQL)" : "";
 }
 
+/* What the program reads back is its own business, and the recovery windows show whether its results survive
+ * the loss. What it only writes is for others, and no run shows whether they can do without. */
+static void announce_expiring(const struct learning *learning, const struct expiring_keys *keys)
+{
+    struct text_pool *texts = learning->texts;
+    struct databases *databases = learning->worker->resources.databases;
+    databases->longest_ttl = time_limit_shorter(databases->longest_ttl, keys->longest_ttl);
+    const char *cached = NULL;
+    const char *unread = NULL;
+    for (const struct expiring_kind *kind = keys->kinds; kind != NULL; kind = kind->next) {
+        const char **list = kind->is_read ? &cached : &unread;
+        *list = *list == NULL ? text_format(texts, "%s*", kind->prefix)
+                              : text_format(texts, "%s, %s*", *list, kind->prefix);
+    }
+    if (cached != NULL) {
+        lines_say("cache",
+                  text_format(texts, "%s in Redis; a whole check lets them expire", cached));
+    }
+    if (unread != NULL && !names_list_resource(learning->flags->ignore, EXPIRING)) {
+        lines_ask(learning,
+                  (struct report_question){
+                      .id = "expires/redis",
+                      .text = text_format(texts,
+                                          "The worker writes keys that expire (%s) to Redis, and "
+                                          "never reads them. May they be lost?",
+                                          unread),
+                      .remedy = "if not, check the worker without their expiry"});
+    }
+}
+
 static void announce_limits(const struct learning *learning, const struct database *database)
 {
     const struct server_kind *kind = database->kind;
-    if (database->server.has_skipped_rows &&
-        !names_list_resource(learning->flags->ignore, EXPIRING)) {
-        lines_say("not judged", "the keys in Redis that expire");
-        lines_ask(learning,
-                  (struct report_question){.id = "expires/redis",
-                                           .text = "May the keys in Redis that expire be lost?",
-                                           .remedy = "give --ignore " EXPIRING " if so"});
-    }
+    announce_expiring(learning, &database->server.expiring);
     if (kind->takes_clock && !server_clock_is_used(&database->server)) {
         lines_limit(learning,
                     "clock",

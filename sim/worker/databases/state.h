@@ -15,6 +15,7 @@ struct databases {
     const struct model_env *env; /* the relay's */
     nanos shift;                 /* of the wall clock */
     uint64_t request_count;
+    nanos longest_ttl; /* of the keys in Redis, as the trial run saw it */
 };
 
 #endif

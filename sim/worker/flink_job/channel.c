@@ -55,7 +55,8 @@ bool flink_channel_open(struct flink_channel *channel, const char *folder, const
         .orders = has_fifo ? open(orders, O_RDWR | O_NONBLOCK | O_CLOEXEC) : -1,
     };
     text_pool_fini(&texts);
-    return channel->reports >= 0 && send_line(channel, scales[flink_job_scale(feed) + 1]);
+    return channel->reports >= 0 && send_line(channel, scales[flink_job_scale(feed) + 1]) &&
+           send_line(channel, flink_job_has_gone_back(feed) ? "older\n" : "latest\n");
 }
 
 void flink_channel_read(struct flink_channel *channel)

@@ -96,20 +96,18 @@ void job_inputs_announce(const struct learning *learning)
                   "its last rows wait for timers, so each run ends by setting its clock forward");
     }
     if (operators->shortest_ttl > 0) {
-        lines_limit(learning,
-                    "state",
-                    text_format(texts,
-                                "some of it expires after %s, also while the job is down",
-                                duration_text(texts, operators->shortest_ttl)));
+        lines_say("state",
+                  text_format(texts,
+                              "some of it expires after %s, also while the job is down",
+                              duration_text(texts, operators->shortest_ttl)));
     }
     if (worker->surroundings.setup.kafka.is_transactional &&
         operators->uncommitted_or_null != NULL) {
-        lines_limit(learning,
-                    "isolation",
-                    text_format(texts,
-                                "%s also reads the rows of aborted transactions; set "
-                                "isolation.level to read_committed",
-                                operators->uncommitted_or_null));
+        lines_say("isolation",
+                  text_format(texts,
+                              "%s also reads the rows of aborted transactions; set "
+                              "isolation.level to read_committed",
+                              operators->uncommitted_or_null));
     }
 }
 

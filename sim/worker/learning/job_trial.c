@@ -142,6 +142,17 @@ const char *job_trial_refusal(const struct learning *learning)
     return learning->worker->graph.refusal_or_null;
 }
 
+/* Flink derives a missing uid from the graph, and only the user knows whether that will ever change. */
+static void ask_about_uids(const struct learning *learning, const char *fact)
+{
+    lines_ask(learning,
+              (struct report_question){
+                  .id = "uid/job",
+                  .text = text_format(
+                      learning->texts, "There is %s. May a later version start without it?", fact),
+                  .remedy = "if not, give each of these operators a uid"});
+}
+
 void job_trial_announce(const struct learning *learning)
 {
     if (learning->guarantees.is_inferred) {
@@ -149,7 +160,9 @@ void job_trial_announce(const struct learning *learning)
     }
     for (const struct flink_graph_line *line = learning->worker->graph.lines; line != NULL;
          line = line->next) {
-        if (line->is_caution) {
+        if (line->is_caution && strcmp(line->label, "uid") == 0) {
+            ask_about_uids(learning, line->text);
+        } else if (line->is_caution) {
             lines_keep_limit(learning, line->label, line->text);
         }
     }

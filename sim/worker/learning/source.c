@@ -84,6 +84,7 @@ const char *source_declare(struct learning *learning)
                              .job.is_whole_job = learning->flags->job_or_null != NULL,
                              .has_probe = learning->flags->auto_restart};
     terms->input.topic_may_grow = learning->worker->surroundings.setup.kafka.may_grow;
+    terms->input.topic_is_fixed = learning->worker->surroundings.setup.kafka.is_fixed;
     control_streams_declare(learning);
     if (!source_list(learning)) {
         return text_format(learning->texts,

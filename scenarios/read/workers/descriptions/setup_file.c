@@ -666,6 +666,7 @@ static void read_kafka(struct setup_reader *reader, const struct document_node *
         document_flag(reader->file, node, &reader->setup.kafka.is_transactional);
     } else if (strcmp(node->key, "adds_partitions") == 0) {
         document_flag(reader->file, node, &reader->setup.kafka.may_grow);
+        reader->setup.kafka.is_fixed = !reader->setup.kafka.may_grow;
     } else if (strcmp(node->key, "topics") == 0) {
         read_topics(reader, node);
     } else {

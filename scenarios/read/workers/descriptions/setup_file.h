@@ -88,7 +88,8 @@ struct setup_file {
         nanos retention; /* this and the next: 0 if it is not given, TIME_NEVER for no limit */
         nanos offsets_retention;
         bool is_transactional;
-        bool may_grow; /* by a partition */
+        bool may_grow; /* by a partition, as the file says */
+        bool is_fixed; /* it says the opposite */
         bool is_given;
     } kafka; /* the topics that the worker reads */
 };

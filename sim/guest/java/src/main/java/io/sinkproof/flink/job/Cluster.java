@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.flink.api.common.JobID;
+import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.core.execution.JobClient;
 import org.apache.flink.core.execution.SavepointFormatType;
@@ -73,6 +74,7 @@ final class Cluster {
     Configuration settings = Configuration.fromMap(SETTINGS);
     // Each attempt has an empty folder, but Flink reads the default only once.
     settings.setString("io.tmp.dirs", System.getProperty("java.io.tmpdir"));
+    settings.set(CheckpointingOptions.MAX_RETAINED_CHECKPOINTS, 2);
     // Only timeouts use Pekko's timer, and each of its ticks would have to be simulated.
     System.setProperty("pekko.scheduler.tick-duration", "1s");
     System.setProperty("akka.scheduler.tick-duration", "1s");
@@ -107,10 +109,14 @@ final class Cluster {
 
   /**
    * Returns the graph to submit, which starts from the job's latest checkpoint. A job keeps its id
-   * across crashes, as it does with high availability. To rescale it, its user submits a new one.
+   * across crashes, as it does with high availability. To rescale it, or to go back to an older
+   * checkpoint, its user submits a new one.
    */
-  JobGraph prepare(StreamGraph graph, ClassLoader ofMain, boolean isRescaled) {
-    JobID id = new JobID(jobs.size() + 1, isRescaled ? 1 : 0);
+  JobGraph prepare(StreamGraph graph, ClassLoader ofMain, boolean isRescaled, boolean hasGoneBack) {
+    JobID id = new JobID(jobs.size() + 1, (isRescaled ? 1 : 0) + (hasGoneBack ? 2 : 0));
+    if (hasGoneBack) {
+      volume.goBackOnce(id);
+    }
     if (Members.has(graph, "getStateBackend")
         && Members.call(graph, "getStateBackend") instanceof CheckpointStorage) {
       graph.setStateBackend(new HashMapStateBackend()); // A legacy backend has its own folder.

@@ -187,12 +187,12 @@ final class Graph {
       }
       List<Node> nameless = nodes.stream().filter(this::hasStateWithoutUid).toList();
       if (!nameless.isEmpty()) {
-        add("uid", Cautions.noUid(names(nameless), isSql), true);
+        add(isSql ? "plan" : "uid", Cautions.noUid(names(nameless), isSql), true);
       }
     }
     for (Node source : sources) {
       if (resetOf(source).equals("LATEST")) {
-        add("start", Cautions.startsAtLatest(source.name(), "its starting offsets"), true);
+        add("start", Cautions.startsAtLatest(source.name(), "its starting offsets"), false);
       } else if (resetOf(source).equals("NONE")) {
         add("start", Cautions.needsGroupOffsets(source.name()), true);
       }

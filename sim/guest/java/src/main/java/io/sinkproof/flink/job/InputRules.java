@@ -31,12 +31,7 @@ final class InputRules {
       report.putIfAbsent("uncommitted", name);
     }
     if (kafka.ignoresNewPartitions()) {
-      graph.add(
-          "partitions",
-          name
-              + " does not look for new partitions, so their rows are not read while it runs"
-              + " (adds_partitions in --setup tests that)",
-          true);
+      graph.add("partitions", name + " does not look for new partitions", false);
     }
   }
 

@@ -53,11 +53,13 @@ public final class Launcher {
   private final Map<String, String> given = new LinkedHashMap<>();
   private final Set<String> dropped = new HashSet<>();
   private final int scale;
+  private final boolean hasGoneBack;
   private Cluster cluster;
 
   private Launcher() throws IOException {
     channel = new Channel(Path.of(System.getenv("SINKPROOF_JOB")));
     scale = Integer.parseInt(channel.order());
+    hasGoneBack = channel.order().equals("older");
   }
 
   /** Takes the arguments of the user's main. */
@@ -169,7 +171,7 @@ public final class Launcher {
       listener.setDaemon(true);
       listener.start();
     }
-    JobGraph job = cluster.prepare(streams, program.loader(), scale != 0);
+    JobGraph job = cluster.prepare(streams, program.loader(), scale != 0, hasGoneBack);
     Scaling scaling = new Scaling(job, hasDefaultParallelism);
     scaling.describe(graph);
     Map<String, Object> report = graph.describe();

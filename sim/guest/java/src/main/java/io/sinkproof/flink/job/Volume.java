@@ -21,7 +21,22 @@ record Volume(Path folder) {
 
   void keep(JobID job, long checkpoint, String path) {
     try {
+      if (Files.exists(fileOf(job))) {
+        Files.writeString(fileOf(job, "previous"), Files.readString(fileOf(job)));
+      }
       Files.writeString(fileOf(job), checkpoint + " " + path);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Makes the previous checkpoint the latest. Later starts of the job find that done. */
+  void goBackOnce(JobID job) {
+    try {
+      if (!Files.exists(fileOf(job, "gone-back")) && Files.exists(fileOf(job, "previous"))) {
+        Files.writeString(fileOf(job), Files.readString(fileOf(job, "previous")));
+      }
+      Files.writeString(fileOf(job, "gone-back"), "");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -37,8 +52,12 @@ record Volume(Path folder) {
     }
   }
 
-  /** The upper part of the id changes when the job is rescaled. */
   private Path fileOf(JobID job) {
-    return folder.resolve(job.getLowerPart() + ".latest");
+    return fileOf(job, "latest");
+  }
+
+  /** The upper part of the id changes when the job is submitted anew. */
+  private Path fileOf(JobID job, String kind) {
+    return folder.resolve(job.getLowerPart() + "." + kind);
   }
 }

@@ -76,7 +76,7 @@ final class WarmUp {
             Map.of("parallelism.default", "2", "execution.checkpointing.interval", "1s")),
         (graph, hasDefaultParallelism) -> {
           new Graph(graph, isSql).describe();
-          return cluster.submit(cluster.prepare(graph, loader, false), loader);
+          return cluster.submit(cluster.prepare(graph, loader, false, false), loader);
         },
         () -> {});
     StreamExecutionEnvironment env = StreamExecutionEnvironment.getExecutionEnvironment();

@@ -1,0 +1,13 @@
+/* The experiment that restores a checkpoint which is not the latest, as a user does to undo a bad release.
+ *
+ * The job then repeats work that it has committed. No sink can rule out duplicates there, and one that refuses
+ * to go on loses nothing. So the only finding is a row that is missing although the job has finished. */
+#ifndef SIM_CHECK_STAGES_OLDER_STATE_H
+#define SIM_CHECK_STAGES_OLDER_STATE_H
+
+#include "sim/check/stages/stage.h"
+
+/* Only a whole check makes it, and only if that has no finding so far. */
+MUST_USE enum status older_state_run(struct stages *stages);
+
+#endif
