@@ -212,9 +212,12 @@ static void take_input(void *context, const struct input *input)
 {
     struct instance *instance = context;
     const struct asker asker = asker_of(instance, &hosted_of(instance)->scratch);
+    if (fixed_calls_take_input(&asker, input)) {
+        return;
+    }
     if (api_calls_take_input(&instance->run.api_calls, input)) {
         call_log_take_input(&instance->run.call_log, input);
-    } else if (!fixed_calls_take_input(&asker, input)) {
+    } else {
         pass_input(instance, input);
     }
 }

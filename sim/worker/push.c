@@ -1,5 +1,6 @@
 #include "sim/worker/push.h"
 
+#include "models/wire/mail.h"
 #include "sim/os/offline.h"
 #include "sim/os/port_map.h"
 #include "sim/worker/instance.h"
@@ -134,7 +135,11 @@ void push_begin_run(struct push *push, struct world *world)
 /* sinkproof listens in the worker's network too, and earlier. */
 static bool is_served(const struct setup_file *setup, uint16_t port)
 {
+    static const uint16_t mail_ports[] = {MAIL_PORTS};
     bool is = setup_file_has_port(setup, port);
+    for (size_t i = 0; i < ARRAY_COUNT(mail_ports); i++) {
+        is |= mail_ports[i] == port;
+    }
     for (size_t i = 0; i < SETUP_DATABASE_COUNT; i++) {
         is |= setup->databases[i].is_real && setup->databases[i].port == port;
     }

@@ -238,11 +238,13 @@ void http1_expect(struct dialogue *dialogue, struct bytes request)
     dialogue->is_skipping = words_equal(http1_word(request, 0), "HEAD");
 }
 
-static void see_status(struct exchange *exchange, uint64_t status, struct bytes why)
+static void see_status(struct exchange *exchange, uint64_t status, struct bytes head)
 {
+    const struct bytes why = http1_header(head, HTTP_WHY_HEADER);
     char name[sizeof("HTTP 18446744073709551615")];
     (void)snprintf(name, sizeof(name), "HTTP %u", (unsigned)(status % 1000));
-    if (status < 400) {
+    /* The 404 of a look-up is its answer, and no refused write. */
+    if (status < 400 || http1_header(head, HTTP_READS_HEADER).size > 0) {
         (void)snprintf(exchange->result, sizeof(exchange->result), "%s", name);
         return;
     }
@@ -274,7 +276,7 @@ enum frame http1_frame_response(struct dialogue *dialogue, struct bytes input)
             framer->phase = PHASE_HEAD;
             continue;
         }
-        see_status(&dialogue->exchange, status, http1_header(head, HTTP_WHY_HEADER));
+        see_status(&dialogue->exchange, status, head);
         if (dialogue->is_skipping || status == 204 || status == 304) {
             framer->phase = PHASE_DONE;
         }

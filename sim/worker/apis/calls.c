@@ -202,16 +202,22 @@ static bool needs_no_entry(struct text_pool *texts, const char *method)
            api_request_role(texts, &request) != API_READS;
 }
 
+const struct setup_entry *api_calls_find_entry(const struct setup_file *setup, const char *method)
+{
+    const struct setup_entry *entry = setup->first;
+    while (entry != NULL &&
+           (entry->kind != SETUP_GRPC || strcmp(entry->response.url.target, method) != 0)) {
+        entry = entry->next;
+    }
+    return entry;
+}
+
 static bool open_grpc(struct api_calls *calls, const struct input *input)
 {
     struct text_pool texts = {0};
     struct bytes rest = input->data;
     const char *method = text_copy(&texts, words_split(&rest, '\n'));
-    const struct setup_entry *entry = calls->setup->first;
-    while (entry != NULL &&
-           (entry->kind != SETUP_GRPC || strcmp(entry->response.url.target, method) != 0)) {
-        entry = entry->next;
-    }
+    const struct setup_entry *entry = api_calls_find_entry(calls->setup, method);
     const bool is_api =
         input->peer_or_null != NULL && (entry != NULL || needs_no_entry(&texts, method));
     if (is_api) {

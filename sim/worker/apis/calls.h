@@ -22,7 +22,10 @@ void api_calls_start_http(struct api_calls *calls,
                           struct peer *peer,
                           const struct api_request *request);
 
-/* See each input of the transport first. False if it must go on to the models. */
+/* The entry of --setup for a gRPC method, or NULL. */
+const struct setup_entry *api_calls_find_entry(const struct setup_file *setup, const char *method);
+
+/* See an input of the transport. False if it must go on to the models. */
 bool api_calls_take_input(struct api_calls *calls, const struct input *input);
 
 /* Close the connections of the calls that have had their response. */

@@ -209,6 +209,15 @@ respond_to_read(struct api_server *server, struct text_pool *texts, const struct
     return respond_error(texts, 501, "not_declared", "--setup has no response for it");
 }
 
+static struct bytes marked_as_read(struct text_pool *texts, struct bytes response)
+{
+    struct buffer marked = {0};
+    buffer_append(&marked, words_split(&response, '\n'));
+    buffer_append(&marked, BYTES_LITERAL("\n" HTTP_READS_HEADER ": true\r\n"));
+    buffer_append(&marked, response);
+    return frame_keep(texts, &marked);
+}
+
 /* --- writes ------------------------------------------------------------------------------------ */
 
 static const struct stored_call *
@@ -336,7 +345,7 @@ static struct bytes handle(struct server_pool *pool, struct text_pool *texts, st
                                       words_printable(texts, call.name)));
     }
     if (!api_role_writes(call.role)) {
-        return respond_to_read(server, texts, &call);
+        return marked_as_read(texts, respond_to_read(server, texts, &call));
     }
     if (outputs_may_reject(server->env) &&
         outputs_rejects(

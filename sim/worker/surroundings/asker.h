@@ -37,7 +37,7 @@ enum declared_fate {
 #define DECLARED_DELAY                                                                             \
     SECONDS(75) /* it outlasts the usual timeouts of clients and of Flink's async I/O */
 
-/* Draw what becomes of a request to the schema registry, or of a look-up of a job. */
+/* Draw what becomes of a request to the schema registry, or of one that --setup declares. */
 enum declared_fate asker_draw_declared(const struct asker *asker);
 
 /* Take a query or form up to the next parameter of this name, and decode its value; empty if there is none. */

@@ -1,6 +1,7 @@
 #include "sim/worker/surroundings/fixed_calls.h"
 
 #include "sim/os/words.h"
+#include "sim/worker/apis/calls.h"
 #include "sim/worker/surroundings/operations.h"
 #include "sim/worker/surroundings/secrets.h"
 
@@ -8,6 +9,7 @@ struct fixed_call {
     uint64_t id;
     struct peer *peer;
     char method[SETUP_METHOD_SIZE];
+    enum declared_fate fate;
     nanos due; /* 0 unless its response is held */
     struct fixed_reply reply;
     struct http_response response; /* its status is 0 in a call of gRPC */
@@ -39,7 +41,7 @@ static struct fixed_call take_out(struct buffer *calls, uint32_t index)
     return call;
 }
 
-static bool open_call(struct buffer *calls, const struct input *input)
+static bool open_call(const struct asker *asker, struct buffer *calls, const struct input *input)
 {
     struct bytes rest = input->data;
     const struct bytes path = words_split(&rest, '\n');
@@ -48,7 +50,11 @@ static bool open_call(struct buffer *calls, const struct input *input)
         return false;
     }
     memcpy(call.method, path.data, path.size);
-    const bool is_served = operations_serve(call.method) || words_equal(path, SECRETS_METHOD);
+    const bool is_declared = api_calls_find_entry(&asker->surroundings->setup, call.method) != NULL;
+    call.fate = is_declared ? asker_draw_declared(asker) : DECLARED_AT_ONCE;
+    const bool is_served = is_declared
+                               ? call.fate != DECLARED_AT_ONCE
+                               : operations_serve(call.method) || words_equal(path, SECRETS_METHOD);
     if (is_served) {
         *BUFFER_ADD(calls, struct fixed_call) = call;
     }
@@ -59,7 +65,7 @@ bool fixed_calls_take_input(const struct asker *asker, const struct input *input
 {
     struct buffer *calls = asker->fixed_calls;
     if (input->kind == INPUT_OPEN) {
-        return open_call(calls, input);
+        return open_call(asker, calls, input);
     }
     for (uint32_t i = 0; i < BUFFER_COUNT(calls, struct fixed_call); i++) {
         struct fixed_call *open = BUFFER_AT(calls, struct fixed_call, i);
@@ -69,11 +75,17 @@ bool fixed_calls_take_input(const struct asker *asker, const struct input *input
         if (input->kind == INPUT_CANCEL) {
             (void)take_out(calls, i);
         } else if (open->due == 0) {
-            open->reply = operations_serve(open->method)
+            open->reply = open->fate != DECLARED_AT_ONCE
+                              ? (struct fixed_reply){PORT_UNAVAILABLE,
+                                                     BYTES_LITERAL("the service is unavailable")}
+                          : operations_serve(open->method)
                               ? operations_reply(asker, open->method, input->data)
                               : secrets_reply(asker, input->data);
-            const struct fixed_call call = take_out(calls, i);
-            end_call(&call);
+            open->due = open->fate == DECLARED_SLOW ? asker->now + DECLARED_DELAY : 0;
+            if (open->due == 0) {
+                const struct fixed_call call = take_out(calls, i);
+                end_call(&call);
+            }
         }
         return true;
     }

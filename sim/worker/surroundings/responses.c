@@ -97,13 +97,14 @@ of_registry(const struct asker *asker, struct responder_request request, const c
     return fate == DECLARED_SLOW ? fixed_calls_hold(asker, request, response) : response;
 }
 
-/* A job's checklist aims these faults at the moments of its checkpoints. */
+/* These faults come before the relay's. The checklist tries them early, a job's aims them at its
+ * checkpoints, and saved tapes have them. */
 static struct http_response of_declared(const struct asker *asker,
                                         struct responder_request request,
                                         const struct setup_entry *entry,
+                                        enum declared_fate fate,
                                         uint32_t row)
 {
-    const enum declared_fate fate = asker_draw_declared(asker);
     if (fate == DECLARED_UNAVAILABLE) {
         return (struct http_response){
             503, BYTES_LITERAL("Content-Type: text/html\n"), failure_page(asker->texts, 503)};
@@ -189,8 +190,13 @@ struct http_response responses_find(const struct asker *asker,
             surroundings->run.hidden_or_null = at->response.url.host;
         }
         const struct api_request declared = api_request_of(texts, request, at);
-        if (asker->is_job && api_request_role(texts, &declared) == API_READS) {
-            return of_declared(asker, request, at, row);
+        const bool reads = api_request_role(texts, &declared) == API_READS;
+        const enum declared_fate fate = asker_draw_declared(asker);
+        if (fate == DECLARED_SLOW && !reads) { /* it has had no effect, so it must not succeed */
+            return fixed_calls_hold(asker, request, (struct http_response){.status = 504});
+        }
+        if (fate != DECLARED_AT_ONCE || (asker->is_job && reads)) {
+            return of_declared(asker, request, at, fate, row);
         }
         *call = declared;
         return (struct http_response){0};

@@ -1,0 +1,2 @@
+http:
+  GET http://rates.example/today: {body: {rate: 2}}
