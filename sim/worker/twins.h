@@ -25,7 +25,7 @@ struct worker_twins {
 /* For the audit of the run that begins. NULL if that can have no twins. */
 const struct twins *worker_twins_or_null(struct worker *worker);
 
-/* Finish the comparison of a run whose processes have ended, and pass its assumptions on. False if the run must
+/* Finish the comparison of a run whose processes have ended, and pass its questions on. False if the run must
  * be made again. */
 bool worker_twins_conclude(struct worker *worker, const struct result *result);
 
