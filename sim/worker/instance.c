@@ -32,6 +32,9 @@
 #define SLACK_AFTER   MS(64)
 #define SLACK_DIVISOR 16u
 
+/* Stands for an address until the shim names one. */
+static const char unknown_host[] = "a host that speaks neither HTTP nor gRPC";
+
 static struct hosted *hosted_of(const struct instance *instance)
 {
     return instance->worker->hosted;
@@ -202,7 +205,8 @@ static void pass_input(void *context, const struct input *input)
             count_instant_call(instance);
         }
     } else if (is_alive(instance) && words_equal(input->data, RESPONDER_UNKNOWN_PROTOCOL)) {
-        instance->worker->seen.unreached_or_null = "a host that speaks neither HTTP nor gRPC";
+        const char **unreached = &instance->worker->seen.unreached_or_null;
+        *unreached = *unreached != NULL ? *unreached : unknown_host;
     } else if (is_alive(instance)) {
         note_call(instance, words_printable(&hosted_of(instance)->scratch, input->data));
     }
@@ -507,12 +511,14 @@ static void keep_output(const struct instance *instance, int status, struct byte
                 ? ""
                 : text_format(texts, ", after %s", words_printable(texts, exception));
     }
-    if (worker->seen.unreached_or_null == NULL) {
-        worker->seen.unreached_or_null = worker_history_text(
+    const char *known = worker->seen.unreached_or_null;
+    if (known == NULL || known == unknown_host) {
+        const char *named = worker_history_text(
             history_of(instance),
             SIGHT_OUTPUT,
             texts,
             is_real(instance) ? worker_program_unreached(instance->program_or_null, texts) : NULL);
+        worker->seen.unreached_or_null = named != NULL ? named : known;
     }
 }
 

@@ -158,7 +158,7 @@ static bool allows(int folder, const char *path, enum write_kind kind)
 /* The system's, or the copy that a client such as Stripe's brings along. */
 static bool is_trust_bundle(const char *path)
 {
-    static const char *const bundles[] = {SHIM_TRUST_BUNDLES, "/cacert.pem"};
+    static const char *const bundles[] = {SHIM_TRUST_BUNDLES};
     const char *name = strrchr(path, '/');
     bool is = false;
     for (size_t i = 0; name != NULL && i < sizeof bundles / sizeof *bundles; i++) {
