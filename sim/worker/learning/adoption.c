@@ -31,6 +31,8 @@ static void adopt_outputs(const struct learning *learning)
     type->destination = type->declared.destinations[0];
     if (worker->terms.reference_or_null != NULL) {
         reference_lines_print(learning);
+        questions_add_all(
+            learning->texts, &type->questions, worker->terms.reference_or_null->questions);
     }
 }
 

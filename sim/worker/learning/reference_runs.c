@@ -126,8 +126,6 @@ struct obstacle reference_runs_make(struct learning *learning)
     }
     if (refusal.what_or_null == NULL) {
         terms->reference_or_null = reference;
-        questions_add_all(
-            learning->texts, &learning->worker->hosted->type.questions, reference->questions);
         terms->requires_order = reference->flags.requires_order;
         for (uint32_t i = 0; i < reference->sample_count; i++) {
             terms->input.has_selection |= reference->samples[i].has_selection;
