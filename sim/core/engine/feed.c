@@ -154,10 +154,12 @@ static bool ends_with(struct bytes name, struct bytes ending)
            bytes_equal((struct bytes){name.data + name.size - ending.size, ending.size}, ending);
 }
 
+/* Kafka Streams keeps its state in the first two. Faust elects its leader with the third, which stays empty. */
 bool feed_is_internal(struct bytes name)
 {
     return ends_with(name, BYTES_LITERAL("-repartition")) ||
-           ends_with(name, BYTES_LITERAL("-changelog"));
+           ends_with(name, BYTES_LITERAL("-changelog")) ||
+           ends_with(name, BYTES_LITERAL("-__assignor-__leader"));
 }
 
 bool feed_wants(struct feed *feed, enum feed_kind kind, struct bytes name)
