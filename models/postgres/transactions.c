@@ -37,8 +37,7 @@ struct pg_transaction *pg_begin(struct postgres *model, struct pg_session *sessi
 
 struct pg_value pg_start_time(struct postgres *model, const struct pg_transaction *transaction)
 {
-    return pg_instant(
-        &model->work, PG_TIMESTAMPTZ, (int64_t)(transaction->started / NANOS_PER_US));
+    return pg_instant(&model->work, PG_TIMESTAMPTZ, (int64_t)(transaction->started / NANOS_PER_US));
 }
 
 void pg_rollback(struct postgres *model, struct pg_session *session)

@@ -483,7 +483,9 @@ def test_a_key_must_stay_in_its_partition(tmp_path: Path) -> None:
 def test_a_file_with_repeated_keys_is_a_changelog(tmp_path: Path) -> None:
     rows = tmp_path / "rows.jsonl"
     rows.write_text("".join(f'{{"id": "k{i % 3}", "payload": "v{i % 2}"}}\n' for i in range(20)))
-    assert ": no finding" in check(Retractions, "--seeds", "1-8", "--records", rows, *flags(tmp_path))
+    assert ": no finding" in check(
+        Retractions, "--seeds", "1-8", "--records", rows, *flags(tmp_path)
+    )
 
 
 class UnversionedFields(Upserts):

@@ -63,7 +63,9 @@ if not os.path.exists(os.environ["SINKPROOF_START_CACHE"] + "/imports.new"):
         assert os.path.samefile(f"/proc/{process}/exe", "/proc/self/exe"), ancestor
 """
     flags = [*FLAGS, "--seeds", "1-2"]
-    assert "no finding" in check_worker("worker.py", *flags, records="rows.jsonl", env={"FIRST": first})
+    assert "no finding" in check_worker(
+        "worker.py", *flags, records="rows.jsonl", env={"FIRST": first}
+    )
 
 
 def test_a_loss_fails_the_test() -> None:
