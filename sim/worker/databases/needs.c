@@ -132,6 +132,20 @@ const char *database_needs_refusal(const struct worker *worker)
                : NULL;
 }
 
+bool database_needs_only_look_ups(const struct worker *worker)
+{
+    const struct databases *databases = worker->resources.databases;
+    const struct buffer *endpoints = &databases->apis.endpoints;
+    bool may_write = false;
+    for (uint32_t i = 0; i < SETUP_DATABASE_COUNT; i++) {
+        may_write |= databases->all[i].is_used;
+    }
+    for (uint32_t i = 0; i < BUFFER_COUNT(endpoints, struct api_endpoint); i++) {
+        may_write |= api_role_writes(BUFFER_AT(endpoints, struct api_endpoint, i)->role);
+    }
+    return !may_write;
+}
+
 const char *database_needs_hint(struct bytes unserved)
 {
     return words_skip(&unserved, GAP_OF_MODEL) ? " (--server private uses a real PostgreSQL)" : "";

@@ -20,6 +20,9 @@ const char *database_needs_refusal(const struct worker *worker);
 /* What to add to the name of a request that no model implements; may be empty. */
 const char *database_needs_hint(struct bytes unserved);
 
+/* Whether the trial runs have used the relay for nothing but look-ups, whose errors refuse no write. */
+bool database_needs_only_look_ups(const struct worker *worker);
+
 void database_needs_announce(const struct learning *learning);
 
 #endif

@@ -4,6 +4,7 @@
 #include "scenarios/read/workers/markers.h"
 #include "sim/judge/judge.h"
 #include "sim/os/words.h"
+#include "sim/worker/databases/needs.h"
 #include "sim/worker/learning/laboratory.h"
 #include "sim/worker/runs.h"
 
@@ -73,7 +74,10 @@ static const char *refusing_service_or_null(const struct learning *learning,
                                   reference_is_for_letters(reference, output->name))) {
             output = output->next;
         }
-        if (output == NULL && (learning->furthest.refusing_services >> i & 1) != 0) {
+        const bool has_only_read =
+            served_services[i] == &served_server && database_needs_only_look_ups(learning->worker);
+        if (output == NULL && !has_only_read &&
+            (learning->furthest.refusing_services >> i & 1) != 0) {
             return served_services[i]->model->name;
         }
     }
