@@ -319,10 +319,13 @@ static void a_job_that_never_settles_has_stalled_and_lost_nothing(void **state)
 static void every_failure_is_injected_and_a_correct_job_survives_it(void **state)
 {
     (void)state;
-    for (uint16_t failure = 1; failure < engine_sites[ENGINE_SITE_JOB_FAILURE].outcome_count;
-         failure++) {
+    const uint32_t count = engine_sites[ENGINE_SITE_JOB_FAILURE].outcome_count;
+    for (uint16_t failure = 1; failure < count; failure++) {
+        /* The last one restores an older checkpoint, which needs engine.older_restores. */
+        const bool is_offered = failure + 1u < count;
         assert_int_equal(run(HOLDS_IN_STATE, failure), 0);
-        assert_int_equal(cluster.world->kind_counts[HOST_INJECTED], 1);
+        assert_int_equal(cluster.world->kind_counts[HOST_INJECTED], is_offered);
+        assert_false(flink_job_has_gone_back(feed_of(cluster.world)));
         assert_int_equal(ending(), FEED_ALL_RELEASED);
     }
 }
