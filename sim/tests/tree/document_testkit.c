@@ -139,7 +139,7 @@ static void begin_step(struct script *script, struct step *step, const char *lin
     *step = (struct step){
         .indent = indent_of(line),
         .number = number,
-        .is_skipped = strstr(line, "# not run by scenarios/") != NULL,
+        .is_skipped = strstr(line, "# not run by ") != NULL,
     };
     if (step->is_skipped) {
         script->read.skipped++;

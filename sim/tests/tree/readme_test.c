@@ -91,7 +91,7 @@ static void a_failing_step_of_a_workflow_is_seen(void **state)
         {"```yaml\n- run: |\n    true\n    test \"$x\" = \"\"\n- uses: x\n```\n", 0, 1, 0},
         {"```yaml\n- run: |\n    false\n    true\n```\n", 1, 1, 0},
         {"```yaml\n- run: |\n    true\n- run: |\n    false\n```\n", 1, 2, 0},
-        {"```yaml\n- run: | # not run by scenarios/x.c: why\n    false\n- a: b\n```\n", 0, 0, 1},
+        {"```yaml\n- run: | # not run by x.c: why\n    false\n- a: b\n```\n", 0, 0, 1},
         {"```yaml\n- run: |\n    if true; then\n      false\n    fi\n```\n", 1, 1, 0},
         {"```sh\nrun: |\n  false\n```\n", 0, 0, 0},
     };
