@@ -59,6 +59,11 @@ def expects(step, name):
     )
 
 
+def has_no_finding(expected):
+    """A question, such as that about a job's uids, is not about the remedy."""
+    return expected.status == 0 or (expected.status == 2 and expected.questions)
+
+
 def file_of(step):
     return re.split("[:$]", step.command.subject)[0]
 
@@ -78,7 +83,7 @@ def test_the_bug_gets_the_remedy_and_its_fix_holds(name):
     right = [
         step
         for step in candidates
-        if step.command.is_check and step.expected.status == 0
+        if step.command.is_check and has_no_finding(step.expected)
     ]
     assert right
     assert file_of(right[0]) == file_of(wrong) or pair.get("because")

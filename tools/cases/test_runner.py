@@ -54,7 +54,7 @@ def program(line):
         (HOLDS + "json.'.runs[0].runs' = 7", "gives 200, expected 7"),
         (HOLDS + "json.'.runs[0].violations[]' = true", "gives nothing"),
         (HOLDS + 'output = ["fails"]', "lacks /fails/"),
-        (HOLDS + 'not_output = ["holds"]', "has /holds/"),
+        (HOLDS + 'not_output = ["no finding"]', "has /no finding/"),
         (HOLDS + 'written.page = "."', "the file page lacks"),
         (HOLDS + 'oracle = "liveness"', "no finding breaks"),
         (HOLDS + 'then = [{ program = "false" }]', "the status is 1"),

@@ -160,16 +160,6 @@ static void diagnose_unsent_offsets(struct inquiry *inquiry)
     }
 }
 
-static bool has_bad_and_good_rows(const struct traced_run *run, uint32_t issued)
-{
-    const struct printed_message *request = trace_message(run, issued);
-    uint32_t bad = 0;
-    for (uint32_t i = 0; i < request->record_count; i++) {
-        bad += run->transcript_or_null->log->records[request->records[i] - 1].traits != 0 ? 1 : 0;
-    }
-    return bad > 0 && bad < request->record_count;
-}
-
 static const char *message_of(const struct traced_run *run, const struct feed_sightings *seen)
 {
     const uint32_t count = seen->waiting > 0 ? seen->waiting : seen->unreleased;
@@ -219,10 +209,9 @@ bool diagnose_stalled_worker(struct inquiry *inquiry)
         inquiry_decide(inquiry, STEP_KEEPS_THROWING, error.response);
         inquiry_add_request(inquiry, diagnosis->request);
         diagnosis->triggers = triggers_of_response(run, error.response);
-        diagnosis->remedy =
-            trace_entry(run, error.response)->code == PORT_ALREADY_EXISTS ? REMEDY_EXISTS_IS_SUCCESS
-            : has_bad_and_good_rows(run, diagnosis->request)              ? REMEDY_SET_BAD_ROW_ASIDE
-                                                                          : REMEDY_OF_STEP;
+        diagnosis->remedy = trace_entry(run, error.response)->code == PORT_ALREADY_EXISTS
+                                ? REMEDY_EXISTS_IS_SUCCESS
+                                : REMEDY_OF_STEP;
         inquiry_say_more(
             inquiry,
             text_format(run->texts, "; it got the same error %" PRIu32 " times", error.count));
