@@ -478,8 +478,9 @@ static json_t *code_files_json(const struct report_scope *scope, bool *ok)
     return list;
 }
 
-static json_t *check_json(const struct report_scope *scope, bool *ok)
+static json_t *check_json(const struct report_run *run, bool *ok)
 {
+    const struct report_scope *scope = run->scope_or_null;
     const struct builder builder = builder_in(ok);
     put_text(&builder, "guarantee", scope->guarantee);
     put(&builder, "tried", tried_json(&scope->tried, ok));
@@ -499,6 +500,7 @@ static json_t *check_json(const struct report_scope *scope, bool *ok)
         put(&builder, "methods", json_loads(scope->code_or_null, 0, NULL));
     }
     put(&builder, "restarts", counts_json(scope->restarts, scope->restart_count, ok));
+    put_texts(&builder, "oracles", run->oracles, run->oracle_count);
     put_optional(&builder, "judged", scope->places_or_null);
     put_bool(&builder, "shortened", scope->is_shortened);
     put_texts(&builder, "limits", scope->limits, scope->limit_count);
@@ -562,7 +564,7 @@ static json_t *evidence_json(const struct report_run *run, bool *ok)
         put(&builder, "conditions", conditions_json(run, ok));
     }
     if (run->scope_or_null != NULL) {
-        put(&builder, "check", check_json(run->scope_or_null, ok));
+        put(&builder, "check", check_json(run, ok));
     }
     put(&builder, "policy", run->policy.name == NULL ? json_null() : policy_json(&run->policy, ok));
     put(&builder, "details", details_json(run, ok));

@@ -174,6 +174,9 @@ void merged_scope_add(struct merged_scope *merged,
         add_texts(input, check, "gaps", &scope->gaps, &scope->gap_count);
     }
     scope->is_shortened |= json_is_true(json_object_get(check, "shortened"));
+    if (json_object_get(check, "oracles") != NULL) {
+        add_texts(input, check, "oracles", &merged->oracles, &merged->oracle_count);
+    }
     if (json_object_get(check, "judged") != NULL) {
         scope->places_or_null = json_input_text(input, check, "judged");
     }
@@ -224,4 +227,6 @@ void merged_scope_finish(struct merged_scope *merged,
         scope->code_file_count = 0;
     }
     run->scope_or_null = scope;
+    run->oracles = merged->oracles;
+    run->oracle_count = merged->oracle_count;
 }

@@ -9,6 +9,8 @@
 /* Zeroed, it has no shard. It refers to the inputs, which must stay open. */
 struct merged_scope {
     struct report_scope scope;
+    const char *const *oracles; /* that judged a run of some shard */
+    size_t oracle_count;
     uint32_t shards;
     uint32_t shards_with_code;
     uint32_t shards_with_checklist;

@@ -43,7 +43,7 @@ def run(folder, status, *words):
     done = subprocess.run(
         [program(), *words],
         cwd=folder,
-        env={**os.environ, "SINKPROOF_PYTHON": sys.executable, "SINKPROOF_REPORT": "long"},
+        env={"SINKPROOF_REPORT": "long", **os.environ, "SINKPROOF_PYTHON": sys.executable},
         capture_output=True,
         text=True,
     )

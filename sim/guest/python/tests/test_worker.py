@@ -104,4 +104,4 @@ def test_a_check_of_the_project_has_its_variables_and_accepted_findings(
     Path("../deaf.accepted.txt").write_text(
         "loss/Publish/error-ignored  known\nloss/Publish/transient-error-ignored  known\n"
     )
-    assert "except for 1 accepted" in check_project(*arguments)
+    assert "except for 2 accepted" in check_project(*arguments)

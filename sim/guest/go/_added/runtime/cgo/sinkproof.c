@@ -1,5 +1,5 @@
 /* Makes the calls of ../sinkproof.go and syscall/sinkproof.go through the C library. */
-#define _GNU_SOURCE /* NOLINT(bugprone-reserved-identifier): the C library asks for this name */
+#define _GNU_SOURCE /* NOLINT(bugprone-reserved-*,readability-identifier-*): libc names it */
 
 #include <errno.h>
 #include <fcntl.h>
