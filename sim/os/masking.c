@@ -26,12 +26,14 @@ struct secret {
     bool is_word;
 };
 
-/* NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables): a fact about the process */
-static struct {
+struct known_secrets {
     struct text_pool texts;
     struct buffer secrets; /* of struct secret */
     bool is_first[UCHAR_MAX + 1];
-} known;
+};
+
+/* NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables): a fact about the process */
+static struct known_secrets known;
 
 /* --- learning ------------------------------------------------------------------------------------ */
 

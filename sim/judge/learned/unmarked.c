@@ -236,6 +236,7 @@ static struct part_field first_other_field(struct projection all,
                                            struct unmarked_gap gap)
 {
     const struct unmarked_field *of_rows = all.first;
+    CHECK(of_rows != NULL);
     for (const struct unmarked_field *field = all.first; field != NULL; field = field->next) {
         struct projection one = all;
         one.first = field;
