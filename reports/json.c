@@ -503,6 +503,9 @@ static json_t *check_json(const struct report_run *run, bool *ok)
     put_texts(&builder, "oracles", run->oracles, run->oracle_count);
     put_optional(&builder, "judged", scope->places_or_null);
     put_bool(&builder, "shortened", scope->is_shortened);
+    if (scope->assumptions_or_null != NULL) {
+        put(&builder, "assumptions", json_loads(scope->assumptions_or_null, 0, NULL));
+    }
     put_texts(&builder, "limits", scope->limits, scope->limit_count);
     put(&builder, "not_judged", counts_json(scope->notes, scope->note_count, ok));
     put_count(&builder, "repeated", scope->repeated);

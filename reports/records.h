@@ -278,6 +278,7 @@ struct report_scope {
     size_t code_file_count;
     const char *coverage_remark_or_null; /* why there is no such list, or why it is empty */
     const char *code_or_null;            /* JSON: the methods and lines of a shard, for merge */
+    const char *assumptions_or_null;     /* JSON: those of stored results, which merge passes on */
     const char *const *limits;           /* such as that only keys were compared */
     size_t limit_count;
     const struct report_count *restarts; /* that the sink caused, by call and exception */

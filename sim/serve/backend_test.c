@@ -356,10 +356,10 @@ replay_without(struct client *client, const char *fault, char version, const cha
 static void another_response_is_noted_unless_other_rows_may_be_stored(void **state)
 {
     (void)state;
-    for (char version = '2'; version <= '3'; version++) {
+    for (int version = '2'; version <= '3'; version++) {
         struct client client;
         struct served_verdict verdict =
-            replay_without(&client, "GetQueue=refused_unavailable", version, "ab");
+            replay_without(&client, "GetQueue=refused_unavailable", (char)version, "ab");
         assert_int_equal(verdict.verdict, REPORT_NO_VIOLATION);
         assert_string_equal(
             verdict.notes.items[0],
@@ -368,7 +368,7 @@ static void another_response_is_noted_unless_other_rows_may_be_stored(void **sta
         /* Unguarded, the replay would hide the loss in the first run, and blame the retry in the second. */
         for (uint32_t retries = 0; retries < 2; retries++) {
             verdict = replay_without(
-                &client, "CreateTask=refused_unavailable", version, retries ? "aab" : "ab");
+                &client, "CreateTask=refused_unavailable", (char)version, retries ? "aab" : "ab");
             assert_int_equal(verdict.verdict, REPORT_INCONCLUSIVE);
             assert_non_null(strstr(verdict.message, "the number of stored rows may differ"));
             stop(&client);

@@ -144,7 +144,7 @@ postgres_tool_words(const struct server_pool *server, struct text_pool *pool, co
                                  text_format(pool, "PGUSER=%s", server->user),
                                  text_format(pool, "PGDATABASE=%s", server->database),
                                  "PGCLIENTENCODING=UTF8",
-                                 "PGOPTIONS=-c lc_messages=C " SETTINGS,
+                                 ("PGOPTIONS=-c lc_messages=C " SETTINGS),
                                  program,
                                  "--no-password",
                                  NULL};

@@ -78,12 +78,12 @@ struct tool_output scripts_run_tool(struct server_pool *server,
     const char *log = text_format(pool, "%s.err", stem);
     const char *const *client = server_guard_client(
         server, folder_of(pool, script.path_or_null != NULL ? script.path_or_null : ""), words);
-    const char *const shell[] = {"/bin/sh",
-                                 "-c",
-                                 "exec timeout --foreground " SECONDS_MAX
-                                 " \"$@\" <\"$0\" >\"$0.out\"",
-                                 stem,
-                                 NULL};
+    const char *const shell[] = {
+        "/bin/sh",
+        "-c",
+        ("exec timeout --foreground " SECONDS_MAX " \"$@\" <\"$0\" >\"$0.out\""),
+        stem,
+        NULL};
     const int status = server_has_failed(server) || file_write(stem, script.text) != ERR_OK
                            ? -1
                            : process_run(server_join_words(pool, shell, client), log);

@@ -60,7 +60,7 @@ add_counts(struct json_input *input, json_t *more, const struct report_count **l
     *list = all;
 }
 
-/* A result of 0.10 passed with assumptions. It keeps its verdict, and they become its limits. */
+/* A result of 0.10 passed with assumptions. It keeps them and its verdict, and a report shows them as limits. */
 static void add_limits(struct report_scope *scope, struct json_input *input, json_t *check)
 {
     const char *key = json_object_get(check, "cautions") != NULL ? "cautions" : "limits";
@@ -77,6 +77,23 @@ static void add_limits(struct report_scope *scope, struct json_input *input, jso
     add_texts(input, check, key, &scope->limits, &scope->limit_count);
     key = json_object_get(check, "notes") != NULL ? "notes" : "not_judged";
     add_counts(input, json_input_list(input, check, key), &scope->notes, &scope->note_count);
+}
+
+static void add_assumptions(struct merged_scope *merged, json_t *list_or_null)
+{
+    if (merged->assumptions_or_null == NULL) {
+        merged->assumptions_or_null = list_or_null;
+    }
+    for (size_t i = 0; i < json_array_size(list_or_null); i++) {
+        json_t *item = json_array_get(list_or_null, i);
+        bool is_known = false;
+        for (size_t k = 0; k < json_array_size(merged->assumptions_or_null); k++) {
+            is_known |= json_equal(item, json_array_get(merged->assumptions_or_null, k)) != 0;
+        }
+        if (!is_known) {
+            (void)json_array_append(merged->assumptions_or_null, item);
+        }
+    }
 }
 
 static void read_tried(struct json_input *input, json_t *object, struct report_tried *tried)
@@ -184,6 +201,7 @@ void merged_scope_add(struct merged_scope *merged,
         scope->covers_or_null = json_input_text(input, check, "covers");
     }
     add_limits(scope, input, check);
+    add_assumptions(merged, json_object_get(check, "assumptions"));
     add_counts(
         input, json_input_list(input, check, "restarts"), &scope->restarts, &scope->restart_count);
     scope->repeated += (uint32_t)json_input_number(input, check, "repeated");
@@ -214,6 +232,12 @@ void merged_scope_finish(struct merged_scope *merged,
     }
     struct report_scope *scope = &merged->scope;
     scope->tried = whole->tried;
+    if (json_array_size(merged->assumptions_or_null) > 0) {
+        const size_t size = json_dumpb(merged->assumptions_or_null, NULL, 0, 0);
+        char *text = text_memory(texts, size + 1, 1);
+        (void)json_dumpb(merged->assumptions_or_null, text, size, 0);
+        scope->assumptions_or_null = text;
+    }
     if (merged->shards_with_code == merged->shards) {
         const struct code code = code_read(texts, merged->code_or_null);
         code_report(texts, &code, scope);

@@ -14,7 +14,8 @@ struct merged_scope {
     uint32_t shards;
     uint32_t shards_with_code;
     uint32_t shards_with_checklist;
-    json_t *code_or_null; /* the first shard's, to which the others are added */
+    json_t *assumptions_or_null; /* the first stored list, to which the others are added */
+    json_t *code_or_null;        /* the first shard's, to which the others are added */
 };
 
 /* Add one record of evidence. The sizes of its runs go to `part`. Errors are in input->failed. */
