@@ -110,6 +110,14 @@ enum report_blame {
     REPORT_BLAME_COUNT,
 };
 
+/* How the run of a finding compares with the build before a change. Any text may be NULL. */
+struct report_change {
+    bool is_in_base;    /* the earlier build has this finding too */
+    const char *before; /* the first event at which the builds differ, in each of them */
+    const char *after;
+    const char *lines; /* the changed lines that ran before it */
+};
+
 struct report_violation {
     const char *const *oracles; /* the one it stands for, then others that the same run broke */
     size_t oracle_count;
@@ -128,6 +136,7 @@ struct report_violation {
     const char *run_or_null;      /* what to call the run where its seed does not name it */
     enum report_novelty novelty;
     enum report_blame blame;
+    const struct report_change *change_or_null;
     const char *const *story; /* lines of the journal on its subject, and what befell the job */
     size_t story_count;
     size_t story_decisive;    /* of these, the one that decided, from 1; 0: none */
@@ -290,6 +299,7 @@ struct report_scope {
     const struct report_checklist *checklist_or_null; /* reports/checklist.h */
     const struct report_windows *windows_or_null;
     const struct report_upgrade *upgrade_or_null;
+    const char *change_or_null; /* what differs from --base, and how much of that ran */
 };
 
 static inline const char *report_subject(const struct report_scope *scope)

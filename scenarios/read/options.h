@@ -102,6 +102,7 @@ struct options {
     const char *main_class;
     const char *upgrade_from;
     const char *upgrade_classpath;
+    const char *base;
     const char *table;
     const char *defines[SETS_MAX];
     size_t define_count;
