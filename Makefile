@@ -404,10 +404,10 @@ cppcheck: | build/cppcheck/. ## cppcheck over product code
 .PHONY: gate matrix matrix-full guarantees html-check reports regress regress-debug marks mutants
 .PHONY: determinism determinism-quick foreign fuzz-smoke corpus
 .PHONY: coverage cross memcheck bench
-matrix: build/sinkproof ## every claim at the quick budget, and scenarios/claims/guarantees.md is up to date
+matrix: build/sinkproof ## every claim at the quick budget, with its result as in scenarios/claims/results.txt
 	tools/guarantees --check
 
-guarantees: build/sinkproof ## write scenarios/claims/guarantees.md again
+guarantees: build/sinkproof ## write build/guarantees.md, and scenarios/claims/results.txt again
 	tools/guarantees
 
 PAGE_FLAGS := --html build/html --json build/matrix.json
@@ -656,8 +656,8 @@ $(ALIASES):
 gates-test: build/linters/pytest-installed ## the cache, the summary of a gate, and soak
 	build/linters/bin/python -B -m pytest -q -p no:cacheprovider tools/gates
 
-man: build/sinkproof ## write docs/reference.md and the generated parts of docs/sinkproof.1
-	tools/man $<
+man: build/sinkproof ## write docs/reference.md, and the man page build/sinkproof.1
+	tools/man $< >build/sinkproof.1
 	tools/docs/reference $<
 
 clean: ## remove build/

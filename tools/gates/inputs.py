@@ -13,7 +13,7 @@ from pathlib import Path
 # What builds, editors and failed checks leave in a checkout.
 NOT_SOURCES = ".git build target __pycache__ .*_cache sinkproof-failures *.swp *~".split()
 # What only the checks of docs read.
-PROSE = ["README.md", "docs/*.md", "docs/sinkproof.1", "tools/*.md", "tools/cases/results.jsonl"]
+PROSE = ["README.md", "docs/*.md", "tools/*.md", "tools/cases/results.jsonl"]
 # Programs that need not come from a Debian package.
 PROGRAMS = "make cc gcc clang ld java javac mvn python3 node go".split()
 SETTING_PREFIXES = ("SINKPROOF", "JAVA_", "PYTHON", "ASAN_", "UBSAN_")

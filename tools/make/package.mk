@@ -54,7 +54,8 @@ install: $(BINARY) $(ARCHIVES) $$(SHIM) $$(WHEEL) $$(INSTALLED_JAVA) ## under PR
 	install -D -m 644 -t "$(ROOT)/lib/sinkproof" sim/guest/node/worker.cjs
 	cp -R sim/guest/go "$(ROOT)/lib/sinkproof"
 	install -D -m 755 $(BINARY) "$(ROOT)/bin/sinkproof"
-	install -D -m 644 docs/sinkproof.1 "$(ROOT)/share/man/man1/sinkproof.1"
+	$(quiet)page=$$(tools/man $(BINARY)) && printf '%s\n' "$$page" | \
+	    install -D -m 644 /dev/stdin "$(ROOT)/share/man/man1/sinkproof.1"
 	install -D -m 644 tools/package/completion.bash "$(ROOT)/share/bash-completion/completions/sinkproof"
 	install -D -m 644 -t "$(ROOT)/lib" $(ARCHIVES)
 	$(quiet)sed -e 's|@PREFIX@|$(PREFIX)|' -e 's|@VERSION@|$(VERSION)|' tools/package/sinkproof.pc.in | \

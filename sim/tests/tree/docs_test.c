@@ -1,4 +1,4 @@
-/* The generated pages are current: the man page and docs/reference.md.
+/* The man page can be generated, and docs/reference.md is current.
  *
  * link: binary sim/os/workshop_testkit sim/os/process
  * link: sim/os/text
@@ -9,16 +9,12 @@
 static void the_manual_says_what_the_help_says(void **state)
 {
     struct workshop *workshop = *state;
-    workshop_must(workshop, "cd \"$ROOT\" && tools/man \"$SINKPROOF\" --check", 0);
-    workshop_must(workshop,
-                  "sed '/^\\.B sinkproof diff/d' \"$ROOT/docs/sinkproof.1\" >page && mkdir docs &&"
-                  " mv page docs/sinkproof.1 && \"$ROOT/tools/man\" \"$SINKPROOF\" --check",
-                  1);
-    workshop_says(workshop, "run tools/man ");
+    workshop_must(workshop, "\"$ROOT/tools/man\" \"$SINKPROOF\" >page", 0);
+    workshop_must(workshop, "grep -e '^\\.B sinkproof diff' -e '^\\.B .*seeds' page", 0);
+    workshop_says(workshop, ".B sinkproof diff ");
+    workshop_says(workshop, ".B \\-\\-seeds ");
     if (workshop_run(workshop, "command -v groff") == 0) {
-        workshop_must(workshop,
-                      "groff -man -Tascii -ww \"$ROOT/docs/sinkproof.1\" 2>&1 >/dev/null | grep .",
-                      1);
+        workshop_must(workshop, "groff -man -Tascii -ww page 2>&1 >/dev/null | grep .", 1);
     }
 }
 
