@@ -103,6 +103,7 @@ struct options {
     const char *upgrade_from;
     const char *upgrade_classpath;
     const char *base;
+    struct change_ledger *ledger_or_null; /* shared by the checks of a project, for --base */
     const char *table;
     const char *defines[SETS_MAX];
     size_t define_count;
