@@ -49,7 +49,7 @@ static void every_format_has_the_id_and_the_rows(void **state)
         files[2],
         &(struct report_sarif){.version = "", .clauses = "", .runs = &run, .run_count = 1}));
     assert_true(report_junit_runs(files[3], &run, 1));
-    assert_true(report_step_summary_runs(files[4], &run, 1, NULL));
+    assert_true(report_step_summary_runs(files[4], &run, 1, NULL, (struct report_view){0}));
     assert_true(report_html_result(files[5], &run, NULL));
     for (size_t i = 0; i < ARRAY_COUNT(files); i++) {
         char *text = kit_read(files[i]);

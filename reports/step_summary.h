@@ -1,9 +1,9 @@
-/* Reports as a step summary: Markdown with a little HTML, as CI systems show it beside a build. Short:
- * a table, and each failure's lines behind a fold. No times: the same results are the same bytes. */
+/* Reports as a step summary: Markdown with a little HTML, as CI systems show it beside a build. That of
+ * a check or a sweep is the terminal's report under a heading. No times: the same results are the same bytes. */
 #ifndef REPORTS_STEP_SUMMARY_H
 #define REPORTS_STEP_SUMMARY_H
 
-#include "reports/records.h"
+#include "reports/text.h"
 
 #include <stdio.h>
 
@@ -11,7 +11,8 @@
 bool report_step_summary_runs(FILE *file,
                               const struct report_run *runs,
                               size_t count,
-                              const struct report_baseline *baseline_or_null);
+                              const struct report_baseline *baseline_or_null,
+                              struct report_view view);
 
 bool report_step_summary_claims(FILE *file, const struct report_claim *claims, size_t count);
 

@@ -9,55 +9,34 @@
 #include <stdlib.h>
 #include <string.h>
 
-static char *
-written(const struct report_run *runs, size_t count, const struct report_baseline *baseline_or_null)
-{
-    FILE *file = tmpfile();
-    assert_non_null(file);
-    assert_true(report_step_summary_runs(file, runs, count, baseline_or_null));
-    return kit_read(file);
-}
-
-static void sweeps_are_a_table_with_failures_behind_a_fold(void **state)
+static void a_summary_is_the_text_of_the_terminal(void **state)
 {
     (void)state;
     const struct report_run runs[] = {kit_failing(), kit_holding(), kit_inconclusive()};
-    struct report_old_failure old[2] = {{.is_there = true}, {.is_there = false}};
-    const struct report_baseline baseline = {.new_count = 1, .old = old, .old_count = 2};
     FILE *file = tmpfile();
     assert_non_null(file);
-    assert_true(report_step_summary_runs(file, runs, 3, &baseline));
+    assert_true(report_step_summary_runs(file, runs, 3, NULL, (struct report_view){0}));
     kit_assert_golden(file, "sweeps.md");
 }
 
 /* Goal: a summary has a size that it may not exceed. */
-static void many_failures_are_counted_and_not_shown(void **state)
+static void a_long_report_is_cut_at_the_end_of_a_line(void **state)
 {
     (void)state;
-    struct report_run runs[23];
-    for (size_t i = 0; i < 23; i++) {
+    const size_t count = 4000;
+    struct report_run *runs = calloc(count, sizeof *runs);
+    assert_non_null(runs);
+    for (size_t i = 0; i < count; i++) {
         runs[i] = kit_failing();
-        runs[i].violation_count = 1;
     }
-    char *text = written(runs, 23, NULL);
-    assert_non_null(strstr(text, "\nand 3 more failures\n"));
-    size_t folds = 0;
-    for (const char *at = strstr(text, "<details>"); at != NULL; at = strstr(at + 1, "<details>")) {
-        folds++;
-    }
-    assert_int_equal(folds, 20);
+    FILE *file = tmpfile();
+    assert_non_null(file);
+    assert_true(report_step_summary_runs(file, runs, count, NULL, (struct report_view){0}));
+    char *text = kit_read(file);
+    assert_non_null(strstr(text, "\n</pre>\n\nThe log has the rest.\n"));
+    assert_true(strlen(text) < (size_t)1024 * 1024);
     free(text);
-}
-
-static void what_was_asked_for_is_not_shown(void **state)
-{
-    (void)state;
-    struct report_run run = kit_failing();
-    run.expected = REPORT_FAILS;
-    run.as_expected = true;
-    char *text = written(&run, 1, NULL);
-    assert_null(strstr(text, "<details>"));
-    free(text);
+    free(runs);
 }
 
 static void claims_that_are_not_as_expected_are_behind_a_fold(void **state)
@@ -90,7 +69,6 @@ static void claims_that_are_not_as_expected_are_behind_a_fold(void **state)
 }
 
 TEST_MAIN(step_summary,
-          TEST(sweeps_are_a_table_with_failures_behind_a_fold),
-          TEST(many_failures_are_counted_and_not_shown),
-          TEST(what_was_asked_for_is_not_shown),
+          TEST(a_summary_is_the_text_of_the_terminal),
+          TEST(a_long_report_is_cut_at_the_end_of_a_line),
           TEST(claims_that_are_not_as_expected_are_behind_a_fold))

@@ -345,6 +345,14 @@ void report_text_run(FILE *file, const struct report_run *run, enum report_style
     print_sweep(file, run, style);
 }
 
+enum report_detail report_detail_of(bool is_verbose)
+{
+    const char *asked = getenv("SINKPROOF_REPORT"); /* NOLINT(concurrency-mt-unsafe): one thread */
+    return is_verbose                                    ? REPORT_DETAIL_WHOLE
+           : asked != NULL && strcmp(asked, "long") == 0 ? REPORT_DETAIL_SCREEN
+                                                         : REPORT_DETAIL_BRIEF;
+}
+
 /* The verdict of a check that does not hold. A saved failure or a plan fails it without a failing run. */
 static void print_failing(FILE *file, const struct report_run *run, enum report_style style)
 {

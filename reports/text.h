@@ -21,6 +21,9 @@ enum report_detail {
     REPORT_DETAIL_WHOLE, /* with the others, a pass is a summary */
 };
 
+/* That of a check, by --verbose and the variable SINKPROOF_REPORT. */
+enum report_detail report_detail_of(bool is_verbose);
+
 struct report_view {
     enum report_style style;
     enum report_detail detail;

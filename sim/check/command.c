@@ -12,6 +12,7 @@
 #include "sim/check/stages/schedule.h"
 #include "sim/check/stages/stage.h"
 #include "sim/check/subject.h"
+#include "sim/check/verdict/open_questions.h"
 #include "sim/check/verdict/result.h"
 #include "sim/hosted/engines/sql.h"
 #include "sim/os/files.h"
@@ -139,6 +140,10 @@ static enum status check_sink(struct generator *generator, const struct caller *
     enum status status = check_outputs(session);
     if (status == STATUS_OK && session->options->accept != NULL) {
         status = accepted_read(&session->texts, session->options->accept, &check->accepted);
+    }
+    if (status == STATUS_OK && session->options->worker_or_null != NULL &&
+        caller->trial_or_null == NULL) {
+        open_questions_announce(generator, &check->accepted);
     }
     if (status == STATUS_OK && session->options->baseline != NULL) {
         status = baseline_read(session, session->options->baseline, &baseline);

@@ -59,7 +59,7 @@ static void an_expected_failure_is_none(void **state)
                   0);
     assert_true(has(workshop, "x.xml", "failures=\"0\" errors=\"0\">"));
     assert_true(has(workshop, "x.sarif", "\"results\": []"));
-    assert_false(has(workshop, "x.md", "<details>"));
+    assert_true(has(workshop, "x.md", ": fails, as expected"));
 }
 
 static void a_summary_is_added_to_what_is_there(void **state)
@@ -105,7 +105,7 @@ static void what_is_in_the_baseline_fails_no_more(void **state)
     assert_true(has(workshop, "x.xml", "<skipped>known from the baseline</skipped>"));
     assert_true(has(workshop, "x.sarif", "\"baselineState\": \"unchanged\""));
     assert_true(has(workshop, "x.json", "\"novelty\": \"known\""));
-    assert_true(has(workshop, "x.md", "**0 new**, 1 still there"));
+    assert_true(has(workshop, "x.md", ": 0 new, 1 still there"));
 }
 
 static void what_is_not_in_the_baseline_fails(void **state)

@@ -96,7 +96,7 @@ void excerpt_lines(const struct report_violation *violation, void *context, fail
     }
 }
 
-const char *excerpt_first_line(struct text_pool *texts, const struct report_violation *violation)
+static const char *first_line(struct text_pool *texts, const struct report_violation *violation)
 {
     const struct report_source *place = violation->source_or_null;
     struct bytes rest = place == NULL ? (struct bytes){0} : text_of(texts, place);
@@ -105,4 +105,13 @@ const char *excerpt_first_line(struct text_pool *texts, const struct report_viol
         line = words_trim(words_split(&rest, '\n'));
     }
     return line.size > 0 ? shortened(texts, line) : NULL;
+}
+
+const char *const *excerpt_first_lines(struct text_pool *texts, const struct report_run *run)
+{
+    const char **lines = text_memory(texts, run->violation_count + 1, sizeof *lines);
+    for (size_t i = 0; i < run->violation_count; i++) {
+        lines[i] = first_line(texts, &run->violations[i]);
+    }
+    return lines;
 }

@@ -8,7 +8,7 @@
 /* Each place with the lines around it. A file that cannot be found gives nothing. */
 void excerpt_lines(const struct report_violation *violation, void *context, failure_line *take);
 
-/* The first line of the place to look at, or NULL. */
-const char *excerpt_first_line(struct text_pool *texts, const struct report_violation *violation);
+/* By violation: the first line of its place to look at, or NULL. */
+const char *const *excerpt_first_lines(struct text_pool *texts, const struct report_run *run);
 
 #endif

@@ -7,6 +7,7 @@
 #include "scenarios/read/services/catalogue.h"
 #include "sim/os/files.h"
 #include "sim/sweep/command.h"
+#include "sim/sweep/excerpt.h"
 #include "sim/sweep/inputs.h"
 #include "sim/sweep/output.h"
 #include "sim/sweep/summary.h"
@@ -20,6 +21,7 @@ struct results {
     const struct report_run *runs;
     size_t run_count;
     const struct report_baseline *baseline_or_null;
+    struct report_view view;
     const struct report_claim *claims;
     size_t claim_count;
     const struct report_sarif *sarif;
@@ -113,7 +115,7 @@ static bool write_summary(const void *context, FILE *file)
 {
     const struct results *results = context;
     return report_step_summary_runs(
-        file, results->runs, results->run_count, results->baseline_or_null);
+        file, results->runs, results->run_count, results->baseline_or_null, results->view);
 }
 
 static bool write_summary_claims(const void *context, FILE *file)
@@ -164,6 +166,8 @@ enum status run_reports_write(struct session *session,
         .runs = runs,
         .run_count = count,
         .baseline_or_null = baseline_or_null,
+        .view = {.detail = report_detail_of(options->given[OPTION_VERBOSE]),
+                 .code_or_null = count == 1 ? excerpt_first_lines(&session->texts, runs) : NULL},
         .sarif = &sarif,
     };
     sarif.rules = rules_of(&session->texts, &sarif.rule_count);

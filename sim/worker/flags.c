@@ -1,5 +1,6 @@
 #include "sim/worker/flags.h"
 
+#include "reports/text.h"
 #include "scenarios/read/text_file.h"
 #include "sim/hosted/engines/sql.h"
 #include "sim/os/files.h"
@@ -188,6 +189,7 @@ take_flags(struct text_pool *pool, struct options *options, bool is_subject)
                             options->volume_count * sizeof(*flags->volumes));
     flags->avoids_namespaces = options->given[OPTION_NO_NAMESPACES];
     flags->avoids_probes = options->given[OPTION_NO_COVERAGE];
+    flags->shows_details = report_detail_of(options->given[OPTION_VERBOSE]) != REPORT_DETAIL_BRIEF;
     options->worker_or_null = flags;
     return flags;
 }

@@ -38,6 +38,7 @@ struct worker_flags {
     bool avoids_namespaces;
     bool repeats_run_on_models; /* the command's saved failure used no real server */
     bool avoids_probes;         /* --no-coverage */
+    bool shows_details;         /* --verbose, or a long report */
     const char *out;            /* the folder for saved files */
     struct bytes history; /* the content of the file that stands in for the command; or empty */
 };

@@ -202,7 +202,7 @@ static void all_formats_name_new_and_accepted_findings(void **state)
                   " grep \"name=\\\"$id \" r.xml && grep \"finding\\\": \\\"$id\" r.sarif &&"
                   " tr -d '\\\\' <r.md | grep -F $id || exit; done;"
                   " grep '<skipped>accepted: a' r.xml && grep '\"justification\": \"a' r.sarif &&"
-                  " ! grep -F '[ticket](x)' r.md",
+                  " ! sed '/<pre>/,/<.pre>/d' r.md | grep -F '[ticket](x)'",
                   0);
 }
 

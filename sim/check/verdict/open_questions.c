@@ -2,6 +2,8 @@
 
 #include "reports/question.h"
 #include "scenarios/read/contracts/type.h"
+#include "sim/os/words.h"
+#include "sim/worker/learning/lines.h"
 
 #include <string.h>
 
@@ -26,6 +28,18 @@ static struct report_question *all_of(struct generator *generator)
     }
     questions_add_all(texts, &all, generator->questions);
     return all;
+}
+
+void open_questions_announce(struct generator *generator, const struct accepted *accepted)
+{
+    const struct hosted_type *type = hosted_type_of(generator->settings.sink);
+    for (const struct report_question *at = type == NULL ? NULL : type->questions; at != NULL;
+         at = at->next) {
+        if (accepted_find(accepted, at->id) == accepted->count) {
+            lines_say("question",
+                      words_printable(&generator->session->texts, bytes_of_text(at->text)));
+        }
+    }
 }
 
 void open_questions_report(struct generator *generator, struct report_run *run)

@@ -255,12 +255,6 @@ void check_result_assemble(struct check *check,
         status, verdict == STATUS_OK && result->is_unrepeated ? STATUS_NONDETERMINISM : verdict);
 }
 
-static enum report_detail usual_detail(void)
-{
-    const char *asked = getenv("SINKPROOF_REPORT"); /* NOLINT(concurrency-mt-unsafe): one thread */
-    return asked != NULL && strcmp(asked, "long") == 0 ? REPORT_DETAIL_SCREEN : REPORT_DETAIL_BRIEF;
-}
-
 /* The lines of a pass come in the order of their weight, so the last ones give way. The table of --checklist
  * was asked for, and stays. */
 static void print_brief_pass(const struct report_run *run, struct report_view view)
@@ -297,12 +291,8 @@ void check_result_print(const struct generator *generator, const struct check_re
     const struct report_run *run = &result->run;
     const bool is_verbose = generator->session->options->given[OPTION_VERBOSE];
     struct text_pool *texts = &generator->session->texts;
-    const char **code = text_memory(texts, run->violation_count + 1, sizeof *code);
-    for (size_t i = 0; i < run->violation_count; i++) {
-        code[i] = excerpt_first_line(texts, &run->violations[i]);
-    }
-    const enum report_detail detail = is_verbose ? REPORT_DETAIL_WHOLE : usual_detail();
-    const struct report_view view = {output_style(), detail, code};
+    const enum report_detail detail = report_detail_of(is_verbose);
+    const struct report_view view = {output_style(), detail, excerpt_first_lines(texts, run)};
     if (run->verdict == REPORT_HOLDS && detail == REPORT_DETAIL_BRIEF) {
         print_brief_pass(run, view);
     } else {

@@ -53,16 +53,19 @@ static bool adopt_sample(const struct learning *learning, uint32_t sample)
         return false; /* the result of a join is owed by its last row */
     }
     if (terms->follows[sample] > 0) {
-        lines_say("entities",
-                  text_format(learning->texts,
-                              "%s concerns the entity of sample %" PRIu32 ", and gets its id",
-                              row,
-                              sample - terms->follows[sample] + 1));
+        lines_detail(learning,
+                     "entities",
+                     text_format(learning->texts,
+                                 "%s concerns the entity of sample %" PRIu32 ", and gets its id",
+                                 row,
+                                 sample - terms->follows[sample] + 1));
     }
     if (known != NULL && known->deletes_or_null != NULL) {
-        lines_say("deletes", text_format(learning->texts, "a key must be gone after %s", row));
+        lines_detail(
+            learning, "deletes", text_format(learning->texts, "a key must be gone after %s", row));
     } else if (!has_effect) {
-        lines_say("filtered", text_format(learning->texts, "it stores no row like %s", row));
+        lines_detail(
+            learning, "filtered", text_format(learning->texts, "it stores no row like %s", row));
         return known != NULL && !known->is_turned_away;
     }
     return false;
@@ -115,15 +118,17 @@ void adoption_announce(const struct learning *learning)
                     "at a time; only stalls are judged until that is fixed");
         return;
     }
-    lines_say(engine_descriptor_of_worker(&worker->terms)->keeps_state ? "records" : "messages",
-              learning->stored_count == 0
-                  ? "none is stored with its unique number, so only the totals are judged"
-                  : text_format(
-                        texts,
-                        "%" PRIu32 " of %" PRIu32 " were stored, followed by a unique number in %s",
-                        learning->stored_count,
-                        learning->routes->record_count,
-                        learning->fields[0] == '\0' ? "place of " MARKER_PLACE : learning->fields));
+    lines_detail(learning,
+                 engine_descriptor_of_worker(&worker->terms)->keeps_state ? "records" : "messages",
+                 learning->stored_count == 0
+                     ? "none is stored with its unique number, so only the totals are judged"
+                     : text_format(texts,
+                                   "%" PRIu32 " of %" PRIu32
+                                   " were stored, followed by a unique number in %s",
+                                   learning->stored_count,
+                                   learning->routes->record_count,
+                                   learning->fields[0] == '\0' ? "place of " MARKER_PLACE
+                                                               : learning->fields));
     adopt_samples(learning);
     if (learning->file_rows > WORKER_SAMPLES_MAX) {
         lines_ask(learning,

@@ -159,14 +159,16 @@ void declarations_announce(const struct learning *learning)
                     "add; give the task's own headers and url in its httpRequest");
     }
     if (learning->worker->surroundings.unjudged_services[0] != '\0') {
-        lines_say("accepted",
-                  text_format(texts,
-                              "what it sends to %s; that is no output or dead letter",
-                              learning->worker->surroundings.unjudged_services));
+        lines_detail(learning,
+                     "accepted",
+                     text_format(texts,
+                                 "what it sends to %s; that is no output or dead letter",
+                                 learning->worker->surroundings.unjudged_services));
     }
     ask_about_deliveries(learning);
     if (resources_queried_table(resources) != NULL) {
-        lines_say(
+        lines_detail(
+            learning,
             "created",
             text_format(texts,
                         "%s, empty and with the columns of --schema (--setup can give it rows)",

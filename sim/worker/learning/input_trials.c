@@ -117,7 +117,8 @@ static void try_key_field(const struct learning *learning, uint32_t field)
         return;
     }
     input->near_fields |= UINT32_C(1) << field;
-    lines_say(
+    lines_detail(
+        learning,
         "keys",
         text_format(learning->texts,
                     "two messages may differ only in %s (--key names the fields that identify one)",
@@ -128,27 +129,32 @@ static void announce(const struct learning *learning)
 {
     const struct feed_habits *habits = &learning->worker->terms.input.habits;
     if (learning->added_keys_or_null != NULL) {
-        lines_say("keys",
-                  text_format(learning->texts,
-                              "%s are fed too (samples with two keys prevent that)",
-                              words_printable(learning->texts,
-                                              bytes_of_text(learning->added_keys_or_null))));
+        lines_detail(learning,
+                     "keys",
+                     text_format(learning->texts,
+                                 "%s are fed too (samples with two keys prevent that)",
+                                 words_printable(learning->texts,
+                                                 bytes_of_text(learning->added_keys_or_null))));
     }
     if (habits->may_keep_offsets) {
-        lines_say("offsets",
-                  learning->reading.seen.resumed > 0
-                      ? "it keeps its own, so a row must be stored once a restart begins beyond it"
-                      : "it commits none, and a restart begins at the end of the topic; if it "
-                        "keeps them in files, name their folder with --volume");
+        lines_detail(
+            learning,
+            "offsets",
+            learning->reading.seen.resumed > 0
+                ? "it keeps its own, so a row must be stored once a restart begins beyond it"
+                : "it commits none, and a restart begins at the end of the topic; if it "
+                  "keeps them in files, name their folder with --volume");
     }
     if (habits->needs_backlog) {
-        lines_say(
+        lines_detail(
+            learning,
             "job",
             "it reads what the topic holds at its start, so the first rows are there before it");
     }
     if (habits->holds_rows) {
-        lines_say("batches",
-                  "a partial batch waits for more rows, however long those take to come");
+        lines_detail(learning,
+                     "batches",
+                     "a partial batch waits for more rows, however long those take to come");
     }
 }
 

@@ -44,7 +44,8 @@ static void announce_silent_sink(const struct learning *learning, const char *na
         names_list_resource(learning->flags->dead_letters, text_copy(texts, bare))) {
         return;
     }
-    lines_say("no rows", text_format(texts, "the sink %s got none, so it is not judged", name));
+    lines_detail(
+        learning, "no rows", text_format(texts, "the sink %s got none, so it is not judged", name));
     lines_ask(learning,
               (struct report_question){
                   .id = text_format(texts, "no-rows/%s", text_copy(texts, bare)),
@@ -92,14 +93,17 @@ void job_inputs_announce(const struct learning *learning)
         announce_fixed_time(learning);
     }
     if (worker->terms.input.habits.job.needs_jump) {
-        lines_say("timers",
-                  "its last rows wait for timers, so each run ends by setting its clock forward");
+        lines_detail(
+            learning,
+            "timers",
+            "its last rows wait for timers, so each run ends by setting its clock forward");
     }
     if (operators->shortest_ttl > 0) {
-        lines_say("state",
-                  text_format(texts,
-                              "some of it expires after %s, also while the job is down",
-                              duration_text(texts, operators->shortest_ttl)));
+        lines_detail(learning,
+                     "state",
+                     text_format(texts,
+                                 "some of it expires after %s, also while the job is down",
+                                 duration_text(texts, operators->shortest_ttl)));
     }
     if (worker->surroundings.setup.kafka.is_transactional &&
         operators->uncommitted_or_null != NULL) {

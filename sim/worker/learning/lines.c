@@ -7,6 +7,13 @@ void lines_say(const char *label, const char *text)
     (void)fprintf(stderr, "  %-11s  %s\n", label, text);
 }
 
+void lines_detail(const struct learning *learning, const char *label, const char *text)
+{
+    if (learning->flags->shows_details) {
+        lines_say(label, text);
+    }
+}
+
 void lines_keep_limit(const struct learning *learning, const char *label, const char *text)
 {
     struct hosted_type *type = &learning->worker->hosted->type;
@@ -15,7 +22,7 @@ void lines_keep_limit(const struct learning *learning, const char *label, const 
 
 void lines_limit(const struct learning *learning, const char *label, const char *text)
 {
-    lines_say(label, text);
+    lines_detail(learning, label, text);
     lines_keep_limit(learning, label, text);
 }
 

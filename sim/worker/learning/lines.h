@@ -5,9 +5,13 @@
 #include "sim/os/questions.h"
 #include "sim/worker/learning/state.h"
 
+/* Where the messages come from and go to, or what a user must know before the runs begin. */
 void lines_say(const char *label, const char *text);
 
-/* What no run can reach. The report lists it as not tested. */
+/* How the runs are made and judged. Only a long report prints it. */
+void lines_detail(const struct learning *learning, const char *label, const char *text);
+
+/* A detail that no run can reach. The report lists it as not tested. */
 void lines_limit(const struct learning *learning, const char *label, const char *text);
 
 /* The same for a line that has been printed. */

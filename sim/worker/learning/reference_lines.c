@@ -70,7 +70,7 @@ static void print_list(const struct learning *learning,
     if (is_limit) {
         lines_limit(learning, label, text);
     } else {
-        lines_say(label, text);
+        lines_detail(learning, label, text);
     }
 }
 
@@ -207,25 +207,31 @@ static void print_destination(const struct learning *learning,
                           words_printable(texts, bytes_of_text(family->name)),
                           family->has_siblings ? ", and others like it" : ""));
     if (resources_guessed_columns(&learning->worker->resources, family->name)) {
-        lines_say("schema",
-                  "guessed from the rows, so wrong types go unnoticed (--schema gives yours)");
+        lines_detail(learning,
+                     "schema",
+                     "guessed from the rows, so wrong types go unnoticed (--schema gives yours)");
     }
     if (summary->effects_max > 1) {
-        lines_say("effects",
-                  text_format(texts,
-                              "a message has up to %" PRIu32 " here, and needs them all",
-                              summary->effects_max));
+        lines_detail(learning,
+                     "effects",
+                     text_format(texts,
+                                 "a message has up to %" PRIu32 " here, and needs them all",
+                                 summary->effects_max));
     }
     if (summary->has_selection) {
-        lines_say("selected",
-                  "only some messages have a row here, so a run without faults tells which ones");
+        lines_detail(
+            learning,
+            "selected",
+            "only some messages have a row here, so a run without faults tells which ones");
     }
     if (summary->has_deletions) {
-        lines_say("deletes", "what --setup has here for a message must be gone after it");
+        lines_detail(
+            learning, "deletes", "what --setup has here for a message must be gone after it");
     }
     if (summary->is_routed) {
-        lines_say("routed",
-                  "its name follows the message or --setup, so a row in a sibling is misplaced");
+        lines_detail(learning,
+                     "routed",
+                     "its name follows the message or --setup, so a row in a sibling is misplaced");
     }
     print_list(learning, "compared", &summary->fields[FIELD_COMPARED], "", false);
     const char *twin =

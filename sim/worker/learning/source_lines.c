@@ -39,13 +39,14 @@ static void announce_joins(const struct learning *learning)
     const struct worker_terms *terms = &learning->worker->terms;
     for (uint32_t i = 0; terms->input.has_joins && i < terms->sample_count; i++) {
         if (terms->follows[i] > 0) {
-            lines_say("joins",
-                      text_format(learning->texts,
-                                  "%s gets the number of a row in %s, and comes %s",
-                                  samples_shown(learning, i),
-                                  words_printable(learning->texts,
-                                                  terms->envelopes[i - terms->follows[i]].topic),
-                                  terms->input.joins_at_once ? "together with it" : "after it"));
+            lines_detail(learning,
+                         "joins",
+                         text_format(learning->texts,
+                                     "%s gets the number of a row in %s, and comes %s",
+                                     samples_shown(learning, i),
+                                     words_printable(learning->texts,
+                                                     terms->envelopes[i - terms->follows[i]].topic),
+                                     terms->input.joins_at_once ? "together with it" : "after it"));
         }
     }
 }
