@@ -101,7 +101,7 @@ void workshop_make_kit(struct workshop *workshop)
 {
     workshop_must(workshop,
                   "\"$SINKPROOF\" new-sink my-sink && cp my-sink/*.json . &&"
-                  " cp \"$ROOT/scenarios/read/plugin/raw_sink.c.in\" sink.c &&"
+                  " cp \"$ROOT/tools/cases/fixtures/raw_sink.c\" sink.c &&"
                   " for part in base/allocator base/bytes base/check port/decode port/generic; do"
                   "  $(command -v ccache) cc -std=c11 -O1 -I\"$ROOT\" -fPIC -fvisibility=hidden"
                   "   -c \"$ROOT/sinks/$part.c\" -o $(basename $part).o || exit 1; done &&"

@@ -56,7 +56,7 @@ def selected(config: pytest.Config) -> list[Case]:
         and re.search(option.only, case.id)
     ]
     if option.release:
-        cases = release.selected(cases, release.listed())
+        cases = release.selected(cases, release.listed(config.stash[TABLE]))
     if option.oldest_first:
         return results.oldest_first(cases, results.latest(config.stash[TABLE]))
     return sorted(cases, key=lambda case: table.TIERS.index(case.labels.tier))

@@ -33,8 +33,7 @@ def small(tmp_path):
 
 def test_the_list_covers_everything():
     whole = table.load()
-    assert not release.listed() - {case.id for case in whole.cases}, "run make release-cases"
-    assert not release.uncovered(whole, release.listed()), "run make release-cases, or add a case"
+    assert not release.uncovered(whole, release.listed(whole)), "add a case for each of these"
 
 
 def test_each_topic_gets_its_cheapest_case_however_dear(small):

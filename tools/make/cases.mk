@@ -19,7 +19,7 @@ SEED_VARIABLES := SEEDS $(addsuffix _SEEDS,JAVA PYTHON SQL KAFKA FILES JDBC MYSQ
 CASE_SEEDS := $(firstword $(foreach name,$(SEED_VARIABLES),$(value $(name))))
 run_cases = tools/setup packages iproute2 jq && tools/cases/run $1 --only='$(ONLY)$(BUGS)' $(CASE_FLAGS)
 
-.PHONY: cases cases-test cases-test-debug cases-ci cases-release release-cases cases-runner evidence
+.PHONY: cases cases-test cases-test-debug cases-ci cases-release cases-runner evidence
 TEST_STEPS += cases-test-debug
 CI_STEPS += cases-ci cases-runner
 CHECK_STEPS += cases-test cases-ci cases-runner
@@ -36,11 +36,8 @@ cases: $(CASES_BUILT) ## every case, with short budgets unless SEEDS is set; it 
 	@$(uncached)
 	$(call run_cases,$(or $(CASE_SEEDS:%=--seeds %),--short))
 
-cases-release: $(CASES_BUILT) $(CASES_SHARED) cases-runner ## the test and ci tiers, and the cases of tools/cases/release.txt with short budgets
+cases-release: $(CASES_BUILT) $(CASES_SHARED) cases-runner ## the test and ci tiers, and the cheapest case for each further topic, with short budgets
 	$(call run_cases,--release --short --processes $$(nproc))
-
-release-cases: ## choose the cases of tools/cases/release.txt again, by their published times
-	PYTHONPATH=tools/cases:tools/gates python3 -B -m runner.release
 
 cases-runner: release build/linters/pytest-installed ## the runner of cases, and that the table is complete
 	$(PYTHON_TOOLS)/python -B -m pytest tools/cases/test_runner.py tools/cases/test_table.py tools/cases/test_release.py \

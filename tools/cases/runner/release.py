@@ -1,21 +1,11 @@
-"""The cases of `make release-check`. They stand in a file, so that no new time changes them."""
+"""The cases of `make release-check`. They follow from the table and the published times."""
 
 from collections.abc import Mapping
-from pathlib import Path
 
-from . import results, table, topics
+from . import results, topics
 from .table import Case, Table
 
-LIST = Path("tools/cases/release.txt")
-HEADER = """\
-# The cases that `make release-check` runs beside the test and ci tiers, and what each one is for.
-# `make release-cases` writes this file, and test_release.py checks that it covers everything.
-"""
 UNKNOWN_SECONDS = 60
-
-
-def listed() -> set[str]:
-    return {line.split()[0] for line in LIST.read_text().splitlines() if not line.startswith("#")}
 
 
 def selected(cases: list[Case], ids: set[str]) -> list[Case]:
@@ -49,20 +39,5 @@ def choose(whole: Table, seconds: Mapping[str, float]) -> dict[str, list[str]]:
     return chosen
 
 
-def main() -> None:
-    whole = table.load()
-    seconds = results.published_seconds()
-    chosen = choose(whole, seconds)
-    lines = [
-        f"{name}  {'; '.join(added).replace(f'guard {name}', 'guard')}\n"
-        for name, added in sorted(chosen.items())
-    ]
-    LIST.write_text(HEADER + "".join(lines))
-    cases = selected(whole.cases, set(chosen))
-    minutes = sum(seconds.get(case.id, 0) for case in cases) / 60
-    unknown = sum(case.id not in seconds for case in cases)
-    print(f"{len(cases)} cases take {minutes:.0f} CPU minutes, without {unknown} that have no time")
-
-
-if __name__ == "__main__":
-    main()
+def listed(whole: Table) -> set[str]:
+    return set(choose(whole, results.published_seconds()))

@@ -26,7 +26,6 @@ UNREAD = [
     *inputs.PROSE,
     "*_test.c",
     "tools/cases/table/*",
-    "tools/cases/release.txt",
     *(f"{path}*" for path in OF_OTHER_GATES),
 ]
 SHOWN_LINES = 40
