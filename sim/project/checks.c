@@ -43,6 +43,20 @@ static const char *unknown_name(const struct request *request)
     return NULL;
 }
 
+/* Files up to 0.10 may require latest and progress. A check always judges those, and only the replay of a failure
+ * that was saved with them needs them. */
+static const char *without_defaults(struct text_pool *texts, const char *requirements)
+{
+    const char *kept = "";
+    for (struct bytes rest = bytes_of_text(requirements); rest.size > 0;) {
+        const struct bytes word = words_trim(words_split(&rest, ','));
+        if (!words_contain("latest progress", word)) {
+            kept = text_format(texts, "%s,%s", kept, text_copy(texts, word));
+        }
+    }
+    return kept + (kept[0] == ',');
+}
+
 static void add_flag(const struct request *request,
                      const struct project_check *check,
                      struct project_flag flag,
@@ -53,7 +67,12 @@ static void add_flag(const struct request *request,
     if (is_of_one_check && flag.is_shared && request->checks->next != NULL) {
         flag.value_or_null = path_with_infix(request->texts, flag.value_or_null, check->name);
     }
-    request_add_flag(request, flag, words);
+    if (flag.id == OPTION_REQUIRE) {
+        flag.value_or_null = without_defaults(request->texts, flag.value_or_null);
+    }
+    if (flag.id != OPTION_REQUIRE || flag.value_or_null[0] != '\0') {
+        request_add_flag(request, flag, words);
+    }
 }
 
 static bool

@@ -159,6 +159,7 @@ take_flags(struct text_pool *pool, struct options *options, bool is_subject)
     flags->repeats_run_on_models = !is_subject &&
                                    options->argument_count > options->trailing_count &&
                                    is_saved_on_models(options->arguments[0]);
+    flags->repeats_run = !is_subject;
     flags->out = options->out != NULL ? options->out : OUT_FOLDER_DEFAULT;
     flags->records = take(options, OPTION_RECORDS, &options->records);
     flags->key = take(options, OPTION_KEY, &options->key);

@@ -37,6 +37,7 @@ struct worker_flags {
     bool no_retry;
     bool avoids_namespaces;
     bool repeats_run_on_models; /* the command's saved failure used no real server */
+    bool repeats_run;           /* the command replays, shrinks or explains a saved failure */
     bool avoids_probes;         /* --no-coverage */
     bool shows_details;         /* --verbose, or a long report */
     const char *out;            /* the folder for saved files */

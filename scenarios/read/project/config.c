@@ -152,19 +152,6 @@ static bool is_on(struct document *file, const struct document_node *node)
     return is;
 }
 
-/* Files up to 0.10 may require latest and progress, which are now always judged. */
-static const char *without_defaults(struct text_pool *texts, const char *requirements)
-{
-    const char *kept = "";
-    for (struct bytes rest = bytes_of_text(requirements); rest.size > 0;) {
-        const struct bytes word = words_trim(words_split(&rest, ','));
-        if (!words_contain("latest progress", word)) {
-            kept = text_format(texts, "%s,%s", kept, text_copy(texts, word));
-        }
-    }
-    return kept + (kept[0] == ',');
-}
-
 static void add_flags(struct builder *builder, const struct document_node *node, enum option_id id)
 {
     struct document *file = builder->file;
@@ -176,12 +163,6 @@ static void add_flags(struct builder *builder, const struct document_node *node,
     } else if (option_may_repeat(id) && node->kind != DOCUMENT_SCALAR) {
         for (const struct document_node *at = node->first; at != NULL; at = at->next) {
             add_flag(builder, at, id, item_of(file, node, at));
-        }
-    } else if (id == OPTION_REQUIRE && (!has_items || node->first != NULL)) {
-        const char *list = without_defaults(
-            file->texts, has_items ? joined(file, node, ',') : line_of(file, node));
-        if (list[0] != '\0') {
-            add_flag(builder, node, id, list);
         }
     } else if (id == OPTION_SAMPLE_ROW && has_items) {
         add_flag(builder, node, id, document_json(file, node));

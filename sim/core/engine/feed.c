@@ -300,7 +300,8 @@ void feed_publish_spares(struct feed *feed, uint32_t count)
 
 bool feed_is_bad(const struct feed *feed, record_id record)
 {
-    return (feed_log(feed)->records[record - 1].traits & ~RECORD_SKIPPED) != 0;
+    return !feed->plan.habits.must_pass_bad &&
+           (feed_log(feed)->records[record - 1].traits & ~RECORD_SKIPPED) != 0;
 }
 
 nanos feed_oldest_age(const struct feed *feed)

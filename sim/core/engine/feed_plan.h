@@ -25,6 +25,7 @@ struct feed_habits {
     bool may_keep_offsets;  /* only a restart shows which rows it has let go */
     bool holds_rows;        /* a partial batch waits for more input */
     bool releases_all;      /* it acknowledges each row without waiting for more input */
+    bool must_pass_bad;     /* the rows behind a bad message are owed */
     bool has_relay;         /* it passes rows on through another topic that it reads */
     bool has_probe;         /* something restarts it when it stalls */
     struct feed_others others;

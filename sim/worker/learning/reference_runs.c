@@ -25,6 +25,11 @@ static const char *read_flags(const struct learning *learning, struct reference_
     struct bytes rest = bytes_of_text(given->require);
     do {
         const struct bytes word = words_trim(words_split(&rest, ','));
+        /* A failure of up to 0.10 may have been saved with these. Only `progress` changes its run. */
+        if (given->repeats_run && words_contain("latest progress", word)) {
+            terms->input.habits.must_pass_bad |= words_equal(word, "progress");
+            continue;
+        }
         bool *flag = words_equal(word, "order")           ? &flags->requires_order
                      : words_equal(word, "every-version") ? &flags->requires_every_version
                                                           : NULL;
