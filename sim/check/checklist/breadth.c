@@ -1,5 +1,8 @@
 #include "sim/check/checklist/breadth.h"
 
+#include "sim/core/engine/feed.h"
+#include "sim/os/words.h"
+
 #include <string.h>
 
 #define CALLS_SHOWN 3u
@@ -22,6 +25,19 @@ static bool is_essential(const struct cell *cell)
 {
     const struct failure_call *call = &cell->script.aims[0].point.call;
     return cell->script.aim_count == 1 && call->request != 0 && !cells_call_only_reads(call);
+}
+
+void breadth_hurry_writes(struct cells *cells)
+{
+    for (uint32_t i = 0; i < cells_count(cells); i++) {
+        struct cell *cell = cells_at(cells, i);
+        const struct aim *aim = &cell->script.aims[0];
+        if (cell->is_first && !cell->is_taken && is_essential(cell) &&
+            !words_contain(FEED_RELEASING_CALLS, bytes_of_text(aim->point.call.name)) &&
+            !failure_precedes_request(&aim->point.table_or_null->failures[aim->outcome - 1])) {
+            cell->rank = RANK_OPENING;
+        }
+    }
 }
 
 uint32_t breadth_reserve(struct cells *cells, uint32_t room)

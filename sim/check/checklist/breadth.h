@@ -8,6 +8,10 @@
 /* Put those cells ahead of all others, and so within any budget. */
 void breadth_hurry(struct cells *cells);
 
+/* The same for each failure that one of a worker's writes has not met. Its budget counts cells, and a worker with
+ * many writes may ignore one error at only one of them. */
+void breadth_hurry_writes(struct cells *cells);
+
 /* For --quick, which has room for so many more cells: return how many of these cells are still to run. The calls
  * that write keep theirs in any case. Other calls of a sink keep theirs while there is room. */
 uint32_t breadth_reserve(struct cells *cells, uint32_t room);

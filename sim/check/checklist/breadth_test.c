@@ -96,7 +96,31 @@ static void a_quick_check_keeps_the_writes_and_what_else_has_room(void **state)
     text_pool_fini(&texts);
 }
 
+static void each_failure_of_a_write_outlasts_the_budget(void **state)
+{
+    (void)state;
+    static const struct failure failure = {.name = "busy"};
+    static const struct failure_table table = {.failures = &failure, .count = 1};
+    static const char *const calls[] = {"Put", "GetObject", "Acknowledge"};
+    struct text_pool texts = {0};
+    struct cells cells = {.texts = &texts};
+    for (uint32_t i = 0; i < ARRAY_COUNT(calls); i++) {
+        struct cell *cell = add(&cells, 0, calls[i], GRAVITY_OTHER, false);
+        cell->script.aim_count = 1;
+        cell->script.aims[0] = (struct aim){
+            .point = {.call = {.name = calls[i], .request = 1}, .table_or_null = &table},
+            .outcome = 1};
+    }
+    breadth_hurry_writes(&cells);
+    assert_int_equal(cells_at(&cells, 0)->rank, RANK_OPENING);
+    assert_int_equal(cells_at(&cells, 1)->rank, RANK_READS);
+    assert_int_equal(cells_at(&cells, 2)->rank, RANK_READS);
+    cells_fini(&cells);
+    text_pool_fini(&texts);
+}
+
 TEST_MAIN(breadth,
+          TEST(each_failure_of_a_write_outlasts_the_budget),
           TEST(a_quick_check_keeps_the_writes_and_what_else_has_room),
           TEST(a_call_is_named_until_it_has_met_both_failures),
           TEST(a_missed_failure_is_replaced_by_one_of_its_call_and_kind))

@@ -514,10 +514,17 @@ static void order_cells(struct checklist *checklist)
             breadth_reserve(&checklist->cells,
                             taken < checklist->quick_budget ? checklist->quick_budget - taken : 0);
     }
-    if (checklist->stages->generator->session->options->deadline_ms != 0 ||
-        best_rank(checklist) == RANK_COUNT) {
+    const struct generator *generator = checklist->stages->generator;
+    const struct engine_descriptor *engine = engine_descriptor_of(generator->settings.sink);
+    const bool is_spent = best_rank(checklist) == RANK_COUNT;
+    if (generator->session->options->deadline_ms != 0 || is_spent) {
         breadth_hurry(&checklist->cells);
         checklist->is_hurried = true;
+    }
+    /* A job writes through its connectors, whose clients treat most failures alike. */
+    if (is_spent && checklist->quick_budget == 0 && engine->fetches_input &&
+        !engine->runs_cluster) {
+        breadth_hurry_writes(&checklist->cells);
     }
 }
 
