@@ -169,7 +169,7 @@ static void put_row(const struct table *table, const struct report_violation *vi
     }
     put_sites(table, violation->cause_or_null);
     for (size_t i = 0; i < violation->assumption_count; i++) {
-        put_detail(table, "assumption: ", violation->assumptions[i].text, UINT32_MAX);
+        put_detail(table, "it needs: ", violation->assumptions[i].text, UINT32_MAX);
     }
     for (size_t i = 0; i < violation->known_count; i++) {
         put_detail(table, "", violation->known[i], UINT32_MAX);

@@ -306,7 +306,7 @@ void failure_lines(const struct report_violation *violation, void *context, fail
         finish(&line, FAILURE_PART_BROKEN, context, take);
         failure_id_lines(violation, context, take);
         for (size_t i = 0; i < violation->assumption_count; i++) {
-            take_fact("assumption: ", violation->assumptions[i].text, context, take);
+            take_fact("it needs: ", violation->assumptions[i].text, context, take);
         }
         take_fact("a library's bug: ", summary->library, context, take);
         take_fact("remedy: ", summary->remedy, context, take);

@@ -162,7 +162,7 @@ write_summary(FILE *file, const struct report_violation *violation, report_quote
     write_fact(file, "Triggers", violation->triggers_or_null);
     for (size_t i = 0; i < violation->assumption_count; i++) {
         write_item(
-            file, "Assumption", i, violation->assumption_count, violation->assumptions[i].text);
+            file, "It needs", i, violation->assumption_count, violation->assumptions[i].text);
     }
     write_items(file, "Known bug", violation->known, violation->known_count);
     write_fact(file,

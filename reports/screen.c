@@ -107,7 +107,7 @@ static void put_heading(struct screen *screen, const struct report_violation *vi
         summary->title + 1);
     failure_id_lines(violation, screen, put_shared);
     for (size_t i = 0; i < violation->assumption_count; i++) {
-        put_fact(screen, ADVICE, "assumption: ", violation->assumptions[i].text);
+        put_fact(screen, ADVICE, "it needs: ", violation->assumptions[i].text);
     }
     put_fact(screen, ADVICE, "a library's bug: ", summary->library);
 }

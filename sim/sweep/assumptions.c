@@ -140,9 +140,9 @@ add(struct trial *trial, const struct clause *clause, const char *question, cons
     item->clause = clause;
     (void)snprintf(item->text,
                    sizeof item->text,
-                   "the sources %s %s (%s); this run %s",
-                   clause->class == CLAUSE_OPEN ? "leave open" : "disagree on",
+                   "one reading of %s, which the sources %s (%s); this run %s",
                    question,
+                   clause->class == CLAUSE_OPEN ? "leave open" : "disagree on",
                    clause->id,
                    answer);
 }

@@ -7,6 +7,7 @@
 #include "sim/run/reproducer.h"
 #include "sim/sweep/summary.h"
 #include "sim/sweep/time_budget.h"
+#include "sim/worker/worker.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -165,7 +166,7 @@ static const char *notes_of(struct text_pool *texts, const struct board *board)
         if (next != UINT32_MAX) {
             last = board->notes[next].text;
             notes = text_format(texts,
-                                "%s  note: %s (%" PRIu64 " run%s)\n",
+                                "%s  not judged: %s (%" PRIu64 " run%s)\n",
                                 notes,
                                 last,
                                 board->notes[next].runs,
@@ -207,10 +208,17 @@ enum status review_finish(const struct review *review, struct report_run *run, c
     /* A finding shows its own exception, and other restarts would only distract from it. */
     const bool lists_restarts =
         run->verdict != REPORT_FAILS || session->options->given[OPTION_VERBOSE];
+    /* What a sink's host has seen may explain a finding. A worker's runs tell only the limits of a pass. */
+    const bool lists_limits = lists_restarts || session->hosted_or_null->worker_or_null == NULL;
+    const bool may_vary =
+        run->verdict == REPORT_FAILS && worker_is_in_real_time(session->hosted_or_null);
     *notes = text_format(&session->texts,
-                         "%s%s",
+                         "%s%s%s",
                          lists_restarts ? restarts_of(&session->texts, board) : "",
-                         notes_of(&session->texts, board));
+                         lists_limits ? notes_of(&session->texts, board) : "",
+                         may_vary ? "  replay:     runs in real time vary, so give the failure's "
+                                    ".history file in place of the command\n"
+                                  : "");
     if (board->has_linkage_error) {
         summary_doubt(run, &session->texts, "a class path that fits the sink");
         return STATUS_USAGE;

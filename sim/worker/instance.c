@@ -599,10 +599,8 @@ static void report_end(struct instance *instance, struct sink_effects *effects)
 {
     const struct sink_env *env = instance->run.env_or_null;
     const bool has_exited = instance->run.stop.state == WORKER_EXITED;
-    if (instance->run.kill_at != TIME_NEVER && has_exited) {
-        add_effect(effects, (struct sink_effect){.kind = SINK_EFFECT_CLOSED});
-    } else if (instance->run.kill_at <= hosted_of(instance)->run.now) {
-        hosted_note(hosted_of(instance), "it was still running 30 s after SIGTERM, and was killed");
+    if ((instance->run.kill_at != TIME_NEVER && has_exited) ||
+        instance->run.kill_at <= hosted_of(instance)->run.now) {
         add_effect(effects, (struct sink_effect){.kind = SINK_EFFECT_CLOSED});
     } else if (has_exited && !instance->run.is_exit_reported) {
         instance->run.is_exit_reported = true;

@@ -120,7 +120,7 @@ static void add_lacks(const struct learning *learning, struct trial_evidence *ev
         const bool is_unserved = words_skip(&note, "UNIMPLEMENTED: ");
         add(texts,
             &evidence->facts,
-            is_unserved ? "lacks:" : "note:",
+            is_unserved ? "lacks:" : "seen:",
             text_format(texts,
                         "%s%s",
                         is_unserved ? "sinkproof does not model " : "",
