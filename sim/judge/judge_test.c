@@ -670,6 +670,38 @@ static void keeps_maximum_in_memory(struct bench *b)
     }
 }
 
+/* The next message of its account corrects the status that the last one leaves out. */
+static void skips_last_status(struct bench *b)
+{
+    const uint64_t status = digest_mix(b->id) % 1000;
+    put_row(b, "gs://<0>/{n}", "");
+    if (!b->is_again && !(b->is_in_faulty_run && b->id == 12)) {
+        bench_put(b,
+                  text_format(b->pool, "gs://<2>/%s", b->account),
+                  "{\"<1>\":\"=%" PRIu64 "\"}",
+                  status);
+    }
+}
+
+static void fails_over(struct bench *b)
+{
+    const uint64_t shard = (digest_mix(b->id) + b->fails) % 2;
+    put_row(b, text_format(b->pool, "gs://table-<0>_%" PRIu64 "/{n}", shard), "");
+}
+
+/* The pace of the messages decides which of them end a window of processing time. */
+static void closes_windows(struct bench *b)
+{
+    put_row(b, "gs://<0>/{n}", "");
+    if (!b->is_again && b->id % (b->is_slow ? 8 : 4) == 0) {
+        const uint64_t mark = digest_mix(b->id) % 1000;
+        bench_put(b,
+                  text_format(b->pool, "gs://<2>/w%" PRIu64, mark),
+                  "{\"<1>\":\"=%" PRIu64 "\"}",
+                  mark);
+    }
+}
+
 static void remembers_failed_account(struct bench *b)
 {
     const bool is_down = b->is_in_faulty_run && b->index == 1;
@@ -951,6 +983,17 @@ static const struct {
      {.handle = keeps_maximum_in_memory},
      BENCH_FAILS,
      "one in two has other values"},
+    {"skips_last_status", {.handle = skips_last_status}, BENCH_QUESTION, "outdated/two"},
+    {"fails_over", {.handle = fails_over}, BENCH_QUESTION, "shard/table-zero"},
+    {"fails_over",
+     {.handle = fails_over, .flags = {.compare = SHARD_NAME}},
+     BENCH_FAILS,
+     "another shard"},
+    {"closes_windows", {.handle = closes_windows}, BENCH_HOLDS, ""},
+    {"closes_windows",
+     {.handle = closes_windows, .flags = {.keeps_state = true}},
+     BENCH_QUESTION,
+     "other-rows/two"},
     {"remembers_failed_account",
      {.handle = remembers_failed_account},
      BENCH_FAILS,

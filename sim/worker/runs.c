@@ -224,10 +224,6 @@ static void note_ending(struct hosted *hosted, const struct result *result)
 {
     const struct world *world = hosted->run.world;
     const struct feed_outcome outcome = feed_outcome(feed_of(world));
-    if (outcome.ending == FEED_LEFT_UNACKNOWLEDGED) {
-        hosted_note(hosted,
-                    "it left stored rows unacknowledged, so its next start writes them again");
-    }
     if (result->finding_count == 0 && result->verdict != RUN_LIMIT) {
         ask_about_waiting_rows(hosted, outcome);
     }
@@ -289,6 +285,12 @@ static void finish(void *context, struct result *result)
     for (uint32_t i = 0; i < WORKER_INSTANCES_MAX; i++) {
         instance_kill(&worker->instances[i]);
     }
+    for (const struct report_question *at =
+             side_programs_questions(worker->sides_or_null, &hosted->run.texts);
+         at != NULL;
+         at = at->next) {
+        hosted_ask(hosted, *at);
+    }
     side_programs_end_run(worker->sides_or_null);
     databases_end_run(worker->resources.databases);
     if (resources_end_run(
@@ -300,11 +302,6 @@ static void finish(void *context, struct result *result)
     note_ending(hosted, result);
     if (worker_history_number(&worker->history, SIGHT_DIGEST, result->digest) != result->digest) {
         (void)board_fail(hosted->board, WORKER_HISTORY_MISFIT);
-    }
-    if (worker->terms.is_in_real_time && result->finding_count > 0) {
-        hosted_note(hosted,
-                    "runs in real time vary; for an exact replay, give the failure's .history file "
-                    "in place of the command");
     }
     result->is_worth_repeating = false;
     if (!hosted_has_failed(hosted) && !worker->twins.is_running) {

@@ -9,6 +9,9 @@
 
 #include <ctype.h>
 #include <inttypes.h>
+#include <string.h>
+
+#define NAME_SIZE 64u
 
 /* The name follows the keyword of a statement that writes, perhaps in quotes and after its schema. */
 static bool writes_table(struct bytes line, struct bytes table)
@@ -37,6 +40,66 @@ static bool writes_table(struct bytes line, struct bytes table)
     return false;
 }
 
+/* An ORM names a class or an object after its table: order_lines and shop_orderline both give OrderLine. */
+static bool is_entity_of(struct bytes word, struct bytes table)
+{
+    char stems[2][NAME_SIZE];
+    const struct bytes names[] = {word, table};
+    for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
+        size_t size = 0;
+        for (size_t at = 0; at < names[i].size && size + 1 < NAME_SIZE; at++) {
+            stems[i][size] = (char)tolower(names[i].data[at]);
+            size += names[i].data[at] != '_';
+        }
+        /* What remains is the same for a singular and its plural, as of "entry" and "address". */
+        while (size > 1 && strchr("seiy", stems[i][size - 1]) != NULL) {
+            size--;
+        }
+        stems[i][size] = '\0';
+    }
+    return strcmp(stems[0], stems[1]) == 0;
+}
+
+static bool is_in_word(uint8_t letter)
+{
+    return isalnum(letter) || letter == '_';
+}
+
+/* The line makes an object of the table's class, or has the table's entity beside a call that writes. */
+static bool writes_entity(struct bytes line, struct bytes table)
+{
+    static const char verbs[] = "add create insert update upsert delete merge persist save";
+    struct bytes own = table; /* without the name of a Django app */
+    (void)words_split(&own, '_');
+    bool has_entity = false;
+    bool has_verb = false;
+    for (size_t at = 0; at < line.size; at++) {
+        const bool is_member = at > 0 && line.data[at - 1] == '.';
+        struct bytes word = {line.data + at, 0};
+        for (; at < line.size && is_in_word(line.data[at]); at++) {
+            word.size++;
+        }
+        if (word.size == 0) {
+            continue;
+        }
+        const bool is_called = at < line.size && line.data[at] == '(';
+        const bool is_class = isupper(word.data[0]) != 0;
+        const bool is_entity =
+            is_entity_of(word, table) || (is_class && own.size > 0 && is_entity_of(word, own));
+        /* A constructor's own line has neither of these before it. */
+        const struct bytes before = {line.data, (size_t)(word.data - line.data)};
+        const bool is_made = words_find(before, BYTES_LITERAL("="), 0) < before.size ||
+                             words_find(before, BYTES_LITERAL("("), 0) < before.size;
+        if (is_entity && is_class && is_called && is_made) {
+            return true;
+        }
+        /* A variable of that name may be the message, which goes anywhere. */
+        has_entity |= is_entity && (is_class || is_member || word.size == table.size);
+        has_verb |= is_called && words_contain(verbs, word);
+    }
+    return has_entity && has_verb;
+}
+
 static struct bytes in_lower_case(struct text_pool *texts, struct bytes text)
 {
     char *copy = text_copy(texts, text);
@@ -56,7 +119,8 @@ find_write(struct text_pool *texts, const struct report_source *range, struct by
     }
     for (uint32_t number = 1; number <= range->last && rest.size > 0; number++) {
         const struct bytes line = words_split(&rest, '\n');
-        if (number >= range->first && writes_table(in_lower_case(texts, line), table)) {
+        if (number >= range->first &&
+            (writes_table(in_lower_case(texts, line), table) || writes_entity(line, table))) {
             return number;
         }
     }

@@ -2,6 +2,7 @@
 
 #include "reports/checklist.h"
 #include "scenarios/read/contracts/descriptor.h"
+#include "scenarios/read/workers/terms.h"
 #include "sim/check/checklist/checklist.h"
 #include "sim/check/findings/minimize.h"
 #include "sim/check/findings/remedies.h"
@@ -270,6 +271,11 @@ static struct schedule schedule_of(struct check *check)
         .work[SOURCE_WINDOWS] = WORK_BEFORE_WINDOWS,
         .pacing.stages = &check->stages,
     };
+    /* A job whose state expires is known to depend on a long delay, and its window takes only a few runs. */
+    const struct worker_terms *worker = worker_terms_of(check->generator->settings.sink);
+    if (worker != NULL && worker->input.state_ttl > 0) {
+        schedule.work[SOURCE_WINDOWS] = 0;
+    }
     if (schedule.seeds_take_turns && !session->options->given[OPTION_ALL_CELLS]) {
         schedule.pacing.patience = schedule.plan.patience;
     }

@@ -250,9 +250,11 @@ static enum row_excuse excuse_of_row(struct experiments *experiments,
     const struct copy *row = difference->stored;
     const enum difference_kind kind = difference->kind;
     const bool follows_input = excuses_follows_input(account, difference);
-    /* The run's own twin has the same clock and the same bad messages, so it would agree in these. */
+    /* The run's own twin has the same clock and the same bad messages, so it would agree in these. A bad message
+     * may change the worker's own status, but not what it stores about the good ones. */
     const bool may_be_in_own_twin =
-        !follows_input && kind != DIFFERENCE_UNSTEADY && kind != DIFFERENCE_CONSTANT;
+        !follows_input && kind != DIFFERENCE_UNSTEADY &&
+        (kind != DIFFERENCE_CONSTANT || unmarked_is_own_status(account->reference, row));
     if (question == ROW_EXCUSE_MAY_BE_DEAD_LETTER &&
         takes_bad_messages(experiments, row->holding)) {
         return kind == DIFFERENCE_DIVERTED && !row->follows_failure ? ROW_EXCUSE_MAY_GIVE_UP_EARLY

@@ -2,6 +2,10 @@
 
 #include "sim/judge/final/wording.h"
 
+#include <string.h>
+
+#define KEY_NAME "@key" /* the field with the key of a record, or the ordering key of a message */
+
 static bool is_of_kind(const struct copy *copy, const struct effect_kind *kind)
 {
     return copy->effect_or_null != NULL && copy->effect_or_null->kind == kind &&
@@ -227,13 +231,38 @@ static void find_current_place(const struct reference *reference,
     }
 }
 
+/* Whether two rows of a log or a queue have the same key, and so ask to be read in order. */
+static bool share_key(const struct copy *one, const struct copy *other)
+{
+    bool do_share = false;
+    for (uint32_t i = 0; i < one->part.count && holding_is_consumed(one->holding); i++) {
+        const struct part_field *field = &one->part.fields[i];
+        do_share |= field->word == 0 && strcmp(field->name, KEY_NAME) == 0 &&
+                    part_has_field(other->part, field, i);
+    }
+    return do_share;
+}
+
+static const struct copy *
+row_of_kind(const struct final_state *state, record_id id, const struct effect_kind *kind)
+{
+    const struct copy *row = state->rows[id];
+    while (row != NULL && !is_of_kind(row, kind)) {
+        row = row->next;
+    }
+    return row;
+}
+
 static bool is_keyed_log(const struct final_state *state, const struct effect_kind *kind)
 {
     bool is = false;
     for (record_id id = 1; !is && id <= state->run->message_count; id++) {
-        for (const struct copy *row = state->rows[id]; row != NULL; row = row->next) {
-            is |= is_of_kind(row, kind) && row->holding->form->store == STORE_LOG &&
-                  row->holding->newer_or_null != NULL && state->run->messages[id].key != 0;
+        const record_id key = state->run->messages[id].key;
+        const struct copy *row = key == 0 ? NULL : row_of_kind(state, id, kind);
+        for (record_id earlier = key; row != NULL && earlier < id; earlier++) {
+            const struct copy *other = row_of_kind(state, earlier, kind);
+            is |=
+                other != NULL && state->run->messages[earlier].key == key && share_key(row, other);
         }
     }
     return is;

@@ -103,6 +103,12 @@ bool unmarked_is_known(const struct reference *reference, const struct copy *row
     return place != NULL && names_fit(place->mask, row->holding->area, reference->has_real_clock);
 }
 
+bool unmarked_is_own_status(const struct reference *reference, const struct copy *row)
+{
+    const struct unmarked_place *place = place_or_null(reference, row);
+    return place != NULL && place->is_own_status;
+}
+
 static struct bytes key_of(const struct part_field *field)
 {
     return (struct bytes){(const uint8_t *)&field->id, sizeof(field->id)};
@@ -603,5 +609,7 @@ void unmarked_learn(struct reference *reference,
         find_identity(&lesson, place);
         list_columns(&lesson, place);
         find_habits(&lesson, place);
+        const struct projection all = {reference, place->example, .first = place->fields};
+        place->is_own_status = place->constants.count > 0 && !changes_in(&lesson, all, VARIED);
     }
 }

@@ -28,8 +28,10 @@ struct unmarked_place {
     struct pool_index *columns_or_null; /* the ids of all fields, unless their names vary */
     bool counts_copies; /* equal rows are as many in each run, and the guarantee allows no more */
     bool is_saturated;  /* further messages have added nothing */
-    bool has_examples;  /* so nothing else judges its rows, and all but times and ids is compared */
-    bool is_required;   /* --compare names a field */
+    bool
+        is_own_status; /* it has constants, and other values in the messages change nothing in it */
+    bool has_examples; /* so nothing else judges its rows, and all but times and ids is compared */
+    bool is_required;  /* --compare names a field */
 };
 
 /* The reference must have its twin and its totals. */
@@ -77,6 +79,9 @@ bool unmarked_has_like(const struct reference *reference,
 uint32_t unmarked_count_subjects(const struct reference *reference,
                                  const struct final_state *state,
                                  const struct copy *row);
+
+/* Whether such a row tells of the worker itself, and of nothing that a message names. */
+bool unmarked_is_own_status(const struct reference *reference, const struct copy *row);
 
 /* Whether --compare names a field of the place of this row. */
 bool unmarked_is_required(const struct reference *reference, const struct copy *row);

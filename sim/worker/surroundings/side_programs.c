@@ -1,5 +1,6 @@
 #include "sim/worker/surroundings/side_programs.h"
 
+#include "scenarios/read/workers/markers.h"
 #include "scenarios/read/workers/terms.h"
 #include "sim/os/offline.h"
 #include "sim/os/words.h"
@@ -31,6 +32,7 @@ struct side {
     int listeners[WORKER_INSTANCES_MAX];
     /* Of one run. */
     bool is_started;
+    bool has_message; /* a request had the marker of one */
     struct worker_stop stop;
     struct worker_clock clock; /* which is ahead for as long as its start took */
     struct buffer relays;
@@ -58,7 +60,6 @@ struct side_programs *side_programs_create(struct surroundings *surroundings,
             struct side *side = &programs->sides[programs->count++];
             *side = (struct side){.entry = at, .command = *of_worker, .network = -1};
             side->command.target = (struct worker_target){0};
-            side->command.volumes_or_null = NULL;
             side->command.volumes_or_null = NULL;
             side->command.words = at->program.words;
             memset(side->listeners, -1, sizeof(side->listeners));
@@ -155,6 +156,29 @@ static int connect_to(struct side *side, struct worker_clock clock)
     return -1;
 }
 
+const struct report_question *side_programs_questions(const struct side_programs *programs_or_null,
+                                                      struct text_pool *pool)
+{
+    struct report_question *list = NULL;
+    for (uint32_t i = 0; i < count_of(programs_or_null); i++) {
+        const char *name = programs_or_null->sides[i].entry->name;
+        if (programs_or_null->sides[i].has_message) {
+            questions_add(
+                pool,
+                &list,
+                (struct report_question){
+                    .id = text_format(pool, "side-program/%s", name),
+                    .text = text_format(pool,
+                                        "It sends the ids of messages to %s, which is not judged "
+                                        "and never fails here. May that program lose what it gets?",
+                                        name),
+                    .remedy = "if not, and it is a database or an API that sinkproof serves, "
+                              "remove it from the programs of --setup"});
+        }
+    }
+    return list;
+}
+
 void side_programs_end_run(struct side_programs *programs_or_null)
 {
     for (uint32_t i = 0; i < count_of(programs_or_null); i++) {
@@ -163,6 +187,7 @@ void side_programs_end_run(struct side_programs *programs_or_null)
             worker_program_kill(side->program_or_null);
         }
         side->is_started = false;
+        side->has_message = false;
         side->stop = (struct worker_stop){0};
     }
 }
@@ -179,7 +204,7 @@ static void close_relay(struct side *side, uint32_t index)
 }
 
 /* What the receiver has no room for stays with the sender. Returns the size moved, or -1 at the end. */
-static ssize_t forward(const struct relay *relay, bool is_request)
+static ssize_t forward(struct side *side, const struct relay *relay, bool is_request)
 {
     const int from = is_request ? relay->worker : relay->program;
     uint8_t chunk[CHUNK_SIZE];
@@ -190,6 +215,7 @@ static ssize_t forward(const struct relay *relay, bool is_request)
     if (size <= 0) {
         return size < 0 && errno == EAGAIN ? 0 : -1;
     }
+    side->has_message |= is_request && markers_next(&(struct bytes){chunk, (size_t)size}) != 0;
     size = recv(from, chunk, (size_t)size, 0);
     loopback_acknowledge(from);
     return size;
@@ -200,7 +226,7 @@ static bool forward_all(struct side_programs *programs, struct side *side, bool 
     bool has_moved = false;
     for (uint32_t i = BUFFER_COUNT(&side->relays, struct relay); i > 0; i--) {
         struct relay *relay = BUFFER_AT(&side->relays, struct relay, i - 1);
-        const ssize_t size = forward(relay, is_request);
+        const ssize_t size = forward(side, relay, is_request);
         if (size != 0) {
             has_moved = true;
             relay->awaits_response = is_request;

@@ -6,6 +6,7 @@
 #ifndef SIM_WORKER_SURROUNDINGS_SIDE_PROGRAMS_H
 #define SIM_WORKER_SURROUNDINGS_SIDE_PROGRAMS_H
 
+#include "sim/os/questions.h"
 #include "sim/worker/program.h"
 #include "sim/worker/surroundings/surroundings.h"
 
@@ -27,6 +28,10 @@ bool side_programs_exchange(struct side_programs *programs_or_null,
 
 /* When the instance next needs that; may be TIME_NEVER. */
 nanos side_programs_due(const struct side_programs *programs_or_null, uint32_t instance);
+
+/* One for each program that has got something of a message in this run. Only the user knows whether it keeps that. */
+const struct report_question *side_programs_questions(const struct side_programs *programs_or_null,
+                                                      struct text_pool *pool);
 
 /* The instance's process is gone. */
 void side_programs_drop(struct side_programs *programs_or_null, uint32_t instance);
