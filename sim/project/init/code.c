@@ -10,8 +10,9 @@
 
 #define WORD_BYTES "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_"
 /* How many calls inside its file may lie between a definition and the one that gets the messages. */
-#define CALLS_MAX 4u
-#define NAMES_MAX 32u
+#define CALLS_MAX  4u
+#define NAMES_MAX  32u
+#define SETTING_UP "log|load_|sys.path|environ|print|warnings|dotenv|Object.define|router.|console."
 #define DEFINITION                                                                                 \
     "^(((export|default|async|abstract|def|class|function|const|let|var|type) +|func "             \
     "+(\\([^)]*\\) *)?|"                                                                           \
@@ -77,15 +78,20 @@ find_readers(const struct language *language, const struct source *source, struc
 {
     const char *text = source->text;
     bool reads = false;
-    for (const struct sign *sign = language->signs; sign->call != NULL; sign++) {
-        const char *at = strstr(text, sign->call);
-        while (at != NULL && is_comment(text, at)) {
-            at = strstr(at + 1, sign->call);
-        }
-        if (at != NULL &&
-            (sign->beside_or_null == NULL || source_mentions(source, sign->beside_or_null))) {
-            add_definition(readers, source, at);
-            reads = true;
+    for (const struct sign *sign = language->signs; sign->calls != NULL; sign++) {
+        const bool may_read =
+            source_mentions(source, sign->calls) &&
+            (sign->beside_or_null == NULL || source_mentions(source, sign->beside_or_null));
+        for (struct bytes rest = bytes_of_text(sign->calls); may_read && rest.size > 0;) {
+            const char *call = text_copy(source->texts, words_split(&rest, '|'));
+            const char *at = strstr(text, call);
+            while (at != NULL && is_comment(text, at)) {
+                at = strstr(at + 1, call);
+            }
+            if (at != NULL) {
+                add_definition(readers, source, at);
+                reads = true;
+            }
         }
     }
     for (size_t round = 0, next = 0; round < CALLS_MAX; round++) {
@@ -271,4 +277,14 @@ const char *code_reader(struct code code, const char *path_or_null)
         }
     }
     return NULL;
+}
+
+bool code_is_main(const struct code_file *file, const char *statement)
+{
+    struct source rest = file->source;
+    struct source found = {rest.texts, "", file->reader_or_null == NULL ? NULL : ""};
+    while (found.text != NULL && (found.text[0] == '\0' || source_mentions(&found, SETTING_UP))) {
+        found.text = source_take(&rest, statement);
+    }
+    return found.text != NULL;
 }

@@ -30,4 +30,7 @@ struct code code_of_module(struct code code, const char *module);
 /* That of a file; for NULL, the first file that gets messages itself. NULL if there is none. */
 const char *code_reader(struct code code, const char *path_or_null);
 
+/* Whether a file leads to messages, and has a statement of this pattern that does more than set up logs or settings. */
+bool code_is_main(const struct code_file *file, const char *statement);
+
 #endif

@@ -13,6 +13,9 @@
 #include <unistd.h>
 
 #define CHECKS_MAX 20u
+#define NOTHING_FOUND                                                                              \
+    "init: no worker, Flink job or connector was recognised below this folder; for a worker, "     \
+    "run sinkproof init -- COMMAND, and for a new project, sinkproof new-sink"
 
 static const char heading[] =
     "# The checks of this project. `sinkproof check` runs them all, and `sinkproof check NAME` "
@@ -96,13 +99,9 @@ static enum status describe(struct project *project, const struct options *optio
         const size_t count = options->argument_count;
         const char **words = text_memory(project->texts, count + 1, sizeof(*words));
         memcpy(words, options->arguments, count * sizeof(*words));
-        (void)program_list_add(project->texts,
-                               &programs,
-                               (struct project_program){.kind = PROGRAM_WORKER,
-                                                        .path = "worker",
-                                                        .module = "",
-                                                        .folder = "",
-                                                        .words = words});
+        const struct project_program given = {
+            .kind = PROGRAM_WORKER, .path = "worker", .module = "", .folder = "", .words = words};
+        (void)program_list_add(project->texts, &programs, given);
     } else {
         programs_find(project, &programs);
         workers_find(project, &programs, &doubtful);
@@ -110,33 +109,13 @@ static enum status describe(struct project *project, const struct options *optio
     if (programs.first == NULL) {
         print_doubts(project, doubtful.first);
         (void)fflush(stdout);
-        complain(
-            "%s",
-            doubtful.first != NULL
-                ? "init: choose the worker's command, and run sinkproof init -- COMMAND"
-                : "init: no worker, Flink job or connector was recognised below this folder; for a "
-                  "worker, run sinkproof init -- COMMAND, and for a new project, sinkproof "
-                  "new-sink");
+        complain("%s",
+                 doubtful.first != NULL
+                     ? "init: choose the worker's command, and run sinkproof init -- COMMAND"
+                     : NOTHING_FOUND);
         return STATUS_USAGE;
     }
     return write_file(project, &programs, &doubtful);
-}
-
-/* That template comes with its file, because no guess could find its destination. */
-static bool is_file_of_connect_template(void)
-{
-    struct text_pool texts = {0};
-    const char *templates = template_folder(&texts);
-    struct bytes own = {0};
-    struct bytes shipped = {0};
-    const bool is =
-        templates != NULL && file_read(&texts, PROJECT_CONFIG_DEFAULT, &own) == ERR_OK &&
-        file_read(&texts,
-                  text_format(&texts, "%s_connect/" PROJECT_CONFIG_DEFAULT ".in", templates),
-                  &shipped) == ERR_OK &&
-        bytes_equal(own, shipped);
-    text_pool_fini(&texts);
-    return is;
 }
 
 enum status command_init(const struct options *options)
@@ -148,8 +127,8 @@ enum status command_init(const struct options *options)
     }
     if (file_exists(PROJECT_CONFIG_DEFAULT)) {
         complain("init: " PROJECT_CONFIG_DEFAULT " exists already, and was left as it is");
-        return options->trailing_count == 0 && is_file_of_connect_template() ? STATUS_OK
-                                                                             : STATUS_USAGE;
+        return options->trailing_count == 0 ? STATUS_OK
+                                            : STATUS_USAGE; /* a command would be lost */
     }
     struct text_pool texts = {0};
     struct project project;

@@ -77,7 +77,7 @@ static const char *const *exec_form(struct text_pool *texts, const char *text)
 static const char *const *command_of(struct text_pool *texts, const char *text)
 {
     const char *const *words = exec_form(texts, text);
-    return words != NULL ? words : argv_join(texts, ARGV("sh", "-c", text), ARGV_NONE);
+    return words != NULL ? words : argv_copy(texts, ARGV("sh", "-c", text));
 }
 
 static struct stage *stage_of(struct reading *reading)
@@ -109,7 +109,7 @@ static const char *const *operands_of(struct reading *reading, const char *text)
     while (words != NULL && words[0] != NULL && strncmp(words[0], "--", 2) == 0) {
         words++;
     }
-    return words != NULL ? words : argv_join(reading->texts, ARGV_NONE, ARGV_NONE);
+    return words != NULL ? words : argv_copy(reading->texts, ARGV_NONE);
 }
 
 static void begin_stage(struct reading *reading, const char *const *words)
@@ -125,21 +125,15 @@ static void begin_stage(struct reading *reading, const char *const *words)
     *BUFFER_ADD(&reading->stages, struct stage) = stage;
 }
 
+/* In the older form, all that follows the name is its value. */
 static void set_variables(struct reading *reading, const char *const *words)
 {
     const struct project_variable **variables = &image_of(reading)->variables;
-    if (words[0] != NULL && strchr(words[0], '=') == NULL) {
-        const char *value = "";
-        for (const char *const *word = words + 1; *word != NULL; word++) {
-            value =
-                text_format(reading->texts, "%s%s%s", value, word == words + 1 ? "" : " ", *word);
-        }
-        (void)shell_assign(
-            reading->texts, text_format(reading->texts, "%s=%s", words[0], value), variables);
-        return;
-    }
-    for (; *words != NULL; words++) {
-        (void)shell_assign(reading->texts, *words, variables);
+    const char *older = words[0] != NULL && strchr(words[0], '=') == NULL ? "" : NULL;
+    for (const char *const *word = words; *word != NULL; word++) {
+        const char *gap = word == words ? "" : word == words + 1 ? "=" : " ";
+        older = older == NULL ? NULL : text_format(reading->texts, "%s%s%s", older, gap, *word);
+        (void)shell_assign(reading->texts, older != NULL ? older : *word, variables);
     }
 }
 
@@ -178,7 +172,7 @@ struct dockerfile dockerfile_parse(struct text_pool *texts,
                                    const char *target,
                                    const struct project_variable *arguments)
 {
-    const char *const *none = argv_join(texts, ARGV_NONE, ARGV_NONE);
+    const char *const *none = argv_copy(texts, ARGV_NONE);
     struct reading reading = {.texts = texts, .given = arguments, .copied = none, .runs = ""};
     begin_stage(&reading, none);
     struct bytes rest = bytes_of_text(text);
@@ -199,7 +193,7 @@ struct dockerfile dockerfile_parse(struct text_pool *texts,
     }
     if (!has_target) {
         image.doubt_or_null = text_format(texts, "its Dockerfile has no stage %s", target);
-    } else if (rest.size > 0 || source_has(&(struct source){texts, "", text}, "^# *escape *= *`")) {
+    } else if (rest.size > 0 || text_has(texts, text, "^# *escape *= *`")) {
         image.doubt_or_null = "its Dockerfile is too long, or has another escape character";
     }
     image.copied = reading.copied;

@@ -2,7 +2,6 @@
 
 #include "sim/os/files.h"
 #include "sim/os/words.h"
-#include "sim/project/init/environment.h"
 #include "sim/project/init/samples.h"
 
 #include <ctype.h>
@@ -88,15 +87,12 @@ static const char *find_file(const struct draft *draft,
 /* Nothing is overwritten. */
 static void write_new(struct draft *draft, const char *path, const char *text)
 {
-    const char *folder = path_folder(draft->project->texts, path);
-    FILE *file = folder[0] == '\0' || folder_make(folder) == ERR_OK ? fopen(path, "wx") : NULL;
+    FILE *file = fopen(path, "wx");
     const bool is_written = file != NULL && fputs(text, file) >= 0;
-    if (file == NULL || fclose(file) != 0 || !is_written) {
-        GUESS(draft,
-              "%s %s.",
-              path,
-              file == NULL && file_exists(path) ? "exists already, and was left as it is"
-                                                : "could not be written");
+    if (file == NULL && file_exists(path)) {
+        GUESS(draft, "%s exists already, and was left as it is.", path);
+    } else if (file == NULL || fclose(file) != 0 || !is_written) {
+        GUESS(draft, "%s could not be written.", path);
     }
 }
 
@@ -117,35 +113,19 @@ static void put_samples(struct draft *draft, const struct project_program *progr
         write_new(draft, path, samples.lines);
     }
     draft_set(draft, "records", path);
-    if (samples.kind == SAMPLES_AVRO) {
-        GUESS(draft,
-              "They are sent as Avro. For a schema registry's header, add @ID to the schema.");
-        draft_set(draft, "message-schema", samples.origin);
-    } else if (samples.kind == SAMPLES_AVRO_AS_JSON) {
-        GUESS(draft, "They are sent as JSON. For Avro, set `message-schema` to that file.");
-    } else if (samples.kind == SAMPLES_PROTOBUF) {
-        GUESS(draft,
-              "They are sent as JSON. For protobuf, set `message-schema` to a descriptor set.");
-    }
+    put_comment(draft, "message-schema: order.avsc    # to send them as Avro or protobuf");
 }
 
 static void put_build(struct draft *draft, const struct project_program *program)
 {
     if (program->build_or_null != NULL) {
-        GUESS(draft,
-              "Before the check, run%s%s: %s",
-              program->module[0] == '\0' ? "" : " in ",
-              program->module,
-              program->build_or_null);
+        const char *in = program->module[0] == '\0' ? "" : " in ";
+        GUESS(draft, "Before the check, run%s%s: %s", in, program->module, program->build_or_null);
     }
 }
 
 static void put_variables(struct draft *draft, const struct project_program *program)
 {
-    const char *unset = environment_unset(draft->project->texts, program);
-    if (unset[0] != '\0') {
-        GUESS(draft, "Its code reads these variables, which `env` may need to set:%s", unset);
-    }
     (void)fputs(program->variables == NULL ? "    # env: {TABLE: shop.orders}\n" : "    env:\n",
                 draft->file);
     for (const struct project_variable *at = program->variables; at != NULL; at = at->next) {
@@ -160,68 +140,30 @@ static void put_variables(struct draft *draft, const struct project_program *pro
     }
 }
 
-static bool uses_postgres(const struct draft *draft, const struct project_program *program)
-{
-    bool uses = false;
-    for (const char *const *name = ARGV("requirements.txt",
-                                        "pyproject.toml",
-                                        "package.json",
-                                        "pom.xml",
-                                        "build.gradle",
-                                        "build.gradle.kts",
-                                        "go.mod");
-         *name != NULL;
-         name++) {
-        const struct source manifest = project_source_in(draft->project, program->module, *name);
-        uses |= source_mentions(&manifest, "postgres|psycopg|asyncpg|\"pg\"|/pgx|lib/pq");
-    }
-    return uses;
-}
-
-/* Migrations in a folder of their own are left to the program, which usually runs them. */
-static void put_tables(struct draft *draft, const struct project_program *program)
-{
-    const char *tables = find_file(draft, program, "*.sql", "CREATE TABLE|create table");
-    if (tables != NULL && strstr(tables, "migration/") == NULL &&
-        strstr(tables, "migrations/") == NULL && uses_postgres(draft, program)) {
-        GUESS(draft, "The tables of PostgreSQL are those of %s.", tables);
-        draft_set(draft, "schema", tables);
-    }
-}
-
 static void put_worker(struct draft *draft, const struct project_program *program)
 {
     struct text_pool *texts = draft->project->texts;
     const char *const *words = program_command(texts, program);
+    const char *line = argv_line(texts, words);
     put_comment(draft, "A worker. For more keys, see `sinkproof help worker`.");
     if (program->origin != NULL) {
-        GUESS(draft,
-              "The command is %s from %s: %s",
-              program->is_declared ? "taken" : "a guess",
-              program->origin,
-              argv_line(texts, words));
+        const char *how = program->is_declared ? "taken" : "a guess";
+        GUESS(draft, "The command is %s from %s: %s", how, program->origin, line);
     }
     const char *declared = program->declared_or_null;
     if (declared != NULL &&
-        strcmp(declared + strcspn(declared, " "),
-               argv_line(texts, words) + strcspn(argv_line(texts, words), " ")) != 0) {
+        strcmp(declared + strcspn(declared, " "), line + strcspn(line, " ")) != 0) {
         GUESS(draft, "It stands for: %s", declared);
     }
-    for (struct bytes rest =
-             bytes_of_text(program->notes_or_null != NULL ? program->notes_or_null : "");
-         rest.size > 0;) {
+    const char *notes = program->notes_or_null != NULL ? program->notes_or_null : "";
+    for (struct bytes rest = bytes_of_text(notes); rest.size > 0;) {
         put_guess(draft, text_copy(texts, words_split(&rest, '\n')));
-    }
-    if (program->new_path_or_null != NULL) {
-        GUESS(draft, "The new file %s serves the function.", program->new_path_or_null);
-        write_new(draft, program->new_path_or_null, program->new_text);
     }
     put_build(draft, program);
     put_words(draft, "command", words, true);
     put_samples(draft, program);
-    put_tables(draft, program);
     put_variables(draft, program);
-
+    put_comment(draft, "schema: schema.sql    # your tables, or a folder of migrations");
     put_comment(draft, "guarantee: effectively-once    # the default is at-least-once");
     put_comment(draft,
                 "subscription: subscription.yaml    # from gcloud pubsub subscriptions describe");
@@ -308,47 +250,34 @@ static void put_connector(struct draft *draft, const struct project_program *pro
     draft_set(draft, "kafka", KAFKA_DEFAULT);
 }
 
-static bool is_name(const char *text)
-{
-    bool is = isalpha((unsigned char)text[0]) && strlen(text) <= NAME_SIZE_MAX &&
-              strcasecmp(text, "null") != 0;
-    for (; *text != '\0'; text++) {
-        is &= isalnum((unsigned char)*text) || *text == '_' || *text == '-';
-    }
-    return is;
-}
-
-/* After its file, or after the folder of a file with a name such as main.py. */
+/* After its function or file; or after a folder, if the file has a name such as main.py or only shows its module. */
 static const char *name_of(struct draft *draft, const struct project_program *program)
 {
     struct text_pool *texts = draft->project->texts;
-    const char *start = path_stem(texts, program->path);
-    const char *folder = path_stem(texts, path_folder(texts, program->path));
-    if (words_contain(PLAIN_NAMES, bytes_of_text(folder))) {
-        folder = path_stem(texts, program->module);
+    const char *module = path_stem(texts, program->module);
+    const char *const choices[] = {program->function_or_null,
+                                   program->starts_module ? module : NULL,
+                                   path_stem(texts, program->path),
+                                   path_stem(texts, path_folder(texts, program->path)),
+                                   module};
+    const char *base = NULL;
+    for (size_t i = 0; i < ARRAY_COUNT(choices) && base == NULL; i++) {
+        const struct bytes name = bytes_of_text(choices[i] != NULL ? choices[i] : "");
+        const bool is_free =
+            !words_contain(PLAIN_NAMES, name) && !words_contain(draft->names, name);
+        base = name.size > 0 && is_free ? choices[i] : NULL;
     }
-    if (program->function_or_null != NULL && program->main_class_or_null == NULL) {
-        start = program->function_or_null;
-    } else if (program->manifest_or_null != NULL && program->module[0] != '\0') {
-        start = path_stem(texts, program->module);
-    } else if (words_contain(PLAIN_NAMES, bytes_of_text(start)) && folder[0] != '\0' &&
-               !words_contain(PLAIN_NAMES, bytes_of_text(folder))) {
-        start = folder;
-    }
-    char *stem = text_format(texts, "%.*s", NAME_SIZE_MAX, start);
+    char *stem = text_format(
+        texts, "%.*s", NAME_SIZE_MAX, base != NULL ? base : path_stem(texts, program->path));
     for (char *at = stem; *at != '\0'; at++) {
         *at = (char)(isalnum((unsigned char)*at) || *at == '_' ? *at : '-');
     }
-    const char *base = is_name(stem) ? stem : "job";
-    if (words_contain(draft->names, bytes_of_text(base)) &&
-        is_name(path_stem(texts, program->module))) {
-        base = path_stem(texts, program->module);
-    }
+    base = isalpha((unsigned char)stem[0]) && strcasecmp(stem, "null") != 0 ? stem : "job";
     const char *name = base;
     for (uint32_t number = 2; words_contain(draft->names, bytes_of_text(name)); number++) {
-        name = text_format(draft->project->texts, "%s-%u", base, number);
+        name = text_format(texts, "%s-%u", base, number);
     }
-    draft->names = text_format(draft->project->texts, "%s %s", draft->names, name);
+    draft->names = text_format(texts, "%s %s", draft->names, name);
     return name;
 }
 

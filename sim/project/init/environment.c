@@ -6,18 +6,12 @@
 
 #include <string.h>
 
-#define UNSET_SIZE_MAX 400u
 /* These describe the image or its build, or would lead a client away from the models. */
 #define OF_THE_IMAGE                                                                               \
     "^(PATH|HOME|LANG|LANGUAGE|LC_ALL|DEBIAN_FRONTEND|CGO_ENABLED|JAVA_(HOME|VERSION)|"            \
     "PYTHON(PATH|HOME|_VERSION)|PIP.*|UV_.*|POETRY_.*|NPM_.*|GO[A-Z0-9]*(PATH|OS|ARCH|MODULE|"     \
     "PROXY|FLAGS)|"                                                                                \
     "GOOGLE_APPLICATION_CREDENTIALS|.*_EMULATOR_HOST|.*_(PROXY|proxy))$"
-
-static bool is_of_image(struct text_pool *texts, const char *name)
-{
-    return source_has(&(struct source){texts, "", name}, OF_THE_IMAGE);
-}
 
 void environment_read(const struct source *file,
                       const struct project_variable **variables,
@@ -32,8 +26,7 @@ void environment_read(const struct source *file,
         if (name == NULL) {
             continue;
         }
-        if (!is_example && source_has(&(struct source){texts, "", name},
-                                      "PASS|SECRET|TOKEN|KEY|CREDENTIAL|DSN|_UR[LI]$")) {
+        if (!is_example && text_has(texts, name, "PASS|SECRET|TOKEN|KEY|CREDENTIAL|DSN|_UR[LI]$")) {
             *secrets = text_format(texts, "%s %s", *secrets, name);
             continue;
         }
@@ -59,7 +52,7 @@ void environment_leave_image(struct text_pool *texts, struct project_program *pr
         if (variables_value(all, at->name) != at->value || at->value[0] == '\0') {
             continue; /* a newer value hides it, or it comes from outside */
         }
-        if (is_of_image(texts, at->name) ||
+        if (text_has(texts, at->name, OF_THE_IMAGE) ||
             (at->value[0] == '/' && path_ends_in(at->name, "HOME DIR ENV ROOT"))) {
             left_out = text_format(texts, " %s%s", at->name, left_out);
         } else {
@@ -113,25 +106,4 @@ void environment_add_others(struct project *project,
         environment_read(&example, &variables, &(const char *){""});
         add_under(project->texts, program, variables, example.path);
     }
-}
-
-const char *environment_unset(struct text_pool *texts, const struct project_program *program)
-{
-    const char *names = "";
-    for (size_t i = 0; i < program->code.count && strlen(names) < UNSET_SIZE_MAX; i++) {
-        struct source rest = program->code.files[i].source;
-        const char *found = source_mentions(&rest, "environ|etenv|process.env") ? "" : NULL;
-        while (found != NULL && (found = source_take(&rest, program->language->variable)) != NULL) {
-            const char *name =
-                source_find(&(struct source){texts, "", found}, "([A-Za-z0-9_]+)[^A-Za-z0-9_]*$");
-            if (variables_value(program->variables, name) == NULL &&
-                !words_contain(names, bytes_of_text(name)) &&
-                !words_contain("GOOGLE_CLOUD_PROJECT KAFKA_BOOTSTRAP_SERVERS PORT",
-                               bytes_of_text(name)) &&
-                !is_of_image(texts, name)) {
-                names = text_format(texts, "%s %s", names, name);
-            }
-        }
-    }
-    return names;
 }

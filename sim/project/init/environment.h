@@ -1,4 +1,4 @@
-/* The variables of a worker: those that its project sets, and those that its code reads. */
+/* The variables that a project sets for a worker. */
 #ifndef SIM_PROJECT_INIT_ENVIRONMENT_H
 #define SIM_PROJECT_INIT_ENVIRONMENT_H
 
@@ -17,8 +17,5 @@ void environment_leave_image(struct text_pool *texts, struct project_program *pr
 void environment_add_others(struct project *project,
                             const struct launch *launches,
                             struct project_program *program);
-
-/* The variables that the code of its module reads without a default and that nothing sets, each after a space. */
-const char *environment_unset(struct text_pool *texts, const struct project_program *program);
 
 #endif

@@ -6,7 +6,7 @@
 #include <ctype.h>
 #include <string.h>
 
-#define INVOKER "java-function-invoker"
+#define ENGINES "StreamExecutionEnvironment|TableEnvironment|org.apache.beam|org.apache.spark"
 
 static const char *class_of(const struct source *source)
 {
@@ -38,50 +38,12 @@ is_started_by_framework(struct project *project, struct code module, const struc
     return !is_own;
 }
 
-static void add_function(struct project *project,
-                         const struct jvm_build *build,
-                         struct project_program program,
-                         struct program_list *programs)
-{
-    program.function_or_null = program.main_class_or_null;
-    program.origin = text_format(project->texts, "the function in %s", program.path);
-    program.words = ARGV("java",
-                         "-jar",
-                         "target/java-function-invoker.jar",
-                         "--classpath",
-                         build->class_path,
-                         "--target",
-                         program.main_class_or_null);
-    program.build_or_null = text_format(
-        project->texts,
-        "%s && mvn dependency:copy -Dartifact=com.google.cloud.functions.invoker:" INVOKER
-        ":1.3.1 -DoutputDirectory=target -Dmdep.stripVersion",
-        build->class_path_command);
-    (void)program_list_add(project->texts, programs, program);
-}
-
-/* A route of Apache Camel may be written in YAML or XML. NULL if none reads messages. */
-static const char *camel_route_of(struct project *project, const char *module)
-{
-    const char *folder = text_format(project->texts, "%ssrc/main/resources/", module);
-    for (const char *const *path = project->paths; *path != NULL; path++) {
-        if (path_is_in(*path, folder) && path_ends_in(*path, ".yaml .xml")) {
-            const struct source source = project_source(project, *path);
-            if (source_has(&source, "from:?" SPACE "+uri[:=] *\"?(kafka|google-pubsub)")) {
-                return *path;
-            }
-        }
-    }
-    return NULL;
-}
-
 static void add_main(struct project *project,
                      const struct jvm_build *build,
                      struct project_program program,
                      struct program_list *programs)
 {
     const bool runs_jar = program.is_declared && build->jar_runs;
-    const struct source manifest = project_source(project, build->manifest);
     program.words = runs_jar ? ARGV("java", "-jar", build->jar)
                              : ARGV("java", "-cp", build->class_path, program.main_class_or_null);
     program.doubt_or_null = runs_jar || build->has_class_path
@@ -91,8 +53,6 @@ static void add_main(struct project *project,
     program.origin = program.is_declared
                          ? build->manifest
                          : text_format(project->texts, "the main method in %s", program.path);
-    program.reader_or_null =
-        source_mentions(&manifest, "camel") ? camel_route_of(project, program.module) : NULL;
     (void)program_list_add(project->texts, programs, program);
 }
 
@@ -107,23 +67,15 @@ static void infer(struct project *project, struct code module, struct program_li
         program.main_class_or_null =
             build.main_class_or_null != NULL ? build.main_class_or_null : "";
         program.is_declared = true;
-        program.manifest_or_null = build.manifest;
+        program.starts_module = true;
         add_main(project, &build, program, programs);
         return;
     }
     struct project_program *const before = programs->last;
     for (const struct code_file *file = module.files; file < module.files + module.count; file++) {
         const struct source *source = &file->source;
-        const bool has_main = source_mentions(source, "void main|fun main") &&
-                              source_has(source, "^[^/*]*(void|fun) +main *\\(");
-        const char *function =
-            source_mentions(source, "com.google.cloud.functions")
-                ? source_find(source, "implements.*(Background|CloudEvents|Http)Function")
-                : NULL;
-        if ((!has_main && function == NULL) ||
-            source_mentions(
-                source,
-                "StreamExecutionEnvironment|TableEnvironment|org.apache.beam|org.apache.spark")) {
+        if (!source_mentions(source, "void main|fun main") || source_mentions(source, ENGINES) ||
+            !source_has(source, "^[^/*]*(void|fun) +main *\\(")) {
             continue;
         }
         const bool starts_beans = source_mentions(
@@ -131,23 +83,17 @@ static void infer(struct project *project, struct code module, struct program_li
             "SpringApplication|runApplication|Micronaut.|ApplicationContext|org.apache.camel.main");
         program.path = source->path;
         program.main_class_or_null = class_of(source);
-        program.is_declared = function != NULL || (build.main_class_or_null != NULL
-                                                       ? strcmp(build.main_class_or_null,
-                                                                program.main_class_or_null) == 0
-                                                       : starts_beans);
-        program.manifest_or_null = starts_beans ? build.manifest : NULL;
-        if (function != NULL) {
-            /* An HTTP function may serve anything. */
-            program.reader_or_null = strcmp(function, "Http") != 0 ? source->path : NULL;
-            add_function(project, &build, program, programs);
-        } else {
-            add_main(project, &build, program, programs);
-        }
+        program.is_declared =
+            build.main_class_or_null != NULL
+                ? strcmp(build.main_class_or_null, program.main_class_or_null) == 0
+                : starts_beans;
+        program.starts_module = starts_beans;
+        add_main(project, &build, program, programs);
     }
     /* Classes are often loaded by name, so all of a module's code belongs to its only program. */
     struct project_program *first = before != NULL ? before->next : programs->first;
     if (first != NULL && first == programs->last && first->is_declared) {
-        first->manifest_or_null = build.manifest;
+        first->starts_module = true;
     }
 }
 
@@ -179,7 +125,7 @@ static void adopt(struct project *project,
     if (strcmp(path_name(launch->words[0]), "java") != 0) {
         return;
     }
-    const char *const *words = argv_join(texts, ARGV("java"), ARGV_NONE);
+    const char *const *words = argv_copy(texts, ARGV("java"));
     const char *const *word = launch->words + 1;
     for (; *word != NULL &&
            (word[0][0] == '-' ||
@@ -206,27 +152,13 @@ static void adopt(struct project *project,
 }
 
 static const struct sign signs[] = {
-    {"@KafkaListener", NULL},
-    {"KafkaConsumer<", NULL},
-    {"KafkaConsumer(", NULL},
+    {("@KafkaListener|KafkaConsumer<|KafkaConsumer(|KafkaStreams(|StreamsBuilder|KStream<|"
+      "@Incoming|@StreamListener|MessageReceiver|Subscriber.newBuilder|SubscriberStub|"
+      "InboundChannelAdapter|MessageListenerContainer|KafkaReceiver|ConsumerConnector|"
+      "ConsumerRecord|from(\"kafka:|CloudEventsFunction|BackgroundFunction|@RabbitListener|"
+      "@SqsListener|@JmsListener"),
+     NULL},
     {"Consumer.create", "afka"},
-    {"KafkaStreams(", NULL},
-    {"StreamsBuilder", NULL},
-    {"KStream<", NULL},
-    {"@Incoming", NULL},
-    {"@StreamListener", NULL},
-    {"MessageReceiver", NULL},
-    {"Subscriber.newBuilder", NULL},
-    {"SubscriberStub", NULL},
-    {"InboundChannelAdapter", NULL},
-    {"MessageListenerContainer", NULL},
-    {"KafkaReceiver", NULL},
-    {"ConsumerConnector", NULL},
-    {"ConsumerRecord", NULL},
-    {"from(\"kafka:", NULL},
-    {"@RabbitListener", NULL},
-    {"@SqsListener", NULL},
-    {"@JmsListener", NULL},
     {".subscribe(", "PubSubTemplate|PubSubSubscriber|onsumer.subscribe("},
     {" Consumer<", "@Bean"},
     {"Base64.getDecoder", "PubSub|Pubsub|getMessage().getData"},
@@ -239,7 +171,6 @@ const struct language language_jvm = {
     .signs = signs,
     .imports = " ", /* a class of the same package needs no import */
     .arguments = "args[0]|picocli|JCommander|args.length|commons.cli",
-    .variable = "getenv\\(\"(" IDENTIFIER ")\"\\)",
     .has_one_class_per_file = true,
     .infer = infer,
     .adopt = adopt,

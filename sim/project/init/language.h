@@ -4,21 +4,18 @@
 
 #include "sim/project/init/launches.h"
 
-/* A part of code that gets messages. */
+/* Parts of code that gets messages. Bars separate the parts of each member. */
 struct sign {
-    const char *call;
-    const char *
-        beside_or_null; /* its file must also have one of these parts, which are separated by bars */
+    const char *calls;
+    const char *beside_or_null; /* its file must also have one of these */
 };
 
 struct language {
     const char *endings;      /* of its source files */
     const char *manifests;    /* the files that mark a module's folder */
-    const struct sign *signs; /* the last has no call */
+    const struct sign *signs; /* the last has no calls */
     const char *imports;      /* parts, separated by bars, of a line that may name another file */
     const char *arguments;    /* likewise, of a main program that may need arguments */
-    const char *
-        variable; /* a regular expression whose group ends in a variable that is read without a default */
     bool has_one_class_per_file;
     bool runs_from_source; /* so a start script works outside the image */
 

@@ -29,10 +29,9 @@ static struct launch *insert(struct project *project, struct launch **place, str
 {
     struct launch *added = text_memory(project->texts, 1, sizeof(*added));
     *added = launch;
-    added->words = argv_join(project->texts, launch.words, ARGV_NONE);
-    added->folders = argv_join(project->texts, launch.folders, ARGV_NONE);
+    added->words = argv_copy(project->texts, launch.words);
+    added->folders = argv_copy(project->texts, launch.folders);
     added->builds = launch.builds != NULL ? launch.builds : "";
-    added->entered = launch.entered != NULL ? launch.entered : "";
     added->next = *place;
     *place = added;
     return added;
@@ -88,12 +87,12 @@ folders_of(struct project *project, const struct dockerfile *image, const char *
 {
     struct text_pool *texts = project->texts;
     const char *own = context;
-    const char *const *around = argv_join(texts, ARGV(own), ARGV_NONE);
+    const char *const *around = argv_copy(texts, ARGV(own));
     while (context[0] != '\0') {
         context = path_join(texts, context, "../");
         around = argv_join(texts, around, ARGV(context));
     }
-    const char *const *folders = argv_join(texts, ARGV(own), ARGV_NONE);
+    const char *const *folders = argv_copy(texts, ARGV(own));
     for (const char *const *copied = image->copied; *copied != NULL; copied++) {
         for (const char *const *base = around; *base != NULL; base++) {
             const char *path = path_join(texts, *base, *copied);
@@ -153,7 +152,7 @@ static const char *const *words_of(struct text_pool *texts,
     }
     const char *const *words =
         shell_next(&(struct shell){.texts = texts, .text = node_or_null->text});
-    words = words != NULL ? words : argv_join(texts, ARGV_NONE, ARGV_NONE);
+    words = words != NULL ? words : argv_copy(texts, ARGV_NONE);
     for (const struct document_node *at = node_or_null->first; at != NULL; at = at->next) {
         words = argv_join(texts, words, ARGV(shell_expand(texts, NULL, at->text)));
     }
@@ -254,12 +253,9 @@ static void read_compose(struct reading *reading, const char *path)
             const char *file =
                 path_join(texts, context, text_of(member(build, "dockerfile"), "Dockerfile"));
             const char *origin = text_format(texts, "%s and %s", path, file);
-            add_image(reading,
-                      file,
-                      (struct launch){
-                          .origin = origin, .name_or_null = at->key, .folders = ARGV(context)},
-                      at,
-                      path_folder(texts, path));
+            const struct launch launch = {
+                .origin = origin, .name_or_null = at->key, .folders = ARGV(context)};
+            add_image(reading, file, launch, at, path_folder(texts, path));
         }
     }
 }
@@ -267,26 +263,17 @@ static void read_compose(struct reading *reading, const char *path)
 static void read_dockerfile(struct reading *reading, const char *path)
 {
     const char *folder = path_folder(reading->project->texts, path);
-    add_image(
-        reading,
-        path,
-        (struct launch){.origin = path, .name_or_null = path_name(path), .folders = ARGV(folder)},
-        NULL,
-        "");
+    const struct launch launch = {
+        .origin = path, .name_or_null = path_name(path), .folders = ARGV(folder)};
+    add_image(reading, path, launch, NULL, "");
 }
 
-static void add_line(struct reading *reading,
-                     const char *path,
-                     const char *name_or_null,
-                     const char *line,
-                     const struct project_variable *variables)
+/* A launch that runs in the folder of the file that declares it. */
+static void add_beside(struct reading *reading, const char *path, struct launch launch)
 {
-    add(reading,
-        (struct launch){.origin = path,
-                        .name_or_null = name_or_null,
-                        .words = ARGV("sh", "-c", line),
-                        .variables = variables,
-                        .folders = ARGV(path_folder(reading->project->texts, path))});
+    launch.origin = path;
+    launch.folders = ARGV(path_folder(reading->project->texts, path));
+    add(reading, launch);
 }
 
 static void read_procfile(struct reading *reading, const char *path)
@@ -297,7 +284,10 @@ static void read_procfile(struct reading *reading, const char *path)
         struct bytes line = words_split(&rest, '\n');
         struct bytes type = words_trim(words_split(&line, ':'));
         if (!words_equal(type, "release") && !words_skip(&type, "#")) {
-            add_line(reading, path, text_copy(texts, type), text_copy(texts, line), NULL);
+            const char *const *words = ARGV("sh", "-c", text_copy(texts, line));
+            add_beside(reading,
+                       path,
+                       (struct launch){.name_or_null = text_copy(texts, type), .words = words});
         }
     }
 }
@@ -305,11 +295,10 @@ static void read_procfile(struct reading *reading, const char *path)
 static void read_app_engine(struct reading *reading, const char *path)
 {
     const struct document_node *app = document_at(reading->project, path);
-    add_line(reading,
-             path,
-             NULL,
-             text_of(member(app, "entrypoint"), ""),
-             with_environment(reading->project->texts, NULL, member(app, "env_variables")));
+    struct launch launch = {.words = ARGV("sh", "-c", text_of(member(app, "entrypoint"), ""))};
+    launch.variables =
+        with_environment(reading->project->texts, NULL, member(app, "env_variables"));
+    add_beside(reading, path, launch);
 }
 
 /* The first script that starts a program counts, so those for production come first. */
@@ -323,12 +312,9 @@ static void read_package(struct reading *reading, const char *path)
     const struct document_node *scripts = member(document_at(reading->project, path), "scripts");
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
         for (const struct document_node *at = first_of(scripts); at != NULL; at = at->next) {
-            if (source_has(&(struct source){reading->project->texts, path, at->key}, names[i])) {
-                add(reading,
-                    (struct launch){.origin = path,
-                                    .name_or_null = at->key,
-                                    .words = ARGV("npm", "run", at->key),
-                                    .folders = ARGV(path_folder(reading->project->texts, path))});
+            if (text_has(reading->project->texts, at->key, names[i])) {
+                const char *const *words = ARGV("npm", "run", at->key);
+                add_beside(reading, path, (struct launch){.name_or_null = at->key, .words = words});
             }
         }
     }
@@ -358,13 +344,7 @@ static void insert_script(struct project *project,
         if (*word == NULL) {
             shell.variables = variables_join(texts, shell.variables, assigned);
             inner.variables = variables_join(texts, inner.variables, exports ? assigned : NULL);
-        } else if (strcmp(word[0], "cd") == 0 && word[1] != NULL) {
-            const char *folder = text_format(texts, "%s/", word[1]);
-            inner.entered = path_join(texts, inner.entered, folder);
-            inner.folders =
-                argv_join(texts, ARGV(path_join(texts, inner.folders[0], folder)), inner.folders);
-        } else if (!source_has(&(struct source){texts, "", argv_line(texts, word)},
-                               IDLE_COMMANDS) ||
+        } else if (!text_has(texts, argv_line(texts, word), IDLE_COMMANDS) ||
                    strstr(argv_line(texts, word), " -- ") != NULL) {
             place = &insert(project, place, inner)->next;
             count++;
@@ -424,14 +404,10 @@ static bool follow_package_manager(struct project *project, struct launch *launc
     }
     words += words[1] != NULL && strcmp(words[1], "--") == 0 ? 2 : 1;
     launch->folders = argv_join(texts, ARGV(folder), launch->folders);
-    insert_script(project,
-                  launch,
-                  text_format(texts,
-                              "%s\n%s %s",
-                              text_of(member(scripts, text_format(texts, "pre%s", name)), ""),
-                              member(scripts, name)->text,
-                              argv_line(texts, words)),
-                  ARGV_NONE);
+    const char *before = text_of(member(scripts, text_format(texts, "pre%s", name)), "");
+    const char *script = text_format(
+        texts, "%s\n%s %s", before, member(scripts, name)->text, argv_line(texts, words));
+    insert_script(project, launch, script, ARGV_NONE);
     return true;
 }
 

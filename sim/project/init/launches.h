@@ -14,7 +14,6 @@ struct launch {
     const char *const *words; /* at least one; paths may be those of a container */
     const struct project_variable *variables;
     const char *const *folders; /* of the project, where its files may lie; the likeliest first */
-    const char *entered;        /* the folder that its script has changed to, or empty */
     const char *builds;         /* the commands that build its image, as a script */
     /* The outermost script that does more than start one program; this launch is one of its commands. */
     const struct launch *whole_or_null;

@@ -7,7 +7,7 @@ program_list_add(struct text_pool *texts, struct program_list *list, struct proj
 {
     struct project_program *added = text_memory(texts, 1, sizeof(*added));
     *added = program;
-    added->words = argv_join(texts, program.words, ARGV_NONE);
+    added->words = argv_copy(texts, program.words);
     added->next = NULL;
     *(list->last == NULL ? &list->first : &list->last->next) = added;
     list->last = added;
@@ -20,6 +20,16 @@ void program_note(struct text_pool *texts, struct project_program *program, cons
         texts, "%s%s\n", program->notes_or_null != NULL ? program->notes_or_null : "", line);
 }
 
+bool text_has(struct text_pool *texts, const char *text, const char *pattern)
+{
+    return source_has(&(struct source){texts, "", text}, pattern);
+}
+
+bool text_mentions(const char *text, const char *parts)
+{
+    return source_mentions(&(struct source){.text = text}, parts);
+}
+
 size_t argv_count(const char *const *words)
 {
     size_t count = 0;
@@ -27,6 +37,12 @@ size_t argv_count(const char *const *words)
         count++;
     }
     return count;
+}
+
+const char **argv_copy(struct text_pool *texts, const char *const *words)
+{
+    const size_t size = argv_count(words) * sizeof(*words);
+    return memcpy(text_memory(texts, size + sizeof(*words), 1), words, size);
 }
 
 const char *const *

@@ -32,17 +32,13 @@ struct project_program {
     bool is_declared;   /* a manifest or a registration names it; it is not merely a main program */
     const char *declared_or_null; /* the command, as the launch that starts it has it */
     const char *name_or_null;     /* that this launch has */
-    const char
-        *manifest_or_null; /* if a framework starts the code of its module, without any import */
+    bool starts_module; /* a framework starts all code of its module, without any import */
     const char *function_or_null; /* that a framework calls with each message */
     const char *reader_or_null;   /* the file in which it gets its messages */
     const char *build_or_null;    /* a command that must run first, in the module */
     const struct project_variable *variables;
     const char *notes_or_null; /* lines for the user */
     const char *doubt_or_null; /* why it gets no check */
-    /* A file that the command needs and the project lacks. */
-    const char *new_path_or_null;
-    const char *new_text;
 
     struct project_program *next;
 };
@@ -60,11 +56,16 @@ struct project_program *program_list_add(struct text_pool *texts,
 
 void program_note(struct text_pool *texts, struct project_program *program, const char *line);
 
+/* As source_has and source_mentions, for a text that is no file. */
+bool text_has(struct text_pool *texts, const char *text, const char *pattern);
+bool text_mentions(const char *text, const char *parts);
+
 /* Lists of words end with NULL. */
 #define ARGV(...) ((const char *const[]){__VA_ARGS__, NULL})
 #define ARGV_NONE ((const char *const[]){NULL})
 
 size_t argv_count(const char *const *words);
+const char **argv_copy(struct text_pool *texts, const char *const *words);
 const char *const *
 argv_join(struct text_pool *texts, const char *const *first, const char *const *second);
 /* A worker's command, as it runs from the project's folder. */

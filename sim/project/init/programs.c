@@ -1,19 +1,20 @@
 #include "sim/project/init/programs.h"
 
-#include "sim/os/files.h"
 #include "sim/project/init/jvm_build.h"
 
 #include <string.h>
-#include <sys/stat.h>
 
-static struct project_program *add(struct project *project,
-                                   struct program_list *programs,
-                                   struct project_program program,
-                                   const char *target)
+#define DECLARES_TABLE "'(connector|CONNECTOR)' *="
+#define INSERTS        "([Ii]nsert|INSERT)" SPACE "+([Ii]nto|INTO|[Oo]verwrite|OVERWRITE)"
+#define OF_FILE(its_kind, its_path)                                                                \
+    ((struct project_program){.kind = (its_kind), .path = (its_path)})
+
+static void
+add(struct project *project, struct program_list *programs, struct project_program program)
 {
     program.module = project_module(project, program.path, JVM_MANIFESTS);
-    program.words = ARGV(target);
-    return program_list_add(project->texts, programs, program);
+    program.words = program.words != NULL ? program.words : ARGV(program.path);
+    (void)program_list_add(project->texts, programs, program);
 }
 
 static void
@@ -21,52 +22,8 @@ in_python(struct project *project, const struct source *source, struct program_l
 {
     if (source_mentions(source, "sinkproof") && source_has(source, "^(import|from) sinkproof") &&
         source_has(source, "^class " IDENTIFIER "\\(.*Sink[],)[]")) {
-        (void)add(project,
-                  programs,
-                  (struct project_program){.kind = PROGRAM_PYTHON_SINK, .path = source->path},
-                  source->path);
+        add(project, programs, OF_FILE(PROGRAM_PYTHON_SINK, source->path));
     }
-}
-
-/* The largest jar that Maven or Gradle has built in a module, since that one has the connectors. */
-static const char *built_jar_or_null(struct text_pool *texts, const char *module)
-{
-    static const char *const folders[] = {"target", "build/libs"};
-    const char *largest = NULL;
-    off_t size = -1;
-    for (size_t i = 0; i < ARRAY_COUNT(folders); i++) {
-        const char *const *names = NULL;
-        const size_t count =
-            folder_names(texts, text_format(texts, "%s%s", module, folders[i]), &names);
-        for (size_t k = 0; k < count; k++) {
-            const char *path = text_format(texts, "%s%s/%s", module, folders[i], names[k]);
-            struct stat status;
-            if (path_ends_in(path, ".jar") && stat(path, &status) == 0 && status.st_size > size) {
-                largest = path;
-                size = status.st_size;
-            }
-        }
-    }
-    return largest;
-}
-
-static void add_job(struct project *project,
-                    const char *path,
-                    const char *main_class,
-                    struct program_list *programs)
-{
-    const char *module = project_module(project, path, JVM_MANIFESTS);
-    const struct jvm_build build = jvm_build_read(project, module);
-    const char *jar = built_jar_or_null(project->texts, module);
-    (void)add(project,
-              programs,
-              (struct project_program){.kind = PROGRAM_FLINK_JOB,
-                                       .path = path,
-                                       .origin = build.manifest,
-                                       .main_class_or_null = main_class,
-                                       .flink_or_null = build.flink_or_null,
-                                       .build_or_null = jar == NULL ? build.jar_command : NULL},
-              jar != NULL ? jar : path_join(project->texts, module, build.jar));
 }
 
 static void
@@ -89,14 +46,20 @@ in_java(struct project *project, const struct source *source, struct program_lis
         return;
     }
     class = package == NULL ? class : text_format(source->texts, "%s.%s", package, class);
-    if (under_test != NULL) {
-        (void)add(project,
-                  programs,
-                  (struct project_program){.kind = PROGRAM_FLINK_SINK, .path = source->path},
-                  class);
-    } else {
-        add_job(project, source->path, class, programs);
+    struct project_program program = OF_FILE(PROGRAM_FLINK_SINK, source->path);
+    const char *target = class;
+    if (under_test == NULL) {
+        const char *module = project_module(project, source->path, JVM_MANIFESTS);
+        const struct jvm_build build = jvm_build_read(project, module);
+        target = path_join(project->texts, module, build.jar);
+        program.kind = PROGRAM_FLINK_JOB;
+        program.origin = build.manifest;
+        program.main_class_or_null = class;
+        program.flink_or_null = build.flink_or_null;
+        program.build_or_null = project_has(project, module, build.jar) ? NULL : build.jar_command;
     }
+    program.words = ARGV(target);
+    add(project, programs, program);
 }
 
 /* Only a sink has topics to read. */
@@ -106,10 +69,7 @@ in_settings(struct project *project, const struct source *source, struct program
     if (source_mentions(source, "connector.class|KafkaConnector") &&
         source_has(source, "connector\\.class|kind: *KafkaConnector") &&
         source_has(source, "(^|[\" ])topics(\\.regex)?\"? *[:=]")) {
-        (void)add(project,
-                  programs,
-                  (struct project_program){.kind = PROGRAM_CONNECTOR, .path = source->path},
-                  source->path);
+        add(project, programs, OF_FILE(PROGRAM_CONNECTOR, source->path));
     }
 }
 
@@ -117,16 +77,6 @@ in_settings(struct project *project, const struct source *source, struct program
 static bool is_wanted(struct project *project, const char *path)
 {
     return strstr(path, "src/test/") != NULL || !path_is_test(project->texts, path);
-}
-
-static bool declares_table(const struct source *source)
-{
-    return source_has(source, "'(connector|CONNECTOR)' *=");
-}
-
-static bool inserts(const struct source *source)
-{
-    return source_has(source, "([Ii]nsert|INSERT)" SPACE "+([Ii]nto|INTO|[Oo]verwrite|OVERWRITE)");
 }
 
 /* A folder is one job if one of its files inserts into tables that it does not declare. */
@@ -141,22 +91,16 @@ static void in_sql_folder(struct project *project,
         const struct source source = project_source(
             project,
             path_ends_in(paths[i], ".sql") && is_wanted(project, paths[i]) ? paths[i] : "");
-        if (source.text[0] != '\0' && declares_table(&source)) {
-            (void)add(project,
-                      &jobs,
-                      (struct project_program){.kind = PROGRAM_SQL, .path = paths[i]},
-                      paths[i]);
+        if (source.text[0] != '\0' && source_has(&source, DECLARES_TABLE)) {
+            add(project, &jobs, OF_FILE(PROGRAM_SQL, paths[i]));
         } else {
-            is_one_job |= source.text[0] != '\0' && inserts(&source);
+            is_one_job |= source.text[0] != '\0' && source_has(&source, INSERTS);
         }
     }
     if (is_one_job && jobs.first != NULL) {
         const char *folder = path_folder(project->texts, paths[0]);
         const char *target = folder[0] == '\0' ? "." : path_join(project->texts, folder, ".");
-        (void)add(project,
-                  programs,
-                  (struct project_program){.kind = PROGRAM_SQL, .path = target},
-                  target);
+        add(project, programs, OF_FILE(PROGRAM_SQL, target));
     }
     for (const struct project_program *at = is_one_job ? NULL : jobs.first; at != NULL;
          at = at->next) {

@@ -1,11 +1,9 @@
-/* The readers of shell text, Dockerfiles and XML.
+/* The readers of shell text and Dockerfiles.
  *
  * link: product
  */
-#include "sim/os/words.h"
 #include "sim/project/init/dockerfile.h"
 #include "sim/project/init/shell.h"
-#include "sim/project/init/xml.h"
 #include "sinks/base/test.h"
 
 #include <string.h>
@@ -82,27 +80,7 @@ static void damage_before_an_instruction_does_not_hide_it(void **state)
     }
 }
 
-static void an_element_is_found_only_at_its_path(void **state)
-{
-    (void)state;
-    struct text_pool texts = {0};
-    const struct bytes text = BYTES_LITERAL("<?xml version='1.0' encoding='ISO-8859-1'?><a "
-                                            "x='1'><b><c>1&amp;&oslash;\xc3\xa9</c></b><e/>"
-                                            "<![CDATA[<c>]]><!--<c>2</c>--><c> 3\n</c></a>");
-    const char *problem = NULL;
-    const struct xml *xml = xml_parse(&texts, text, &problem);
-    assert_string_equal(xml_text_at(xml, "a/c"), "3");
-    assert_string_equal(xml_text_at(xml, "a/b/c"), "1&\xc3\xa9");
-    assert_null(xml_at(xml, "c"));
-    for (size_t size = 0; size < text.size; size++) {
-        assert_null(xml_parse(&texts, (struct bytes){text.data, size}, &problem));
-    }
-    assert_string_equal(problem, "line 2: unclosed token");
-    text_pool_fini(&texts);
-}
-
 TEST_MAIN(readers,
           TEST(shell_text_gives_the_words_that_a_shell_would),
           TEST(a_quoted_word_is_read_back),
-          TEST(damage_before_an_instruction_does_not_hide_it),
-          TEST(an_element_is_found_only_at_its_path))
+          TEST(damage_before_an_instruction_does_not_hide_it))

@@ -1,17 +1,14 @@
-/* Sample messages for a worker or job, from the project's fixtures or schemas. */
+/* Sample messages for a worker or job, from the project's fixtures. */
 #ifndef SIM_PROJECT_INIT_SAMPLES_H
 #define SIM_PROJECT_INIT_SAMPLES_H
 
 #include "sim/project/init/program.h"
 
+/* The better kinds come later. */
 enum samples_kind {
     SAMPLES_NONE = 0, /* the lines are a placeholder */
-    SAMPLES_READY,    /* the file has {n}, and can be used as it is */
     SAMPLES_FIXTURE,
-    SAMPLES_AVRO,
-    SAMPLES_AVRO_AS_JSON, /* the code shows no sign of decoding Avro */
-    SAMPLES_PROTOBUF,
-    SAMPLES_SCHEMA, /* a JSON Schema, or that of a BigQuery table */
+    SAMPLES_READY, /* the file has {n}, and can be used as it is */
 };
 
 struct samples {
@@ -20,8 +17,7 @@ struct samples {
     const char *lines;  /* JSON Lines with {n} */
 };
 
-/* Files of the program's module come first, and among fixtures or schemas the one with the most fields that its
- * code names. */
+/* Of the fixtures in the program's module, the one with the most fields that its code names. */
 struct samples samples_find(struct project *project, const struct project_program *program);
 
 #endif

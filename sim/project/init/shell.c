@@ -202,8 +202,7 @@ const char *const *shell_next(struct shell *shell)
     end_word(&command);
     const bool is_empty = command.words.size == 0;
     *BUFFER_ADD(&command.words, const char *) = NULL;
-    const char *const *words =
-        argv_join(shell->texts, BUFFER_AT(&command.words, const char *, 0), ARGV_NONE);
+    const char *const *words = argv_copy(shell->texts, BUFFER_AT(&command.words, const char *, 0));
     buffer_fini(&command.words);
     buffer_fini(&command.word);
     return is_empty ? NULL : words;

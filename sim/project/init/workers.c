@@ -19,11 +19,6 @@ static bool equal(const char *a, const char *b)
     return strcmp(a, b) == 0;
 }
 
-static bool mentions(const char *text, const char *parts)
-{
-    return source_mentions(&(struct source){.text = text}, parts);
-}
-
 /* --- a declared program ------------------------------------------------------------------------ */
 
 /* The first path in a text that exists only in the image, or NULL. */
@@ -33,8 +28,7 @@ static const char *image_path_in(struct text_pool *texts, const char *text)
     const char *path = "";
     do {
         path = source_take(&rest, "[ =:\"'](/[A-Za-z][^ \"';\n]*)");
-    } while (path != NULL &&
-             source_has(&(struct source){texts, "", path}, "^/(dev|tmp|proc|bin|usr/bin)(/|$)"));
+    } while (path != NULL && text_has(texts, path, "^/(dev|tmp|proc|bin|usr/bin)(/|$)"));
     return path;
 }
 
@@ -49,7 +43,7 @@ static void keep_script(struct project *project,
     const char *script = whole->script_or_null == NULL
                              ? argv_line(texts, whole->words)
                              : project_source(project, whole->script_or_null).text;
-    if (!language->runs_from_source || launch->entered[0] != '\0' ||
+    if (!language->runs_from_source || text_has(texts, script, "(^|[ ;&'])cd ") ||
         image_path_in(texts, script) != NULL) {
         program->doubt_or_null = text_format(texts,
                                              "it is started by a script that needs its image: %s",
@@ -98,27 +92,6 @@ static void declare(struct project *project,
 
 /* --- the candidates of a language -------------------------------------------------------------- */
 
-/* A framework also starts the code of the modules that the program's manifest names. */
-static const char *
-framework_reader(struct project *project, struct code all, const struct project_program *program)
-{
-    const char *reader = code_reader(code_of_module(all, program->module), NULL);
-    const struct source manifest = project_source(project, program->manifest_or_null);
-    const bool finds_beans = source_mentions(&manifest, "spring|quarkus|micronaut");
-    for (size_t i = 0; i < all.count && reader == NULL && finds_beans; i++) {
-        const char *name = all.files[i].reader_or_null == NULL
-                               ? ""
-                               : path_stem(project->texts, all.files[i].module);
-        if (name[0] != '\0' &&
-            (strstr(manifest.text, text_format(project->texts, ">%s</artifactId>", name)) != NULL ||
-             (strstr(manifest.text, "project(") != NULL &&
-              strstr(manifest.text, text_format(project->texts, ":%s", name)) != NULL))) {
-            reader = all.files[i].reader_or_null;
-        }
-    }
-    return reader;
-}
-
 static bool is_known(const struct program_list *candidates,
                      const struct project_program *program,
                      struct text_pool *texts)
@@ -148,9 +121,8 @@ static void consider(struct project *project,
 {
     program.code = code_of_module(all, program.module);
     if (program.reader_or_null == NULL) {
-        program.reader_or_null = program.manifest_or_null != NULL
-                                     ? framework_reader(project, all, &program)
-                                     : code_reader(program.code, program.path);
+        program.reader_or_null =
+            code_reader(program.code, program.starts_module ? NULL : program.path);
     }
     if (program.reader_or_null == NULL &&
         !(program.is_declared && code_reader(program.code, NULL) != NULL)) {
@@ -191,20 +163,15 @@ static void find_candidates(struct project *project,
     for (const struct project_program *at = inferred.first; at != NULL; at = at->next) {
         consider(project, language, all, *at, candidates);
     }
-    for (size_t i = 0; i < all.count;) {
-        const struct code module = code_of_module(all, all.files[i].module);
-        const char *reader = code_reader(module, NULL);
-        if (reader != NULL) {
-            (void)program_list_add(project->texts,
-                                   candidates,
-                                   (struct project_program){.path = reader,
-                                                            .module = module.files->module,
-                                                            .folder = "",
-                                                            .origin = reader,
-                                                            .words = ARGV_NONE,
-                                                            .doubt_or_null = "it reads messages"});
+    for (const struct code_file *file = all.files; file < all.files + all.count; file++) {
+        const char *path = file->source.path;
+        const struct project_program unknown = {.path = path,
+                                                .module = file->module,
+                                                .words = ARGV_NONE,
+                                                .doubt_or_null = "it reads messages"};
+        if (file->reader_or_null == path) {
+            (void)program_list_add(project->texts, candidates, unknown);
         }
-        i += module.count;
     }
 }
 
@@ -216,12 +183,8 @@ is_named(struct text_pool *texts, const struct project_program *program, const c
     const char *own = program->path + strlen(program->module);
     const char *last =
         program->words[0] == NULL ? "" : path_name(program->words[argv_count(program->words) - 1]);
-    return mentions(text_format(texts,
-                                "%s %s %s",
-                                own,
-                                last,
-                                program->name_or_null != NULL ? program->name_or_null : ""),
-                    names);
+    const char *name = program->name_or_null != NULL ? program->name_or_null : "";
+    return text_mentions(text_format(texts, "%s %s %s", own, last, name), names);
 }
 
 /* Whether `other` leaves it open that `program` is the worker. Both lead to code that gets messages. */
@@ -234,7 +197,7 @@ static bool is_rival(struct text_pool *texts,
                          !equal(other->path, program->path);
     if (!program->is_declared) {
         return other->is_declared ||
-               (!is_part && !mentions(other->path + strlen(other->module), ASIDE_FOLDERS) &&
+               (!is_part && !text_mentions(other->path + strlen(other->module), ASIDE_FOLDERS) &&
                 !is_named(texts, other, PRODUCER_NAMES));
     }
     /* Programs that share that code cannot be told apart by it, but may be by their names. */
@@ -259,16 +222,15 @@ static const char *doubt_of(struct text_pool *texts,
     if (program->reader_or_null == NULL) {
         return "its imports lead to no code that reads messages";
     }
-    if (!equal(program->reader_or_null, program->path) && program->manifest_or_null == NULL &&
+    if (!equal(program->reader_or_null, program->path) && !program->starts_module &&
         is_named(texts, program, PRODUCER_NAMES) && !is_named(texts, program, WORKER_NAMES)) {
         return "it may only send messages";
     }
-    if (!program->is_declared && mentions(program->path + strlen(program->module), ASIDE_FOLDERS)) {
+    if (!program->is_declared &&
+        text_mentions(program->path + strlen(program->module), ASIDE_FOLDERS)) {
         return "no file declares it";
     }
-    for (const struct launch *at = launches;
-         at != NULL && program->declared_or_null == NULL && !program->is_declared;
-         at = at->next) {
+    for (const struct launch *at = launches; at != NULL && !program->is_declared; at = at->next) {
         if (!at->is_understood && at->whole_or_null == NULL &&
             equal(at->folders[0], program->module)) {
             return text_format(texts,
@@ -290,7 +252,7 @@ static const char *doubt_of(struct text_pool *texts,
 }
 
 /* Whether a list says enough about a candidate: it has the same command, or a program that leads to the candidate's
- * file. For one that leads to no messages, any program of its module does. */
+ * file. With `by_module`, any program of its module does. */
 static bool is_covered(struct text_pool *texts,
                        const struct program_list *programs,
                        const struct project_program *program,
@@ -298,11 +260,11 @@ static bool is_covered(struct text_pool *texts,
 {
     bool is = false;
     for (const struct project_program *at = programs->first; at != NULL && !is; at = at->next) {
-        const bool is_near = equal(at->module, program->module);
-        is = (is_near && by_module) ||
-             (is_near && equal(argv_line(texts, at->words), argv_line(texts, program->words))) ||
-             (!program->is_declared && program->function_or_null == NULL &&
-              at->reader_or_null != NULL && equal(at->reader_or_null, program->path));
+        is =
+            (equal(at->module, program->module) &&
+             (by_module || equal(argv_line(texts, at->words), argv_line(texts, program->words)))) ||
+            (!program->is_declared && program->function_or_null == NULL &&
+             at->reader_or_null != NULL && equal(at->reader_or_null, program->path));
     }
     return is;
 }
@@ -314,7 +276,7 @@ void workers_find(struct project *project,
     struct text_pool *texts = project->texts;
     struct launch *launches = launches_read(project);
     struct program_list candidates = {0};
-    struct program_list rest = {0};
+    struct program_list rest[2] = {0}; /* those that lead to messages are likelier */
     for (size_t i = 0; i < ARRAY_COUNT(languages); i++) {
         find_candidates(project, languages[i], launches, &candidates);
     }
@@ -324,15 +286,13 @@ void workers_find(struct project *project,
         if (program.doubt_or_null == NULL) {
             environment_add_others(project, launches, &program);
         }
-        (void)program_list_add(texts, program.doubt_or_null == NULL ? programs : &rest, program);
+        struct program_list *doubted = &rest[at->reader_or_null == NULL];
+        (void)program_list_add(texts, program.doubt_or_null == NULL ? programs : doubted, program);
     }
-    size_t count = 0;
-    /* The likelier ones come first. */
-    for (int is_likely = 1; is_likely >= 0; is_likely--) {
-        for (const struct project_program *at = rest.first; at != NULL && count <= DOUBTFUL_MAX;
+    for (size_t i = 0, count = 0; i < ARRAY_COUNT(rest); i++) {
+        for (const struct project_program *at = rest[i].first; at != NULL && count <= DOUBTFUL_MAX;
              at = at->next) {
-            if ((at->reader_or_null != NULL) == (is_likely == 1) &&
-                !is_covered(texts, programs, at, !is_likely) &&
+            if (!is_covered(texts, programs, at, at->reader_or_null == NULL) &&
                 !is_covered(texts, doubtful, at, at->words[0] == NULL)) {
                 (void)program_list_add(texts, doubtful, *at);
                 count++;
