@@ -22,6 +22,9 @@ const char *report_verdict_words(const struct report_run *run)
     if (run->verdict == REPORT_INCONCLUSIVE && run->questions != NULL) {
         return "no verdict";
     }
+    if (run->verdict == REPORT_NO_VIOLATION) {
+        return "no violation observed";
+    }
     return run->verdict == REPORT_HOLDS && scope != NULL &&
                    (scope->is_shortened || run->shard_count > 1)
                ? "no finding"

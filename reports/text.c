@@ -122,13 +122,15 @@ static void print_marks(FILE *file, const struct report_run *run)
     }
 }
 
+static const char *colour_of(const struct report_run *run)
+{
+    return run->as_expected ? GREEN : run->verdict == REPORT_INCONCLUSIVE ? YELLOW : RED;
+}
+
 static void print_verdict(FILE *file, const struct report_run *run, enum report_style style)
 {
-    const char *colour = run->as_expected                      ? GREEN
-                         : run->verdict == REPORT_INCONCLUSIVE ? YELLOW
-                                                               : RED;
     (void)fprintf(file, "%s: ", report_title(run));
-    print_in(file, style, colour, report_verdict_name(run->verdict));
+    print_in(file, style, colour_of(run), report_verdict_name(run->verdict));
     (void)fprintf(file,
                   "%s%s%s\n",
                   run->as_expected ? ", as expected" : " (expected ",
@@ -354,13 +356,14 @@ enum report_detail report_detail_of(bool is_verbose)
 }
 
 /* The verdict of a check that does not hold. A saved failure or a plan fails it without a failing run. */
-static void print_failing(FILE *file, const struct report_run *run, enum report_style style)
+static void print_failing(FILE *file,
+                          const struct report_run *run,
+                          const char *guarantee,
+                          enum report_style style)
 {
-    const struct report_scope *scope = run->scope_or_null;
     (void)fprintf(file, "%s: ", report_title(run));
-    print_in(
-        file, style, run->verdict == REPORT_INCONCLUSIVE ? YELLOW : RED, report_verdict_words(run));
-    (void)fprintf(file, ": %s", scope->guarantee);
+    print_in(file, style, colour_of(run), report_verdict_words(run));
+    (void)fprintf(file, ": %s", guarantee);
     const size_t count = questions_count(run->questions);
     if (count > 0 && run->verdict != REPORT_FAILS) {
         (void)fprintf(file, ", with %zu open question%s", count, count == 1 ? "" : "s");
@@ -385,7 +388,7 @@ void report_text_check(FILE *file, const struct report_run *run, struct report_v
         report_pass_claim(file, run);
         (void)fputc('\n', file);
     } else {
-        print_failing(file, run, view.style);
+        print_failing(file, run, run->scope_or_null->guarantee, view.style);
     }
     if (is_verbose) {
         report_pass_covers(file, run->scope_or_null);
@@ -414,6 +417,28 @@ void report_text_check(FILE *file, const struct report_run *run, struct report_v
         }
         report_checklist_text(file, checklist);
     }
+}
+
+void report_text_served(FILE *file,
+                        const struct report_run *run,
+                        const char *guarantee,
+                        enum report_style style)
+{
+    struct report_run rest = *run;
+    print_failing(file, run, guarantee, style);
+    /* What keeps a served run from a verdict is seldom something that is missing. */
+    for (; rest.shortfall_count > 0; rest.shortfall_count--) {
+        print_line(file, "  why: ", *rest.shortfalls++);
+    }
+    if (run->oracle_count > 0) {
+        (void)fputs("  judged:\n", file);
+        print_names(file, "    ", run->oracles, run->oracle_count);
+    }
+    for (size_t i = 0; i < run->note_count; i++) {
+        print_line(file, "  ", run->notes[i]);
+    }
+    print_findings(
+        file, &rest, (struct report_view){.style = style, .detail = REPORT_DETAIL_WHOLE});
 }
 
 static void print_levels(FILE *file, const struct report_explored *explored)

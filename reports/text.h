@@ -33,6 +33,12 @@ struct report_view {
 /* The same for a check, whose run has a scope. */
 void report_text_check(FILE *file, const struct report_run *run, struct report_view view);
 
+/* The same for runs of `serve` against a guarantee. */
+void report_text_served(FILE *file,
+                        const struct report_run *run,
+                        const char *guarantee,
+                        enum report_style style);
+
 /* The same for an exploration, with its certificate: what was made within which bound. */
 void report_text_explored(FILE *file,
                           const struct report_explored *explored,

@@ -152,7 +152,7 @@ bool evidence_judge(const struct effects *effects,
     choose_by_declarations(effects, is_complete, judgement);
     for (size_t i = 0; i < oracle_type_count; i++) {
         if ((oracle_types[i]->needs & ~(uint32_t)EVIDENCE_CHECKPOINTS) != 0) {
-            add_in_view(judgement, oracle_types[i], VIEW_WRITES, "needs the simulated engine");
+            add_in_view(judgement, oracle_types[i], VIEW_WRITES, EVIDENCE_NEEDS_ENGINE);
         }
     }
     for (enum evidence_view view = VIEW_WRITES; view < VIEW_COUNT; view++) {

@@ -9,6 +9,8 @@
 #include "sim/serve/destinations.h"
 #include "sim/serve/effects.h"
 
+#define EVIDENCE_NEEDS_ENGINE "needs the simulated engine"
+
 /* The journal is played once for each view that some oracle needs. */
 enum evidence_view {
     VIEW_WRITES,       /* with checkpoints, which decide the order of the records */

@@ -2,17 +2,12 @@
  * but only makes the whole inconclusive if no other run counts. */
 #include "sim/serve/report.h"
 
+#include "sim/serve/evidence.h"
+#include "sim/sweep/output.h"
 #include "sim/sweep/result_page.h"
 #include "sim/sweep/run_reports.h"
 
 #include <inttypes.h>
-
-#define NAMES_SHOWN_MAX 8u /* the report files name them all */
-
-static const char *verdict_words(enum report_verdict verdict)
-{
-    return verdict == REPORT_NO_VIOLATION ? "no violation observed" : report_verdict_name(verdict);
-}
 
 static bool is_better_example(const struct served_report *report,
                               const struct served_verdict *verdict)
@@ -60,7 +55,9 @@ bool served_report_add(struct served_report *report,
     const bool explains = verdict->verdict == REPORT_INCONCLUSIVE;
     (void)printf("%s: %s%s%s (%s)\n",
                  label,
-                 verdict->may_stop ? "stopped" : verdict_words(verdict->verdict),
+                 verdict->may_stop
+                     ? "stopped"
+                     : report_verdict_words(&(struct report_run){.verdict = verdict->verdict}),
                  explains ? ": " : "",
                  explains ? verdict->message : "",
                  verdict->counts);
@@ -68,14 +65,12 @@ bool served_report_add(struct served_report *report,
     return is_example;
 }
 
-static struct lines failure_lines(const struct served_report *report)
+/* How reliably the example's faults repeat it, and where it is kept. */
+static struct lines repetition_of(const struct served_report *report)
 {
     struct text_pool *pool = &report->session->texts;
     const struct reduction *reduction = &report->reduction;
     struct lines lines = {0};
-    for (size_t i = 0; i < reduction->faults.count; i++) {
-        lines_add(&lines, pool, text_format(pool, "fault: %s", reduction->faults.items[i]));
-    }
     if (reduction->confirmations > 0) {
         const char *faults = reduction->faults.count == 0
                                  ? "without faults"
@@ -102,126 +97,108 @@ static struct lines failure_lines(const struct served_report *report)
     return lines;
 }
 
-static void print_lines(const char *prefix, struct lines lines)
-{
-    for (size_t i = 0; i < lines.count; i++) {
-        (void)printf("%s%s\n", prefix, lines.items[i]);
-    }
-}
-
-static void print_names(const char *title, struct lines names, struct text_pool *pool)
-{
-    if (names.count > NAMES_SHOWN_MAX) {
-        (void)printf("%s %zu other oracles\n", title, names.count);
-    } else if (names.count > 0) {
-        (void)printf("%s %s\n", title, lines_join(names, pool, ", "));
-    }
-}
-
-static void print_oracles(const struct served_verdict *verdict, struct text_pool *pool)
-{
-    print_names("judged:", verdict->judged, pool);
-    for (size_t i = 0; i < verdict->reasons.count; i++) {
-        const char *reason = verdict->reasons.items[i];
-        struct lines names = {0};
-        if (lines_contain((struct lines){verdict->reasons.items, i}, reason)) {
-            continue;
-        }
-        for (size_t k = i; k < verdict->reasons.count; k++) {
-            if (strcmp(verdict->reasons.items[k], reason) == 0) {
-                lines_add(&names, pool, verdict->not_judged.items[k]);
-            }
-        }
-        print_names(text_format(pool, "not judged (%s):", reason), names, pool);
-    }
-}
-
 static void
-print_summary(const struct served_report *report, enum report_verdict verdict, const char *doubt)
+add_all(struct lines *lines, struct text_pool *pool, const char *prefix, struct lines more)
 {
+    for (size_t i = 0; i < more.count; i++) {
+        lines_add(lines, pool, text_format(pool, "%s%s", prefix, more.items[i]));
+    }
+}
+
+/* A client that gave up has broken no oracle, so its run is told in the notes. */
+static struct lines notes_of(const struct served_report *report, enum report_verdict verdict)
+{
+    struct text_pool *pool = &report->session->texts;
     const struct served_verdict *example = &report->example;
-    (void)printf("\n");
-    print_oracles(example, &report->session->texts);
-    print_lines("", report->coverage);
-    print_lines("scope: ", report->notes);
-    if (served_report_has_failure(report) ||
-        (example->may_stop && verdict != REPORT_NO_VIOLATION)) {
-        (void)printf("\n%s: %s\n",
-                     verdict == REPORT_FAILS ? example->broken.items[0] : "the client gave up",
-                     example->message);
-        print_lines("  ", example->story);
-        print_lines("  ", failure_lines(report));
+    struct lines notes = {0};
+    add_all(&notes, pool, "", report->notes);
+    add_all(&notes, pool, "", report->coverage);
+    if (report->with_faults == 0) {
+        lines_add(&notes, pool, "no run had a fault");
+    }
+    if (report->stopped > 0) {
+        lines_add(&notes,
+                  pool,
+                  text_format(pool,
+                              "runs in which the client stopped with an error, as it may: %" PRIu64,
+                              report->stopped));
+    }
+    if (verdict == REPORT_INCONCLUSIVE && (example->has_given_up || example->may_stop)) {
+        lines_add(&notes, pool, text_format(pool, "the client gave up: %s", example->message));
+        add_all(&notes, pool, "  ", example->story);
+        add_all(&notes, pool, "  fault: ", report->reduction.faults);
+        add_all(&notes, pool, "  ", repetition_of(report));
         if (report->command_or_null != NULL) {
-            (void)printf("  repeat: %s\n", report->command_or_null);
+            lines_add(&notes, pool, text_format(pool, "  replay: %s", report->command_or_null));
         }
     }
-    (void)printf(
-        "\n%s: %s", served_settings_guarantee_name(example->guarantee), verdict_words(verdict));
-    if (verdict == REPORT_INCONCLUSIVE) {
-        (void)printf(": %s\n", doubt);
-        return;
-    }
-    (void)printf(" in %" PRIu64 " of %" PRIu64 " run%s%s",
-                 verdict == REPORT_FAILS ? report->failed : report->passed,
-                 report->runs,
-                 report->runs == 1 ? "" : "s",
-                 report->with_faults == 0 ? ", without faults" : "");
-    if (report->stopped > 0) {
-        (void)printf("; in %" PRIu64 " the client stopped with an error, as it may",
-                     report->stopped);
-    }
-    (void)printf("\n");
+    return notes;
 }
 
 static struct report_violation violation_of(const struct served_report *report)
 {
     const struct served_verdict *failure = &report->example;
-    const struct lines lines = failure_lines(report);
+    const struct lines faults = report->reduction.faults;
+    const struct lines notes = repetition_of(report);
     return (struct report_violation){
         .oracles = failure->broken.items,
         .oracle_count = failure->broken.count,
         .subject = failure->subject,
         .seed = failure->seed,
-        .tape = lines_join(report->reduction.faults, &report->session->texts, ","),
-        .deviations = (uint32_t)report->reduction.faults.count,
+        .tape = lines_join(faults, &report->session->texts, ","),
+        .deviations = (uint32_t)faults.count,
         .deviations_found = (uint32_t)failure->faults.count,
         .message = failure->message,
         .decisive = "",
         .command = report->command_or_null == NULL ? "" : report->command_or_null,
-        .choices = lines.items,
-        .choice_count = lines.count,
+        .choices = faults.items,
+        .choice_count = faults.count,
+        .notes = notes.items,
+        .note_count = notes.count,
         .story = failure->story.items,
         .story_count = failure->story.count,
+        .chain = failure->story.items,
+        .chain_count = failure->story.count,
+        .chain_of_or_null = failure->record == 0 ? "the client's requests" : NULL,
         .failing_or_null = report->reduced.requests > 0 ? report->reduced.diagram_or_null
                                                         : failure->diagram_or_null,
         .passing_or_null = report->nearest.diagram_or_null,
     };
 }
 
+/* The terminal counts the oracles that no served run has evidence for, and the files name them. */
+static struct lines
+not_judged_of(const struct served_verdict *verdict, bool names_all, struct text_pool *pool)
+{
+    struct lines lines = {0};
+    size_t counted = 0;
+    for (size_t i = 0; i < verdict->not_judged.count; i++) {
+        const char *reason = verdict->reasons.items[i];
+        if (names_all || strcmp(reason, EVIDENCE_NEEDS_ENGINE) != 0) {
+            lines_add(
+                &lines, pool, text_format(pool, "%s: %s", verdict->not_judged.items[i], reason));
+        } else {
+            counted++;
+        }
+    }
+    if (counted > 0) {
+        lines_add(&lines,
+                  pool,
+                  text_format(pool, "each of %zu other oracles " EVIDENCE_NEEDS_ENGINE, counted));
+    }
+    return lines;
+}
+
 static enum status
-write_files(const struct served_report *report, enum report_verdict verdict, const char *doubt)
+publish(const struct served_report *report, enum report_verdict verdict, const char *doubt)
 {
     struct text_pool *pool = &report->session->texts;
     const struct served_verdict *example = &report->example;
     const struct report_violation violation = violation_of(report);
-    struct lines not_judged = {0};
-    for (size_t i = 0; i < example->not_judged.count; i++) {
-        lines_add(
-            &not_judged,
-            pool,
-            text_format(pool, "%s: %s", example->not_judged.items[i], example->reasons.items[i]));
-    }
-    struct lines notes = {0};
-    const struct lines parts[] = {report->notes,
-                                  report->coverage,
-                                  example->has_given_up ? example->story : notes,
-                                  example->has_given_up ? failure_lines(report) : notes};
-    for (size_t i = 0; i < ARRAY_COUNT(parts); i++) {
-        for (size_t k = 0; k < parts[i].count; k++) {
-            lines_add(&notes, pool, parts[i].items[k]);
-        }
-    }
-    const struct report_run run = {
+    const struct lines notes = notes_of(report, verdict);
+    const struct lines brief = not_judged_of(example, false, pool);
+    const struct lines whole = not_judged_of(example, true, pool);
+    struct report_run run = {
         .scenario = report->name,
         .profile = profile_name(example->profile),
         .seeds = report->seeds,
@@ -245,13 +222,18 @@ write_files(const struct served_report *report, enum report_verdict verdict, con
         .oracles = example->judged.items,
         .oracle_count = example->judged.count,
         .crashes.name = "crash",
-        .not_judged = not_judged.items,
-        .not_judged_count = not_judged.count,
+        .not_judged = brief.items,
+        .not_judged_count = brief.count,
         .shortfalls = &doubt,
         .shortfall_count = verdict == REPORT_INCONCLUSIVE,
         .notes = notes.items,
         .note_count = notes.count,
     };
+    (void)printf("\n");
+    report_text_served(
+        stdout, &run, served_settings_guarantee_name(example->guarantee), output_style());
+    run.not_judged = whole.items;
+    run.not_judged_count = whole.count;
     const enum status page = result_page_write(report->session, &run);
     return status_worse(page, run_reports_write(report->session, &run, 1, NULL));
 }
@@ -265,8 +247,7 @@ enum status served_report_finish(const struct served_report *report)
     const enum report_verdict verdict = report->failed > 0 ? REPORT_FAILS
                                         : passes           ? REPORT_NO_VIOLATION
                                                            : REPORT_INCONCLUSIVE;
-    print_summary(report, verdict, doubt);
     const enum status status = verdict == REPORT_NO_VIOLATION ? STATUS_OK : STATUS_BROKEN;
     return status_worse(report->limited > 0 ? STATUS_INTERNAL : status,
-                        write_files(report, verdict, doubt));
+                        publish(report, verdict, doubt));
 }

@@ -463,7 +463,7 @@ static void the_command_keeps_its_port_its_children_and_time_to_clean_up(void **
         "while :; do sleep 0.1; done'",
         1);
     workshop_says(workshop, "cleaned up");
-    workshop_says(workshop, "inconclusive: interrupted");
+    workshop_says(workshop, "why: interrupted");
 }
 
 #define SERVED(test) cmocka_unit_test_setup_teardown(test, start_server, clean_up)
