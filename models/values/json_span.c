@@ -1,4 +1,4 @@
-/* One validating scanner finds the end of a value; everything else is built on it. */
+/* A validating scanner finds the end of a value. A faster one skips values that nobody reads. */
 #include "models/values/json_span.h"
 
 #include "models/values/scan.h"
@@ -150,18 +150,6 @@ bool span_next_member(struct bytes *rest, struct bytes *key, struct bytes *value
            take_value(rest, value);
 }
 
-struct bytes span_member(struct bytes object, const char *key)
-{
-    struct bytes name = {0};
-    struct bytes value = {0};
-    while (span_next_member(&object, &name, &value)) {
-        if (bytes_equal(span_raw(name), bytes_of_text(key))) {
-            return value;
-        }
-    }
-    return (struct bytes){0};
-}
-
 struct bytes span_raw(struct bytes value)
 {
     return span_is(value, '"') ? (struct bytes){value.data + 1, value.size - 2} : (struct bytes){0};
@@ -177,19 +165,101 @@ static void put_utf8(uint32_t code, struct byte_writer *writer)
     }
 }
 
+/* One escape or one byte. */
+static void take_character(struct bytes *rest, struct byte_writer *writer)
+{
+    uint32_t code = 0;
+    if (scan_text(rest, "\\") && take_escape(rest, &code)) {
+        put_utf8(code, writer);
+    } else {
+        byte_writer_bytes(writer, scan_bytes(rest, 1));
+    }
+}
+
 void span_unescape(struct bytes string, struct byte_writer *writer)
 {
     for (struct bytes rest = span_raw(string); rest.size > 0;) {
-        uint32_t code = 0;
         const struct bytes plain = take_plain_words(&rest);
         if (plain.size > 0) {
             byte_writer_bytes(writer, plain);
-        } else if (scan_text(&rest, "\\") && take_escape(&rest, &code)) {
-            put_utf8(code, writer);
         } else {
-            byte_writer_bytes(writer, scan_bytes(&rest, 1));
+            take_character(&rest, writer);
         }
     }
+}
+
+/* Whether a string has these characters, however it escapes them. */
+static bool spells(struct bytes string, struct bytes text)
+{
+    struct bytes rest = span_raw(string);
+    if (rest.size == 0 || memchr(rest.data, '\\', rest.size) == NULL) {
+        return bytes_equal(rest, text);
+    }
+    while (rest.size > 0) {
+        uint8_t character[4];
+        struct byte_writer writer = {.data = character, .capacity = sizeof(character)};
+        take_character(&rest, &writer);
+        if (writer.size > text.size ||
+            !bytes_equal(scan_bytes(&text, writer.size), byte_writer_view(&writer))) {
+            return false;
+        }
+    }
+    return text.size == 0;
+}
+
+size_t span_string_end(struct bytes text, size_t quote)
+{
+    for (size_t at = quote + 1; at < text.size; at++) {
+        const uint8_t *found = memchr(text.data + at, '"', text.size - at);
+        if (found == NULL) {
+            break;
+        }
+        at = (size_t)(found - text.data);
+        size_t backslashes = 0;
+        while (at - backslashes > quote + 1 && text.data[at - backslashes - 1] == '\\') {
+            backslashes++;
+        }
+        if (backslashes % 2 == 0) {
+            return at + 1;
+        }
+    }
+    return text.size;
+}
+
+size_t span_value_end(struct bytes text, size_t at)
+{
+    for (size_t depth = 0; at < text.size;) {
+        const uint8_t byte = text.data[at];
+        const bool closes = byte == '}' || byte == ']';
+        if (depth == 0 && (closes || byte == ',')) {
+            break;
+        }
+        depth += byte == '{' || byte == '[' ? 1 : 0;
+        at = byte == '"' ? span_string_end(text, at) : at + 1;
+        if (closes && --depth == 0) {
+            break;
+        }
+    }
+    return at;
+}
+
+struct bytes span_member_named(struct bytes object, struct bytes key)
+{
+    struct bytes name = {0};
+    struct bytes value = {0};
+    while (scan_any(&object, "{,") != 0 && take_value(&object, &name) && scan_text(&object, ":")) {
+        if (spells(name, key)) {
+            return take_value(&object, &value) ? value : (struct bytes){0};
+        }
+        (void)scan_bytes(&object, span_value_end(object, 0));
+        scan_spaces(&object);
+    }
+    return (struct bytes){0};
+}
+
+struct bytes span_member(struct bytes object, const char *key)
+{
+    return span_member_named(object, bytes_of_text(key));
 }
 
 void span_quote(struct bytes text, struct byte_writer *writer)

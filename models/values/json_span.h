@@ -1,5 +1,5 @@
 /* JSON (RFC 8259) as spans of its text. A JSON library would turn numbers into doubles, and a
- * BIGNUMERIC has 77 digits. Every function but span_parse takes a span of a text that it accepted. */
+ * BIGNUMERIC has 77 digits. Unless it says otherwise, a function takes a span of valid JSON. */
 #ifndef MODELS_VALUES_JSON_SPAN_H
 #define MODELS_VALUES_JSON_SPAN_H
 
@@ -22,6 +22,12 @@ bool span_next_member(struct bytes *rest, struct bytes *key, struct bytes *value
 
 /* The value of a key; empty if it is missing or this is no object. */
 struct bytes span_member(struct bytes object, const char *key);
+struct bytes span_member_named(struct bytes object, struct bytes key);
+
+/* The index after the string or value that starts at an index. These two are fast, and take any text:
+ * the result is text.size if the string or value never closes. */
+size_t span_string_end(struct bytes text, size_t quote);
+size_t span_value_end(struct bytes text, size_t at);
 
 /* The text of a string between its quotes, escapes included; empty for other values. */
 struct bytes span_raw(struct bytes value);

@@ -1,16 +1,10 @@
-/* Finds places in JSON text without parsing it, so that no number is rounded. */
+/* Rows as compact JSON text, in which no number is rounded. */
 #ifndef MODELS_WIRE_JSON_TEXT_H
 #define MODELS_WIRE_JSON_TEXT_H
 
-#include "sinks/base/bytes.h"
+#include "models/values/json_span.h"
 
 #include <jansson.h>
-
-/* The index after the string that opens at quote; text.size if it never closes. */
-size_t json_string_end(struct bytes text, size_t quote);
-
-/* The index after the value that starts at `at`, which need not be valid; text.size if it never closes. */
-size_t json_value_end(struct bytes text, size_t at);
 
 /* Copy valid JSON without its white space to room, which holds text.size bytes. */
 struct bytes json_compact(struct bytes text, uint8_t *room);

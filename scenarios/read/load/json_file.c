@@ -42,7 +42,7 @@ size_t json_blank_extensions(struct text_file *text)
             continue;
         }
         if (byte == '"') {
-            i = json_string_end(text_file_bytes(text), i) - 1;
+            i = span_string_end(text_file_bytes(text), i) - 1;
         } else if (byte == '{' || byte == '[') {
             depth++;
             deepest = depth > deepest ? depth : deepest;

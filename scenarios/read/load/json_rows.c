@@ -194,7 +194,7 @@ static enum err read_objects(struct cursor *cursor)
     } else if (json_object_size(first) == 1) {
         while (!take(cursor, '[')) {
             const bool is_string = peek(cursor) == '"';
-            advance(cursor, is_string ? json_string_end(cursor->text, cursor->at) - cursor->at : 1);
+            advance(cursor, is_string ? span_string_end(cursor->text, cursor->at) - cursor->at : 1);
         }
         err = read_array(cursor);
     } else {

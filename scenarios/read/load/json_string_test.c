@@ -27,7 +27,7 @@ static void an_escape_is_found_at_every_place(void **state)
             uint8_t unescaped[64];
             const struct bytes text = make_text(memory[0], 64, place, escapes[i][0]);
             const struct bytes wanted = make_text(memory[1], 64, place, escapes[i][1]);
-            assert_int_equal(json_string_end(text, 0), text.size - 1);
+            assert_int_equal(span_string_end(text, 0), text.size - 1);
             assert_int_equal(span_parse(text).size, text.size - 1);
             struct byte_writer writer;
             byte_writer_init(&writer, unescaped, sizeof(unescaped));
@@ -46,7 +46,7 @@ static void a_bare_quote_or_control_character_is_found_at_every_place(void **sta
         assert_int_equal(span_parse(make_text(memory, sizeof(memory), place, "\x1f")).size, 0);
         const struct bytes text = make_text(memory, sizeof(memory), place, "\"");
         assert_int_equal(span_parse(text).size, 0);
-        assert_int_equal(json_string_end(text, 0), place + 4);
+        assert_int_equal(span_string_end(text, 0), place + 4);
     }
 }
 

@@ -62,7 +62,7 @@ struct bytes document_plain_json(struct text_pool *texts, struct bytes text)
 static struct bytes take_value(struct bytes *rest)
 {
     const bool is_bracketed = span_is(*rest, '{') || span_is(*rest, '[');
-    const struct bytes value = {rest->data, is_bracketed ? json_value_end(*rest, 0) : rest->size};
+    const struct bytes value = {rest->data, is_bracketed ? span_value_end(*rest, 0) : rest->size};
     *rest = words_trim((struct bytes){rest->data + value.size, rest->size - value.size});
     return value;
 }
