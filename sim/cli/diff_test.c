@@ -113,9 +113,6 @@ static void bad_usage_is_status_2(void **state)
     workshop_says(workshop, "no such scenario");
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(diff,
           WORKSHOP_TEST(a_changed_sink_is_found_at_its_first_event),
           WORKSHOP_TEST(a_difference_within_is_told_as_such),

@@ -121,9 +121,6 @@ static void what_was_not_tried_is_said(void **state)
     workshop_says(workshop, "decided: unknown; the last ");
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(explain,
           WORKSHOP_TEST(it_fits_a_screen_and_says_all_parts),
           WORKSHOP_TEST(what_does_as_well_fails_in_its_place),

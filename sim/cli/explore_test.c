@@ -279,9 +279,6 @@ static void bad_usage_is_one_line_and_status_2(void **state)
     }
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 /* Goal: a frontier of an earlier release is accepted, and cannot make the search skip runs. Method:
  * the frame of such a file, with no counts that could be taken over. */
 static void resume_old_frontier(struct workshop *workshop, const char *magic, const char *what)

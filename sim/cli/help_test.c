@@ -70,9 +70,6 @@ static void completion_follows_the_help(void **state)
     workshop_says(*state, "<--verbose> <oracles> <pubsub-at-least-once> <>");
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(help,
           WORKSHOP_TEST(check_starts_with_examples_and_groups_every_flag),
           WORKSHOP_TEST(the_short_help_fits_a_screen_and_each_kind_has_its_own),

@@ -22,8 +22,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SHARDS_MAX 65536u
-
 /* Shards of one sweep. */
 struct group {
     struct scenario_policy policy;
@@ -34,12 +32,9 @@ struct group {
     struct merged_scope scope;
     struct report_violation *violations; /* of all shards */
     size_t violation_count;
-    struct report_count *marks;
-    size_t mark_count;
     struct report_mark *reached; /* by any shard */
     size_t reached_count;
-    bool *seen; /* by shard index */
-    uint32_t seen_count;
+    struct run_shards shards;
 };
 
 struct merger {
@@ -96,7 +91,7 @@ static void add_violations(struct json_input *input,
             return;
         }
         if (violation->is_of_plan) { /* every shard has it */
-            group->violation_count += group->seen_count == 0 ? 1 : 0;
+            group->violation_count += group->shards.seen_count == 0 ? 1 : 0;
             continue;
         }
         struct summary_finding *finding = &summary->findings[summary->finding_count++];
@@ -111,22 +106,6 @@ static void add_violations(struct json_input *input,
         }
     }
     group->violations = all;
-}
-
-/* All shards list the same marks in the same order. */
-static void add_marks(struct json_input *input, json_t *list, struct group *group)
-{
-    const size_t count = json_array_size(list);
-    if (group->seen_count == 0) {
-        group->marks = text_memory(input->texts, count + 1, sizeof *group->marks);
-        group->mark_count = count;
-    }
-    for (size_t i = 0; i < count && i < group->mark_count; i++) {
-        json_t *item = json_array_get(list, i);
-        group->marks[i].name = json_input_text(input, item, "name");
-        group->marks[i].count += json_input_number(input, item, "count");
-        group->marks[i].wanted = json_input_number(input, item, "wanted");
-    }
 }
 
 static struct report_mark *reached_of(struct group *group, const char *name)
@@ -171,7 +150,7 @@ static void add_reached(struct json_input *input, json_t *list, struct group *gr
 /* What no shard reached: of the first shard's list, what the others did not reach either. */
 static void add_never(struct json_input *input, json_t *evidence, struct group *group)
 {
-    if (group->seen_count == 0) {
+    if (group->shards.seen_count == 0) {
         group->run.never =
             json_input_texts(input, evidence, "never_reached", &group->run.never_count);
     }
@@ -191,17 +170,17 @@ static void finish_marks(struct text_pool *texts, struct group *group)
     behaviour_sort(group->reached, group->reached_count);
     group->run.reached = group->reached;
     group->run.reached_count = group->reached_count;
-    group->run.marks = group->marks;
-    group->run.mark_count = group->mark_count;
+    group->run.marks = group->shards.marks;
+    group->run.mark_count = group->shards.mark_count;
 }
 
 /* The marks that the scenario must reach are asked of the whole. */
 static void ask_for_marks(struct text_pool *texts, struct group *group)
 {
-    struct report_count *must = text_memory(texts, group->mark_count + 1, sizeof *must);
-    for (size_t i = 0; i < group->mark_count; i++) {
-        if (group->marks[i].wanted > 0) {
-            must[group->demand.must_count++] = group->marks[i];
+    struct report_count *must = text_memory(texts, group->shards.mark_count + 1, sizeof *must);
+    for (size_t i = 0; i < group->shards.mark_count; i++) {
+        if (group->shards.marks[i].wanted > 0) {
+            must[group->demand.must_count++] = group->shards.marks[i];
         }
     }
     group->demand.must = must;
@@ -235,26 +214,6 @@ static void join_in_order(struct summary *whole, const struct summary *part)
         whole->limit_seed = part->limit_seed;
         memcpy(whole->limit, part->limit, sizeof whole->limit);
     }
-}
-
-static bool
-mark_shard(struct json_input *input, struct group *group, uint64_t index, uint64_t count)
-{
-    if (index < 1 || index > count || count > SHARDS_MAX ||
-        (group->seen_count > 0 && count != group->run.shard_count)) {
-        json_input_complain(input, "shard", "one of the same number of shards in all files");
-        return false;
-    }
-    if (group->seen_count == 0) {
-        group->seen = text_memory(input->texts, (size_t)count + 1, sizeof *group->seen);
-        group->run.shard_count = (uint32_t)count;
-    }
-    if (group->seen[index]) {
-        json_input_complain(input, "shard", "each shard once");
-        return false;
-    }
-    group->seen[index] = true;
-    return true;
 }
 
 /* What a sweep by a policy adds up to; null where there was none, as of a tape. */
@@ -305,7 +264,7 @@ add_run(struct merger *merger, struct json_input *input, json_t *object, json_t 
     part->crash_runs =
         json_input_number(input, json_input_object(input, evidence, "crashes"), "count");
     group->demand.kinds |= run_record_kinds(input, json_input_list(input, evidence, "kinds"), part);
-    add_marks(input, json_input_list(input, evidence, "marks"), group);
+    run_record_marks(input, evidence, &group->shards);
     add_reached(input, json_input_list(input, evidence, "reached"), group);
     add_never(input, evidence, group);
     run_record_scope(input, evidence, part, &group->demand, &group->run);
@@ -325,12 +284,8 @@ add_run(struct merger *merger, struct json_input *input, json_t *object, json_t 
     group->demand.expected_oracle = json_input_text(input, evidence, "expected_oracle");
     group->demand.one_run = strcmp(names.seeds, "tape") == 0;
     group->demand.oracles = SUMMARY_ORACLES_ALL;
-    if (!input->failed && mark_shard(input,
-                                     group,
-                                     json_input_number(input, evidence, "shard"),
-                                     json_input_number(input, evidence, "shards"))) {
+    if (!input->failed && run_record_shard(input, evidence, &group->shards, &group->run)) {
         join_in_order(&group->summary, part);
-        group->seen_count++;
     }
     free(part);
 }
@@ -407,7 +362,7 @@ static void pick_violations(struct text_pool *texts, struct group *group)
 static enum status check_complete(const struct group *group)
 {
     for (uint32_t i = 1; i <= group->run.shard_count; i++) {
-        if (!group->seen[i]) {
+        if (!group->shards.seen[i]) {
             complain("merge: shard %" PRIu32 "/%" PRIu32 " of %s, seeds %s, is missing",
                      i,
                      group->run.shard_count,

@@ -133,9 +133,6 @@ static void bad_folders_and_names_are_status_2(void **state)
     assert_string_equal(workshop->output, "mine\n");
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(new_sink,
           WORKSHOP_TEST(the_installed_example_is_certified),
           WORKSHOP_TEST(the_installation_is_complete),

@@ -157,9 +157,6 @@ static void what_shrink_writes_is_an_entry(void **state)
     workshop_says(workshop, "none with a kept tape");
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(entry,
           WORKSHOP_TEST(every_kept_tape_is_in_step_and_as_it_was),
           WORKSHOP_TEST(a_failure_that_moved_is_found_and_can_be_kept),

@@ -186,9 +186,6 @@ static void what_is_no_table_is_status_2(void **state)
     workshop_says(workshop, "--searches: wanted beside it: --plots DIR");
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(plots,
           WORKSHOP_TEST(latency_follows_the_interval_of_a_staged_sink_only),
           WORKSHOP_TEST(throughput_grows_with_concurrency_and_falls_with_a_hot_key),

@@ -87,9 +87,6 @@ static void a_wrong_policy_is_status_2(void **state)
     workshop_must(workshop, RUN HOLDS " --policy pct --depth 0", 2);
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(policy,
           WORKSHOP_TEST(results_do_not_depend_on_jobs_or_shards),
           WORKSHOP_TEST(a_policy_changes_what_it_is_for),

@@ -213,9 +213,6 @@ static void colour_is_for_a_terminal_that_wants_it(void **state)
     assert_null(strchr(workshop->output, '\033'));
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(run_reports,
           WORKSHOP_TEST(reports_are_the_same_bytes_whatever_the_jobs),
           WORKSHOP_TEST(an_expected_failure_is_none),

@@ -121,9 +121,6 @@ static void time_that_is_used_up_leaves_a_tape_that_fails(void **state)
     workshop_says(workshop, "broken: exactly-once-write: duplicate: record 8");
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(shrink,
           WORKSHOP_TEST(a_smaller_tape_of_other_choices_is_found),
           WORKSHOP_TEST(other_violations_are_kept_beside),

@@ -258,9 +258,6 @@ static void a_plugin_is_judged_as_it_is_now(void **state)
     expect(*state, MATRIX "c.json --sink ./lossy.so", 1, "data loss");
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(verdicts,
           WORKSHOP_TEST(a_claim_is_judged_by_its_oracles_on_its_sink),
           WORKSHOP_TEST(claims_are_selected_by_prefix_or_sink),

@@ -36,7 +36,6 @@ static void a_container_of_version_1_sees_its_group_as_the_root(void **state)
     assert_int_equal(quota_after(*state, "echo 200000 >sys/fs/cgroup/cpu/cpu.cfs_quota_us"), 2);
 }
 
-#define IN_WORKSHOP(test) cmocka_unit_test_setup_teardown(test, workshop_open, workshop_close)
 TEST_MAIN(processors,
-          IN_WORKSHOP(the_tightest_group_of_version_2_counts),
-          IN_WORKSHOP(a_container_of_version_1_sees_its_group_as_the_root))
+          WORKSHOP_TEST(the_tightest_group_of_version_2_counts),
+          WORKSHOP_TEST(a_container_of_version_1_sees_its_group_as_the_root))

@@ -14,6 +14,10 @@ struct workshop {
 int workshop_open(void **state);
 int workshop_close(void **state);
 
+/* For TEST_MAIN: a test whose state is a workshop. */
+#define WORKSHOP_TEST(function)                                                                    \
+    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
+
 /* Run a command by sh in the folder, with $SINKPROOF the whole path of the binary and $ROOT that of
  * the source tree. Its exit status; 128 + n after signal n. */
 int workshop_run(struct workshop *workshop, const char *command);

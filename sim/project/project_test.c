@@ -84,9 +84,6 @@ static void git_keeps_the_saved_failures_of_each_template(void **state)
         0);
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(project,
           WORKSHOP_TEST(the_printed_replay_command_has_the_checks_variables),
           WORKSHOP_TEST(a_target_names_its_check_only_with_config),

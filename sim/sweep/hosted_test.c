@@ -326,21 +326,19 @@ static void what_sinkproof_lacks_is_not_blamed_on_the_sink(void **state)
     workshop_says(*state, "a call that sinkproof refuses");
 }
 
-#define IN_WORKSHOP(test) cmocka_unit_test_setup_teardown(test, workshop_open, workshop_close)
-
 TEST_MAIN(hosted,
-          IN_WORKSHOP(a_correct_sink_holds_alike_in_any_number_of_processes),
-          IN_WORKSHOP(a_loss_is_found_and_every_command_takes_it),
-          IN_WORKSHOP(the_users_rows_are_compared_by_field),
-          IN_WORKSHOP(a_job_that_never_recovers_is_a_violation),
-          IN_WORKSHOP(a_child_that_cannot_go_on_is_a_limit_and_leaves_no_process),
-          IN_WORKSHOP(a_child_that_ends_the_search_leaves_earlier_findings),
-          IN_WORKSHOP(a_timed_check_reports_from_inside_a_long_run),
-          IN_WORKSHOP(a_sink_that_cannot_start_is_bad_usage),
-          IN_WORKSHOP(a_process_that_keeps_memory_is_replaced),
-          IN_WORKSHOP(a_process_that_leaves_folders_is_replaced),
-          IN_WORKSHOP(a_large_process_may_keep_more_threads_before_it_is_replaced),
-          IN_WORKSHOP(runs_that_differ_are_located),
-          IN_WORKSHOP(a_violation_that_does_not_come_again_keeps_its_trace),
-          IN_WORKSHOP(an_interrupt_ends_the_repetitions),
-          IN_WORKSHOP(what_sinkproof_lacks_is_not_blamed_on_the_sink))
+          WORKSHOP_TEST(a_correct_sink_holds_alike_in_any_number_of_processes),
+          WORKSHOP_TEST(a_loss_is_found_and_every_command_takes_it),
+          WORKSHOP_TEST(the_users_rows_are_compared_by_field),
+          WORKSHOP_TEST(a_job_that_never_recovers_is_a_violation),
+          WORKSHOP_TEST(a_child_that_cannot_go_on_is_a_limit_and_leaves_no_process),
+          WORKSHOP_TEST(a_child_that_ends_the_search_leaves_earlier_findings),
+          WORKSHOP_TEST(a_timed_check_reports_from_inside_a_long_run),
+          WORKSHOP_TEST(a_sink_that_cannot_start_is_bad_usage),
+          WORKSHOP_TEST(a_process_that_keeps_memory_is_replaced),
+          WORKSHOP_TEST(a_process_that_leaves_folders_is_replaced),
+          WORKSHOP_TEST(a_large_process_may_keep_more_threads_before_it_is_replaced),
+          WORKSHOP_TEST(runs_that_differ_are_located),
+          WORKSHOP_TEST(a_violation_that_does_not_come_again_keeps_its_trace),
+          WORKSHOP_TEST(an_interrupt_ends_the_repetitions),
+          WORKSHOP_TEST(what_sinkproof_lacks_is_not_blamed_on_the_sink))

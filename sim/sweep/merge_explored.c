@@ -10,8 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SHARDS_MAX 65536u
-
 /* Shards of one exploration. */
 struct group {
     struct report_explored whole;
@@ -19,11 +17,8 @@ struct group {
     struct summary_demand demand;
     struct report_violation *violations; /* of all shards */
     size_t violation_count;
-    struct report_count *marks;
-    size_t mark_count;
     struct digest_set traces;
-    bool *seen; /* by shard index */
-    uint32_t seen_count;
+    struct run_shards shards;
 };
 
 struct merger {
@@ -59,27 +54,6 @@ static struct group *group_of(struct merger *merger, const struct report_explore
 
 /* --- one shard ----------------------------------------------------------------------------------- */
 
-static bool
-mark_shard(struct json_input *input, struct group *group, uint64_t index, uint64_t count)
-{
-    if (index < 1 || index > count || count > SHARDS_MAX ||
-        (group->seen_count > 0 && count != group->whole.run.shard_count)) {
-        json_input_complain(input, "shard", "one of the same number of shards in all files");
-        return false;
-    }
-    if (group->seen_count == 0) {
-        group->seen = text_memory(input->texts, (size_t)count + 1, sizeof *group->seen);
-        group->whole.run.shard_count = (uint32_t)count;
-    }
-    if (group->seen[index]) {
-        json_input_complain(input, "shard", "each shard once");
-        return false;
-    }
-    group->seen[index] = true;
-    group->seen_count++;
-    return true;
-}
-
 static void
 add_violations(struct json_input *input, json_t *list, json_t *details, struct group *group)
 {
@@ -112,22 +86,6 @@ static void add_levels(struct json_input *input, json_t *list, struct report_exp
             json_input_complain(input, "runs_by_deviations", "numbers from 0 on");
         }
         whole->levels[i] += (uint64_t)json_integer_value(level);
-    }
-}
-
-/* All shards list the same marks in the same order. */
-static void add_marks(struct json_input *input, json_t *list, struct group *group)
-{
-    const size_t count = json_array_size(list);
-    if (group->marks == NULL) {
-        group->marks = text_memory(input->texts, count + 1, sizeof *group->marks);
-        group->mark_count = count;
-    }
-    for (size_t i = 0; i < count && i < group->mark_count; i++) {
-        json_t *item = json_array_get(list, i);
-        group->marks[i].name = json_input_text(input, item, "name");
-        group->marks[i].count += json_input_number(input, item, "count");
-        group->marks[i].wanted = json_input_number(input, item, "wanted");
     }
 }
 
@@ -201,10 +159,7 @@ add_states(struct merger *merger, struct json_input *input, json_t *object, json
     };
     struct group *group = group_of(merger, &names);
     struct report_explored *whole = &group->whole;
-    if (input->failed || !mark_shard(input,
-                                     group,
-                                     json_input_number(input, evidence, "shard"),
-                                     json_input_number(input, evidence, "shards"))) {
+    if (input->failed || !run_record_shard(input, evidence, &group->shards, &group->whole.run)) {
         return;
     }
     const uint64_t elapsed_ms = json_input_number(input, object, "elapsed_ms");
@@ -234,10 +189,7 @@ add_shard(struct merger *merger, struct json_input *input, json_t *object, json_
         .crash_points = json_input_bool(input, object, "crash_points"),
     };
     struct group *group = group_of(merger, &names);
-    if (input->failed || !mark_shard(input,
-                                     group,
-                                     json_input_number(input, evidence, "shard"),
-                                     json_input_number(input, evidence, "shards"))) {
+    if (input->failed || !run_record_shard(input, evidence, &group->shards, &group->whole.run)) {
         return;
     }
     add_counts(input, object, evidence, group);
@@ -245,7 +197,7 @@ add_shard(struct merger *merger, struct json_input *input, json_t *object, json_
     add_levels(input, json_input_list(input, object, "runs_by_deviations"), &group->whole);
     group->demand.kinds |=
         run_record_kinds(input, json_input_list(input, evidence, "kinds"), &group->summary);
-    add_marks(input, json_input_list(input, evidence, "marks"), group);
+    run_record_marks(input, evidence, &group->shards);
     add_violations(input,
                    json_input_list(input, object, "violations"),
                    json_input_list(input, evidence, "details"),
@@ -344,7 +296,7 @@ static enum status check_shards(const struct group *group)
 {
     const struct report_run *run = &group->whole.run;
     for (uint32_t i = 1; i <= run->shard_count; i++) {
-        if (!group->seen[i]) {
+        if (!group->shards.seen[i]) {
             complain("merge: shard %" PRIu32 "/%" PRIu32 " of %s is missing",
                      i,
                      run->shard_count,
@@ -381,8 +333,8 @@ static enum status finish_group(struct merger *merger, struct group *group)
     group->demand.one_run = true;
     group->demand.oracles = SUMMARY_ORACLES_ALL;
     summary_judge(&group->summary, &group->demand, merger->texts, run);
-    run->marks = group->marks;
-    run->mark_count = group->mark_count;
+    run->marks = group->shards.marks;
+    run->mark_count = group->shards.mark_count;
     run->shard_index = 1;
     run->shard_count = 1;
     run->runs_per_s = rate_per_second(run->runs, run->elapsed_ms);

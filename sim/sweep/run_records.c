@@ -8,6 +8,8 @@
 
 #include <string.h>
 
+#define SHARDS_MAX 65536u
+
 enum report_verdict run_record_verdict(struct json_input *input, json_t *object, const char *key)
 {
     const char *name = json_input_text(input, object, key);
@@ -391,4 +393,46 @@ void run_record_scope(struct json_input *input,
     run_record_violating(input, evidence, summary->violating_by);
     summary->idle += json_input_number(input, evidence, "idle");
     demand->optional_kinds = (uint32_t)json_input_number(input, evidence, "optional_kinds");
+}
+
+bool run_record_shard(struct json_input *input,
+                      json_t *evidence,
+                      struct run_shards *shards,
+                      struct report_run *run)
+{
+    const uint64_t index = json_input_number(input, evidence, "shard");
+    const uint64_t count = json_input_number(input, evidence, "shards");
+    if (index < 1 || index > count || count > SHARDS_MAX ||
+        (shards->seen_count > 0 && count != run->shard_count)) {
+        json_input_complain(input, "shard", "one of the same number of shards in all files");
+        return false;
+    }
+    if (shards->seen_count == 0) {
+        shards->seen = text_memory(input->texts, (size_t)count + 1, sizeof *shards->seen);
+        run->shard_count = (uint32_t)count;
+    }
+    if (shards->seen[index]) {
+        json_input_complain(input, "shard", "each shard once");
+        return false;
+    }
+    shards->seen[index] = true;
+    shards->seen_count++;
+    return true;
+}
+
+/* All shards list the same marks in the same order. */
+void run_record_marks(struct json_input *input, json_t *evidence, struct run_shards *shards)
+{
+    json_t *list = json_input_list(input, evidence, "marks");
+    const size_t count = json_array_size(list);
+    if (shards->marks == NULL) {
+        shards->marks = text_memory(input->texts, count + 1, sizeof *shards->marks);
+        shards->mark_count = count;
+    }
+    for (size_t i = 0; i < count && i < shards->mark_count; i++) {
+        json_t *item = json_array_get(list, i);
+        shards->marks[i].name = json_input_text(input, item, "name");
+        shards->marks[i].count += json_input_number(input, item, "count");
+        shards->marks[i].wanted = json_input_number(input, item, "wanted");
+    }
 }

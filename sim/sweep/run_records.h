@@ -37,6 +37,21 @@ void run_record_questions(struct json_input *input, json_t *object, struct repor
 /* Add to *summary in how many runs each fault kind of the list fired. A bit for each kind listed. */
 uint32_t run_record_kinds(struct json_input *input, json_t *list, struct summary *summary);
 
+/* What the shards of a sweep or an exploration have in common. Zeroed, none has been seen. */
+struct run_shards {
+    bool *seen; /* by index */
+    uint32_t seen_count;
+    struct report_count *marks; /* their sums */
+    size_t mark_count;
+};
+
+/* Count a shard, and set run->shard_count. False if it does not fit the others. */
+bool run_record_shard(struct json_input *input,
+                      json_t *evidence,
+                      struct run_shards *shards,
+                      struct report_run *run);
+void run_record_marks(struct json_input *input, json_t *evidence, struct run_shards *shards);
+
 /* Take over what a shard says about the scope of its verdict. Shards of other inputs fail. */
 void run_record_scope(struct json_input *input,
                       json_t *evidence,

@@ -127,11 +127,9 @@ static void every_reader_takes_files_saved_on_windows(void **state)
                   0);
 }
 
-#define IN_WORKSHOP(test) cmocka_unit_test_setup_teardown(test, workshop_open, workshop_close)
-
 TEST_MAIN(scenario_file,
-          IN_WORKSHOP(a_child_patches_its_parent),
-          IN_WORKSHOP(variants_nest_and_can_be_extended),
-          IN_WORKSHOP(broken_inheritance_names_the_cause),
-          IN_WORKSHOP(a_records_file_stays_relative_to_the_file_that_names_it),
-          IN_WORKSHOP(every_reader_takes_files_saved_on_windows))
+          WORKSHOP_TEST(a_child_patches_its_parent),
+          WORKSHOP_TEST(variants_nest_and_can_be_extended),
+          WORKSHOP_TEST(broken_inheritance_names_the_cause),
+          WORKSHOP_TEST(a_records_file_stays_relative_to_the_file_that_names_it),
+          WORKSHOP_TEST(every_reader_takes_files_saved_on_windows))

@@ -343,9 +343,6 @@ static void break_stops_before_the_event(void **state)
     workshop_says(workshop, "seed 3, ");
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(plugin,
           WORKSHOP_TEST(a_plugin_that_does_not_fit_is_one_line),
           WORKSHOP_TEST(a_plugin_with_other_tables_is_one_line),

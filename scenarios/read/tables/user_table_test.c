@@ -146,12 +146,11 @@ static void a_wrong_value_is_reported_with_its_field(void **state)
     scenario_give_all(&store);
 }
 
-#define IN_WORKSHOP(test) cmocka_unit_test_setup_teardown(test, workshop_open, workshop_close)
 TEST_MAIN(user_table,
-          IN_WORKSHOP(every_type_is_stored_by_every_method),
-          IN_WORKSHOP(a_row_that_does_not_fit_goes_to_the_failure_policy),
+          WORKSHOP_TEST(every_type_is_stored_by_every_method),
+          WORKSHOP_TEST(a_row_that_does_not_fit_goes_to_the_failure_policy),
           TEST(a_wrong_value_is_reported_with_its_field),
-          IN_WORKSHOP(awkward_tables_hold),
-          IN_WORKSHOP(records_nest_fifteen_levels_deep),
-          IN_WORKSHOP(keys_are_compared_as_the_table_compares_them),
-          IN_WORKSHOP(bad_input_is_named))
+          WORKSHOP_TEST(awkward_tables_hold),
+          WORKSHOP_TEST(records_nest_fifteen_levels_deep),
+          WORKSHOP_TEST(keys_are_compared_as_the_table_compares_them),
+          WORKSHOP_TEST(bad_input_is_named))

@@ -100,10 +100,8 @@ static void seeds_alone_say_that_they_have_no_checklist(void **state)
     json_decref(root);
 }
 
-#define IN_WORKSHOP(test) cmocka_unit_test_setup_teardown(test, workshop_open, workshop_close)
-
 TEST_MAIN(checklist,
-          IN_WORKSHOP(workers_and_shards_give_the_same_table_and_findings),
-          IN_WORKSHOP(a_long_checkpoint_interval_leaves_no_moment_out),
-          IN_WORKSHOP(a_crash_in_a_checkpoint_is_followed_by_a_second_one),
-          IN_WORKSHOP(seeds_alone_say_that_they_have_no_checklist))
+          WORKSHOP_TEST(workers_and_shards_give_the_same_table_and_findings),
+          WORKSHOP_TEST(a_long_checkpoint_interval_leaves_no_moment_out),
+          WORKSHOP_TEST(a_crash_in_a_checkpoint_is_followed_by_a_second_one),
+          WORKSHOP_TEST(seeds_alone_say_that_they_have_no_checklist))

@@ -205,13 +205,12 @@ static void the_page_is_current(void **state)
                   0);
 }
 
-#define IN_WORKSHOP(test) cmocka_unit_test_setup_teardown(test, workshop_open, workshop_close)
 TEST_MAIN(known_bugs,
           TEST(a_match_needs_the_code_and_the_destination),
-          IN_WORKSHOP(no_planted_bug_is_taken_for_a_known_one),
+          WORKSHOP_TEST(no_planted_bug_is_taken_for_a_known_one),
           TEST(a_finding_matches_by_version_id_and_signs),
           TEST(a_match_needs_the_settings_oracles_and_upgrade),
           TEST(a_match_gets_three_lines_and_a_reason),
-          IN_WORKSHOP(the_subject_has_the_jars_and_the_options_of_the_table),
-          IN_WORKSHOP(each_bug_is_complete),
-          IN_WORKSHOP(the_page_is_current))
+          WORKSHOP_TEST(the_subject_has_the_jars_and_the_options_of_the_table),
+          WORKSHOP_TEST(each_bug_is_complete),
+          WORKSHOP_TEST(the_page_is_current))

@@ -212,17 +212,15 @@ static void what_is_not_tested_is_named_and_cannot_be_set_in_vain(void **state)
     workshop_says(*state, "a gRPC status code");
 }
 
-#define IN_WORKSHOP(test) cmocka_unit_test_setup_teardown(test, workshop_open, workshop_close)
-
 TEST_MAIN(hosted_rules,
-          IN_WORKSHOP(an_exception_from_close_restarts_a_job_that_has_finished),
-          IN_WORKSHOP(an_exception_from_close_is_ignored_in_a_cancelled_task),
-          IN_WORKSHOP(no_two_rows_see_the_same_time),
-          IN_WORKSHOP(an_outage_outlasts_any_number_of_attempts),
-          IN_WORKSHOP(a_silent_service_outlasts_a_patient_sink),
-          IN_WORKSHOP(errors_that_clients_do_not_retry_come_early),
-          IN_WORKSHOP(some_runs_are_large),
-          IN_WORKSHOP(output_must_not_wait_for_the_end_of_input),
-          IN_WORKSHOP(a_declared_retry_budget_forbids_needless_restarts),
-          IN_WORKSHOP(a_sink_that_declares_it_must_give_up),
-          IN_WORKSHOP(what_is_not_tested_is_named_and_cannot_be_set_in_vain))
+          WORKSHOP_TEST(an_exception_from_close_restarts_a_job_that_has_finished),
+          WORKSHOP_TEST(an_exception_from_close_is_ignored_in_a_cancelled_task),
+          WORKSHOP_TEST(no_two_rows_see_the_same_time),
+          WORKSHOP_TEST(an_outage_outlasts_any_number_of_attempts),
+          WORKSHOP_TEST(a_silent_service_outlasts_a_patient_sink),
+          WORKSHOP_TEST(errors_that_clients_do_not_retry_come_early),
+          WORKSHOP_TEST(some_runs_are_large),
+          WORKSHOP_TEST(output_must_not_wait_for_the_end_of_input),
+          WORKSHOP_TEST(a_declared_retry_budget_forbids_needless_restarts),
+          WORKSHOP_TEST(a_sink_that_declares_it_must_give_up),
+          WORKSHOP_TEST(what_is_not_tested_is_named_and_cannot_be_set_in_vain))

@@ -133,11 +133,9 @@ static void timing_and_explore_take_a_sink(void **state)
     workshop_must(*state, "\"$SINKPROOF\" explore wrong-memory-only --deviations 1", 1);
 }
 
-#define IN_WORKSHOP(test) cmocka_unit_test_setup_teardown(test, workshop_open, workshop_close)
-
 TEST_MAIN(windows,
-          IN_WORKSHOP(measured_limits_are_within_two_percent_of_the_formulas),
-          IN_WORKSHOP(survive_fails_only_beyond_the_window),
-          IN_WORKSHOP(a_declared_window_allows_no_duplicate),
-          IN_WORKSHOP(merge_keeps_the_windows_of_the_first_shard),
-          IN_WORKSHOP(timing_and_explore_take_a_sink))
+          WORKSHOP_TEST(measured_limits_are_within_two_percent_of_the_formulas),
+          WORKSHOP_TEST(survive_fails_only_beyond_the_window),
+          WORKSHOP_TEST(a_declared_window_allows_no_duplicate),
+          WORKSHOP_TEST(merge_keeps_the_windows_of_the_first_shard),
+          WORKSHOP_TEST(timing_and_explore_take_a_sink))

@@ -132,9 +132,6 @@ static void plots_are_of_the_gate_s_own_figures(void **state)
     workshop_says(workshop, "--plots: rows-in-units/rows-appended: it has no cells to draw");
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(gate,
           WORKSHOP_TEST(staged_tasks_keep_throughput_and_add_an_interval_whatever_the_jobs),
           WORKSHOP_TEST(an_inconclusive_cell_ends_with_status_1),

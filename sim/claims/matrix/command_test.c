@@ -179,9 +179,6 @@ static void a_place_that_cannot_be_written_is_told_before_any_run(void **state)
     workshop_says(workshop, "--html \"file/page\": cannot be made");
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(matrix,
           WORKSHOP_TEST(reports_are_the_same_bytes_whatever_the_jobs),
           WORKSHOP_TEST(the_page_is_well_formed_and_says_all_claims),

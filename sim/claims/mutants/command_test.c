@@ -212,17 +212,15 @@ static void a_sample_has_mutants_of_both_kinds(void **state)
     workshop_must(workshop, "test $(grep -c '\"name\": \"m-tested' kept.json) = 1", 0);
 }
 
-#define HUNT_TEST(function) cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(hunt,
-          HUNT_TEST(a_mutant_that_fails_its_unit_test_is_killed),
-          HUNT_TEST(a_mutant_that_passes_its_unit_test_is_alive),
-          HUNT_TEST(a_mutant_that_does_not_build_is_not_killed),
-          HUNT_TEST(a_test_that_fails_by_itself_kills_nobody),
-          HUNT_TEST(a_test_that_does_not_exist_ends_the_hunt),
-          HUNT_TEST(only_the_named_oracle_kills),
-          HUNT_TEST(every_patch_applies),
-          HUNT_TEST(three_quarters_die_on_scenarios_of_claims),
-          HUNT_TEST(each_claim_of_bigquery_that_holds_has_a_mutant),
-          HUNT_TEST(the_page_lists_what_only_unit_tests_show),
-          HUNT_TEST(a_sample_has_mutants_of_both_kinds))
+          WORKSHOP_TEST(a_mutant_that_fails_its_unit_test_is_killed),
+          WORKSHOP_TEST(a_mutant_that_passes_its_unit_test_is_alive),
+          WORKSHOP_TEST(a_mutant_that_does_not_build_is_not_killed),
+          WORKSHOP_TEST(a_test_that_fails_by_itself_kills_nobody),
+          WORKSHOP_TEST(a_test_that_does_not_exist_ends_the_hunt),
+          WORKSHOP_TEST(only_the_named_oracle_kills),
+          WORKSHOP_TEST(every_patch_applies),
+          WORKSHOP_TEST(three_quarters_die_on_scenarios_of_claims),
+          WORKSHOP_TEST(each_claim_of_bigquery_that_holds_has_a_mutant),
+          WORKSHOP_TEST(the_page_lists_what_only_unit_tests_show),
+          WORKSHOP_TEST(a_sample_has_mutants_of_both_kinds))

@@ -3,7 +3,6 @@
 #include "sim/core/search/tapes.h"
 #include "sim/core/tape/tape.h"
 #include "sinks/base/check.h"
-#include "sinks/base/digest.h"
 
 #include <string.h>
 
@@ -65,34 +64,6 @@ size_t near_memory_size(uint32_t entry_count, const struct near_options *options
            tapes_aligned(tried_count(options) * sizeof(uint64_t));
 }
 
-/* What a tape makes a run do, whatever the order of its entries; never 0. */
-static uint64_t tape_digest(const struct tape *tape)
-{
-    uint64_t sum = 1;
-    for (uint32_t i = 0; i < tape->count; i++) {
-        const struct tape_entry *entry = &tape->entries[i];
-        const uint64_t draw =
-            (uint64_t)entry->key << 48 | (uint64_t)entry->lane << 32 | entry->ordinal;
-        sum += digest_fold(digest_fold(0, draw), entry->value);
-    }
-    return sum == 0 ? 1 : sum;
-}
-
-/* Put the candidate into the set of tried ones; false if it is in it. */
-static bool remember(struct near_search *search)
-{
-    const uint64_t digest = tape_digest(&search->candidate.tape);
-    uint32_t place = (uint32_t)(digest_mix(digest) >> 32) & (search->tried_count - 1);
-    while (search->tried[place] != 0) {
-        if (search->tried[place] == digest) {
-            return false;
-        }
-        place = (place + 1) & (search->tried_count - 1);
-    }
-    search->tried[place] = digest;
-    return true;
-}
-
 static bool is_over(const struct near_search *search)
 {
     return search->result->found || search->result->runs == search->runs_max;
@@ -139,7 +110,8 @@ static void try_candidate(struct near_search *search)
 {
     const struct near_options *options = search->options;
     struct near_result *result = search->result;
-    if (is_over(search) || !remember(search)) {
+    if (is_over(search) ||
+        !tapes_remember(search->tried, search->tried_count, &search->candidate.tape)) {
         return;
     }
     result->runs++;

@@ -2,7 +2,6 @@
 
 #include "sim/core/search/tapes.h"
 #include "sinks/base/check.h"
-#include "sinks/base/digest.h"
 
 #include <string.h>
 
@@ -76,37 +75,6 @@ static bool is_smaller(const struct tape *a, const struct tape *b)
     return a->count != b->count ? a->count < b->count : tape_sum(a) < tape_sum(b);
 }
 
-/* What a tape makes a run do, whatever the order of its entries; never 0. */
-static uint64_t tape_digest(const struct tape *tape)
-{
-    uint64_t sum = 1;
-
-    for (uint32_t i = 0; i < tape->count; i++) {
-        const struct tape_entry *entry = &tape->entries[i];
-        const uint64_t draw =
-            (uint64_t)entry->key << 48 | (uint64_t)entry->lane << 32 | entry->ordinal;
-
-        sum += digest_fold(digest_fold(0, draw), entry->value);
-    }
-    return sum == 0 ? 1 : sum;
-}
-
-/* Put the candidate into the set of tried ones; false if it is in it. */
-static bool remember(struct shrink_search *search)
-{
-    const uint64_t digest = tape_digest(&search->candidate);
-    uint32_t place = (uint32_t)(digest_mix(digest) >> 32) & (search->tried_count - 1);
-
-    while (search->tried[place] != 0) {
-        if (search->tried[place] == digest) {
-            return false;
-        }
-        place = (place + 1) & (search->tried_count - 1);
-    }
-    search->tried[place] = digest;
-    return true;
-}
-
 static bool is_over(const struct shrink_search *search)
 {
     return search->result->stop != SHRINK_STOP_NONE;
@@ -164,7 +132,7 @@ static bool try_candidate(struct shrink_search *search)
     if (is_over(search)) {
         return false;
     }
-    if (!remember(search)) {
+    if (!tapes_remember(search->tried, search->tried_count, &search->candidate)) {
         result->remembered++;
         return false;
     }
@@ -428,7 +396,8 @@ static void try_fresh(struct shrink_search *search, uint32_t first_count)
             search->candidate.count >= first_count) {
             continue;
         }
-        if (!remember(search) || !may_attempt(search) || !candidate_fails(search)) {
+        if (!tapes_remember(search->tried, search->tried_count, &search->candidate) ||
+            !may_attempt(search) || !candidate_fails(search)) {
             continue;
         }
         tapes_copy(&search->recorded, &search->other);
@@ -534,7 +503,7 @@ void shrink_run(const struct tape *tape,
     if (!may_attempt(&search)) {
         return;
     }
-    (void)remember(&search);
+    (void)tapes_remember(search.tried, search.tried_count, &search.candidate);
     if (!candidate_fails(&search)) {
         result->stop = SHRINK_STOP_PASSES;
         return;

@@ -5,6 +5,7 @@
 
 #include "sim/core/tape/choice.h"
 #include "sinks/base/check.h"
+#include "sinks/base/digest.h"
 
 #include <string.h>
 
@@ -43,6 +44,35 @@ static inline void tapes_copy(const struct tape *source, struct tape *target)
         memcpy(target->entries, source->entries, source->count * sizeof(*source->entries));
     }
     target->count = source->count;
+}
+
+/* What a tape makes a run do, whatever the order of its entries; never 0. */
+static inline uint64_t tapes_digest(const struct tape *tape)
+{
+    uint64_t sum = 1;
+    for (uint32_t i = 0; i < tape->count; i++) {
+        const struct tape_entry *entry = &tape->entries[i];
+        const uint64_t draw =
+            (uint64_t)entry->key << 48 | (uint64_t)entry->lane << 32 | entry->ordinal;
+        sum += digest_fold(digest_fold(0, draw), entry->value);
+    }
+    return sum == 0 ? 1 : sum;
+}
+
+/* Put a tape into the hash set of those that were tried; false if it is in it. The set has room, and
+ * its size is a power of two. */
+static inline bool tapes_remember(uint64_t *tried, uint32_t tried_count, const struct tape *tape)
+{
+    const uint64_t digest = tapes_digest(tape);
+    uint32_t place = (uint32_t)(digest_mix(digest) >> 32) & (tried_count - 1);
+    while (tried[place] != 0) {
+        if (tried[place] == digest) {
+            return false;
+        }
+        place = (place + 1) & (tried_count - 1);
+    }
+    tried[place] = digest;
+    return true;
 }
 
 #endif

@@ -298,9 +298,6 @@ static void scripts_that_call_each_other_end(void **state)
     workshop_must(*state, "$SINKPROOF init", 2);
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(init,
           WORKSHOP_TEST(a_declared_command_is_moved_out_of_its_container),
           WORKSHOP_TEST(a_manifest_names_what_is_built),

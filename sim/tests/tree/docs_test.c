@@ -30,9 +30,6 @@ static void the_reference_says_what_the_binary_lists(void **state)
     workshop_says(workshop, "+| `name_retention` | exactly-once | 1 ms to 9 d | 1 h |");
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(docs,
           WORKSHOP_TEST(the_manual_says_what_the_help_says),
           WORKSHOP_TEST(the_reference_says_what_the_binary_lists))

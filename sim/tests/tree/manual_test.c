@@ -148,9 +148,6 @@ static void the_page_of_scenarios_works_with_its_workflow_and_script(void **stat
     bisect_as_the_page_does(workshop);
 }
 
-#define WORKSHOP_TEST(function)                                                                    \
-    cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
-
 TEST_MAIN(manual,
           WORKSHOP_TEST(the_installed_manual_has_no_dead_link),
           WORKSHOP_TEST(the_manual_is_short),
