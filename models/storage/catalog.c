@@ -15,9 +15,10 @@ enum bucket_state {
 
 static struct bytes prefix_of(struct storage *state, struct bytes bucket)
 {
-    return scratch_join(&state->scratch,
-                        scratch_join(&state->scratch, BYTES_LITERAL("gs://"), bucket),
-                        BYTES_LITERAL("/"));
+    return scratch_join(
+        &state->scratch,
+        scratch_join(&state->scratch, bytes_of_text(s3_has_name(bucket) ? "" : "gs://"), bucket),
+        BYTES_LITERAL("/"));
 }
 
 static uint8_t *state_of(struct storage *state, struct bytes bucket)
@@ -29,6 +30,9 @@ static uint8_t *state_of(struct storage *state, struct bytes bucket)
 
 static bool is_name(struct bytes bucket)
 {
+    if (s3_has_name(bucket)) {
+        bucket = (struct bytes){bucket.data + strlen(S3_SCHEME), bucket.size - strlen(S3_SCHEME)};
+    }
     return bucket.size > 0 && bucket.size <= BUCKET_NAME_MAX &&
            memchr(bucket.data, '/', bucket.size) == NULL;
 }

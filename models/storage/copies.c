@@ -69,6 +69,15 @@ void storage_rewrite_object(struct storage *state,
     if (source == NULL) {
         return;
     }
+    const struct storage_object *target = rewrite->destination->resource;
+    if (s3_has_name(target->bucket) && target->attributes.size == 0 &&
+        bytes_equal(target->bucket, rewrite->source->bucket) &&
+        bytes_equal(
+            target->name,
+            rewrite->source->object)) { /* it would change nothing, and MinIO refuses it too */
+        storage_refuse(state, request, PORT_INVALID_ARGUMENT, replies);
+        return;
+    }
     CLAUSE_APPLIES("GCS-19");
     const struct bytes token =
         scratch_format(&state->scratch, "rewrite-%" PRId64, source->generation);
@@ -86,12 +95,13 @@ void storage_rewrite_object(struct storage *state,
         return;
     }
     response->total_bytes_rewritten = response->object_size;
-    response->resource = storage_store(state,
-                                       rewrite->destination,
-                                       (struct port_texts){&content, 1},
-                                       source->traits,
-                                       request,
-                                       replies);
+    /* In S3 a copy is one part, and its ETag says so. */
+    const struct object_traits traits =
+        s3_has_name(rewrite->source->bucket)
+            ? (struct object_traits){.attributes = source->traits.attributes}
+            : source->traits;
+    response->resource = storage_store(
+        state, rewrite->destination, (struct port_texts){&content, 1}, traits, request, replies);
     if (response->resource != NULL) {
         model_reply(replies, PORT_OK, response);
     }

@@ -6,6 +6,7 @@
 #include "models/as_outcome_constants.def"
 #include "models/scratch.h"
 #include "models/storage/content.h"
+#include "models/storage/s3.h"
 #include "models/storage/sites.def"
 #include "models/storage/storage.h"
 #include "models/two_phase/file_rows.h"
@@ -32,6 +33,8 @@ enum storage_option {
 struct object_traits {
     struct bytes attributes; /* as in struct storage_object */
     uint32_t component_count;
+    struct bytes
+        part_hashes; /* of a multipart upload to S3; their hash takes the place of its own */
 };
 
 struct object {
@@ -56,6 +59,8 @@ struct storage {
     struct arena_array buckets; /* a byte by resource */
     bool has_bucket_states;
     uint32_t upload_count;
+    struct s3_upload *multiparts_or_null; /* those that are open */
+    uint32_t multipart_count;
     int64_t generations; /* given so far */
     uint64_t digest;
     /* answers, borrowed until the link has cloned them */
@@ -107,6 +112,11 @@ void storage_compose_object(struct storage *state,
 void storage_rewrite_object(struct storage *state,
                             const struct model_request *request,
                             struct model_replies *replies);
+
+/* multipart.c: false if the request is not for a multipart upload. */
+bool storage_handle_multipart(struct storage *state,
+                              const struct model_request *request,
+                              struct model_replies *replies);
 
 /* catalog.c */
 bool storage_has_bucket(struct storage *state, struct bytes bucket);

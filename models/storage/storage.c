@@ -6,7 +6,7 @@
  * follows another one of the same object too soon is refused (GCS-11). Faults offered. Per call: lost,
  * answer lost, applied later, refused, applied and answered UNAVAILABLE, an outage. Not modelled.
  * Moves, changes of metadata, older generations; a lifecycle that is
- * late: what is too old is gone at once.
+ * late: what is too old is gone at once. A bucket named s3://NAME has the rules of S3 where those differ (s3.h).
  *
  * Entries. An object that appears is WORLD_CREATED, or WORLD_REPLACED where one lay: resource
  * "gs://bucket/object", value the digest of its bytes. WORLD_REMOVED when it is deleted, WORLD_EXPIRED when
@@ -122,7 +122,7 @@ static uint32_t resource_of(struct storage *state, struct bytes bucket, struct b
         return 0;
     }
     byte_writer_init(&writer, text, sizeof(text));
-    byte_writer_text(&writer, "gs://");
+    byte_writer_text(&writer, s3_has_name(bucket) ? "" : "gs://");
     byte_writer_bytes(&writer, bucket);
     byte_writer_text(&writer, "/");
     byte_writer_bytes(&writer, object);
@@ -215,12 +215,27 @@ bool storage_match(void *memory, struct bytes pattern, uint32_t *cursor, struct 
     return false;
 }
 
-/* Whether an object that was changed just now may not be changed again (GCS-11). */
-static bool is_too_often(struct storage *state, const struct object *object)
+static bool is_in_s3(const struct storage *state, uint32_t resource)
 {
+    return s3_has_name(world_resource_name(state->env.world, resource));
+}
+
+/* What a condition compares (GCS-05, S3-01). */
+static int64_t version_of(struct storage *state, uint32_t resource)
+{
+    const struct object *object = storage_find(state, resource);
+    return object == NULL              ? 0
+           : is_in_s3(state, resource) ? s3_version(object->md5)
+                                       : object->generation;
+}
+
+/* Whether an object that was changed just now may not be changed again (GCS-11). */
+static bool is_too_often(struct storage *state, uint32_t resource)
+{
+    const struct object *object = object_at(state, resource);
     const nanos age = nanos_sub(world_now(state->env.world), object->changed);
     if (!object->was_changed || age >= option(state, OPTION_MUTATION_PAUSE) ||
-        storage_draw(state, SITE_RATE) == RATE_TAKEN) {
+        is_in_s3(state, resource) || storage_draw(state, SITE_RATE) == RATE_TAKEN) {
         return false;
     }
     COVER(state->env.world, STORAGE_TOO_OFTEN);
@@ -236,6 +251,8 @@ storage_describe(struct storage *state, uint32_t resource, const struct object *
     while (uri.data[slash] != '/') {
         slash++;
     }
+    const bool has_hash =
+        s3_has_name(uri) || (state->env.world->served && object->traits.component_count == 0);
     struct storage_object *described = scratch_take(&state->scratch, sizeof(*described));
     *described = (struct storage_object){
         .name = {uri.data + slash + 1, uri.size - slash - 1},
@@ -244,9 +261,7 @@ storage_describe(struct storage *state, uint32_t resource, const struct object *
         .size = (int64_t)object->content.size,
         .crc32c = object->crc32c,
         .attributes = object->traits.attributes,
-        .md5_hash = {object->md5,
-                     state->env.world->served && object->traits.component_count == 0 ? MD5_SIZE
-                                                                                     : 0},
+        .md5_hash = {object->md5, has_hash ? MD5_SIZE : 0},
         .component_count = object->traits.component_count,
         .create_time_ms =
             state->env.world->served
@@ -288,7 +303,11 @@ static void publish(struct storage *state,
     object->changed = object->created;
     object->content = *content;
     object->traits = traits;
-    if (state->env.world->served) {
+    if (is_in_s3(state, resource)) {
+        CLAUSE_APPLIES("S3-02");
+        md5_of(traits.component_count > 0 ? traits.part_hashes : content_view(content),
+               object->md5);
+    } else if (state->env.world->served) {
         object->crc32c = crc32c_of(content_view(content));
         md5_of(content_view(content), object->md5);
     }
@@ -305,15 +324,20 @@ static bool may_finish(struct storage *state,
                        const struct model_request *request,
                        struct model_replies *replies)
 {
-    const struct object *object = storage_find(state, resource);
-    const int64_t live = object == NULL ? 0 : object->generation;
+    const int64_t live = version_of(state, resource);
+    if (condition_or_null != NULL && *condition_or_null != live && is_in_s3(state, resource)) {
+        CLAUSE_APPLIES("S3-01");
+        storage_refuse(
+            state, request, live == 0 ? PORT_NOT_FOUND : PORT_FAILED_PRECONDITION, replies);
+        return false;
+    }
     if (condition_or_null != NULL && *condition_or_null != live) {
         CLAUSE_APPLIES("GCS-05 GCS-06");
         COVER(state->env.world, STORAGE_CONDITION);
         storage_refuse(state, request, PORT_FAILED_PRECONDITION, replies);
         return false;
     }
-    if (is_too_often(state, object_at(state, resource))) {
+    if (is_too_often(state, resource)) {
         storage_refuse(state, request, PORT_RESOURCE_EXHAUSTED, replies);
         return false;
     }
@@ -696,8 +720,9 @@ look_up(struct storage *state, const struct storage_get_object_request *get, uin
         return PORT_NOT_FOUND;
     }
     const struct storage_int64 *condition = get->if_generation_match;
-    return condition != NULL && condition->value != object->generation ? PORT_FAILED_PRECONDITION
-                                                                       : PORT_OK;
+    return condition != NULL && condition->value != version_of(state, *resource)
+               ? PORT_FAILED_PRECONDITION
+               : PORT_OK;
 }
 
 const struct object *storage_source(struct storage *state,
@@ -751,7 +776,7 @@ static enum port_code delete_one(struct storage *state,
         return code;
     }
     struct object *object = object_at(state, resource);
-    if (is_too_often(state, object)) {
+    if (is_too_often(state, resource)) {
         return PORT_RESOURCE_EXHAUSTED;
     }
     object->changed = world_now(state->env.world);
@@ -845,6 +870,9 @@ model_handle(void *memory, const struct model_request *request, struct model_rep
     scratch_reset(&state->scratch);
     if (state->generations == 0 && state->env.options[OPTION_OTHER_JOB].text.size > 0) {
         add_other_job(state, state->env.options[OPTION_OTHER_JOB].text);
+    }
+    if (storage_handle_multipart(state, request, replies)) {
+        return;
     }
     for (size_t i = 0; i < ARRAY_COUNT(handlers); i++) {
         if (handlers[i].method == request->method) {

@@ -2,6 +2,7 @@
 
 #include "models/wire/failures.h"
 #include "models/wire/kafka/exchange.h"
+#include "models/wire/rest/s3.h"
 #include "models/wire/statements.h"
 #include "models/wire/unmodelled.h"
 #include "models/wire/wording.h"
@@ -9,6 +10,7 @@
 #include "sim/os/words.h"
 #include "sinks/port/bigquery.h"
 #include "sinks/port/kafka.h"
+#include "sinks/port/storage.h"
 
 #include <stdlib.h>
 
@@ -23,11 +25,12 @@ struct call {
     const char *resource; /* of the last request that named one */
     uint64_t rest_context;
     json_t *rest_messages_or_null; /* of a server stream, which are sent as one array */
-    struct buffer kafka_request;   /* the layout of its response depends on it */
+    struct buffer request;         /* of Kafka or S3, whose responses depend on it */
     uint64_t kafka_address;
     const struct failure *instead_or_null; /* REST: the client gets its response, not the model's */
     bool is_kafka;
     bool is_rest;
+    bool is_s3;
     bool has_deadline;
     bool has_expired_token;
     bool is_unrouted; /* it lacks x-goog-request-params */
@@ -49,7 +52,7 @@ void calls_fini(struct calls *calls)
     pool_handle handle = POOL_NONE;
     for (uint32_t cursor = 0; map_next(&calls->handles, &cursor, &key, &handle);) {
         struct call *call = pool_get(&calls->pool, handle);
-        buffer_fini(&call->kafka_request);
+        buffer_fini(&call->request);
         json_decref(call->rest_messages_or_null);
     }
     map_fini(&calls->handles);
@@ -101,7 +104,7 @@ static void destroy_call(struct calls *calls, struct call *call)
         calls->driver->cancel(calls->context, call->handle);
     }
     (void)map_remove(&calls->handles, key_of(&call->id));
-    buffer_fini(&call->kafka_request);
+    buffer_fini(&call->request);
     json_decref(call->rest_messages_or_null);
     pool_give(&calls->pool, call->handle);
 }
@@ -122,6 +125,17 @@ static const char *intern_text(struct calls *calls, struct bytes name, bool is_w
 static const char *intern(struct calls *calls, struct bytes name)
 {
     return intern_text(calls, name, false);
+}
+
+static struct http_request http_request_of(struct bytes data)
+{
+    struct http_request request = {.verb = words_split(&data, '\n')};
+    request.query = words_split(&data, '\n');
+    request.path = words_split(&request.query, '?');
+    request.headers = words_split(&data, '\n');
+    request.if_match = words_split(&request.headers, '\r');
+    request.body = data;
+    return request;
 }
 
 /* --- responses --------------------------------------------------------------------------------- */
@@ -163,6 +177,11 @@ static void end_call(
     destroy_call(calls, call);
 }
 
+static void end_reply(struct calls *calls, struct call *call, struct http_response response)
+{
+    end_call(calls, call, response.status, response.body, response.headers);
+}
+
 /* Releases the body. */
 static void end_http(struct calls *calls, struct call *call, uint32_t status, json_t *body_or_null)
 {
@@ -177,7 +196,12 @@ static void refuse(struct calls *calls, struct call *call, enum port_code code, 
 {
     const struct rpc_status status = {.code = (int32_t)code, .message = bytes_of_text(why)};
     note(calls, text_format(calls->scratch, "%s: %s", port_code_name(code), why));
-    if (call->is_rest) {
+    if (call->is_s3) {
+        end_reply(calls,
+                  call,
+                  s3_error(calls->scratch,
+                           code == PORT_UNIMPLEMENTED ? "NotImplemented" : "ServiceUnavailable"));
+    } else if (call->is_rest) {
         end_http(calls,
                  call,
                  service_http_status(code),
@@ -248,10 +272,14 @@ static void end_rest(struct calls *calls,
                      const struct rpc_status *status)
 {
     const struct served_service *service = calls->services.items[call->route.service];
+    if (call->is_s3) {
+        const struct http_request request = http_request_of(buffer_bytes(&call->request));
+        end_reply(calls, call, s3_reply(calls->scratch, &request, answer));
+        return;
+    }
     if (service->rest_reply != NULL) {
-        const struct http_response response =
-            service->rest_reply(calls->scratch, answer, status, call->rest_context);
-        end_call(calls, call, response.status, response.body, response.headers);
+        end_reply(
+            calls, call, service->rest_reply(calls->scratch, answer, status, call->rest_context));
         return;
     }
     uint32_t http_status = service_http_status((enum port_code)status->code);
@@ -303,8 +331,8 @@ static void respond(struct calls *calls,
 {
     if (call->is_kafka) {
         const struct kafka_listener listener = {call->kafka_address, calls->kafka_clusters_or_null};
-        const struct kafka_step step = kafka_exchange_finish(
-            calls->scratch, buffer_bytes(&call->kafka_request), listener, answer);
+        const struct kafka_step step =
+            kafka_exchange_finish(calls->scratch, buffer_bytes(&call->request), listener, answer);
         call->is_on_link = false;
         end_kafka(calls, call, &step);
         return;
@@ -584,15 +612,49 @@ static bool take_rest(struct calls *calls, struct call *call, const struct http_
     return false;
 }
 
+static uint32_t index_of(struct served_table services, const struct port_service *service)
+{
+    uint32_t index = 0;
+    while (services.items[index]->model->service != service) {
+        index++;
+        CHECK(index < services.count);
+    }
+    return index;
+}
+
+static void take_s3(struct calls *calls, struct call *call, struct bytes data)
+{
+    const struct http_request request = http_request_of(data);
+    const struct s3_call s3 = s3_request(calls->scratch, &request);
+    call->is_s3 = true;
+    if (s3.refusal.status != 0) {
+        end_reply(calls, call, s3.refusal);
+    } else if (!is_offered(calls, s3.rest.method, true)) {
+        struct bytes query = request.query;
+        refuse(calls,
+               call,
+               PORT_UNIMPLEMENTED,
+               text_format(calls->scratch,
+                           "this operation of S3: %s %s?%s",
+                           words_printable(calls->scratch, request.verb),
+                           words_printable(calls->scratch, s3.rest.resource),
+                           words_printable(calls->scratch, words_split(&query, '&'))));
+    } else {
+        call->route = (struct route){.service = index_of(calls->services, &storage_service),
+                                     .method = s3.rest.method};
+        buffer_append(&call->request, data);
+        send_request(calls, call, s3.rest.payload, s3.rest.resource, (struct bytes){0});
+    }
+}
+
 static void take_http(struct calls *calls, struct call *call, struct bytes data)
 {
     struct text_pool *scratch = calls->scratch;
-    struct http_request request = {.verb = words_split(&data, '\n')};
-    request.query = words_split(&data, '\n');
-    request.path = words_split(&request.query, '?');
-    request.headers = words_split(&data, '\n');
-    request.if_match = words_split(&request.headers, '\r');
-    request.body = data;
+    const struct http_request request = http_request_of(data);
+    if (words_skip(&(struct bytes){request.path.data, request.path.size}, S3_PATH "/")) {
+        take_s3(calls, call, data);
+        return;
+    }
     const char *problem = NULL;
     json_t *body = calls->driver->control == NULL
                        ? NULL
@@ -614,16 +676,6 @@ static void take_http(struct calls *calls, struct call *call, struct bytes data)
     }
 }
 
-static uint32_t kafka_index(struct served_table services)
-{
-    uint32_t index = 0;
-    while (services.items[index]->model->service != &kafka_service) {
-        index++;
-        CHECK(index < services.count);
-    }
-    return index;
-}
-
 static void take_kafka(struct calls *calls, struct call *call, const struct input *input)
 {
     const struct kafka_listener listener = {input->number, calls->kafka_clusters_or_null};
@@ -632,9 +684,10 @@ static void take_kafka(struct calls *calls, struct call *call, const struct inpu
         end_kafka(calls, call, &step);
         return;
     }
-    call->route = (struct route){.service = kafka_index(calls->services), .method = step.method};
+    call->route =
+        (struct route){.service = index_of(calls->services, &kafka_service), .method = step.method};
     call->kafka_address = input->number;
-    buffer_append(&call->kafka_request, input->data);
+    buffer_append(&call->request, input->data);
     send_request(calls, call, step.payload, step.topic, (struct bytes){0});
 }
 

@@ -26,6 +26,11 @@ struct http_response failure_rest_response(struct text_pool *scratch,
                                            const struct failure *failure,
                                            const char *resource)
 {
+    if (failure->shape == SHAPE_PAGE && failure->message != NULL) {
+        return (struct http_response){failure->number,
+                                      BYTES_LITERAL("Content-Type: application/xml\n"),
+                                      bytes_of_text(failure->message)};
+    }
     if (failure->shape == SHAPE_PAGE) {
         return (struct http_response){failure->number,
                                       BYTES_LITERAL("Content-Type: text/html; charset=UTF-8\n"),

@@ -26,9 +26,9 @@ static record_id letter_of(const struct world *world, const struct journal_entry
 
 struct bytes outputs_container_of(struct bytes name)
 {
-    uint32_t segments = ledger_is_within(name, BYTES_LITERAL("projects")) ? 6
-                        : ledger_is_within(name, BYTES_LITERAL("gs:"))    ? 3
-                                                                          : 1;
+    const bool is_object = ledger_is_within(name, BYTES_LITERAL("gs:")) ||
+                           ledger_is_within(name, BYTES_LITERAL("s3:"));
+    uint32_t segments = ledger_is_within(name, BYTES_LITERAL("projects")) ? 6 : is_object ? 3 : 1;
     for (size_t i = 0; i < name.size; i++) {
         segments -= name.data[i] == '/' && i > 0 ? 1u : 0u;
         if (segments == 0 || name.data[i] == '(') {

@@ -31,6 +31,11 @@ static const char *const variables[][2] = {
     {"ALL_PROXY", NULL},
     {"GOOGLE_APPLICATION_CREDENTIALS", NULL},
     {"GOOGLE_SPANNER_ENABLE_DIRECT_ACCESS", NULL},
+    {"AWS_PROFILE", NULL},
+    {"AWS_SESSION_TOKEN", NULL},
+    {"AWS_ACCESS_KEY_ID", "MADEUPKEYID"},
+    {"AWS_SECRET_ACCESS_KEY", "made-up-key-of-aws"},
+    {"AWS_EC2_METADATA_DISABLED", "true"},
     {"CLOUDSDK_CONFIG", "/nonexistent"},
     {"NO_GCE_CHECK", "true"},
     {"GCE_METADATA_HOST", "127.0.0.1:1"},
@@ -105,6 +110,7 @@ void offline_set_variables(void)
                                        : setenv(variables[i][0], variables[i][1], 1));
     }
     (void)setenv("GOOGLE_CLOUD_PROJECT", "p", 0);
+    (void)setenv("AWS_REGION", "us-east-1", 0);
     /* NOLINTEND(concurrency-mt-unsafe) */
 }
 

@@ -1,7 +1,8 @@
 # Compares the models with Google's emulators, from the Cloud SDK, in a loopback-only namespace.
 
-EMULATED := $(patsubst tools/interop/emulators/%_calls.py,emulator-%,\
-    $(wildcard tools/interop/emulators/*_calls.py))
+# The comparison of S3 with MinIO needs other packages, so it is the case minio/agrees.
+EMULATED := $(filter-out emulator-s3,$(patsubst tools/interop/emulators/%_calls.py,emulator-%,\
+    $(wildcard tools/interop/emulators/*_calls.py)))
 SEQUENCES ?= 100
 
 .PHONY: emulators $(EMULATED)

@@ -3,6 +3,7 @@
 
 #include "models/wire/net/draining.h"
 #include "models/wire/net/mhd.h"
+#include "models/wire/rest/s3.h"
 #include "models/wire/tokens.h"
 #include "sim/guest/shim/google_hosts.h"
 #include "sim/os/words.h"
@@ -35,7 +36,7 @@ struct exchange {
     struct http *http;
     struct MHD_Connection *connection;
     struct list_link link;
-    struct buffer target; /* with its query, not decoded */
+    struct buffer target; /* with its query, not decoded; a NUL follows it */
     struct buffer body;
     struct buffer response;
     struct buffer response_headers;
@@ -110,6 +111,13 @@ append_header(void *data, enum MHD_ValueKind kind, const char *name, const char 
                                        "x-guploader-",
                                        "x-goog-hash",
                                        "range",
+                                       "if-none-match",
+                                       "if-modified-since",
+                                       "if-unmodified-since",
+                                       "x-amz-content-sha256",
+                                       "x-amz-copy-source",
+                                       "x-amz-meta",
+                                       "x-amz-write-offset-bytes",
                                        "accept-encoding"};
     (void)kind;
     for (size_t i = 0; value != NULL && i < ARRAY_COUNT(kept); i++) {
@@ -149,9 +157,17 @@ static void send_token(struct exchange *exchange)
     text_pool_fini(&texts);
 }
 
+static struct s3_address address_of(const struct exchange *exchange)
+{
+    return (struct s3_address){header(exchange, "Host", ""),
+                               (const char *)exchange->target.data,
+                               bytes_of_text(header(exchange, "Authorization", ""))};
+}
+
+/* S3 stores a body as it is encoded. */
 static bool is_compressed(const struct exchange *exchange)
 {
-    return exchange->body.size > 0 &&
+    return exchange->body.size > 0 && !s3_is_addressed(address_of(exchange)) &&
            strcasecmp(header(exchange, "Content-Encoding", "identity"), "identity") != 0;
 }
 
@@ -237,6 +253,12 @@ static void append_parameter(struct buffer *data,
  * https://cloud.google.com/storage/docs/xml-api/get-object-download */
 static void append_target(struct buffer *data, const struct exchange *exchange, const char *verb)
 {
+    if (s3_is_addressed(address_of(exchange))) {
+        struct text_pool texts = {0};
+        append_line(data, bytes_of_text(s3_target(&texts, address_of(exchange))));
+        text_pool_fini(&texts);
+        return;
+    }
     struct bytes query = buffer_bytes(&exchange->target);
     struct bytes object = words_split(&query, '?');
     struct bytes host = bytes_of_text(header(exchange, "Host", ""));
@@ -436,6 +458,8 @@ static void *on_target(void *context, const char *target, struct MHD_Connection 
     struct exchange *exchange = memory_take(sizeof(*exchange));
     *exchange = (struct exchange){.peer.end = queue_end, .http = context, .connection = connection};
     buffer_append(&exchange->target, bytes_of_text(target == NULL ? "" : target));
+    *BUFFER_ADD(&exchange->target, char) = '\0';
+    exchange->target.size--;
     return exchange;
 }
 

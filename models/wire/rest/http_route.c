@@ -21,6 +21,11 @@ static struct bytes percent_decoded(struct text_pool *scratch, struct bytes text
     return (struct bytes){(const uint8_t *)result, size};
 }
 
+struct bytes http_decode_path(struct text_pool *scratch, struct bytes path)
+{
+    return percent_decoded(scratch, path, '+');
+}
+
 bool http_match(struct text_pool *scratch, const char *pattern, struct bytes path, json_t *members)
 {
     (void)json_object_clear(members);
@@ -28,9 +33,8 @@ bool http_match(struct text_pool *scratch, const char *pattern, struct bytes pat
         struct bytes wanted = words_split(&rest, '/');
         const struct bytes segment = words_split(&path, '/');
         if (segment.size > 0 && words_skip(&wanted, ":")) {
-            (void)json_object_set_new(members,
-                                      text_copy(scratch, wanted),
-                                      http_text(percent_decoded(scratch, segment, '+')));
+            (void)json_object_set_new(
+                members, text_copy(scratch, wanted), http_text(http_decode_path(scratch, segment)));
         } else if (!bytes_equal(wanted, segment)) {
             return false;
         }

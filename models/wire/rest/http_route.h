@@ -7,6 +7,9 @@
 /* Match a path, and put its ":name" segments into the object, percent-decoded. */
 bool http_match(struct text_pool *scratch, const char *pattern, struct bytes path, json_t *members);
 
+/* A path without its percent-encoding. */
+struct bytes http_decode_path(struct text_pool *scratch, struct bytes path);
+
 /* The decoded value of a query parameter; empty if there is none. */
 struct bytes http_parameter(struct text_pool *scratch, struct bytes query, const char *name);
 

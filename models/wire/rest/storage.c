@@ -300,8 +300,7 @@ static uint64_t at_most_range(int64_t number)
     return (uint64_t)number < STORAGE_RANGE_MAX ? (uint64_t)number : STORAGE_RANGE_MAX;
 }
 
-/* A range that is not understood is ignored, as HTTP says. */
-static uint64_t range_context(struct bytes range)
+uint64_t storage_range_of(struct bytes range)
 {
     int64_t first = 0;
     int64_t last = 0;
@@ -329,7 +328,7 @@ static void read_get(struct reading *reading)
              words_equal(parameter(reading, "alt"), "media") ? &storage_read_object_method
                                                              : &storage_get_object_method,
              get);
-    reading->call.context = range_context(service_http_header(reading->request, "range"));
+    reading->call.context = storage_range_of(service_http_header(reading->request, "range"));
     for (struct bytes rest = service_http_header(reading->request, "accept-encoding");
          rest.size > 0;) {
         struct bytes coding = words_split(&rest, ',');

@@ -21,6 +21,15 @@ json_t *storage_object_json(struct text_pool *scratch, const struct storage_obje
 #define STORAGE_RANGE_MAX    ((UINT64_C(1) << STORAGE_RANGE_BITS) - 1)
 #define STORAGE_RANGE_SUFFIX (UINT64_C(1) << 63)
 
+/* That of a Range header. One that is not understood is ignored, as HTTP says, and gives 0. */
+uint64_t storage_range_of(struct bytes range);
+
+/* A response with this range of the content, or with all for 0. */
+struct http_response storage_send_range(struct text_pool *scratch,
+                                        const char *headers,
+                                        struct bytes content,
+                                        uint64_t range);
+
 /* Also in that context: the client takes gzip as it is stored. */
 #define STORAGE_ACCEPTS_GZIP (UINT64_C(1) << 62)
 

@@ -202,7 +202,6 @@ static struct http_response download(struct text_pool *scratch,
     const struct bytes attributes = read->metadata->attributes;
     const char *encoding = storage_attribute(scratch, attributes, "contentEncoding", "identity");
     const char *headers = headers_of(scratch, read->metadata);
-    const uint64_t range = context & ~STORAGE_ACCEPTS_GZIP;
     if (strcmp(encoding, "gzip") == 0 && (context & STORAGE_ACCEPTS_GZIP) == 0 &&
         strstr(storage_attribute(scratch, attributes, "cacheControl", ""), "no-transform") ==
             NULL) {
@@ -211,6 +210,14 @@ static struct http_response download(struct text_pool *scratch,
     if (strcmp(encoding, "identity") != 0) {
         headers = text_format(scratch, "%sContent-Encoding: %s\n", headers, encoding);
     }
+    return storage_send_range(scratch, headers, content, context & ~STORAGE_ACCEPTS_GZIP);
+}
+
+struct http_response storage_send_range(struct text_pool *scratch,
+                                        const char *headers,
+                                        struct bytes content,
+                                        uint64_t range)
+{
     if (range == 0) {
         return (struct http_response){HTTP_OK, bytes_of_text(headers), content};
     }

@@ -1,8 +1,8 @@
 /* Any text can be read as a script, a Dockerfile and a pom.xml. */
+#include "sim/os/xml.h"
 #include "sim/project/init/dockerfile.h"
 #include "sim/project/init/environment.h"
 #include "sim/project/init/shell.h"
-#include "sim/project/init/xml.h"
 #include "sim/tests/fuzz/target.h"
 #include "sinks/base/check.h"
 

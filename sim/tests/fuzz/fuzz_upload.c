@@ -1,8 +1,9 @@
-/* Any HTTP request is a call of BigQuery or Cloud Storage that can be sent, an error, or neither's.
+/* Any HTTP request is a call of BigQuery, Cloud Storage or S3 that can be sent, an error, or for none of them.
  * As a call of another API, or as an e-mail, its body becomes a JSON object.
  * The input has the verb, the target and the headers on a line each, then the body. */
 #include "models/values/json_span.h"
 #include "models/wire/mail.h"
+#include "models/wire/rest/s3.h"
 #include "scenarios/read/services/service.h"
 #include "sim/os/words.h"
 #include "sim/tests/fuzz/target.h"
@@ -22,6 +23,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         if (call.method != NULL && call.error_or_null == NULL) {
             (void)service_encode(&scratch, call.method->request, call.payload);
         }
+    }
+    const struct rest_call s3 = s3_request(&scratch, &request).rest;
+    if (s3.method != NULL) {
+        (void)service_encode(&scratch, s3.method->request, s3.payload);
     }
     const char *row = api_body_of_http(&scratch, request.headers, request.body);
     CHECK(span_is(span_parse(bytes_of_text(row)), '{'));

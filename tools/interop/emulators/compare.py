@@ -90,7 +90,7 @@ def main() -> int:
     command = emulator_command(calls.EMULATOR)
     if command is None:
         print(
-            f"{arguments.service}: NOT RUN: no emulator in {sdk_root()}; set CLOUDSDK_ROOT_DIR"
+            f"{arguments.service}: NOT RUN: {calls.EMULATOR[0]} is missing; Google's emulators are looked for in {sdk_root()}, or CLOUDSDK_ROOT_DIR"
         )
         return 77
     serve = [

@@ -1,0 +1,42 @@
+/* How the front end for Amazon S3 speaks to the model, with the messages of Cloud Storage.
+ *
+ *   a bucket                  s3://NAME
+ *   If-Match, If-None-Match   a generation to match: s3_version of the ETag, or 0 for no object
+ *   CreateMultipartUpload     StartResumableWrite
+ *   UploadPart                WriteObject with the upload's name; write_offset is the part's number
+ *   CompleteMultipartUpload   ComposeObject; each source has the upload's name as its bucket, a part's number
+ *                             as its generation, and that part's ETag as its condition
+ *   AbortMultipartUpload      CancelResumableWrite
+ *
+ * An upload's name is s3://BUCKET/KEY?ID, since its id is valid only for its own key. */
+#ifndef MODELS_STORAGE_S3_H
+#define MODELS_STORAGE_S3_H
+
+#include "models/values/md5.h"
+
+#define S3_SCHEME    "s3://"
+#define S3_PARTS_MAX 10000u
+
+/* The reasons of its errors. They follow STORAGE_REASON_GONE. */
+enum s3_reason {
+    S3_REASON_NONE = 0,
+    S3_NO_SUCH_UPLOAD = 2,
+    S3_INVALID_PART,
+    S3_INVALID_PART_ORDER,
+    S3_ENTITY_TOO_SMALL,
+};
+
+/* Whether a bucket, object or upload is one of S3. */
+static inline bool s3_has_name(struct bytes name)
+{
+    const struct bytes scheme = BYTES_LITERAL(S3_SCHEME);
+    return name.size >= scheme.size && bytes_equal((struct bytes){name.data, scheme.size}, scheme);
+}
+
+/* A positive number that stands for the hash in an ETag. Unlike a generation, it returns with the content. */
+static inline int64_t s3_version(const uint8_t hash[static MD5_SIZE])
+{
+    return (int64_t)((uint64_t)bytes_u32_be(hash) << 30 ^ bytes_u32_be(hash + 4)) + 1;
+}
+
+#endif
