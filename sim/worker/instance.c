@@ -96,7 +96,7 @@ static void send_call(void *context,
     const char *frames = call_log_take_envelope(
         &instance->run.call_log,
         envelope,
-        target_or_null != NULL &&
+        target_or_null != NULL && !api_request_only_reads(envelope) &&
             words_contain(served_services[target_or_null->service]->write_methods,
                           bytes_of_text(envelope->method->name)));
     if (copy.kind == PORT_CALL && frames[0] != '\0') {
@@ -133,7 +133,6 @@ static struct asker asker_of(struct instance *instance, struct text_pool *texts)
     struct asker asker = {.surroundings = &instance->worker->surroundings,
                           .texts = texts,
                           .fixed_calls = &instance->run.fixed_calls,
-                          .is_job = instance->worker->command.is_flink_job,
                           .now = hosted->run.now,
                           .wall =
                               clock_true_wall(hosted->run.now) + instance->run.clock.wall_shift};

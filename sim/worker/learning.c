@@ -3,6 +3,7 @@
 #include "sim/judge/learned/totals.h"
 #include "sim/os/complain.h"
 #include "sim/os/interrupt.h"
+#include "sim/worker/apis/meanings.h"
 #include "sim/worker/databases/databases.h"
 #include "sim/worker/databases/needs.h"
 #include "sim/worker/learning/adoption.h"
@@ -47,6 +48,9 @@ static void try_anew(struct learning *learning)
 static void try_samples(struct learning *learning)
 {
     try_anew(learning);
+    if (api_meanings_find_look_ups(learning)) {
+        try_anew(learning);
+    }
     if (control_streams_find(learning)) {
         try_anew(learning);
     }
@@ -161,6 +165,7 @@ enum status worker_learn(struct worker *worker, const struct worker_flags *flags
     worker->resources.is_learning = false;
     if (problem == NULL) {
         CHECK(learning.output_or_null != NULL);
+        api_meanings_adopt_keys(&learning);
         problem = trial_make_type(&learning, served_services[learning.output_or_null->service]);
     }
     if (worker->command.needs_real_time) {

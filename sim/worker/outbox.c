@@ -1,8 +1,12 @@
 #include "sim/worker/outbox.h"
 
+#include "scenarios/read/contracts/sites.h"
 #include "scenarios/read/services/service.h"
 #include "scenarios/read/workers/terms.h"
+#include "sim/core/link/later_steps.h"
+#include "sim/hosted/attempts/driver.h"
 #include "sim/os/words.h"
+#include "sim/worker/apis/request.h"
 
 #include <stdlib.h>
 
@@ -57,6 +61,7 @@ void outbox_add(struct outbox *outbox,
         item.is_write = words_contain(served_services[item.target.service]->write_methods,
                                       bytes_of_text(method->name));
         item.may_be_delayed = item.is_write;
+        item.is_look_up = api_request_only_reads(envelope);
     }
     if (envelope->payload != NULL) {
         const size_t size = port_clone_size(method->request, envelope->payload);
@@ -134,6 +139,25 @@ static void wait_for_stream(const struct outbox *outbox, struct outbox_item *ite
     }
 }
 
+/* Programs give a look-up its own timeout, and go on without its result. */
+static nanos draw_delay(const struct outbox_item *item, const struct sink_env *env, nanos now)
+{
+    const bool is_in_real_time = worker_terms_of(host_job(env)->sink)->is_in_real_time;
+    struct world *world = ((struct hosted *)host_context(env))->run.world;
+    if (!item->is_look_up || is_in_real_time ||
+        fault_pick(
+            world->fault, &hosted_sites[HOSTED_SITE_LOOK_UP], lane_make(LANE_RUN, 0), CHOICE_ALL) ==
+            0) {
+        return feed_draw_write_delay(env, is_in_real_time);
+    }
+    const struct feed_reader reader = feed_reader_of(env);
+    failure_note_look_up(
+        world,
+        (struct source_step){.sender = reader.lane, .attempt = reader.attempt, .now = now},
+        LOOK_UP_DELAY);
+    return LOOK_UP_DELAY;
+}
+
 const struct outbox_item *outbox_take(struct outbox *outbox, const struct sink_env *env, nanos now)
 {
     for (uint32_t i = 0; i < count_of(outbox); i++) {
@@ -147,8 +171,7 @@ const struct outbox_item *outbox_take(struct outbox *outbox, const struct sink_e
         }
         if (item->due <= now && item->may_be_delayed) {
             item->may_be_delayed = false;
-            item->due = now + feed_draw_write_delay(
-                                  env, worker_terms_of(host_job(env)->sink)->is_in_real_time);
+            item->due = now + draw_delay(item, env, now);
         }
         if (item->due <= now) {
             item->due = TIME_NEVER;

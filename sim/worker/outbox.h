@@ -14,7 +14,8 @@ struct outbox_item {
     bool is_paced; /* feed_request_delay has been applied */
     bool is_write;
     bool may_be_delayed;
-    nanos due; /* TIME_NEVER once it is sent */
+    bool is_look_up; /* of an API */
+    nanos due;       /* TIME_NEVER once it is sent */
     void *payload_or_null;
     uint64_t digest; /* of a call whose place among others of its method is open; else 0 */
 };

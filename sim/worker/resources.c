@@ -4,6 +4,7 @@
 #include "models/kafka/kafka_feed.h"
 #include "models/pubsub/messages.h"
 #include "models/pubsub/pubsub.h"
+#include "models/storage/s3.h"
 #include "models/wire/frames/protocol.h"
 #include "scenarios/read/workers/columns.h"
 #include "scenarios/read/workers/markers.h"
@@ -393,10 +394,25 @@ static void look_for_object(struct need *need)
         surroundings_miss(need->resources->surroundings,
                           SETUP_OBJECT,
                           text_format(&need->scratch,
-                                      "gs://%s/%s",
+                                      "%s%s/%s",
+                                      s3_has_name(get->bucket) ? "" : "gs://",
                                       text_copy(&need->scratch, get->bucket),
                                       text_copy(&need->scratch, get->object)));
     }
+}
+
+/* Each commit writes such a file. */
+static bool commits_to_iceberg(const struct port_envelope *request)
+{
+    const struct storage_write_object_request *write = request->payload;
+    const struct storage_start_resumable_write_request *start = request->payload;
+    const struct storage_write_object_spec *spec =
+        request->method == &storage_write_object_method            ? write->write_object_spec
+        : request->method == &storage_start_resumable_write_method ? start->write_object_spec
+                                                                   : NULL;
+    return spec != NULL && spec->resource != NULL &&
+           frame_find(spec->resource->name, ".metadata.json") < spec->resource->name.size &&
+           frame_find(spec->resource->name, "metadata/") < spec->resource->name.size;
 }
 
 /* A broker of the model creates a topic when a request names it. */
@@ -421,6 +437,7 @@ void resources_provide(struct resources *resources,
     if (resources->is_learning && is_method(&need, "GetObject ReadObject")) {
         look_for_object(&need);
     }
+    resources->has_iceberg_table |= need.service == &served_storage && commits_to_iceberg(request);
     if (request->method == &kafka_metadata_method) {
         offer_topics(&need);
     } else if (need.service == &served_bigquery) {

@@ -29,6 +29,7 @@ struct resources {
     char problem[400];       /* why something could not be created; may be empty */
     char refused_sql[400];   /* why the model of PostgreSQL refused a script; may be empty */
     /* read: of all runs so far */
+    bool has_iceberg_table; /* among its objects */
     bool has_listed_topics;
     bool has_used_schema;
     bool has_withheld_schema; /* from a service that cannot read its form */

@@ -133,6 +133,16 @@ struct bytes http1_with_body(struct text_pool *pool, struct bytes message, struc
     return frame_keep(pool, &changed);
 }
 
+struct bytes http1_with_headers(struct text_pool *pool, struct bytes message, const char *lines)
+{
+    struct buffer changed = {0};
+    buffer_append(&changed, words_split(&message, '\n'));
+    buffer_append(&changed, BYTES_LITERAL("\n"));
+    buffer_append(&changed, bytes_of_text(lines));
+    buffer_append(&changed, message);
+    return frame_keep(pool, &changed);
+}
+
 /* --- framing ----------------------------------------------------------------------------------- */
 
 /* Move past a head. False if its length is malformed. */
@@ -244,12 +254,14 @@ static void see_status(struct exchange *exchange, uint64_t status, struct bytes 
     char name[sizeof("HTTP 18446744073709551615")];
     (void)snprintf(name, sizeof(name), "HTTP %u", (unsigned)(status % 1000));
     /* The 404 of a look-up is its answer, and no refused write. */
-    if (status < 400 || http1_header(head, HTTP_READS_HEADER).size > 0) {
+    if ((status < 400 && why.size == 0) || http1_header(head, HTTP_READS_HEADER).size > 0) {
         (void)snprintf(exchange->result, sizeof(exchange->result), "%s", name);
         return;
     }
     exchange_fail(exchange,
-                  status == 404   ? PORT_NOT_FOUND
+                  status < 400    ? (frame_find(why, "rejected") < why.size ? PORT_INVALID_ARGUMENT
+                                                                            : PORT_RESOURCE_EXHAUSTED)
+                  : status == 404 ? PORT_NOT_FOUND
                   : status == 409 ? PORT_ALREADY_EXISTS
                   : status == 429 ? PORT_RESOURCE_EXHAUSTED
                   : status < 500  ? PORT_INVALID_ARGUMENT
@@ -341,6 +353,39 @@ static struct bytes fail(struct text_pool *pool,
     return http1_failure(pool, request, failure, BYTES_LITERAL(""));
 }
 
+static struct item_list items_of(struct text_pool *pool, struct bytes request)
+{
+    uint64_t count = 0;
+    if (!frame_number(http1_header(request, HTTP_ITEMS_HEADER), 10, &count) ||
+        count > request.size) {
+        return (struct item_list){0};
+    }
+    return (struct item_list){
+        text_memory(pool, count + 1, sizeof(struct item)), (uint32_t)count, NULL};
+}
+
+/* Only the API knows how to report an item, so it gets them all, and is told which fail. */
+static struct bytes
+without_items(struct text_pool *pool, struct bytes request, struct item_list list)
+{
+    const char *line = HTTP_FAILED_ITEMS_HEADER ":";
+    for (unsigned i = 0; i < list.count; i++) {
+        line = list.items[i].fate == ITEM_SENT ? line : text_format(pool, "%s %u", line, i);
+    }
+    return http1_with_headers(pool, request, text_format(pool, "%s\r\n", line));
+}
+
+static struct bytes with_item_errors(struct text_pool *pool,
+                                     struct bytes request,
+                                     struct item_list list,
+                                     struct bytes response)
+{
+    (void)pool;
+    (void)request;
+    (void)list;
+    return response;
+}
+
 const struct protocol protocol_http = {
     .name = "http",
     .is_stateless = true,
@@ -350,4 +395,7 @@ const struct protocol protocol_http = {
     .frame_response = http1_frame_response,
     .describe = http1_describe,
     .fail = fail,
+    .items_of = items_of,
+    .without_items = without_items,
+    .with_item_errors = with_item_errors,
 };

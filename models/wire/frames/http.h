@@ -8,7 +8,12 @@
 #define HTTP_CALL_HEADER  "Sinkproof-Call"
 #define HTTP_READS_HEADER "Sinkproof-Reads"
 
-/* A response of that API may say why it is an error, for traces. */
+/* How many items of the request can fail singly; and the positions from 0, separated by spaces, of those that
+ * the relay lets fail. */
+#define HTTP_ITEMS_HEADER        "Sinkproof-Items"
+#define HTTP_FAILED_ITEMS_HEADER "Sinkproof-Failed-Items"
+
+/* A response of that API may say why it is an error, or which items have failed or were rejected. */
 #define HTTP_WHY_HEADER "Sinkproof-Why"
 
 /* Word 0 or 1 of the first line: a request's method and target, or a response's version and status. */
@@ -27,6 +32,9 @@ struct bytes http1_body(struct text_pool *pool, struct bytes message);
 
 /* The first line and the headers of a message, with another body, which is not encoded. */
 struct bytes http1_with_body(struct text_pool *pool, struct bytes message, struct bytes body);
+
+/* A message with further header lines, each of which ends in CR LF. */
+struct bytes http1_with_headers(struct text_pool *pool, struct bytes message, const char *lines);
 
 /* The response of a failure. Unless that is a proxy's page, its body is the JSON, which may be empty. */
 struct bytes http1_failure(struct text_pool *pool,

@@ -2,6 +2,7 @@
 
 #include "reports/story/facts/triggers.h"
 #include "sim/core/engine/feed_plan.h"
+#include "sim/core/link/call_site.h"
 #include "sim/core/link/later_steps.h"
 
 #include <inttypes.h>
@@ -96,7 +97,17 @@ static bool is_of_release(enum step_kind step)
            step == STEP_TAKEN_FOR_DONE || step == STEP_PARTLY_STORED || step == STEP_UNDETERMINED;
 }
 
-/* A declared response that failed after a position, if the job went on to its next checkpoint; or 0. */
+static bool fails_look_up(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    if (entry->kind != HOST_INJECTED || entry->request == 0) {
+        return failure_is_of_look_up(entry);
+    }
+    const struct call_site *site = call_site_of(run->world, entry->request);
+    return site != NULL && strncmp(site->statement, "GET ", strlen("GET ")) == 0;
+}
+
+/* A look-up that failed after a position, if the job went on to its next checkpoint; or 0. */
 static uint32_t ignored_lookup(const struct inquiry *inquiry, uint32_t from)
 {
     const struct traced_run *run = inquiry->run;
@@ -105,7 +116,7 @@ static uint32_t ignored_lookup(const struct inquiry *inquiry, uint32_t from)
         if (is_event(run, at, FLINK_JOB_CHECKPOINT_COMPLETES)) {
             return found;
         }
-        found = found == 0 && failure_is_of_declared(trace_entry(run, at)) ? at : found;
+        found = found == 0 && fails_look_up(run, at) ? at : found;
     }
     return 0;
 }

@@ -410,6 +410,12 @@ struct printed_message message_print(const struct message_context *context,
     return result;
 }
 
+bool message_is_of_session(const struct printed_message *request)
+{
+    return message_print_of(request->method->service)->has_sessions &&
+           strncmp(request->names, "http\n", strlen("http\n")) != 0;
+}
+
 bool message_is_read(const struct port_method *method_or_null)
 {
     return method_or_null != NULL &&

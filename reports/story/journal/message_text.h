@@ -44,6 +44,10 @@ const char *message_short_name(struct text_pool *texts, struct bytes name, uint3
 /* Whether a name occurs in bytes, and not merely as the start of a longer one. */
 bool message_has_name(struct bytes bytes, struct bytes name);
 
+/* Whether a request is a statement on a connection to a database, which began with a login. A call to an API
+ * passes through the same relay, but is none. */
+bool message_is_of_session(const struct printed_message *request);
+
 /* Whether a call only reads. */
 bool message_is_read(const struct port_method *method_or_null);
 

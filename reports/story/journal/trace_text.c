@@ -246,10 +246,10 @@ static const char *fault_sentence(const struct traced_run *run, const struct jou
     if (crash_is_of_other_task(entry)) {
         return "injected fault: another task of the job fails";
     }
-    if (failure_is_of_declared(entry)) {
+    if (failure_is_of_look_up(entry)) {
         return entry->code == FAULT_LATENCY
-                   ? "injected fault: a call that --setup answers takes 75 s"
-                   : "injected fault: a call that --setup answers is unavailable (503)";
+                   ? "injected fault: a look-up takes 75 s"
+                   : "injected fault: the schema registry is unavailable (503)";
     }
     const struct failure *failure = failure_met(run->world, entry);
     if (terms_of(run->world)->runs_cluster && entry->code == FAULT_CRASH) {

@@ -135,16 +135,26 @@ static const char *const push_copies_words[] = {
     "a message is sent twice at once",
 };
 
-static const struct choice_outcome http_outcomes[] = {
-    {"declared", 20, FAULT_NONE, NULL},
+static const struct choice_outcome registry_outcomes[] = {
+    {"responds", 20, FAULT_NONE, NULL},
     {"status_503", 1, FAULT_REFUSED, "X-03"},
     {"slow_75s", 0, FAULT_LATENCY, NULL}, /* only for the checklist */
 };
 
-static const char *const http_words[] = {
-    "an HTTP request gets its declared response",
-    "an HTTP request to a declared host gets status 503",
-    "a request to a declared host gets its response after 75 s",
+static const char *const registry_words[] = {
+    "the schema registry responds",
+    "the schema registry responds with status 503",
+    "the schema registry responds after 75 s",
+};
+
+static const struct choice_outcome look_up_outcomes[] = {
+    {"at_once", 1, FAULT_NONE, NULL},
+    {"slow_75s", 0, FAULT_LATENCY, NULL}, /* only for the checklist */
+};
+
+static const char *const look_up_words[] = {
+    "a look-up reaches its API at once",
+    "a look-up takes 75 s",
 };
 
 const struct choice_site hosted_sites[HOSTED_SITE_COUNT] = {
@@ -204,11 +214,16 @@ const struct choice_site hosted_sites[HOSTED_SITE_COUNT] = {
                                  "worker.push_copies",
                                  push_copies_outcomes,
                                  "how many requests at once deliver a push or task"},
-    [HOSTED_SITE_HTTP] = {0x0542,
-                          ARRAY_COUNT(http_outcomes),
-                          "worker.http",
-                          http_outcomes,
-                          "whether a worker gets the HTTP response that --setup declares"},
+    [HOSTED_SITE_REGISTRY] = {0x0542,
+                              ARRAY_COUNT(registry_outcomes),
+                              "worker.registry",
+                              registry_outcomes,
+                              "how the schema registry responds to a worker"},
+    [HOSTED_SITE_LOOK_UP] = {0x0543,
+                             ARRAY_COUNT(look_up_outcomes),
+                             "worker.look_up",
+                             look_up_outcomes,
+                             "how long a call that only reads takes to reach its API"},
 };
 
 const char *const *const hosted_site_words[HOSTED_SITE_COUNT] = {process_words,
@@ -222,4 +237,5 @@ const char *const *const hosted_site_words[HOSTED_SITE_COUNT] = {process_words,
                                                                  clock_words,
                                                                  push_order_words,
                                                                  push_copies_words,
-                                                                 http_words};
+                                                                 registry_words,
+                                                                 look_up_words};

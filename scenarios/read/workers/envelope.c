@@ -1,11 +1,14 @@
 #include "scenarios/read/workers/envelope.h"
 
 #include "models/values/json_span.h"
+#include "models/values/scan.h"
 #include "scenarios/read/workers/markers.h"
 #include "sim/os/words.h"
+#include "sinks/base/base64.h"
 
 #include <string.h>
 
+#define BINARY_PLACE    "{nnnnnnnn}"
 #define ONLY_ATTRIBUTES "{\"@data\":\"\",\"@attributes\":"
 
 /* A string stands for its characters, and any other value for its JSON. */
@@ -45,6 +48,33 @@ read_attributes(struct text_pool *pool, struct bytes rest, struct feed_envelope 
     return NULL;
 }
 
+/* Its place is as long as a marker, so the lengths and offsets of a binary format stay true. */
+static const char *read_binary(struct text_pool *pool, struct bytes value, struct bytes *sample)
+{
+    const struct bytes text = text_of(pool, value);
+    uint8_t *data = text_memory(pool, text.size + 1, 1);
+    struct bytes rest = {0};
+    if (!span_is(value, '"') || !base64_decode(text, data, &rest)) {
+        return "\"@base64\" is not a string in Base64";
+    }
+    if (words_find(rest, BYTES_LITERAL(MARKER_PLACE), 0) < rest.size ||
+        words_find(rest, BYTES_LITERAL(BINARY_PLACE), 0) == rest.size) {
+        return "the bytes of \"@base64\" must have " BINARY_PLACE
+               " where the message's number belongs, and no " MARKER_PLACE;
+    }
+    struct byte_writer writer = {.data = text_memory(pool, rest.size + 1, 1),
+                                 .capacity = rest.size};
+    while (rest.size > 0) {
+        if (words_skip(&rest, BINARY_PLACE)) {
+            byte_writer_text(&writer, MARKER_PLACE);
+        } else {
+            byte_writer_bytes(&writer, scan_bytes(&rest, 1));
+        }
+    }
+    *sample = byte_writer_view(&writer);
+    return NULL;
+}
+
 static const char *
 problem_of_source(struct text_pool *pool, struct bytes name, struct bytes value, bool was_named)
 {
@@ -62,8 +92,9 @@ worker_envelope_open(struct text_pool *pool, struct bytes *sample, struct feed_e
     if (filled.size == 0 && words_find(*sample, BYTES_LITERAL("\"@data\""), 0) < sample->size) {
         return "it has \"@data\", but is not JSON";
     }
-    if (span_member(filled, "@data").size == 0) {
-        return NULL;
+    const bool is_binary = span_member(filled, "@base64").size > 0;
+    if (is_binary == (span_member(filled, "@data").size > 0)) {
+        return is_binary ? "it has both \"@data\" and \"@base64\"; allowed: one" : NULL;
     }
     /* Digits of the same width make an unquoted {n} a number, and leave each member in its place. */
     char *plain = text_copy(pool, *sample);
@@ -81,6 +112,8 @@ worker_envelope_open(struct text_pool *pool, struct bytes *sample, struct feed_e
         value.data = original + (value.data - (const uint8_t *)plain);
         if (words_equal(span_raw(name), "@data")) {
             *sample = text_of(pool, value);
+        } else if (words_equal(span_raw(name), "@base64")) {
+            problem = read_binary(pool, value, sample);
         } else if (words_equal(span_raw(name), "@attributes")) {
             attributes = value;
             problem = read_attributes(pool, value, envelope);

@@ -19,6 +19,7 @@ static void only_a_sample_with_data_at_its_top_is_unwrapped(void **state)
         {"{\"a\":{\"@data\":{n}}}", "{\"a\":{\"@data\":{n}}}", "{n}"},
         {"{\"@data\": {\"a\": 0.10}, \"@key\": \"k\\n\"}", "{\"a\": 0.10}", "k\n"},
         {"{\"@key\":null,\"@data\":\"{\\\"a\\\":{n}}\"}", "{\"a\":{n}}", ""},
+        {"{\"@base64\": \"/3tubm5ubm5ubn0K\"}", "\xff{n}\n", "{n}"},
     };
     struct text_pool pool = {0};
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {

@@ -249,7 +249,7 @@ start_empty(struct build *build, const struct served_service *served, struct run
         model.options[i] = service->options[i].given ? service->options[i] : defaults[i];
     }
     if (served == &served_storage) {
-        hosted_model_set(&model, "destinations", bytes_of_text(served->destination_scheme));
+        hosted_model_set(&model, "destinations", BYTES_LITERAL("gs:// s3://"));
     }
     service->options = model.options;
     return err;

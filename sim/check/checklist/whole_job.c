@@ -11,7 +11,8 @@
 #define FAILURE_SITE    "job.failure"
 #define CHECKPOINT_SITE "job.checkpoint"
 #define WRITE_SITE      "job.write"
-#define LOOKUP_SITE     "worker.http"
+#define LOOKUP_SITE     "worker.look_up"
+#define REGISTRY_SITE   "worker.registry"
 #define INPUT_CALL      "input" /* it is drawn only if --setup says that it can fail */
 
 static bool is_at(const struct point *point, const char *site)
@@ -29,7 +30,8 @@ bool whole_job_has_point(const struct sighting *sighting,
                !cells_call_only_reads(&offer_or_null->call);
     }
     return strcmp(site->name, FAILURE_SITE) == 0 || strcmp(site->name, WRITE_SITE) == 0 ||
-           strcmp(site->name, CHECKPOINT_SITE) == 0 || strcmp(site->name, LOOKUP_SITE) == 0;
+           strcmp(site->name, CHECKPOINT_SITE) == 0 || strcmp(site->name, LOOKUP_SITE) == 0 ||
+           strcmp(site->name, REGISTRY_SITE) == 0;
 }
 
 /* --- faults that take effect ------------------------------------------------------------------- */
@@ -292,22 +294,29 @@ static void add_downtime(const struct origin *origin)
 /* The first look-up after a checkpoint is taken, or else the last before one. */
 static void add_failures_of_lookup(const struct origin *origin)
 {
-    static const char *const faults[][2] = {{"status_503", "status 503 from a declared host"},
-                                            {"slow_75s", "slow response from a declared host"}};
+    static const struct {
+        const char *site;
+        const char *outcome;
+        const char *words;
+    } faults[] = {{REGISTRY_SITE, "status_503", "status 503 from the schema registry"},
+                  {REGISTRY_SITE, "slow_75s", "slow response from the schema registry"},
+                  {LOOKUP_SITE, "slow_75s", "look-up that takes 75 s"}};
     const struct sighting *sighting = origin->sighting;
-    const struct point *point = NULL;
-    for (uint32_t i = 0; i < sighting->point_count; i++) {
-        if (is_at(&sighting->points[i], LOOKUP_SITE) &&
-            (point == NULL || point->job_moment != FLINK_JOB_BETWEEN)) {
-            point = &sighting->points[i];
+    for (size_t k = 0; k < ARRAY_COUNT(faults); k++) {
+        const struct point *point = NULL;
+        for (uint32_t i = 0; i < sighting->point_count; i++) {
+            if (is_at(&sighting->points[i], faults[k].site) &&
+                (point == NULL || point->job_moment != FLINK_JOB_BETWEEN)) {
+                point = &sighting->points[i];
+            }
         }
-    }
-    for (size_t i = 0; point != NULL && i < ARRAY_COUNT(faults); i++) {
-        struct cell cell =
-            cell_at(origin, point, script_outcome(point->site, point->mask, faults[i][0]));
-        cell.shown.failure = faults[i][1];
-        cell.rank = RANK_OPENING;
-        cells_add_own(origin->cells, &cell);
+        if (point != NULL) {
+            struct cell cell =
+                cell_at(origin, point, script_outcome(point->site, point->mask, faults[k].outcome));
+            cell.shown.failure = faults[k].words;
+            cell.rank = RANK_OPENING;
+            cells_add_own(origin->cells, &cell);
+        }
     }
 }
 

@@ -236,7 +236,8 @@ bool failure_is_lasting(const struct journal_entry *entry)
 struct failure_call link_failure_call(const struct link *link, const struct link_call *call)
 {
     return (struct failure_call){
-        .destination = link->world->services[call->service].type->service->name,
+        .destination =
+            call->is_for_s3 ? "s3" : link->world->services[call->service].type->service->name,
         .name = call->name_or_null == NULL ? call->known->method->name : call->name_or_null,
         .request = call->request,
         .service = call->service,
@@ -384,9 +385,9 @@ const struct failure *failure_draw_at_source(struct world *world, struct source_
 }
 
 /* The `b` of such an entry. */
-#define OF_DECLARED 503u
+#define OF_LOOK_UP 503u
 
-void failure_note_declared(struct world *world, struct source_step step, nanos delay)
+void failure_note_look_up(struct world *world, struct source_step step, nanos delay)
 {
     if (delay > 0) {
         fault_lasts_until(world->fault, nanos_add(step.now, delay));
@@ -397,14 +398,14 @@ void failure_note_declared(struct world *world, struct source_step step, nanos d
                                       .lane = step.sender,
                                       .attempt = step.attempt,
                                       .a = delay,
-                                      .b = OF_DECLARED});
+                                      .b = OF_LOOK_UP});
 }
 
-bool failure_is_of_declared(const struct journal_entry *entry)
+bool failure_is_of_look_up(const struct journal_entry *entry)
 {
     return entry->kind == HOST_INJECTED &&
            (entry->code == FAULT_REFUSED || entry->code == FAULT_LATENCY) && entry->request == 0 &&
-           entry->generation == 0 && entry->b == OF_DECLARED;
+           entry->generation == 0 && entry->b == OF_LOOK_UP;
 }
 
 bool failure_is_later_step(const struct failure_call *call)

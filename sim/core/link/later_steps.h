@@ -23,10 +23,12 @@ struct source_step {
 /* Draw whether it fails, and journal that. A model may call this while it handles a request. */
 const struct failure *failure_draw_at_source(struct world *world, struct source_step step);
 
-/* Journal that a response which the user has declared comes this late at this step; with 0, that it is
- * unavailable. */
-void failure_note_declared(struct world *world, struct source_step step, nanos delay);
-bool failure_is_of_declared(const struct journal_entry *entry);
+/* It outlasts the usual timeouts of clients and of Flink's async I/O. */
+#define LOOK_UP_DELAY SECONDS(75)
+
+/* Journal that a look-up at this step takes so long; with 0, that the schema registry is unavailable. */
+void failure_note_look_up(struct world *world, struct source_step step, nanos delay);
+bool failure_is_of_look_up(const struct journal_entry *entry);
 
 bool failure_is_later_step(const struct failure_call *call);
 

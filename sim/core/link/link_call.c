@@ -251,6 +251,8 @@ read_wire(const struct link *link, const struct port_envelope *envelope, struct 
     call->wire_or_null = wire;
     call->place = (uint16_t)failure_place_of(envelope);
     call->has_expired_token = wire != NULL && wire->has_expired_token;
+    call->is_for_s3 = wire != NULL && wire->is_rest && wire->destination.size > strlen("s3/") &&
+                      memcmp(wire->destination.data, "s3/", strlen("s3/")) == 0;
     if (wire != NULL && outputs != NULL) {
         call->resource = (uint8_t)failure_resource_of(outputs, wire->destination);
     }

@@ -115,6 +115,7 @@ struct link_call {
     uint16_t place;   /* enum failure_place; only with a catalogue, like the next four */
     uint8_t resource; /* enum failure_resource */
     bool has_expired_token;
+    bool is_for_s3; /* which shares a model with Cloud Storage, and has failures of its own */
     const char *name_or_null;
     const struct failure_wire *wire_or_null; /* valid only until its draws are made */
     const struct failure *failure_or_null;

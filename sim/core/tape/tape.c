@@ -10,6 +10,8 @@
 #define ENTRY_FORM    "site/lane#ordinal = outcome (value/bound)"
 
 /* What a line may be, in the order in which a tape has them. */
+#define SUCCESSOR_SIZE 64u
+
 enum tape_part {
     PART_NONE = 0,
     PART_MAGIC,
@@ -34,6 +36,7 @@ struct tape_parser {
     const struct choice_registry *registry;
     const struct tape *tape;
     uint32_t count;
+    uint32_t added_count; /* of the entries that have no line of their own */
     uint64_t identity;
     struct tape_header header;
     struct byte_writer message;
@@ -306,12 +309,12 @@ static enum err parse_end(struct tape_parser *parser, struct bytes seen)
     if (!parse_decimal(seen, &counted)) {
         return complain_plainly(parser, "bad count", seen, "; allowed: the number of entries");
     }
-    if (counted != parser->count) {
+    if (counted != parser->count - parser->added_count) {
         struct byte_writer *writer = complain(parser, "the end line counts", seen);
 
         byte_writer_text(writer, " entries, but there are ");
-        byte_writer_decimal(writer, parser->count);
-        return counted > parser->count ? ERR_TRUNCATED : ERR_INVALID;
+        byte_writer_decimal(writer, parser->count - parser->added_count);
+        return counted > parser->count - parser->added_count ? ERR_TRUNCATED : ERR_INVALID;
     }
     return ERR_OK;
 }
@@ -486,6 +489,46 @@ static enum err add_entry(struct tape_parser *parser)
     return ERR_OK;
 }
 
+/* Up to 0.10, one site had the faults of the schema registry and of the calls that --setup declares. Its entry
+ * does not say which was meant, so it becomes one for each. */
+static enum err add_stored_entry(struct tape_parser *parser)
+{
+    static const char *const successors[][3] = {
+        {"status_503", "failure.http/writer0#", "=http_503 (1/2)"},
+        {"status_503", "worker.registry/run0#", "=status_503 (1/3)"},
+        {"slow_75s", "worker.look_up/run0#", "=slow_75s (1/2)"},
+        {"slow_75s", "worker.registry/run0#", "=slow_75s (2/3)"}};
+    const struct bytes line = parser->line;
+    const uint32_t before = parser->count;
+    struct bytes site = {0};
+    struct bytes ordinal = {0};
+    struct bytes outcome = {0};
+    struct bytes place = {0};
+    const bool is_former =
+        split(line, '#', &site, &ordinal) && bytes_equal(site, BYTES_LITERAL("worker.http/run0")) &&
+        split(ordinal, '=', &ordinal, &outcome) && split(outcome, '(', &outcome, &place);
+    enum err err = ERR_OK;
+
+    for (size_t i = 0; is_former && err == ERR_OK && i < ARRAY_COUNT(successors); i++) {
+        uint8_t text[SUCCESSOR_SIZE];
+        struct byte_writer writer;
+
+        byte_writer_init(&writer, text, sizeof(text));
+        byte_writer_text(&writer, successors[i][1]);
+        byte_writer_bytes(&writer, trim(ordinal));
+        byte_writer_text(&writer, successors[i][2]);
+        parser->line = byte_writer_view(&writer);
+        err = bytes_equal(trim(outcome), bytes_of_text(successors[i][0])) ? add_entry(parser)
+                                                                          : ERR_OK;
+        parser->line = line;
+    }
+    if (err != ERR_OK || parser->count > before) {
+        parser->added_count += err == ERR_OK ? parser->count - before - 1 : 0;
+        return err;
+    }
+    return add_entry(parser);
+}
+
 static enum err parse_line(struct tape_parser *parser)
 {
     struct tape_header *header = &parser->header;
@@ -518,7 +561,7 @@ static enum err parse_line(struct tape_parser *parser)
     case PART_DIGEST:
         return parse_id(parser, "bad digest", rest, &header->digest);
     case PART_ENTRY:
-        return add_entry(parser);
+        return add_stored_entry(parser);
     case PART_END:
         return parse_end(parser, rest);
     }

@@ -45,8 +45,10 @@ struct report_question api_question_of_read(struct text_pool *texts,
             texts, "only-reads/%s", mirror_plain_name(texts, bytes_of_text(endpoint->table))),
         .text = text_format(
             texts,
-            "By its name, %s is a look-up, so its calls were not judged. Does it only read?",
-            endpoint->call),
+            "%s may be a look-up, %s, so its calls were not judged. Does it only read?",
+            endpoint->call,
+            endpoint->shapes_results ? "because its response shapes what the worker stores"
+                                     : "by its name"),
         .remedy = "give its entry in --setup `read: true`, or `read: false` if it has an effect"};
 }
 
@@ -57,11 +59,9 @@ struct report_question api_question_of_repeat(struct text_pool *texts,
     return (struct report_question){
         .id = text_format(
             texts, "called-twice/%s", mirror_plain_name(texts, bytes_of_text(endpoint->table))),
-        .text =
-            text_format(texts,
-                        "After a fault, %s took effect twice for one message%s. May that happen?",
-                        endpoint->call,
-                        endpoint->has_key ? ", because its idempotency key had changed" : ""),
+        .text = text_format(texts,
+                            "After a fault, %s took effect twice for one message. May that happen?",
+                            endpoint->call),
         .stored = row,
         .remedy =
             is_mail(endpoint)
@@ -76,6 +76,14 @@ void api_announce(const struct learning *learning, const struct api_server *serv
         const struct api_endpoint *endpoint = BUFFER_AT(&server->endpoints, struct api_endpoint, i);
         lines_say("api",
                   text_format(learning->texts, "%s %s", endpoint->call, meaning_of(endpoint)));
+        if (endpoint->has_batches) {
+            lines_limit(
+                learning,
+                "batches",
+                text_format(learning->texts,
+                            "no single item of %s fails; a program in --setup can report one",
+                            endpoint->call));
+        }
         if (endpoint->role == API_SEEMS_TO_READ) {
             lines_ask(learning, api_question_of_read(learning->texts, endpoint));
         }

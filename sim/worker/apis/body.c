@@ -31,6 +31,15 @@ api_body_with(struct text_pool *texts, const char *object, const char *name, con
                        object + 1);
 }
 
+struct bytes api_body_items(struct text_pool *texts, struct bytes object, const char *path_or_null)
+{
+    for (struct bytes rest = bytes_of_text(path_or_null == NULL ? "" : path_or_null);
+         rest.size > 0;) {
+        object = span_member(object, text_copy(texts, words_split(&rest, '.')));
+    }
+    return span_is(object, '[') ? object : (struct bytes){0};
+}
+
 /* A field that is repeated becomes a list. Takes over the value. */
 static void add_field(json_t *object, const char *name, json_t *value, bool is_list)
 {

@@ -19,6 +19,9 @@ const char *api_body_of_protobuf(struct text_pool *texts, struct bytes message);
 const char *
 api_body_with(struct text_pool *texts, const char *object, const char *name, const char *value);
 
+/* The list at a path such as "data.events"; empty if there is none. */
+struct bytes api_body_items(struct text_pool *texts, struct bytes object, const char *path_or_null);
+
 /* A JSON string. Bytes that are not UTF-8 are given in Base64. */
 const char *api_body_quote(struct text_pool *texts, struct bytes text);
 

@@ -2,6 +2,7 @@
 
 #include "models/values/json_span.h"
 #include "models/wire/frames/http.h"
+#include "models/wire/frames/messages.h"
 #include "models/wire/mail.h"
 #include "scenarios/read/workers/markers.h"
 #include "sim/guest/shim/google_hosts.h"
@@ -147,6 +148,9 @@ enum api_role api_request_role(struct text_pool *texts, const struct api_request
         (is_grpc(request) ? entry->response.status != PORT_OK : entry->response.status >= 300)) {
         return API_READS;
     }
+    if (entry != NULL && entry->response.effect == SETUP_EFFECT_MAY_READ) {
+        return API_SEEMS_TO_READ;
+    }
     if (entry != NULL && entry->response.effect != SETUP_EFFECT_UNKNOWN) {
         return entry->response.effect == SETUP_EFFECT_READS ? API_READS : role_of_write(request);
     }
@@ -178,7 +182,7 @@ const char *api_request_foreign_protocol(const struct api_request *request)
     }
     if (has_text(http1_header_among(request->headers, "authorization"), "AWS4-") ||
         strstr(request->target, "X-Amz-Signature=") != NULL) {
-        return "the APIs of AWS";
+        return "the APIs of AWS other than S3";
     }
     if (has_text(request->headers, "x-clickhouse-") ||
         has_text(http1_header_among(request->headers, "user-agent"), "clickhouse") ||
@@ -263,6 +267,58 @@ static uint32_t position_of(const struct setup_file *setup, const struct setup_e
     return entry_or_null == NULL ? 0 : position;
 }
 
+/* The program gets no header that could hold credentials. */
+static struct bytes
+with_original(struct text_pool *texts, const struct api_request *request, struct bytes encoded)
+{
+    const char *items = request->entry_or_null->response.items_or_null;
+    uint32_t count = 0;
+    struct bytes rest = api_body_items(texts, bytes_of_text(request->body), items);
+    for (struct bytes item = {0}; rest.size > 0 && span_next_item(&rest, &item);) {
+        count++;
+    }
+    struct buffer whole = {0};
+    buffer_append(
+        &whole,
+        http1_with_headers(
+            texts, encoded, text_format(texts, HTTP_ITEMS_HEADER ": %" PRIu32 "\r\n", count)));
+    buffer_append(&whole,
+                  bytes_of_text(text_format(
+                      texts,
+                      "%s %s HTTP/1.1\r\nHost: %s\r\nContent-Type: %s\r\n"
+                      "Content-Length: %zu\r\nConnection: close\r\n\r\n",
+                      text_copy(texts, http1_word(encoded, 0)),
+                      request->target,
+                      request->host,
+                      text_copy(texts, http1_header_among(request->headers, "content-type")),
+                      request->content.size)));
+    buffer_append(&whole, request->content);
+    return frame_keep(texts, &whole);
+}
+
+bool api_request_only_reads(const struct port_envelope *envelope)
+{
+    const struct relay_request *request = envelope->payload;
+    return envelope->method == &relay_round_trip_method && request != NULL &&
+           words_equal(request->protocol, protocol_http.name) &&
+           http1_header(request->data, HTTP_READS_HEADER).size > 0;
+}
+
+struct bytes api_request_row(struct bytes encoded)
+{
+    uint64_t size = 0;
+    struct bytes rest = frame_from(encoded, frame_find(encoded, "\r\n\r\n") + strlen("\r\n\r\n"));
+    (void)frame_number(http1_header(encoded, "content-length"), 10, &size);
+    rest.size = size < rest.size ? (size_t)size : rest.size;
+    return rest;
+}
+
+struct bytes api_request_original(struct bytes encoded)
+{
+    const struct bytes row = api_request_row(encoded);
+    return row.size == 0 ? row : frame_from(encoded, (size_t)(row.data - encoded.data) + row.size);
+}
+
 struct bytes api_request_encode(struct text_pool *texts,
                                 const struct api_request *request,
                                 const struct setup_file *setup)
@@ -275,24 +331,28 @@ struct bytes api_request_encode(struct text_pool *texts,
     /* Traces show the first line, so it has no query, which may hold credentials.
      * The server of HTTP leaves the body out of the response to HEAD. */
     const char *method = strcmp(request->method, "HEAD") == 0 ? "GET" : request->method;
-    return bytes_of_text(text_format(texts,
-                                     "%s %s%s%s HTTP/1.1\r\n" HTTP_CALL_HEADER
-                                     ": %s %s\r\n%s" API_TABLE_HEADER ": %s\r\n" API_KEY_HEADER
-                                     ": %s\r\n" API_ENTRY_HEADER ": %" PRIu32 "\r\n" API_ROLE_HEADER
-                                     ": %d\r\nContent-Length: %zu\r\n\r\n%s",
-                                     method,
-                                     is_grpc(request) || strcmp(method, MAIL_METHOD) == 0 ? ""
-                                     : request->is_https ? "https://"
-                                                         : "http://",
-                                     request->host,
-                                     text_copy(texts, path_of(request)),
-                                     method,
-                                     place.table,
-                                     api_role_writes(role) ? "" : HTTP_READS_HEADER ": true\r\n",
-                                     place.table,
-                                     key.size == 0 ? "" : api_body_quote(texts, key),
-                                     position_of(setup, request->entry_or_null),
-                                     (int)role,
-                                     strlen(row),
-                                     row));
+    const struct bytes encoded = bytes_of_text(
+        text_format(texts,
+                    "%s %s%s%s HTTP/1.1\r\n" HTTP_CALL_HEADER ": %s %s\r\n%s" API_TABLE_HEADER
+                    ": %s\r\n" API_KEY_HEADER ": %s\r\n" API_ENTRY_HEADER ": %" PRIu32
+                    "\r\n" API_ROLE_HEADER ": %d\r\nContent-Length: %zu\r\n\r\n%s",
+                    method,
+                    is_grpc(request) || strcmp(method, MAIL_METHOD) == 0 ? ""
+                    : request->is_https                                  ? "https://"
+                                                                         : "http://",
+                    request->host,
+                    text_copy(texts, path_of(request)),
+                    method,
+                    place.table,
+                    api_role_writes(role) ? "" : HTTP_READS_HEADER ": true\r\n",
+                    place.table,
+                    key.size == 0 ? "" : api_body_quote(texts, key),
+                    position_of(setup, request->entry_or_null),
+                    (int)role,
+                    strlen(row),
+                    row));
+    const struct setup_entry *entry = request->entry_or_null;
+    return entry != NULL && entry->response.program_or_null != NULL
+               ? with_original(texts, request, encoded)
+               : encoded;
 }

@@ -7,6 +7,8 @@
  *   Sinkproof-Key: order-17
  *
  *   {"url_path":"/v1/orders/order-17/charges","cents":1250}
+ *
+ * If a program responds, the request that it is to get follows the body.
  */
 #ifndef SIM_WORKER_APIS_REQUEST_H
 #define SIM_WORKER_APIS_REQUEST_H
@@ -26,6 +28,7 @@ struct api_request {
     const char *target;   /* the path and the query */
     struct bytes headers; /* lines for http1_next_header */
     const char *body;     /* a JSON object; see body.h */
+    struct bytes content; /* of HTTP: the body as it was sent, but inflated */
     const struct setup_entry *entry_or_null;
 };
 
@@ -37,7 +40,7 @@ enum api_role {
     API_REPLACES,     /* the row of its URL */
     API_DELETES,
     API_READS,
-    API_SEEMS_TO_READ, /* by its name alone, so the user must confirm that */
+    API_SEEMS_TO_READ, /* by its name or by an experiment, so the user must confirm that */
     API_GETS_TOKEN,
     API_REPORTS, /* errors, metrics or traces */
 };
@@ -56,5 +59,13 @@ const char *api_request_foreign_protocol(const struct api_request *request);
 struct bytes api_request_encode(struct text_pool *texts,
                                 const struct api_request *request,
                                 const struct setup_file *setup);
+
+/* Whether an envelope has a request in that form that has no effect. */
+struct port_envelope;
+bool api_request_only_reads(const struct port_envelope *envelope);
+
+/* The body of that form, and the request for a program. */
+struct bytes api_request_row(struct bytes encoded);
+struct bytes api_request_original(struct bytes encoded);
 
 #endif

@@ -9,6 +9,7 @@
 #include "sim/os/words.h"
 #include "sim/worker/apis/announcement.h"
 #include "sim/worker/apis/body.h"
+#include "sim/worker/apis/responder.h"
 #include "sim/worker/instance.h"
 #include "sinks/base/digest.h"
 
@@ -27,6 +28,8 @@ struct call {
     struct bytes table;
     struct bytes key;
     struct bytes row;
+    struct bytes request;
+    uint32_t entry_position;
     const struct setup_entry *entry_or_null;
 };
 
@@ -35,32 +38,35 @@ struct stored_call {
     const char *url_or_null; /* of a resource, which a later request replaces */
     uint64_t key;            /* a digest of its table and its idempotency key; 0: it has none */
     const char *row;
-    uint64_t row_digest;
-    uint32_t message; /* the first that its row names; 0: none */
+    uint64_t row_digest;   /* with the items that failed */
+    struct bytes response; /* of a program; else empty */
+    uint32_t message;      /* the first that its row names; 0: none */
     uint64_t id;
     uint64_t version;
     nanos at;
     bool is_deleted;
 };
 
-static struct call
-call_of(const struct api_server *server, struct text_pool *texts, struct bytes request)
+static struct call call_of(const struct api_server *server, struct bytes request)
 {
     struct call call = {.is_grpc = words_equal(http1_word(request, 0), "gRPC"),
                         .name = http1_header(request, HTTP_CALL_HEADER),
                         .url = http1_word(request, 1),
                         .table = http1_header(request, API_TABLE_HEADER),
                         .key = http1_header(request, API_KEY_HEADER),
-                        .row = http1_body(texts, request)};
+                        .row = api_request_row(request),
+                        .request = request};
     uint64_t number = 0;
     const bool has_role = frame_number(http1_header(request, API_ROLE_HEADER), 10, &number) &&
                           number <= API_REPORTS && span_is(span_parse(call.row), '{');
     call.role = has_role ? (enum api_role)number : API_ROLE_NONE; /* a history may be damaged */
     if (frame_number(http1_header(request, API_ENTRY_HEADER), 10, &number) && number > 0) {
         call.entry_or_null = server->worker->surroundings.setup.first;
+        call.entry_position = (uint32_t)number;
         for (; number > 1 && call.entry_or_null != NULL; number--) {
             call.entry_or_null = call.entry_or_null->next;
         }
+        call.entry_position = call.entry_or_null == NULL ? 0 : call.entry_position;
     }
     return call;
 }
@@ -89,11 +95,14 @@ static struct api_endpoint *endpoint_of(struct api_server *server, const struct 
         count < ENDPOINTS_MAX ? BUFFER_ADD(&server->endpoints, struct api_endpoint) : NULL;
     if (added != NULL) {
         struct text_pool *texts = &server->worker->hosted->texts;
-        *added = (struct api_endpoint){text_copy(texts, call->name),
-                                       text_copy(texts, call->table),
-                                       call->role,
-                                       call->key.size > 0,
-                                       0};
+        *added = (struct api_endpoint){.call = text_copy(texts, call->name),
+                                       .table = text_copy(texts, call->table),
+                                       .role = call->role,
+                                       .has_key = call->key.size > 0,
+                                       .shapes_results = call->entry_or_null != NULL &&
+                                                         call->entry_or_null->response.effect ==
+                                                             SETUP_EFFECT_MAY_READ,
+                                       .entry_position = call->entry_position};
     }
     return added;
 }
@@ -130,6 +139,11 @@ static bool has_response(const struct call *call)
     return call->entry_or_null != NULL && call->entry_or_null->response.is_given;
 }
 
+static bool has_program(const struct call *call)
+{
+    return call->entry_or_null != NULL && call->entry_or_null->response.program_or_null != NULL;
+}
+
 static uint32_t declared_status(const struct call *call)
 {
     const int32_t status = call->entry_or_null->response.status;
@@ -158,6 +172,9 @@ static struct bytes respond_as_declared(struct text_pool *texts, const struct ca
 static struct bytes
 respond_with(struct text_pool *texts, const struct call *call, const struct stored_call *effect)
 {
+    if (has_program(call)) {
+        return effect->response;
+    }
     if (has_response(call)) {
         return respond_as_declared(texts, call);
     }
@@ -185,6 +202,9 @@ static struct stored_call *resource_at(const struct api_server *server, struct b
 static struct bytes
 respond_to_read(struct api_server *server, struct text_pool *texts, const struct call *call)
 {
+    if (has_program(call)) {
+        return api_responder_ask(server, texts, call->entry_or_null, call->request).response;
+    }
     const struct stored_call *resource = resource_at(server, call->url);
     if (resource != NULL) {
         return resource->is_deleted ? respond_error(texts, 404, "not_found", "it was deleted")
@@ -207,15 +227,6 @@ respond_to_read(struct api_server *server, struct text_pool *texts, const struct
                                   text_copy(texts, words_split(&name, ' ')),
                                   text_copy(texts, call->url)));
     return respond_error(texts, 501, "not_declared", "--setup has no response for it");
-}
-
-static struct bytes marked_as_read(struct text_pool *texts, struct bytes response)
-{
-    struct buffer marked = {0};
-    buffer_append(&marked, words_split(&response, '\n'));
-    buffer_append(&marked, BYTES_LITERAL("\n" HTTP_READS_HEADER ": true\r\n"));
-    buffer_append(&marked, response);
-    return frame_keep(texts, &marked);
 }
 
 /* --- writes ------------------------------------------------------------------------------------ */
@@ -257,11 +268,31 @@ static struct stored_call effect_of(struct api_server *server, const struct call
         .at = world_now(server->env->world)};
 }
 
+/* Let the call's program respond, if it has one. False if nothing takes effect then. */
+static bool consult(struct api_server *server,
+                    struct text_pool *texts,
+                    const struct call *call,
+                    struct stored_call *effect)
+{
+    if (!has_program(call)) {
+        return true;
+    }
+    const struct api_answer answer =
+        api_responder_ask(server, texts, call->entry_or_null, call->request);
+    effect->response = (struct bytes){(const uint8_t *)text_copy(&server->texts, answer.response),
+                                      answer.response.size};
+    effect->row = text_copy(&server->texts, answer.row);
+    return answer.row.size > 0;
+}
+
 /* A deletion leaves a row, so that a worker which only deletes can be judged. */
 static struct bytes
 replace(struct api_server *server, struct text_pool *texts, const struct call *call)
 {
     struct stored_call effect = effect_of(server, call);
+    if (!consult(server, texts, call, &effect)) {
+        return effect.response;
+    }
     struct stored_call *known = resource_at(server, call->url);
     effect.key = 0;
     effect.url_or_null = text_copy(&server->texts, call->url);
@@ -276,7 +307,32 @@ replace(struct api_server *server, struct text_pool *texts, const struct call *c
     return respond_with(texts, call, &effect);
 }
 
-/* A stronger guarantee makes a repeat a finding. One after its key has expired bounds the recovery window. */
+struct row_tally {
+    uint32_t message_count;
+    uint32_t copies_max; /* the most rows of its table that one of these messages now has */
+};
+
+/* A batch may come again in other company, so each of its messages counts. */
+static struct row_tally
+count_row(struct api_server *server, struct text_pool *texts, const struct stored_call *added)
+{
+    struct row_tally tally = {0};
+    json_t *own = json_object();
+    struct bytes rest = bytes_of_text(added->row);
+    for (uint32_t message = markers_next(&rest); message != 0; message = markers_next(&rest)) {
+        const char *name = text_format(texts, "%s %" PRIu32, added->table, message);
+        const json_int_t count =
+            json_integer_value(json_object_get(server->row_counts_or_null, name)) + 1;
+        (void)json_object_set_new_nocheck(own, name, json_integer(count));
+        tally.copies_max = count > tally.copies_max ? (uint32_t)count : tally.copies_max;
+    }
+    tally.message_count = (uint32_t)json_object_size(own);
+    (void)json_object_update(server->row_counts_or_null, own);
+    json_decref(own);
+    return tally;
+}
+
+/* A stronger guarantee or a key makes a repeat a finding, which the judge reports. */
 static void see_repeats(struct api_server *server,
                         struct text_pool *texts,
                         const struct call *call,
@@ -284,15 +340,16 @@ static void see_repeats(struct api_server *server,
 {
     struct worker *worker = server->worker;
     const struct reference *reference = worker->terms.reference_or_null;
-    struct api_endpoint *endpoint = added->message == 0 ? NULL : endpoint_of(server, call);
-    uint32_t count = 1;
-    for (uint32_t i = 0; endpoint != NULL && i < effect_count(server); i++) {
-        const struct stored_call *other = effect_at(server, i);
-        count += other->message == added->message && other->url_or_null == NULL &&
-                 strcmp(other->table, added->table) == 0 &&
-                 (added->key == 0 || other->key != added->key);
+    struct api_endpoint *endpoint = endpoint_of(server, call);
+    if (endpoint == NULL) {
+        return;
     }
-    if (endpoint == NULL || count <= endpoint->usual_count || worker->terms.is_altered) {
+    const struct row_tally tally = count_row(server, texts, added);
+    const uint32_t count = tally.copies_max;
+    endpoint->has_batches |=
+        tally.message_count > 1 &&
+        (!has_program(call) || call->entry_or_null->response.items_or_null == NULL);
+    if (endpoint->has_key || count <= endpoint->usual_count || worker->terms.is_altered) {
         return;
     }
     const char *table = mirror_plain_name(texts, call->table);
@@ -308,7 +365,7 @@ static void see_repeats(struct api_server *server,
 /* The trial runs show what each message is meant to cause. So there, two messages may share a key. */
 static struct bytes add(struct api_server *server, struct text_pool *texts, const struct call *call)
 {
-    const struct stored_call effect = effect_of(server, call);
+    struct stored_call effect = effect_of(server, call);
     const struct stored_call *known = effect_with_key(server, effect.key, effect.at);
     if (effect.key != 0) {
         time_limits_note(&server->env->world->limits, TIME_LIMIT_MUTATION_TOKEN, KEY_LIFE);
@@ -323,6 +380,9 @@ static struct bytes add(struct api_server *server, struct text_pool *texts, cons
     if (known != NULL) {
         return respond_with(texts, call, known);
     }
+    if (!consult(server, texts, call, &effect)) {
+        return effect.response;
+    }
     see_repeats(server, texts, call, &effect);
     *BUFFER_ADD(&server->effects, struct stored_call) = effect;
     server->has_news = true;
@@ -332,7 +392,7 @@ static struct bytes add(struct api_server *server, struct text_pool *texts, cons
 static struct bytes handle(struct server_pool *pool, struct text_pool *texts, struct bytes request)
 {
     struct api_server *server = pool->context;
-    const struct call call = call_of(server, texts, request);
+    const struct call call = call_of(server, request);
     const struct api_endpoint *endpoint = endpoint_of(server, &call);
     if (endpoint != NULL && call.role == API_SEEMS_TO_READ &&
         !server->worker->resources.is_learning) {
@@ -345,9 +405,11 @@ static struct bytes handle(struct server_pool *pool, struct text_pool *texts, st
                                       words_printable(texts, call.name)));
     }
     if (!api_role_writes(call.role)) {
-        return marked_as_read(texts, respond_to_read(server, texts, &call));
+        return http1_with_headers(
+            texts, respond_to_read(server, texts, &call), HTTP_READS_HEADER ": true\r\n");
     }
-    if (outputs_may_reject(server->env) &&
+    const bool has_items = has_program(&call) && call.entry_or_null->response.items_or_null != NULL;
+    if (!has_items && outputs_may_reject(server->env) &&
         outputs_rejects(
             server->env, bytes_of_text(mirror_plain_name(texts, call.table)), call.row)) {
         return respond_error(
@@ -389,13 +451,17 @@ static void forget_run(struct api_server *server)
 {
     mirror_fini(&server->mirror);
     buffer_fini(&server->effects);
+    json_decref(server->row_counts_or_null);
+    server->row_counts_or_null = NULL;
     text_pool_fini(&server->texts);
     server->has_news = false;
 }
 
-void api_server_begin_run(struct api_server *server, const struct model_env *env)
+void api_server_begin_run(struct api_server *server, const struct model_env *env, nanos wall_shift)
 {
     forget_run(server);
+    server->row_counts_or_null = json_object();
+    server->wall_shift = wall_shift;
     server->env = env;
 }
 

@@ -5,14 +5,16 @@
  *   a look-up           gets the response that --setup declares
  *
  * The rules of keys are Stripe's (https://docs.stripe.com/api/idempotent_requests): a repeat gets the first
- * response, and the same key with other parameters is an error. Not modelled: what else the API would
- * check, and the failure of single items of a batch. */
+ * response, and the same key with other parameters is an error. What else the API would check, and how it
+ * reports single items of a batch, only a program of the user's can say (responder.h). */
 #ifndef SIM_WORKER_APIS_SERVER_H
 #define SIM_WORKER_APIS_SERVER_H
 
 #include "sim/servers/mirror.h"
 #include "sim/servers/server.h"
 #include "sim/worker/apis/request.h"
+
+#include <jansson.h>
 
 struct worker;
 
@@ -22,8 +24,16 @@ struct api_endpoint {
     const char *table; /* of its rows */
     enum api_role role;
     bool has_key;
-    uint32_t usual_count; /* the most rows that one message adds without faults */
+    bool has_batches;        /* whose items cannot fail singly */
+    bool shapes_results;     /* as api_meanings_find_look_ups has found */
+    uint32_t entry_position; /* in the file of --setup, from 1; 0: it has no entry */
+    uint32_t usual_count;    /* the most rows that one message adds without faults */
 };
+
+static inline bool api_endpoint_deduplicates(const struct api_endpoint *endpoint)
+{
+    return endpoint->has_key && (endpoint->role == API_ADDS || endpoint->role == API_ADDS_CHECKED);
+}
 
 /* Zeroed, it has not been opened. */
 struct api_server {
@@ -34,7 +44,9 @@ struct api_server {
     /* private */
     struct worker *worker;
     const struct model_env *env;
+    nanos wall_shift;
     struct buffer effects;
+    json_t *row_counts_or_null; /* by table and message */
     bool has_news;
     struct text_pool texts;
 };
@@ -43,7 +55,7 @@ void api_server_open(struct api_server *server, struct worker *worker);
 void api_server_close(struct api_server *server);
 
 /* `env` is the relay's. */
-void api_server_begin_run(struct api_server *server, const struct model_env *env);
+void api_server_begin_run(struct api_server *server, const struct model_env *env, nanos wall_shift);
 
 /* Journal what the last request has stored. True if there was anything. */
 bool api_server_read(struct api_server *server, const struct model_request *cause_or_null);

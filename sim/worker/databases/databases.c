@@ -286,7 +286,7 @@ void databases_begin_run(struct databases *databases, struct world *world, nanos
     databases->request_count = 0;
     time_limits_note(&world->limits, TIME_LIMIT_REDIS_KEY, databases->longest_ttl);
     databases->env = relay_begin_owned(&databases->relay, world, &owner, databases);
-    api_server_begin_run(&databases->apis, databases->env);
+    api_server_begin_run(&databases->apis, databases->env, shift);
     for (struct database *at = databases->all; at < databases->all + SETUP_DATABASE_COUNT; at++) {
         mirror_fini(&at->mirror);
         if (at->is_used) {

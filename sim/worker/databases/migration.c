@@ -1,24 +1,15 @@
 #include "sim/worker/databases/migration.h"
 
 #include "sim/core/clock.h"
-#include "sim/os/interrupt.h"
 #include "sim/os/offline.h"
-#include "sim/os/port_map.h"
-#include "sim/os/words.h"
-#include "sim/process/child/program.h"
-#include "sim/worker/instance.h"
-#include "sim/worker/isolation.h"
 #include "sim/worker/loopback.h"
+#include "sim/worker/one_off.h"
 
 #include <errno.h>
-#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-#define TIME_LIMIT   MINUTES(10)
-#define REAL_STEP_MS 2
-#define CHUNK_SIZE   ((size_t)64 << 10)
-#define LOG_LINES    12u
+#define CHUNK_SIZE ((size_t)64 << 10)
 
 struct connection {
     int socket; /* -1 after its end */
@@ -102,9 +93,21 @@ static bool serve(struct server_pool *server, struct connection *connection)
     return received > 0 || sent > 0 || connection->socket < 0;
 }
 
-static bool serve_all(struct server_pool *server, int listener, struct buffer *connections)
+struct gateway {
+    struct server_pool *server;
+    int listener;
+    struct buffer connections;
+};
+
+static bool serve_all(void *context)
 {
-    for (int socket = 0; (socket = loopback_accept(listener)) >= 0;) {
+    struct gateway *gateway = context;
+    struct server_pool *server = gateway->server;
+    struct buffer *connections = &gateway->connections;
+    if (server_has_failed(server)) {
+        return false;
+    }
+    for (int socket = 0; (socket = loopback_accept(gateway->listener)) >= 0;) {
         struct connection *connection = BUFFER_ADD(connections, struct connection);
         *connection = (struct connection){.socket = socket};
         if (channel_open(&connection->channel, server->kind->protocol, server->address) &&
@@ -120,57 +123,22 @@ static bool serve_all(struct server_pool *server, int listener, struct buffer *c
     return has_moved;
 }
 
-static const char *
-problem_of(struct text_pool *texts, const struct worker_program *program, struct worker_stop stop)
+static const char *run_command(struct worker *worker, struct database *database)
 {
-    if (stop.state == WORKER_EXITED && stop.status == 0) {
-        return NULL;
-    }
-    const char *text = stop.state == WORKER_BROKEN ? text_format(texts, "%s", stop.problem)
-                       : stop.state == WORKER_IDLE
-                           ? "the command did not finish within 10 minutes"
-                           : text_format(texts, "the command exited with status %d", stop.status);
-    for (struct bytes log = bytes_of_text(worker_program_log(program, texts, LOG_LINES));
-         log.size > 0;) {
-        text =
-            text_format(texts, "%s\n  | %s", text, words_printable(texts, words_split(&log, '\n')));
-    }
-    return text;
-}
-
-static const char *run_command(struct text_pool *texts,
-                               struct database *database,
-                               const struct worker_command *command)
-{
-    struct server_pool *server = &database->server;
     const int network = offline_make_network();
-    const int listener = network < 0 ? -1 : loopback_listen(database->declared->port);
-    if (listener < 0) {
+    struct gateway gateway = {
+        &database->server, network < 0 ? -1 : loopback_listen(database->declared->port), {0}};
+    if (gateway.listener < 0) {
         return "the database's port cannot be had";
     }
-    struct worker_program *program = worker_program_create(command);
-    struct buffer connections = {0};
-    struct worker_clock clock = {0};
-    struct worker_stop stop = worker_program_start(program, clock);
-    while (stop.state == WORKER_IDLE && clock.now < TIME_LIMIT && !server_has_failed(server) &&
-           !interrupt_is_pending()) {
-        const bool has_moved = serve_all(server, listener, &connections);
-        if (!has_moved && command->shim_or_null == NULL) {
-            (void)poll(NULL, 0, REAL_STEP_MS);
-            clock.now += MS(REAL_STEP_MS);
-        } else if (!has_moved) {
-            clock.now = stop.deadline < TIME_LIMIT ? stop.deadline : TIME_LIMIT;
-        }
-        stop = worker_program_run(program, clock);
+    const struct one_off task = {
+        database->declared->migrated_or_null->program.words, &gateway, serve_all};
+    const char *problem = one_off_run(worker, task, &(struct bytes){0});
+    for (uint32_t i = 0; i < BUFFER_COUNT(&gateway.connections, struct connection); i++) {
+        close_connection(gateway.server, BUFFER_AT(&gateway.connections, struct connection, i));
     }
-    const char *problem = problem_of(texts, program, stop);
-    worker_program_destroy(program);
-    (void)serve_all(server, listener, &connections); /* what it sent last */
-    for (uint32_t i = 0; i < BUFFER_COUNT(&connections, struct connection); i++) {
-        close_connection(server, BUFFER_AT(&connections, struct connection, i));
-    }
-    buffer_fini(&connections);
-    (void)close(listener);
+    buffer_fini(&gateway.connections);
+    (void)close(gateway.listener);
     return problem;
 }
 
@@ -178,22 +146,8 @@ static const char *migrate(struct worker *worker, struct database *database, con
 {
     struct text_pool *texts = &worker->hosted->texts;
     struct server_pool *server = &database->server;
-    struct worker_command command = worker->command;
-    command.words = database->declared->migrated_or_null->program.words;
-    command.target = (struct worker_target){0};
-    command.volumes_or_null = NULL;
-    command.origins_or_null = NULL;
-    command.is_flink_job = false;
-    if (program_on_path(texts, command.words[0]) == NULL) {
-        return text_format(texts, "\"%s\": no such program", command.words[0]);
-    }
-    command.shim_or_null =
-        program_is_foreign(texts, command.words[0]) ? NULL : command.shim_or_null;
-    if (command.shim_or_null == NULL && port_map_is_used()) {
-        return worker_isolation_refuse_program(texts, command.words[0]);
-    }
     database_prepare(database, (struct buffer){0}, CLOCK_BASE);
-    const char *problem = server_has_failed(server) ? NULL : run_command(texts, database, &command);
+    const char *problem = server_has_failed(server) ? NULL : run_command(worker, database);
     if (problem == NULL && !server_has_failed(server)) {
         *dump = server->kind->dump(server, texts);
     }

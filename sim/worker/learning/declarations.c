@@ -89,9 +89,19 @@ const char *declarations_misfit(const struct learning *learning)
 static void announce_setup(const struct learning *learning)
 {
     struct text_pool *texts = learning->texts;
+    if (learning->worker->resources.has_iceberg_table) {
+        lines_ask(
+            learning,
+            (struct report_question){
+                .id = "unjudged/iceberg-commits",
+                .text =
+                    "It writes an Iceberg table, whose data files count as stored before they are "
+                    "committed. So a lost commit would not show. Is that checked elsewhere?",
+                .remedy = "check the table's sink by itself (docs/sql.md)"});
+    }
     for (const struct setup_entry *at = learning->worker->surroundings.setup.first; at != NULL;
          at = at->next) {
-        if (at->kind == SETUP_PROGRAM) {
+        if (at->kind == SETUP_PROGRAM && at->name[0] != '\0') {
             lines_limit(
                 learning,
                 "not judged",

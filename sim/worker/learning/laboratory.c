@@ -149,6 +149,14 @@ static struct shape one_at_a_time(const struct learning *learning, uint32_t rows
     return (struct shape){.rows = rows, .burst = burst, .pace = is_slow ? SLOW_PACE : TRIAL_PACE};
 }
 
+struct holdings *laboratory_run_altered(const struct learning *learning)
+{
+    learning->worker->terms.is_altered = true;
+    struct holdings *holdings = run(learning, shape_of_trial(learning));
+    learning->worker->terms.is_altered = false;
+    return holdings;
+}
+
 /* --- other messages ---------------------------------------------------------------------------- */
 
 /* Messages that stand in for the samples during one run. */
@@ -324,9 +332,7 @@ static struct holdings *run_with_other_envelopes(const struct learning *learning
     for (uint32_t i = 0; i < terms->sample_count; i++) {
         terms->envelopes[i] = varied_envelope(learning->texts, usual[i], field);
     }
-    terms->is_altered = true;
-    struct holdings *holdings = run(learning, shape_of_trial(learning));
-    terms->is_altered = false;
+    struct holdings *holdings = laboratory_run_altered(learning);
     memcpy(terms->envelopes, usual, sizeof(usual));
     return holdings;
 }
@@ -370,9 +376,7 @@ static struct holdings *run_with_other_setup_or_null(const struct learning *lear
         *link = varied;
         link = &varied->next;
     }
-    worker->terms.is_altered = true;
-    struct holdings *holdings = variant.has_change ? run(learning, shape_of_trial(learning)) : NULL;
-    worker->terms.is_altered = false;
+    struct holdings *holdings = variant.has_change ? laboratory_run_altered(learning) : NULL;
     worker->surroundings.setup.first = usual;
     text_pool_fini(&scratch);
     return holdings;

@@ -12,6 +12,9 @@ struct laboratory laboratory_of(struct learning *learning);
 struct holdings *
 laboratory_run_without(struct learning *learning, uint32_t rows, const bool *withheld);
 
+/* A run like the trial, while the caller has changed the setup. The caller destroys the result. */
+struct holdings *laboratory_run_altered(const struct learning *learning);
+
 /* The attributes and the key of a sample, as EXPERIMENT_ENVELOPE names them. */
 struct part laboratory_envelope(struct text_pool *pool, const struct feed_envelope *envelope);
 

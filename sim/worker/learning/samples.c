@@ -10,6 +10,7 @@
 #include "scenarios/read/workers/sample_lines.h"
 #include "sim/os/files.h"
 #include "sim/os/words.h"
+#include "sim/worker/learning/sample_program.h"
 #include "sinks/base/digest.h"
 
 #include <fnmatch.h>
@@ -156,6 +157,10 @@ static const char *read_samples(struct learning *learning)
     const char *problem = NULL;
     if (path == NULL) {
         *BUFFER_ADD(&rows, struct bytes) = BYTES_LITERAL(DEFAULT_SAMPLE);
+    } else if (sample_program_exists(path)) {
+        problem = sample_program_run(learning->worker, path, &text);
+        problem = problem != NULL ? text_format(&scratch, "%s: %s", path, problem)
+                                  : split_rows(learning, &scratch, text_file_bytes(&text), &rows);
     } else if (text_file_read(path, WORKLOAD_BYTES_MAX, &text) != ERR_OK) {
         problem = text_format(&scratch, "%s: %s", path, text.problem);
     } else {

@@ -28,7 +28,9 @@
 const char *trial_make_type(const struct learning *learning, const struct served_service *served)
 {
     struct hosted *hosted = learning->worker->hosted;
-    const char *guarantee = learning->flags->guarantee;
+    const char *guarantee = learning->worker->terms.mixed_guarantee_or_null != NULL
+                                ? "exactly-once"
+                                : learning->flags->guarantee;
     const char *form = "";
     for (size_t i = 0; i < all_service_count; i++) {
         if (all_services[i]->served_or_null == served && all_services[i]->hosted_or_null != NULL) {

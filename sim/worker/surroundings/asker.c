@@ -15,18 +15,18 @@ const struct failure *asker_draw(const struct asker *asker, const char *step)
                          step, asker->reader.lane, asker->reader.attempt, asker->now, 0});
 }
 
-enum declared_fate asker_draw_declared(const struct asker *asker)
+enum registry_fate asker_draw_registry(const struct asker *asker)
 {
     struct world *world = asker->world_or_null;
     if (world == NULL) {
-        return DECLARED_AT_ONCE;
+        return REGISTRY_AT_ONCE;
     }
-    const enum declared_fate fate = (enum declared_fate)fault_pick(
-        world->fault, &hosted_sites[HOSTED_SITE_HTTP], lane_make(LANE_RUN, 0), CHOICE_ALL);
-    if (fate != DECLARED_AT_ONCE) {
+    const enum registry_fate fate = (enum registry_fate)fault_pick(
+        world->fault, &hosted_sites[HOSTED_SITE_REGISTRY], lane_make(LANE_RUN, 0), CHOICE_ALL);
+    if (fate != REGISTRY_AT_ONCE) {
         const struct source_step step = {
             .sender = asker->reader.lane, .attempt = asker->reader.attempt, .now = asker->now};
-        failure_note_declared(world, step, fate == DECLARED_SLOW ? DECLARED_DELAY : 0);
+        failure_note_look_up(world, step, fate == REGISTRY_SLOW ? LOOK_UP_DELAY : 0);
     }
     return fate;
 }

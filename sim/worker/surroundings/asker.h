@@ -12,7 +12,6 @@ struct asker {
     struct text_pool *texts;     /* for the response */
     struct world *world_or_null; /* NULL: nothing may fail */
     struct buffer *fixed_calls;  /* of that process; see fixed_calls.h */
-    bool is_job;
     struct feed_reader reader;
     nanos now;
     nanos wall; /* its time since 1970 */
@@ -27,18 +26,15 @@ struct fixed_reply {
 /* Draw from the catalogue whether this step fails; NULL if it does not. */
 const struct failure *asker_draw(const struct asker *asker, const char *step);
 
-/* The outcomes of worker.http. */
-enum declared_fate {
-    DECLARED_AT_ONCE = 0,
-    DECLARED_UNAVAILABLE,
-    DECLARED_SLOW,
+/* The outcomes of worker.registry. */
+enum registry_fate {
+    REGISTRY_AT_ONCE = 0,
+    REGISTRY_UNAVAILABLE,
+    REGISTRY_SLOW,
 };
 
-#define DECLARED_DELAY                                                                             \
-    SECONDS(75) /* it outlasts the usual timeouts of clients and of Flink's async I/O */
-
-/* Draw what becomes of a request to the schema registry, or of one that --setup declares. */
-enum declared_fate asker_draw_declared(const struct asker *asker);
+/* Draw what becomes of a request to the schema registry. */
+enum registry_fate asker_draw_registry(const struct asker *asker);
 
 /* Take a query or form up to the next parameter of this name, and decode its value; empty if there is none. */
 struct bytes asker_parameter(const struct asker *asker, struct bytes *rest, const char *name);

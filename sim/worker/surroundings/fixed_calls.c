@@ -1,5 +1,6 @@
 #include "sim/worker/surroundings/fixed_calls.h"
 
+#include "sim/core/link/later_steps.h"
 #include "sim/os/words.h"
 #include "sim/worker/apis/calls.h"
 #include "sim/worker/surroundings/operations.h"
@@ -9,27 +10,19 @@ struct fixed_call {
     uint64_t id;
     struct peer *peer;
     char method[SETUP_METHOD_SIZE];
-    enum declared_fate fate;
-    nanos due; /* 0 unless its response is held */
-    struct fixed_reply reply;
-    struct http_response response; /* its status is 0 in a call of gRPC */
+    nanos due; /* 0 unless it is of HTTP, and its response is held */
+    struct http_response response;
 };
 
-static void end_call(const struct fixed_call *call)
+static void end_grpc(struct peer *peer, struct fixed_reply reply)
 {
-    const struct fixed_reply reply = call->reply;
-    if (call->response.status != 0) {
-        call->peer->end(
-            call->peer, call->response.status, call->response.body, call->response.headers);
-        return;
-    }
     if (reply.code == PORT_OK) {
-        call->peer->message(call->peer, reply.message);
+        peer->message(peer, reply.message);
     }
-    call->peer->end(call->peer,
-                    reply.code,
-                    reply.code == PORT_OK ? (struct bytes){0} : reply.message,
-                    (struct bytes){0});
+    peer->end(peer,
+              reply.code,
+              reply.code == PORT_OK ? (struct bytes){0} : reply.message,
+              (struct bytes){0});
 }
 
 static struct fixed_call take_out(struct buffer *calls, uint32_t index)
@@ -50,11 +43,8 @@ static bool open_call(const struct asker *asker, struct buffer *calls, const str
         return false;
     }
     memcpy(call.method, path.data, path.size);
-    const bool is_declared = api_calls_find_entry(&asker->surroundings->setup, call.method) != NULL;
-    call.fate = is_declared ? asker_draw_declared(asker) : DECLARED_AT_ONCE;
-    const bool is_served = is_declared
-                               ? call.fate != DECLARED_AT_ONCE
-                               : operations_serve(call.method) || words_equal(path, SECRETS_METHOD);
+    const bool is_served = api_calls_find_entry(&asker->surroundings->setup, call.method) == NULL &&
+                           (operations_serve(call.method) || words_equal(path, SECRETS_METHOD));
     if (is_served) {
         *BUFFER_ADD(calls, struct fixed_call) = call;
     }
@@ -75,17 +65,11 @@ bool fixed_calls_take_input(const struct asker *asker, const struct input *input
         if (input->kind == INPUT_CANCEL) {
             (void)take_out(calls, i);
         } else if (open->due == 0) {
-            open->reply = open->fate != DECLARED_AT_ONCE
-                              ? (struct fixed_reply){PORT_UNAVAILABLE,
-                                                     BYTES_LITERAL("the service is unavailable")}
-                          : operations_serve(open->method)
-                              ? operations_reply(asker, open->method, input->data)
-                              : secrets_reply(asker, input->data);
-            open->due = open->fate == DECLARED_SLOW ? asker->now + DECLARED_DELAY : 0;
-            if (open->due == 0) {
-                const struct fixed_call call = take_out(calls, i);
-                end_call(&call);
-            }
+            const struct fixed_call call = take_out(calls, i);
+            end_grpc(call.peer,
+                     operations_serve(call.method)
+                         ? operations_reply(asker, call.method, input->data)
+                         : secrets_reply(asker, input->data));
         }
         return true;
     }
@@ -99,7 +83,7 @@ struct http_response fixed_calls_hold(const struct asker *asker,
     *BUFFER_ADD(asker->fixed_calls, struct fixed_call) =
         (struct fixed_call){.id = request.call,
                             .peer = request.peer,
-                            .due = asker->now + DECLARED_DELAY,
+                            .due = asker->now + LOOK_UP_DELAY,
                             .response = response};
     return (struct http_response){.status = RESPONDER_LATER};
 }
@@ -120,7 +104,8 @@ void fixed_calls_send_due(struct buffer *calls, nanos now)
         const nanos due = BUFFER_AT(calls, struct fixed_call, i)->due;
         if (due != 0 && due <= now) {
             const struct fixed_call call = take_out(calls, i);
-            end_call(&call);
+            call.peer->end(
+                call.peer, call.response.status, call.response.body, call.response.headers);
         }
     }
 }

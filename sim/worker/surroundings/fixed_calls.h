@@ -10,7 +10,7 @@
 /* False if the input belongs to another call. */
 bool fixed_calls_take_input(const struct asker *asker, const struct input *input);
 
-/* Keep the response to an HTTP request for DECLARED_DELAY. Its texts must last that long. Returns what the
+/* Keep the response to an HTTP request for LOOK_UP_DELAY. Its texts must last that long. Returns what the
  * responder is to say. */
 struct http_response fixed_calls_hold(const struct asker *asker,
                                       struct responder_request request,

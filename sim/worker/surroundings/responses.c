@@ -1,8 +1,8 @@
 #include "sim/worker/surroundings/responses.h"
 
-#include "models/wire/failures.h"
 #include "models/wire/frames/http.h"
 #include "models/wire/mail.h"
+#include "models/wire/rest/s3.h"
 #include "scenarios/read/workers/markers.h"
 #include "sim/guest/shim/google_hosts.h"
 #include "sim/guest/shim/metadata_hosts.h"
@@ -84,8 +84,8 @@ of_registry(const struct asker *asker, struct responder_request request, const c
 {
     struct surroundings *surroundings = asker->surroundings;
     request.target = target;
-    const enum declared_fate fate = asker_draw_declared(asker);
-    if (fate == DECLARED_UNAVAILABLE) {
+    const enum registry_fate fate = asker_draw_registry(asker);
+    if (fate == REGISTRY_UNAVAILABLE) {
         return schema_registry_failure(asker->texts);
     }
     struct text_pool *lasting = &surroundings->run.texts;
@@ -93,28 +93,8 @@ of_registry(const struct asker *asker, struct responder_request request, const c
         schema_registry_respond(&surroundings->run.registry,
                                 lasting,
                                 request,
-                                fate == DECLARED_SLOW ? lasting : asker->texts);
-    return fate == DECLARED_SLOW ? fixed_calls_hold(asker, request, response) : response;
-}
-
-/* These faults come before the relay's. The checklist tries them early, a job's aims them at its
- * checkpoints, and saved tapes have them. */
-static struct http_response of_declared(const struct asker *asker,
-                                        struct responder_request request,
-                                        const struct setup_entry *entry,
-                                        enum declared_fate fate,
-                                        uint32_t row)
-{
-    if (fate == DECLARED_UNAVAILABLE) {
-        return (struct http_response){
-            503, BYTES_LITERAL("Content-Type: text/html\n"), failure_page(asker->texts, 503)};
-    }
-    struct text_pool *texts =
-        fate == DECLARED_SLOW ? &asker->surroundings->run.texts : asker->texts;
-    const struct http_response response = {(uint32_t)entry->response.status,
-                                           bytes_of_text(entry->response.headers),
-                                           filled(texts, entry->content, row)};
-    return fate == DECLARED_SLOW ? fixed_calls_hold(asker, request, response) : response;
+                                fate == REGISTRY_SLOW ? lasting : asker->texts);
+    return fate == REGISTRY_SLOW ? fixed_calls_hold(asker, request, response) : response;
 }
 
 /* A regional endpoint has the service's name in its own, as in europe-west1-pubsub.googleapis.com. */
@@ -155,6 +135,7 @@ static struct api_request api_request_of(struct text_pool *texts,
         .headers = request.headers,
         .body = api_body_of_http(
             texts, http1_header_among(request.headers, "content-type"), request.body),
+        .content = request.body,
         .entry_or_null = entry_or_null};
 }
 
@@ -174,6 +155,8 @@ struct http_response responses_find(const struct asker *asker,
     const bool has_model = google_hosts_contain(host, strlen(host));
     struct bytes rest = bytes_of_text(request.target);
     const uint32_t row = markers_next(&rest);
+    const bool is_for_s3 = s3_is_addressed((struct s3_address){
+        request.authority, request.target, http1_header_among(request.headers, "authorization")});
     bool is_declared_host = false;
     for (const struct setup_entry *at = surroundings->setup.first; at != NULL; at = at->next) {
         if (at->kind != SETUP_RESPONSE || !is_at(&at->response.url, texts, request.authority)) {
@@ -189,16 +172,12 @@ struct http_response responses_find(const struct asker *asker,
         if (has_model && !words_contain("GET HEAD", bytes_of_text(request.method))) {
             surroundings->run.hidden_or_null = at->response.url.host;
         }
-        const struct api_request declared = api_request_of(texts, request, at);
-        const bool reads = api_request_role(texts, &declared) == API_READS;
-        const enum declared_fate fate = asker_draw_declared(asker);
-        if (fate == DECLARED_SLOW && !reads) { /* it has had no effect, so it must not succeed */
-            return fixed_calls_hold(asker, request, (struct http_response){.status = 504});
+        if (at->response.is_given || !is_for_s3) {
+            *call = api_request_of(texts, request, at);
         }
-        if (fate != DECLARED_AT_ONCE || (asker->is_job && reads)) {
-            return of_declared(asker, request, at, fate, row);
-        }
-        *call = declared;
+        return (struct http_response){0};
+    }
+    if (is_for_s3) {
         return (struct http_response){0};
     }
     const struct http_response response =

@@ -1,5 +1,6 @@
 #include "sim/worker/surroundings/side_programs.h"
 
+#include "models/wire/frames/http.h"
 #include "scenarios/read/workers/markers.h"
 #include "scenarios/read/workers/terms.h"
 #include "sim/os/offline.h"
@@ -61,6 +62,8 @@ struct side_programs *side_programs_create(struct surroundings *surroundings,
             *side = (struct side){.entry = at, .command = *of_worker, .network = -1};
             side->command.target = (struct worker_target){0};
             side->command.volumes_or_null = NULL;
+            side->command.origins_or_null = NULL;
+            side->command.is_flink_job = false;
             side->command.words = at->program.words;
             memset(side->listeners, -1, sizeof(side->listeners));
         }
@@ -88,8 +91,10 @@ bool side_programs_listen(struct side_programs *programs, uint32_t instance)
 {
     bool is_listening = true;
     for (struct side *side = programs->sides; side < programs->sides + programs->count; side++) {
-        side->listeners[instance] = loopback_listen(side->entry->program.port);
-        is_listening &= side->listeners[instance] >= 0;
+        if (side->entry->name[0] != '\0') {
+            side->listeners[instance] = loopback_listen(side->entry->program.port);
+            is_listening &= side->listeners[instance] >= 0;
+        }
     }
     return is_listening;
 }
@@ -190,6 +195,58 @@ void side_programs_end_run(struct side_programs *programs_or_null)
         side->has_message = false;
         side->stop = (struct worker_stop){0};
     }
+}
+
+/* --- single requests --------------------------------------------------------------------------- */
+
+/* Send and receive what can be. Returns the size moved, or -1 once the response has ended. */
+static ssize_t
+converse(int socket, struct bytes *unsent, struct dialogue *dialogue, struct buffer *response)
+{
+    uint8_t chunk[CHUNK_SIZE];
+    const ssize_t sent =
+        unsent->size == 0 ? 0 : send(socket, unsent->data, unsent->size, MSG_NOSIGNAL);
+    *unsent = frame_from(*unsent, sent > 0 ? (size_t)sent : 0);
+    const ssize_t received = recv(socket, chunk, sizeof(chunk), 0);
+    if (received <= 0) {
+        return received == 0 || errno != EAGAIN ? -1 : sent > 0;
+    }
+    loopback_acknowledge(socket);
+    buffer_append(response, (struct bytes){chunk, (size_t)received});
+    return http1_frame_response(dialogue, buffer_bytes(response)) == FRAME_PARTIAL ? received : -1;
+}
+
+/* The worker's clock stands still meanwhile. */
+struct bytes side_programs_ask(struct side_programs *programs,
+                               const struct setup_entry *entry,
+                               struct worker_clock clock,
+                               struct bytes request,
+                               struct text_pool *texts)
+{
+    struct side *side = programs->sides;
+    while (side->entry->program.words != entry->program.words) { /* experiments copy the entries */
+        side++;
+        CHECK(side < programs->sides + programs->count);
+    }
+    const int socket = connect_to(side, clock);
+    struct dialogue dialogue = {0};
+    struct buffer response = {0};
+    nanos waited = 0;
+    for (ssize_t moved = socket; moved >= 0 && side->stop.state == WORKER_IDLE;) {
+        run(side, clock.now + waited);
+        moved = converse(socket, &request, &dialogue, &response);
+        if (moved == 0) {
+            (void)poll(NULL, 0, side->command.shim_or_null == NULL ? START_STEP_MS : 0);
+            waited += MS(START_STEP_MS);
+        }
+        if (waited >= START_LIMIT) {
+            side->stop = (struct worker_stop){.state = WORKER_BROKEN,
+                                              .problem = "the program did not respond within 30 s"};
+        }
+    }
+    (void)close(socket);
+    note_failure(programs->surroundings, side);
+    return frame_keep(texts, &response);
 }
 
 /* --- connections ------------------------------------------------------------------------------- */

@@ -19,6 +19,14 @@ void side_programs_destroy(struct side_programs *programs_or_null);
 /* Call once for each instance, in its network. False if a port cannot be had. */
 bool side_programs_listen(struct side_programs *programs, uint32_t instance);
 
+/* Send one HTTP request to the program of an entry, and return its response; empty if it gives none. It may
+ * change the current network. */
+struct bytes side_programs_ask(struct side_programs *programs,
+                               const struct setup_entry *entry,
+                               struct worker_clock clock,
+                               struct bytes request,
+                               struct text_pool *texts);
+
 /* The following do nothing without programs. */
 
 /* Relay what has arrived, and let the programs run. True if anything moved. It may change the current network. */

@@ -1,6 +1,7 @@
 #include "sim/worker/surroundings/starting_state.h"
 
 #include "models/postgres/postgres.h"
+#include "models/storage/s3.h"
 #include "models/wire/json_text.h"
 #include "scenarios/read/services/firestore/documents.h"
 #include "scenarios/read/services/service.h"
@@ -32,8 +33,12 @@ static struct port_list list_of(const struct item *item, const void *only)
 static const char *put_object(const struct item *item)
 {
     struct storage_object object = {.name = item->name};
-    (void)words_skip(&object.name, "gs://");
-    object.bucket = words_split(&object.name, '/');
+    const bool is_in_s3 = !words_skip(&object.name, "gs://") && words_skip(&object.name, S3_SCHEME);
+    object.bucket =
+        bytes_of_text(text_format(item->texts,
+                                  "%s%s",
+                                  is_in_s3 ? S3_SCHEME : "",
+                                  text_copy(item->texts, words_split(&object.name, '/'))));
     const struct storage_write_object_request request = {
         .write_object_spec = &(struct storage_write_object_spec){.resource = &object},
         .checksummed_data = &(struct storage_checksummed_data){.content = item->content},

@@ -128,11 +128,11 @@ static uint32_t find_failed_connection(const struct traced_run *run, struct hand
     return found;
 }
 
-/* The first declared response that failed while the process had the message, or 0. */
+/* The first look-up that was slow, or the registry that failed, while the process had the message, or 0. */
 static uint32_t find_failed_lookup(const struct traced_run *run, struct handling handling)
 {
     for (uint32_t at = handling.delivered; at < handling.released; at++) {
-        if (failure_is_of_declared(trace_entry(run, at)) && is_of(run, handling, at)) {
+        if (failure_is_of_look_up(trace_entry(run, at)) && is_of(run, handling, at)) {
             return at;
         }
     }
@@ -211,8 +211,7 @@ static bool has_bad_neighbour(const struct traced_run *run, struct handling hand
 static bool opens_session(const struct traced_run *run, uint32_t issued)
 {
     const struct transcript_detail *request = transcript_at(run->transcript_or_null, issued);
-    bool does =
-        request->call != 0 && message_print_of(request->message.method->service)->has_sessions;
+    bool does = request->call != 0 && message_is_of_session(&request->message);
     for (const struct transcript_detail *earlier = run->transcript_or_null->details;
          does && earlier < request;
          earlier++) {

@@ -282,7 +282,7 @@ static void diagnose_success(struct inquiry *inquiry)
                            " was uploaded%s, but its file was never loaded or committed",
                            diagnosis->record,
                            inquiry->covered));
-    } else if (message_print_of(method->service)->has_sessions) {
+    } else if (message_is_of_session(trace_message(run, write))) {
         /* The id names the method, which all statements share. */
         inquiry_decide(inquiry, STEP_NOT_STORED, response);
         inquiry_show(inquiry, response);

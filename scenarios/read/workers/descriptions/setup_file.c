@@ -109,7 +109,8 @@ bool setup_file_has_port(const struct setup_file *setup, uint16_t port)
         is_found |= setup->ports[i] == port;
     }
     for (const struct setup_entry *entry = setup->first; entry != NULL; entry = entry->next) {
-        is_found |= entry->kind == SETUP_PROGRAM && entry->program.port == port;
+        is_found |=
+            entry->kind == SETUP_PROGRAM && entry->name[0] != '\0' && entry->program.port == port;
     }
     return is_found;
 }
@@ -470,9 +471,11 @@ static void read_other_databases(struct setup_reader *reader, const struct docum
 static void read_object(struct setup_reader *reader, const struct document_node *node)
 {
     struct bytes rest = bytes_of_text(node->key);
-    if (!words_skip(&rest, "gs://") ||
+    if (!(words_skip(&rest, "gs://") || words_skip(&rest, "s3://")) ||
         !url_is_host(text_copy(reader->texts, words_split(&rest, '/'))) || rest.size == 0) {
-        document_refuse(reader->file, node, "expected a name of the form gs://BUCKET/OBJECT");
+        document_refuse(reader->file,
+                        node,
+                        "expected a name of the form gs://BUCKET/OBJECT or s3://BUCKET/KEY");
     }
     (void)add(reader,
               node,
@@ -535,6 +538,28 @@ static void read_meaning(const struct setup_reader *reader,
     entry->response.is_given = node->count > (read != NULL ? 1u : 0u) + (key != NULL ? 1u : 0u);
 }
 
+/* Without a name, the worker cannot reach it. */
+static const struct setup_entry *
+add_program(struct setup_reader *reader, const struct document_node *node, const char *name)
+{
+    struct document *file = reader->file;
+    int32_t port = 0;
+    document_integer(file, document_get(file, node, "port"), 2, UINT16_MAX, &port);
+    const struct document_node *command = document_get(file, node, "command");
+    const char *const *words = command == NULL ? NULL : words_of(reader, command);
+    if (words == NULL || words[0] == NULL || port == 0) {
+        document_refuse(file, node, "it needs a command, and the port on which that listens");
+    } else if (name[0] != '\0' && setup_file_has_port(&reader->setup, (uint16_t)port)) {
+        document_refuse(file, node, "its port is that of a model, a response or another program");
+    } else if (++reader->program_count > SETUP_PROGRAMS_MAX) {
+        document_refuse(file, node, "too many programs; allowed: 4");
+    }
+    return add(reader,
+               node,
+               (struct setup_entry){
+                   .kind = SETUP_PROGRAM, .name = name, .program = {words, (uint16_t)port}});
+}
+
 static void read_response(struct setup_reader *reader, const struct document_node *node)
 {
     struct document *file = reader->file;
@@ -547,7 +572,13 @@ static void read_response(struct setup_reader *reader, const struct document_nod
         document_refuse(
             file, node, "expected a method and a URL, as in GET https://example.com/rates/*");
     }
-    document_allow(file, node, "status headers body read key");
+    if (document_get(file, node, "command") != NULL) {
+        document_allow(file, node, "command port items read key");
+        document_line(file, document_get(file, node, "items"), &entry.response.items_or_null);
+        entry.response.program_or_null = add_program(reader, node, "");
+    } else {
+        document_allow(file, node, "status headers body read key command");
+    }
     read_meaning(reader, node, &entry);
     document_integer(file, document_get(file, node, "status"), 200, 599, &entry.response.status);
     entry.response.headers = headers_of(reader, document_get(file, node, "headers"));
@@ -725,24 +756,9 @@ static void read_registry(struct setup_reader *reader, const struct document_nod
 
 static void read_program(struct setup_reader *reader, const struct document_node *node)
 {
-    struct document *file = reader->file;
-    int32_t port = 0;
-    document_allow(file, node, "command port");
-    document_integer(file, document_get(file, node, "port"), 2, UINT16_MAX, &port);
-    const struct document_node *command = document_get(file, node, "command");
-    const char *const *words = command == NULL ? NULL : words_of(reader, command);
-    if (words == NULL || words[0] == NULL || port == 0) {
-        document_refuse(file, node, "it needs a command, and the port on which that listens");
-    } else if (setup_file_has_port(&reader->setup, (uint16_t)port)) {
-        document_refuse(file, node, "its port is that of a model, a response or another program");
-    } else if (++reader->program_count > SETUP_PROGRAMS_MAX) {
-        document_refuse(file, node, "too many programs; allowed: 4");
-    }
+    document_allow(reader->file, node, "command port");
+    (void)add_program(reader, node, node->key);
     add_host(reader, node, node->key);
-    (void)add(reader,
-              node,
-              (struct setup_entry){
-                  .kind = SETUP_PROGRAM, .name = node->key, .program = {words, (uint16_t)port}});
 }
 
 struct setup_file

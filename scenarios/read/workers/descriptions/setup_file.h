@@ -30,6 +30,7 @@ enum setup_effect {
     SETUP_EFFECT_UNKNOWN = 0,
     SETUP_EFFECT_READS,
     SETUP_EFFECT_WRITES,
+    SETUP_EFFECT_MAY_READ, /* as an experiment has shown; no file says this */
 };
 
 struct setup_entry {
@@ -51,6 +52,8 @@ struct setup_entry {
         bool is_given;       /* otherwise a write gets the usual response */
         enum setup_effect effect;
         const char *key_or_null; /* the header or field with its idempotency key */
+        const struct setup_entry *program_or_null; /* that responds; it has an empty name */
+        const char *items_or_null; /* the list in a request whose items that program can fail */
     } response;
     struct {
         const char *const *words; /* NULL last */

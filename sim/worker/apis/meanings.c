@@ -1,0 +1,154 @@
+#include "sim/worker/apis/meanings.h"
+
+#include "models/values/json_span.h"
+#include "models/wire/frames/protocol.h"
+#include "sim/judge/learned/reference.h"
+#include "sim/judge/learned/variants.h"
+#include "sim/worker/databases/state.h"
+#include "sim/worker/learning/laboratory.h"
+#include "sim/worker/learning/trial.h"
+#include "sinks/base/digest.h"
+
+static struct buffer *endpoints_of(const struct learning *learning)
+{
+    return &learning->worker->resources.databases->apis.endpoints;
+}
+
+/* --- look-ups ---------------------------------------------------------------------------------- */
+
+struct ending {
+    uint64_t stored; /* a digest that does not follow the order */
+    uint32_t released_count;
+};
+
+static struct ending ending_of(const struct holdings *holdings)
+{
+    struct ending ending = {0};
+    for (const struct holding *at = holdings->first_or_null; at != NULL; at = at->next) {
+        ending.stored += digest_fold(digest_bytes(at->name), digest_bytes(at->parts.whole));
+    }
+    for (record_id id = 1; id <= holdings->message_count; id++) {
+        ending.released_count += holdings->messages[id].is_released;
+    }
+    return ending;
+}
+
+/* Entries never change, so this copies those up to the one at a position from 1, and returns its copy. */
+static struct setup_entry *
+copy_entry(struct text_pool *texts, struct setup_file *setup, uint32_t position)
+{
+    struct setup_entry *copy = NULL;
+    for (const struct setup_entry **link = &setup->first; position > 0; position--) {
+        copy = memcpy(text_memory(texts, 1, sizeof(*copy)), *link, sizeof(*copy));
+        *link = copy;
+        link = &copy->next;
+    }
+    CHECK(copy != NULL);
+    return copy;
+}
+
+/* The id stays, because a write returns one too. Empty if nothing else can be changed. */
+static struct bytes varied_body(struct text_pool *texts, struct bytes body, uint32_t number)
+{
+    const struct bytes json = span_parse(body);
+    const struct bytes varied = variants_of_setup(texts,
+                                                  body,
+                                                  json.size > 0 ? SYNTAX_JSON : SYNTAX_TEXT,
+                                                  &(struct setup_variant){.number = number});
+    const struct bytes id = span_member(span_parse(varied), "id");
+    const size_t before = id.size == 0 ? varied.size : (size_t)(id.data - varied.data);
+    struct buffer whole = {0};
+    buffer_append(&whole, (struct bytes){varied.data, before});
+    buffer_append(&whole, span_member(json, "id"));
+    buffer_append(&whole, frame_from(varied, before + id.size));
+    const struct bytes result = frame_keep(texts, &whole);
+    return bytes_equal(result, body) ? (struct bytes){0} : result;
+}
+
+/* A worker that keeps its message when the response changes has only tested it for success. */
+static bool shapes_results(struct learning *learning, struct setup_entry *entry)
+{
+    const struct ending usual = ending_of(learning->worker->holdings_or_null);
+    const struct bytes body = entry->content;
+    bool does = false;
+    for (uint32_t number = VARIANT_OF_ALL_VALUES; number <= VARIANT_OF_BOOLEANS && !does &&
+                                                  bytes_is_utf8(body) && !trial_must_stop(learning);
+         number++) {
+        entry->content = varied_body(learning->texts, body, number);
+        if (entry->content.size > 0) {
+            struct holdings *holdings = laboratory_run_altered(learning);
+            const struct ending varied = ending_of(holdings);
+            does = varied.released_count == usual.released_count && varied.stored != usual.stored;
+            holdings_destroy(holdings);
+        }
+    }
+    entry->content = body;
+    return does;
+}
+
+/* In real time, no two runs store the same. */
+bool api_meanings_find_look_ups(struct learning *learning)
+{
+    struct worker *worker = learning->worker;
+    struct buffer *endpoints = endpoints_of(learning);
+    bool has_found = false;
+    for (uint32_t i = 0;
+         !worker->terms.is_in_real_time && i < BUFFER_COUNT(endpoints, struct api_endpoint);
+         i++) {
+        const struct api_endpoint endpoint = *BUFFER_AT(endpoints, struct api_endpoint, i);
+        if (endpoint.role != API_ADDS || endpoint.has_key || endpoint.entry_position == 0) {
+            continue;
+        }
+        struct setup_entry *entry =
+            copy_entry(learning->texts, &worker->surroundings.setup, endpoint.entry_position);
+        if (entry->kind == SETUP_RESPONSE && entry->response.effect == SETUP_EFFECT_UNKNOWN &&
+            shapes_results(learning, entry)) {
+            entry->response.effect = SETUP_EFFECT_MAY_READ;
+            has_found = true;
+        }
+    }
+    endpoints->size = has_found ? 0 : endpoints->size;
+    return has_found;
+}
+
+/* --- keys -------------------------------------------------------------------------------------- */
+
+static bool has_key(const struct learning *learning, const char *output)
+{
+    const struct buffer *endpoints = endpoints_of(learning);
+    bool has = false;
+    for (uint32_t i = 0; i < BUFFER_COUNT(endpoints, struct api_endpoint); i++) {
+        const struct api_endpoint *endpoint = BUFFER_AT(endpoints, struct api_endpoint, i);
+        has |=
+            api_endpoint_deduplicates(endpoint) &&
+            strcmp(mirror_plain_name(learning->texts, bytes_of_text(endpoint->table)), output) == 0;
+    }
+    return has;
+}
+
+/* As for a job with several sinks, the check then has the stronger guarantee, and the judge exempts the rest. */
+void api_meanings_adopt_keys(struct learning *learning)
+{
+    struct reference *reference = learning->reference;
+    struct worker_terms *terms = &learning->worker->terms;
+    const char *exempt = "";
+    bool is_stronger = false;
+    for (const struct reference_output *at = reference->outputs; at != NULL; at = at->next) {
+        if (reference_forbids_duplicates(reference, at->name)) {
+            continue;
+        }
+        if (has_key(learning, at->name) && !at->is_ignored) {
+            is_stronger = true;
+        } else {
+            exempt = text_format(learning->texts, "%s,%s", exempt, at->name);
+        }
+    }
+    if (is_stronger) {
+        const char *known = terms->mixed_guarantee_or_null;
+        reference->flags.at_least_once = exempt;
+        terms->mixed_guarantee_or_null =
+            text_format(learning->texts,
+                        "%s, and once for each call with an idempotency key",
+                        known == NULL ? "at-least-once" : known);
+    }
+}

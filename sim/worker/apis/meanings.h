@@ -1,0 +1,15 @@
+/* What the trial runs show about a worker's calls to APIs, beyond their requests. */
+#ifndef SIM_WORKER_APIS_MEANINGS_H
+#define SIM_WORKER_APIS_MEANINGS_H
+
+#include "sim/worker/learning/state.h"
+
+/* Find the calls without a key whose declared response shapes what the worker stores. Such a call may be a
+ * look-up, whatever its name. True if there is a new one, so that the trial must be repeated. */
+bool api_meanings_find_look_ups(struct learning *learning);
+
+/* Once the reference is made: forbid repeats of the calls that have an idempotency key. The key shows that the
+ * call is meant to take effect once, whatever the guarantee. */
+void api_meanings_adopt_keys(struct learning *learning);
+
+#endif
