@@ -1,5 +1,6 @@
 #include "sim/check/subject.h"
 
+#include "reports/text.h"
 #include "scenarios/read/contracts/descriptor.h"
 #include "scenarios/read/services/catalogue.h"
 #include "scenarios/read/workers/terms.h"
@@ -101,6 +102,9 @@ static void settle_worker_budget(struct options *options, const struct sink_type
         return;
     }
     options->given[OPTION_CHECKLIST] |= !engine->has_virtual_time;
+    if (report_detail_of(options->given[OPTION_VERBOSE]) == REPORT_DETAIL_BRIEF) {
+        return;
+    }
     if (options->given[OPTION_QUICK]) {
         (void)fprintf(stderr,
                       "  budget       %u cells%s, in %s time (--quick)\n",

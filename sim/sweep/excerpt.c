@@ -115,3 +115,28 @@ const char *const *excerpt_first_lines(struct text_pool *texts, const struct rep
     }
     return lines;
 }
+
+const struct report_source *excerpt_condition_of(struct text_pool *texts,
+                                                 const struct report_source *place)
+{
+    struct bytes rest = text_of(texts, place);
+    uint32_t conditions[COLUMNS_MAX] = {0}; /* by indentation: the last line there, if it is one */
+    size_t indent = 0;
+    for (uint32_t number = 1; number <= place->first && rest.size > 0; number++) {
+        const char *line = text_copy(texts, words_split(&rest, '\n'));
+        const size_t own = strspn(line, " \t");
+        if (own < COLUMNS_MAX && words_trim(bytes_of_text(line)).size > 0) {
+            indent = own;
+            memset(conditions + indent, 0, (COLUMNS_MAX - indent) * sizeof *conditions);
+            conditions[indent] = path_is_in(line + indent, "if ") ? number : 0;
+        }
+    }
+    while (indent > 0 && conditions[indent] == 0) {
+        indent--;
+    }
+    const uint32_t line = conditions[indent] != 0 ? conditions[indent] : place->first;
+    struct report_source *found = text_memory(texts, 1, sizeof *found);
+    *found = (struct report_source){
+        place->file, line, line, text_format(texts, "%s:%" PRIu32, path_name(place->file), line)};
+    return found;
+}

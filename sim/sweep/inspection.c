@@ -7,6 +7,7 @@
 #include "sim/core/engine/feed.h"
 #include "sim/core/link/call_site.h"
 #include "sim/os/interrupt.h"
+#include "sim/sweep/excerpt.h"
 #include "sim/sweep/experiment.h"
 #include "sim/sweep/line_coverage.h"
 #include "sim/worker/own_lines.h"
@@ -457,6 +458,12 @@ void inspection_add(struct session *session,
     }
     if ((diagnosis.premises & NEEDS(NOT_RETRIED)) != 0) {
         own_lines_follow_error(texts, frames, &ran, violation);
+    } else if (diagnosis.step == STEP_OWN_MARK) {
+        own_lines_follow_branch(texts, frames, &ran, violation);
+    }
+    /* No call shows why a write was skipped. The first related place is that write, if it is known. */
+    if (diagnosis.step == STEP_SKIPPED_AFTER_RESTART && violation->related_count > 1) {
+        violation->source_or_null = excerpt_condition_of(texts, &violation->related[0]);
     }
     /* No call of a worker shows how it has rewound. */
     if ((violation->source_or_null == NULL || diagnosis.step == STEP_LEFT_BY_REWIND) &&

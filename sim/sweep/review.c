@@ -1,6 +1,7 @@
 #include "sim/sweep/review.h"
 
 #include "reports/story/journal/trace_text.h"
+#include "reports/text.h"
 #include "sim/hosted/observers/outcome.h"
 #include "sim/os/interrupt.h"
 #include "sim/os/progress.h"
@@ -212,9 +213,13 @@ enum status review_finish(const struct review *review, struct report_run *run, c
     const bool lists_limits = lists_restarts || session->hosted_or_null->worker_or_null == NULL;
     const bool may_vary =
         run->verdict == REPORT_FAILS && worker_is_in_real_time(session->hosted_or_null);
+    /* Beside a question, they would only lengthen a brief report. */
+    const bool is_brief =
+        run->verdict == REPORT_HOLDS &&
+        report_detail_of(session->options->given[OPTION_VERBOSE]) == REPORT_DETAIL_BRIEF;
     *notes = text_format(&session->texts,
                          "%s%s%s",
-                         lists_restarts ? restarts_of(&session->texts, board) : "",
+                         lists_restarts && !is_brief ? restarts_of(&session->texts, board) : "",
                          lists_limits ? notes_of(&session->texts, board) : "",
                          may_vary ? "  replay:     runs in real time vary, so give the failure's "
                                     ".history file in place of the command\n"

@@ -15,6 +15,7 @@
 
 #define CALLERS_SHOWN  2u
 #define CALLS_COMPARED 256u
+#define BRANCH_WITHIN  3u /* lines; a later one may follow from another result */
 
 struct search {
     const struct traced_run *run;
@@ -167,25 +168,33 @@ find_last(const struct search *search, enum call_role role, uint32_t from, uint3
 }
 
 /* A statement or command has no path by which to find its call. It is that of the last one which its process made with
- * the same messages, or likewise with none. */
+ * the same messages, or likewise with none. A call such as JDBC's execute does not tell whether it reads, so its role
+ * may differ if the request followed at once. */
 static const char *find_statement(const struct search *search, uint32_t issued)
 {
     const struct printed_message *request = trace_message(search->run, issued);
     const enum call_role role =
         history_is_read(search->run, issued) ? CALL_ROLE_QUERY : CALL_ROLE_WRITE;
     const uint32_t made = history_call_of(search->run, issued);
-    const char *found[2] = {NULL, NULL}; /* by whether it is known to have the same */
+    const char *found = NULL;
+    uint32_t best = 0;
     for (const struct logged_call *call = search->calls;
          call < search->calls + search->count && call->position <= made;
          call++) {
         const bool is_same = request->record_count > 0
                                  ? rows_of(call, request->records[0]) == ROWS_OWN
                                  : call->numbers[0] == '\0';
-        if (call->role == role && !call->is_queued && is_of_process(search, call, issued)) {
-            found[is_same] = call->frames;
+        const bool is_just_made = call->position == made &&
+                                  (call->role == CALL_ROLE_QUERY || call->role == CALL_ROLE_WRITE);
+        const uint32_t rank =
+            (is_same ? 4u : 0u) + (is_just_made ? 2u : 0u) + (call->role == role ? 1u : 0u);
+        if ((call->role == role || is_just_made) && rank >= best && !call->is_queued &&
+            is_of_process(search, call, issued)) {
+            found = call->frames;
+            best = rank;
         }
     }
-    return found[true] != NULL ? found[true] : found[false];
+    return found;
 }
 
 static const char *find_sender(const struct search *search, uint32_t issued)
@@ -546,23 +555,37 @@ void own_lines_add_missing(struct text_pool *texts,
 
 /* --- where a response was misread -------------------------------------------------------------- */
 
-/* Whether a line that ran only in the failing run follows a frame's line, in the same function. */
-static bool parts_after(const struct code *ran,
-                        const struct report_violation *violation,
-                        struct report_source frame)
+/* The first lines after a frame's, in the same function, that ran only in the failing run; or NULL. */
+static const struct report_source *branch_after(const struct code *ran,
+                                                const struct report_violation *violation,
+                                                struct report_source frame)
 {
+    const struct report_source *found = NULL;
     for (const struct code_method *at = ran->methods; at < ran->methods + ran->count; at++) {
         const bool has_frame =
             at->line_count > 0 && strcmp(at->file, frame.file) == 0 && at->line <= frame.first;
         for (size_t i = 0; has_frame && i < violation->suspect_count; i++) {
             const struct report_source *suspect = &violation->suspects[i];
             if (strcmp(suspect->file, frame.file) == 0 && frame.first < suspect->first &&
-                suspect->first <= at->lines[at->line_count - 1].number) {
-                return true;
+                suspect->first <= at->lines[at->line_count - 1].number &&
+                (found == NULL || suspect->first < found->first)) {
+                found = suspect;
             }
         }
     }
-    return false;
+    return found;
+}
+
+void own_lines_follow_branch(struct text_pool *texts,
+                             const char *frames,
+                             const struct code *ran,
+                             struct report_violation *violation)
+{
+    const struct report_source request = read_frame(texts, frames);
+    const struct report_source *branch = branch_after(ran, violation, request);
+    if (branch != NULL && branch->first <= request.first + BRANCH_WITHIN) {
+        violation->source_or_null = branch;
+    }
 }
 
 void own_lines_follow_error(struct text_pool *texts,
@@ -571,7 +594,7 @@ void own_lines_follow_error(struct text_pool *texts,
                             struct report_violation *violation)
 {
     const char *outer = frames_outside(texts, frames, read_frame(texts, frames).file);
-    if (outer != frames && parts_after(ran, violation, read_frame(texts, outer))) {
+    if (outer != frames && branch_after(ran, violation, read_frame(texts, outer)) != NULL) {
         violation->source_or_null = place_or_null(texts, outer);
     }
 }

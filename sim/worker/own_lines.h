@@ -34,4 +34,10 @@ void own_lines_follow_error(struct text_pool *texts,
                             const struct code *ran,
                             struct report_violation *violation);
 
+/* The same for a response without an error: look at the branch that it led to, if only the failing run took that. */
+void own_lines_follow_branch(struct text_pool *texts,
+                             const char *frames,
+                             const struct code *ran,
+                             struct report_violation *violation);
+
 #endif

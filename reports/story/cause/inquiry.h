@@ -150,8 +150,11 @@ bool diagnose_effects(struct inquiry *inquiry, const struct finding *finding);
  * the message had left itself, before a position; or a write after a stale read, of one resource or with 0 of any. */
 bool diagnose_own_mark(struct inquiry *inquiry, uint32_t end);
 bool diagnose_lost_update(struct inquiry *inquiry, uint32_t resource);
+/* Also there: false unless a restarted worker released a message without the write that it had begun before. */
+bool diagnose_abandoned_write(struct inquiry *inquiry, uint32_t released);
 /* Also there: only show such a step and give it as the reason, where the finding has a step of its own. */
 void diagnose_add_own_mark(struct inquiry *inquiry, record_id record);
+void diagnose_add_blocking_mark(struct inquiry *inquiry, record_id record);
 void diagnose_add_stale_read(struct inquiry *inquiry);
 
 /* In rules/order.c: `newer` is the record that the diagnosed one came after. */

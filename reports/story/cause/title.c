@@ -14,6 +14,8 @@ static const char *const of_worker[STEP_KIND_COUNT] = {
     [STEP_NOT_CONNECTED] =
         "a write failed before it was sent, and the messages were {released} without being stored",
     [STEP_NO_COMMIT] = "messages were {released} while they were in an open transaction",
+    [STEP_NOT_STORED] =
+        "the service responded without storing the messages, and they were {released} all the same",
     [STEP_WRONG_VALUE] = "the worker stored another value than it does without faults",
     [STEP_UNCOMMITTED] = ("messages were {released} while their stream or transaction was not "
                           "yet flushed or committed"),

@@ -598,10 +598,11 @@ static void every_kind_of_step_has_a_journal(void **state)
         /* These need the requests of a source, which tools/cases/table/pairs.toml has. */
         [STEP_UNSENT_AFTER_ERROR] = true,
         [STEP_UNSENT_AT_REBALANCE] = true,
-        [STEP_ABORTED_INPUT] = true,       /* job-inputs.toml */
-        [STEP_TRANSACTION_REFUSED] = true, /* windows.toml */
-        [STEP_COMMITTED_UNREAD] = true,    /* reported.toml */
-        [STEP_LEFT_BY_REWIND] = true,      /* explanations.toml */
+        [STEP_ABORTED_INPUT] = true,         /* job-inputs.toml */
+        [STEP_TRANSACTION_REFUSED] = true,   /* windows.toml */
+        [STEP_COMMITTED_UNREAD] = true,      /* reported.toml */
+        [STEP_SKIPPED_AFTER_RESTART] = true, /* reported-second.toml */
+        [STEP_LEFT_BY_REWIND] = true,        /* explanations.toml */
         /* These need the reports of a whole job's launcher. flink-jobs.toml has them. */
         [STEP_JOB_NOT_IN_CHECKPOINT] = true,
         [STEP_JOB_WITHOUT_CHECKPOINTS] = true,

@@ -115,6 +115,68 @@ uint32_t history_delivery_before(const struct traced_run *run, record_id record,
     return 0;
 }
 
+bool history_is_redelivery(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *delivery = trace_entry(run, position);
+    for (uint32_t at = 0; delivery->kind == HOST_RECORD && at < position; at++) {
+        if (trace_entry(run, at)->kind == HOST_RECORD &&
+            trace_entry(run, at)->record == delivery->record) {
+            return true;
+        }
+    }
+    return false;
+}
+
+uint32_t history_released_redelivery(const struct traced_run *run, uint32_t end)
+{
+    uint32_t *releases = text_memory(
+        run->texts, (size_t)run->transcript_or_null->log->record_count + 1, sizeof *releases);
+    uint32_t started = 0;
+    for (uint32_t at = 0; at < end; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->kind == HOST_JOB_STARTED) {
+            started = at;
+        } else if (entry->kind == HOST_ACKNOWLEDGED && releases[entry->record] == 0) {
+            releases[entry->record] = at;
+        } else if (entry->kind == HOST_RECORD && releases[entry->record] != 0 &&
+                   releases[entry->record] < started) {
+            return at;
+        }
+    }
+    return 0;
+}
+
+static bool begins_write(const struct traced_run *run, uint32_t at)
+{
+    const struct journal_entry *entry = trace_entry(run, at);
+    return worker_steps_is_held_write(entry) ||
+           (entry->kind == WIRE_ISSUED && trace_message(run, at)->record_count > 0 &&
+            !history_is_read(run, at) && !trace_is_release(run, at));
+}
+
+uint32_t history_abandoned_write(const struct traced_run *run, record_id record, uint32_t released)
+{
+    const uint32_t last = history_delivery_before(run, record, released);
+    bool *is_stored = text_memory(
+        run->texts, (size_t)run->transcript_or_null->log->record_count + 1, sizeof(bool));
+    uint32_t held = 0;
+    for (uint32_t at = 0; at < released; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        is_stored[stores(entry) ? entry->record : 0] = true;
+        /* A worker that releases first has begun the write of an earlier message, and not of this one. */
+        if (entry->kind == HOST_ACKNOWLEDGED && at < last && !is_stored[entry->record]) {
+            return 0;
+        }
+        if (begins_write(run, at)) {
+            held = at < last && worker_steps_is_held_write(entry) ? at : 0;
+        }
+    }
+    return held != 0 && trace_entry(run, held)->attempt != trace_entry(run, last)->attempt &&
+                   history_delivery_before(run, record, held) != 0
+               ? held
+               : 0;
+}
+
 /* Whether a process that got a message twice before it wrote it was still at work on the first delivery. It was not
  * if that had written the message, or if a request for it has failed, since the next one may then be a retry. */
 static bool are_at_once(const struct traced_run *run,
@@ -219,6 +281,34 @@ history_own_mark(const struct traced_run *run, const struct chain *chain, uint32
         }
     }
     return found.left != 0 ? found : (struct history_own_mark){0};
+}
+
+struct history_own_mark
+history_blocking_mark(const struct traced_run *run, const struct chain *chain, uint32_t end)
+{
+    struct history_own_mark found = {0};
+    for (uint32_t at = 0; at < end; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        const struct journal_entry *left = trace_entry(run, found.left);
+        if (stores(entry) && is_of_message(chain, entry)) {
+            found = (struct history_own_mark){at, 0};
+        } else if (found.left == 0) {
+            continue;
+        } else if (entry->resource == left->resource &&
+                   (stores(entry) || entry->kind == WORLD_REMOVED ||
+                    entry->kind == WORLD_EXPIRED)) {
+            found = (struct history_own_mark){0};
+        } else if (entry->kind == WIRE_ISSUED && entry->service == left->service) {
+            const uint32_t response = trace_find(run, WIRE_ANSWERED, entry->request, end);
+            const bool is_first_read = found.met == 0 && history_is_read(run, at) &&
+                                       response != NO_POSITION && !trace_is_error(run, response) &&
+                                       history_delivery_before(run, chain->record, at) > found.left;
+            found.met = is_first_read                                                 ? response
+                        : chain->carries[entry->request] && !history_is_read(run, at) ? 0
+                                                                                      : found.met;
+        }
+    }
+    return found.met != 0 ? found : (struct history_own_mark){0};
 }
 
 /* --- stale reads ------------------------------------------------------------------------------- */

@@ -11,6 +11,16 @@
 /* The last delivery of a record to the process of an entry, before that entry. */
 uint32_t history_delivery_before(const struct traced_run *run, record_id record, uint32_t position);
 
+/* Whether an entry is a delivery of a record that had one before. */
+bool history_is_redelivery(const struct traced_run *run, uint32_t position);
+
+/* The first delivery of a record that an earlier attempt had released; 0 if there is none before `end`. */
+uint32_t history_released_redelivery(const struct traced_run *run, uint32_t end);
+
+/* The last write that was begun before a record's release, if that never arrived, and an earlier process had the record
+ * at the time. */
+uint32_t history_abandoned_write(const struct traced_run *run, record_id record, uint32_t released);
+
 /* The deliveries for which two requests wrote the record of a chain. Zero unless they are different ones. */
 struct history_deliveries {
     uint32_t first;
@@ -29,6 +39,11 @@ struct history_own_mark {
 };
 struct history_own_mark
 history_own_mark(const struct traced_run *run, const struct chain *chain, uint32_t end);
+
+/* The same for a message that is still waiting: its later deliveries led only to reads of the service in which it had
+ * left something. That read need not name the message. */
+struct history_own_mark
+history_blocking_mark(const struct traced_run *run, const struct chain *chain, uint32_t end);
 
 /* A process read a row, another request changed it, and then the process replaced it. */
 struct history_stale_read {

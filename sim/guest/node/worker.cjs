@@ -164,6 +164,23 @@ const LIBRARIES = {
   },
 };
 
+/**
+ * An alias installs a package in a folder of another name, so its package.json decides.
+ * @param {string} ending a key of LIBRARIES
+ * @param {string} file
+ * @returns {boolean}
+ */
+function isFileOf(ending, file) {
+  const [, name, inner] = /^\/((?:@[^/]+\/)?[^/]+)(\/.*)$/.exec(ending);
+  if (file.endsWith(ending)) return true;
+  if (!file.endsWith(inner) || !file.includes("/node_modules/")) return false;
+  try {
+    return JSON.parse(fs.readFileSync(`${file.slice(0, -inner.length)}/package.json`, "utf8")).name === name;
+  } catch {
+    return false;
+  }
+}
+
 if (LOG) {
   const withoutQuery = (target) => target.split("?")[0];
   watch(globalThis, "fetch", (_, [target]) => record(new URL(target.url ?? target).pathname));
@@ -174,7 +191,7 @@ if (LOG) {
   }
   watch(require("node:http").ServerResponse.prototype, "end", () => record("release"));
   watch(Module.prototype, "load", (module, [file]) => {
-    const ending = Object.keys(LIBRARIES).find((each) => file.endsWith(each));
+    const ending = Object.keys(LIBRARIES).find((each) => isFileOf(each, file));
     LIBRARIES[ending]?.(module.exports);
   });
   Module.syncBuiltinESMExports();

@@ -1,9 +1,11 @@
 /* Violations whose kind a worker's audit has seen itself. What is left is to find the fault behind them. */
 #include "reports/story/cause/inquiry.h"
+#include "reports/story/facts/history.h"
 #include "sim/core/audit.h"
 #include "sim/core/engine/feed.h"
 #include "sim/os/words.h"
 
+#include <inttypes.h>
 #include <string.h>
 
 static bool has_failed(const struct traced_run *run, uint32_t position)
@@ -52,17 +54,35 @@ static struct antecedents antecedents_of(const struct inquiry *inquiry, record_i
     return found;
 }
 
-/* A total has no record, so its story is that of the message or the request that came twice or failed. */
+/* A total has no record, so its story is that of the message or the request that came twice or failed. No
+ * acknowledgement changes a total. */
 static void explain_total(struct inquiry *inquiry, struct antecedents before)
 {
+    const struct traced_run *run = inquiry->run;
     struct diagnosis *diagnosis = &inquiry->diagnosis;
-    const uint32_t steps[] = {before.release, before.restart, before.failure, before.redelivery};
+    const bool may_be_reread = diagnosis->step == STEP_COUNTED_TWICE &&
+                               terms_of(run->world)->engine == TERMS_WORKER &&
+                               run->transcript_or_null != NULL;
+    const uint32_t reread = may_be_reread ? history_released_redelivery(run, inquiry->end) : 0;
+    const uint32_t release =
+        reread == 0 ? 0 : trace_release_of(run, trace_entry(run, reread)->record);
+    const uint32_t steps[] = {before.restart, before.failure, before.redelivery};
+    diagnosis->chain.has[before.release] |= before.release != 0;
     for (size_t i = 0; i < ARRAY_COUNT(steps); i++) {
         if (steps[i] != 0) {
             diagnosis->chain.has[steps[i]] = true;
             inquiry_decide(inquiry, diagnosis->step, steps[i]);
             inquiry_add_request(inquiry, diagnosis->request);
         }
+    }
+    if (reread != 0 && trace_entry(run, release)->code == FEED_COMMITTED) {
+        inquiry_show(inquiry, release);
+        inquiry_settle(inquiry, diagnosis->step, reread);
+        diagnosis->why_or_null =
+            text_format(run->texts,
+                        "after a restart, it read message %" PRIu32
+                        " again, although the group's committed offset was beyond that",
+                        trace_entry(run, reread)->record);
     }
 }
 

@@ -474,7 +474,9 @@ static void explain_record(struct inquiry *inquiry)
                diagnose_own_mark(inquiry, released)) {
         return;
     } else if (is_early && inquiry->custody.last_write == 0 && !diagnosis->was_visible) {
-        explain_unsent(inquiry, handling);
+        if (find_failure(inquiry, handling) != 0 || !diagnose_abandoned_write(inquiry, released)) {
+            explain_unsent(inquiry, handling);
+        }
     } else if (is_early && inquiry->hold.place == CUSTODY_REQUEST && !diagnosis->was_visible) {
         explain_unanswered(inquiry, handling);
     } else if (!is_early && !diagnosis->was_visible && inquiry->hold.error != 0 &&

@@ -61,6 +61,47 @@ void diagnose_add_own_mark(struct inquiry *inquiry, record_id record)
     }
 }
 
+void diagnose_add_blocking_mark(struct inquiry *inquiry, record_id record)
+{
+    const struct traced_run *run = inquiry->run;
+    struct diagnosis *diagnosis = &inquiry->diagnosis;
+    if (!is_worker(inquiry) || record == 0 || diagnosis->other_request != 0) {
+        return;
+    }
+    const struct chain chain = chain_of_record(run, record);
+    const struct history_own_mark mark = history_blocking_mark(run, &chain, inquiry->end);
+    if (mark.met != 0) {
+        tell_own_mark(inquiry, record, mark);
+        diagnosis->position = mark.met;
+        diagnosis->remedy = REMEDY_ABANDONED_MARK;
+        diagnosis->why_or_null =
+            text_format(run->texts,
+                        "request %" PRIu32 " wrote %s for message %" PRIu32
+                        ", and that was never changed again; "
+                        "when the message came again, the worker only read from that service",
+                        trace_entry(run, mark.left)->request,
+                        trace_resource(run, trace_entry(run, mark.left)->resource),
+                        record);
+    }
+}
+
+bool diagnose_abandoned_write(struct inquiry *inquiry, uint32_t released)
+{
+    const record_id record = inquiry->diagnosis.record;
+    const uint32_t write =
+        is_worker(inquiry) ? history_abandoned_write(inquiry->run, record, released) : 0;
+    /* A client that commits by a timer may do so before the worker has looked at the message. */
+    const struct aside_range since = {
+        history_delivery_before(inquiry->run, record, released), released, released};
+    if (write == 0 || asides_next(inquiry->run, ASIDE_RELEASE_CALL, since, NULL) == NULL) {
+        return false;
+    }
+    inquiry_show(inquiry, write);
+    inquiry_settle(inquiry, STEP_SKIPPED_AFTER_RESTART, released);
+    inquiry_say_released(inquiry, "no write was begun after its last delivery");
+    return true;
+}
+
 static void tell_stale_read(struct inquiry *inquiry, struct history_stale_read stale)
 {
     const struct traced_run *run = inquiry->run;

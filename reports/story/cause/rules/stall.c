@@ -204,6 +204,8 @@ bool diagnose_stalled_worker(struct inquiry *inquiry)
         inquiry_add_request(inquiry, release);
         if (release == NO_POSITION && !seen.has_rejoined) {
             diagnose_add_own_mark(inquiry, seen.looping);
+            diagnose_add_blocking_mark(inquiry,
+                                       seen.first_left != 0 ? seen.first_left : seen.looping);
         }
     } else if (error.count >= REPEATS_MIN) {
         inquiry_decide(inquiry, STEP_KEEPS_THROWING, error.response);
@@ -361,7 +363,11 @@ void diagnose_stall_output(struct inquiry *inquiry)
     const struct aside_range range = {
         find_last_fault(inquiry), run->world->journal->count, NO_POSITION};
     if (diagnosis->hazard == HAZARD_NONE && diagnosis->remedy == REMEDY_OF_STEP) {
-        inquiry_add_logged(inquiry, asides_last_error(run, range));
+        /* A worker that goes on receiving has got over an exception that only followed the last fault. */
+        const uint32_t later = range.after + (range.before - range.after) / 2;
+        const uint32_t from = diagnosis->step == STEP_NEVER_COMMITS ? later : range.after;
+        inquiry_add_logged(
+            inquiry, asides_last_error(run, (struct aside_range){from, range.before, NO_POSITION}));
     }
     uint32_t status = 0;
     uint32_t count = 0;

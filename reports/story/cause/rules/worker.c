@@ -1,6 +1,7 @@
 /* A row that a worker's source has let go, and that is missing. What counts is where the row was at that
  * moment. What ended it later only proves the loss. */
 #include "reports/story/cause/inquiry.h"
+#include "reports/story/facts/history.h"
 #include "reports/story/facts/worker_steps.h"
 
 #include <inttypes.h>
@@ -129,18 +130,6 @@ static bool is_released_by_worker(const struct inquiry *inquiry, struct premise_
     return delivery.release < delivery.end && !terms_of(inquiry->run->world)->keeps_state;
 }
 
-static bool is_redelivery(const struct traced_run *run, uint32_t position)
-{
-    const struct journal_entry *delivery = trace_entry(run, position);
-    for (uint32_t at = 0; delivery->kind == HOST_RECORD && at < position; at++) {
-        if (trace_entry(run, at)->kind == HOST_RECORD &&
-            trace_entry(run, at)->record == delivery->record) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* A consumer also gets records again if it joins its group again, or has sent them to its own topic. It has then
  * not rewound. */
 bool diagnose_rewind(struct inquiry *inquiry)
@@ -156,7 +145,7 @@ bool diagnose_rewind(struct inquiry *inquiry)
     for (; again < delivery.release; again++) {
         const struct journal_entry *entry = trace_entry(run, again);
         if (trace_is_same_operator(entry, receiver) &&
-            (is_redelivery(run, again) || trace_is_call(run, again, "JoinGroup") ||
+            (history_is_redelivery(run, again) || trace_is_call(run, again, "JoinGroup") ||
              trace_is_call(run, again, "Produce"))) {
             break;
         }

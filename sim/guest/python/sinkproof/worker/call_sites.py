@@ -52,14 +52,31 @@ def _stack() -> Iterator[FrameType]:
         frame = frame.f_back
 
 
-def _frames() -> list[str]:
+def _is_standard(path: str) -> bool:
+    return path == __file__ or (path.startswith(_PLATFORM) and not _PACKAGE.match(path))
+
+
+def _own_client() -> str:
+    """Return the file of a client that the worker has built on http.client, or else "".
+
+    Its functions call each other on behalf of another file, whose line says what the worker means.
+    """
+    paths = (frame.f_code.co_filename for frame in _stack())
+    above = list(itertools.dropwhile(_is_standard, paths))
+    callers = {path for path in above if _package_of(path) == ""}
+    is_client = len(callers) > 1 and above[0] in callers and above[0] == above[1]
+    return above[0] if is_client else ""
+
+
+def _frames(client: str = "") -> list[str]:
     """Return the worker's innermost frames. If it is installed, any frame above a client counts."""
     own: list[str] = []
     installed: list[str] = []
     for frame in _stack():
-        package = _package_of(frame.f_code.co_filename)
+        path = frame.f_code.co_filename
+        package = _package_of(path)
         found = installed if package else own
-        if package is not None and len(found) < _FRAMES_MAX:
+        if package is not None and path != client and len(found) < _FRAMES_MAX:
             found.append(_words(frame.f_code, frame.f_lineno))
     return own or installed
 
@@ -84,7 +101,7 @@ def _grpc(arguments: tuple[Any, ...], _: dict[str, Any]) -> None:
 
 
 def _http(arguments: tuple[Any, ...], _: dict[str, Any]) -> None:
-    _record(arguments[2].partition("?")[0], _frames())
+    _record(arguments[2].partition("?")[0], _frames(_own_client()))
 
 
 def _mail(*_: object) -> None:
@@ -162,6 +179,21 @@ def _function(arguments: tuple[Any, ...], _: dict[str, Any]) -> None:
     _record_handler(getattr(arguments[1], arguments[2]))
 
 
+def _patch_psycopg2(module: ModuleType) -> None:
+    """Its cursor is a class in C that its connections make, so they get a subclass by default."""
+    base, connect = module.extensions.cursor, module.connect
+    members = {name: _noting(getattr(base, name), _execute) for name in ("execute", "executemany")}
+    cursor = type(base.__name__, (base,), {**members, "__module__": base.__module__})
+
+    @functools.wraps(connect)
+    def connect_with_cursor(*arguments: Any, **keywords: Any) -> Any:
+        connection = connect(*arguments, **keywords)
+        connection.cursor_factory = connection.cursor_factory or cursor
+        return connection
+
+    vars(module)["connect"] = connect_with_cursor
+
+
 _GRPC_CALLS = [
     f"{request}{response}MultiCallable.{method}"
     for request in ("Unary", "Stream")
@@ -209,6 +241,8 @@ _NOTES: dict[str, dict[str, _Note]] = {
     },
     "psycopg": {"Cursor.execute": _execute, "Cursor.executemany": _execute},
     "psycopg.cursor_async": {"AsyncCursor.execute": _execute, "AsyncCursor.executemany": _execute},
+    "psycopg2": {},
+    "psycopg2.extras": {"DictCursor.execute": _execute, "RealDictCursor.execute": _execute},
     "asyncpg.connection": {f"Connection.{name}": _execute for name in _ASYNCPG_CALLS},
     "pymysql.cursors": {"Cursor.execute": _execute},
     "redis.client": {"Redis.execute_command": _execute, "Pipeline.execute_command": _execute},
@@ -237,6 +271,8 @@ def _noting(function: Callable[..., Any], note: _Note) -> Callable[..., Any]:
 
 
 def _patch(module: ModuleType, module_name: str) -> None:
+    if module_name == "psycopg2":
+        _patch_psycopg2(module)
     for path, note in _NOTES[module_name].items():
         kind, _, name = path.rpartition(".")
         owner: Any = getattr(module, kind, None) if kind else module

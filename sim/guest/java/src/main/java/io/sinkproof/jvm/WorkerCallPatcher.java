@@ -43,8 +43,10 @@ final class WorkerCallPatcher implements ClassFileTransformer {
           entry(CLOUD + "bigquery/storage/v1/JsonStreamWriter", APPEND),
           entry("org/postgresql/jdbc/PgStatement", JDBC),
           entry("org/postgresql/jdbc/PgPreparedStatement", JDBC),
+          entry("org/mariadb/jdbc/Statement", JDBC),
           entry("org/mariadb/jdbc/ClientPreparedStatement", JDBC),
           entry("org/mariadb/jdbc/ServerPreparedStatement", JDBC),
+          entry("com/mysql/cj/jdbc/StatementImpl", JDBC),
           entry("com/mysql/cj/jdbc/ClientPreparedStatement", JDBC),
           entry(
               "org/apache/kafka/clients/consumer/KafkaConsumer",
