@@ -61,8 +61,17 @@ static bool map_id(const char *path, unsigned id)
     return write_text(open(path, O_WRONLY | O_CLOEXEC), line);
 }
 
+/* What does not fit into a receiver's buffer waits for the kernel's timers, which follow real time.
+ * A container may forbid this setting, and large responses are then only slower. */
+static void enlarge_receive_buffers(void)
+{
+    (void)write_text(open("/proc/sys/net/ipv4/tcp_rmem", O_WRONLY | O_CLOEXEC),
+                     "4096 67108864 67108864");
+}
+
 static bool start_loopback(void)
 {
+    enlarge_receive_buffers();
     struct ifreq request = {.ifr_name = "lo", .ifr_flags = IFF_UP | IFF_LOOPBACK | IFF_RUNNING};
     const int any = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     const bool is_up = any >= 0 && ioctl(any, SIOCSIFFLAGS, &request) == 0;
