@@ -1,4 +1,4 @@
-/* replay: one run again, of a seed or a tape, made twice to see that it comes out the same. */
+/* replay: one run again, of a seed or a tape, mostly made twice to see that it comes out the same. */
 #include "reports/failure.h"
 #include "reports/story/journal/subject.h"
 #include "reports/story/words/story.h"
@@ -10,6 +10,7 @@
 #include "sim/run/reproducer.h"
 #include "sim/sweep/command.h"
 #include "sim/sweep/entry.h"
+#include "sim/sweep/inspection.h"
 #include "sim/sweep/result_page.h"
 #include "sim/sweep/session.h"
 #include "sim/sweep/steady.h"
@@ -306,7 +307,7 @@ static enum status run_guarded(const struct replay *replay, uint64_t *digest)
 }
 
 /* A sink that was brought is looked at more closely than those of the product, which other gates
- * compare on other builds. A hosted one has just been run twice, and another process costs seconds. */
+ * compare on other builds. Another process of a hosted one costs seconds. */
 static enum status check_steadiness(const struct replay *replay)
 {
     const char *why = NULL;
@@ -329,15 +330,34 @@ static enum status check_steadiness(const struct replay *replay)
     return status;
 }
 
-static enum status replay_twice(const struct replay *replay)
+/* How many of --seed, --tape and --fuzz are given. */
+static uint32_t sources_given(const struct options *options)
+{
+    return (option_is_given(options, OPTION_SEED) ? 1u : 0u) +
+           (option_is_given(options, OPTION_TAPE) ? 1u : 0u) +
+           (option_is_given(options, OPTION_FUZZ) ? 1u : 0u);
+}
+
+/* A program in real time never repeats exactly. A user's process costs seconds and cannot crash this
+ * one, and the check that saved its failure has already repeated it. */
+static bool is_run_twice(const struct replay *replay)
+{
+    const struct hosted *hosted = replay->session->hosted_or_null;
+    const bool is_saved_failure =
+        replay->scenario->has_tape && sources_given(replay->session->options) == 0;
+    return hosted == NULL || !(worker_is_in_real_time(hosted) || is_saved_failure);
+}
+
+static enum status replay_and_judge(const struct replay *replay)
 {
     const struct options *options = replay->session->options;
     uint64_t digest = 0;
-    const bool repeats = !worker_is_in_real_time(replay->session->hosted_or_null);
+    const bool repeats = is_run_twice(replay);
     const enum status status = repeats ? run_guarded(replay, &digest) : STATUS_OK;
     if (status != STATUS_OK) {
         return status;
     }
+    inspection_prepare(replay->session);
     const struct run_request request = request_of(replay, FILL_SECOND);
     const struct result *result = reproducer_run(replay->reproducer, &request);
     print_trace(replay);
@@ -354,14 +374,6 @@ static enum status replay_twice(const struct replay *replay)
     const enum status inspected = replay_inspect(
         replay->session, replay->reproducer, is_stale(replay, result) ? STALE : NULL);
     return status_worse(status_worse(judged, inspected), check_steadiness(replay));
-}
-
-/* How many of --seed, --tape and --fuzz are given. */
-static uint32_t sources_given(const struct options *options)
-{
-    return (option_is_given(options, OPTION_SEED) ? 1u : 0u) +
-           (option_is_given(options, OPTION_TAPE) ? 1u : 0u) +
-           (option_is_given(options, OPTION_FUZZ) ? 1u : 0u);
 }
 
 /* What to replay: --seed, --tape, --fuzz, the kept tape, or the scenario's own tape. */
@@ -473,7 +485,7 @@ static enum status replay_one(const struct options *options)
         } else {
             reproducer_keep_details(replay.reproducer);
             status = option_is_given(options, OPTION_BREAK) ? replay_for_debugger(&replay)
-                                                            : replay_twice(&replay);
+                                                            : replay_and_judge(&replay);
             if (options->plots != NULL) {
                 const enum status drawn = draw(&replay);
                 status = status_worse(status, drawn);

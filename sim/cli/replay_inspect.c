@@ -13,7 +13,7 @@ static void print_line(void *context, enum failure_part part, const char *line)
 }
 
 static enum status
-add_violation(struct session *session, const struct reproducer *reproducer, struct report_run *run)
+add_violation(struct session *session, struct reproducer *reproducer, struct report_run *run)
 {
     struct summary *summary = text_memory(&session->texts, 1, sizeof *summary);
     (void)summary_add(summary, session->options->seed, reproducer_result(reproducer));
@@ -30,6 +30,7 @@ add_violation(struct session *session, const struct reproducer *reproducer, stru
         .last_seed = UINT64_MAX,
         .brief = true,
         .is_shrunk = true,
+        .held_or_null = reproducer,
     };
     const enum status status = failures_collect(session, &options, summary, run);
     if (run->violation_count > 0) {

@@ -528,7 +528,8 @@ static bool examine(void *context, void *state, void *memory, uint64_t item)
     first.keep_trace = collector->options->is_shrunk;
     reproducer_keep_details(examination.reproducer);
     struct tape tape;
-    examination.slot->reproduced = show(&examination, &first);
+    examination.slot->reproduced =
+        state == collector->options->held_or_null || show(&examination, &first);
     examination.slot->wrote = true;
     if (!examination.slot->reproduced) {
         return true;
@@ -752,12 +753,15 @@ static size_t select_findings(const struct failures_options *options,
 /* For a single finding. A worker would have to start a hosted sink again, and could return no diagram. */
 static enum err examine_here(struct collector *collector)
 {
-    struct reproducer *reproducer = start(collector);
+    struct reproducer *held = collector->options->held_or_null;
+    struct reproducer *reproducer = held != NULL ? held : start(collector);
     if (reproducer == NULL) {
         return ERR_LIMIT;
     }
     struct slot *slot = memory_take(sizeof *slot);
-    inspection_prepare(collector->session);
+    if (held == NULL) {
+        inspection_prepare(collector->session);
+    }
     (void)examine(collector, reproducer, slot, 0);
     take(collector, slot);
     if (collector->options->is_shrunk) {
@@ -767,12 +771,15 @@ static enum err examine_here(struct collector *collector)
                        reproducer,
                        &culprit,
                        collector->options->simplest_or_null,
+                       held == NULL || collector->session->options->html != NULL,
                        collector->violations);
     }
     test_assumptions(collector->findings[0], reproducer, slot);
     assumptions_report(&slot->assumptions, &collector->session->texts, collector->violations);
     free(slot);
-    reproducer_destroy(reproducer);
+    if (held == NULL) {
+        reproducer_destroy(reproducer);
+    }
     return ERR_OK;
 }
 

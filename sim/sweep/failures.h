@@ -24,6 +24,9 @@ struct failures_options {
     const char *folder_or_null; /* for the files of a shrunk run, in place of --out */
     const struct explore_counts *explored_or_null; /* of an exploration: what its findings are */
     const struct scenario *simplest_or_null;       /* see inspection_add */
+    /* Has just made the run of a single finding, with its trace and details, after inspection_prepare.
+     * Further runs are then made only for --html. */
+    struct reproducer *held_or_null;
 };
 
 /* Fill run->violations, sorted by seed: STATUS_OK; STATUS_NONDETERMINISM when a run did not come

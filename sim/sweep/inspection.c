@@ -389,6 +389,7 @@ void inspection_add(struct session *session,
                     struct reproducer *reproducer,
                     const struct culprit *culprit,
                     const struct scenario *simplest_or_null,
+                    bool may_compare,
                     struct report_violation *violation)
 {
     struct text_pool *texts = &session->texts;
@@ -416,10 +417,12 @@ void inspection_add(struct session *session,
         session->options->html == NULL ? NULL : draw_failure(&inspection, finding, &diagnosis);
     violation->failing_or_null = failing;
 
-    const bool has_time = session->options->given[OPTION_SHRINK_FOR]
-                              ? session->options->shrink_for > 0
-                              : !reproducer_was_slow(reproducer);
-    const bool experiments = session->hosted_or_null != NULL && culprit->cause_or_null != NULL &&
+    CHECK(may_compare || failing == NULL); /* the page shows a run that passes */
+    const bool has_time = may_compare && (session->options->given[OPTION_SHRINK_FOR]
+                                              ? session->options->shrink_for > 0
+                                              : !reproducer_was_slow(reproducer));
+    const bool experiments = may_compare && session->hosted_or_null != NULL &&
+                             culprit->cause_or_null != NULL &&
                              !worker_is_in_real_time(session->hosted_or_null) &&
                              (has_time || !reproducer_was_slow(reproducer));
     if (experiments) {

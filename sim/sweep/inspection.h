@@ -11,11 +11,12 @@
 void inspection_prepare(struct session *session);
 
 /* The reproducer holds that run with its trace, and afterwards another. If no run of its scenario
- * passes, the fault-free run of `simplest_or_null` is shown. */
+ * passes, the fault-free run of `simplest_or_null` is shown. Without `may_compare`, no other run is made. */
 void inspection_add(struct session *session,
                     struct reproducer *reproducer,
                     const struct culprit *culprit,
                     const struct scenario *simplest_or_null,
+                    bool may_compare,
                     struct report_violation *violation);
 
 /* The diagram of the run without a violation that the reproducer holds. Record 0: follow none. */
