@@ -411,7 +411,7 @@ void chain_add_resource(const struct traced_run *run, struct chain *chain, uint3
         if (issued == NO_POSITION) {
             continue;
         }
-        const uint32_t response = trace_find(run, WIRE_ANSWERED, entry->request, count);
+        const uint32_t response = trace_response(run, issued, count);
         chain->has[issued] = true;
         chain->has[response == NO_POSITION ? issued : response] = true;
     }
@@ -469,7 +469,7 @@ void chain_add_zombies(const struct traced_run *run, struct chain *chain)
         const struct journal_entry *entry = trace_entry(run, at);
         if (entry->kind == WIRE_ISSUED && entry->service == write->service &&
             entry->code == write->code && trace_is_zombie(run, at)) {
-            const uint32_t response = trace_find(run, WIRE_ANSWERED, entry->request, count);
+            const uint32_t response = trace_response(run, at, count);
             chain->has[at] = true;
             chain->has[response == NO_POSITION ? at : response] = true;
         }

@@ -39,6 +39,18 @@ trace_find(const struct traced_run *run, enum journal_kind kind, uint32_t reques
     return NO_POSITION;
 }
 
+uint32_t trace_response(const struct traced_run *run, uint32_t issued, uint32_t before)
+{
+    const uint32_t request = trace_entry(run, issued)->request;
+    for (uint32_t at = issued; at < before; at++) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->request == request && entry->kind == WIRE_ANSWERED) {
+            return at;
+        }
+    }
+    return NO_POSITION;
+}
+
 const char *trace_resource(const struct traced_run *run, uint32_t resource)
 {
     return resource == 0
@@ -313,8 +325,11 @@ bool trace_is_zombie(const struct traced_run *run, uint32_t position)
                              (run->world->kind_counts[HOST_CALL] > 0 &&
                               lane_kind_of(entry->lane) == LANE_COMMITTER &&
                               lane_index_of(earlier->lane) == lane_index_of(entry->lane));
-        if (earlier->kind == HOST_ZOMBIE && is_same && earlier->attempt == entry->attempt) {
-            return true;
+        /* Only a live attempt gets these, so the search need not pass the whole journal. */
+        const bool is_alive = earlier->kind == HOST_RECORD || earlier->kind == HOST_RECEIVED;
+        if ((earlier->kind == HOST_ZOMBIE || is_alive) && is_same &&
+            earlier->attempt == entry->attempt) {
+            return !is_alive;
         }
     }
     return false;

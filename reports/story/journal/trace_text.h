@@ -38,6 +38,10 @@ const char *trace_actor(const struct traced_run *run, uint32_t position);
 uint32_t
 trace_find(const struct traced_run *run, enum journal_kind kind, uint32_t request, uint32_t before);
 
+/* The response to the request of an earlier entry, or NO_POSITION. Unlike trace_find, this does not take
+ * longer in a longer run. */
+uint32_t trace_response(const struct traced_run *run, uint32_t issued, uint32_t before);
+
 /* The name of the operator in a hosted slot whose call or request an entry is about; or "". */
 const char *trace_sender(const struct traced_run *run, uint32_t position);
 

@@ -82,7 +82,9 @@ is_step(const struct traced_run *run, const struct chain *chain, uint32_t positi
     if (entry->request == 0 || (entry->kind != WIRE_ISSUED && entry->kind != HOST_INJECTED)) {
         return true;
     }
-    const uint32_t response = trace_find(run, WIRE_ANSWERED, entry->request, end);
+    const uint32_t response = entry->kind == WIRE_ISSUED
+                                  ? trace_response(run, position, end)
+                                  : trace_find(run, WIRE_ANSWERED, entry->request, end);
     return response == NO_POSITION || !chain->has[response] ||
            (entry->kind == HOST_INJECTED && !trace_is_error(run, response));
 }

@@ -105,8 +105,7 @@ is_shown(const struct traced_run *run, const struct chain *chain, uint32_t posit
 {
     const struct journal_entry *entry = trace_entry(run, position);
     return story_is_step(run, chain, position) &&
-           (entry->kind != WIRE_ISSUED ||
-            trace_find(run, WIRE_ANSWERED, entry->request, end) == NO_POSITION);
+           (entry->kind != WIRE_ISSUED || trace_response(run, position, end) == NO_POSITION);
 }
 
 /* A line of a chain: an entry, or the restarts that repeat the round before it. */
