@@ -31,7 +31,7 @@ var edits = []struct{ importPath, pattern, replacement string }{
 	{"runtime", `cheaprandn(\(uint32\(norder \+ 1\)\))`, "sinkproofSelect$1"},
 	// When the collector starts depends on the sizes of reads, so it stays off below 1 GiB.
 	{"runtime", `readGOGC\(\), readGOMEMLIMIT\(\)`, "-1, 1<<30"},
-	{"runtime", `\bfutex(\(unsafe\.Pointer\(addr\))`, "sinkproofFutex$1"},
+	{"runtime", `\bfutex(\(unsafe\.Pointer\(addr\), \w+, \w+), ([^,]+)`, "sinkproofFutex$1, unsafe.Pointer($2)"},
 	{"runtime", `\w+\.EpollWait\(`, "sinkproofEpollWait("},
 	{"runtime", `(?m)^(func |TEXT runtime·)(usleep|osyield)\(`, "${1}kernel_$2("},
 	{"runtime", `return nanotime1\(\)`, "return sinkproofClock(sinkproofMonotonic)"},

@@ -47,8 +47,8 @@ func sinkproofCall(request, a1, a2, a3, a4, a5, a6 uintptr) int {
 }
 
 //go:nosplit
-func sinkproofFutex(word unsafe.Pointer, operation int32, value uint32, timeout *timespec, _ unsafe.Pointer, _ uint32) int32 {
-	return int32(sinkproofCall(sinkproofToFutex, uintptr(word), uintptr(operation), uintptr(value), uintptr(unsafe.Pointer(timeout)), 0, 0))
+func sinkproofFutex(word unsafe.Pointer, operation int32, value uint32, timeout, _ unsafe.Pointer, _ uint32) int32 {
+	return int32(sinkproofCall(sinkproofToFutex, uintptr(word), uintptr(operation), uintptr(value), uintptr(timeout), 0, 0))
 }
 
 // The poller may run on the stack of a goroutine, which must not move while the kernel writes to it.
