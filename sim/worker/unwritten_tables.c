@@ -14,10 +14,10 @@
 #define NAME_SIZE 64u
 
 /* The name follows the keyword of a statement that writes, perhaps in quotes and after its schema. */
-static bool writes_table(struct bytes line, struct bytes table)
+static bool writes_table(struct bytes line, struct bytes table, bool counts_inserts)
 {
     static const char *const keywords[] = {"into ", "update ", "delete from "};
-    for (size_t i = 0; i < ARRAY_COUNT(keywords); i++) {
+    for (size_t i = counts_inserts ? 0 : 1; i < ARRAY_COUNT(keywords); i++) {
         const struct bytes keyword = bytes_of_text(keywords[i]);
         for (size_t at = words_find(line, keyword, 0); at < line.size;
              at = words_find(line, keyword, at + 1)) {
@@ -86,10 +86,11 @@ static bool writes_entity(struct bytes line, struct bytes table)
         const bool is_class = isupper(word.data[0]) != 0;
         const bool is_entity =
             is_entity_of(word, table) || (is_class && own.size > 0 && is_entity_of(word, own));
-        /* A constructor's own line has neither of these before it. */
+        /* A constructor's own line has none of these before it. */
         const struct bytes before = {line.data, (size_t)(word.data - line.data)};
         const bool is_made = words_find(before, BYTES_LITERAL("="), 0) < before.size ||
-                             words_find(before, BYTES_LITERAL("("), 0) < before.size;
+                             words_find(before, BYTES_LITERAL("("), 0) < before.size ||
+                             words_find(before, BYTES_LITERAL("return "), 0) < before.size;
         if (is_entity && is_class && is_called && is_made) {
             return true;
         }
@@ -109,9 +110,12 @@ static struct bytes in_lower_case(struct text_pool *texts, struct bytes text)
     return (struct bytes){(const uint8_t *)copy, text.size};
 }
 
-/* The first line of a range that writes to the table; 0 if none does. */
-static uint32_t
-find_write(struct text_pool *texts, const struct report_source *range, struct bytes table)
+/* The first line of a range that writes to the table; 0 if none does. Of a table that gets rows, only an update or a
+ * deletion is news. Without it, the rows may just pile up in an outbox whose relay never works. */
+static uint32_t find_write(struct text_pool *texts,
+                           const struct report_source *range,
+                           struct bytes table,
+                           bool has_rows)
 {
     struct bytes rest = {0};
     if (file_read(texts, range->file, &rest) != ERR_OK) {
@@ -119,8 +123,8 @@ find_write(struct text_pool *texts, const struct report_source *range, struct by
     }
     for (uint32_t number = 1; number <= range->last && rest.size > 0; number++) {
         const struct bytes line = words_split(&rest, '\n');
-        if (number >= range->first &&
-            (writes_table(in_lower_case(texts, line), table) || writes_entity(line, table))) {
+        if (number >= range->first && (writes_table(in_lower_case(texts, line), table, !has_rows) ||
+                                       (!has_rows && writes_entity(line, table)))) {
             return number;
         }
     }
@@ -139,13 +143,17 @@ static bool is_handler(const struct code *code, const struct report_source *rang
     return is;
 }
 
-static bool
-is_explained(struct text_pool *texts, const struct reference *reference, struct bytes table)
+static bool is_declared(const struct reference *reference, const char *name)
 {
-    const char *name = text_copy(texts, table);
-    bool is = reference->flags.destination != NULL ||
-              names_list_resource(reference->flags.ignore, name) ||
-              reference_is_for_letters(reference, name);
+    return reference->flags.destination != NULL ||
+           names_list_resource(reference->flags.ignore, name) ||
+           reference_is_for_letters(reference, name);
+}
+
+static bool
+is_written(struct text_pool *texts, const struct reference *reference, struct bytes table)
+{
+    bool is = false;
     for (const struct reference_output *output = reference->outputs; output != NULL;
          output = output->next) {
         const char *own = reference_short_name(output->name);
@@ -161,13 +169,15 @@ static void ask_about(struct hosted *hosted, const struct code *code, struct byt
 {
     struct text_pool scratch = {0};
     const struct report_source *ranges = NULL;
-    const size_t count =
-        is_explained(&scratch, hosted->worker_or_null->terms.reference_or_null, table)
-            ? 0
-            : code_never_ran(&scratch, code, &ranges);
+    const struct reference *reference = hosted->worker_or_null->terms.reference_or_null;
+    const bool has_rows = is_written(&scratch, reference, table);
+    /* A job may undo writes at a restore, which no sample decides. */
+    const bool is_settled = is_declared(reference, text_copy(&scratch, table)) ||
+                            (has_rows && reference->flags.keeps_state);
+    const size_t count = is_settled ? 0 : code_never_ran(&scratch, code, &ranges);
     for (size_t i = 0; i < count; i++) {
         const uint32_t line =
-            is_handler(code, &ranges[i]) ? 0 : find_write(&scratch, &ranges[i], table);
+            is_handler(code, &ranges[i]) ? 0 : find_write(&scratch, &ranges[i], table, has_rows);
         if (line != 0) {
             const char *name = words_printable(&scratch, table);
             questions_add(&hosted->texts,

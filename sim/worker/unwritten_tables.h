@@ -1,5 +1,5 @@
-/* Finds the tables of a worker's schema that its code names, but that no sample has led it to. Nothing is judged of
- * the writes to such a table.
+/* Finds the writes to tables of a worker's schema that are in its code, but that no sample has led it to. Nothing is
+ * judged of those.
  *
  * A schema may have the tables of other programs too, so a table that the code does not name raises no question. */
 #ifndef SIM_WORKER_UNWRITTEN_TABLES_H

@@ -42,20 +42,35 @@ void open_questions_announce(struct generator *generator, const struct accepted 
     }
 }
 
+/* One answer covers one field, and a field that may change after a fault may also count its deliveries. */
+static bool is_covered(const struct report_question *all, const struct report_question *question)
+{
+    struct bytes field = bytes_of_text(question->id);
+    bool is = false;
+    for (const struct report_question *at = words_skip(&field, "counts-twice/") ? all : NULL;
+         at != NULL;
+         at = at->next) {
+        struct bytes other = bytes_of_text(at->id);
+        is |= words_skip(&other, "changes/") && bytes_equal(other, field);
+    }
+    return is;
+}
+
 void open_questions_report(struct generator *generator, struct report_run *run)
 {
     struct text_pool *texts = &generator->session->texts;
     struct report_accepted *entries = text_memory(texts, run->accepted_count + 1, sizeof *entries);
     memcpy(entries, run->accepted, run->accepted_count * sizeof *entries);
     run->accepted = entries;
-    for (const struct report_question *at = all_of(generator); at != NULL; at = at->next) {
+    const struct report_question *all = all_of(generator);
+    for (const struct report_question *at = all; at != NULL; at = at->next) {
         size_t index = 0;
         while (index < run->accepted_count && strcmp(entries[index].cause, at->id) != 0) {
             index++;
         }
         if (index < run->accepted_count) {
             entries[index].is_answer = true;
-        } else {
+        } else if (!is_covered(all, at)) {
             questions_add(texts, &run->questions, *at);
         }
     }
