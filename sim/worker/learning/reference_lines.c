@@ -207,9 +207,12 @@ static void print_destination(const struct learning *learning,
                           words_printable(texts, bytes_of_text(family->name)),
                           family->has_siblings ? ", and others like it" : ""));
     if (resources_guessed_columns(&learning->worker->resources, family->name)) {
-        lines_detail(learning,
-                     "schema",
-                     "guessed from the rows, so wrong types go unnoticed (--schema gives yours)");
+        lines_limit(
+            learning,
+            "schema",
+            text_format(texts,
+                        "wrong types in %s, whose columns are guessed (--schema gives yours)",
+                        words_printable(texts, bytes_of_text(reference_short_name(family->name)))));
     }
     if (summary->effects_max > 1) {
         lines_detail(learning,
