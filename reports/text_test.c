@@ -174,6 +174,34 @@ static void what_is_missing_is_told(void **state)
 }
 
 /* The certificate: what was made, within which bound, and how far. */
+static void a_served_run_names_its_guarantee_and_what_was_judged(void **state)
+{
+    (void)state;
+    static const char *const judged[] = {"at-least-once", "value-intact"};
+    static const char *const notes[] = {"judged destination: orders"};
+    static const char *const reasons[] = {"no fault fired"};
+    struct report_run run = run_with(NULL, 0);
+    run.verdict = REPORT_INCONCLUSIVE;
+    run.runs = 3;
+    run.oracles = judged;
+    run.oracle_count = ARRAY_COUNT(judged);
+    run.notes = notes;
+    run.note_count = 1;
+    run.shortfalls = reasons;
+    run.shortfall_count = 1;
+    char text[TEXT_SIZE];
+    FILE *file = tmpfile();
+    assert_non_null(file);
+    report_text_served(file, &run, "at-least-once", REPORT_PLAIN);
+    read_text(file, text);
+    assert_string_equal(text,
+                        "cloudtasks/x: inconclusive: at-least-once, after 3 runs\n"
+                        "  why: no fault fired\n"
+                        "  judged:\n"
+                        "    at-least-once, value-intact\n"
+                        "  judged destination: orders\n");
+}
+
 static void an_exploration_says_what_was_made(void **state)
 {
     (void)state;
@@ -501,6 +529,7 @@ TEST_MAIN(text,
           TEST(a_failure_has_at_most_twelve_lines),
           TEST(many_failures_are_told_in_a_line_each),
           TEST(what_is_missing_is_told),
+          TEST(a_served_run_names_its_guarantee_and_what_was_judged),
           TEST(an_exploration_says_what_was_made),
           TEST(the_matrix_tells_why_a_claim_is_not_as_expected),
           TEST(the_kill_matrix_shows_who_killed_whom),

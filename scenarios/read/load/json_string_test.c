@@ -50,6 +50,18 @@ static void a_bare_quote_or_control_character_is_found_at_every_place(void **sta
     }
 }
 
+static void a_member_is_found_behind_any_value_and_under_any_spelling(void **state)
+{
+    (void)state;
+    const struct bytes object = BYTES_LITERAL(
+        "{ \"a\" : {\"id\": [1, \"}\"]} , \"i\": \"id,\", \"\": 0 , \"\\u0069d\" : 1.50 }");
+    assert_bytes_equal(span_member(object, "id"), BYTES_LITERAL("1.50"));
+    assert_bytes_equal(span_member(object, ""), BYTES_LITERAL("0"));
+    assert_int_equal(span_member(object, "ids").size, 0);
+    assert_int_equal(span_member(BYTES_LITERAL("[\"id\", 1]"), "id").size, 0);
+}
+
 TEST_MAIN(json_string,
+          TEST(a_member_is_found_behind_any_value_and_under_any_spelling),
           TEST(an_escape_is_found_at_every_place),
           TEST(a_bare_quote_or_control_character_is_found_at_every_place))

@@ -1,4 +1,4 @@
-/* Recognises records by what they add to the totals of a shared row; see hosted/shared_rows.h. */
+/* Recognises records by what they add to the totals of a shared row; see contracts/shared_rows.h. */
 #ifndef SIM_JUDGE_DECLARED_TOTALS_H
 #define SIM_JUDGE_DECLARED_TOTALS_H
 
