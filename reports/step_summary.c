@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 /* GitHub refuses a step's summary above 1 MiB, and an escaped character takes up to six bytes. */
-#define TEXT_SIZE_MAX (160u * 1024u)
+#define TEXT_SIZE_MAX ((size_t)160 * 1024)
 #define CLAIMS_MAX    20u
 
 /* --- checks and sweeps ------------------------------------------------------------------------- */

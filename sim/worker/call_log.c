@@ -35,7 +35,7 @@ call_log_open(struct call_log *log, const char *path_or_null, struct feed_reader
 static enum call_role role_of(struct bytes what)
 {
     static const char *const words[] = {
-        "", "read", "write", "query", "release", "handler", "library"};
+        "", "read", "write", "query", "release", "handler", "client", "library"};
     enum call_role role = CALL_ROLE_LIBRARY;
     while (role != CALL_ROLE_REQUEST && !words_equal(what, words[role])) {
         role--;

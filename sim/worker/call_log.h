@@ -21,6 +21,7 @@ enum call_role {
     CALL_ROLE_QUERY,   /* sends a statement or command that only reads */
     CALL_ROLE_RELEASE, /* acknowledges, commits offsets, or responds to a push */
     CALL_ROLE_HANDLER, /* no call: the function whose return responds to a push */
+    CALL_ROLE_CLIENT,  /* no call: a function of the worker's own client for HTTP */
     CALL_ROLE_LIBRARY, /* a function with a known hazard, whose name stands for the numbers */
 };
 

@@ -91,11 +91,16 @@ static bool begin_alike(const char *first, const char *second)
     return size == strcspn(second, "\t") && strncmp(first, second, size) == 0;
 }
 
-/* The worker's own client for HTTP: a file in which one line sends both writes and other requests, for different
- * lines of other files. No place in it says what the worker meant to do. */
+/* The worker's own client for HTTP: a file that its host knows as such, or in which one line sends both writes and other
+ * requests, for different lines of other files. No place in it says what the worker meant to do. */
 static const char *find_helper(const struct search *search)
 {
     struct text_pool *texts = search->run->texts;
+    for (uint32_t i = 0; i < search->count && i < CALLS_COMPARED; i++) {
+        if (search->calls[i].role == CALL_ROLE_CLIENT) {
+            return read_frame(texts, search->calls[i].frames).file;
+        }
+    }
     const char *write =
         search->log->last_write; /* which may be a statement, and so not the helper's */
     for (uint32_t i = 0; i < search->count && i < CALLS_COMPARED; i++) {

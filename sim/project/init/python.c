@@ -155,7 +155,7 @@ static bool imports_from_above(struct project *project, struct source rest)
 {
     const char *own = path_folder(rest.texts, rest.path);
     bool does = source_has(&rest, "^from +\\.");
-    for (const char *found = own;
+    for (const char *found = NULL;
          !does && own[0] != '\0' && (found = source_take(&rest, IMPORT)) != NULL;) {
         const char *top = strrchr(found, ' ') + 1;
         const char *files = text_format(rest.texts, "%s/ %s.py", top, top);

@@ -166,8 +166,9 @@ static void announce_expiring(const struct learning *learning, const struct expi
                               : text_format(texts, "%s, %s*", *list, kind->prefix);
     }
     if (cached != NULL) {
-        lines_say("cache",
-                  text_format(texts, "%s in Redis; a whole check lets them expire", cached));
+        lines_detail(learning,
+                     "cache",
+                     text_format(texts, "%s in Redis; a whole check lets them expire", cached));
     }
     if (unread != NULL && !names_list_resource(learning->flags->ignore, EXPIRING)) {
         lines_ask(learning,

@@ -52,31 +52,14 @@ def _stack() -> Iterator[FrameType]:
         frame = frame.f_back
 
 
-def _is_standard(path: str) -> bool:
-    return path == __file__ or (path.startswith(_PLATFORM) and not _PACKAGE.match(path))
-
-
-def _own_client() -> str:
-    """Return the file of a client that the worker has built on http.client, or else "".
-
-    Its functions call each other on behalf of another file, whose line says what the worker means.
-    """
-    paths = (frame.f_code.co_filename for frame in _stack())
-    above = list(itertools.dropwhile(_is_standard, paths))
-    callers = {path for path in above if _package_of(path) == ""}
-    is_client = len(callers) > 1 and above[0] in callers and above[0] == above[1]
-    return above[0] if is_client else ""
-
-
-def _frames(client: str = "") -> list[str]:
+def _frames() -> list[str]:
     """Return the worker's innermost frames. If it is installed, any frame above a client counts."""
     own: list[str] = []
     installed: list[str] = []
     for frame in _stack():
-        path = frame.f_code.co_filename
-        package = _package_of(path)
+        package = _package_of(frame.f_code.co_filename)
         found = installed if package else own
-        if package is not None and path != client and len(found) < _FRAMES_MAX:
+        if package is not None and len(found) < _FRAMES_MAX:
             found.append(_words(frame.f_code, frame.f_lineno))
     return own or installed
 
@@ -100,8 +83,24 @@ def _grpc(arguments: tuple[Any, ...], _: dict[str, Any]) -> None:
     _record(arguments[0]._method.decode(), _frames())
 
 
+def _is_standard(code: CodeType) -> bool:
+    path = code.co_filename
+    return path == __file__ or (path.startswith(_PLATFORM) and not _PACKAGE.match(path))
+
+
+@functools.cache
+def _record_client(code: CodeType) -> None:
+    _record("client", [_words(code, code.co_firstlineno)])
+
+
 def _http(arguments: tuple[Any, ...], _: dict[str, Any]) -> None:
-    _record(arguments[2].partition("?")[0], _frames(_own_client()))
+    # A file whose functions call each other and then http.client, for another file, is a client.
+    above = list(itertools.dropwhile(_is_standard, (frame.f_code for frame in _stack())))
+    paths = [code.co_filename for code in above]
+    own = {path for path in paths if _package_of(path) == ""}
+    if len(own) > 1 and paths[0] in own and paths[0] == paths[1]:
+        _record_client(above[0])
+    _record(arguments[2].partition("?")[0], _frames())
 
 
 def _mail(*_: object) -> None:
