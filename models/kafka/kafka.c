@@ -5,10 +5,11 @@
  * before and after the append (KP-02 to KP-04), a partition without a leader (KP-13), errors of the
  * coordinator (KP-05), and the loss of an
  * unreplicated batch or a producer's state (KP-11, KP-12). Consumer groups have rebalances, lost
- * sessions and failed commits (KP-15 to KP-19). Not modelled: retention, compaction, the consumer
- * protocol of KIP-848, and transactions version 2 (KIP-890). */
+ * sessions and failed commits (KP-15 to KP-19), also under KIP-848 (KP-26 to KP-31). Transactions
+ * version 2 is an option (KP-32 to KP-34). Not modelled: retention and compaction. */
 #include "models/clause_probe.h"
 #include "models/kafka/kafka_admin.h"
+#include "models/kafka/kafka_consumers.h"
 #include "models/kafka/kafka_feed.h"
 #include "models/kafka/kafka_offsets.h"
 #include "sim/core/link/link.h"
@@ -45,6 +46,7 @@ enum option {
     OPTION_COMPACTED,
     OPTION_LEADERLESS_FOR,
     OPTION_JUDGES_TIMESTAMPS,
+    OPTION_TRANSACTION_VERSION,
 };
 
 /* --- faults ----------------------------------------------------------------------------------- */
@@ -247,7 +249,9 @@ static enum broker_error add_partitions(struct kafka *kafka, const void *payload
 
 static enum broker_error decide(struct kafka *kafka, const void *payload)
 {
-    return cluster_end(&kafka->cluster, payload);
+    return kafka->cluster.logs.target.request_or_null->method == &kafka_end_epoch_method
+               ? cluster_end_epoch(&kafka->cluster, payload, &kafka->response.init)
+               : cluster_end(&kafka->cluster, payload);
 }
 
 static enum broker_error end_transaction(struct kafka *kafka, const void *payload)
@@ -329,14 +333,14 @@ static struct port_list as_broker_records(const struct kafka *kafka,
 }
 
 static enum broker_error append(struct kafka *kafka,
-                                struct bytes transactional_id,
+                                const struct kafka_produce_request *produce,
                                 const struct kafka_batch *batch,
                                 struct kafka_result *result)
 {
     const struct target *target = &kafka->cluster.logs.target;
     struct kafka_stored_batch *stored = copy_batch(target, batch);
     const struct broker_produce_request request = {
-        .transactional_id = batch->is_transactional ? transactional_id : BYTES_LITERAL(""),
+        .transactional_id = batch->is_transactional ? produce->transactional_id : BYTES_LITERAL(""),
         .producer_id = batch->producer_id,
         .epoch = batch->epoch,
         .topic = batch->topic,
@@ -346,7 +350,10 @@ static enum broker_error append(struct kafka *kafka,
     };
     struct broker_append appended = {0};
     kafka->cluster.logs.appends_input = kafka_feed_is_requeued(kafka, batch);
-    const enum broker_error error = cluster_produce(&kafka->cluster, &request, &appended);
+    const enum broker_error error =
+        produce->adds_partitions && batch->is_transactional
+            ? cluster_enrol_and_produce(&kafka->cluster, &request, &appended)
+            : cluster_produce(&kafka->cluster, &request, &appended);
     kafka->cluster.logs.appends_input = false;
     if (error == BROKER_NONE && !appended.is_retry) {
         stored->base_offset = appended.base_offset;
@@ -427,9 +434,8 @@ static enum broker_error produce_batch(struct kafka *kafka,
         result->offset = (int64_t)log_of(kafka, batch)->end_offset;
         return injected.after;
     }
-    error = injected.before != BROKER_NONE
-                ? injected.before
-                : append(kafka, request->transactional_id, batch, result);
+    error =
+        injected.before != BROKER_NONE ? injected.before : append(kafka, request, batch, result);
     return error != BROKER_NONE ? error : injected.after;
 }
 
@@ -468,7 +474,8 @@ static void join_or_sync(struct kafka *kafka, const struct model_request *reques
     const uint64_t ticket = link_defer(kafka->groups.env->world->link);
     kafka_feed_see_join(kafka, request->payload);
     const enum broker_error error =
-        request->method == &kafka_join_method
+        kafka_consumers_exist(kafka, request->payload) ? BROKER_INCONSISTENT_GROUP_PROTOCOL
+        : request->method == &kafka_join_method
             ? kafka_groups_join(&kafka->groups, ticket, request->payload)
             : kafka_groups_sync(&kafka->groups, ticket, request->payload);
     if (error != BROKER_NONE) {
@@ -479,6 +486,37 @@ static void join_or_sync(struct kafka *kafka, const struct model_request *reques
 static enum broker_error leave_group(struct kafka *kafka, const void *payload)
 {
     return kafka_groups_leave(&kafka->groups, payload);
+}
+
+static void expel(struct kafka *kafka, const struct kafka_group_request *request)
+{
+    if (kafka_consumers_exist(kafka, request)) {
+        kafka_consumers_expel(kafka, request);
+    } else {
+        (void)leave_group(kafka, request);
+    }
+}
+
+/* The member learns of a rebalance only from its next assignment. */
+static enum broker_error consumer_heartbeat(struct kafka *kafka, const void *payload)
+{
+    static const enum broker_error errors[] = {[MEMBERSHIP_LOST] = BROKER_UNKNOWN_MEMBER_ID};
+    struct kafka_group_request request = *(const struct kafka_group_request *)payload;
+    request.session_timeout_ms = KAFKA_CONSUMER_SESSION_MS;
+    if (request.generation == 0) {
+        kafka_feed_see_join(kafka, &request);
+    }
+    const enum broker_error error = kafka_consumers_heartbeat(kafka, &request);
+    if (error != BROKER_NONE || request.generation <= 0) {
+        return error;
+    }
+    const struct injected injected = inject(kafka, &sites[SITE_MEMBERSHIP], CHOICE_ALL, errors);
+    if (injected.outcome == MEMBERSHIP_REBALANCED) {
+        kafka_consumers_add_visitor(kafka, &request);
+    } else if (injected.outcome == MEMBERSHIP_LOST) {
+        expel(kafka, &request);
+    }
+    return injected.before;
 }
 
 static enum broker_error heartbeat(struct kafka *kafka, const void *payload)
@@ -523,7 +561,12 @@ static enum broker_error verify_transaction(struct kafka *kafka,
                                                             request->transactional_id,
                                                         .producer_id = request->producer_id,
                                                         .epoch = request->epoch};
-    return cluster_commit_offsets(&kafka->cluster, &write);
+    const enum broker_error error =
+        request->adds_partitions
+            ? cluster_enrol_for_write(
+                  &kafka->cluster, BROKER_CLAIM_OF(request), BYTES_LITERAL(BROKER_OFFSETS_TOPIC), 0)
+            : BROKER_NONE;
+    return error != BROKER_NONE ? error : cluster_commit_offsets(&kafka->cluster, &write);
 }
 
 static void on_marker(struct broker_logs *logs, const struct broker_slot *slot, bool commits)
@@ -547,14 +590,17 @@ static enum broker_error commit_offsets(struct kafka *kafka, const void *payload
     };
     const struct kafka_group_request *request = payload;
     enum broker_error error = verify_transaction(kafka, request);
-    error = error != BROKER_NONE ? error : kafka_groups_admit_commit(&kafka->groups, request);
+    error = error != BROKER_NONE ? error
+            : kafka_consumers_exist(kafka, request)
+                ? kafka_consumers_admit_commit(kafka, request)
+                : kafka_groups_admit_commit(&kafka->groups, request);
     if (error != BROKER_NONE) {
         return error;
     }
     const uint32_t unwanted = request->generation < 0 ? UINT32_C(1) << OFFSETS_EXPELLED : 0;
     const struct injected injected = inject(kafka, &sites[SITE_OFFSETS], ~unwanted, errors);
     if (injected.outcome == OFFSETS_EXPELLED) {
-        (void)leave_group(kafka, request);
+        expel(kafka, request);
     }
     if (injected.before != BROKER_NONE) {
         return injected.before;
@@ -572,6 +618,7 @@ static void model_init(void *state, const struct model_env *env)
     cluster->expiry_site = &sites[SITE_EXPIRY];
     cluster->logs.on_marker = on_marker;
     cluster_init(cluster, env);
+    cluster->has_version_2 = cluster_option(cluster, OPTION_TRANSACTION_VERSION) == 2;
     cluster->logs.is_compacted = cluster_option(cluster, OPTION_COMPACTED) != 0;
     ((struct kafka *)state)->message_max = cluster_option(cluster, OPTION_MESSAGE_MAX);
     ((struct kafka *)state)->groups = (struct kafka_groups){.env = &cluster->logs.target.env,
@@ -623,7 +670,9 @@ model_handle(void *state, const struct model_request *request, struct model_repl
                                                                   kafka_admin_create,
                                                                   kafka_admin_add_partitions,
                                                                   kafka_admin_describe,
-                                                                  kafka_admin_alter};
+                                                                  kafka_admin_alter,
+                                                                  consumer_heartbeat,
+                                                                  end_transaction};
     struct kafka *kafka = state;
     struct target *target = &kafka->cluster.logs.target;
     target_enter(target, request);
@@ -648,7 +697,7 @@ model_handle(void *state, const struct model_request *request, struct model_repl
 static uint64_t model_identity(const struct port_method *method, const void *payload)
 {
     const struct broker_end_request *end = payload;
-    if (method != &kafka_end_method || !end->commit) {
+    if (method->request != &broker_end_request_message || !end->commit) {
         return 0;
     }
     const uint64_t producer = digest_fold(digest_bytes(end->transactional_id), end->producer_id);
@@ -714,6 +763,13 @@ static const struct sink_option options[] = {
                                   .max = 1,
                                   .sentence = "Whether a record's timestamp is judged with its "
                                               "value. A contract that names @timestamp sets it."},
+    [OPTION_TRANSACTION_VERSION] = {.key = "transaction_version",
+                                    .type = SINK_OPTION_COUNT,
+                                    .fallback = 1,
+                                    .min = 1,
+                                    .max = 2,
+                                    .sentence = "With 2, as in a new cluster of Kafka 4, each "
+                                                "transaction has an epoch of its own (KIP-890)."},
 };
 
 static const char *const readers[] = {"read_committed", "read_uncommitted", NULL};
@@ -730,6 +786,7 @@ static const struct fate_menu fates[] = {
     {&kafka_commit_method, &sites[SITE_COMMIT], commit_fates},
     {&kafka_add_offsets_method, &sites[SITE_ADD], add_fates},
     {&kafka_stage_offsets_method, &sites[SITE_COMMIT], commit_fates},
+    {&kafka_end_epoch_method, &sites[SITE_END], end_fates},
 };
 
 static const struct clause clauses[] = {

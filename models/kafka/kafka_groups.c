@@ -307,6 +307,12 @@ void kafka_groups_event(struct kafka_groups *groups, uint64_t resource)
     advance(group_at(groups, narrow_u32(resource)));
 }
 
+bool kafka_groups_has_members(struct kafka_groups *groups,
+                              const struct kafka_group_request *request)
+{
+    return group_of(groups, request)->members != NULL;
+}
+
 void kafka_groups_rebalance(struct kafka_groups *groups, const struct kafka_group_request *request)
 {
     struct group *group = group_of(groups, request);

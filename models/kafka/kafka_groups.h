@@ -48,6 +48,9 @@ enum broker_error kafka_groups_leave(struct kafka_groups *groups,
 enum broker_error kafka_groups_admit_commit(struct kafka_groups *groups,
                                             const struct kafka_group_request *request);
 
+bool kafka_groups_has_members(struct kafka_groups *groups,
+                              const struct kafka_group_request *request);
+
 /* Begin a rebalance of the request's group, as if another consumer had joined and left. */
 void kafka_groups_rebalance(struct kafka_groups *groups, const struct kafka_group_request *request);
 

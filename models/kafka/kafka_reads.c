@@ -104,6 +104,19 @@ bool kafka_lacks_leader(struct kafka *kafka, struct bytes topic, uint32_t index)
            index == kafka->leaderless.index && bytes_equal(topic, kafka->leaderless.topic);
 }
 
+static void describe_topic(struct kafka *kafka, struct bytes name, struct kafka_list *named)
+{
+    struct kafka_topic *topic = add(kafka, named, sizeof(*topic));
+    topic->name = name;
+    topic->has_leaderless = kafka_lacks_leader(kafka, name, kafka->leaderless.index);
+    topic->leaderless = topic->has_leaderless ? kafka->leaderless.index : 0;
+    if (kafka_find_partition(kafka, name, 0) == BROKER_NONE) {
+        topic->partitions = kafka_topic_state(kafka, name)->partitions;
+    } else {
+        topic->error = BROKER_INVALID_TOPIC_EXCEPTION;
+    }
+}
+
 enum broker_error kafka_metadata(struct kafka *kafka, const void *payload)
 {
     const struct kafka_metadata_request *request = payload;
@@ -111,19 +124,18 @@ enum broker_error kafka_metadata(struct kafka *kafka, const void *payload)
     if (request->all_topics) {
         kafka_feed_see_listing(kafka);
     }
-    const uint32_t count = request->all_topics ? kafka->topics.count : request->topics.count;
-    for (uint32_t i = 0; i < count; i++) {
-        struct kafka_topic *topic = add(kafka, &named, sizeof(*topic));
-        topic->name = request->all_topics
-                          ? ((const struct kafka_topic *)kafka->topics.items[i])->name
-                          : request->topics.items[i];
-        topic->has_leaderless = kafka_lacks_leader(kafka, topic->name, kafka->leaderless.index);
-        topic->leaderless = topic->has_leaderless ? kafka->leaderless.index : 0;
-        if (kafka_find_partition(kafka, topic->name, 0) == BROKER_NONE) {
-            topic->partitions = kafka_topic_state(kafka, topic->name)->partitions;
-        } else {
-            topic->error = BROKER_INVALID_TOPIC_EXCEPTION;
+    for (uint32_t i = 0, count = kafka->topics.count; i < count; i++) {
+        const struct bytes name = ((const struct kafka_topic *)kafka->topics.items[i])->name;
+        bool is_wanted = request->all_topics;
+        for (uint32_t k = 0; k < request->topic_ids.count; k++) {
+            is_wanted |= request->topic_ids.items[k] == kafka_topic_id(name);
         }
+        if (is_wanted) {
+            describe_topic(kafka, name, &named);
+        }
+    }
+    for (uint32_t i = 0; i < request->topics.count; i++) {
+        describe_topic(kafka, request->topics.items[i], &named);
     }
     kafka->response.metadata.topics = view(&named, 0, named.count);
     return BROKER_NONE;

@@ -25,6 +25,7 @@ struct kafka {
     struct arena_array inits; /* by the resource of a transactional id: the latest to be sent */
     struct kafka_list topics; /* struct kafka_topic, in the order of their first use */
     struct kafka_groups groups;
+    struct arena_array consumer_groups; /* by resource; see kafka_consumers.h */
     struct arena_array committed;       /* by the resource of a group */
     struct kafka_staged_offset *staged; /* by open transactions */
     uint64_t offset_writes;
@@ -44,6 +45,7 @@ struct kafka {
         struct kafka_metadata_response metadata;
         struct kafka_list_response list;
         struct kafka_admin_response admin;
+        struct kafka_group_response group;
     } response;
 };
 

@@ -6,7 +6,7 @@
 
 #include "models/clause_testkit.h"
 #include "models/model_testkit.h"
-#include "models/two_phase/target.h"
+#include "models/two_phase/cluster.h"
 #include "sinks/base/test.h"
 
 #define TOPIC BYTES_LITERAL("t")
@@ -60,7 +60,8 @@ static uint32_t produce_with(struct testkit *kit, int32_t acks, struct kafka_bat
     batch.topic = TOPIC;
     batch.records = (struct port_list){records, 1};
     batch.timestamps = (struct port_i64s){&timestamp, 1};
-    const struct kafka_produce_request request = {ID, acks, LIST(&batch)};
+    const struct kafka_produce_request request = {
+        ID, acks, LIST(&batch), ((const struct cluster *)kit->state)->has_version_2};
     assert_int_equal(call(kit, &kafka_produce_method, &request), BROKER_NONE);
     return result_at(kit, 0)->error;
 }
@@ -75,7 +76,7 @@ static const struct kafka_result *read_from(struct testkit *kit,
                                             bool read_committed,
                                             int64_t position)
 {
-    const struct kafka_partition partition = {TOPIC, 0, position, 1000, position, {0}};
+    const struct kafka_partition partition = {TOPIC, 0, position, 1000, position, {0}, 0};
     const struct kafka_read_request request = {LIST(&partition), read_committed, 0, 1000};
     assert_int_equal(call(kit, method, &request), BROKER_NONE);
     return result_at(kit, 0);
@@ -399,6 +400,38 @@ static void staged_offsets_count_only_when_their_transaction_commits(void **stat
     }
 }
 
+static uint16_t end_epoch(struct testkit *kit, uint32_t epoch, bool commit)
+{
+    const uint16_t error =
+        call(kit, &kafka_end_epoch_method, &(struct broker_end_request){ID, 1, epoch, commit});
+    const struct broker_init_response *next = kit->payload;
+    assert_true(error != BROKER_NONE || next->epoch == epoch + 1);
+    return error;
+}
+
+static void with_version_2_a_late_write_cannot_join_the_next_transaction(void **state)
+{
+    (void)state;
+    struct testkit *kit = testkit_open(&kafka_model, PROFILE_DOCUMENTED);
+    testkit_option(kit, "transaction_version", 2);
+    testkit_init(kit);
+    const struct broker_init_request init = {.transactional_id = ID, .timeout_ms = 60000};
+    assert_int_equal(call(kit, &kafka_init_method, &init), BROKER_NONE);
+    const struct kafka_batch first = {.producer_id = 1, .is_transactional = true};
+    const struct kafka_batch second = {.producer_id = 1, .sequence = 1, .is_transactional = true};
+    assert_int_equal(produce(kit, second), BROKER_OUT_OF_ORDER_SEQUENCE_NUMBER);
+    assert_int_equal(produce(kit, first), BROKER_NONE);
+    assert_int_equal(end_epoch(kit, 0, true), BROKER_NONE);
+    assert_int_equal(produce(kit, second), BROKER_INVALID_PRODUCER_EPOCH);
+    assert_int_equal(end_epoch(kit, 0, true), BROKER_NONE);
+    assert_int_equal(end_epoch(kit, 0, false), BROKER_INVALID_TXN_STATE);
+    assert_int_equal(end_epoch(kit, 1, true), BROKER_INVALID_TXN_STATE);
+    assert_int_equal(end_epoch(kit, 1, false), BROKER_NONE);
+    assert_int_equal(end_epoch(kit, 0, true), BROKER_PRODUCER_FENCED);
+    assert_int_equal(read_from(kit, &kafka_fetch_method, true, 0)->batches.count, 2);
+    testkit_close(kit);
+}
+
 TEST_MAIN(kafka,
           TEST_CLAUSES("KP-02 KP-03", a_leader_fails_before_or_after_the_append),
           TEST_CLAUSES("KP-04", a_bad_batch_is_refused_for_good),
@@ -415,4 +448,6 @@ TEST_MAIN(kafka,
           TEST_CLAUSES("KP-14", a_compacted_topic_needs_keys),
           TEST_CLAUSES("KP-20 KP-21 KP-22", a_created_topic_has_its_partitions_and_settings),
           TEST_CLAUSES("KP-23 KP-24", staged_offsets_count_only_when_their_transaction_commits),
+          TEST_CLAUSES("KP-32 KP-33 KP-34",
+                       with_version_2_a_late_write_cannot_join_the_next_transaction),
           TEST(tables_agree))

@@ -154,7 +154,7 @@ static void
 fence(struct cluster *cluster, struct broker_producer *producer, enum target_cause cause)
 {
     producer->epoch++;
-    producer->has_bumped_itself = false;
+    producer->has_bumped_itself = cluster->has_version_2;
     decide(cluster, producer, cause);
 }
 
@@ -178,6 +178,77 @@ enum broker_error cluster_end(struct cluster *cluster, const struct broker_end_r
     CLAUSE_APPLIES("KT-14");
     SOMETIMES(world_of(cluster), BROKER_RECOMMIT, request->commit);
     return producer->state == TRANSACTION_PREPARE ? BROKER_CONCURRENT_TRANSACTIONS : BROKER_NONE;
+}
+
+static void hurry_markers(struct cluster *cluster, struct broker_producer *producer)
+{
+    if (producer->state == TRANSACTION_PREPARE) {
+        sched_cancel(world_of(cluster)->sched, producer->timer);
+        cluster->preparing--;
+        write_markers(cluster, producer, false);
+    }
+}
+
+static void renew_id(struct cluster *cluster, struct broker_producer *producer)
+{
+    producer->id = ++cluster->producer_count;
+    producer->epoch = 0;
+    producer->has_bumped_itself = false;
+    producer->slots = NULL;
+}
+
+/* KP-33, KP-34, KT-04. */
+static void close_epoch(struct cluster *cluster, struct broker_producer *producer, bool commits)
+{
+    if (producer->state == TRANSACTION_ONGOING) {
+        fence(cluster, producer, commits ? TARGET_COMMITTED : TARGET_ABORTED);
+    } else {
+        CLAUSE_APPLIES("KP-34");
+        if (producer->state == TRANSACTION_EMPTY) {
+            list_remove(&cluster->listed, &producer->link);
+        }
+        producer->epoch++;
+        producer->commits = false;
+        write_markers(cluster, producer, false);
+    }
+    producer->has_bumped_itself = true;
+    if (producer->epoch > EPOCH_EXHAUSTED) {
+        hurry_markers(cluster, producer);
+        producer->exhausted_id = producer->id;
+        renew_id(cluster, producer);
+    }
+}
+
+enum broker_error cluster_end_epoch(struct cluster *cluster,
+                                    const struct broker_end_request *request,
+                                    struct broker_init_response *response)
+{
+    CLAUSE_APPLIES("KP-33");
+    struct claim claim = resolve(cluster, BROKER_CLAIM_OF(request));
+    struct broker_producer *producer = claim.producer;
+    const bool has_ended =
+        producer->state == TRANSACTION_PREPARE || producer->state == TRANSACTION_COMPLETE;
+    const bool is_retry =
+        has_ended &&
+        (claim.id == producer->id ? claim.epoch + 1 == producer->epoch
+                                  : claim.id == producer->exhausted_id &&
+                                        claim.epoch == EPOCH_EXHAUSTED && producer->epoch == 0);
+    const enum broker_error error = is_retry ? BROKER_NONE : authenticate(claim);
+    if (error != BROKER_NONE || (!is_retry && producer->state == TRANSACTION_PREPARE)) {
+        return error != BROKER_NONE ? error : BROKER_PRODUCER_FENCED;
+    }
+    if (is_retry ? producer->commits != request->commit
+                 : request->commit && producer->state != TRANSACTION_ONGOING) {
+        return BROKER_INVALID_TXN_STATE;
+    }
+    if (producer->state == TRANSACTION_PREPARE) {
+        return BROKER_CONCURRENT_TRANSACTIONS;
+    }
+    if (!is_retry) {
+        close_epoch(cluster, producer, request->commit);
+    }
+    *response = (struct broker_init_response){producer->id, producer->epoch};
+    return BROKER_NONE;
 }
 
 /* KT-09 to KT-12. */
@@ -206,11 +277,7 @@ void cluster_write_late_markers(void *state)
     struct cluster *cluster = state;
     target_enter(&cluster->logs.target, NULL);
     for (struct broker_producer *at = cluster->newest; at != NULL; at = at->older) {
-        if (at->state == TRANSACTION_PREPARE) {
-            sched_cancel(world_of(cluster)->sched, at->timer);
-            cluster->preparing--;
-            write_markers(cluster, at, false);
-        }
+        hurry_markers(cluster, at);
     }
 }
 
@@ -244,11 +311,7 @@ static enum broker_error next_epoch(struct cluster *cluster,
     producer->has_bumped_itself = request->producer_id != 0;
     if (!is_known || producer->epoch > EPOCH_EXHAUSTED) {
         CLAUSE_APPLIES(is_known ? "KT-04" : "KT-01");
-        cluster->producer_count++;
-        producer->id = cluster->producer_count;
-        producer->epoch = 0;
-        producer->has_bumped_itself = false;
-        producer->slots = NULL;
+        renew_id(cluster, producer);
     }
     return BROKER_NONE;
 }
@@ -447,6 +510,38 @@ enum broker_error cluster_produce(struct cluster *cluster,
     }
     broker_log_append(&cluster->logs, log, NULL, request);
     return BROKER_NONE;
+}
+
+enum broker_error cluster_enrol_for_write(struct cluster *cluster,
+                                          struct broker_claim claimed,
+                                          struct bytes topic,
+                                          uint32_t partition)
+{
+    CLAUSE_APPLIES("KP-32");
+    const struct claim claim = resolve(cluster, claimed);
+    const struct broker_slot *slot = slot_of(cluster, claim.producer, topic, partition);
+    if (slot->open_or_null != NULL && claim.id == claim.producer->id &&
+        claim.epoch == slot->epoch) {
+        return BROKER_NONE;
+    }
+    const enum broker_error error = cluster_enrol(cluster, claimed, topic, partition);
+    return error == BROKER_PRODUCER_FENCED ? BROKER_INVALID_PRODUCER_EPOCH : error;
+}
+
+enum broker_error cluster_enrol_and_produce(struct cluster *cluster,
+                                            const struct broker_produce_request *request,
+                                            struct broker_append *append)
+{
+    const struct broker_claim claim = BROKER_CLAIM_OF(request);
+    const enum broker_error error =
+        cluster_enrol_for_write(cluster, claim, request->topic, request->partition);
+    if (error != BROKER_NONE) {
+        return error;
+    }
+    const struct broker_slot *slot =
+        slot_of(cluster, resolve(cluster, claim).producer, request->topic, request->partition);
+    return !slot->known && request->sequence != 0 ? BROKER_OUT_OF_ORDER_SEQUENCE_NUMBER
+                                                  : cluster_produce(cluster, request, append);
 }
 
 /* KT-06. */

@@ -73,6 +73,7 @@ struct broker_producer {
     /* private */
     struct list_link link; /* in cluster.listed while Empty or Ongoing */
     uint32_t epoch;
+    uint64_t exhausted_id;  /* that its last EndTxn replaced */
     bool has_bumped_itself; /* the last epoch was asked for by the holder of the one before */
     struct model_request commit;
     nanos timeout;
@@ -87,6 +88,7 @@ struct cluster {
     /* Set before init. Outcome 1 of each is the late one. */
     const struct choice_site *marker_site;
     const struct choice_site *expiry_site;
+    bool has_version_2; /* of transactions (KIP-890); may be set at any time */
     /* read */
     struct broker_producer *newest;
     /* private */
@@ -126,6 +128,17 @@ enum broker_error cluster_enrol(struct cluster *cluster,
 
 enum broker_error cluster_end(struct cluster *cluster, const struct broker_end_request *request);
 
+/* The same under version 2, where the response has the producer's next epoch. */
+enum broker_error cluster_end_epoch(struct cluster *cluster,
+                                    const struct broker_end_request *request,
+                                    struct broker_init_response *response);
+
+/* Under version 2, a partition enrols itself at a transaction's first write. */
+enum broker_error cluster_enrol_for_write(struct cluster *cluster,
+                                          struct broker_claim claim,
+                                          struct bytes topic,
+                                          uint32_t partition);
+
 struct broker_append {
     struct broker_log *log;
     uint64_t base_offset;
@@ -137,6 +150,11 @@ struct broker_append {
 enum broker_error cluster_produce(struct cluster *cluster,
                                   const struct broker_produce_request *request,
                                   struct broker_append *append);
+
+/* The same for a transactional batch under version 2. */
+enum broker_error cluster_enrol_and_produce(struct cluster *cluster,
+                                            const struct broker_produce_request *request,
+                                            struct broker_append *append);
 
 enum broker_error cluster_commit_offsets(struct cluster *cluster,
                                          const struct broker_commit_offsets_request *request);

@@ -1,5 +1,6 @@
 #include "models/wire/calls.h"
 
+#include "models/two_phase/cluster.h"
 #include "models/wire/failures.h"
 #include "models/wire/kafka/exchange.h"
 #include "models/wire/statements.h"
@@ -277,6 +278,16 @@ keep_rest_message(struct calls *calls, struct call *call, const struct port_answ
         service->rest_response(answer, &(struct rpc_status){0}, call->rest_context, &http_status));
 }
 
+static struct kafka_listener kafka_listener_at(const struct calls *calls, uint64_t address)
+{
+    const struct service *broker =
+        calls->world_or_null == NULL ? NULL : model_of(calls->world_or_null, &kafka_service);
+    return (struct kafka_listener){address,
+                                   calls->kafka_clusters_or_null,
+                                   broker != NULL &&
+                                       ((const struct cluster *)broker->state)->has_version_2};
+}
+
 static void end_kafka(struct calls *calls, struct call *call, const struct kafka_step *step)
 {
     if (step->problem_or_null != NULL) {
@@ -302,7 +313,7 @@ static void respond(struct calls *calls,
                     const struct failure *failure_or_null)
 {
     if (call->is_kafka) {
-        const struct kafka_listener listener = {call->kafka_address, calls->kafka_clusters_or_null};
+        const struct kafka_listener listener = kafka_listener_at(calls, call->kafka_address);
         const struct kafka_step step = kafka_exchange_finish(
             calls->scratch, buffer_bytes(&call->kafka_request), listener, answer);
         call->is_on_link = false;
@@ -626,7 +637,7 @@ static uint32_t kafka_index(struct served_table services)
 
 static void take_kafka(struct calls *calls, struct call *call, const struct input *input)
 {
-    const struct kafka_listener listener = {input->number, calls->kafka_clusters_or_null};
+    const struct kafka_listener listener = kafka_listener_at(calls, input->number);
     const struct kafka_step step = kafka_exchange_start(calls->scratch, input->data, listener);
     if (step.action != KAFKA_CALL) {
         end_kafka(calls, call, &step);

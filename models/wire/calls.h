@@ -62,7 +62,8 @@ struct calls {
     struct text_pool *scratch; /* the owner empties it between inputs */
     nanos timeout_default;     /* of a call that has none */
     struct kafka_clusters *kafka_clusters_or_null;
-    bool allows_silence; /* the owner makes the calls of sim/core/link/silence.h */
+    const struct world *world_or_null; /* whose Kafka broker tells clients its features */
+    bool allows_silence;               /* the owner makes the calls of sim/core/link/silence.h */
     /* read */
     uint32_t error_count; /* of the models' responses; wraps around */
     bool is_over_limit;   /* the allocator refused */

@@ -224,6 +224,7 @@ void traffic_init(struct backend *backend)
     backend->calls = (struct calls){.services = SERVED_TABLE,
                                     .driver = &driver,
                                     .context = backend,
+                                    .world_or_null = &backend->world,
                                     .scratch = &backend->scratch,
                                     .timeout_default = SECONDS(30)};
     calls_init(&backend->calls, &backend->allocator);

@@ -477,6 +477,7 @@ static void start(struct instance *instance, const struct sink_env *env)
     instance->run.calls = (struct calls){.services = SERVED_TABLE,
                                          .driver = &driver,
                                          .context = instance,
+                                         .world_or_null = world,
                                          .scratch = &hosted->scratch,
                                          .timeout_default = TIMEOUT_MAX};
     instance->run.calls.kafka_clusters_or_null =

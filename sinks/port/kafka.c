@@ -2,6 +2,7 @@
 #include "sinks/port/kafka.h"
 
 #include "sinks/base/check.h"
+#include "sinks/base/digest.h"
 
 #include <stddef.h>
 
@@ -19,3 +20,8 @@ static const struct port_method *const methods[] = {
 /* clang-format on */
 
 const struct port_service kafka_service = {"kafka", methods, (uint16_t)ARRAY_COUNT(methods)};
+
+uint64_t kafka_topic_id(struct bytes name)
+{
+    return digest_bytes(name);
+}

@@ -29,4 +29,11 @@ enum kafka_batch_kind {
 
 extern const struct port_service kafka_service;
 
+/* The defaults of group.consumer.session.timeout.ms and group.consumer.heartbeat.interval.ms. */
+#define KAFKA_CONSUMER_SESSION_MS   45000
+#define KAFKA_CONSUMER_HEARTBEAT_MS 5000
+
+/* The second half of a topic's UUID. No topic is ever deleted, so it follows from the name. */
+uint64_t kafka_topic_id(struct bytes name);
+
 #endif

@@ -2,6 +2,7 @@
 
 SEQUENCES ?= 100
 KAFKA_JARS := build/interop/kafka
+KAFKA_4_JARS := build/interop/kafka-4
 LIBRDKAFKA := build/interop/librdkafka
 MODEL_DRIVER := build/debug/tools/interop/two_phase/model_driver
 compare_model = /usr/bin/python3 -B tools/interop/two_phase/compare.py $1 --driver $(MODEL_DRIVER) \
@@ -12,12 +13,14 @@ $(MODEL_DRIVER): $(MODEL_DRIVER).o $$(call objects,debug,$$(linked_by_product) s
 	$(say) LINK $@
 	$(quiet)$(call compiler,debug) $(call ldflags,debug) $^ $(TEST_LIBRARIES) -o $@
 
-$(KAFKA_JARS)/fetched: tools/interop/two_phase/pom.xml
+$(KAFKA_JARS)/fetched: kafka_version := 3.9.1
+$(KAFKA_4_JARS)/fetched: kafka_version := 4.2.0
+$(KAFKA_JARS)/fetched $(KAFKA_4_JARS)/fetched: tools/interop/two_phase/pom.xml
 	command -v javac >/dev/null || tools/setup packages default-jdk-headless
 	command -v mvn >/dev/null || tools/setup packages maven
 	rm -rf $(@D)
 	mvn -q -B -f $< org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies \
-	    -DoutputDirectory=$(abspath $(@D))
+	    -Dkafka.version=$(kafka_version) -DoutputDirectory=$(abspath $(@D))
 	touch $@
 
 $(LIBRDKAFKA)/installed:
@@ -33,10 +36,12 @@ model-driver:
 	$(MAKE) $(MODEL_DRIVER)
 
 interop-two-phase: interop-kafka interop-postgres interop-files ## compare models with Kafka, PostgreSQL and a directory; one: interop-kafka, -postgres, -files
-interop-kafka: model-driver build/sinkproof $(KAFKA_JARS)/fetched $(LIBRDKAFKA)/installed
+interop-kafka: model-driver build/sinkproof $(KAFKA_JARS)/fetched $(KAFKA_4_JARS)/fetched $(LIBRDKAFKA)/installed
 	tools/interop/offline $(call compare_model,broker)
 	tools/interop/offline /usr/bin/python3 -B tools/interop/two_phase/compare_served.py \
 	    --jars $(KAFKA_JARS) --python $(LIBRDKAFKA)/bin/python --seeds $(SEQUENCES)
+	tools/interop/offline $(LIBRDKAFKA)/bin/python -B tools/interop/two_phase/kafka_4.py \
+	    --jars $(KAFKA_4_JARS) --seeds $(SEQUENCES)
 interop-postgres: model-driver
 	tools/setup packages postgresql
 	$(call compare_model,database)

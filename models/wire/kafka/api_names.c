@@ -22,5 +22,5 @@ const char *kafka_api_name(struct text_pool *texts, int key)
             return text_copy(texts, name);
         }
     }
-    return text_format(texts, "API %d", key);
+    return key == 68 ? "ConsumerGroupHeartbeat" : text_format(texts, "API %d", key);
 }

@@ -19,6 +19,7 @@ struct kafka_clusters {
 struct kafka_listener {
     uint64_t address;                        /* of IPv4, shifted left by 16, and the port */
     struct kafka_clusters *clusters_or_null; /* NULL: there is only one */
+    bool offers_transactions_2;              /* in ApiVersions */
 };
 
 void kafka_clusters_fini(struct kafka_clusters *clusters);

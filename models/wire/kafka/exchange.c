@@ -74,7 +74,9 @@ static struct kafka_step respond(const struct exchange *exchange, struct kafka_r
         kafka_write_tags(&response.writer);
     }
     api->write(&response);
-    kafka_write_tags(&response.writer);
+    if (!response.has_tags) {
+        kafka_write_tags(&response.writer);
+    }
     struct bytes data = buffer_bytes(&response.writer.bytes);
     data.data = (const uint8_t *)text_copy(response.scratch, data);
     buffer_fini(&response.writer.bytes);
@@ -156,6 +158,9 @@ struct kafka_step kafka_exchange_start(struct text_pool *scratch,
     if (exchange.request.reader.bytes.failed) {
         return refuse(&exchange, "the request is malformed");
     }
+    if (exchange.request.unserved_or_null != NULL) {
+        return refuse_unserved(&exchange, exchange.request.unserved_or_null);
+    }
     if (api->method_or_null == NULL) {
         return respond(&exchange,
                        (struct kafka_response){.listener = listener,
@@ -163,7 +168,9 @@ struct kafka_step kafka_exchange_start(struct text_pool *scratch,
                                                .sasl = exchange.request.sasl});
     }
     return (struct kafka_step){.action = KAFKA_CALL,
-                               .method = api->method_or_null,
+                               .method = exchange.request.method_or_null != NULL
+                                             ? exchange.request.method_or_null
+                                             : api->method_or_null,
                                .payload = payload,
                                .topic = exchange.request.topic};
 }

@@ -214,8 +214,8 @@ static void failures_are_told_in_the_terms_of_the_version(void **state)
                        BYTES_LITERAL("\0\0\0\x07\0\0\0\0\0\x35"));
     assert_int_equal(fail_with(&scratch, END_TXN("\x01"), PORT_UNAVAILABLE, 0).action, KAFKA_CLOSE);
     assert_string_equal(
-        kafka_exchange_start(&scratch, END_TXN("\x05"), LISTENER).problem_or_null,
-        "UNIMPLEMENTED: version 5 of Kafka's EndTxn (it has versions 0 to 3; set the client's "
+        kafka_exchange_start(&scratch, END_TXN("\x06"), LISTENER).problem_or_null,
+        "UNIMPLEMENTED: version 6 of Kafka's EndTxn (it has versions 0 to 5; set the client's "
         "protocol version)");
     text_pool_fini(&scratch);
 }

@@ -1,5 +1,5 @@
 /* The bodies of requests and responses. Their layouts are those of Kafka's message schemas:
- * https://github.com/apache/kafka/tree/3.9/clients/src/main/resources/common/message */
+ * https://github.com/apache/kafka/tree/4.2/clients/src/main/resources/common/message */
 #ifndef MODELS_WIRE_KAFKA_MESSAGES_H
 #define MODELS_WIRE_KAFKA_MESSAGES_H
 
@@ -18,6 +18,8 @@ struct kafka_request {
     struct port_texts keys;      /* of FindCoordinator */
     struct bytes sasl;           /* a mechanism, or a message of one */
     bool is_transactional;
+    const struct port_method *method_or_null; /* if this version has another than its API */
+    const char *unserved_or_null;             /* what it asks for that the model lacks */
 };
 
 struct kafka_response {
@@ -30,6 +32,7 @@ struct kafka_response {
     struct port_list results;    /* struct kafka_result: the payload's, or each with the error */
     struct port_texts keys;      /* the request's, like the next */
     struct bytes sasl;
+    bool has_tags; /* the writer of the body has added them */
 };
 
 /* Each reader returns the model's request, which is of no use if the reader has failed. */

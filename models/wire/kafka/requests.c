@@ -88,6 +88,7 @@ const void *kafka_read_produce(struct kafka_request *request)
     struct kafka_produce_request *produce = NEW(request, struct kafka_produce_request);
     struct buffer batches = {0};
     produce->transactional_id = kafka_read_string(&request->reader);
+    produce->adds_partitions = request->version >= 12 && produce->transactional_id.size > 0;
     produce->acks = kafka_read_i16(&request->reader);
     skip(request, 4); /* timeout */
     (void)read_partitions(request, &batches, read_batch);
@@ -145,25 +146,43 @@ const void *kafka_read_list_offsets(struct kafka_request *request)
     return list;
 }
 
+/* See kafka_topic_id. */
+static uint64_t read_topic_id(struct kafka_request *request)
+{
+    skip(request, sizeof(uint64_t));
+    return (uint64_t)kafka_read_i64(&request->reader);
+}
+
 const void *kafka_read_metadata(struct kafka_request *request)
 {
+    struct text_pool *scratch = request->reader.memory->scratch;
     struct kafka_metadata_request *metadata = NEW(request, struct kafka_metadata_request);
     const uint32_t count = kafka_read_nullable_count(&request->reader, &metadata->all_topics);
-    struct bytes *topics = text_memory(request->reader.memory->scratch, count, sizeof(*topics));
-    metadata->topics = (struct port_texts){topics, count};
+    struct bytes *topics = text_memory(scratch, count, sizeof(*topics));
+    uint64_t *ids = text_memory(scratch, count, sizeof(*ids));
+    metadata->topics.items = topics;
+    metadata->topic_ids.items = ids;
     metadata->all_topics |= request->version == 0 && count == 0;
     struct buffer named = {0};
     for (uint32_t i = 0; i < count; i++) {
-        topics[i] = read_topic(request);
+        const uint64_t id = request->version >= 10 ? read_topic_id(request) : 0;
+        const struct bytes topic = read_topic(request);
         kafka_skip_tags(&request->reader);
-        *BUFFER_ADD(&named, const void *) = POOL_NEW(request->reader.memory->scratch,
-                                                     struct kafka_partition,
-                                                     .topic = metadata->topics.items[i]);
+        if (id != 0 && topic.size == 0) {
+            ids[metadata->topic_ids.count++] = id;
+        } else {
+            topics[metadata->topics.count++] = topic;
+            *BUFFER_ADD(&named, const void *) =
+                POOL_NEW(scratch, struct kafka_partition, .topic = topic);
+        }
     }
     request->partitions = finish_list(request, &named);
-    request->topic = count > 0 ? metadata->topics.items[0] : request->topic;
+    request->topic = metadata->topics.count > 0 ? topics[0] : request->topic;
     skip(request, request->version >= 4 ? 1 : 0); /* may create topics */
-    skip(request, request->version >= 8 ? 2 : 0); /* wants authorized operations */
+    skip(request,
+         request->version >= 11  ? 1
+         : request->version >= 8 ? 2
+                                 : 0); /* wants operations */
     if (metadata->all_topics && request->reader.is_flexible &&
         byte_reader_left(&request->reader.bytes) == 3 + 1) {
         skip(request, 3); /* librdkafka writes this null array as four zero bytes, not one */
@@ -225,6 +244,7 @@ const void *kafka_read_end_txn(struct kafka_request *request)
     end->transactional_id = kafka_read_string(&request->reader);
     end->producer_id = kafka_read_producer_id(&request->reader);
     end->epoch = read_epoch(request);
+    request->method_or_null = request->version >= 5 ? &kafka_end_epoch_method : NULL;
     end->commit = byte_reader_u8(&request->reader.bytes) != 0;
     return end;
 }
@@ -317,6 +337,49 @@ const void *kafka_read_leave_group(struct kafka_request *request)
     return leave;
 }
 
+static struct port_list read_owned(struct kafka_request *request, bool *is_null)
+{
+    struct kafka_reader *reader = &request->reader;
+    struct buffer partitions = {0};
+    for (uint32_t topics = kafka_read_nullable_count(reader, is_null); topics > 0; topics--) {
+        const uint64_t id = read_topic_id(request);
+        for (uint32_t count = kafka_read_count(reader); count > 0; count--) {
+            struct kafka_partition *partition = NEW(request, struct kafka_partition);
+            *BUFFER_ADD(&partitions, const void *) = partition;
+            partition->topic_id = id;
+            partition->index = (uint32_t)kafka_read_i32(reader);
+        }
+        kafka_skip_tags(reader);
+    }
+    return finish_list(request, &partitions);
+}
+
+const void *kafka_read_consumer_heartbeat(struct kafka_request *request)
+{
+    struct kafka_reader *reader = &request->reader;
+    struct kafka_group_request *beat = read_group(request);
+    beat->member_id = kafka_read_string(reader);
+    beat->generation = kafka_read_i32(reader);
+    beat->instance_id = kafka_read_string(reader);
+    (void)kafka_read_string(reader); /* rack */
+    beat->rebalance_timeout_ms = kafka_read_i32(reader);
+    bool is_null = false;
+    const uint32_t count = kafka_read_nullable_count(reader, &is_null);
+    struct bytes *topics = text_memory(reader->memory->scratch, count, sizeof(*topics));
+    for (uint32_t i = 0; i < count; i++) {
+        topics[i] = read_topic(request);
+    }
+    beat->topics = (struct port_texts){topics, count};
+    beat->names_topics = !is_null;
+    if (request->version >= 1 && kafka_read_string(reader).size > 0) {
+        request->unserved_or_null = " with a regular expression (subscribe by name)";
+    }
+    beat->assignor = kafka_read_string(reader);
+    beat->partitions = read_owned(request, &is_null);
+    beat->names_partitions = !is_null;
+    return beat;
+}
+
 static void
 read_committed(void *context, struct kafka_request *request, struct kafka_partition *partition)
 {
@@ -375,6 +438,7 @@ const void *kafka_read_txn_offset_commit(struct kafka_request *request)
     commit->producer_id = kafka_read_producer_id(&request->reader);
     commit->epoch = read_epoch(request);
     commit->generation = -1;
+    commit->adds_partitions = request->version >= 5;
     if (request->version >= 3) {
         commit->generation = kafka_read_i32(&request->reader);
         commit->member_id = kafka_read_string(&request->reader);

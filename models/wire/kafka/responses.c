@@ -6,6 +6,7 @@
 #define NO_LEADER       (-1)
 #define NO_LEADER_EPOCH (-1) /* so that clients do not validate their positions */
 #define NO_OPERATIONS   INT32_MIN
+#define TOPIC_ID_PREFIX INT64_C(0x73696e6b70726f6f) /* the first half of each topic's UUID */
 
 static void put(struct kafka_response *response, int64_t value, size_t size)
 {
@@ -159,10 +160,19 @@ static void write_broker(struct kafka_response *response)
     put(response, (int64_t)(response->listener.address & 0xffff), 4);
 }
 
+static void put_topic_id(struct kafka_response *response, struct bytes name, bool exists)
+{
+    put(response, exists ? TOPIC_ID_PREFIX : 0, 8);
+    put(response, exists ? (int64_t)kafka_topic_id(name) : 0, 8);
+}
+
 static void write_topic(struct kafka_response *response, const struct kafka_topic *topic)
 {
     put(response, topic->error, 2);
     put_topic(response, topic->name);
+    if (response->version >= 10) {
+        put_topic_id(response, topic->name, topic->error == BROKER_NONE);
+    }
     put_since(response, 1, false, 1); /* internal */
     kafka_write_count(&response->writer, topic->partitions);
     for (uint32_t i = 0; i < topic->partitions; i++) {
@@ -222,7 +232,9 @@ void kafka_write_metadata(struct kafka_response *response)
     for (uint32_t i = 0; i < topics.count; i++) {
         write_topic(response, topics.items[i]);
     }
-    put_since(response, 8, NO_OPERATIONS, 4);
+    if (response->version <= 10) {
+        put_since(response, 8, NO_OPERATIONS, 4);
+    }
 }
 
 void kafka_write_find_coordinator(struct kafka_response *response)
@@ -246,6 +258,29 @@ void kafka_write_find_coordinator(struct kafka_response *response)
     write_broker(response);
 }
 
+/* A cluster without transactions version 2 stops short of the versions that belong to it. */
+static int16_t newest_offered(const struct kafka_response *response, int16_t key, int16_t newest)
+{
+    const bool is_produce = key == 0;
+    const bool is_of_transaction = key == 26 || key == 28;
+    return (int16_t)(response->listener.offers_transactions_2 ? newest
+                     : is_produce                             ? 9
+                     : is_of_transaction                      ? 3
+                                                              : newest);
+}
+
+/* Two tagged fields, each with its number and size: the epoch of the finalized features, and those. */
+static void write_features(struct kafka_response *response)
+{
+    /* clang-format off */
+    static const char tags[] = "\x02"
+                               "\x01\x08" "\0\0\0\0\0\0\0\x01"
+                               "\x02\x1a" "\x02" "\x14" "transaction.version" "\0\x02" "\0\x02" "\0";
+    /* clang-format on */
+    buffer_append(&response->writer.bytes, (struct bytes){(const uint8_t *)tags, sizeof(tags) - 1});
+    response->has_tags = true;
+}
+
 /* Like Kafka 4, this offers Produce from version 0 though it takes none below 3: librdkafka
  * compresses only for a broker that does. It treats SaslHandshake likewise. */
 void kafka_write_api_versions(struct kafka_response *response)
@@ -261,19 +296,27 @@ void kafka_write_api_versions(struct kafka_response *response)
     for (size_t i = 0; i < ARRAY_COUNT(apis); i++) {
         put(response, apis[i][0], 2);
         put(response, apis[i][1], 2);
-        put(response, apis[i][2], 2);
+        put(response, newest_offered(response, apis[i][0], apis[i][2]), 2);
         kafka_write_tags(&response->writer);
     }
     put_throttle_since(response, 1);
+    if (response->listener.offers_transactions_2 && response->writer.is_flexible) {
+        write_features(response);
+    }
+}
+
+static void put_producer(struct kafka_response *response)
+{
+    const struct broker_init_response *init = response->payload_or_null;
+    put(response, init == NULL ? -1 : (int64_t)init->producer_id, 8);
+    put(response, init == NULL ? -1 : (int64_t)init->epoch, 2);
 }
 
 void kafka_write_init_producer_id(struct kafka_response *response)
 {
-    const struct broker_init_response *init = response->payload_or_null;
     put_throttle_since(response, 0);
     put(response, error_for(response, 4, response->error), 2);
-    put(response, init == NULL ? -1 : (int64_t)init->producer_id, 8);
-    put(response, init == NULL ? -1 : (int64_t)init->epoch, 2);
+    put_producer(response);
 }
 
 static void write_added(struct kafka_response *response, const struct kafka_result *result)
@@ -291,6 +334,9 @@ void kafka_write_end_txn(struct kafka_response *response)
 {
     put_throttle_since(response, 0);
     put(response, error_for(response, 2, response->error), 2);
+    if (response->version >= 5) {
+        put_producer(response);
+    }
 }
 
 static void write_producers(struct kafka_response *response, const struct kafka_result *result)
@@ -390,6 +436,65 @@ void kafka_write_sync_group(struct kafka_response *response)
 {
     kafka_write_heartbeat(response);
     put_bytes(response, group_of(response)->assignment);
+}
+
+static const struct kafka_partition *partition_at(struct port_list partitions, uint32_t index)
+{
+    return partitions.items[index];
+}
+
+/* How many of the first `end` partitions are of this topic. */
+static uint32_t count_of_topic(struct port_list partitions, uint32_t end, struct bytes topic)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 0; i < end; i++) {
+        count += bytes_equal(partition_at(partitions, i)->topic, topic);
+    }
+    return count;
+}
+
+static void write_assignment(struct kafka_response *response, struct port_list partitions)
+{
+    uint32_t topic_count = 0;
+    for (uint32_t i = 0; i < partitions.count; i++) {
+        topic_count += count_of_topic(partitions, i, partition_at(partitions, i)->topic) == 0;
+    }
+    kafka_write_count(&response->writer, topic_count);
+    for (uint32_t i = 0; i < partitions.count; i++) {
+        const struct bytes topic = partition_at(partitions, i)->topic;
+        if (count_of_topic(partitions, i, topic) > 0) {
+            continue;
+        }
+        put_topic_id(response, topic, true);
+        kafka_write_count(&response->writer, count_of_topic(partitions, partitions.count, topic));
+        for (uint32_t k = i; k < partitions.count; k++) {
+            if (bytes_equal(partition_at(partitions, k)->topic, topic)) {
+                put(response, partition_at(partitions, k)->index, 4);
+            }
+        }
+        kafka_write_tags(&response->writer);
+    }
+    kafka_write_tags(&response->writer);
+}
+
+void kafka_write_consumer_heartbeat(struct kafka_response *response)
+{
+    const struct kafka_group_response *beat = group_of(response);
+    const bool is_member = response->payload_or_null != NULL && beat->generation >= 0;
+    put_throttle_since(response, 0);
+    put(response, response->error, 2);
+    kafka_write_null_string(&response->writer);
+    if (response->payload_or_null != NULL) {
+        kafka_write_string(&response->writer, beat->member_id);
+    } else {
+        kafka_write_null_string(&response->writer);
+    }
+    put(response, response->payload_or_null != NULL ? beat->generation : 0, 4);
+    put(response, is_member ? KAFKA_CONSUMER_HEARTBEAT_MS : 0, 4);
+    put(response, beat->names_partitions ? 1 : -1, 1);
+    if (beat->names_partitions) {
+        write_assignment(response, beat->partitions);
+    }
 }
 
 static void write_error(struct kafka_response *response, const struct kafka_result *result)

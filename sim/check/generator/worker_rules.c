@@ -194,6 +194,10 @@ void worker_rules_add(struct ruleset *rules)
     if (engine_descriptor_of_worker(terms)->keeps_state) {
         add_job_rules(rules, terms);
     }
+    if (!engine_descriptor_of_worker(terms)->runs_cluster &&
+        settings_find(rules->settings, "model.transaction_version") != SETTING_NONE) {
+        add_rule(rules, NULL, "model.transaction_version=-|2");
+    }
     if (type->service->rejects_rows) {
         add_rule(rules, "$bad=row", "workload.poison.service=1/5");
     }

@@ -79,7 +79,7 @@ void feed_deliver(struct feed *feed, struct feed_reader reader, record_id record
 /* The calls by which a worker reads, and those by which it lets rows go, separated by spaces. */
 #define FEED_READING_CALLS                                                                         \
     "Pull StreamingPull ModifyAckDeadline Fetch ListOffsets JoinGroup SyncGroup Heartbeat "        \
-    "LeaveGroup OffsetFetch"
+    "LeaveGroup OffsetFetch ConsumerGroupHeartbeat"
 #define FEED_RELEASING_CALLS "Acknowledge OffsetCommit"
 
 /* Why a source will not deliver a record again: the code of a HOST_ACKNOWLEDGED. */

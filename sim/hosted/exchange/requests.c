@@ -243,6 +243,7 @@ bool requests_open(struct hosted_operator *op)
     op->run.calls = (struct calls){.services = SERVED_TABLE,
                                    .driver = &driver,
                                    .context = op,
+                                   .world_or_null = hosted->run.world,
                                    .scratch = &hosted->scratch,
                                    .timeout_default = TIMEOUT_MAX};
     calls_init(&op->run.calls, &hosted->allocator);

@@ -102,12 +102,14 @@ def running(jars: str, main: str, settings: Path) -> Iterator[subprocess.Popen[b
             process.kill()
 
 
-def broker(folder: Path) -> AbstractContextManager[subprocess.Popen[bytes]]:
+def broker(
+    folder: Path, jars: str = BROKER_JARS
+) -> AbstractContextManager[subprocess.Popen[bytes]]:
     settings = folder / "broker.properties"
     settings.write_text(f"{BROKER_SETTINGS}log.dirs={folder}/data\n")
-    tool = [*JAVA, "-cp", BROKER_JARS, "kafka.tools.StorageTool", "format", f"--config={settings}"]
+    tool = [*JAVA, "-cp", jars, "kafka.tools.StorageTool", "format", f"--config={settings}"]
     subprocess.run([*tool, "--cluster-id=" + "A" * 21 + "Q"], check=True, capture_output=True)
-    return running(BROKER_JARS, "kafka.Kafka", settings)
+    return running(jars, "kafka.Kafka", settings)
 
 
 @contextmanager

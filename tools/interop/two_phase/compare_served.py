@@ -22,9 +22,10 @@ SEEDS_PER_CLIENT_SEQUENCE = 5  # A client's sequence takes about five times as l
 
 
 @contextmanager
-def serve(folder: Path) -> Iterator[None]:
+def serve(folder: Path, transaction_version: int = 1) -> Iterator[None]:
     scenario = folder / "served.json"
     options = {"transaction_max_timeout_ms": 900_000}  # The real broker's default.
+    options["transaction_version"] = transaction_version
     scenario.write_text(json.dumps({"models": [{"type": "kafka", "options": options}]}))
     command = ["build/sinkproof", "serve", str(scenario), "--port", str(PORT), "--faults", "none"]
     with subprocess.Popen(command, stdout=subprocess.PIPE) as process:

@@ -95,12 +95,24 @@ static struct hosted_breach see_produce(struct text_pool *pool,
         hosted_is_own(job->config, JOB_OWN_CLIENT)};
 }
 
+static void
+see_write(struct text_pool *pool, const struct hosted_job *job, struct bytes transactional_id)
+{
+    struct producer *producer = place_of(pool, job, transactional_id);
+    producer->last_begun = producer->deployment == 0 ? job->last_begun : producer->last_begun;
+    producer->deployment = job->deployment;
+}
+
 struct hosted_breach kafka_breach(struct text_pool *pool,
                                   const struct port_envelope *request,
                                   const struct hosted_job *job)
 {
     if (request->method == &kafka_produce_method) {
-        return see_produce(pool, request->payload, job);
+        const struct kafka_produce_request *produce = request->payload;
+        if (produce->adds_partitions) {
+            see_write(pool, job, produce->transactional_id);
+        }
+        return see_produce(pool, produce, job);
     }
     if (request->method == &kafka_init_method) {
         const struct broker_init_request *init = request->payload;
@@ -111,10 +123,8 @@ struct hosted_breach kafka_breach(struct text_pool *pool,
         }
     } else if (request->method == &kafka_add_partitions_method) {
         const struct kafka_add_partitions_request *add = request->payload;
-        struct producer *producer = place_of(pool, job, add->transactional_id);
-        producer->last_begun = producer->deployment == 0 ? job->last_begun : producer->last_begun;
-        producer->deployment = job->deployment;
-    } else if (request->method == &kafka_end_method) {
+        see_write(pool, job, add->transactional_id);
+    } else if (request->method == &kafka_end_method || request->method == &kafka_end_epoch_method) {
         const struct broker_end_request *end = request->payload;
         struct producer *producer = place_of(pool, job, end->transactional_id);
         const bool has_waited = producer->deployment != 0 &&
