@@ -270,7 +270,10 @@ static struct cell cell_of_failure(const struct origin *origin,
 /* Further lines that make a call often share its error handling, so only a few of their cells come early. */
 static enum cell_rank rank_at_site(const struct cell *cell, bool is_telling)
 {
-    const enum site_standing standing = cell->site_or_null->standing;
+    const struct known_site *site = cell->site_or_null;
+    /* Code for overload is the least tested of all. */
+    const enum site_standing standing =
+        site->needs_load && site->standing == SITE_FURTHER ? SITE_FIRST : site->standing;
     const enum cell_rank least = standing == SITE_FIRST ? RANK_OPENING
                                  : standing == SITE_FURTHER
                                      ? (is_telling ? RANK_TELLING : RANK_SITES)
@@ -388,10 +391,10 @@ static void add_beside_bad_row(const struct origin *origin,
     }
 }
 
-/* A sink that leaves a record out or splits a batch must still know which rows a failure concerns. */
-static void add_for_kept_input(const struct origin *origin,
-                               const struct point *point,
-                               const struct known_site *site)
+/* A program that leaves a record out or splits a batch must still know which rows a failure concerns. */
+static void add_for_special_input(const struct origin *origin,
+                                  const struct point *point,
+                                  const struct known_site *site)
 {
     const struct failure_table *table = point->table_or_null;
     bool has_gravity[GRAVITY_AMBIGUOUS + 1] = {[GRAVITY_OTHER] = true};
@@ -401,8 +404,10 @@ static void add_for_kept_input(const struct origin *origin,
         if ((point->mask >> outcome & 1) != 0 && (failure->traits & FAILURE_ON_REQUEST) == 0 &&
             (!has_gravity[cell.gravity] || failure->effect == APPLIED_PARTLY)) {
             has_gravity[cell.gravity] = true;
-            cell.shown.variant = origin->job->name;
-            cell.rank = RANK_TELLING;
+            cell.shown.variant = origin->job->is_kept     ? origin->job->name
+                                 : point->is_further_part ? "at a further part of a split batch"
+                                                          : "at the first part of a split batch";
+            cell.rank = origin->job->is_kept ? RANK_TELLING : RANK_CRASH;
             cell.is_last = true;
             add(origin, &cell);
         }
@@ -577,8 +582,23 @@ struct late_point {
     const struct known_site *site;
 };
 
+static bool is_part(const struct point *point)
+{
+    return point->split_after > 0 || point->is_further_part;
+}
+
+static void
+add_call(const struct origin *origin, const struct point *point, const struct known_site *site)
+{
+    add_failures(origin, point, site);
+    if (origin->job->load != LOAD_USUAL && origin->script->aim_count == 0 && is_part(point)) {
+        add_for_special_input(origin, point, site);
+    }
+}
+
 /* A sink may report an error of a background call only with its next row. So a request that no row
- * follows waits for the other jobs, which may have a better one. A worker's run goes on in any case. */
+ * follows waits for the other jobs, which may have a better one. A worker's run goes on in any case, but
+ * the requests of its backlog wait for a smaller job that has their like. */
 static void
 add_request(const struct origin *origin, const struct sighting *sighting, const struct point *point)
 {
@@ -589,7 +609,8 @@ add_request(const struct origin *origin, const struct sighting *sighting, const 
         return;
     }
     const struct site_label label = sighting_label(sighting, point);
-    const struct known_site *site = sites_add(&cells->sites, cells->texts, &label);
+    const struct known_site *site =
+        sites_add(&cells->sites, cells->texts, &label, origin->job->load != LOAD_USUAL);
     if (is_of_job && point->stream_length > 0) {
         add_cuts(origin, point, site);
     }
@@ -598,15 +619,17 @@ add_request(const struct origin *origin, const struct sighting *sighting, const 
     }
     if (is_of_job && origin->job->is_kept && point->call.request != 0 &&
         !cells_call_only_reads(&point->call)) {
-        add_for_kept_input(origin, point, site);
+        add_for_special_input(origin, point, site);
     }
     if (is_of_job && origin->job->has_queue && point->moment == POINT_AT_CHECKPOINT &&
         !cells_call_only_reads(&point->call)) {
         add_final_failures(origin, point, site);
     }
-    if (point->is_followed || !is_of_job || sighting->label_count == 0 ||
-        origin->job->is_of_worker) {
-        add_failures(origin, point, site);
+    const bool waits = origin->job->is_of_worker ? origin->job->load == LOAD_BACKLOG &&
+                                                       (site->needs_load || is_part(point))
+                                                 : !point->is_followed && sighting->label_count > 0;
+    if (!is_of_job || !waits) {
+        add_call(origin, point, site);
     } else {
         *BUFFER_ADD(&cells->late_points, struct late_point) =
             (struct late_point){origin->job, *origin->script, *point, site};
@@ -618,7 +641,7 @@ void cells_add_late(struct cells *cells)
     struct text_pool scratch = {0};
     for (uint32_t i = 0; i < BUFFER_COUNT(&cells->late_points, struct late_point); i++) {
         const struct late_point *late = BUFFER_AT(&cells->late_points, struct late_point, i);
-        add_failures(
+        add_call(
             &(struct origin){cells, late->job, &late->script, &scratch}, &late->point, late->site);
     }
     cells->late_points.size = 0;
@@ -662,7 +685,7 @@ static void add_first_use(const struct origin *origin,
             const struct site_label label = sighting_label(sighting, point);
             struct cells *cells = origin->cells;
             struct cell cell = cell_of_failure(
-                origin, point, sites_add(&cells->sites, cells->texts, &label), outcome);
+                origin, point, sites_add(&cells->sites, cells->texts, &label, false), outcome);
             cell.shown.moment = "at its first request";
             cell.rank = RANK_CRASH;
             cell.is_first_use = true;

@@ -2,6 +2,7 @@
 
 #include "scenarios/read/contracts/descriptor.h"
 #include "sim/check/checklist/breadth.h"
+#include "sim/check/checklist/load.h"
 #include "sim/check/checklist/reactions.h"
 #include "sim/check/checklist/recovery.h"
 #include "sim/check/generator/worker_rules.h"
@@ -32,6 +33,7 @@
 
 static_assert(sizeof(struct sighting) <= STAGE_DATA_MAX, "it is the data of a probe");
 static_assert(ODD_PARTS_KEPT_MAX + THRESHOLDS_KEPT_MAX <= KEPT_INPUTS_MAX, "all are kept");
+static_assert(LOAD_JOBS_MAX <= KEPT_INPUTS_MAX, "a worker has these in their place");
 
 /* What is done between the cells, in this order. */
 enum interlude {
@@ -146,6 +148,12 @@ static bool take_job(void *context, uint64_t index, const struct stage_outcome *
     if (!checklist->is_broken && outcome->summary->finding_count == 0 &&
         outcome->verdict != RUN_LIMIT && outcome->verdict != RUN_REFUSED &&
         outcome->end == RUN_END_COMPLETE) {
+        if (job->load == LOAD_BACKLOG && checklist->quick_budget == 0) {
+            checklist->kept_count += load_list_jobs(&checklist->cells,
+                                                    job,
+                                                    outcome->data,
+                                                    &checklist->kept_jobs[checklist->kept_count]);
+        }
         cells_add_of_job(&checklist->cells, job, outcome->data);
         recovery_see_job(&checklist->recovery, &checklist->cells, job, outcome->data);
     }

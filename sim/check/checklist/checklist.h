@@ -3,6 +3,7 @@
  *   jobs.c       the small jobs in which the sink's calls are watched
  *   script.c     in a worker: the choices of one run
  *   sighting.c   in a worker: what that run's journal shows
+ *   load.c       further jobs at the thresholds of a worker
  *   sites.c      the places in the sink that send requests
  *   cells.c      from what was seen to cells, and their order
  *   breadth.c    the cells that a verdict needs

@@ -278,7 +278,10 @@ list_for_worker(struct generator *generator, const struct worker_terms *terms, s
         {"with a rejected row",
          .settings = "workload.poison.service=1/4 engine.record_interval=10ms",
          .has_bad_neighbours = true},
-        {"with a backlog", worker_rules_backlog(texts, terms), .events = EVENTS_EARLY_ACKS},
+        {"with a backlog",
+         worker_rules_backlog(texts, terms),
+         .events = EVENTS_EARLY_ACKS,
+         .load = LOAD_BACKLOG},
     };
     for (size_t i = 0; i < ARRAY_COUNT(list); i++) {
         if (list[i].events != EVENTS_AT_CHECKPOINTS || !terms->input.runs_alone) {

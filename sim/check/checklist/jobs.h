@@ -17,11 +17,19 @@ enum job_events {
     EVENTS_EARLY_ACKS,         /* the kill that proves one */
 };
 
+/* See load.h. */
+enum job_load {
+    LOAD_USUAL = 0,
+    LOAD_BACKLOG,
+    LOAD_AT_THRESHOLD,
+};
+
 struct small_job {
     const char *name;     /* "" for the usual one */
     const char *settings; /* the preferred ones of its probes */
     enum prelude prelude;
     enum job_events events;
+    enum job_load load;
     bool rescales;
     bool varies_threads;
     bool has_queue;  /* further requests wait behind the one that a checkpoint finds in flight */

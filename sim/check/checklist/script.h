@@ -56,7 +56,10 @@ struct point {
     bool has_company;       /* another request of its call is in flight at the same time */
     uint32_t call_count;    /* requests of this call in the whole run */
     uint32_t stream_length; /* of its response, if that is the longest of its call site; else 0 */
-    char destination[40];   /* of a write of a whole Flink job */
+    /* The messages that it stores, if the worker's next write continues with others that it already had; else 0. */
+    uint32_t split_after;
+    bool is_further_part; /* it is such a next write */
+    char destination[40]; /* of a write of a whole Flink job */
 };
 
 struct aim {

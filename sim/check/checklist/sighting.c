@@ -14,8 +14,11 @@ struct request_facts {
     const struct failure_call *call_or_null;
     const struct journal_entry *issued_or_null;
     const struct printed_message *message_or_null;
-    uint32_t issued;   /* position */
-    uint32_t answered; /* position; 0: never */
+    uint32_t issued;       /* position */
+    uint32_t answered;     /* position; 0: never */
+    uint32_t stored_count; /* of the messages whose effects it has had */
+    record_id last_stored;
+    uint32_t turn; /* how many messages had been delivered or released when it was issued */
 };
 
 struct history {
@@ -76,16 +79,22 @@ history_of(struct text_pool *texts, struct reproducer *reproducer, const struct 
     }
     history.moments = text_memory(texts, journal->count + 1, sizeof *history.moments);
     history.requests = text_memory(texts, history.request_count + 1, sizeof *history.requests);
-    for (uint32_t at = 0; at < journal->count; at++) {
+    for (uint32_t at = 0, turn = 0; at < journal->count; at++) {
         const struct journal_entry *entry = journal_at(journal, at);
+        struct request_facts *request = &history.requests[entry->request];
+        turn += entry->kind == HOST_RECORD || entry->kind == HOST_ACKNOWLEDGED;
         history.moments[at + 1] = moment_after(history.moments[at], entry, is_batch);
         history.last_row = entry->kind == HOST_RECORD ? at : history.last_row;
         if (entry->kind == WIRE_ISSUED) {
-            history.requests[entry->request].issued_or_null = entry;
-            history.requests[entry->request].issued = at;
-            history.requests[entry->request].message_or_null = trace_message(&history.run, at);
+            request->issued_or_null = entry;
+            request->issued = at;
+            request->message_or_null = trace_message(&history.run, at);
+            request->turn = turn;
         } else if (entry->kind == WIRE_ANSWERED) {
-            history.requests[entry->request].answered = at;
+            request->answered = at;
+        } else if (entry->kind == WORLD_CREATED && entry->record != 0) {
+            request->stored_count += entry->record != request->last_stored;
+            request->last_stored = entry->record;
         } else if (entry->kind == HOST_OFFSET_COMMIT) {
             mark_offset_commit(&history, at);
         }
@@ -127,6 +136,34 @@ static bool has_company(const struct history *history, const struct point *point
     return false;
 }
 
+/* The nearest write of the same call site before or after a request, if nothing was delivered or released in
+ * between. */
+static const struct request_facts *
+neighbour_or_null(const struct history *history, uint32_t number, bool is_later)
+{
+    const struct request_facts *own = &history->requests[number];
+    const struct call_site *site = call_site_of(history->world, number);
+    for (uint32_t i = is_later ? number + 1 : number - 1;
+         own->stored_count > 0 && i > 0 && i < history->request_count &&
+         history->requests[i].turn == own->turn;
+         i = is_later ? i + 1 : i - 1) {
+        if (history->requests[i].stored_count > 0 && call_site_of(history->world, i) == site) {
+            return &history->requests[i];
+        }
+    }
+    return NULL;
+}
+
+static void place_in_batch(const struct history *history, struct point *point)
+{
+    const uint32_t count = history->requests[point->call.request].stored_count;
+    const struct request_facts *earlier = neighbour_or_null(history, point->call.request, false);
+    const bool is_split =
+        count > 1 && neighbour_or_null(history, point->call.request, true) != NULL;
+    point->split_after = is_split ? count : 0;
+    point->is_further_part = earlier != NULL && earlier->stored_count > 1;
+}
+
 static void place_call(const struct history *history, struct point *point)
 {
     const uint32_t answered = history->requests[point->call.request].answered;
@@ -134,6 +171,9 @@ static void place_call(const struct history *history, struct point *point)
     point->is_followed = history->last_row > (answered > 0 ? answered : point->position);
     point->has_company = has_company(history, point);
     point->call_count = count_requests(history, &point->call);
+    if (point->call.request != 0) {
+        place_in_batch(history, point);
+    }
     const struct call_site *site = call_site_of(history->world, point->call.request);
     if (site != NULL && site->longest_request == point->call.request) {
         point->stream_length = site->longest_stream;

@@ -32,15 +32,17 @@ static enum site_standing standing_of(const struct buffer *sites, struct call_si
     return of_statement < SITES_OF_STATEMENT ? SITE_FURTHER : SITE_ONE_OF_MANY;
 }
 
-const struct known_site *
-sites_add(struct buffer *sites, struct text_pool *texts, const struct site_label *label)
+const struct known_site *sites_add(struct buffer *sites,
+                                   struct text_pool *texts,
+                                   const struct site_label *label,
+                                   bool is_under_load)
 {
     const struct known_site *known = sites_find(sites, label->key);
     if (known != NULL) {
         return known;
     }
     struct known_site *added = text_memory(texts, 1, sizeof *added);
-    *added = (struct known_site){*label, standing_of(sites, label->key)};
+    *added = (struct known_site){*label, standing_of(sites, label->key), is_under_load};
     *BUFFER_ADD(sites, struct known_site *) = added;
     return added;
 }

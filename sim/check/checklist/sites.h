@@ -15,6 +15,7 @@ enum site_standing {
 struct known_site {
     struct site_label label;
     enum site_standing standing;
+    bool needs_load; /* a few messages do not reach it */
 };
 
 /* `sites` holds pointers to them. A request whose code is not known belongs to the first site of its
@@ -22,8 +23,10 @@ struct known_site {
 const struct known_site *sites_find(const struct buffer *sites, struct call_site_key key);
 
 /* The same, but a new site is added, in the pool. */
-const struct known_site *
-sites_add(struct buffer *sites, struct text_pool *texts, const struct site_label *label);
+const struct known_site *sites_add(struct buffer *sites,
+                                   struct text_pool *texts,
+                                   const struct site_label *label,
+                                   bool is_under_load);
 
 /* Such as "writer Publish (dead letters)". */
 const char *

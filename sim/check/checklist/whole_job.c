@@ -401,7 +401,8 @@ static enum cell_rank rank_of_failure(const struct cell *cell,
 static void add_failures_of_call(const struct origin *origin, const struct point *point)
 {
     const struct site_label label = sighting_label(origin->sighting, point);
-    const struct known_site *site = sites_add(&origin->cells->sites, origin->cells->texts, &label);
+    const struct known_site *site =
+        sites_add(&origin->cells->sites, origin->cells->texts, &label, false);
     const bool is_write = point->destination[0] != '\0';
     const bool is_minor = cells_call_only_reads(&point->call) || point->call.request == 0 ||
                           words_contain(FEED_RELEASING_CALLS, bytes_of_text(point->call.name));
