@@ -174,6 +174,9 @@ static void explain(struct inquiry *inquiry, const struct finding *finding)
         diagnose_loss(&as_loss);
         diagnosis->is_held = as_loss.diagnosis.is_held;
         diagnose_stalled_readers(inquiry);
+    } else if (class == FINDING_CORRUPT &&
+               inquiry_holds(inquiry, step_types[STEP_UNCOMMITTED_INPUT].premises)) {
+        inquiry_settle(inquiry, STEP_UNCOMMITTED_INPUT, diagnosis->position);
     } else if (finding->position < inquiry->end) {
         inquiry_decide(inquiry, kind_of_seen(inquiry->run, finding), diagnosis->position);
         diagnosis->triggers = triggers_of_seen(inquiry);

@@ -599,6 +599,7 @@ static void every_kind_of_step_has_a_journal(void **state)
         [STEP_UNSENT_AFTER_ERROR] = true,
         [STEP_UNSENT_AT_REBALANCE] = true,
         [STEP_ABORTED_INPUT] = true,       /* job-inputs.toml */
+        [STEP_UNCOMMITTED_INPUT] = true,   /* worker-surroundings.toml */
         [STEP_TRANSACTION_REFUSED] = true, /* windows.toml */
         [STEP_COMMITTED_UNREAD] = true,    /* reported.toml */
         [STEP_LEFT_BY_REWIND] = true,      /* explanations.toml */

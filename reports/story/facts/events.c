@@ -2,6 +2,7 @@
 
 #include "sim/core/engine/flink_job.h"
 #include "sim/core/engine/group.h"
+#include "sim/core/link/failure.h"
 
 #include <string.h>
 
@@ -80,8 +81,23 @@ static bool expires_state(const struct premise_subject *subject, uint32_t at)
     return is_job_event(entry_of(subject, at), FLINK_JOB_STATE_EXPIRES);
 }
 
+static bool is_unpublished(const struct premise_subject *subject, uint32_t at)
+{
+    const record_id record = entry_of(subject, at)->record;
+    bool is = record != 0 && feed_of(subject->run->world) != NULL;
+    for (uint32_t i = 0; is && i < at; i++) {
+        is = entry_of(subject, i)->kind != HOST_RECORD || entry_of(subject, i)->record != record;
+    }
+    return is;
+}
+
 static bool copies_in_abort(const struct premise_subject *subject, uint32_t at)
 {
+    const struct failure *failure = failure_met(subject->run->world, entry_of(subject, at));
+    if (failure != NULL && strcmp(failure->name, "aborted_only") == 0) {
+        return subject->position < subject->run->world->journal->count &&
+               is_unpublished(subject, subject->position);
+    }
     return subject->record != 0 && is_own(subject, at, HOST_INJECTED) &&
            feed_of(subject->run->world) != NULL;
 }

@@ -264,7 +264,10 @@ FACTS: dict[str, Callable[[Reader], bool]] = {
     "failed-terminally": lambda run: bool(run.find("fails terminally, and Flink deletes")),
     "dropped-late": lambda run: bool(run.find(r"has dropped \d+ rows? as late")),
     "state-expired": lambda run: bool(run.find("has found state expired")),
-    "aborted-copy": lambda run: bool(run.find(rf"injected fault: aborted_input, .* {run.record}$")),
+    "aborted-copy": lambda run: bool(
+        run.find(rf"injected fault: (aborted_input, .* {run.record}$|aborted_only, )")
+    ),
+    "unpublished": lambda run: bool(run.find("injected fault: aborted_only, ")),
     "commit-called": lambda run: run.occurs_since_read(r"is asked to commit|calls .*commit\("),
     "served": lambda run: any(
         each.is_effect or each.status.startswith("OK") for each in run.since_read
