@@ -341,6 +341,19 @@ static void translate_restarts(struct translation *work)
     }
 }
 
+/* Under `region`, which is Flink's default, the regions follow from the job's graph, and a check varies that. */
+static void translate_failover(struct translation *work)
+{
+    const struct flink_entry *strategy = find(work, "jobmanager.execution.failover-strategy");
+    if (strategy != NULL && is(strategy, "full")) {
+        set(work, strategy, FIELD_RESTART_REGION, "", json_string("whole"));
+    } else if (strategy != NULL && is(strategy, "region")) {
+        (void)json_object_set_new(work->reported, strategy->key, json_true());
+    } else if (strategy != NULL) {
+        reject(work, strategy, "full or region");
+    }
+}
+
 /* Naming the related keys that had no effect also reveals misspelt ones. */
 static void report_unused(struct translation *work)
 {
@@ -371,6 +384,7 @@ static const char *translate(struct translation *work, struct flink_settings *se
     translate_job(work);
     translate_checkpoints(work);
     translate_restarts(work);
+    translate_failover(work);
     report_unused(work);
     if (!work->is_tolerant && work->problem == NULL && json_object_size(work->reported) == 0) {
         work->problem = "no parallelism, checkpointing or restart setting of Flink was found";

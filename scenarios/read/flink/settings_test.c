@@ -41,6 +41,8 @@ static void settings_become_fields_or_a_cause(void **state)
         {"execution.checkpointing: {mode: at_least_once, unaligned: true}", ":\"at_least_once\""},
         {"execution.checkpointing: {mode: EXACTLY_ONCE, unaligned: true}", ":\"unaligned\""},
         {"execution.runtime-mode: BATCH", "\"runtime\":\"batch\""},
+        {"jobmanager.execution.failover-strategy: full", "\"region\":\"whole\""},
+        {"jobmanager.execution.failover-strategy: all", "allowed: full or region"},
         {"state.checkpoints.num-retained: 20", "20 -> engine.checkpoint.retained = 8"},
         {"\nparallelism.default: 0", "line 2: parallelism.default: \"0\"; allowed: a whole"},
         {"parallelism.default: [1]", "allowed: a whole"},

@@ -59,6 +59,8 @@ final class Cluster {
           "taskmanager.memory.managed.size",
           "1g");
 
+  private static final String FAILOVER = "jobmanager.execution.failover-strategy";
+
   /** Its jar is unpacked and loaded once, before any fork. */
   private static RpcSystem rpc;
 
@@ -67,11 +69,15 @@ final class Cluster {
   private final Volume volume;
   private final List<JobID> jobs = new CopyOnWriteArrayList<>();
 
-  /** The loader has the user's classes. Only that of a rehearsal has folders of its own. */
-  Cluster(Volume volume, ClassLoader loader) throws Exception {
+  /**
+   * The loader has the user's classes. Only that of a rehearsal has folders of its own. Of the
+   * user's settings, Flink reads the failover strategy only from its cluster.
+   */
+  Cluster(Volume volume, ClassLoader loader, Map<String, String> given) throws Exception {
     this.loader = loader;
     this.volume = volume;
     Configuration settings = Configuration.fromMap(SETTINGS);
+    settings.setString(FAILOVER, given.getOrDefault(FAILOVER, "region"));
     // Each attempt has an empty folder, but Flink reads the default only once.
     settings.setString("io.tmp.dirs", System.getProperty("java.io.tmpdir"));
     settings.set(CheckpointingOptions.MAX_RETAINED_CHECKPOINTS, 2);

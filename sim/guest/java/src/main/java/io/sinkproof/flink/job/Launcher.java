@@ -162,7 +162,7 @@ public final class Launcher {
     if (cluster == null) {
       // The cluster's threads inherit this one's loader.
       Thread.currentThread().setContextClassLoader(loader);
-      cluster = new Cluster(volume, loader);
+      cluster = new Cluster(volume, loader, given);
       Thread.currentThread().setContextClassLoader(program.loader());
       cluster.whenTaskManagerEnds(
           () -> fail(new IllegalStateException("the TaskManager has ended after a fatal error")));

@@ -70,7 +70,7 @@ final class WarmUp {
     boolean isSql = main.isEmpty();
     Volume volume = new Volume(Files.createTempDirectory("warm-up"));
     ClassLoader loader = ClassLoader.getSystemClassLoader();
-    Cluster cluster = new Cluster(volume, loader);
+    Cluster cluster = new Cluster(volume, loader, Map.of());
     io.sinkproof.flink.job.Context.install(
         Configuration.fromMap(
             Map.of("parallelism.default", "2", "execution.checkpointing.interval", "1s")),
