@@ -20,3 +20,9 @@ struct freedom freedom_draw(const struct model_env *env, uint32_t count)
     }
     return freedom;
 }
+
+struct freedom freedom_draw_order(const struct model_env *env, uint32_t count)
+{
+    return (struct freedom){
+        count, count > 1 && env->world->served && failure_draw(env->world, AT_UNORDERED) != NULL};
+}

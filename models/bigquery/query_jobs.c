@@ -337,6 +337,7 @@ static enum bigquery_reason keep_result(struct bigquery *state, struct job *job)
     job->columns = statement->columns;
     if (job->configuration->query->destination_table == NULL) {
         struct table *result = bigquery_make_result(state, job->project, job->columns);
+        result->has_open_order = !statement->is_ordered;
         job->result_or_null = result;
         rows = &result->rows;
     }

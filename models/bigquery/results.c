@@ -109,6 +109,7 @@ const struct table *bigquery_select(struct bigquery *state,
     CLAUSE_APPLIES("BQJ-44");
     struct table *result = bigquery_make_result(state, select->table.project_id, columns);
     result->dataset = source->dataset;
+    result->has_open_order = true;
     if (select->count_name.size > 0) {
         bigquery_contents_add(
             state, &result->rows, count_row(state, select->count_name, bigquery_row_count(source)));
@@ -162,6 +163,20 @@ static bool is_sound(struct bigquery *state,
     return false;
 }
 
+/* The first response settles the order, since further pages must continue it. */
+static void settle_order(struct bigquery *state, struct table *result)
+{
+    const struct contents rows = result->rows;
+    const bool reverses =
+        result->has_open_order && freedom_draw_order(&state->env, rows.count).is_reversed;
+    result->has_open_order = false;
+    for (uint32_t i = 0; reverses && i < rows.count / 2; i++) {
+        const struct table_row first = rows.items[i];
+        rows.items[i] = rows.items[rows.count - 1 - i];
+        rows.items[rows.count - 1 - i] = first;
+    }
+}
+
 static void reply_results(struct bigquery *state,
                           const struct job *job,
                           uint64_t start,
@@ -176,6 +191,7 @@ static void reply_results(struct bigquery *state,
         static const struct bigquery_table_schema none = {{0}};
         struct bigquery_table_data data = {.schema = &none};
         if (job->result_or_null != NULL && job->result_or_null->exists) {
+            settle_order(state, bigquery_named(state, job->result_or_null->resource)->table);
             data = bigquery_page_of(state, job->result_or_null, start, count_max);
         }
         data.rows.count = freedom_draw(&state->env, data.rows.count).count;

@@ -132,6 +132,7 @@ struct table {
     uint32_t resource;
     bool exists;
     bool denies_writes;   /* to the job (BQW-63) */
+    bool has_open_order;  /* of the result of a query without ORDER BY, until a client gets it */
     uint32_t incarnation; /* times that it was deleted */
     nanos stale_until;    /* its name may lead to what was deleted (BQW-48) */
     nanos created_at;

@@ -1,4 +1,5 @@
 /* SELECT from at most one table. */
+#include "models/freedoms.h"
 #include "models/postgres/sql.h"
 #include "models/values/decimal.h"
 
@@ -169,11 +170,16 @@ static void emit_matches(struct pg_statement *statement, int64_t limit, bool loc
                  (void **)statement->matches,
                  statement->match_count,
                  compare_matches);
+    const struct freedom freedom =
+        statement->sort_keys.count == 0
+            ? freedom_draw_order(&statement->model->target.env, statement->match_count)
+            : (struct freedom){.count = statement->match_count};
     for (uint32_t i = 0; i < statement->match_count && i < limit; i++) {
+        const struct pg_match *match = statement->matches[freedom_index(freedom, i)];
         if (locks) {
-            pg_lock(statement->model, statement->transaction, statement->matches[i]->row_or_null);
+            pg_lock(statement->model, statement->transaction, match->row_or_null);
         }
-        pg_emit(statement, statement->matches[i]->cells);
+        pg_emit(statement, match->cells);
     }
 }
 

@@ -398,7 +398,7 @@ bool sql_run_select(struct sql_parser *parser,
     struct result_rows rows = {0};
     bool succeeded = sort_rows(model, &query, found);
     const struct freedom freedom = query.order_count == 0 && !is_view && !model->is_in_dml
-                                       ? freedom_draw(&model->env, found.count)
+                                       ? freedom_draw_order(&model->env, found.count)
                                        : (struct freedom){.count = found.count};
     for (int64_t i = query.offset; succeeded && i < found.count && rows.count < query.limit; i++) {
         const struct row *row = found.items[freedom_index(freedom, (uint32_t)i)];

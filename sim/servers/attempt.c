@@ -3,6 +3,7 @@
 #include "sim/servers/attempt.h"
 
 #include "models/failures/catalogue.h"
+#include "models/freedoms.h"
 #include "models/wire/frames/http.h"
 #include "models/wire/frames/messages.h"
 #include "sim/core/outputs.h"
@@ -177,6 +178,29 @@ static struct injection draw(struct attempt *attempt)
     return (struct injection){.request = attempt->request};
 }
 
+static void enter(const struct attempt *attempt)
+{
+    const struct model_env *env = &attempt->target->env;
+    const struct failure_call call = {.destination = attempt->protocol->name,
+                                      .name = attempt->dialogue->exchange.call,
+                                      .request = attempt->origin->request,
+                                      .service = narrow_u16(env->service),
+                                      .sender = attempt->origin->sender};
+    failure_enter(env->world, &call);
+}
+
+bool attempt_misses_writes(struct attempt *attempt)
+{
+    const struct model_env *env = &attempt->target->env;
+    enter(attempt);
+    const bool misses = pick(attempt, SITE_SEARCH, CHOICE_ALL) == SEARCH_STALE;
+    if (misses) {
+        model_note_partial_fault(env, attempt->origin, FAULT_SERVICE, PORT_OK);
+    }
+    failure_leave(env->world);
+    return misses;
+}
+
 struct injection attempt_start(struct attempt *attempt)
 {
     const struct protocol *protocol = attempt->protocol;
@@ -187,12 +211,7 @@ struct injection attempt_start(struct attempt *attempt)
     struct injection sent = {0};
     if (protocol->follow_up == NULL ||
         !protocol->follow_up(&attempt->texts, dialogue, attempt->request, &sent)) {
-        const struct failure_call call = {.destination = protocol->name,
-                                          .name = dialogue->exchange.call,
-                                          .request = attempt->origin->request,
-                                          .service = narrow_u16(env->service),
-                                          .sender = attempt->origin->sender};
-        failure_enter(env->world, &call);
+        enter(attempt);
         sent = draw(attempt);
         failure_leave(env->world);
     }
@@ -227,6 +246,16 @@ static void see_failure(struct attempt *attempt, const struct failure *failure)
     }
 }
 
+static struct bytes in_drawn_order(struct attempt *attempt, struct bytes response)
+{
+    const struct model_env *env = &attempt->target->env;
+    const struct bytes reversed = attempt->protocol->reversed(&attempt->texts, response);
+    enter(attempt);
+    const bool reverses = freedom_draw_order(env, reversed.size > 0 ? 2 : 0).is_reversed;
+    failure_leave(env->world);
+    return reverses ? reversed : response;
+}
+
 struct bytes attempt_finish(struct attempt *attempt, struct bytes response)
 {
     const struct protocol *protocol = attempt->protocol;
@@ -248,6 +277,9 @@ struct bytes attempt_finish(struct attempt *attempt, struct bytes response)
     }
     if (failure != NULL) {
         see_failure(attempt, failure);
+    }
+    if (failure == NULL && attempt->dialogue->exchange.has_open_order) {
+        response = in_drawn_order(attempt, response);
     }
     if (protocol->translate != NULL && response.size > 0) {
         response = protocol->translate(pool, attempt->request, response);

@@ -5,7 +5,7 @@
 #include "models/two_phase/target.h"
 #include "models/wire/frames/protocol.h"
 
-#define ATTEMPT_SITE_COUNT 5u
+#define ATTEMPT_SITE_COUNT 6u
 
 struct attempt {
     /* set before attempt_start */
@@ -33,6 +33,9 @@ struct attempt {
 
 /* Classify the request and draw its faults. Returns what the server gets. */
 struct injection attempt_start(struct attempt *attempt);
+
+/* Draw whether a search comes before the refresh that would show recent writes. */
+bool attempt_misses_writes(struct attempt *attempt);
 
 /* The client's response, from the server's or the injection's. */
 struct bytes attempt_finish(struct attempt *attempt, struct bytes response);

@@ -1,5 +1,7 @@
-/* One node of OpenSearch, on a port of loopback. A document counts as stored once a refresh shows it. */
+/* One node of OpenSearch, on a port of loopback. A sink's documents are read after a refresh. A worker may
+ * search, so its latest writes are read by their ids, and stay hidden from searches for up to a second. */
 #include "models/values/json_span.h"
+#include "models/wire/decompress.h"
 #include "models/wire/frames/http.h"
 #include "sim/os/words.h"
 #include "sim/servers/mirror.h"
@@ -14,6 +16,9 @@
 #define CURSOR_ROWS_MIN 64u /* fewer are read whole */
 #define DOCUMENTS_MAX   "1000000"
 #define PAGE_SIZE       "10000" /* the default limit, which a worker's own template brings back */
+
+#define REFRESH_INTERVAL SECONDS(1) /* the default of index.refresh_interval */
+#define RECENT_MAX       1000u      /* more would make each scan slow */
 
 /* An id that the node makes up has its address in these characters (TimeBasedUUIDGenerator). */
 #define GENERATED_ID_SIZE 20u
@@ -264,24 +269,172 @@ ask(struct server_pool *server, struct text_pool *pool, const char *request, con
     return bytes_of_text(text_copy(pool, call(server, pool, request, bytes_of_text(body))));
 }
 
+/* --- writes that no refresh has shown ------------------------------------------------------------ */
+
+/* Both in JSON. They are in server.tables.list. */
+struct recent {
+    struct bytes index;
+    struct bytes id;
+};
+
+static uint32_t recent_count(const struct server_pool *server)
+{
+    return BUFFER_COUNT(&server->tables.list, struct recent);
+}
+
+/* With an empty id: any of the index. */
+static bool is_recent(const struct server_pool *server, struct bytes index, struct bytes id)
+{
+    bool is = false;
+    for (uint32_t i = 0; i < recent_count(server) && !is; i++) {
+        const struct recent *recent = BUFFER_AT(&server->tables.list, struct recent, i);
+        is = bytes_equal(recent->index, index) && (id.size == 0 || bytes_equal(recent->id, id));
+    }
+    return is;
+}
+
+static void show_writes(struct server_pool *server)
+{
+    struct text_pool pool = {0};
+    (void)ask(server, &pool, "POST /_refresh", "");
+    server_forget_tables(server);
+    text_pool_fini(&pool);
+}
+
+/* False if the write's result names no document of an ordinary index. */
+static bool add_recent(struct server_pool *server, struct bytes result)
+{
+    struct server_tables *tables = &server->tables;
+    const struct bytes index = span_member(result, "_index");
+    const struct bytes id = span_member(result, "_id");
+    if (span_member(result, "error").size > 0) {
+        return true;
+    }
+    if (!span_is(index, '"') || !span_is(id, '"') || index.data[1] == '.') {
+        return false;
+    }
+    if (!is_recent(
+            server, index, (struct bytes){0})) { /* a worker's template brings the timer back */
+        const char *request = text_format(
+            &tables->texts, "PUT /%s/_settings", text_copy(&tables->texts, span_raw(index)));
+        (void)ask(server, &tables->texts, request, "{\"refresh_interval\":-1}");
+    }
+    tables->unrefreshed_from = recent_count(server) == 0 ? tables->wall : tables->unrefreshed_from;
+    if (!is_recent(server, index, id)) {
+        *BUFFER_ADD(&tables->list, struct recent) =
+            (struct recent){bytes_of_text(text_copy(&tables->texts, index)),
+                            bytes_of_text(text_copy(&tables->texts, id))};
+    }
+    return true;
+}
+
+static bool is_search(struct bytes request)
+{
+    struct bytes target = http1_word(request, 1);
+    const struct bytes path = words_split(&target, '?');
+    return frame_find(path, "/_search") < path.size || frame_find(path, "/_msearch") < path.size ||
+           frame_find(path, "/_count") < path.size || frame_find(path, "_by_query") < path.size;
+}
+
+/* What cannot be read back by its id alone is refreshed at once. */
+static void see_response(struct server_pool *server, struct bytes request, struct bytes response)
+{
+    const struct bytes target = http1_word(request, 1);
+    const bool is_read = words_contain("GET HEAD", http1_word(request, 0)) ||
+                         frame_find(target, "/_mget") < target.size ||
+                         (is_search(request) && frame_find(target, "_by_query") == target.size);
+    if (is_read || response.size == 0) {
+        return;
+    }
+    struct text_pool pool = {0};
+    const struct bytes reply = span_parse(http1_body(&pool, response));
+    struct bytes items = span_member(reply, "items");
+    bool is_known = frame_find(request, "routing") == request.size &&
+                    !decompress_is_gzip(http1_body(&pool, request)) &&
+                    frame_find(target, "filter_path") == target.size &&
+                    (items.size > 0 || add_recent(server, reply));
+    for (struct bytes item = {0}, action = {0}, result = {0};
+         is_known && items.size > 0 && span_next_item(&items, &item);) {
+        is_known = recent_count(server) < RECENT_MAX && span_next_member(&item, &action, &result) &&
+                   add_recent(server, result);
+    }
+    if (!is_known || recent_count(server) >= RECENT_MAX) {
+        show_writes(server);
+    }
+    text_pool_fini(&pool);
+}
+
+static struct bytes see_request(struct server_pool *server,
+                                struct text_pool *pool,
+                                const struct dialogue *dialogue,
+                                struct bytes request,
+                                nanos wall)
+{
+    (void)pool;
+    (void)dialogue;
+    (void)request;
+    server->tables.wall = wall;
+    if (recent_count(server) > 0 && wall >= server->tables.unrefreshed_from + REFRESH_INTERVAL) {
+        show_writes(server);
+    }
+    return (struct bytes){0};
+}
+
+static bool may_miss_writes(const struct server_pool *server, struct bytes request)
+{
+    return recent_count(server) > 0 && is_search(request);
+}
+
+/* A read by id needs no refresh. */
+static void
+add_recent_documents(struct server_pool *server, struct text_pool *pool, struct buffer *documents)
+{
+    struct buffer body = {0};
+    for (uint32_t i = 0; i < recent_count(server); i++) {
+        const struct recent *recent = BUFFER_AT(&server->tables.list, struct recent, i);
+        buffer_append(&body,
+                      bytes_of_text(text_format(pool,
+                                                "%s{\"_index\":%.*s,\"_id\":%.*s}",
+                                                i == 0 ? "" : ",",
+                                                FORMAT_BYTES(recent->index),
+                                                FORMAT_BYTES(recent->id))));
+    }
+    if (body.size == 0) {
+        return;
+    }
+    const char *request =
+        text_format(pool, "{\"docs\":[%s]}", (const char *)frame_keep(pool, &body).data);
+    struct bytes found = span_member(ask(server, pool, "POST /_mget", request), "docs");
+    for (struct bytes hit = {0}; found.size > 0 && span_next_item(&found, &hit);) {
+        if (span_member(hit, "error").size > 0) {
+            server_fail(server, "OpenSearch does not return a document that it has just stored");
+        } else if (words_equal(span_member(hit, "found"), "true")) {
+            *BUFFER_ADD(documents, struct document) = take_hit(server, pool, hit);
+        }
+    }
+}
+
+/* --- scans --------------------------------------------------------------------------------------- */
+
 static struct buffer list_documents(struct server_pool *server, struct text_pool *pool)
 {
     struct buffer documents = {0};
-    (void)ask(server, pool, "POST /_refresh", "");
+    uint64_t count = 0;
     struct bytes page =
         ask(server, pool, "POST /_search?scroll=1m&sort=_doc&version=true&size=" PAGE_SIZE, "");
     const uint64_t total = number_at(span_member(page, "hits"), "total", "value");
     const struct bytes id = span_member(page, "_scroll_id");
     const char *scroll = text_format(pool, "{\"scroll_id\":%s}", text_copy(pool, id));
     while (!server_has_failed(server)) {
-        const size_t size_before = documents.size;
+        const uint64_t count_before = count;
         struct bytes hits = span_member(span_member(page, "hits"), "hits");
-        for (struct bytes hit = {0}; hits.size > 0 && span_next_item(&hits, &hit);) {
-            *BUFFER_ADD(&documents, struct document) = take_hit(server, pool, hit);
+        for (struct bytes hit = {0}; hits.size > 0 && span_next_item(&hits, &hit); count++) {
+            if (!is_recent(server, span_member(hit, "_index"), span_member(hit, "_id"))) {
+                *BUFFER_ADD(&documents, struct document) = take_hit(server, pool, hit);
+            }
         }
-        const bool is_complete = BUFFER_COUNT(&documents, struct document) == total;
-        if (number_at(page, "_shards", "failed") != 0 ||
-            (!is_complete && documents.size == size_before)) {
+        const bool is_complete = count == total;
+        if (number_at(page, "_shards", "failed") != 0 || (!is_complete && count == count_before)) {
             server_fail(server, "a search of all indexes did not return all documents");
         } else if (is_complete) {
             break;
@@ -291,6 +444,7 @@ static struct buffer list_documents(struct server_pool *server, struct text_pool
     if (id.size > 0) {
         (void)ask(server, pool, "DELETE /_search/scroll", scroll);
     }
+    add_recent_documents(server, pool, &documents);
     return documents;
 }
 
@@ -331,7 +485,9 @@ static enum server_scan scan(struct server_pool *server, struct mirror *mirror, 
         .install_hint =                                                                            \
             "`micromamba create -p DIR -c conda-forge opensearch` installs it in DIR/bin",         \
         .process = {.stop_signal = SIGKILL, .refuses_root = true}, .start_words = start_words,     \
-        .log_in = log_in, .reset = reset, .read = read_rows, .scan = scan, .default_port = 9200,   \
+        .log_in = log_in, .reset = reset, .read = read_rows, .scan = scan,                         \
+        .see_request = see_request, .see_response = see_response,                                  \
+        .may_miss_writes = may_miss_writes, .show_writes = show_writes, .default_port = 9200,      \
     }
 
 const struct server_kind server_opensearch = NODE_SPEAKING("opensearch", &protocol_opensearch);

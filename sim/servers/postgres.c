@@ -134,6 +134,66 @@ static void end_session(struct server_pool *server, struct channel *channel)
     channel_drain(channel, SERVER_PATIENCE_MS);
 }
 
+/* Every login leads to sinkproof's role and database, so it lacks the settings of those that it names. The
+ * most specific one wins: https://www.postgresql.org/docs/15/sql-alterrole.html */
+static struct bytes
+with_own_commit_mode(struct server_pool *server, struct text_pool *pool, struct bytes login)
+{
+    const struct bytes user = postgres_login_parameter(login, "user");
+    const struct bytes database = postgres_login_parameter(login, "database");
+    if (user.size == 0 || !bytes_is_utf8(user) || !bytes_is_utf8(database) ||
+        frame_find(login, "synchronous_commit") < login.size) {
+        return login;
+    }
+    const char *mode = postgres_first_cell(
+        server,
+        pool,
+        text_format(pool,
+                    "SELECT split_part(c, '=', 2) FROM pg_db_role_setting LEFT JOIN pg_roles r ON "
+                    "r.oid = setrole LEFT JOIN pg_database d ON d.oid = setdatabase, "
+                    "unnest(setconfig) c WHERE c ~ '^synchronous_commit=' AND (setrole = 0 OR "
+                    "rolname IN (%s, current_user)) AND (setdatabase = 0 OR datname IN (%s, "
+                    "current_database())) ORDER BY setrole = 0, setdatabase = 0",
+                    server_quote(pool, user, '\''),
+                    server_quote(pool, database.size > 0 ? database : user, '\'')));
+    return mode[0] == '\0' ? login : postgres_login_with(pool, login, "synchronous_commit", mode);
+}
+
+/* SHOW takes no snapshot. It has a statement and a portal of its own, so the client's unnamed ones stay. A
+ * server at a URL may have the setting off only because it is for tests. */
+static struct bytes ask_settings(struct server_pool *server,
+                                 struct text_pool *pool,
+                                 struct channel *channel,
+                                 struct bytes request,
+                                 struct buffer *output)
+{
+    /* Parse, Bind, Execute, Close of the portal and of the statement, and Sync. */
+    /* clang-format off */
+    static const char question[] = "P\0\0\0\x28" "sinkproof\0" "SHOW synchronous_commit\0" "\0\0"
+                                   "B\0\0\0\x1e" "sinkproof\0" "sinkproof\0" "\0\0\0\0\0\0"
+                                   "E\0\0\0\x12" "sinkproof\0" "\0\0\0\0"
+                                   "C\0\0\0\x0f" "Psinkproof\0"
+                                   "C\0\0\0\x0f" "Ssinkproof\0"
+                                   "S\0\0\0\x04";
+    /* clang-format on */
+    struct dialogue *dialogue = &channel->dialogue;
+    if (!dialogue->is_ready || channel_has_ended(channel)) {
+        const bool is_login = dialogue->session == 0 && server->user != NULL;
+        return is_login && !server->is_external ? with_own_commit_mode(server, pool, request)
+                                                : request;
+    }
+    channel_send(channel, (struct bytes){(const uint8_t *)question, sizeof(question) - 1});
+    channel_wait(channel, SERVER_PATIENCE_MS);
+    if (channel->state != CHANNEL_IDLE) {
+        server_fail(server, "PostgreSQL did not tell a session's synchronous_commit");
+    }
+    dialogue->is_asynchronous =
+        postgres_response_says(channel_response(channel), "off", output) &&
+        !(server->is_external &&
+          strcmp(postgres_first_cell(server, pool, "SHOW synchronous_commit"), "off") == 0);
+    return request;
+}
+
 static void add_cells(struct text_pool *pool, struct postgres_rows rows, struct buffer *cells)
 {
     while (postgres_next(&rows)) {
@@ -476,6 +536,7 @@ const struct server_kind server_postgres = {
     .is_blocked = is_blocked,
     .cancel_statement = cancel_statement,
     .end_session = end_session,
+    .ask_settings = ask_settings,
     .claim = claim,
     .vacate = vacate,
     .scan = postgres_scan,

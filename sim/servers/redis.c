@@ -1,4 +1,4 @@
-/* Redis or a compatible server, for workers, on a Unix socket. Each key that does not expire becomes rows:
+/* Redis or a compatible server, for workers, on a Unix socket. Each key becomes rows:
  *
  *   a string                        {key, value}
  *   a hash with an id in its key    {key, FIELD...}
@@ -7,8 +7,8 @@
  *   a list                          {key, value} for each element
  *   a stream                        {key, FIELD...} for each entry
  *
- * Keys that expire make no rows. Those that the program reads back are its own leases, marks and caches: the
- * recovery windows let them expire, and judge what that does to the rows. */
+ * Keys that expire make rows only if the owner has their kind judged. Those that the program reads back are its
+ * own leases, marks and caches: the recovery windows let them expire, and judge what that does to the rows. */
 #include "models/values/json_span.h"
 #include "models/wire/frames/resp.h"
 #include "sim/judge/contents/names.h"
@@ -24,7 +24,8 @@
 #define EXPIRING_KINDS_MAX 64u /* keys that begin with a hash would make ever more */
 
 /* For each row: its key, its name (empty if it has none), the number of further texts, and those. They come in
- * pairs, except that a key which expires has only its time to live. */
+ * pairs, except for an entry with the time to live of a key that expires. The argument has the prefixes of the
+ * judged kinds between zeros, since no prefix has a digit. */
 static const char scan_script[] =
     "local out = {} "
     "local function add(key, name, texts) "
@@ -36,7 +37,9 @@ static const char scan_script[] =
     "  redis.call('SELECT', db) "
     "  for _, key in ipairs(sorted('KEYS', '*')) do "
     "    local ttl = redis.call('PTTL', key) "
-    "    local kind = ttl == -1 and redis.call('TYPE', key).ok "
+    "    local prefix = '0' .. string.match(key, '^[^:%d]*:?') .. '0' "
+    "    local is_row = ttl == -1 or string.find(ARGV[1], prefix, 1, true) "
+    "    local kind = is_row and redis.call('TYPE', key).ok "
     "    if ttl >= 0 then add(key, '', {string.format('%d', ttl)}) end "
     "    local name = db == '0' and key or db .. ':' .. key "
     "    if kind == 'string' then add(key, name, {'value', redis.call('GET', key)}) "
@@ -115,6 +118,9 @@ static bool log_in(struct server_pool *server)
 static void reset(struct server_pool *server, const struct server_contents *contents)
 {
     (void)contents;
+    for (struct expiring_kind *kind = server->expiring.kinds; kind != NULL; kind = kind->next) {
+        kind->expires_at = 0;
+    }
     (void)run(server, (const char *const[]){"FLUSHALL", NULL});
     (void)run(server, (const char *const[]){"SCRIPT", "FLUSH", NULL});
 }
@@ -169,6 +175,13 @@ static void see_expiring(struct server_pool *server, struct bytes key, struct by
     if (*end == NULL && count < EXPIRING_KINDS_MAX) {
         *end = text_memory(&server->texts, 1, sizeof **end);
         (*end)->prefix = text_copy(&server->texts, prefix);
+        (*end)->example = text_copy(&server->texts, key);
+    }
+    struct expiring_kind *kind = *end;
+    if (kind != NULL) {
+        const nanos due = nanos_add(server->tables.wall, ttl);
+        kind->longest_ttl = ttl > kind->longest_ttl ? ttl : kind->longest_ttl;
+        kind->expires_at = kind->expires_at == 0 || due < kind->expires_at ? due : kind->expires_at;
     }
 }
 
@@ -181,7 +194,7 @@ static struct bytes see_request(struct server_pool *server,
 {
     (void)pool;
     (void)dialogue;
-    (void)wall;
+    server->tables.wall = wall;
     struct expiring_kind *kind = resp_only_writes(request) ? NULL : server->expiring.kinds;
     for (; kind != NULL; kind = kind->next) {
         kind->is_read |= frame_find(request, kind->prefix) < request.size;
@@ -192,10 +205,20 @@ static struct bytes see_request(struct server_pool *server,
 static enum server_scan scan(struct server_pool *server, struct mirror *mirror, bool is_first)
 {
     (void)is_first;
-    struct bytes rest = run(server, (const char *const[]){"EVAL", scan_script, "0", NULL});
+    struct text_pool pool = {0};
+    const char *judged = "0";
+    mirror_begin_scan(mirror);
+    for (struct expiring_kind *kind = server->expiring.kinds; kind != NULL; kind = kind->next) {
+        judged = kind->is_judged ? text_format(&pool, "%s%s0", judged, kind->prefix) : judged;
+        /* A key that has lived as long as the program asked is not lost. */
+        if (kind->is_judged && kind->expires_at != 0 && kind->expires_at <= server->tables.wall) {
+            mirror_skip_table(mirror, table_of(mirror, bytes_of_text(kind->example)));
+        }
+    }
+    struct bytes rest = run(server, (const char *const[]){"EVAL", scan_script, "0", judged, NULL});
+    text_pool_fini(&pool);
     struct bytes text = {0};
     struct buffer row = {0};
-    mirror_begin_scan(mirror);
     (void)resp_take(&rest, &text); /* the size of the array */
     for (struct bytes key = {0}, name = {0};
          resp_take(&rest, &key) && resp_take(&rest, &name) && resp_take(&rest, &text);) {

@@ -278,6 +278,9 @@ static void finish_request(struct relay *relay,
                     excuse,
                     dialogue->exchange.result);
     }
+    if (relay->owner_or_null != NULL && session->server->kind->see_response != NULL) {
+        session->server->kind->see_response(session->server, attempt->request, response);
+    }
     response = attempt_finish(attempt, response);
     if (!attempt->loses_response && !dialogue->exchange.is_unacknowledged) {
         buffer_append(&session->output, response);
@@ -363,6 +366,10 @@ static void start_request(struct relay *relay,
     if (prelude.size > 0 && !server_has_failed(server)) {
         send_prelude(server, &session->channel, prelude);
     }
+    if (server->kind->ask_settings != NULL && !server_has_failed(server)) {
+        attempt->request = server->kind->ask_settings(
+            server, &attempt->texts, &session->channel, request, &session->output);
+    }
     const struct injection sent = attempt_start(attempt);
     session->is_over |= attempt->is_lost;
     if (attempt->kills_before) {
@@ -373,6 +380,10 @@ static void start_request(struct relay *relay,
     }
     if (session->is_over || server_has_failed(server)) {
         return;
+    }
+    if (!attempt->is_answered && server->kind->may_miss_writes != NULL &&
+        server->kind->may_miss_writes(server, request) && !attempt_misses_writes(attempt)) {
+        server->kind->show_writes(server);
     }
     if (attempt->is_answered) {
         finish_request(relay, session, sent.response, progress);

@@ -58,8 +58,10 @@ struct server_tables {
     char layout[48]; /* a checksum of the catalog when they were listed */
     char snapshot[256];
     struct mongodb_values *values_or_null; /* in `texts`, which only a reset empties there */
-    char node_mark[9];     /* what the ids that OpenSearch generates have in common; or empty */
-    bool has_transactions; /* a client of MongoDB has begun one */
+    char node_mark[9];      /* what the ids that OpenSearch generates have in common; or empty */
+    bool has_transactions;  /* a client of MongoDB has begun one */
+    nanos wall;             /* at the last request to OpenSearch or Redis */
+    nanos unrefreshed_from; /* the time of the first write in OpenSearch's `list` */
     /* The state that `rewind` returns to. */
     struct text_pool start_texts;
     const char *rewind_or_null; /* the statements */
@@ -139,6 +141,18 @@ struct server_kind {
     bool (*forget)(struct server_pool *server);
     const char
         *restart_failure; /* with `forget`: the one that a restart or failover shows itself by */
+    /* See the server's response to a client. */
+    void (*see_response)(struct server_pool *server, struct bytes request, struct bytes response);
+    /* Whether the request is a search that need not see some writes yet; and make it see all. */
+    bool (*may_miss_writes)(const struct server_pool *server, struct bytes request);
+    void (*show_writes)(struct server_pool *server);
+    /* Ask a client's session for the settings that its dialogue keeps, before a request. Returns the request
+     * as the server must get it. What the server sends unasked meanwhile is added to `output`. */
+    struct bytes (*ask_settings)(struct server_pool *server,
+                                 struct text_pool *pool,
+                                 struct channel *channel,
+                                 struct bytes request,
+                                 struct buffer *output);
     /* What a request needs that the relay cannot do; NULL if it can be served. */
     const char *(*unserved_or_null)(struct bytes request);
     bool takes_clock; /* of clock.h */
@@ -163,7 +177,11 @@ struct server_slots;
 struct expiring_kind {
     struct expiring_kind *next;
     const char *prefix;
-    bool is_read; /* by a command of the program whose response tells of such a key */
+    const char *example;
+    nanos longest_ttl;
+    nanos expires_at; /* the first of its keys in this run, on the wall clock; 0: it has none */
+    bool is_read;     /* by a command of the program whose response tells of such a key */
+    bool is_judged;   /* may be set: its keys are rows */
 };
 
 struct expiring_keys {

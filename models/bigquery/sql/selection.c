@@ -349,6 +349,7 @@ read_one(struct query *query, bool is_first, struct port_list *columns, struct t
         scratch_sort(query->scratch, tuples->items, tuples->count, compare_outputs);
     }
     sort_by(&selection, &order);
+    query->result.is_ordered = order.count > 0;
     for (uint32_t i = 0; i < tuples->count; i++) {
         if (!is_distinct || i == 0 ||
             compare_outputs(tuples->items[i - 1], tuples->items[i]) != 0) {

@@ -34,6 +34,7 @@ struct statement {
     bool is_unmodelled;
     uint8_t reason; /* of its failure; 0: none */
     struct bytes message;
+    bool is_ordered;          /* its outermost SELECT has an ORDER BY */
     bool does_nothing;        /* because of IF EXISTS or IF NOT EXISTS */
     struct port_list columns; /* of a result, or of the table afterwards */
     struct layout layout;     /* of a new table */

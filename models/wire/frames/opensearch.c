@@ -166,7 +166,8 @@ static struct bytes joined(struct text_pool *pool, struct bytes head, struct byt
     return frame_keep(pool, &whole);
 }
 
-/* From version 8 on, clients ask for media types such as application/vnd.elasticsearch+json. */
+/* From version 8 on, clients ask for media types such as application/vnd.elasticsearch+json. The node refreshes
+ * only when it is asked to, so a request must not wait for that. */
 static struct bytes with_plain_types(struct text_pool *pool,
                                      const struct dialogue *dialogue,
                                      struct bytes request,
@@ -177,8 +178,10 @@ static struct bytes with_plain_types(struct text_pool *pool,
     (void)user;
     (void)database;
     const struct bytes head = {request.data, frame_find(request, "\r\n\r\n")};
-    return joined(
-        pool, frame_replace(pool, head, "vnd.elasticsearch+", ""), frame_from(request, head.size));
+    const struct bytes plain = frame_replace(pool, head, "vnd.elasticsearch+", "");
+    return joined(pool,
+                  frame_replace(pool, plain, "refresh=wait_for", "refresh=true"),
+                  frame_from(request, head.size));
 }
 
 /* Clients from 7.14 on refuse a node whose version is below 6. */

@@ -100,23 +100,33 @@ static size_t slot_of_parse(struct postgres_message message)
     return slot_of(words_split(&message.body, '\0'));
 }
 
-/* From SET, set_config, or the options of a login. */
+/* The server is asked before each request, which is too early if that request sets it and also commits. */
 static void see_commit_mode(struct dialogue *dialogue, struct bytes text)
 {
     const size_t at = frame_find(text, "synchronous_commit");
-    const struct bytes value = frame_from(text, at + sizeof("synchronous_commit") - 1);
-    const struct bytes start = {
-        value.data, value.size < sizeof(" TO 'off'") ? value.size : sizeof(" TO 'off'")};
-    const bool is_call = frame_find(text, "set_config") < at;
-    if (value.size == 0 ||
-        (dialogue->session != 0 && !is_call && !frame_skip_words(&text, "set"))) {
-        return;
+    struct bytes value = frame_from(text, at + sizeof("synchronous_commit") - 1);
+    const struct bytes before = {text.data, at};
+    if (value.size > 0 && frame_find(before, "set") < at &&
+        frame_find(before, "current_setting") == at && !frame_skip_words(&text, "alter") &&
+        !frame_skip_words(&text, "update")) {
+        value.size = value.size < sizeof(" TO 'off'") ? value.size : sizeof(" TO 'off'");
+        dialogue->is_asynchronous = frame_find(value, "off") < value.size;
     }
-    dialogue->commit_mode =
-        frame_find(start, "off") == start.size ? COMMIT_SYNCHRONOUS
-        : frame_skip_words(&text, "local") || (is_call && frame_find(value, "true") < value.size)
-            ? COMMIT_ASYNCHRONOUS_ONCE
-            : COMMIT_ASYNCHRONOUS;
+}
+
+/* A function or a list of values keeps its own order, and the catalog is read by drivers. */
+static bool has_open_order(struct bytes text)
+{
+    struct bytes from = words_trim(frame_from(text, frame_find(text, "from") + strlen("from")));
+    const struct bytes source = words_split(&from, ' ');
+    const bool is_table = source.size > 0 && frame_find(source, "(") == source.size &&
+                          frame_find(text, "pg_") == text.size;
+    bool has_order = frame_find(text, "returning") < text.size;
+    for (struct bytes rest = text; rest.size > 0 && !has_order;) {
+        rest = frame_from(rest, frame_find(rest, "order") + strlen("order"));
+        has_order = frame_skip_words(&rest, "by");
+    }
+    return frame_skip_words(&text, "select") && is_table && !has_order;
 }
 
 static enum request_kind kind_of(uint8_t class)
@@ -131,9 +141,10 @@ static struct prepared_statement see_text(struct dialogue *dialogue, struct byte
     struct prepared_statement statement = {
         .class = sql_class_of(text),
         .call = (uint8_t)sql_call_of(text, NULL),
+        .has_open_order = has_open_order(text),
         .shape = exchange_see_statement(&dialogue->exchange, text, '"')};
+    see_commit_mode(dialogue, text);
     if (kind_of(statement.class) == REQUEST_OTHER) {
-        see_commit_mode(dialogue, text);
         statement.sets_local = sql_settings_see(dialogue, text);
     }
     if (statement.sets_local) {
@@ -158,11 +169,11 @@ static void classify(struct dialogue *dialogue, struct bytes request)
     exchange_add_call(exchange, dialogue->session == 0 ? SQL_CONNECT : SQL_SESSION);
     if (dialogue->session == 0) {
         sql_settings_see_login(dialogue, request);
-        see_commit_mode(dialogue, request);
         return;
     }
     struct prepared_statement last = {0};
     bool executes = false;
+    bool has_fixed_order = false;
     for (struct postgres_message message; take(&request, &message);) {
         if (message.kind == 'P') {
             dialogue->statements[slot_of_parse(message)] = see_text(dialogue, subject_of(message));
@@ -176,8 +187,11 @@ static void classify(struct dialogue *dialogue, struct bytes request)
             exchange_add_call(exchange, (enum sql_call)last.call);
             exchange->statement = exchange->statement != 0 ? exchange->statement : last.shape;
             executes = true;
+            exchange->has_open_order |= last.has_open_order;
+            has_fixed_order |= !last.has_open_order && last.call != SQL_SESSION;
         }
     }
+    exchange->has_open_order &= !has_fixed_order;
     exchange->place = exchange->place == 0 || dialogue->is_skipping
                           ? 0
                           : exchange->place | circumstances_of(dialogue);
@@ -191,6 +205,7 @@ static void expect(struct dialogue *dialogue, struct bytes request)
     struct framer *framer = &dialogue->framer;
     struct postgres_message message = {0};
     uint8_t last = 0;
+    dialogue->is_ready = false;
     while (dialogue->session != 0 && take(&request, &message)) {
         last = message.kind;
         framer->is_simple = last == 'Q' || (framer->is_simple && last != 'E');
@@ -228,6 +243,27 @@ static struct bytes with_login(struct text_pool *pool, struct bytes body, const 
     add_message(&message, 0, buffer_bytes(&changed));
     buffer_fini(&changed);
     return frame_keep(pool, &message);
+}
+
+struct bytes postgres_login_parameter(struct bytes login, const char *name)
+{
+    struct byte_reader reader;
+    byte_reader_init(&reader, frame_from(login, 2 * sizeof(uint32_t)));
+    for (struct bytes given = {0}; (given = postgres_read_string(&reader)).size > 0;) {
+        const struct bytes value = postgres_read_string(&reader);
+        if (words_equal(given, name)) {
+            return value;
+        }
+    }
+    return (struct bytes){0};
+}
+
+struct bytes
+postgres_login_with(struct text_pool *pool, struct bytes login, const char *name, const char *value)
+{
+    const char *const pairs[] = {
+        "user", text_copy(pool, postgres_login_parameter(login, "user")), name, value, NULL};
+    return with_login(pool, frame_from(login, sizeof(uint32_t)), pairs);
 }
 
 /* Also ends a part of a long pipeline with a Flush, so that its results come. */
@@ -311,10 +347,8 @@ static bool see_message(struct dialogue *dialogue, struct postgres_message messa
         return true;
     case 'Z':
         exchange->may_publish |= words_equal(message.body, "I") && dialogue->is_logged_in;
-        exchange->is_asynchronous = dialogue->commit_mode != COMMIT_SYNCHRONOUS;
-        if (words_equal(message.body, "I") && dialogue->commit_mode == COMMIT_ASYNCHRONOUS_ONCE) {
-            dialogue->commit_mode = COMMIT_SYNCHRONOUS;
-        }
+        exchange->is_asynchronous = dialogue->is_asynchronous;
+        dialogue->is_ready = !words_equal(message.body, "E");
         if (words_equal(message.body, "I")) {
             dialogue->settings = dialogue->session_settings;
         }
@@ -352,6 +386,42 @@ static enum frame frame_response(struct dialogue *dialogue, struct bytes input)
         framer->phase = see_message(dialogue, message) ? PHASE_DONE : framer->phase;
     }
     return FRAME_WHOLE;
+}
+
+bool postgres_response_says(struct bytes response, const char *text, struct buffer *unasked)
+{
+    const size_t head_size = sizeof(uint16_t) + sizeof(uint32_t); /* of a row with one column */
+    bool says = false;
+    for (struct postgres_message message; take(&response, &message);) {
+        says |= message.kind == 'D' && words_equal(frame_from(message.body, head_size), text);
+        if (is_among(message.kind, "ANS")) {
+            add_message(unasked, message.kind, message.body);
+        }
+    }
+    return says;
+}
+
+static struct bytes reversed(struct text_pool *pool, struct bytes response)
+{
+    struct buffer changed = {0};
+    struct buffer rows = {0};
+    bool has_several = false;
+    for (struct postgres_message message; take(&response, &message);) {
+        if (message.kind == 'D') {
+            *BUFFER_ADD(&rows, struct bytes) = message.body;
+            continue;
+        }
+        has_several |= BUFFER_COUNT(&rows, struct bytes) > 1;
+        for (uint32_t i = BUFFER_COUNT(&rows, struct bytes); i > 0; i--) {
+            add_message(&changed, 'D', *BUFFER_AT(&rows, struct bytes, i - 1));
+        }
+        rows.size = 0;
+        add_message(&changed, message.kind, message.body);
+    }
+    const bool is_whole = rows.size == 0 && response.size == 0;
+    buffer_fini(&rows);
+    const struct bytes kept = frame_keep(pool, &changed);
+    return has_several && is_whole ? kept : (struct bytes){0};
 }
 
 /* --- faults ------------------------------------------------------------------------------------ */
@@ -490,4 +560,5 @@ const struct protocol protocol_postgres = {
     .fail = fail,
     .stand_in = stand_in,
     .time_out = time_out,
+    .reversed = reversed,
 };

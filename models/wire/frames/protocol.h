@@ -58,18 +58,13 @@ struct exchange {
     bool may_publish;       /* readers may see other rows after it */
     bool is_unacknowledged; /* the client wants no response */
     bool is_asynchronous;   /* its commit may be lost in a crash, as the client has asked */
+    bool has_open_order;    /* all its rows come from queries without ORDER BY */
     enum port_code error;   /* of the first statement that failed */
     char result[120];       /* for traces */
     struct sql_shape seen;  /* of the first write whose text the request has */
     uint32_t statement;     /* the number of the first write that it runs; see call_site.h */
     enum sql_call sql_call; /* private */
     uint8_t command;        /* private */
-};
-
-enum commit_mode {
-    COMMIT_SYNCHRONOUS = 0,
-    COMMIT_ASYNCHRONOUS_ONCE, /* in this transaction */
-    COMMIT_ASYNCHRONOUS,
 };
 
 enum isolation {
@@ -88,6 +83,7 @@ struct prepared_statement {
     uint8_t class;
     uint8_t call; /* enum sql_call */
     bool sets_local;
+    bool has_open_order;
     uint16_t parameter_count;
     uint32_t shape; /* its number */
 };
@@ -96,9 +92,10 @@ struct prepared_statement {
 struct dialogue {
     struct framer framer;
     struct exchange exchange;
-    uint64_t session; /* the server's number for it; 0 before that is known */
-    uint64_t run;     /* may be set: a number that no earlier run on this server had */
-    enum commit_mode commit_mode;
+    uint64_t session;     /* the server's number for it; 0 before that is known */
+    uint64_t run;         /* may be set: a number that no earlier run on this server had */
+    bool is_asynchronous; /* synchronous_commit is off; the relay sets it before a request */
+    bool is_ready; /* PostgreSQL awaits a new statement, and no error has aborted its transaction */
     struct sql_settings settings; /* in force */
     struct {
         uint8_t session[16];
@@ -192,6 +189,9 @@ struct protocol {
     /* The response to a statement whose wait was cancelled, as if it had timed out. */
     struct bytes (*time_out)(struct text_pool *pool, struct bytes response, bool is_lock_timeout);
 
+    /* With the rows of each result in reverse. Empty if none has several rows. */
+    struct bytes (*reversed)(struct text_pool *pool, struct bytes response);
+
     /* All three or none. A request that is no bulk write has no items. */
     struct item_list (*items_of)(struct text_pool *pool, struct bytes request);
     /* Empty if no item is left. */
@@ -212,6 +212,16 @@ extern const struct protocol protocol_mysql;
 extern const struct protocol protocol_opensearch;
 extern const struct protocol protocol_postgres;
 extern const struct protocol protocol_resp;
+
+/* Whether a response has a row with only this text. Messages that came unasked are added to the buffer. */
+bool postgres_response_says(struct bytes response, const char *text, struct buffer *unasked);
+
+/* A parameter of a login; empty if it has none of that name. And the login with one more. */
+struct bytes postgres_login_parameter(struct bytes login, const char *name);
+struct bytes postgres_login_with(struct text_pool *pool,
+                                 struct bytes login,
+                                 const char *name,
+                                 const char *value);
 
 /* NULL if there is none of that name. */
 const struct protocol *protocol_named(struct bytes name);

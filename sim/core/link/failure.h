@@ -62,6 +62,8 @@ enum failure_place {
     /* By the host of a real client, before there is a request. */
     AT_CONNECT = 1 << 14,
     AT_TOKEN = 1 << 15,
+    /* By a model or the relay, for a result whose order the request leaves open. */
+    AT_UNORDERED = 1 << 16,
 };
 
 enum failure_trait {
@@ -82,7 +84,7 @@ struct failure {
     uint8_t effect;   /* enum failure_effect */
     uint8_t code;     /* the nearest enum port_code */
     uint8_t traits;   /* enum failure_trait */
-    uint16_t places;  /* enum failure_place: any of these */
+    uint32_t places;  /* enum failure_place: any of these */
     uint16_t needs;   /* and all of these */
     uint16_t number;  /* HTTP status, or the protocol's error number; 0: what `code` maps to */
     const char *source;

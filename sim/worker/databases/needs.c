@@ -10,6 +10,7 @@
 #define SUMMARY_SIZE_MAX 110u
 #define GAP_OF_MODEL     "RoundTrip: 0A000: "
 #define EXPIRING         "redis:expiring"
+#define RUN_LENGTH       HOURS(1) /* for which a run may have faults */
 
 /* Its first words, up to the end of the statement's first line. */
 static const char *summary_of(struct text_pool *texts, struct bytes error)
@@ -55,6 +56,21 @@ static bool was_refused_at(const struct worker *worker, uint16_t port)
     return was && !setup_file_has_port(&worker->surroundings.setup, port);
 }
 
+/* What the program only writes is for others. If it outlives the run, it is a result like any other. Returns
+ * whether a kind of keys is new. */
+static bool judge_lasting_keys(const struct learning *learning, const struct expiring_keys *keys)
+{
+    bool has_new = false;
+    for (struct expiring_kind *kind = keys->kinds; kind != NULL; kind = kind->next) {
+        if (!kind->is_judged && !kind->is_read && kind->longest_ttl > RUN_LENGTH &&
+            !names_list_resource(learning->flags->ignore, EXPIRING) &&
+            worker_history_mark(&learning->worker->history, SIGHT_SERVER, true)) {
+            kind->is_judged = has_new = true;
+        }
+    }
+    return has_new;
+}
+
 /* A history tells what its trial decided. In real time, the start of a server may have outlasted a timeout. */
 bool database_needs_learn(const struct learning *learning)
 {
@@ -82,6 +98,7 @@ bool database_needs_learn(const struct learning *learning)
         must_repeat |= worker->terms.is_in_real_time && database->is_used && !database->was_used;
         database->was_used = database->is_used;
     }
+    must_repeat |= judge_lasting_keys(learning, &databases->all[SETUP_REDIS].server.expiring);
     worker->start_cache.needs_other_run = must_repeat;
     return must_repeat;
 }
@@ -152,7 +169,7 @@ const char *database_needs_hint(struct bytes unserved)
 }
 
 /* What the program reads back is its own business, and the recovery windows show whether its results survive
- * the loss. What it only writes is for others, and no run shows whether they can do without. */
+ * the loss. No run shows whether others can do without the short-lived keys that it only writes. */
 static void announce_expiring(const struct learning *learning, const struct expiring_keys *keys)
 {
     struct text_pool *texts = learning->texts;
@@ -162,8 +179,9 @@ static void announce_expiring(const struct learning *learning, const struct expi
     const char *unread = NULL;
     for (const struct expiring_kind *kind = keys->kinds; kind != NULL; kind = kind->next) {
         const char **list = kind->is_read ? &cached : &unread;
-        *list = *list == NULL ? text_format(texts, "%s*", kind->prefix)
-                              : text_format(texts, "%s, %s*", *list, kind->prefix);
+        *list = kind->is_judged ? *list
+                : *list == NULL ? text_format(texts, "%s*", kind->prefix)
+                                : text_format(texts, "%s, %s*", *list, kind->prefix);
     }
     if (cached != NULL) {
         lines_say("cache",
