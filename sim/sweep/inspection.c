@@ -7,6 +7,7 @@
 #include "sim/core/engine/feed.h"
 #include "sim/core/link/call_site.h"
 #include "sim/os/interrupt.h"
+#include "sim/sweep/excerpt.h"
 #include "sim/sweep/experiment.h"
 #include "sim/sweep/line_coverage.h"
 #include "sim/worker/own_lines.h"
@@ -389,6 +390,7 @@ void inspection_add(struct session *session,
                     struct reproducer *reproducer,
                     const struct culprit *culprit,
                     const struct scenario *simplest_or_null,
+                    bool may_compare,
                     struct report_violation *violation)
 {
     struct text_pool *texts = &session->texts;
@@ -416,10 +418,12 @@ void inspection_add(struct session *session,
         session->options->html == NULL ? NULL : draw_failure(&inspection, finding, &diagnosis);
     violation->failing_or_null = failing;
 
-    const bool has_time = session->options->given[OPTION_SHRINK_FOR]
-                              ? session->options->shrink_for > 0
-                              : !reproducer_was_slow(reproducer);
-    const bool experiments = session->hosted_or_null != NULL && culprit->cause_or_null != NULL &&
+    CHECK(may_compare || failing == NULL); /* the page shows a run that passes */
+    const bool has_time = may_compare && (session->options->given[OPTION_SHRINK_FOR]
+                                              ? session->options->shrink_for > 0
+                                              : !reproducer_was_slow(reproducer));
+    const bool experiments = may_compare && session->hosted_or_null != NULL &&
+                             culprit->cause_or_null != NULL &&
                              !worker_is_in_real_time(session->hosted_or_null) &&
                              (has_time || !reproducer_was_slow(reproducer));
     if (experiments) {
@@ -457,6 +461,12 @@ void inspection_add(struct session *session,
     }
     if ((diagnosis.premises & NEEDS(NOT_RETRIED)) != 0) {
         own_lines_follow_error(texts, frames, &ran, violation);
+    } else if (diagnosis.step == STEP_OWN_MARK) {
+        own_lines_follow_branch(texts, frames, &ran, violation);
+    }
+    /* No call shows why a write was skipped. The first related place is that write, if it is known. */
+    if (diagnosis.step == STEP_SKIPPED_AFTER_RESTART && violation->related_count > 1) {
+        violation->source_or_null = excerpt_condition_of(texts, &violation->related[0]);
     }
     /* No call of a worker shows how it has rewound. */
     if ((violation->source_or_null == NULL || diagnosis.step == STEP_LEFT_BY_REWIND) &&
