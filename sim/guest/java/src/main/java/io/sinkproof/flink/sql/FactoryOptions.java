@@ -1,10 +1,13 @@
 package io.sinkproof.flink.sql;
 
 import io.sinkproof.jvm.Limits;
+import io.sinkproof.jvm.Unsupported;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.flink.configuration.ConfigOption;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.MemorySize;
@@ -36,6 +39,27 @@ final class FactoryOptions {
       }
     }
     return numbers;
+  }
+
+  /** Returns the values of a boolean or an enum, without its default. Other types have none. */
+  static List<String> otherValues(ConfigOption<?> option) {
+    Class<?> type = typeOf(option);
+    Object[] all = type == Boolean.class ? new Object[] {false, true} : type.getEnumConstants();
+    return Stream.of(all == null ? new Object[0] : all)
+        .filter(value -> !value.equals(option.defaultValue()))
+        .map(String::valueOf)
+        .toList();
+  }
+
+  /** An enum without a default gives no value by which to tell it, and the getter is not public. */
+  private static Class<?> typeOf(ConfigOption<?> option) {
+    try {
+      Method getter = ConfigOption.class.getDeclaredMethod("getClazz");
+      getter.setAccessible(true);
+      return (Class<?>) getter.invoke(option);
+    } catch (ReflectiveOperationException e) {
+      throw new Unsupported("sinkproof does not support this Flink's ConfigOption: " + e);
+    }
   }
 
   /** An option does not tell its type, except by the value that it gives. */

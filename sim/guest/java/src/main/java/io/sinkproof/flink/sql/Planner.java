@@ -23,6 +23,7 @@ import org.apache.flink.table.api.internal.TableEnvironmentInternal;
 import org.apache.flink.table.catalog.Catalog;
 import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.catalog.ObjectIdentifier;
+import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.data.RowData;
@@ -109,21 +110,21 @@ record Planner(Columns columns, Map<String, String> computed, Disorder disorder)
     return change;
   }
 
-  /** Writes through the table's connector, with these options. */
-  void attach(DataStream<RowData> rows, Map<String, String> options, Changes changes) {
+  /** Writes through the table's connector. This form of it has the run's options and order. */
+  void attach(DataStream<RowData> rows, ResolvedCatalogTable table, Changes changes) {
     StreamTableEnvironment tables = withInput(rows, changes);
     ObjectIdentifier name = Declaration.identifier(target().name());
-    ((TableEnvironmentInternal) tables)
-        .getCatalogManager()
-        .createTemporaryTable(columns.table().copy(options), name, false);
-    tables.createStatementSet().addInsertSql(insert(rows, name)).attachAsDataStream();
+    var catalogs = ((TableEnvironmentInternal) tables).getCatalogManager();
+    catalogs.createTemporaryTable(table, name, false);
+    tables.createStatementSet().addInsertSql(insert(rows, name, table)).attachAsDataStream();
   }
 
   /** Writes to a table of this catalog. */
   void attach(DataStream<RowData> rows, Catalog catalog, ObjectIdentifier name, Changes changes) {
     StreamTableEnvironment tables = withInput(rows, changes);
     register(tables, name.getCatalogName(), catalog);
-    tables.createStatementSet().addInsertSql(insert(rows, name)).attachAsDataStream();
+    String insert = insert(rows, name, columns.table());
+    tables.createStatementSet().addInsertSql(insert).attachAsDataStream();
   }
 
   private Target target() {
@@ -161,9 +162,12 @@ record Planner(Columns columns, Map<String, String> computed, Disorder disorder)
   }
 
   /** Flink takes OVERWRITE only in batch mode. */
-  private String insert(DataStream<RowData> rows, ObjectIdentifier name) {
+  private String insert(
+      DataStream<RowData> rows, ObjectIdentifier name, ResolvedCatalogTable table) {
     Map<String, String> values = new LinkedHashMap<>();
-    rowType().getFieldNames().forEach(it -> values.put(it, EncodingUtils.escapeIdentifier(it)));
+    table.getResolvedSchema().getColumnNames().stream()
+        .filter(rowType().getFieldNames()::contains)
+        .forEach(it -> values.put(it, EncodingUtils.escapeIdentifier(it)));
     values.putAll(computed);
     Target.Write write = target().write();
     boolean listsColumns = !write.columns().isEmpty() || !computed.isEmpty();

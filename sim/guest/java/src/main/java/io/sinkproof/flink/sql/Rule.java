@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * What is known about a connector: an entry of connectors.json, or an object inside one. The first
@@ -24,6 +25,7 @@ import java.util.Set;
  *   <li>set, defaults: options that replace the file's, and options that yield to them
  *   <li>remove: a pattern for options that hold credentials, which the models do not take
  *   <li>unsupported: a pattern for options with which a table cannot be judged
+ *   <li>unvaried: a pattern for options that change the guarantee; see {@link Variants}
  *   <li>data: a pattern for options whose addresses are only sent to the service
  *   <li>durations: options in milliseconds that the model must know, by their name in a contract
  *   <li>recovery_window: the options that declare one; see {@link RecoveryWindow}
@@ -102,6 +104,13 @@ record Rule(Map<?, ?> members) {
 
   boolean matches(String name, String option) {
     return option.matches(text(name, ""));
+  }
+
+  /** Returns whether the rule names an option, or its pattern "unvaried" covers it. */
+  boolean dependsOn(String option) {
+    return matches("unvaried", option)
+        || matches("unsupported", option)
+        || members.toString().matches("(?s).*[ {=]" + Pattern.quote(option) + "[,}=].*");
   }
 
   Rule part(String name) {

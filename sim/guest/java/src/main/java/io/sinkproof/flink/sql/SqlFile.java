@@ -67,6 +67,7 @@ public final class SqlFile {
       loaded.findNeighbor();
       loaded.findSmallOptions();
       loaded.findLimits();
+      loaded.findVariants();
     } else if (!isUpgrade && Lake.of(target) != null) {
       loaded.findLimits(); // This process creates the table of each run.
     }

@@ -35,6 +35,7 @@ import org.apache.flink.table.connector.sink.DynamicTableSink;
 import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.factories.DynamicTableSinkFactory;
+import org.apache.flink.table.runtime.connector.sink.SinkRuntimeProviderContext;
 import org.apache.flink.table.runtime.typeutils.InternalTypeInfo;
 import org.apache.flink.table.types.logical.LogicalType;
 import org.apache.flink.table.types.logical.LogicalTypeFamily;
@@ -80,6 +81,7 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
   private boolean mayRaise;
 
   private Limits limits = Limits.NONE;
+  private Variants variants = Variants.NONE;
 
   /** Of the current run. */
   private volatile Changes changes = Changes.INSERTS;
@@ -217,9 +219,36 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
     limits.declare(contract);
   }
 
+  void findVariants() throws Refusal {
+    if (lake == null) {
+      variants = Variants.of(wiring, optionsAt(1), this::canRun);
+      variants.declare(contract);
+    }
+  }
+
   Map<String, String> optionsFor(Setup setup) throws Refusal {
     String raised = mayRaise ? setup.choice(RaisedSetting.OPTION) : null;
-    return limits.apply(RaisedSetting.apply(wiring.optionsFor(setup), raised), setup::flag);
+    Map<String, String> options = variants.options(wiring.optionsFor(setup), setup);
+    return limits.apply(RaisedSetting.apply(options, raised), setup::flag);
+  }
+
+  /** Some connectors validate an option only when they build their sink. */
+  private boolean canRun(Map<String, String> options) {
+    try {
+      DynamicTableSink other = sinkWith(options);
+      return builds(other) || !builds(sink.copy());
+    } catch (Refusal e) {
+      return false;
+    }
+  }
+
+  private boolean builds(DynamicTableSink any) {
+    try {
+      return planSendsRequests()
+          || any.getSinkRuntimeProvider(new SinkRuntimeProviderContext(false)) != null;
+    } catch (RuntimeException e) {
+      return false;
+    }
   }
 
   private boolean isAccepted(Map<String, String> options) {
@@ -378,7 +407,8 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
   public void attach(DataStream<RowData> records, Setup setup) throws Exception {
     try {
       if (lake == null) {
-        planner.with(disorder).attach(records, optionsFor(setup), changes);
+        ResolvedCatalogTable varied = variants.table(table, setup).copy(optionsFor(setup));
+        planner.with(disorder).attach(records, varied, changes);
       } else {
         planInLake(
             setup,
