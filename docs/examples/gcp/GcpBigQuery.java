@@ -8,6 +8,7 @@ import io.github.flink.gcp.connector.bigquery.sink.BigQuerySink;
 import io.github.flink.gcp.connector.bigquery.sink.BigQuerySinkBuilder;
 import io.github.flink.gcp.connector.bigquery.sink.SchemaUpdateOptions;
 import io.github.flink.gcp.connector.bigquery.sink.TableDestination;
+import io.github.flink.gcp.connector.bigquery.sink.WriteDisposition;
 import io.github.flink.gcp.connector.bigquery.sink.WriteMethod;
 import io.github.flink.gcp.connector.bigquery.sink.fileloads.FileLoadsOptions;
 import io.github.flink.gcp.connector.bigquery.sink.serializer.BigQueryProtoSerializer;
@@ -87,13 +88,36 @@ public class GcpBigQuery extends Parcels {
 
     @Override
     public Sink<String> sink(Setup setup) {
-      var options =
-          FileLoadsOptions.builder()
-              .stagingPath("gs://sinkproof/staging")
-              .minCheckpointInterval(Duration.ofMillis(1))
-              .maxStagingFileBytes(setup.bytes("batch_bytes"));
+      var options = staging(setup).minCheckpointInterval(Duration.ofMillis(1));
       return builder(WriteMethod.FILE_LOADS, setup).fileLoadsOptions(options.build()).build();
     }
+  }
+
+  /** Loads that replace a table's rows, which the sink allows only in batch mode. */
+  public static class Truncating extends Parcels {
+    @Override
+    public Contract contract() {
+      return new Contract(Service.BIGQUERY, Guarantee.EXACTLY_ONCE, TABLES + "parcels", "id")
+          .bytes("batch_bytes", 512 << 10, 1, 512 << 10)
+          .choice("disposition", "WRITE_TRUNCATE", "WRITE_TRUNCATE_DATA");
+    }
+
+    @Override
+    public Sink<String> sink(Setup setup) {
+      var disposition = WriteDisposition.valueOf(setup.choice("disposition"));
+      return BigQuerySink.<String>builder()
+          .destination(TableDestination.of("p", "d", "parcels"))
+          .serializer(GrowingSerializer.withColumns("id", "payload"))
+          .writeMethod(WriteMethod.FILE_LOADS)
+          .fileLoadsOptions(staging(setup).writeDisposition(disposition).build())
+          .build();
+    }
+  }
+
+  private static FileLoadsOptions.Builder staging(Setup setup) {
+    return FileLoadsOptions.builder()
+        .stagingPath("gs://sinkproof/staging")
+        .maxStagingFileBytes(setup.bytes("batch_bytes"));
   }
 
   /**

@@ -1,38 +1,104 @@
+import com.google.cloud.spanner.Key;
 import com.google.cloud.spanner.Mutation;
+import io.github.flink.gcp.connector.base.failure.FailureHandler;
 import io.github.flink.gcp.connector.spanner.SpannerDatabase;
 import io.github.flink.gcp.connector.spanner.sink.SpannerSink;
+import io.github.flink.gcp.connector.spanner.sink.SpannerSinkBuilder;
 import io.github.flink.gcp.connector.spanner.sink.SpannerWriterOptions;
+import io.sinkproof.Changelog;
 import io.sinkproof.Contract;
+import io.sinkproof.FailurePolicy;
 import io.sinkproof.Guarantee;
 import io.sinkproof.Row;
 import io.sinkproof.Service;
 import io.sinkproof.Setup;
 import org.apache.flink.api.connector.sink2.Sink;
 
-/** Upserts to two tables. */
+/** Rows to two tables, by the two mutations that a replay cannot harm. */
 public class GcpSpanner extends Parcels {
+  private static final String TABLES = "projects/p/instances/i/databases/d/tables/";
+
   @Override
   public Contract contract() {
-    String tables = "projects/p/instances/i/databases/d/tables/";
-    return routed(Service.SPANNER, Guarantee.EFFECTIVELY_ONCE, tables, "id")
-        .count("batch_rows", 500, 1, 500);
+    return routed(Service.SPANNER, Guarantee.EFFECTIVELY_ONCE, TABLES, "id")
+        .count("batch_rows", 500, 1, 500)
+        .choice("mutation", "insert_or_update", "replace");
   }
 
   @Override
   public Sink<String> sink(Setup setup) {
-    var options = SpannerWriterOptions.builder().maxBatchMutations(setup.count("batch_rows"));
-    return SpannerSink.<String>builder()
-        .database(SpannerDatabase.of("p", "i", "d"))
-        .serializer((json, context) -> isWritten(json) ? upsertOf(json) : null)
-        .writerOptions(options.build())
+    String kind = setup.choice("mutation");
+    return builder(setup, setup.count("batch_rows"))
+        .serializer((json, context) -> isWritten(json) ? write(kind, kindOf(json), json) : null)
         .failedMutationHandler(deadLetters(setup))
-        .emulatorEndpoint(setup.endpoint())
         .build();
   }
 
-  private static Mutation upsertOf(String json) {
-    Mutation.WriteBuilder write = Mutation.newInsertOrUpdateBuilder(kindOf(json));
+  private static SpannerSinkBuilder<String> builder(Setup setup, int batchRows) {
+    return SpannerSink.<String>builder()
+        .database(SpannerDatabase.of("p", "i", "d"))
+        .writerOptions(SpannerWriterOptions.builder().maxBatchMutations(batchRows).build())
+        .emulatorEndpoint(setup.endpoint());
+  }
+
+  private static Mutation write(String kind, String table, String json) {
+    Mutation.WriteBuilder write =
+        switch (kind) {
+          case "insert" -> Mutation.newInsertBuilder(table);
+          case "replace" -> Mutation.newReplaceBuilder(table);
+          case "update" -> Mutation.newUpdateBuilder(table);
+          default -> Mutation.newInsertOrUpdateBuilder(table);
+        };
     new Row(json).fields().forEach((name, text) -> write.set(name).to((String) text));
     return write.build();
+  }
+
+  private static Contract dropping() {
+    return new Contract(Service.SPANNER, Guarantee.EFFECTIVELY_ONCE, TABLES + "parcels", "id")
+        .rows("{\"id\": \"a\", \"town\": \"Leeds\"}", "{\"id\": \"b\", \"town\": \"York\"}")
+        .onFailure(FailurePolicy.DROP);
+  }
+
+  /** A replayed insert gets ALREADY_EXISTS, which goes to the failure handler. */
+  public static class Inserts extends Parcels {
+    @Override
+    public Contract contract() {
+      return dropping().count("batch_rows", 500, 1, 500);
+    }
+
+    @Override
+    public Sink<String> sink(Setup setup) {
+      return builder(setup, setup.count("batch_rows"))
+          .serializer((json, context) -> write("insert", "parcels", json))
+          .failedMutationHandler(FailureHandler.logAndDrop())
+          .build();
+    }
+  }
+
+  /** A changelog whose updates need their row. A replay finds none after a later delete. */
+  public static class Updates extends Parcels {
+    @Override
+    public Contract contract() {
+      return dropping().changelog(Changelog.UPSERTS);
+    }
+
+    @Override
+    public String record(Row row) {
+      return row.kind().shortString() + row.json();
+    }
+
+    @Override
+    public Sink<String> sink(Setup setup) {
+      return builder(setup, 1)
+          .serializer((change, context) -> mutationOf(change.substring(0, 2), change.substring(2)))
+          .failedMutationHandler(FailureHandler.logAndDrop())
+          .build();
+    }
+
+    private static Mutation mutationOf(String kind, String json) {
+      return kind.equals("-D")
+          ? Mutation.delete("parcels", Key.of(new Row(json).text("id")))
+          : write(kind.equals("+U") ? "update" : "replace", "parcels", json);
+    }
   }
 }

@@ -1,44 +1,70 @@
-# Gates flink-connector-gcp with the files of this folder, copied to gate/. An earlier job must upload
-# the folder of jars as the artifact `lib`. Set the repository variable SINKPROOF_WHEEL to your wheel.
+# Gates flink-connector-gcp with the files of this folder, copied to gate/. Call it from a workflow that runs on
+# `pull_request` and on a nightly `schedule`. An earlier job must upload the connector's jars as the artifact
+# `connector`, and for a pull request those of its base commit as `connector-base`.
+# Set the repository variable SINKPROOF_WHEEL to your wheel.
 # This file is validated against GitHub's schema, but has not run on GitHub.
 name: delivery-guarantee
 on: workflow_call
 permissions:
   contents: read
+env:
+  SINKPROOF_WHEEL: ${{ vars.SINKPROOF_WHEEL }}
+  SINKPROOF_REPORT: long
 jobs:
-  gate:
+  change:
+    if: github.event_name == 'pull_request'
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/checkout@v4
+        with: {ref: "${{ github.event.pull_request.base.sha }}", path: base}
+      - uses: actions/setup-java@v4
+        with: {distribution: temurin, java-version: 17, cache: maven}
+      - uses: actions/download-artifact@v4
+        with: {name: connector, path: gate/connector}
+      - uses: actions/download-artifact@v4
+        with: {name: connector-base, path: base/gate/connector}
+      - run: pipx install "$SINKPROOF_WHEEL"
+      - run: |
+          for folder in base/gate gate; do
+            mvn -q -f "$folder" dependency:copy-dependencies -DoutputDirectory=lib
+            javac -g -proc:none -d "$folder/classes" \
+              -cp "$folder/connector/*:$folder/lib/*:$(sinkproof --print-jar)" "$folder"/*.java
+          done
+      - run: sinkproof check --base ../base/gate
+        working-directory: gate
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with: {name: failures, path: gate/sinkproof-failures}
+
+  whole:
+    if: github.event_name != 'pull_request'
     runs-on: ubuntu-24.04
     strategy:
       fail-fast: false
       matrix:
         checks:
           - bigquery-buffered bigquery-buffered-sql bigquery-sequences bigquery-cdc
-          - bigquery-default bigquery-sql bigquery-pooled bigquery-avro bigquery-protobuf
-          - bigquery-loads bigquery-loads-sql bigquery-parquet
-          - bigtable bigtable-sql bigtable-changes bigtable-families
-          - pubsub pubsub-sql pubsub-tuned
-          - spanner spanner-sql
-          - tasks tasks-sql tasks-metadata tasks-channels
+          - bigquery-default bigquery-sql bigquery-pooled bigquery-avro bigquery-protobuf bigquery-shapes
+          - bigquery-loads bigquery-loads-sql bigquery-parquet bigquery-truncating bigquery-loads-shapes
+          - bigtable bigtable-sql bigtable-changes bigtable-families bigtable-totals bigtable-shapes
+          - pubsub pubsub-sql pubsub-tuned pubsub-ordered pubsub-shapes
+          - spanner spanner-sql spanner-inserts spanner-updates spanner-shapes spanner-long-keys
+          - tasks tasks-sql tasks-metadata tasks-channels tasks-shapes
+          - job bigquery-copies
     defaults:
       run:
         working-directory: gate
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: 17
+        with: {distribution: temurin, java-version: 17, cache: maven}
       - uses: actions/download-artifact@v4
-        with:
-          name: lib
-          path: gate/lib
+        with: {name: connector, path: gate/connector}
       - run: pipx install "$SINKPROOF_WHEEL"
-        env:
-          SINKPROOF_WHEEL: ${{ vars.SINKPROOF_WHEEL }}
-      - run: javac -g -proc:none -d classes -cp "lib/*:$(sinkproof --print-jar)" *.java
-      - run: SINKPROOF_REPORT=long sinkproof check ${{ matrix.checks }}
+      - run: mvn -q dependency:copy-dependencies -DoutputDirectory=lib
+      - run: javac -g -proc:none -d classes -cp "connector/*:lib/*:$(sinkproof --print-jar)" *.java
+      - run: sinkproof check ${{ matrix.checks }}
       - uses: actions/upload-artifact@v4
         if: failure()
-        with:
-          name: failures-${{ strategy.job-index }}
-          path: gate/sinkproof-failures
+        with: {name: "failures-${{ strategy.job-index }}", path: gate/sinkproof-failures}

@@ -1,6 +1,6 @@
 # The gate of flink-connector-gcp; see docs/gcp-connector.md.
 defaults:
-  classpath: classes:lib/*
+  classpath: classes:connector/*:lib/*
 checks:
   # The DataStream API: two destinations, table creation, dead letters and small batches.
   bigquery-buffered: {target: GcpBigQuery}
@@ -20,6 +20,9 @@ checks:
   spanner-sql: {target: spanner.sql, table: in_order}
   tasks-sql: {target: tasks.sql, table: named}
 
+  # From the Pub/Sub source to the exactly-once sink. The source may deliver a message twice.
+  job: {target: GcpJob, run: true, records: scans.jsonl, guarantee: at-least-once}
+
   # Options that bring in further calls, whose failures the checklist tries.
   bigquery-cdc: {target: GcpChanges, checklist: true}
   bigquery-parquet: {target: options.sql, table: parquet, checklist: true}
@@ -27,6 +30,11 @@ checks:
     {target: options.sql, table: timed, checklist: true, tls: true,
      endpoint-option: [emulator-endpoint=, emulator-rest-endpoint=]}
   bigquery-sequences: {target: bigquery-changes.sql, seeds: 1-10, checklist: true}
+  bigquery-truncating: {target: GcpBigQuery$Truncating, tls: true, seeds: 1-30, checklist: true}
+  bigtable-totals: {target: GcpBigtable$Totals, seeds: 1-30, checklist: true}
+  pubsub-ordered: {target: GcpPubSub$Ordered, seeds: 1-300, checklist: true}
+  spanner-inserts: {target: GcpSpanner$Inserts, seeds: 1-100, checklist: true}
+  spanner-updates: {target: GcpSpanner$Updates, seeds: 1-100, checklist: true}
   bigtable-families: {target: GcpFamilies, tls: true, checklist: true}
   pubsub-tuned: {target: options.sql, table: tuned, checklist: true}
   tasks-channels: {target: options.sql, table: channels, checklist: true}
@@ -36,3 +44,17 @@ checks:
   bigquery-protobuf: {target: GcpRecords$Protobuf, seeds: 1-10}
   bigtable-changes: {target: bigtable-changes.sql, seeds: 1-10}
   tasks-metadata: {target: tasks.sql, seeds: 1-10}
+
+  # A load takes at most 10,000 files, so one file for each row brings in temporary tables and copy jobs.
+  bigquery-copies:
+    {target: GcpBigQuery$Truncating, tls: true, seeds: 1-4,
+     set: [workload.records=10100, workload.padding_bytes=0, batch_bytes=1]}
+
+  # Other orders of columns and keys, and each value of the boolean and enum options.
+  bigquery-shapes: {target: shapes.sql, table: appended, seeds: 1-60}
+  bigquery-loads-shapes: {target: shapes.sql, table: loaded, seeds: 1-60}
+  bigtable-shapes: {target: shapes.sql, table: cells, changelog: none, seeds: 1-40}
+  pubsub-shapes: {target: shapes.sql, table: messages, seeds: 1-40}
+  spanner-shapes: {target: shapes.sql, table: stock, seeds: 1-40}
+  spanner-long-keys: {target: shapes.sql, table: shelves, seeds: 1-40}
+  tasks-shapes: {target: shapes.sql, table: tasks, seeds: 1-40}
